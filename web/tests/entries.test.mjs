@@ -18,8 +18,8 @@ describe("a list", () => {
     await searchField(page).fill("auth.users");
     await page.getByRole("button", { name: "Add to Auth › Users", exact: true }).click();
     await page.getByLabel("Users 1: Username").fill("app");
-    await page.getByLabel("Users 1: Password").fill("s3cret");
-    assert.equal(await page.getByLabel("Users 1: Password").getAttribute("type"), "password");
+    await page.getByLabel("Auth › Users 1: Password", { exact: true }).fill("s3cret");
+    assert.equal(await page.getByLabel("Auth › Users 1: Password", { exact: true }).getAttribute("type"), "password");
     await searchField(page).fill("podlabels");
     await podLabels(page).getByLabel("New key: Pod labels").fill("team");
     await page.keyboard.press("Enter");
@@ -44,7 +44,7 @@ describe("a list", () => {
       assert.equal(await moveButton(page, entry, direction).getAttribute("aria-disabled"), "true");
     }
     const release = await holdAnswers(page, "engine");
-    await page.getByLabel("Users 1: Password").fill("typed");
+    await page.getByLabel("Auth › Users 1: Password", { exact: true }).fill("typed");
     await moveButton(page, 1, "down").focus();
     await page.keyboard.press("Enter");
     await expectFocus(moveButton(page, 2, "down"));
@@ -54,7 +54,7 @@ describe("a list", () => {
     await release();
     await checked(page);
     await expectNames(page, ["b", "c", "a"]);
-    await expectValue(page.getByLabel("Users 3: Password"), "typed");
+    await expectValue(page.getByLabel("Auth › Users 3: Password", { exact: true }), "typed");
     await moveButton(page, 3, "up").click();
     await checked(page);
     await expectFocus(moveButton(page, 2, "up"));
@@ -71,7 +71,7 @@ describe("a list", () => {
   test("hides a password that was shown when another one takes its place", async (page) => {
     await importValues(page, USERS);
     await searchField(page).fill("auth.users");
-    const password = page.getByLabel("Users 1: Password");
+    const password = page.getByLabel("Auth › Users 1: Password", { exact: true });
     await page.locator('[data-path="/auth/users"]').getByRole("button", { name: "Show" }).first().click();
     assert.equal(await password.getAttribute("type"), "text");
     await moveButton(page, 1, "down").click();

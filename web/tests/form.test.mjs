@@ -91,7 +91,7 @@ describe("a field", () => {
   test("doesn't show passwords of several lines either", async (page) => {
     await importValues(page, "auth:\n  users:\n    - username: app\n      password: |\n        s3cret\n        more\n      permissions: [all]\n");
     await searchField(page).fill("auth.users");
-    const field = page.getByLabel("Users 1: Password");
+    const field = page.getByLabel("Auth › Users 1: Password", { exact: true });
     assert.equal(await field.getAttribute("type"), "password");
     await page.locator('[data-path="/auth/users"]').getByRole("button", { name: "Show" }).click();
     await expectValue(field, "s3cret\nmore\n");
