@@ -4,6 +4,9 @@
 # shellcheck disable=SC2153 # SEEDS, a number from cluster.env, is not a misspelling of seeds
 set -eu
 . "${0%/*}/env.sh"
+. "${0%/*}/space.sh"
+
+wait_for_space
 
 # with_endpoint FLAG: prints the flag -cdc-config. If the endpoint is in a Secret, it isn't in the ConfigMap's file, so
 # this writes a complete file.
@@ -247,5 +250,6 @@ for key in BACKUP_ACCESS_KEY_ID BACKUP_SECRET_ACCESS_KEY RESTORE_ACCESS_KEY_ID R
   [ -z "$value" ] || export "RQCHART_$key=$(echo "$value" | tr -d '\r\n')"
 done
 
+watch_space &
 exec rqlited -node-id="$me" -http-addr=0.0.0.0:4001 -http-adv-addr="$advertised" -raft-addr=0.0.0.0:4002 \
   -raft-adv-addr="$fqdn:4002" "$@" "$data"

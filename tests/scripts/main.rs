@@ -12,6 +12,7 @@ mod prune;
 mod ready;
 mod restore;
 mod secured;
+mod space;
 mod start;
 mod text;
 
@@ -52,6 +53,7 @@ fn main() -> ExitCode {
         ("ready", ready::tests()),
         ("restore", restore::tests()),
         ("secured", secured::tests()),
+        ("space", space::tests()),
         ("start", start::tests()),
         ("text", text::tests()),
     ];

@@ -1,7 +1,7 @@
 //! A pod without a cluster: a folder with the scripts and with the answers of other nodes.
 //!
 //! - Real: busybox's shell and programs, files, processes and signals.
-//! - Replaced: `rqlited`, `rqlite`, `wget`, `hostname`, `sleep` and the function `within`, by the small scripts in `stubs/`. They log their
+//! - Replaced: `rqlited`, `rqlite`, `wget`, `hostname`, `sleep`, `stat` and the function `within`, by the small scripts in `stubs/`. They log their
 //!   arguments and answer from files. So a test needs no root, no network and no waiting.
 //!
 //! The scripts run as copies: paths such as `/tmp/` are moved into the pod's folder, and stubs are called by their path, because some
@@ -28,11 +28,12 @@ pub const CONFIGURATION: &str = "status?key=store.raft.latest_configuration";
 /// The request for the leader that a node knows.
 pub const LEADER: &str = "status?key=store.leader";
 
-const STUBS: [(&str, &str); 6] = [
+const STUBS: [(&str, &str); 7] = [
     ("hostname", include_str!("stubs/hostname.sh")),
     ("rqlite", include_str!("stubs/rqlite.sh")),
     ("rqlited", include_str!("stubs/rqlited.sh")),
     ("sleep", include_str!("stubs/sleep.sh")),
+    ("stat", include_str!("stubs/stat.sh")),
     ("wget", include_str!("stubs/wget.sh")),
     ("within", include_str!("stubs/within.sh")),
 ];
@@ -146,7 +147,9 @@ impl Pod {
             text = text.replace("/rqlite/file/data", &format!("{here}/data"));
             text = text.replace("/etc/rqlite-", &format!("{here}/etc/rqlite-"));
             text = text.replace("=/backups", &format!("={here}/backups"));
-            for stubbed in ["hostname ", "sleep ", "wget ", "within "] {
+            // It would run on after the test, and use up its rounds. `space.rs` runs it alone.
+            text = text.replace("watch_space &", "");
+            for stubbed in ["hostname ", "sleep ", "stat ", "wget ", "within "] {
                 text = text.replace(stubbed, &format!("{programs}/{stubbed}"));
             }
             pod.write(&format!("scripts/{name}"), &text);

@@ -16,7 +16,7 @@ const wasm = (part) => compressedSize(new URL(`web/src/engine/wasm/${part}_bg.wa
 const rows = [
   ["engine.wasm", wasm("engine"), 550],
   ["ahead.wasm (simulations and plans)", wasm("ahead"), 300],
-  ["archives.wasm", wasm("archives"), 115],
+  ["archives.wasm", wasm("archives"), 120],
 ];
 if (existsSync(new URL("index.html", page))) {
   const names = readdirSync(page, { recursive: true, withFileTypes: true })

@@ -243,7 +243,17 @@ mod tests {
 
     #[test]
     fn a_script_is_included_only_if_something_runs_it() {
-        let names = ["cluster.env", "alive.sh", "ask.sh", "backup.sh", "env.sh", "prune.sh", "ready.sh", "start.sh"];
+        let names = [
+            "cluster.env",
+            "alive.sh",
+            "ask.sh",
+            "backup.sh",
+            "env.sh",
+            "prune.sh",
+            "ready.sh",
+            "space.sh",
+            "start.sh",
+        ];
         let both = json!({ "membership": { "prune": true }, "backup": { "scheduled": { "schedule": "@daily" } } });
         assert_eq!(script_names(&context(&both)), names);
         let without: Vec<_> = names.into_iter().filter(|name| !["backup.sh", "prune.sh"].contains(name)).collect();

@@ -1,0 +1,26 @@
+# shellcheck shell=sh disable=SC2154 # env.sh sets data
+# Keeps rqlited from running on a full volume. There it skips writes that the other nodes make, and its next snapshot
+# keeps the difference for good. start.sh sources this file.
+
+# full: has the volume less than 4 MiB left? A file system that reports no size is never full.
+full() {
+  # shellcheck disable=SC2046 # all blocks, free blocks, block size
+  set -- $(stat -f -c '%b %a %S' "${data%/*}")
+  [ "${1:-0}" != 0 ] && [ $(($2 * $3 >> 22)) = 0 ]
+}
+
+wait_for_space() {
+  full || return 0
+  echo 'start.sh: the volume is full: waiting until it is enlarged'
+  trap 'exit 0' TERM INT
+  while full; do sleep 1; done
+  trap - TERM INT
+}
+
+# watch_space: ends rqlited when the volume is full. At its next start it makes all writes since its last snapshot again.
+# After SIGTERM it would take a snapshot, and process 1 gets no SIGKILL from inside its container.
+watch_space() {
+  until full; do sleep 1 || :; done
+  echo 'start.sh: the volume is full: ending rqlited'
+  kill -ABRT "$$"
+}

@@ -1,0 +1,34 @@
+//! Tests `space.sh`, which keeps rqlited from running on a full volume.
+
+use crate::pod::Pod;
+use crate::{Test, tests};
+
+const FULL: &str = "262144 1023 4096";
+const ENOUGH: &str = "262144 1024 4096";
+
+pub fn tests() -> Vec<Test> {
+    tests![only_a_full_volume_prevents_the_start, rqlited_starts_when_there_is_space, a_full_volume_ends_rqlited]
+}
+
+fn only_a_full_volume_prevents_the_start() {
+    let eight_exbibytes = "8796093022208 8796093022208 1048576"; // more bytes than the shell's numbers hold
+    for (blocks, starts) in [(FULL, false), (ENOUGH, true), ("0 0 4096", true), ("", true), (eight_exbibytes, true)] {
+        let pod = Pod::new("rqdb-0").with_data().with_text("blocks", blocks);
+        assert!(pod.run("start.sh", &[]).status.success(), "{blocks}");
+        assert_eq!(pod.started("rqlited").is_some(), starts, "{blocks}");
+    }
+}
+
+fn rqlited_starts_when_there_is_space() {
+    let pod = Pod::new("rqdb-0").with_data().with_text("blocks", FULL).with_text("round/2/blocks", ENOUGH).rounds(2);
+    assert_eq!(pod.run("start.sh", &[]).out, ["start.sh: the volume is full: waiting until it is enlarged"]);
+    assert!(pod.started("rqlited").is_some());
+}
+
+fn a_full_volume_ends_rqlited() {
+    let rqlited = "set -eu; . scripts/env.sh; . scripts/space.sh; trap 'exit 2' ABRT; watch_space & wait";
+    let pod = Pod::new("rqdb-0").with_text("scripts/test.sh", rqlited).with_text("round/2/blocks", FULL).rounds(5);
+    let run = pod.run("test.sh", &[]);
+    assert_eq!(run.status.code(), Some(2));
+    assert_eq!(run.log, ["sleep 1", "sleep 1"]);
+}
