@@ -5,34 +5,43 @@
 #![expect(clippy::disallowed_methods, clippy::print_stdout, reason = "it measures time and prints it")]
 
 use std::hint::black_box;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rqchart::values::Layer;
 use rqchart::{Chart, Input, Renderer, Target};
 
 const RELEASES: u32 = 1000;
-/// The shortest round counts, because machines are noisy.
-const ROUNDS: usize = 10;
+/// Machines are noisy. So the numbers of threads take turns, and the shortest round of each counts.
+const ROUNDS: usize = 50;
 
 fn main() {
     let renderer = Renderer::new(Chart::embedded()).expect("the chart is valid");
-    for threads in [1, 2] {
-        let round = || {
-            let start = Instant::now();
-            thread::scope(|scope| {
-                for first in 0..threads {
-                    let renderer = &renderer;
-                    scope.spawn(move || {
-                        (0..RELEASES).skip(first).step_by(threads).for_each(|number| render(renderer, number));
-                    });
+    let mut shortest = [(1, Duration::MAX), (2, Duration::MAX)];
+    for _ in 0..ROUNDS {
+        for (threads, time) in &mut shortest {
+            *time = round(&renderer, *threads).min(*time);
+        }
+    }
+    for (threads, time) in shortest {
+        println!("{threads} {:.4}", (time / RELEASES).as_secs_f64() * 1e3);
+    }
+}
+
+/// Renders all releases. Threads take them from one queue, as in a thread pool.
+fn round(renderer: &Renderer, threads: usize) -> Duration {
+    let (start, next) = (Instant::now(), AtomicU32::new(0));
+    thread::scope(|scope| {
+        for _ in 0..threads {
+            scope.spawn(|| {
+                while let number @ ..RELEASES = next.fetch_add(1, Ordering::Relaxed) {
+                    render(renderer, number);
                 }
             });
-            start.elapsed()
-        };
-        let shortest = (0..ROUNDS).map(|_| round()).min().unwrap_or_default();
-        println!("{threads} {:.4}", (shortest / RELEASES).as_secs_f64() * 1e3);
-    }
+        }
+    });
+    start.elapsed()
 }
 
 fn render(renderer: &Renderer, number: u32) {

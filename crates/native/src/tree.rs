@@ -10,7 +10,6 @@ use serde::ser::{self, Error as _, Impossible, Serializer};
 type Error = serde_json::Error;
 
 /// The nodes of a value, each followed by its descendants.
-#[derive(Default)]
 pub(crate) struct Tree {
     nodes: Vec<Node>,
     text: String,
@@ -69,12 +68,13 @@ impl Tree {
     ///
     /// If a map has a key that isn't text, or there are bytes.
     pub(crate) fn new(value: &impl Serialize) -> Result<Self, Error> {
-        Self::with_capacity(0, value)
+        Self::with_capacity(0, 0, value)
     }
 
-    /// Serializes a value with about this many bytes of text.
-    pub(crate) fn with_capacity(length: usize, value: &impl Serialize) -> Result<Self, Error> {
-        let mut tree = Self { text: String::with_capacity(length), ..Self::default() };
+    /// Serializes a value with about this many nodes and bytes of text.
+    pub(crate) fn with_capacity(nodes: usize, length: usize, value: &impl Serialize) -> Result<Self, Error> {
+        let mut tree =
+            Self { nodes: Vec::with_capacity(nodes), text: String::with_capacity(length), key: Span::default() };
         value.serialize(&mut tree)?;
         Ok(tree)
     }
@@ -95,6 +95,7 @@ impl Tree {
         Span { start, end: self.text.len() }
     }
 
+    #[inline]
     fn add_str(&mut self, text: &str) -> Span {
         let start = self.text.len();
         self.text.push_str(text);
@@ -113,6 +114,7 @@ impl<'t> Value<'t> {
         &self.tree.nodes[self.index]
     }
 
+    #[inline]
     pub(crate) fn kind(self) -> Kind<'t> {
         let text = |span: Span| &self.tree.text[span.start..span.end];
         match self.node().content {
@@ -127,19 +129,26 @@ impl<'t> Value<'t> {
 
     /// Returns the entries of a map with their keys, or those of a list with empty keys.
     pub(crate) fn children(self) -> impl Iterator<Item = (&'t str, Self)> {
-        let (tree, end) = (self.tree, self.node().end);
+        self.child_nodes().map(move |(key, child)| (&self.tree.text[key.start..key.end], child))
+    }
+
+    fn child_nodes(self) -> impl Iterator<Item = (Span, Self)> {
+        let (tree, nodes) = (self.tree, &self.tree.nodes[..self.node().end]);
         let mut next = self.index + 1;
         std::iter::from_fn(move || {
-            let node = tree.nodes[..end].get(next)?;
+            let node = nodes.get(next)?;
             let child = Self { tree, index: next };
             next = node.end;
-            Some((&tree.text[node.key.start..node.key.end], child))
+            Some((node.key, child))
         })
     }
 
     /// Returns the value of a key.
     pub(crate) fn get(self, key: &str) -> Option<Self> {
-        self.children().find(|(name, _)| *name == key).map(|(_, value)| value)
+        // Most keys have another length, so their text isn't read.
+        let is_key =
+            |Span { start, end }| end - start == key.len() && self.tree.text.as_bytes()[start..end] == *key.as_bytes();
+        self.child_nodes().find(|(span, _)| is_key(*span)).map(|(_, value)| value)
     }
 
     /// Whether it is a map or list that isn't empty.
@@ -328,6 +337,7 @@ impl ser::SerializeStruct for Children<'_> {
     type Ok = ();
     type Error = Error;
 
+    #[inline] // the length of the key is then a constant
     fn serialize_field<T: Serialize + ?Sized>(&mut self, key: &'static str, value: &T) -> Result<(), Error> {
         self.tree.key = self.tree.add_str(key);
         value.serialize(&mut *self.tree)
@@ -374,7 +384,7 @@ macro_rules! lists {
 
             fn end(self) -> Result<(), Error> {
                 self.finish();
-        Ok(())
+                Ok(())
             }
         }
     )*};

@@ -64,7 +64,9 @@ fn new_line(out: &mut String, indent: usize) {
     const LINE: &str = "\n                                        ";
     let copied = indent.min(LINE.len() - 1);
     out.push_str(&LINE[..=copied]);
-    out.extend(std::iter::repeat_n(' ', indent - copied));
+    for _ in copied..indent {
+        out.push(' ');
+    }
 }
 
 fn write_pair(out: &mut String, key: &str, value: Value<'_>, indent: usize) {
@@ -158,7 +160,9 @@ fn write_string(out: &mut String, text: &str) {
 
 fn write_quoted(out: &mut String, text: &str) {
     out.push('"');
-    for c in text.chars() {
+    let plain = text.bytes().take_while(|byte| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\')).count();
+    out.push_str(&text[..plain]);
+    for c in text[plain..].chars() {
         match c {
             '"' => out.push_str("\\\""),
             '\\' => out.push_str("\\\\"),
@@ -174,12 +178,22 @@ fn write_quoted(out: &mut String, text: &str) {
     out.push('"');
 }
 
+/// The bytes that text without quotes may have. A table, because each key and value is looked up in it.
+static IS_SAFE: [bool; 256] = {
+    let (mut table, mut byte) = ([false; 256], 0_u8);
+    while byte.is_ascii() {
+        table[byte as usize] = byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'/' | b'-');
+        byte += 1;
+    }
+    table
+};
+
 /// Whether text needs no quotes.
 fn is_plain(text: &str) -> bool {
     const WORDS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
     let is_word = || text.len() <= "false".len() && WORDS.iter().any(|word| word.eq_ignore_ascii_case(text));
-    let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'/' | b'-');
-    text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.bytes().all(is_safe) && !is_word()
+    let is_safe = |all, byte| all & IS_SAFE[usize::from(byte)];
+    text.as_bytes().first().is_some_and(u8::is_ascii_alphabetic) && text.bytes().fold(true, is_safe) && !is_word()
 }
 
 #[cfg(test)]

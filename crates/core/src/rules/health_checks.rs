@@ -53,12 +53,14 @@ pub(super) fn service(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (service, group) in super::services::services(topology) {
         let is_http = service.app_protocol.as_ref().is_some_and(|name| ["http", "https"].contains(&name.as_str()));
         // Annotations of another cloud show that it isn't Azure.
-        let may_be_azure = service
-            .annotations
-            .keys()
-            .all(|key| key.starts_with("service.beta.kubernetes.io/azure") || !key.contains("load-balancer"));
+        let may_be_azure = || {
+            service
+                .annotations
+                .keys()
+                .all(|key| key.starts_with("service.beta.kubernetes.io/azure") || !key.contains("load-balancer"))
+        };
         let is_checked = service.annotations.contains_key(ANNOTATION);
-        if service.spec.kind == ServiceType::LoadBalancer && is_http && may_be_azure && !is_checked {
+        if service.spec.kind == ServiceType::LoadBalancer && is_http && may_be_azure() && !is_checked {
             let message =
                 "on Azure, the load balancer asks for /, which rqlited redirects, so no pod counts as healthy";
             let finding = Diagnostic::warning(Code::ProbeFails, format!("{group}/appProtocol"), message);

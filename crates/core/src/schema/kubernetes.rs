@@ -52,7 +52,9 @@ pub(super) fn forms() -> &'static Value {
 /// assert_eq!(findings[0].hint.as_deref(), Some(r#"did you mean "args"?"#));
 /// ```
 pub fn lint(values: &Value) -> Vec<Diagnostic> {
-    PARTS.iter().flat_map(|(path, form)| lint_part(values, path, form)).collect()
+    // Most values have none of these parts, and following a pointer allocates.
+    let may_exist = |path: &str| path.split('/').nth(1).is_some_and(|key| values.get(key).is_some());
+    PARTS.iter().filter(|(path, _)| may_exist(path)).flat_map(|(path, form)| lint_part(values, path, form)).collect()
 }
 
 /// Warns about the same fields in a finished Kubernetes object. Paths lead to fields of the object.

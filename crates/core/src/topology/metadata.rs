@@ -1,7 +1,6 @@
 //! Labels and annotations of the release's objects.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
@@ -153,10 +152,8 @@ pub(super) fn checksum<'a>(texts: impl IntoIterator<Item = &'a str>) -> String {
         hash.update(text.as_bytes());
         hash.update([0]);
     }
-    hash.finalize().iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
+    let digits = hash.finalize().into_iter().flat_map(|byte| [byte >> 4, byte & 15]);
+    digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()
 }
 
 /// Returns `base` with the entries of `overrides`, which win where both have the same key.
@@ -166,7 +163,7 @@ pub(super) fn merge<V: ToString>(base: &TextMap, overrides: &BTreeMap<QualifiedN
 
 /// Converts labels or annotations from values to plain text.
 pub(super) fn to_text<V: ToString>(map: &BTreeMap<QualifiedName, V>) -> TextMap {
-    map.iter().map(|(key, value)| (key.to_string(), value.to_string())).collect()
+    map.iter().map(|(key, value)| (key.as_str().to_owned(), value.to_string())).collect()
 }
 
 fn extended(base: &TextMap, mut overrides: TextMap) -> TextMap {

@@ -74,27 +74,28 @@ pub(super) struct SetNames<'a> {
 impl Names {
     pub(super) fn resolve(values: &Values, release: &Release) -> Self {
         let fullname = values.fullname_override.as_ref().unwrap_or(&release.name).to_string();
-        let or_derived = |name: Option<String>, suffix: &str| name.unwrap_or_else(|| format!("{fullname}-{suffix}"));
+        let derived = |suffix: &str| [&fullname, "-", suffix].concat();
+        let or_derived = |name: Option<String>, suffix: &str| name.unwrap_or_else(|| derived(suffix));
         let services = &values.services;
         let account = &values.service_account;
         Self {
             client: or_derived(services.client.name.as_ref().map(ToString::to_string), "client"),
             headless: or_derived(services.headless.name.as_ref().map(ToString::to_string), "headless"),
-            readers: format!("{fullname}-readers"),
+            readers: derived("readers"),
             readers_client: or_derived(values.readers.service.name.as_ref().map(ToString::to_string), "readers"),
-            readers_headless: format!("{fullname}-readers-headless"),
-            scripts: format!("{fullname}-scripts"),
+            readers_headless: derived("readers-headless"),
+            scripts: derived("scripts"),
             service_account: match &account.name {
                 Some(name) => name.to_string(),
                 None if account.create => fullname.clone(),
                 None => "default".to_owned(),
             },
-            prune: format!("{fullname}-prune"),
-            backup: format!("{fullname}-backup"),
-            metrics: format!("{fullname}-metrics"),
+            prune: derived("prune"),
+            backup: derived("backup"),
+            metrics: derived("metrics"),
             exporter: "metrics".to_owned(),
-            dashboard: format!("{fullname}-dashboard"),
-            cdc: format!("{fullname}-cdc"),
+            dashboard: derived("dashboard"),
+            cdc: derived("cdc"),
             volume: "data".to_owned(),
             container: "rqlite".to_owned(),
             service_domain: format!("{}.svc.{}", release.namespace, values.cluster_domain),

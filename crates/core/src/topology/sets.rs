@@ -127,7 +127,7 @@ impl PodSet {
     /// For `/tolerations` that is `/readers/tolerations` if the reader pool overrides it, and else `/tolerations`.
     pub fn setting(&self, pointer: &str) -> String {
         let is_overridden = self.overrides.iter().any(|setting| is_within(pointer, setting));
-        format!("{}{pointer}", if is_overridden { "/readers" } else { "" })
+        [if is_overridden { "/readers" } else { "" }, pointer].concat()
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use regex_lite::Regex;
 
-use super::names::{is_dns_label, is_dns_name, is_label_value, is_qualified_name, is_service_name};
+use super::names::{is_dns_label, is_dns_name, is_label_value, is_qualified_name, is_quantity, is_service_name};
 use super::text::{Form, Text};
 
 // Parts of patterns. They are macros because `concat!` accepts no constants.
@@ -110,7 +110,7 @@ forms! {
         max 63, example "storage", check is_label_value;
     /// A Kubernetes quantity of bytes or cores.
     Quantity(QuantityForm) "a quantity": r"^(0|[1-9][0-9]*)(\.[0-9]+)?([KMGTPE]i|[mkMGTPE]|[eE][0-9]{1,2})?$";
-        max 32, example "10Gi", number true;
+        max 32, example "10Gi", number true, check is_quantity;
     /// A number or percentage of pods.
     Share(ShareForm) "a number of pods or a percentage of them": r"^([0-9]{1,16}|(100|[1-9]?[0-9])%)$";
         max 16, example "25%", integer true;
@@ -280,6 +280,17 @@ mod tests {
                 assert_same::<DnsLabelForm>(&text);
                 assert_same::<DnsNameForm>(&text);
                 assert_same::<LabelValueForm>(&text);
+            }
+        }
+    }
+
+    #[test]
+    fn quantities_are_those_of_their_pattern() {
+        let mut texts = vec![String::new()];
+        for _ in 0..5 {
+            texts = texts.iter().flat_map(|text| "01.eEikKmé".chars().map(move |c| format!("{text}{c}"))).collect();
+            for text in &texts {
+                assert_eq!(QuantityForm::matches(text), QuantityForm::regexes()[0].is_match(text), "{text:?}");
             }
         }
     }

@@ -30,9 +30,13 @@ impl Quantity {
             }
             exponent => 1_000_u128.saturating_mul(10_u128.saturating_pow(exponent[1..].parse().unwrap_or(0))),
         };
+        let whole = whole.parse::<u128>().unwrap_or(u128::MAX).saturating_mul(scale);
+        if fraction.is_empty() {
+            return whole;
+        }
         let digits = u32::try_from(fraction.len()).unwrap_or(0);
         let fraction = fraction.parse::<u128>().unwrap_or(0).saturating_mul(scale) / 10_u128.saturating_pow(digits);
-        whole.parse::<u128>().unwrap_or(u128::MAX).saturating_mul(scale).saturating_add(fraction)
+        whole.saturating_add(fraction)
     }
 }
 

@@ -32,6 +32,8 @@ static FILES: LazyLock<Vec<(&'static str, String)>> = LazyLock::new(|| {
 const FILE_INDENT: usize = 4;
 /// The scripts, which are in every release, take a little less than this.
 const SCRIPTS_LENGTH: usize = 1 << 15;
+/// The context of most releases has fewer values than this.
+const NODES: usize = 640;
 
 struct Template {
     /// Its path without `.tera`, as in [`Document::template`].
@@ -55,7 +57,7 @@ enum Step {
 
 /// Renders the templates whose condition is true, in the order in which Helm installs kinds.
 pub(super) fn render(context: &Context<'_>) -> Vec<Document> {
-    let tree = Tree::with_capacity(SCRIPTS_LENGTH, context)
+    let tree = Tree::with_capacity(NODES, SCRIPTS_LENGTH, context)
         .expect("the context has only text, numbers, booleans, lists and maps");
     let mut run = Run {
         context: tree.root(),
