@@ -51,15 +51,16 @@ function watchMainThread() {
     for (const call of ["edit", "preview"]) {
       exports[call] = (...request) => {
         const begun = performance.now();
-        instance.exports[call](...request);
+        const answer = instance.exports[call](...request);
         globalThis.spent?.push(performance.now() - begun);
+        return answer;
       };
     }
     return { module, instance: { exports } };
   };
 }
 
-/** Does the same in the engine's worker, which answers for long texts. */
+/** Does the same in the engine's worker, which answers after a slow answer. */
 function watchWorker() {
   const reply = self.postMessage.bind(self);
   let [begun, call] = [0, ""];
@@ -104,6 +105,7 @@ async function measure(name, page, key) {
   for (const which of ["first", "later"]) {
     await type(page, key, KEYSTROKES);
     const { keystrokes, spent } = await page.evaluate(takeTimes);
+    if (spent.length === 0) console.log("(only the worker has answered)");
     const engine = [...spent, ...(await worker.evaluate(() => self.spent.splice(0)))];
     console.log(`| ${name}, ${which} | ${figures(keystrokes, FRAME)} | ${figures(engine, ENGINE)} |`);
   }

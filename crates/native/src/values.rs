@@ -26,6 +26,7 @@ mod mask;
 mod merge;
 mod merged;
 mod node;
+mod open_file;
 mod scalar;
 pub(crate) mod secrets;
 mod set;
@@ -43,6 +44,8 @@ pub(crate) use edit::{Outline, clear, keep, remove_value, set_value};
 pub use edit::{Refusal, edit, edit_then, move_then};
 pub use layer::Layer;
 pub use merged::Merged;
+#[doc(hidden)] // for the web page's engine
+pub use open_file::OpenFile;
 pub use set_file::set_file_paths;
 
 use cursor::Cursor;
@@ -71,7 +74,7 @@ pub fn merge<'a>(layers: &[Layer<'a>]) -> Merged<'a> {
     let (sources, layers): (Vec<_>, Vec<_>) = layers.into_iter().map(with_source).unzip();
     merge_sources(sources, |merger, sources| {
         for (index, (source, layer)) in sources.iter().zip(layers).enumerate() {
-            if let Err(error) = merge_layer(merger, saturating_u32(index), source.text, layer) {
+            if let Err(error) = merge_layer(merger, saturating_u32(index), &source.text, layer) {
                 merger.findings.add_error(error);
             }
         }
@@ -88,7 +91,7 @@ pub fn merge<'a>(layers: &[Layer<'a>]) -> Merged<'a> {
 /// ```
 pub fn file<'a>(name: &str, text: &'a [u8]) -> Merged<'a> {
     let source = Source::new(name.to_owned(), decode::decode(text).unwrap_or_default());
-    merge_sources(vec![source], |merger, sources| merge_file(merger, 0, sources[0].text, name, text))
+    merge_sources(vec![source], |merger, sources| merge_file(merger, 0, &sources[0].text, name, text))
 }
 
 /// Reads one YAML document, such as a rendered object. A second document is a finding and is not merged.

@@ -21,8 +21,10 @@ mod manifests;
 mod preview;
 mod request;
 
+use std::cell::RefCell;
 use std::sync::LazyLock;
 
+use rqchart::values::OpenFile;
 use rqchart::{Chart, Renderer};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -34,6 +36,11 @@ pub use contract::{Call, contract};
 /// Keeps parsed templates: parsing takes longer than rendering.
 static RENDERER: LazyLock<Renderer> =
     LazyLock::new(|| Renderer::new(Chart::bare()).expect("the built-in chart has no syntax errors"));
+
+thread_local! {
+    /// The text of the last keystroke. It makes the next answer faster, but never different.
+    static OPEN_FILE: RefCell<OpenFile> = RefCell::new(OpenFile::new(preview::FILE));
+}
 
 /// Returns data that never changes: version, schema, defaults, examples, causes of findings.
 ///
@@ -59,7 +66,11 @@ pub fn about() -> String {
 /// ```
 pub fn preview(request: &str) -> String {
     let mut texts = Vec::new();
-    let answer = answer(request, |request| Ok(preview::preview(&request)?.without_texts(&mut texts)));
+    let answer = OPEN_FILE.with_borrow_mut(|file| {
+        answer(request, |request::Input { release, text }| {
+            Ok(preview::Preview::of(&release, file.read(&text))?.without_texts(&mut texts))
+        })
+    });
     append_texts(answer, &texts)
 }
 
@@ -71,7 +82,9 @@ pub fn commands(request: &str) -> String {
 /// Changes one setting in a text and keeps everything else. With a release it also returns the [`preview`] of the new text.
 pub fn edit(request: &str) -> String {
     let mut texts = Vec::new();
-    let answer = answer(request, |request| Ok(changes::edit(&request)?.without_texts(&mut texts)));
+    let answer = OPEN_FILE.with_borrow_mut(|file| {
+        answer(request, |request| Ok(changes::edit(file, &request)?.without_texts(&mut texts)))
+    });
     append_texts(answer, &texts)
 }
 
@@ -287,6 +300,7 @@ fn unreadable(error: serde_json::Error) -> String {
 }
 
 fn append_texts(mut answer: String, texts: &[String]) -> String {
+    answer.reserve_exact(texts.iter().map(|text| text.len() + 1).sum());
     for text in texts {
         answer.push('\0');
         answer.push_str(text);

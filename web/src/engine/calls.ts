@@ -15,7 +15,7 @@ export interface CallRequest {
 /** A reply from a worker. The first one is `ready`, or `crash` where the wasm file can't be loaded. */
 export type CallReply =
   | { ready: true }
-  | { id: number; answer: string | Uint8Array }
+  | { id: number; answer: string | Uint8Array; milliseconds: number }
   | { id: number; error: string }
   | { id: number | null; crash: string };
 

@@ -19,7 +19,8 @@ export async function serve(loading: Promise<unknown>, functions: object): Promi
       return;
     }
     try {
-      reply({ id, answer: await run(request) });
+      const start = performance.now();
+      reply({ id, answer: await run(request), milliseconds: performance.now() - start });
     } catch (error) {
       // The engine throws an `Error` for invalid requests. Anything else is a panic, after which wasm must not be used.
       if (error instanceof Error && !(error instanceof WebAssembly.RuntimeError)) reply({ id, error: error.message });

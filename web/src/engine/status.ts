@@ -8,5 +8,5 @@ export const engineState = signal<EngineState>("loading");
 export const hasNoEngine = computed(() => engineState.value === "unsupported" || engineState.value === "failed");
 /** The message of the last crash, until the user closes it. */
 export const crash = signal<string | null>(null);
-/** How long the last preview took, in milliseconds. */
+/** How long the engine worked on the last preview, in milliseconds, without the way to a worker and back. */
 export const answerTime = signal(0);

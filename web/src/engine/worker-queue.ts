@@ -117,7 +117,7 @@ export class WorkerQueue {
       pending.reject(new Superseded());
       return;
     }
-    if (pending.call === "preview" || pending.call === "edit") answerTime.value = performance.now() - pending.sentAt;
+    if ("answer" in reply && (pending.call === "preview" || pending.call === "edit")) answerTime.value = reply.milliseconds;
     if ("error" in reply) pending.reject(reply.error === NO_SUCH_CALL ? new Unavailable() : new Error(reply.error));
     else if (typeof reply.answer !== "string") pending.resolve(reply.answer);
     else {

@@ -13,7 +13,7 @@ const BLOCK_SIZE = 16;
 export function FileText({ file, isPart }: { file: Manifest; isPart: boolean }) {
   const key = fileKey(file);
   const highlighted = useComputed(() => highlightedLines.value.get(key) ?? NO_LINES).value;
-  const touched = useComputed(() => touchedLines.value.get(key) ?? NO_LINES).value;
+  const touched = useComputed(() => touchedLines.value.get(key)?.value ?? NO_LINES).value;
   const selected = useComputed(() => (selectedLine.value?.file === key ? selectedLine.value.line : -1)).value;
   const lines = file.text.replace(/\n$/, "").split("\n");
   const classes = lines.map((_, index) => {

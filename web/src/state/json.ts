@@ -94,6 +94,8 @@ function applyBelow(parent: Json | undefined, [key, ...rest]: readonly string[],
   return Object.fromEntries(value === undefined ? entries.filter(([name]) => name !== key) : [...entries, [key, value]]);
 }
 
+const MISSING = Symbol();
+
 /** Returns the new value, but reuses equal parts of the old one, so that signals that depend on these parts don't change. */
 export function reuse<T>(old: T, fresh: T): T {
   if (Object.is(old, fresh) || typeof old !== "object" || typeof fresh !== "object") return fresh;
@@ -103,9 +105,10 @@ export function reuse<T>(old: T, fresh: T): T {
   const names = Object.keys(after);
   let isSame = names.length === Object.keys(before).length;
   for (const name of names) {
-    const part = reuse(before[name], after[name]);
-    if (!Object.is(part, before[name]) || !Object.hasOwn(before, name)) isSame = false;
-    after[name] = part;
+    const known = Object.hasOwn(before, name) ? before[name] : MISSING;
+    if (known === after[name]) continue;
+    after[name] = reuse(known, after[name]);
+    isSame &&= known === after[name];
   }
   return isSame ? old : fresh;
 }

@@ -52,11 +52,11 @@ export const fileKey = (file: { template: string; kind: string; name: string }):
 
 /** The files before the last change. */
 const previousFiles = signal<readonly File[]>([]);
-/** The lines that the last change touched, by file key. */
-export const touchedLines = computed<ReadonlyMap<string, ReadonlySet<number>>>(() => {
+/** The lines that the last change touched, by file key. Only files that are shown are compared. */
+export const touchedLines = computed(() => {
   const before = new Map(previousFiles.value.map((file) => [fileKey(file), file.text]));
   const changed = before.size === 0 ? [] : files.value.filter((file) => !previousFiles.value.includes(file));
-  return new Map(changed.map((file) => [fileKey(file), changedLines(before.get(fileKey(file)), file.text)]));
+  return new Map(changed.map((file) => [fileKey(file), computed(() => changedLines(before.get(fileKey(file)), file.text))]));
 });
 
 /** Returns the lines that are new, by comparing what lies between the equal beginning and the equal end of both texts. */

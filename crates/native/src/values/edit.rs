@@ -140,7 +140,7 @@ pub(crate) fn remove_value(values: &mut Value, path: &str) {
 }
 
 /// Splits a text into its byte order mark, which may be missing, and the rest.
-fn split_mark(text: &str) -> (&str, &str) {
+pub(super) fn split_mark(text: &str) -> (&str, &str) {
     text.split_at(if text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 })
 }
 

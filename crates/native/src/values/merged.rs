@@ -30,6 +30,12 @@ impl Merged<'_> {
         self.values
     }
 
+    /// Copies the texts that it borrows.
+    pub(super) fn into_owned(self) -> Merged<'static> {
+        let Self { values, diagnostics, root, sources } = self;
+        Merged { values, diagnostics, root, sources: sources.into_iter().map(Source::into_owned).collect() }
+    }
+
     /// Returns the findings about the text, in the order of the layers.
     pub fn diagnostics(&self) -> &[Diagnostic] {
         &self.diagnostics

@@ -98,6 +98,10 @@ impl Mapping {
         self.entries.into_iter()
     }
 
+    pub(super) fn entries(&self) -> &[(String, Entry)] {
+        &self.entries
+    }
+
     /// Returns the keys and their values, in order.
     pub(super) fn nodes(&self) -> impl Iterator<Item = (&String, &Node)> {
         self.entries.iter().map(|(key, entry)| (key, &entry.node))
@@ -204,4 +208,13 @@ pub(super) fn find<'n>(root: &'n Node, pointer: &str) -> Found<'n> {
         }
     }
     found
+}
+
+/// Returns the value at a JSON pointer.
+pub(super) fn find_mut<'n>(root: &'n mut Node, pointer: &str) -> Option<&'n mut Node> {
+    pointer_keys(pointer).try_fold(root, |node, key| match &mut node.kind {
+        NodeKind::Mapping(mapping) => Some(&mut mapping.get_mut(&key)?.node),
+        NodeKind::List(items) => items.get_mut(key.parse::<usize>().ok()?),
+        NodeKind::Scalar(_) | NodeKind::Gap => None,
+    })
 }

@@ -3,6 +3,8 @@
 //! Every key and value keeps a [`SourceSpan`], which is small. A [`Location`] also has the text of its line, so it is made
 //! only for findings.
 
+use std::borrow::Cow;
+use std::ops::Range;
 use std::sync::OnceLock;
 
 use rqchart_core::diagnostic::Location;
@@ -38,21 +40,40 @@ pub(super) struct Source<'a> {
     /// The file's name as the user wrote it, or a flag such as `--set #2`.
     pub name: String,
     /// The whole text, without a byte order mark.
-    pub text: &'a str,
+    pub text: Cow<'a, str>,
     lines: OnceLock<LineIndex>,
 }
 
 impl<'a> Source<'a> {
     pub(super) fn new(name: String, text: &'a str) -> Self {
-        Self { name, text, lines: OnceLock::new() }
+        Self { name, text: text.into(), lines: OnceLock::new() }
+    }
+
+    pub(super) fn into_owned(self) -> Source<'static> {
+        Source { name: self.name, text: self.text.into_owned().into(), lines: self.lines }
+    }
+
+    fn lines(&self) -> &LineIndex {
+        self.lines.get_or_init(|| LineIndex::new(&self.text))
+    }
+
+    /// Returns the number of the line that a byte is in, from 1.
+    pub(super) fn line_number(&self, offset: usize) -> usize {
+        self.lines().starts.partition_point(|start| *start <= offset)
+    }
+
+    /// Returns the bytes of a line without its line break. Empty if there is no such line.
+    pub(super) fn line_range(&self, number: usize) -> Range<usize> {
+        let start_of = |index: usize| self.lines().starts.get(index).copied().unwrap_or(self.text.len());
+        let start = start_of(number.saturating_sub(1));
+        start..start + self.text[start..start_of(number)].trim_end_matches(['\r', '\n']).len()
     }
 
     /// Returns the location of a span of this source.
     pub(super) fn location(&self, span: SourceSpan) -> Location {
-        let lines = self.lines.get_or_init(|| LineIndex::new(self.text));
-        let line = lines.line(self.text, span.line as usize);
+        let line = &self.text[self.line_range(span.line as usize)];
         // Many findings may be about one long line: in ASCII text its characters needn't be counted each time.
-        excerpt(&self.name, line, lines.is_ascii || line.is_ascii(), span)
+        excerpt(&self.name, line, self.lines().is_ascii || line.is_ascii(), span)
     }
 }
 
@@ -73,20 +94,10 @@ impl LineIndex {
     /// Finds the lines of a text as YAML does: they end in LF, CR LF or CR.
     fn new(text: &str) -> Self {
         let bytes = text.as_bytes();
-        let ends = bytes.iter().enumerate().filter(|&(offset, byte)| match byte {
-            b'\n' => true,
-            b'\r' => bytes.get(offset + 1) != Some(&b'\n'),
-            _ => false,
-        });
-        let starts = std::iter::once(0).chain(ends.map(|(offset, _)| offset + 1)).collect();
+        let ends = memchr::memchr2_iter(b'\n', b'\r', bytes)
+            .filter(|&end| bytes[end] == b'\n' || bytes.get(end + 1) != Some(&b'\n'));
+        let starts = std::iter::once(0).chain(ends.map(|end| end + 1)).collect();
         Self { starts, is_ascii: text.is_ascii() }
-    }
-
-    /// Returns a line without its line break, or an empty text if there is no such line.
-    fn line<'t>(&self, text: &'t str, number: usize) -> &'t str {
-        let Some(&start) = self.starts.get(number.saturating_sub(1)) else { return "" };
-        let end = self.starts.get(number).copied().unwrap_or(text.len());
-        text.get(start..end).unwrap_or_default().trim_end_matches(['\r', '\n'])
     }
 }
 

@@ -1,16 +1,18 @@
 //! Data that never changes while the page is open.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use rqchart::chart::examples;
+use rqchart::values::{self, Merged};
 use rqchart_core::diagnostic::Code;
 use rqchart_core::schema::{self, GROUPS, Reference};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::preview::{Preview, preview};
-use super::request::{Input, chart};
+use super::preview::{FILE, Preview};
+use super::request::chart;
 
 /// The data that the page has before the engine runs.
 #[derive(Serialize, JsonSchema)]
@@ -35,7 +37,7 @@ pub(super) struct About {
     /// The causes of findings, by code.
     because: BTreeMap<&'static str, &'static str>,
     /// The preview of the first release that the page shows.
-    preview: Preview,
+    preview: Preview<'static>,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -54,11 +56,11 @@ struct Example {
 }
 
 pub(super) fn about() -> About {
+    static NO_VALUES: LazyLock<Merged<'_>> = LazyLock::new(|| values::file(FILE, b""));
     let example = |(name, text): (&'static str, &'static str)| {
         let about = text.lines().next().unwrap_or_default().trim_start_matches("# ");
         Example { name, about, text }
     };
-    let first = Input { release: rqchart::Target::default().into(), text: String::new() };
     About {
         version: env!("CARGO_PKG_VERSION"),
         chart: &chart().name,
@@ -69,6 +71,7 @@ pub(super) fn about() -> About {
         groups: GROUPS.iter().map(|(id, title)| Group { id, title }).collect(),
         examples: examples().map(example).collect(),
         because: Code::ALL.iter().map(|code| (code.name(), code.cause())).collect(),
-        preview: preview(&first).expect("the built-in chart renders its defaults"),
+        preview: Preview::of(&rqchart::Target::default().into(), &NO_VALUES)
+            .expect("the built-in chart renders its defaults"),
     }
 }

@@ -10,18 +10,18 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::RENDERER;
-use super::request::{Input, Release};
+use super::request::Release;
 
 /// Name of the text in findings.
 pub(super) const FILE: &str = "values.yaml";
 
 /// The result for a release and a text of values.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct Preview {
+pub(super) struct Preview<'a> {
     /// All findings, in the order of the text. Findings without a position come last.
     findings: Vec<Finding>,
     /// The values as JSON. Null if the text can't be parsed.
-    values: Value,
+    values: &'a Value,
     /// The manifests, in the order in which they are applied. Empty if there are errors.
     files: Vec<File>,
     /// The cluster to draw. Null if the values are invalid.
@@ -77,11 +77,7 @@ pub(super) struct File {
 
 /// Renders a text of values.
 pub(super) fn render(release: &Release, text: &str) -> Result<Rendering, String> {
-    render_merged(release, &read(text))
-}
-
-fn read(text: &str) -> Merged<'_> {
-    values::file(FILE, text.as_bytes())
+    render_merged(release, &values::file(FILE, text.as_bytes()))
 }
 
 fn render_merged(release: &Release, values: &Merged<'_>) -> Result<Rendering, String> {
@@ -89,17 +85,13 @@ fn render_merged(release: &Release, values: &Merged<'_>) -> Result<Rendering, St
     input.render().map_err(|error| error.to_string())
 }
 
-pub(super) fn preview(input: &Input) -> Result<Preview, String> {
-    Preview::of(&input.release, &read(&input.text))
-}
-
-impl Preview {
+impl<'a> Preview<'a> {
     /// Renders a text that was parsed before.
-    pub(super) fn of(release: &Release, merged: &Merged<'_>) -> Result<Self, String> {
+    pub(super) fn of(release: &Release, merged: &'a Merged<'_>) -> Result<Self, String> {
         let rendering = render_merged(release, merged)?;
         Ok(Self {
             findings: rendering.diagnostics.into_iter().map(Finding::from).collect(),
-            values: if input::is_readable(merged) { merged.values().clone() } else { Value::Null },
+            values: if input::is_readable(merged) { merged.values() } else { &Value::Null },
             topology: rendering.topology.as_deref().map(Picture::of),
             summary: rendering.topology.as_deref().map(Summary::of),
             files: rendering.documents.into_iter().map(File::from).collect(),
