@@ -54,6 +54,11 @@ fn round_trip(manifest: &Manifest) -> Result<Value, String> {
     }
 }
 
+/// Returns what an object's Kubernetes type refuses or doesn't know.
+pub(crate) fn mismatches(manifest: &Manifest) -> Vec<String> {
+    round_trip(manifest).map_or_else(|error| vec![error], |copy| lost(&manifest.object, &copy, ""))
+}
+
 /// Returns the paths at which a copy lacks something or differs.
 fn lost(value: &Value, copy: &Value, at: &str) -> Vec<String> {
     match (value, copy) {
@@ -76,8 +81,7 @@ fn objects_have_no_unknown_fields() {
     for case in golden::cases() {
         for manifest in rqchart::objects::parse(&case.render().documents).unwrap() {
             let name = format!("{}: {}", case.name, manifest.kind);
-            let copy = round_trip(&manifest).unwrap_or_else(|error| panic!("{name}: {error}"));
-            assert_eq!(lost(&manifest.object, &copy, ""), Vec::<String>::new(), "{name} {}", manifest.name);
+            assert_eq!(mismatches(&manifest), Vec::<String>::new(), "{name} {}", manifest.name);
             kinds.insert((manifest.text("/apiVersion").unwrap().to_owned(), manifest.kind));
         }
     }

@@ -23,7 +23,7 @@ pub(crate) struct Case {
     pub(crate) values: Value,
     pub(crate) release: Release,
     /// The folder of the accepted file.
-    folder: PathBuf,
+    pub(crate) folder: PathBuf,
 }
 
 impl Case {
@@ -55,7 +55,7 @@ impl Case {
     }
 
     /// Makes a case of an example of the chart. Its accepted file is in `examples/`.
-    fn example(name: &str, text: &str) -> Self {
+    pub(crate) fn example(name: &str, text: &str) -> Self {
         Self {
             name: name.to_owned(),
             values: serde_yaml::from_str(text).unwrap(),

@@ -7,6 +7,7 @@ mod chart_files;
 mod conformance;
 mod effects;
 mod gateway_api;
+mod generated;
 mod golden;
 mod hostile;
 mod monitoring;

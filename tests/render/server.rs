@@ -1,4 +1,4 @@
-//! Applies all golden cases to a real API server with `--dry-run=server`. It must accept them, and `rqchart plan` must find no difference
+//! Applies golden and generated cases to a real API server with `--dry-run=server`. It must accept them, and `rqchart plan` must find no difference
 //! between a manifest and the server's result.
 //!
 //! Needs `RQCHART_CLUSTER_TESTS=1`, `KUBECONFIG` and kubectl. An API server with etcd is enough. Manifests are rendered for the server's
@@ -21,7 +21,7 @@ use serde_json::{Value, json};
 
 use crate::golden::{self, Case};
 use crate::plan::CONSEQUENCES;
-use crate::render;
+use crate::{generated, render};
 
 /// Errors that depend on the cluster's network and not on the manifests.
 const NETWORK: &[&str] = &["is not in the valid range", "not configured on this cluster"];
@@ -126,8 +126,25 @@ fn an_api_server_accepts_all_golden_cases() {
     if let Some(reason) = kubernetes::missing_cluster() {
         return skip(&reason);
     }
-    let (server, mut skipped) = (Server::ask(), BTreeSet::new());
     let cases = golden::cases().into_iter().filter(|case| !case.render().documents.is_empty());
+    assert_accepted(&Server::ask(), cases);
+}
+
+#[test]
+fn an_api_server_accepts_generated_values() {
+    if let Some(reason) = kubernetes::missing_cluster() {
+        return skip(&reason);
+    }
+    let server = Server::ask();
+    let values = generated::values(&server.release(&Case::example("", "{}"))).into_iter().enumerate();
+    assert_accepted(
+        &server,
+        values.map(|(number, values)| Case { values, ..Case::example(&format!("generated {number}"), "{}") }),
+    );
+}
+
+fn assert_accepted(server: &Server, cases: impl Iterator<Item = Case>) {
+    let mut skipped = BTreeSet::new();
     let results: Vec<_> = cases.map(|case| server.apply(&case, &mut skipped)).collect();
     let KubeVersion { major, minor } = server.version;
     let _ = writeln!(std::io::stderr(), "Kubernetes {major}.{minor}: applied {} cases", results.len());

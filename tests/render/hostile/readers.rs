@@ -6,9 +6,9 @@ use std::process::{Command, Stdio};
 use saphyr::{LoadableYamlNode as _, Scalar, Yaml};
 use serde_json::Value;
 
-pub(super) type Read = fn(&str) -> Result<Value, String>;
+pub(crate) type Read = fn(&str) -> Result<Value, String>;
 
-pub(super) const READERS: &[(&str, Read)] = &[("serde_yaml", by_serde_yaml), ("saphyr", by_saphyr)];
+pub(crate) const READERS: &[(&str, Read)] = &[("serde_yaml", by_serde_yaml), ("saphyr", by_saphyr)];
 
 fn by_serde_yaml(text: &str) -> Result<Value, String> {
     let yaml: serde_yaml::Value = serde_yaml::from_str(text).map_err(|error| error.to_string())?;
@@ -44,7 +44,7 @@ fn to_json(yaml: &Yaml<'_>) -> Result<Value, String> {
 /// Reads documents with `PyYAML`, all in one process. Returns `None` if it is not installed.
 ///
 /// It uses libyaml for parsing if it can, which is much faster. The meaning of plain scalars is the same.
-pub(super) fn pyyaml(documents: &Vec<&String>) -> Option<Vec<Value>> {
+pub(crate) fn pyyaml(documents: &Vec<&String>) -> Option<Vec<Value>> {
     const SCRIPT: &str = "
 import json, sys, yaml
 loader = getattr(yaml, 'CSafeLoader', yaml.SafeLoader)

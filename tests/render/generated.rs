@@ -1,0 +1,73 @@
+//! Renders values that are generated from the schema. `RQCHART_GENERATED=1000` makes that many.
+
+#[expect(dead_code, unused_imports, reason = "only valid values are needed here")]
+#[path = "../../crates/core/tests/from_schema/mod.rs"]
+mod from_schema;
+
+use proptest::strategy::{Strategy as _, ValueTree as _};
+use proptest::test_runner::TestRunner;
+use rqchart::objects;
+use rqchart_core::diagnostic::{Code, pointer_keys};
+use rqchart_core::release::Release;
+use rqchart_core::schema;
+use rqchart_tests::skip::skip;
+use serde_json::Value;
+
+use crate::hostile::readers::{READERS, pyyaml};
+use crate::{conformance, release, render};
+
+/// Returns random values that render.
+pub(crate) fn values(release: &Release) -> Vec<Value> {
+    let count = std::env::var("RQCHART_GENERATED").map_or(60, |count| count.parse().unwrap());
+    let (strategy, mut runner) = (from_schema::valid(schema::document()), TestRunner::default());
+    let candidates = (0..count * 2).map(|_| strategy.new_tree(&mut runner).unwrap().current());
+    let values: Vec<_> = candidates.filter_map(|values| without_mistakes(values, release)).take(count).collect();
+    assert_eq!(values.len(), count, "most values can be corrected");
+    values
+}
+
+/// Removes the settings that have errors, as a user might: random values nearly always contradict each other.
+fn without_mistakes(mut values: Value, release: &Release) -> Option<Value> {
+    // They can have any content, which only an API server can judge.
+    values.as_object_mut()?.retain(|key, _| key != "patches" && key != "extraObjects");
+    // An object for each of 999 pods adds nothing but time.
+    if let Some(replicas) = values["replicas"].as_f64() {
+        values["replicas"] = (1.0 + replicas % 9.0).into();
+    }
+    loop {
+        let mut findings = render(&values, release).diagnostics.into_iter();
+        let Some(finding) = findings.find(|finding| finding.is_error() || finding.code == Code::KubernetesField) else {
+            return Some(values);
+        };
+        remove(&mut values, &finding.path)?;
+    }
+}
+
+/// Removes the value at a JSON pointer, or its nearest parent that is a setting.
+fn remove(values: &mut Value, path: &str) -> Option<Value> {
+    let ((parent, _), key) = (path.rsplit_once('/')?, pointer_keys(path).last()?);
+    let removed = values.pointer_mut(parent).and_then(|parent| parent.as_object_mut()?.shift_remove(&key));
+    removed.or_else(|| remove(values, parent))
+}
+
+#[test]
+fn all_readers_get_the_same_objects_of_known_types() {
+    let release = release("rqdb", "default");
+    let (mut texts, mut expected, mut wrong) = (Vec::new(), Vec::new(), Vec::new());
+    for values in values(&release) {
+        let documents = render(&values, &release).documents;
+        for (manifest, document) in objects::parse(&documents).unwrap().into_iter().zip(documents) {
+            for (reader, read) in READERS {
+                assert_eq!(read(&document.text).as_ref(), Ok(&manifest.object), "{reader}: {values}");
+            }
+            wrong.extend(
+                conformance::mismatches(&manifest).iter().map(|it| format!("{} {it}\n  {values}", manifest.kind)),
+            );
+            texts.push(document.text);
+            expected.push(manifest.object);
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    let Some(read) = pyyaml(&texts.iter().collect()) else { return skip("PyYAML is not installed") };
+    read.iter().zip(&expected).for_each(|(read, expected)| assert_eq!(read, expected));
+}
