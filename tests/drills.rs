@@ -11,8 +11,9 @@ use libtest_mimic::{Failed, Trial};
 use rqchart_tests::drill::drills::{DRILLS, Drill};
 use rqchart_tests::drill::manifests::{self, Formation};
 use rqchart_tests::drill::netns::{self, Netns};
-use rqchart_tests::drill::variant::Variant;
-use rqchart_tests::drill::{Cluster, trial};
+use rqchart_tests::drill::variant::{Access, Variant};
+use rqchart_tests::drill::{Cluster, Outcome, disk_full, isolation, trial};
+use rqchart_tests::programs;
 use rqchart_tests::skip::{self, When};
 
 /// For how long a slow DNS repeats an answer, as in clusters that kubeadm made before v1.34.
@@ -32,6 +33,13 @@ fn trials(missing: Option<&str>) -> Vec<Trial> {
             let when = if drill.name == SLOW_DNS_SAMPLE { When::Always } else { When::OnRequest };
             trials.push(trial(drill, when, (formation, Variant::Plain), SLOW_DNS, missing));
         }
+        trials.push(netns_trial(
+            "network_policy",
+            |cluster, formation| isolation::run(cluster, formation),
+            formation,
+            missing,
+        ));
+        trials.push(netns_trial("disk_full", disk_full::run, formation, missing));
         for variant in Variant::ALL {
             for (drill, when) in variant.drills() {
                 trials.push(trial(drill, when, (formation, variant), Duration::ZERO, missing));
@@ -61,4 +69,28 @@ fn run(name: &str, drill: &Drill, form: (Formation, Variant), dns_cache: Duratio
     let cluster: Arc<dyn Cluster> = Arc::new(Netns::create(name, dns_cache, form.1.access())?);
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("drills");
     trial::run(name, (drill, form), dns_cache, &cluster, &folder)
+}
+
+/// Makes the test of a drill that only a cluster of processes can run. Network policies are enforced in it.
+fn netns_trial(
+    name: &str,
+    drill: fn(&Arc<Netns>, Formation) -> Outcome,
+    formation: Formation,
+    missing: Option<&str>,
+) -> Trial {
+    let (name, nft) = (format!("{formation}::{name}"), programs::find("NFT", "nft"));
+    let missing = missing
+        .map(str::to_owned)
+        .or_else(|| manifests::missing(formation, Variant::Plain, true))
+        .or_else(|| nft.clone().err());
+    skip::trial("drill", name.clone(), When::Always, missing, move || {
+        let cluster = Arc::new(Netns::create(&name, Duration::ZERO, Access::Open)?);
+        cluster.enforce_policies(nft?);
+        let outcome = drill(&cluster, formation);
+        trial::write_logs(
+            &Path::new(env!("CARGO_TARGET_TMPDIR")).join("drills").join(name.replace("::", "-")),
+            &*cluster,
+        )?;
+        Ok(outcome?)
+    })
 }

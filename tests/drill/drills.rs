@@ -3,7 +3,7 @@
 //! Each module below has the drills about one subject. Every drill ends with [`Stage::finish`], which checks what must always hold.
 
 mod away;
-mod backup;
+pub(super) mod backup;
 mod changes;
 mod disk;
 mod first;
@@ -169,22 +169,12 @@ impl Drill {
         dns_cache: Duration,
         cluster: Arc<dyn Cluster>,
     ) -> (Option<Report>, Outcome) {
+        let case = Case::new(formation, variant);
         let grace = match self.grace {
-            Grace::Default => Duration::from_secs(300),
+            Grace::Default => case.grace,
             Grace::Short => Duration::from_secs(20) + 2 * dns_cache,
         };
-        let (replicas, prune) = (self.replicas, self.prune);
-        let case = Case {
-            formation,
-            variant,
-            replicas,
-            grace,
-            prune,
-            survivor: None,
-            readers: variant.readers(),
-            store: None,
-            rqlite: self.from,
-        };
+        let case = Case { replicas: self.replicas, grace, prune: self.prune, rqlite: self.from, ..case };
         match Stage::open(case, dns_cache, cluster) {
             Err(failure) => (None, Err(failure)),
             Ok(mut stage) => {

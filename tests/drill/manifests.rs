@@ -64,6 +64,21 @@ pub struct Case {
 }
 
 impl Case {
+    /// Returns a release with three voters and the chart's default grace.
+    pub fn new(formation: Formation, variant: Variant) -> Self {
+        Self {
+            formation,
+            variant,
+            replicas: 3,
+            grace: Duration::from_secs(300),
+            prune: false,
+            survivor: None,
+            readers: variant.readers(),
+            store: None,
+            rqlite: None,
+        }
+    }
+
     /// Returns how many pods form the cluster together.
     pub fn seeds(&self) -> u32 {
         self.replicas.min(3)
@@ -249,17 +264,7 @@ mod tests {
     use crate::drill::store;
 
     fn case(variant: Variant) -> Case {
-        Case {
-            formation: Formation::Ordered,
-            variant,
-            replicas: 3,
-            grace: Duration::from_secs(90),
-            prune: false,
-            survivor: None,
-            readers: variant.readers(),
-            store: None,
-            rqlite: None,
-        }
+        Case::new(Formation::Ordered, variant)
     }
 
     fn text(variant: Variant, store: Option<SocketAddr>) -> String {

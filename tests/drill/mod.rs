@@ -10,8 +10,11 @@
 pub mod checks;
 pub mod cluster;
 pub mod credentials;
+pub mod disk_full;
 pub mod drills;
+pub mod history;
 pub mod http;
+pub mod isolation;
 pub mod kubernetes;
 pub mod manifests;
 pub mod netns;

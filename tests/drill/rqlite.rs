@@ -86,14 +86,20 @@ pub fn raft_state(cluster: &dyn Cluster, ordinal: u32) -> Outcome<RaftState> {
 /// # Errors
 /// When it does not answer, or has no such table.
 pub fn row_ids(cluster: &dyn Cluster, ordinal: u32) -> Outcome<BTreeSet<u64>> {
-    let body = json!([format!("SELECT id FROM {TABLE}")]).to_string();
-    let answer = post(cluster, ordinal, "/db/query?level=none", &body)?;
-    let result = &answer["results"][0];
-    if let Some(error) = result["error"].as_str() {
-        return Err(Failure::new(error));
+    let rows = query(cluster, ordinal, "level=none", &format!("SELECT id FROM {TABLE}"))?;
+    Ok(rows.iter().filter_map(|row| row[0].as_u64()).collect())
+}
+
+/// Returns the rows of a query. `options` are those of the URL, such as `level=strong`.
+///
+/// # Errors
+/// When the node doesn't answer or refuses.
+pub fn query(cluster: &dyn Cluster, ordinal: u32, options: &str, statement: &str) -> Outcome<Vec<Value>> {
+    let answer = post(cluster, ordinal, &format!("/db/query?{options}"), &json!([statement]).to_string())?;
+    match results(answer)?[0]["values"].take() {
+        Value::Array(rows) => Ok(rows),
+        _ => Ok(Vec::new()),
     }
-    let rows = result["values"].as_array().into_iter().flatten();
-    Ok(rows.filter_map(|row| row[0].as_u64()).collect())
 }
 
 /// Executes statements (rqlite's JSON) through this node. `Ok` means that they were acknowledged.
@@ -101,13 +107,25 @@ pub fn row_ids(cluster: &dyn Cluster, ordinal: u32) -> Outcome<BTreeSet<u64>> {
 /// # Errors
 /// When it doesn't answer or a statement failed. The write may still have happened.
 pub fn execute(cluster: &dyn Cluster, ordinal: u32, statements: &Value) -> Outcome {
-    let answer = post(cluster, ordinal, "/db/execute?timeout=2s", &statements.to_string())?;
+    write(cluster, ordinal, statements).map(drop)
+}
+
+/// The same as [`execute`], but returns the list of results.
+///
+/// # Errors
+/// See [`execute`].
+pub fn write(cluster: &dyn Cluster, ordinal: u32, statements: &Value) -> Outcome<Value> {
+    results(post(cluster, ordinal, "/db/execute?timeout=2s", &statements.to_string())?)
+}
+
+/// Returns the list of results in an answer, if all statements have succeeded.
+fn results(mut answer: Value) -> Outcome<Value> {
     let results = answer["results"].as_array().ok_or_else(|| Failure::new(format!("no results in {answer}")))?;
     // A node without a leader answers 200, with an error and an empty list.
     if results.is_empty() || answer.get("error").is_some() || results.iter().any(|r| r.get("error").is_some()) {
         return Err(Failure::new(answer));
     }
-    Ok(())
+    Ok(answer["results"].take())
 }
 
 /// Returns the version of rqlite that this node runs, such as `10.2.7`.

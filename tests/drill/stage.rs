@@ -327,7 +327,7 @@ fn is_replaced(cluster: &dyn Cluster, old: &Pod) -> bool {
     cluster.pods().iter().any(|pod| pod.ordinal == old.ordinal && pod.uid != old.uid && pod.ready)
 }
 
-fn all_ready(cluster: &dyn Cluster, replicas: u32) -> Outcome {
+pub(super) fn all_ready(cluster: &dyn Cluster, replicas: u32) -> Outcome {
     let pods = cluster.pods();
     if pods.len() == replicas as usize && pods.iter().all(|pod| pod.ready) {
         return Ok(());
@@ -337,7 +337,10 @@ fn all_ready(cluster: &dyn Cluster, replicas: u32) -> Outcome {
 }
 
 /// Polls a condition until it holds.
-fn until(step: &str, limit: Duration, mut holds: impl FnMut() -> Outcome) -> Outcome {
+///
+/// # Errors
+/// When it doesn't hold in time, with its last reason.
+pub fn until(step: &str, limit: Duration, mut holds: impl FnMut() -> Outcome) -> Outcome {
     let deadline = Instant::now() + limit;
     loop {
         match holds() {

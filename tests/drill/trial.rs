@@ -36,7 +36,7 @@ pub fn run(
 }
 
 /// Writes the logs of all containers to an empty folder.
-fn write_logs(folder: &Path, cluster: &dyn Cluster) -> io::Result<()> {
+pub fn write_logs(folder: &Path, cluster: &dyn Cluster) -> io::Result<()> {
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder)?;
     for log in cluster.logs() {

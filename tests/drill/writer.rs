@@ -127,7 +127,7 @@ fn write(cluster: &dyn Cluster, ledger: &Mutex<Ledger>, id: u64) {
 }
 
 /// Chooses a Ready pod for a row: at random, but always the same for the same row.
-fn choose_pod(cluster: &dyn Cluster, row: u64) -> Option<u32> {
+pub fn choose_pod(cluster: &dyn Cluster, row: u64) -> Option<u32> {
     let ready: Vec<_> = cluster.pods().into_iter().filter(|pod| pod.ready).map(|pod| pod.ordinal).collect();
     // Knuth's multiplicative hash spreads consecutive numbers.
     let spread = row.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;

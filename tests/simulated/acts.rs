@@ -203,6 +203,11 @@ impl Random {
         u32::try_from((mixed ^ (mixed >> 31)) % u64::from(end)).expect("it is below `end`")
     }
 
+    /// Returns one of some items.
+    pub fn choose<'a, T>(&mut self, items: &'a [T]) -> &'a T {
+        &items[self.below(u32::try_from(items.len()).unwrap_or(u32::MAX)) as usize]
+    }
+
     /// Returns three to five random operations. `extra` adds drains and cut networks between them.
     pub fn acts(&mut self, replicas: u32, extra: &mut Self) -> Vec<Act> {
         let (mut size, mut down, mut acts) = (replicas, None, Vec::new());

@@ -135,17 +135,8 @@ impl Play {
     }
 
     fn case(&self) -> Case {
-        Case {
-            formation: self.formation,
-            variant: Variant::Plain,
-            replicas: self.replicas.0,
-            grace: GRACE,
-            prune: false,
-            survivor: None,
-            readers: self.replicas.1,
-            store: None,
-            rqlite: None,
-        }
+        let (replicas, readers) = self.replicas;
+        Case { replicas, readers, grace: GRACE, ..Case::new(self.formation, Variant::Plain) }
     }
 }
 

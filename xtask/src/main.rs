@@ -3,6 +3,7 @@
 mod bench;
 mod command;
 mod dist;
+mod long_run;
 mod setup;
 mod summary;
 mod test;
@@ -22,6 +23,8 @@ cargo xtask dist                build the released program: target/dist/rqchart
 cargo xtask dist TARGET...      write the release archives for these platforms, named as by `rustc`
 cargo xtask dist finish         write the rest of a release: SBOM, container image, krew manifest, checksums
 cargo xtask bench               measure the program and the page
+cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
+cargo xtask fuzz --seconds N    fuzz each parser for that long, or those that are named after it
 ";
 
 fn main() -> ExitCode {
@@ -39,6 +42,8 @@ fn main() -> ExitCode {
         ["dist", "finish"] => dist::finish(),
         ["dist", targets @ ..] if targets.iter().all(|target| !target.starts_with('-')) => dist::pack(targets),
         ["bench"] => bench::run_bench(),
+        ["soak", options @ ..] => long_run::soak(options),
+        ["fuzz", "--seconds", seconds, targets @ ..] => long_run::fuzz(seconds, targets),
         _ => Err(HELP.to_owned()),
     };
     match result {

@@ -16,6 +16,7 @@ const PROGRAMS: &[(&str, &str)] = &[
     ("busybox", "busybox-static"),
     ("rclone", "rclone"),
     ("ip", "iproute2"),
+    ("nft", "nftables"),
     ("setpriv", "util-linux"),
     (CHROMIUM, CHROMIUM),
 ];

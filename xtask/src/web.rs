@@ -24,10 +24,6 @@ const ABOUT: &str = "web/src/engine/about.json";
 const EMBEDDED: &str = "crates/cli/page";
 const INSTALL_PACKAGES: &str = "npm --prefix web ci --no-audit --no-fund";
 
-/// For the profile `engine`. Code that is optimized for size inlines almost nothing. Inlining a little makes answers faster.
-/// A threshold of 25 would save another twentieth of their time, but make the download a seventieth larger.
-const INLINE: &str = ",'-Cllvm-args=-inline-threshold=15'";
-
 /// Builds the engine and the page.
 pub(crate) fn build() -> Result<(), String> {
     build_engine()?;
@@ -46,8 +42,8 @@ pub(crate) fn build_engine() -> Result<(), String> {
     install_wasm_target()?;
     // Two at a time: most of the work is one large crate, which keeps one core busy.
     thread::scope(|scope| {
-        let ahead = scope.spawn(|| build_part("ahead", "ahead"));
-        let others = build_part("engine", "engine").and_then(|()| build_part("archives", "engine"));
+        let ahead = scope.spawn(|| build_part("ahead"));
+        let others = build_part("engine").and_then(|()| build_part("archives"));
         others.and(ahead.join().expect("it returns its errors"))
     })
 }
@@ -61,7 +57,7 @@ pub(crate) fn develop() -> Result<(), String> {
 
 /// Compiles the engine for [`develop`], as quickly as possible: all three files have the same content.
 pub(crate) fn build_engine_quickly() -> Result<(), String> {
-    let wasm = compile("engine,ahead,archives", "quick", "")?;
+    let wasm = compile("engine,ahead,archives", "quick")?;
     // `crate::codegen` compiles all tests, too, which takes longer in a fresh clone.
     let program = "cargo run --quiet -p codegen --";
     let codegen = |args: &[&str]| run_command(&format!("{program} {}", args.join(" ")), command(program).args(args));
@@ -77,18 +73,17 @@ pub(crate) fn build_page() -> Result<(), String> {
     embed()
 }
 
-/// Compiles `rqchart-wasm` with one of its features and writes the glue.
-fn build_part(feature: &str, profile: &str) -> Result<(), String> {
-    let inline = if profile == "engine" { INLINE } else { "" };
-    codegen(&["glue", &compile(feature, profile, inline)?, ENGINE, feature])
+/// Compiles `rqchart-wasm` with the feature and the profile of one name, and writes the glue.
+fn build_part(name: &str) -> Result<(), String> {
+    codegen(&["glue", &compile(name, name)?, ENGINE, name])
 }
 
 /// Compiles `rqchart-wasm` and returns the path of the wasm file.
 ///
-/// `rqchart_page` leaves out what only other programs need. `flags` are more flags of rustc, each after a comma.
-fn compile(features: &str, profile: &str, flags: &str) -> Result<String, String> {
+/// `rqchart_page` leaves out what only other programs need.
+fn compile(features: &str, profile: &str) -> Result<String, String> {
     let build = format!(
-        "build --quiet --config target.{WASM}.rustflags=['--cfg=rqchart_page'{flags}] --profile {profile} -p rqchart-wasm \
+        "build --quiet --config target.{WASM}.rustflags=['--cfg=rqchart_page'] --profile {profile} -p rqchart-wasm \
          --target {WASM} --no-default-features --features {features}"
     );
     if has_target(WASM) {

@@ -147,7 +147,7 @@ fn wait_for_log(stage: &mut Stage, pod: &str, expected: &str) -> Outcome {
 }
 
 /// Returns a Deployment that runs the job's pod once, because this cluster has no Jobs. Its volume for backups is an empty folder.
-fn run_once(cron_job: &Value, name: &str) -> Value {
+pub(crate) fn run_once(cron_job: &Value, name: &str) -> Value {
     let mut template = cron_job["spec"]["jobTemplate"]["spec"]["template"].clone();
     if let Some(volumes) = template["spec"]["volumes"].as_array_mut() {
         for volume in volumes.iter_mut().filter(|volume| volume.get("persistentVolumeClaim").is_some()) {

@@ -13,6 +13,8 @@ use serde_json::Value;
 use crate::drill::cluster::{Delete, Eviction, Failure, Outcome, SetRole};
 
 use super::budget::{self, PodCounts};
+use super::disk;
+use super::firewall::Firewalls;
 use super::objects::{NAMESPACE, Objects, pod_spec, selects};
 use super::pod::{Blueprint, Node, Phase, PodHandle};
 use super::statefulset::{self, Action, PodStatus, SetSpec};
@@ -30,6 +32,8 @@ pub(super) struct ControlPlane {
     pub(super) power_off: bool,
     /// How often each set was restarted by `kubectl rollout restart`.
     pub(super) rollouts: BTreeMap<SetRole, u32>,
+    /// `None` if network policies have no effect.
+    pub(super) firewalls: Option<Firewalls>,
     root: PathBuf,
     serial: u32,
     /// Errors of the controllers, for the log of a drill.
@@ -45,6 +49,7 @@ impl ControlPlane {
             nodes_down: BTreeSet::new(),
             power_off: false,
             rollouts: BTreeMap::new(),
+            firewalls: None,
             root,
             serial: 0,
             problems: BTreeSet::new(),
@@ -66,7 +71,7 @@ impl ControlPlane {
             self.remove_ended(&name);
         }
         let sets = SETS.into_iter().try_for_each(|role| self.reconcile_set(role));
-        let result = sets.and_then(|()| self.reconcile_deployments());
+        let result = sets.and_then(|()| self.reconcile_deployments()).and_then(|()| self.reconcile_firewalls());
         if let Err(failure) = result {
             self.problems.insert(failure.to_string());
         }
@@ -84,6 +89,10 @@ impl ControlPlane {
             }
         }
         Ok(())
+    }
+
+    fn reconcile_firewalls(&mut self) -> Outcome {
+        self.firewalls.as_mut().map_or(Ok(()), |firewalls| firewalls.update(&self.objects, self.pods.values()))
     }
 
     fn rollouts(&self, role: SetRole) -> u32 {
@@ -151,7 +160,7 @@ impl ControlPlane {
         let subdomain = service.or_else(|| spec.subdomain.clone());
         let claims = claims.unwrap_or_default();
         // Like a provisioner, this makes missing volumes.
-        claims.values().try_for_each(fs::create_dir_all)?;
+        claims.values().try_for_each(|folder| disk::provide(folder))?;
         let volumes = self.objects.volumes(&spec, claims, &folder)?;
         let blueprint = Blueprint {
             env: self.objects.environment(&spec, &name, &uid)?,
@@ -199,7 +208,7 @@ impl ControlPlane {
             let gone = |ordinal: &u32| set.deletes_claims_when_scaled && *ordinal >= set.replicas;
             let Some(ordinal) = ordinal.filter(gone) else { continue };
             for folder in self.claims_of(role, ordinal).unwrap_or_default().values() {
-                let _ = fs::remove_dir_all(folder);
+                let _ = disk::remove(folder);
             }
         }
     }

@@ -9,7 +9,9 @@
 mod budget;
 mod container;
 mod control_plane;
+mod disk;
 mod dns;
+mod firewall;
 mod kubelet;
 mod network;
 mod objects;
@@ -118,6 +120,32 @@ impl Netns {
         });
         let shared = Shared { control_plane, stop, controller: Some(controller), dns: Some(dns), root, credentials };
         Ok(Self { shared: Arc::new(shared), role: SetRole::Voters })
+    }
+
+    /// From now on, enforces network policies with this `nft` program.
+    pub fn enforce_policies(&self, nft: PathBuf) {
+        let mut control_plane = self.control_plane();
+        control_plane.firewalls = Some(firewall::Firewalls::new(nft, control_plane.node.network.gateway()));
+    }
+
+    /// Takes all free space of a pod's volume, or gives it back.
+    ///
+    /// # Errors
+    /// When there is no such claim.
+    pub fn set_disk_full(&self, ordinal: u32, full: bool) -> Outcome {
+        let folders = self.control_plane().claims_of(self.role, ordinal)?;
+        folders.values().try_for_each(|folder| disk::set_full(folder, full))
+    }
+
+    /// Runs a command in any pod, by its name, and returns its output.
+    ///
+    /// # Errors
+    /// When there is no such container or the command fails.
+    pub fn exec_in(&self, pod: &str, command: &[&str]) -> Outcome<String> {
+        let handle = self.control_plane().pods.get(pod).and_then(|pod| pod.state().handle.clone());
+        handle
+            .ok_or_else(|| Failure::new(format!("no container runs in {pod}")))?
+            .exec(command, Duration::from_secs(20))
     }
 
     fn control_plane(&self) -> MutexGuard<'_, ControlPlane> {
@@ -235,13 +263,14 @@ impl Cluster for Netns {
             settle("the pod to end", || pod.state().phase == Phase::Gone)?;
         }
         for folder in folders.values() {
-            empty(folder)?;
+            disk::empty(folder)?;
         }
         Ok(())
     }
 
     fn exec(&self, ordinal: u32, command: &[&str]) -> Outcome<String> {
-        self.handle(ordinal)?.exec(command, Duration::from_secs(20))
+        let name = self.control_plane().objects.set(self.role)?.pod(ordinal);
+        self.exec_in(&name, command)
     }
 
     fn logs(&self) -> Vec<Log> {
@@ -287,6 +316,9 @@ impl Drop for Shared {
         drop(pods);
         drop(self.dns.take());
         // If this fails, the files are gone when the program ends: they are in memory.
+        for claim in fs::read_dir(lock(&self.control_plane).claims()).into_iter().flatten().flatten() {
+            let _ = disk::remove(&claim.path());
+        }
         let _ = fs::remove_dir_all(&self.root);
     }
 }
@@ -312,15 +344,6 @@ fn settle(effect: &str, mut done: impl FnMut() -> bool) -> Outcome {
             return Err(Failure::new(format!("waited 30 s for {effect}")));
         }
         sleep(TICK);
-    }
-    Ok(())
-}
-
-/// Empties a volume. The folder stays, with its owner and mode.
-fn empty(folder: &std::path::Path) -> Outcome {
-    for entry in fs::read_dir(folder)? {
-        let path = entry?.path();
-        if path.is_dir() { fs::remove_dir_all(path)? } else { fs::remove_file(path)? }
     }
     Ok(())
 }

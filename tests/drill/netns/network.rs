@@ -56,7 +56,7 @@ impl Network {
     }
 
     /// The address of this program, from which probes come.
-    fn gateway(&self) -> Ipv4Addr {
+    pub(super) fn gateway(&self) -> Ipv4Addr {
         self.host(1)
     }
 

@@ -20,19 +20,19 @@ use super::volumes::VolumeSource;
 pub(super) const NAMESPACE: &str = "default";
 
 /// The supported kinds.
-const SUPPORTED: [&str; 7] =
-    ["ConfigMap", "Deployment", "HorizontalPodAutoscaler", "PodDisruptionBudget", "Secret", "Service", "StatefulSet"];
-/// Kinds that have no effect on processes.
-const IGNORED: [&str; 8] = [
-    "CronJob",
+const SUPPORTED: [&str; 8] = [
+    "ConfigMap",
+    "Deployment",
+    "HorizontalPodAutoscaler",
     "NetworkPolicy",
-    "PersistentVolumeClaim",
-    "Role",
-    "RoleBinding",
-    "ServiceAccount",
-    "ServiceMonitor",
-    "PodMonitor",
+    "PodDisruptionBudget",
+    "Secret",
+    "Service",
+    "StatefulSet",
 ];
+/// Kinds that have no effect on processes.
+const IGNORED: [&str; 7] =
+    ["CronJob", "PersistentVolumeClaim", "Role", "RoleBinding", "ServiceAccount", "ServiceMonitor", "PodMonitor"];
 
 /// The applied objects, by kind and name.
 #[derive(Debug, Default)]

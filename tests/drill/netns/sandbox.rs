@@ -61,7 +61,7 @@ fn prepare() -> Outcome {
 }
 
 /// Runs a command that must succeed.
-fn must(command: &mut Command) -> Outcome {
+pub(super) fn must(command: &mut Command) -> Outcome {
     let output = command.output()?;
     if output.status.success() {
         return Ok(());
