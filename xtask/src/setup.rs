@@ -17,6 +17,7 @@ const PROGRAMS: &[(&str, &str)] = &[
     ("rclone", "rclone"),
     ("ip", "iproute2"),
     ("nft", "nftables"),
+    ("strace", "strace"),
     ("setpriv", "util-linux"),
     (CHROMIUM, CHROMIUM),
 ];

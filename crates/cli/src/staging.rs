@@ -170,9 +170,16 @@ impl Interrupts {
     fn defer() -> Self {
         let arrived = Arc::new(AtomicBool::new(false));
         #[cfg(unix)]
-        for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
-            // If this fails, the signal ends the program as usual.
-            let _ = signal_hook::flag::register(signal, Arc::clone(&arrived));
+        {
+            use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
+            // A hangup must not stop a run under nohup. After SIGXFSZ the write fails by itself.
+            let ignored = Arc::default();
+            for (signal, flag) in
+                [(SIGINT, &arrived), (SIGTERM, &arrived), (SIGQUIT, &arrived), (SIGHUP, &ignored), (SIGXFSZ, &ignored)]
+            {
+                // If this fails, the signal ends the program as usual.
+                let _ = signal_hook::flag::register(signal, Arc::clone(flag));
+            }
         }
         Self(arrived)
     }

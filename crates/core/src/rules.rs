@@ -37,6 +37,8 @@ mod storage;
 
 pub use rqlited::{is_reserved_argument, is_tuning_argument};
 
+use std::collections::BTreeSet;
+
 use crate::diagnostic::Diagnostic;
 use crate::topology::Topology;
 
@@ -187,16 +189,14 @@ const RULES: &[Rule] = &[
 /// );
 /// ```
 pub fn check(topology: &Topology) -> Vec<Diagnostic> {
-    let mut findings = Vec::new();
+    let mut findings: Vec<Diagnostic> = Vec::new();
     for rule in RULES {
         let mut found = Vec::new();
         rule(topology, &mut found);
-        for finding in found {
-            // Both pod sets may have the same setting, which is reported once.
-            if !findings.contains(&finding) {
-                findings.push(finding);
-            }
-        }
+        findings.append(&mut found);
     }
+    // Both pod sets may have the same setting, which is reported once.
+    let mut seen = BTreeSet::new();
+    findings.retain(|finding| seen.insert(finding.to_string()));
     findings
 }

@@ -3,7 +3,7 @@
 use rqchart_core::diagnostic::{Code, Diagnostic};
 use rqchart_core::schema::Reference;
 
-use crate::values::{Merged, secrets};
+use crate::values::{MAX_FINDINGS, Merged, secrets, too_many_findings};
 
 /// Whether all of the text could be read. If not, findings about the rest would mislead.
 pub fn is_readable(merged: &Merged<'_>) -> bool {
@@ -24,8 +24,17 @@ pub fn locate(finding: Diagnostic, merged: &Merged<'_>) -> Diagnostic {
 
 /// Locates findings, adds those about the text itself, and returns all in the order of the text.
 pub fn locate_all(findings: Vec<Diagnostic>, merged: &Merged<'_>) -> Vec<Diagnostic> {
-    let located = findings.into_iter().map(|finding| locate(finding, merged));
+    let located = limited(findings).into_iter().map(|finding| locate(finding, merged));
     sort_by_location(merged.diagnostics().iter().cloned().chain(located).collect())
+}
+
+/// Keeps [`MAX_FINDINGS`], errors first. Without an error all stay, because each warning can decide an exit code.
+pub(crate) fn limited(findings: Vec<Diagnostic>) -> Vec<Diagnostic> {
+    if findings.len() <= MAX_FINDINGS || !findings.iter().any(Diagnostic::is_error) {
+        return findings;
+    }
+    let (errors, warnings): (Vec<_>, Vec<_>) = findings.into_iter().partition(Diagnostic::is_error);
+    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([too_many_findings()]).collect()
 }
 
 /// Sorts findings by source, line and column. Findings without a location come last.

@@ -6,7 +6,7 @@ use rqchart_core::schema::Reference;
 use rqchart_core::simulate::{self, Scenario, Simulator};
 use serde_json::Value;
 
-use crate::findings::{hide_secrets, sort_by_location};
+use crate::findings::{hide_secrets, limited, sort_by_location};
 use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
 use crate::{Error, Renderer, Rendering};
@@ -104,7 +104,7 @@ pub fn render(
     // A value that is ambiguous as text has its finding already: judging its meaning would add a second one.
     let ambiguous: Vec<_> = findings.iter().map(|finding| finding.path.clone()).collect();
     let is_new = |finding: &Diagnostic| finding.path.is_empty() || !ambiguous.contains(&finding.path);
-    let found = release_findings.into_iter().chain(std::mem::take(&mut rendering.diagnostics));
+    let found = release_findings.into_iter().chain(limited(std::mem::take(&mut rendering.diagnostics)));
     findings.extend(found.filter(is_new).map(|finding| place(finding, merged)));
     hide_secrets(&mut findings, merged);
     if findings.iter().any(Diagnostic::is_error) {

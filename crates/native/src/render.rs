@@ -211,7 +211,9 @@ impl Renderer {
 
 /// Adds the findings about settings that have no mistake themselves, so that users can correct everything at once.
 fn with_other_findings(mut findings: Vec<Diagnostic>, values: &Value, release: &Release) -> Vec<Diagnostic> {
-    if let Some(mut part) = schema::ValidPart::of(values) {
+    if findings.len() <= crate::values::MAX_FINDINGS
+        && let Some(mut part) = schema::ValidPart::of(values)
+    {
         let topology = Topology::resolve(std::mem::take(&mut part.values), release);
         findings.extend(rules::check(&topology).into_iter().filter(|finding| part.supports(finding)));
     }

@@ -342,3 +342,10 @@ fn a_template_needs_no_special_file_name() {
     let run = workdir.run(&format!("{TEMPLATE} -s mine.yaml"));
     assert!(run.success().contains("name: mine, namespace: default"), "{run}");
 }
+
+#[test]
+fn a_template_that_writes_without_end_is_stopped() {
+    let text = format!("{{% for i in range(end=99999) %}}{}{{% endfor %}}", "# text\n".repeat(1000));
+    let report = errors(2, &[(ACCOUNT, &text)]);
+    assert!(report.contains("serviceaccount.yaml") && report.contains("larger than 64 MiB"), "{report}");
+}

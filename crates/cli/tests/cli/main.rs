@@ -15,9 +15,10 @@ mod fleet;
 mod functions;
 mod hints;
 mod import;
+mod interrupted;
+mod limits;
 mod lint;
 mod output_dir;
-
 mod plan;
 mod simulate;
 mod streams;

@@ -101,20 +101,10 @@ fn folders_created_by_a_failed_run_are_removed() {
     }
 }
 
-/// Whether a command works on this machine. If not, the test is skipped and says so.
-#[expect(clippy::print_stderr, reason = "a test that is skipped says so")]
-fn works(workdir: &Workdir, line: &str) -> bool {
-    let works = workdir.run(line).code == 0;
-    if !works {
-        eprintln!("skipped: this does not work here: {line}");
-    }
-    works
-}
-
 #[test]
 fn two_runs_into_one_folder_wait_for_each_other() {
     let workdir = Workdir::new();
-    if works(&workdir, "mkdir -p out && flock out timeout 9 true") {
+    if workdir.works("mkdir -p out && flock out timeout 9 true") {
         let waits = workdir.run(&format!("flock out timeout 1 {TEMPLATE}"));
         assert_eq!((waits.code, workdir.listing("out").as_str()), (124, ""), "{waits}");
         workdir.run(TEMPLATE).success();
@@ -124,7 +114,7 @@ fn two_runs_into_one_folder_wait_for_each_other() {
 #[test]
 fn a_run_killed_between_two_moves_leaves_complete_files() {
     let workdir = Workdir::new();
-    if !works(&workdir, "strace -f -qq -o /dev/null true") {
+    if !workdir.works("strace -f -qq -o /dev/null true") {
         return;
     }
     workdir.run(TEMPLATE).success();
@@ -143,12 +133,10 @@ fn a_run_killed_between_two_moves_leaves_complete_files() {
 }
 
 /// Runs a shell command with a small file system mounted at `disk`. `None` where mounting is not allowed.
-#[expect(clippy::print_stderr, reason = "a test that is skipped says so")]
 fn on_a_small_disk(workdir: &Workdir, line: &str) -> Option<String> {
     workdir.write("script", line);
     workdir.write("disk/hidden", "");
-    if workdir.run("unshare -rm mount -t tmpfs tmpfs disk").code != 0 {
-        eprintln!("skipped: mounting a file system is not allowed here");
+    if !workdir.works("unshare -rm mount -t tmpfs tmpfs disk") {
         return None;
     }
     let run = workdir.run("unshare -rm sh script");
@@ -252,7 +240,7 @@ fn files_that_do_not_change_keep_their_time() {
 #[test]
 fn an_interrupted_run_leaves_no_temporary_folder() {
     let workdir = Workdir::new();
-    if works(&workdir, "strace -f -qq -o /dev/null true") {
+    if workdir.works("strace -f -qq -o /dev/null true") {
         let inject = "-e trace=fsync -e inject=fsync:signal=INT:when=2";
         let run = workdir.run(&format!("strace -f -qq -o /dev/null {inject} {TEMPLATE}"));
         assert_eq!(run.failure(2), "error: interrupted; no file has changed\n");

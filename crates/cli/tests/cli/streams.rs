@@ -123,13 +123,11 @@ fn no_input_can_control_the_terminal() {
 }
 
 #[test]
-#[expect(clippy::print_stderr, reason = "a test that is skipped says so")]
 fn colours_are_used_on_terminals_only() {
     let workdir = Workdir::new();
     let line = "rqchart lint rqdb --set replicas=0,storage.size=x";
     assert!(!workdir.run(line).failure(1).contains('\u{1b}'));
-    if workdir.run("script -qec true /dev/null").code != 0 {
-        eprintln!("skipped: there is no script(1) to make a terminal");
+    if !workdir.works("script -qec true /dev/null") {
         return;
     }
     let on_a_terminal = |environment: &str| {

@@ -93,7 +93,7 @@ fn words_are_searched() {
     rqlite.profiles.memory                                 A file for a memory profile, written when rqlited stops.
     readers.autoscaling.targetMemoryUtilizationPercentage  Target for the average memory usage of rqlite, in percent of its request.
     resources                                              CPU and memory of each rqlite container.
-    yaml-limit                                             A values file is nested more than 100 levels deep, or its aliases expand to more than a million nodes.
+    yaml-limit                                             A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings.
     readers.resources                                      CPU and memory of each reader's rqlite container.
     resources.limits                                       What the container may use at most.
     readers.resources.limits                               What the container may use at most.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::fs;
+use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 use std::sync::mpsc;
@@ -84,6 +85,21 @@ impl Workdir {
         assert!(!stderr.contains("panicked"), "{line}\n{stderr}");
         let code = status.code().unwrap_or_else(|| panic!("{line}: {status}"));
         Run { line: line.to_owned(), code, stdout, stderr }
+    }
+
+    /// Whether a command works on this machine. If not, the test must return, and `cargo xtask test` counts it as skipped.
+    #[expect(clippy::print_stderr, reason = "a test that is skipped says so")]
+    pub(crate) fn works(&self, line: &str) -> bool {
+        if self.run(line).code == 0 {
+            return true;
+        }
+        let reason = format!("this does not work here: {line}\n");
+        eprint!("skipped: {reason}");
+        if let Some(path) = std::env::var_os("RQCHART_SKIPPED") {
+            let file = fs::File::options().create(true).append(true).open(path);
+            file.and_then(|mut file| file.write_all(reason.as_bytes())).expect("$RQCHART_SKIPPED can be written");
+        }
+        false
     }
 
     /// Runs several command lines and returns the session as a terminal would show it.

@@ -109,7 +109,7 @@ fn listening_ports(topology: &Topology) -> Vec<Port<'_>> {
 pub(super) fn mounts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let pod = &topology.voters.pod;
     let user_volumes = pod.volumes.iter().map(|volume| volume.name.as_str()).chain(extra_claims(topology));
-    let volumes: Vec<&str> = user_volumes.chain(chart_volumes(topology)).collect();
+    let volumes: BTreeSet<&str> = user_volumes.chain(chart_volumes(topology)).collect();
     let chart_paths = || pod.mounts.iter().map(|mount| &*mount.path).chain([pod.data_path]);
     // Nothing can be mounted in these folders, because it could hide a script, a certificate or the database.
     let read_only = pod.mounts.iter().filter(|mount| mount.read_only).map(|mount| &*mount.path);

@@ -1,5 +1,7 @@
 //! Rules about the command line of rqlited, which exits if a flag is wrong.
 
+use std::collections::BTreeMap;
+
 use crate::diagnostic::{Code, Diagnostic, closest, dotted};
 use crate::rqlited::{FLAGS, Flag, Kind, Version};
 use crate::topology::{Argument, RaftTuning, Topology, flag_name, lies_in};
@@ -137,10 +139,12 @@ fn is_rejected(argument: &Argument) -> bool {
 /// If a flag is set twice, rqlited uses the last value.
 pub(super) fn repeated_flags(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let arguments = &topology.voters.arguments;
-    for (index, argument) in arguments.iter().enumerate().filter(|(_, argument)| !is_rejected(argument)) {
+    let mut first_places = BTreeMap::new();
+    for (index, argument) in arguments.iter().enumerate() {
         let name = argument.flag();
-        if let Some(first) = arguments[..index].iter().find(|earlier| earlier.flag() == name) {
-            let message = format!("{} already sets -{name}", dotted(&first.setting));
+        let first = *first_places.entry(name).or_insert(index);
+        if first != index && !is_rejected(argument) {
+            let message = format!("{} already sets -{name}", dotted(&arguments[first].setting));
             let finding = Diagnostic::error(Code::ReservedArgument, argument.setting.clone(), message);
             findings.push(finding.with_hint("remove one of them"));
         }

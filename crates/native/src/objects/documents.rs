@@ -27,10 +27,10 @@ pub(crate) struct Part<'t> {
 
 /// Reads all values of a text. A document that can't be read is a finding, and doesn't hide those after it.
 pub(crate) fn read(text: &str) -> Vec<Result<Located, Box<Diagnostic>>> {
-    let mut values = Vec::new();
+    let (mut values, mut repeated) = (Vec::new(), 0);
     for Part { text, line, .. } in parts(text) {
         let first = values.len();
-        read_part(text, &mut values);
+        read_part(text, &mut repeated, &mut values);
         for value in &mut values[first..] {
             match value {
                 Ok((_, at)) => *at += line - 1,
@@ -43,8 +43,9 @@ pub(crate) fn read(text: &str) -> Vec<Result<Located, Box<Diagnostic>>> {
 
 /// Returns whether the first document that isn't empty has one of these keys.
 pub(super) fn has_key(text: &str, keys: &[&str]) -> bool {
+    let mut repeated = 0;
     // A broken document says nothing about the others.
-    parts(text).find_map(|part| yaml::has_key(part.text, keys).ok().flatten()).unwrap_or(false)
+    parts(text).find_map(|part| yaml::has_key(part.text, keys, &mut repeated).ok().flatten()).unwrap_or(false)
 }
 
 /// Splits a text at its separators.
@@ -80,7 +81,7 @@ fn line_breaks(text: &str) -> usize {
     memchr::memchr_iter(b'\n', bytes).count() + lone_returns.count()
 }
 
-fn read_part(part: &str, values: &mut Vec<Result<Located, Box<Diagnostic>>>) {
+fn read_part(part: &str, repeated: &mut usize, values: &mut Vec<Result<Located, Box<Diagnostic>>>) {
     let first = values.len();
     if part.trim_start().starts_with('{') {
         let error = read_json(part, values);
@@ -91,7 +92,7 @@ fn read_part(part: &str, values: &mut Vec<Result<Located, Box<Diagnostic>>>) {
             Some(_) => values.truncate(first),
         }
     }
-    values.extend(yaml::read(part).transpose());
+    values.extend(yaml::read(part, repeated).transpose());
 }
 
 /// Adds the objects of a JSON stream, up to the first error.

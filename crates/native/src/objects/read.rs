@@ -7,7 +7,7 @@ use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
 use serde_json::Value;
 
 use super::{Manifest, documents, release_namespace, text};
-use crate::values::yaml_text::finding_in_line;
+use crate::values::yaml_text::ManifestFile;
 use crate::{Document, values};
 
 /// Parses rendered documents.
@@ -79,6 +79,7 @@ pub(crate) fn read_files<'t>(
 ) -> Result<(Vec<Manifest>, Vec<usize>), Vec<Diagnostic>> {
     let (mut manifests, mut lines, mut findings) = (Vec::new(), Vec::new(), Vec::new());
     for (name, text) in files {
+        let file = ManifestFile::new(name, text);
         let mut add_finding = |mut finding: Box<Diagnostic>| {
             finding.location.iter_mut().for_each(|location| name.clone_into(&mut location.source));
             findings.push(*finding);
@@ -97,7 +98,7 @@ pub(crate) fn read_files<'t>(
                         manifests.push(manifest);
                         lines.push(line);
                     }
-                    Err(reason) => add_finding(finding_in_line(text, line, reason)),
+                    Err(reason) => add_finding(file.finding(line, reason)),
                 }
             }
         }

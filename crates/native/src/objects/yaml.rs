@@ -14,19 +14,25 @@ use crate::values::yaml_text::{self, core_tag, kubectl_value};
 
 /// The deepest nesting of values. It is `serde_json`'s limit, too.
 const MAX_DEPTH: usize = 127;
-/// The most values that the aliases of a document repeat.
+/// The most values that the aliases of a file repeat.
 const MAX_REPEATED: usize = 1_000_000;
 
 /// Reads a text with one document. Returns its value and its first line, or `None` if it contains nothing but comments.
-pub(super) fn read(text: &str) -> Result<Option<(Value, usize)>, Box<Diagnostic>> {
-    let mut builder = Builder::default();
+///
+/// `repeated` counts the values that the aliases of all documents of a file have repeated.
+pub(super) fn read(text: &str, repeated: &mut usize) -> Result<Option<(Value, usize)>, Box<Diagnostic>> {
+    yaml_text::check_brackets(text)?;
+    let mut builder = Builder::new(repeated);
     build(&mut builder, text, |_| false)?;
     Ok(builder.document)
 }
 
 /// Returns whether a document is a mapping with one of these keys; `None` if it is empty. Stops reading at the first such key.
-pub(super) fn has_key(text: &str, keys: &[&str]) -> Result<Option<bool>, Box<Diagnostic>> {
-    let mut builder = Builder::default();
+pub(super) fn has_key(text: &str, keys: &[&str], repeated: &mut usize) -> Result<Option<bool>, Box<Diagnostic>> {
+    if yaml_text::check_brackets(text).is_err() {
+        return Ok(Some(true)); // too large for values, but it may be the JSON of a whole cluster
+    }
+    let mut builder = Builder::new(repeated);
     let is_found = build(&mut builder, text, |builder| builder.outer_key().is_some_and(|key| keys.contains(&key)))?;
     Ok(if is_found { Some(true) } else { builder.document.map(|_| false) })
 }
@@ -45,13 +51,12 @@ fn build(builder: &mut Builder, text: &str, is_enough: impl Fn(&Builder) -> bool
 }
 
 /// Makes values of the parser's events.
-#[derive(Default)]
-struct Builder {
+struct Builder<'a> {
     /// The collections whose end is not read yet, outermost first, each with its anchor. 0 stands for no anchor.
     open: Vec<(Collection, usize)>,
     anchors: HashMap<usize, Value>,
     /// How many values the aliases have repeated.
-    repeated: usize,
+    repeated: &'a mut usize,
     /// The line of the outermost value.
     line: usize,
     document: Option<(Value, usize)>,
@@ -69,7 +74,11 @@ enum Key {
     Merge,
 }
 
-impl Builder {
+impl<'a> Builder<'a> {
+    fn new(repeated: &'a mut usize) -> Self {
+        Self { open: Vec::new(), anchors: HashMap::new(), repeated, line: 0, document: None }
+    }
+
     fn event(&mut self, event: Event<'_>, line: usize) -> Result<(), String> {
         if self.open.is_empty()
             && matches!(event, Event::Scalar(..) | Event::SequenceStart(..) | Event::MappingStart(..))
@@ -96,11 +105,8 @@ impl Builder {
                 None => {}
             },
             Event::Alias(anchor) => {
-                let value = self.anchors.get(&anchor).ok_or("this alias refers to a value that contains it")?.clone();
-                self.repeated += count(&value);
-                if self.repeated > MAX_REPEATED {
-                    return Err(format!("the aliases repeat more than {MAX_REPEATED} values"));
-                }
+                let value = self.anchors.get(&anchor).ok_or("this alias refers to a value that contains it")?;
+                let value = repeat(value, self.open.len(), self.repeated)?;
                 self.add(value, 0)?;
             }
             Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentStart(_) | Event::DocumentEnd => {}
@@ -109,9 +115,7 @@ impl Builder {
     }
 
     fn start(&mut self, collection: Collection, anchor: usize) -> Result<(), String> {
-        if self.open.len() == MAX_DEPTH {
-            return Err(format!("the manifest is nested more than {MAX_DEPTH} levels deep"));
-        }
+        check_depth(self.open.len() + 1)?;
         self.open.push((collection, anchor));
         Ok(())
     }
@@ -119,7 +123,7 @@ impl Builder {
     /// Adds a complete value: as a key, a value, a list element or the document.
     fn add(&mut self, value: Value, anchor: usize) -> Result<(), String> {
         if anchor > 0 {
-            self.anchors.insert(anchor, value.clone());
+            self.anchors.insert(anchor, repeat(&value, 0, self.repeated)?);
         }
         if self.expects_key() {
             self.set_key(Key::Name(key(value)?));
@@ -199,12 +203,33 @@ fn merge(map: &mut Map<String, Value>, value: Value) -> Result<(), String> {
 }
 const NOT_MERGEABLE: &str = "`<<` needs a mapping or a list of mappings";
 
-/// Returns the number of values in a value.
-fn count(value: &Value) -> usize {
-    1 + match value {
-        Value::Array(list) => list.iter().map(count).sum(),
-        Value::Object(map) => map.values().map(count).sum::<usize>(),
-        _ => 0,
+fn check_depth(depth: usize) -> Result<(), String> {
+    if depth <= MAX_DEPTH { Ok(()) } else { Err(format!("the manifest is nested more than {MAX_DEPTH} levels deep")) }
+}
+
+/// Copies the value of an anchor to a place of some depth, if the limits allow it.
+fn repeat(value: &Value, depth: usize, repeated: &mut usize) -> Result<Value, String> {
+    *repeated += count(value, depth)?;
+    if *repeated <= MAX_REPEATED {
+        Ok(value.clone())
+    } else {
+        Err(format!("the aliases repeat more than {MAX_REPEATED} values"))
+    }
+}
+
+/// Returns the number of values in a value. What takes as much memory counts too: a key, a hash table, and each 64 bytes of text.
+fn count(value: &Value, depth: usize) -> Result<usize, String> {
+    if value.is_array() || value.is_object() {
+        check_depth(depth + 1)?;
+    }
+    let length = |text: &str| 1 + text.len() / 64;
+    match value {
+        Value::Array(list) => list.iter().try_fold(1, |sum, item| Ok(sum + count(item, depth + 1)?)),
+        Value::Object(map) => {
+            map.iter().try_fold(3, |sum, (key, item)| Ok(sum + length(key) + count(item, depth + 1)?))
+        }
+        Value::String(text) => Ok(length(text)),
+        _ => Ok(1),
     }
 }
 
@@ -213,6 +238,10 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    fn read(text: &str) -> Result<Option<(Value, usize)>, Box<Diagnostic>> {
+        super::read(text, &mut 0)
+    }
 
     fn value(text: &str) -> Value {
         read(text).unwrap_or_else(|finding| panic!("{text}: {}", finding.message)).unwrap().0

@@ -25,7 +25,7 @@ pub use finished::{Finished, check_files};
 /// Checks the objects of a release. `topology` is what they were rendered from.
 pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
     let outside = Outside::Release { topology, names: ExternalNames::new(topology) };
-    let mut checker = Checker { manifests, outside, findings: Vec::new() };
+    let mut checker = Checker::new(manifests, outside);
     checker.check_duplicates();
     for manifest in manifests {
         checker.check_namespace(manifest, &topology.namespace);
@@ -36,6 +36,8 @@ pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
 
 struct Checker<'a> {
     manifests: &'a [Manifest],
+    /// The objects with a pod template. Each selector is compared with all of them.
+    workloads: Vec<selectors::Workload<'a>>,
     outside: Outside<'a>,
     findings: Vec<Diagnostic>,
 }
@@ -49,6 +51,11 @@ enum Outside<'a> {
 }
 
 impl<'a> Checker<'a> {
+    fn new(manifests: &'a [Manifest], outside: Outside<'a>) -> Self {
+        let workloads = manifests.iter().filter_map(selectors::Workload::new).collect();
+        Self { manifests, workloads, outside, findings: Vec::new() }
+    }
+
     /// Runs the checks that need no settings.
     fn check_manifest(&mut self, manifest: &'a Manifest) {
         self.check_size(manifest);

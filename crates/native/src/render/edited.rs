@@ -1,5 +1,7 @@
 //! Renders the templates of edited charts with Tera.
 
+use std::io;
+
 use memchr::{memchr, memchr_iter};
 use tera::Tera;
 
@@ -11,6 +13,28 @@ use crate::error::Error;
 
 const FOR_HELM: &str =
     "this is a Helm chart; rqchart only renders charts that begin as a copy of its own (rqchart create)";
+
+/// The most text that the templates of a chart may write for one release: 64 MiB.
+const MAX_OUTPUT: usize = 64 << 20;
+
+/// The output of all templates. It refuses more than [`MAX_OUTPUT`].
+struct Output(Vec<u8>);
+
+impl io::Write for Output {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.0.len() + bytes.len() > MAX_OUTPUT {
+            let limit = MAX_OUTPUT >> 20;
+            return Err(io::Error::other(format!(
+                "the output is larger than {limit} MiB: does a template loop for ever?"
+            )));
+        }
+        self.0.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
 
 /// The parsed templates of a chart.
 #[derive(Clone)]
@@ -38,9 +62,9 @@ impl Templates {
             !name.starts_with('_') && Chart::condition(text).is_none_or(|path| is_truthy(&context, path))
         };
         // One buffer for all templates, large enough for the scripts.
-        let (mut documents, mut output) = (Vec::new(), Vec::with_capacity(1 << 15));
+        let (mut documents, mut output) = (Vec::new(), Output(Vec::with_capacity(1 << 15)));
         for (name, _) in chart.templates().filter(is_rendered) {
-            output.clear();
+            let start = output.0.len();
             self.0.render_to(name, &context, &mut output).map_err(|error| match template_error(&error) {
                 // Most of the engine's errors name the template, but not the one for a missing filter `yaml`.
                 Error::Template { reason } if !reason.contains(name) => {
@@ -48,7 +72,7 @@ impl Templates {
                 }
                 error => error,
             })?;
-            let text = str::from_utf8(&output).expect("the engine writes nothing but text");
+            let text = str::from_utf8(&output.0[start..]).expect("the engine writes nothing but text");
             let template = format!("templates/{}", name.strip_suffix(".tera").unwrap_or(name));
             documents.extend(split(text).into_iter().map(|text| Document::from_template(&template, text)));
         }

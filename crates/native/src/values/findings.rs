@@ -4,6 +4,16 @@ use rqchart_core::diagnostic::{Code, Diagnostic};
 
 use super::source::{Source, SourceSpan, locate};
 
+/// The most findings that are reported about invalid values. Locating and masking each takes time.
+pub(crate) const MAX_FINDINGS: usize = 1000;
+
+/// Returns the finding that stands for those beyond [`MAX_FINDINGS`].
+pub(crate) fn too_many_findings() -> Diagnostic {
+    let message = format!("there are more than {MAX_FINDINGS} findings, and the others aren't shown");
+    Diagnostic::error(Code::YamlLimit, "", message)
+        .with_hint("correct these first, or check that this is a values file")
+}
+
 /// A mistake that ends the reading of its file or flag.
 #[derive(Debug)]
 pub(super) struct ParseError {
@@ -38,7 +48,11 @@ pub(super) struct Findings(Vec<(Diagnostic, Option<SourceSpan>)>);
 
 impl Findings {
     pub(super) fn add(&mut self, diagnostic: Diagnostic, span: SourceSpan) {
-        self.0.push((diagnostic, Some(span)));
+        match self.0.len() {
+            ..MAX_FINDINGS => self.0.push((diagnostic, Some(span))),
+            MAX_FINDINGS => self.0.push((too_many_findings(), None)),
+            _ => {}
+        }
     }
 
     pub(super) fn add_error(&mut self, error: ParseError) {

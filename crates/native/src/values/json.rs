@@ -6,10 +6,11 @@ use serde_json::{Deserializer, Value};
 
 use super::cursor::Cursor;
 use super::findings::{Findings, ParseError};
-use super::node::{MAX_DEPTH, Mapping, Node, NodeKind};
+use super::node::{MAX_DEPTH, MAX_NODES, Mapping, Node, NodeKind};
 use super::scalar;
 use super::source::SourceSpan;
 use super::text::abridge;
+use super::yaml::syntax_error::too_many_values;
 
 /// Whether a text is one JSON value.
 pub(super) fn is_valid(text: &str) -> bool {
@@ -22,7 +23,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, findings: &mut Findings, pointer: St
     // First a full parser checks the syntax, then `Reader` finds the spans.
     let mut values = Deserializer::from_str(cursor.rest()).into_iter::<IgnoredAny>();
     let message = match values.next() {
-        Some(Ok(_)) => return Reader { cursor, findings, pointer, depth: 0 }.value(),
+        Some(Ok(_)) => return Reader { cursor, findings, pointer, depth: 0, node_count: 0 }.value(),
         Some(Err(error)) => {
             cursor.skip_to(error.line(), error.column());
             error.to_string()
@@ -40,12 +41,17 @@ struct Reader<'c, 'a> {
     findings: &'c mut Findings,
     pointer: String,
     depth: usize,
+    node_count: usize,
 }
 
 impl Reader<'_, '_> {
     fn value(&mut self) -> Result<Node, ParseError> {
         self.cursor.skip_whitespace();
         let span = self.cursor.span(1);
+        self.node_count += 1;
+        if self.node_count > MAX_NODES {
+            return Err(too_many_values(&self.pointer, span));
+        }
         match self.cursor.peek() {
             Some(bracket @ ('{' | '[')) => {
                 self.depth += 1;
@@ -70,6 +76,7 @@ impl Reader<'_, '_> {
         let mut mapping = Mapping::default();
         while !self.skip_to_entry('}') {
             let (key, span) = self.string()?;
+            self.node_count += 1;
             let parent = self.pointer.len();
             self.pointer = pointer(&self.pointer, &key);
             if mapping.get(&key).is_some() {

@@ -19,12 +19,14 @@ impl<'a> SecretMask<'a> {
     /// Masks the secrets in the line of a location. Its columns stay the same.
     pub(crate) fn apply(&self, location: &mut Location) {
         for span in &self.spans {
-            let is_source = self.sources.get(span.source as usize).is_some_and(|source| source.name == location.source);
-            if !is_source || span.line as usize != location.line {
-                continue;
-            }
             let start = span.column as usize;
             let secret = start..start.saturating_add(span.length as usize);
+            let is_shown = span.line as usize == location.line
+                && secret.end > location.text_start
+                && secret.start < location.text_start + location.text.len();
+            if !is_shown || self.sources.get(span.source as usize).is_none_or(|source| source.name != location.source) {
+                continue;
+            }
             let mask = |(index, character)| {
                 if secret.contains(&(location.text_start + index)) { '*' } else { character }
             };

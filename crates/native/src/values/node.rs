@@ -9,6 +9,8 @@ use super::source::SourceSpan;
 
 /// How deep values may be nested.
 pub(super) const MAX_DEPTH: usize = 100;
+/// The most values in a file, including keys and those that its aliases repeat.
+pub(super) const MAX_NODES: usize = 1_000_000;
 
 /// A value, where it was written, and where the values that it replaced were written.
 #[derive(Debug, Clone)]
@@ -58,6 +60,8 @@ impl Mapping {
     }
 
     fn push(&mut self, name: String, entry: Entry) {
+        // Many mappings have one key, and a list would begin with room for four.
+        self.entries.reserve_exact(usize::from(self.entries.is_empty()));
         self.entries.push((name, entry));
         let first_new = match self.entries.len() {
             0..MIN_INDEXED => return,

@@ -3,6 +3,7 @@
 //! The parser (`saphyr-parser`) reports events, and [`Builder`] makes nodes of them. Collections that are still open are on
 //! a stack of at most [`MAX_DEPTH`], so deeply nested text can't overflow the program's own stack.
 
+pub(super) mod brackets;
 mod characters;
 pub(super) mod syntax_error;
 pub(super) mod tag;
@@ -16,13 +17,10 @@ use serde_json::Value;
 use super::cursor::Cursor;
 use super::findings::{Findings, ParseError};
 use super::json;
-use super::node::{MAX_DEPTH, Mapping, Node, NodeKind};
+use super::node::{MAX_DEPTH, MAX_NODES, Mapping, Node, NodeKind};
 use super::scalar;
 use super::source::{SourceSpan, saturating_u32};
 use super::text::abridge;
-
-/// The most values in a file, including those that its aliases repeat.
-const MAX_NODES: usize = 1_000_000;
 
 /// Reads the documents of a file. Each is a mapping. After a syntax error, returns those before it.
 pub(super) fn read(source: u32, text: &str, findings: &mut Findings) -> Vec<Node> {
@@ -90,6 +88,7 @@ impl Builder<'_> {
             self.documents.push(document);
             return Ok(());
         }
+        brackets::check(self.source, text)?;
         for event in Parser::new_from_str(text) {
             let (event, span) = event.map_err(|error| syntax_error::convert(self.source, text, &error))?;
             self.event(event, span)?;
@@ -220,8 +219,7 @@ impl Builder<'_> {
         if self.node_count <= MAX_NODES {
             return Ok(());
         }
-        let message = format!("the file has more than {MAX_NODES} values, including those that its aliases repeat");
-        Err(ParseError::new(Code::YamlLimit, &self.pointer(), message, span))
+        Err(syntax_error::too_many_values(&self.pointer(), span))
     }
 
     /// Returns an error if a node of some depth would be nested too deep here.

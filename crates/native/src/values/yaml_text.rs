@@ -7,7 +7,7 @@ use serde_json::{Number, Value};
 use super::findings::ParseError;
 use super::scalar;
 use super::source::{Source, SourceSpan, saturating_u32};
-use super::yaml::{syntax_error, tag};
+use super::yaml::{brackets, syntax_error, tag};
 
 /// Returns the name of a tag that YAML itself defines: `int` for `!!int`.
 pub(crate) fn core_tag(tag: &Tag) -> Option<&str> {
@@ -31,6 +31,11 @@ pub(crate) fn syntax_finding(text: &str, error: &ScanError) -> Box<Diagnostic> {
     locate(text, syntax_error::convert(0, text, error))
 }
 
+/// Returns a finding if a text has more entries in one pair of brackets than the YAML parser should get.
+pub(crate) fn check_brackets(text: &str) -> Result<(), Box<Diagnostic>> {
+    brackets::check(0, text).map_err(|error| locate(text, error))
+}
+
 /// A file with manifests, to locate findings in it.
 pub(crate) struct ManifestFile<'a>(Source<'a>);
 
@@ -43,12 +48,16 @@ impl<'a> ManifestFile<'a> {
     pub(crate) fn line(&self, line: usize) -> Location {
         self.0.location(SourceSpan { source: 0, line: saturating_u32(line), column: 1, length: u32::MAX })
     }
+
+    /// Returns a finding about a whole line.
+    pub(crate) fn finding(&self, line: usize, message: String) -> Box<Diagnostic> {
+        Box::new(Diagnostic::error(Code::InvalidManifest, "", message).with_location(self.line(line)))
+    }
 }
 
 /// Returns a finding about a line of manifests. Its location has no source yet.
 pub(crate) fn finding_in_line(text: &str, line: usize, message: String) -> Box<Diagnostic> {
-    let span = SourceSpan { source: 0, line: saturating_u32(line), column: 1, length: u32::MAX };
-    locate(text, ParseError::new(Code::InvalidManifest, "", message, span))
+    ManifestFile::new("", text).finding(line, message)
 }
 
 fn locate(text: &str, error: ParseError) -> Box<Diagnostic> {

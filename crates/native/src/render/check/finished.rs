@@ -88,7 +88,7 @@ impl Finished {
     fn add(&mut self, manifests: &[Manifest], api_versions: &ApiVersions) {
         let cluster = Cluster::new(manifests);
         self.has_release |= !cluster.releases.is_empty();
-        let mut checker = Checker { manifests, outside: Outside::Cluster(cluster), findings: Vec::new() };
+        let mut checker = Checker::new(manifests, Outside::Cluster(cluster));
         for manifest in manifests {
             if manifest.is_cluster_scoped() && manifest.namespace.is_some() {
                 checker.error(Code::InvalidManifest, manifest, "objects of this kind can't have a namespace");

@@ -14,6 +14,20 @@ type Labels = Map<String, Value>;
 /// Labels that the StatefulSet controller adds to each pod. They are not in the pod template.
 const ADDED_TO_PODS: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
+/// An object that has a pod template.
+#[derive(Clone, Copy)]
+pub(super) struct Workload<'a> {
+    owner: &'a Manifest,
+    pod: &'a Value,
+    labels: &'a Labels,
+}
+
+impl<'a> Workload<'a> {
+    pub(super) fn new(owner: &'a Manifest) -> Option<Self> {
+        owner.pod_template().map(|pod| Self { owner, pod, labels: map(pod, "/metadata/labels") })
+    }
+}
+
 impl<'a> Checker<'a> {
     pub(super) fn check_service(&mut self, manifest: &Manifest) {
         let mut selector = map(&manifest.object, "/spec/selector").clone();
@@ -21,8 +35,7 @@ impl<'a> Checker<'a> {
             return; // somebody else manages its endpoints
         }
         selector.retain(|key, _| !ADDED_TO_PODS.contains(&key.as_str()));
-        let mut pods = self.manifests.iter().filter_map(Manifest::pod_template);
-        let Some(pod) = pods.find(|pod| has_labels(map(pod, "/metadata/labels"), &selector)) else {
+        let Some(&Workload { pod, .. }) = self.workloads.iter().find(|it| has_labels(it.labels, &selector)) else {
             return self.error_unless_extra(Code::SelectorMismatch, manifest, "its selector matches no pods");
         };
         let ports = containers(pod).flat_map(|container| list(container, "/ports"));
@@ -36,13 +49,10 @@ impl<'a> Checker<'a> {
     }
 
     /// Returns the objects whose pods a selector matches. If there are none, adds a finding.
-    pub(super) fn selected_by(&mut self, manifest: &Manifest, selector: &str) -> Vec<&'a Manifest> {
+    pub(super) fn selected_by(&mut self, manifest: &Manifest, selector: &str) -> Vec<Workload<'a>> {
         let selector = manifest.object.pointer(selector);
-        let is_selected = |other: &&Manifest| {
-            let pair = other.pod_template().zip(selector);
-            pair.is_some_and(|(pod, selector)| matches(selector, map(pod, "/metadata/labels")))
-        };
-        let selected: Vec<_> = self.manifests.iter().filter(is_selected).collect();
+        let is_selected = |it: &Workload<'_>| selector.is_some_and(|selector| matches(selector, it.labels));
+        let selected: Vec<_> = self.workloads.iter().copied().filter(is_selected).collect();
         if selected.is_empty() {
             self.error_unless_extra(Code::SelectorMismatch, manifest, "its selector matches no pods");
         }
@@ -51,13 +61,12 @@ impl<'a> Checker<'a> {
 
     /// Checks that no other budget selects the same pods. Kubernetes never evicts a pod with two budgets.
     pub(super) fn check_budget(&mut self, manifest: &Manifest) {
-        for owner in self.selected_by(manifest, "/spec/selector") {
-            let Some(labels) = owner.pod_template().map(|pod| map(pod, "/metadata/labels")) else { continue };
+        for Workload { owner, labels, .. } in self.selected_by(manifest, "/spec/selector") {
             let is_second_budget = |other: &&Manifest| {
                 other.kind == manifest.kind
                     && other.name != manifest.name
                     && other.namespace == manifest.namespace
-                    && other.object.pointer("/spec/selector").is_some_and(|selector| matches(selector, labels))
+                    && other.object["spec"].get("selector").is_some_and(|selector| matches(selector, labels))
             };
             // If one of the two comes from extraObjects, only that one is reported.
             let other = self.manifests.iter().find(is_second_budget);
@@ -86,7 +95,8 @@ fn matches(selector: &Value, labels: &Labels) -> bool {
             _ => false,
         }
     };
-    has_labels(labels, map(selector, "/matchLabels")) && list(selector, "/matchExpressions").all(is_met)
+    selector["matchLabels"].as_object().is_none_or(|required| has_labels(labels, required))
+        && list(selector, "/matchExpressions").all(is_met)
 }
 
 /// Returns whether `labels` contain all of `required`.

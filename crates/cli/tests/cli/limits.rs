@@ -1,0 +1,44 @@
+//! Input beyond the limits of docs/limits.md is refused before it exhausts memory or the stack.
+
+use crate::workdir::Workdir;
+
+const OBJECT: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
+
+/// Returns lines that each repeat the line before, where `pattern` has `@`.
+fn aliases(first: &str, pattern: &str, lines: usize) -> String {
+    let line = |number| format!("a{number}: &a{number} {}\n", pattern.replace('@', &format!("*a{}", number - 1)));
+    format!("{OBJECT}a0: &a0 {first}\n{}", (1..lines).map(line).collect::<String>())
+}
+
+#[test]
+fn too_much_is_refused_with_little_memory() {
+    let (nine, entries) = ("[@, @, @, @, @, @, @, @, @]", "1,".repeat(4_000_000));
+    let deep = format!("{}@{}", "[".repeat(120), "]".repeat(120));
+    let anchors = format!("{OBJECT}a: {}{}{}", "&a [".repeat(120), "1,".repeat(100_000), "]".repeat(120));
+    for (case, text, message) in [
+        ("aliases of a long text", aliases(&"x".repeat(100_000), nine, 6), "aliases repeat more than"),
+        ("aliases in many documents", (aliases("x", nine, 6) + "---\n").repeat(200), "aliases repeat more than"),
+        ("aliases in deep lists", aliases("x", &deep, 125), "more than 127 levels"),
+        ("anchors in anchors", anchors, "aliases repeat more than"),
+        ("brackets in values", format!("a:\n- [{entries}]"), "more than 1000000 values"),
+        ("brackets in manifests", format!("{OBJECT}a:\n- [{entries}]"), "more than 1000000 values"),
+        ("JSON", format!("{{\"a\": [{entries}1]}}"), "more than 1000000 values"),
+    ] {
+        let flag = if text.starts_with(OBJECT) { "" } else { "-f" };
+        let run =
+            Workdir::with_values(text).run(&format!("ulimit -d 400000 2>/dev/null; rqchart lint {flag} values.yaml"));
+        assert!(run.failure(1).contains(message), "{case}: {run}");
+    }
+}
+
+#[test]
+fn only_a_thousand_findings_are_shown() {
+    for (start, line) in [("", "k@: 1\n"), ("labels:\n", "  k@: yes\n"), ("extraArgs:\n", "- -k@\n")] {
+        for (count, is_cut) in [(1000, false), (1001, true), (3000, true)] {
+            let lines: String = (0..count).map(|number| line.replace('@', &number.to_string())).collect();
+            let findings = rqchart::render(&*format!("{start}{lines}"), &rqchart::Target::default()).unwrap_err();
+            let says_so = findings.to_string().contains("more than 1000 findings");
+            assert_eq!((findings.len(), says_so), (1000 + usize::from(is_cut), is_cut), "{count} times {line}");
+        }
+    }
+}
