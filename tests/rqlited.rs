@@ -3,7 +3,7 @@
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -34,7 +34,7 @@ impl Drop for Process {
 /// One running `rqlited`, with a folder of files for it.
 #[derive(Debug)]
 pub struct Rqlited {
-    _process: Process,
+    process: Process,
     /// Where it answers HTTP.
     pub address: SocketAddr,
     /// Where it speaks Raft.
@@ -71,7 +71,7 @@ impl Rqlited {
             .stderr(fs::File::create(folder.path().join("log")).unwrap())
             .spawn()
             .unwrap();
-        Some(Self { _process: Process(process), address, raft, folder })
+        Some(Self { process: Process(process), address, raft, folder })
     }
 
     /// Returns the folder of its files.
@@ -88,6 +88,12 @@ impl Rqlited {
     pub fn wait_ready(&self, client: &Client) {
         let is_ready = || self.status(client, &Request::get("/readyz", TIMEOUT)) == Some(200);
         wait("ready", is_ready, || self.log());
+    }
+
+    /// Waits until it exits by itself.
+    pub fn wait_exit(&mut self) -> ExitStatus {
+        wait("exited", || self.process.0.try_wait().unwrap().is_some(), String::new);
+        self.process.0.wait().unwrap()
     }
 
     /// Executes a statement, without TLS and without a user.

@@ -5,7 +5,8 @@
 set -eu
 export RCLONE_CONFIG=/dev/null RCLONE_S3_NO_CHECK_BUCKET=true
 export RCLONE_S3_ENV_AUTH=true # if there are no keys, the AWS SDK finds credentials
-export RCLONE_CA_CERT="${AWS_CA_BUNDLE-}" # rqlited reads AWS_CA_BUNDLE, but rclone ignores it
+export RCLONE_CA_CERT="${AWS_CA_BUNDLE-}" # rqlited reads AWS_CA_BUNDLE
+unset AWS_CA_BUNDLE # rclone ignores it, or fails if it is set
 
 fail() {
   echo "upload.sh: $*" >&2

@@ -3,12 +3,18 @@
 //! - `backup.sh` keeps only copies that can be restored.
 //! - `upload.sh` keeps the newest copies in a bucket ([`upload`]).
 //! - A new cluster starts with the data that another one uploaded to S3.
+//! - Stores that refuse, are slow or lose the connection cost no earlier backup ([`faults`]).
 //!
 //! Needs `rqlited` with `rqlite` beside it (`$RQLITED`) and busybox; for uploads also `rclone` and an S3 server
 //! (`$S3_SERVER`, or `moto_server`).
 
 #![expect(clippy::disallowed_methods, reason = "the tests read and write files")]
 
+mod certificate;
+mod faults;
+mod gcs;
+mod relay;
+mod seaweed;
 mod store;
 mod upload;
 

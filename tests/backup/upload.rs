@@ -1,7 +1,6 @@
 //! Tests `upload.sh` with a real rclone and S3 server, and with the variables of the rendered container.
 
 use std::fs;
-use std::net::SocketAddr;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -20,7 +19,7 @@ use super::{Job, start, start_leader, store, text};
 const APPLETS: [&str; 7] = ["busybox", "cmp", "gunzip", "gzip", "od", "sh", "sort"];
 
 /// Copies that earlier jobs uploaded.
-const OLD: [&str; 3] = [
+pub(crate) const OLD: [&str; 3] = [
     "rqdb.default-20250101T000000Z.sqlite.gz",
     "rqdb.default-20250102T000000Z.sqlite.gz",
     "rqdb.default-20250103T000000Z.sqlite.gz",
@@ -36,26 +35,31 @@ const OTHERS: [&str; 6] = [
 ];
 
 /// The container that uploads copies, with a bucket.
-struct Uploader {
+pub(crate) struct Uploader {
     folder: TempDir,
     rclone: PathBuf,
-    variables: Vec<(String, String)>,
-    address: SocketAddr,
-    _server: Process,
+    pub(crate) variables: Vec<(String, String)>,
+    endpoint: String,
+    _server: Option<Process>,
 }
 
 impl Uploader {
     /// Returns `None`, and skips the test, if a program is missing.
     fn new() -> Option<Self> {
+        let (server, address) = store::start()?;
+        Some(Self { _server: Some(server), ..Self::for_store(format!("http://{address}"))? })
+    }
+
+    /// The same, for a store that runs already.
+    pub(crate) fn for_store(endpoint: String) -> Option<Self> {
         let busybox = or_skip(programs::busybox())?.canonicalize().unwrap();
         let rclone = or_skip(programs::find("RCLONE", "rclone"))?.canonicalize().unwrap();
-        let (server, address) = store::start()?;
         let folder = TempDir::new().unwrap();
         fs::create_dir(folder.path().join("bin")).unwrap();
         for applet in APPLETS {
             symlink(&busybox, folder.path().join("bin").join(applet)).unwrap();
         }
-        let uploader = Self { folder, rclone, variables: variables(address), address, _server: server };
+        let uploader = Self { folder, rclone, variables: variables(&endpoint), endpoint, _server: None };
         uploader.wrap_rclone("");
         Some(uploader)
     }
@@ -88,7 +92,7 @@ impl Uploader {
     }
 
     /// Puts objects into the folder. Their content doesn't matter.
-    fn add(&self, names: &[&str]) {
+    pub(crate) fn add(&self, names: &[&str]) {
         let file = self.folder.path().join("file");
         fs::write(&file, "rows").unwrap();
         for name in names {
@@ -97,12 +101,12 @@ impl Uploader {
     }
 
     /// Returns the names of all objects in the folder.
-    fn names(&self) -> Vec<String> {
+    pub(crate) fn names(&self) -> Vec<String> {
         self.rclone(&["lsf", "FOLDER"]).lines().map(str::to_owned).collect()
     }
 
     /// Uploads the copy in a folder, and keeps this many.
-    fn run(&self, backups: &Path, keep: u32) -> Output {
+    pub(crate) fn run(&self, backups: &Path, keep: u32) -> Output {
         let script = self.folder.path().join("upload.sh");
         let chart = Chart::embedded();
         let (_, text) = chart.scripts().find(|(name, _)| *name == "upload.sh").unwrap();
@@ -113,16 +117,16 @@ impl Uploader {
 }
 
 /// Returns the values of a nightly backup in this store.
-fn values(address: SocketAddr) -> Value {
+fn values(endpoint: &str) -> Value {
     json!({ "backup": { "scheduled": { "schedule": "0 2 * * *", "s3": {
-        "bucket": "backups", "folder": "a folder/of \"mine\"", "endpoint": format!("http://{address}"),
+        "bucket": "backups", "folder": "a folder/of \"mine\"", "endpoint": endpoint,
         "forcePathStyle": true, "credentialsSecret": { "name": "s3" },
     } } } })
 }
 
 /// Returns the variables of the rendered container, as a kubelet sets them.
-fn variables(address: SocketAddr) -> Vec<(String, String)> {
-    let job = object(&render(&values(address)), "CronJob", "rqdb-backup");
+fn variables(endpoint: &str) -> Vec<(String, String)> {
+    let job = object(&render(&values(endpoint)), "CronJob", "rqdb-backup");
     let container = &job["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0];
     let value = |variable: &Value| match variable["value"].as_str() {
         Some(value) => value.replace("$(NAMESPACE)", "default"),
@@ -202,7 +206,7 @@ fn a_new_cluster_starts_with_a_nightly_copy() {
     let names = uploader.names();
     assert_eq!(names.len(), 1);
 
-    let mut location = values(uploader.address)["backup"]["scheduled"]["s3"].take();
+    let mut location = values(&uploader.endpoint)["backup"]["scheduled"]["s3"].take();
     let folder = location.as_object_mut().unwrap().remove("folder").unwrap();
     location["path"] = format!("{}/{}", folder.as_str().unwrap(), names[0]).into();
     let manifests = render(&json!({ "restore": { "s3": location } }));
