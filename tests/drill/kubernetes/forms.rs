@@ -19,7 +19,13 @@ const TYPES: [(&str, &[(&str, &str)]); 2] = [
             ("/ClaimSpec", "io.k8s.api.core.v1.PersistentVolumeClaimSpec"),
         ],
     ),
-    ("apis/autoscaling/v2", &[("/Behavior", "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior")]),
+    (
+        "apis/autoscaling/v2",
+        &[
+            ("/Behavior", "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior"),
+            ("/Metrics/items", "io.k8s.api.autoscaling.v2.MetricSpec"),
+        ],
+    ),
 ];
 
 /// Compares our schema with the server's, wherever ours lists fields.

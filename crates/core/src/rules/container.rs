@@ -19,6 +19,14 @@ pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         if variable.value.is_some() && variable.value_from.is_some() {
             let message = format!("{} has both value and valueFrom", variable.name);
             findings.push(Diagnostic::error(Code::InvalidValue, path, message).with_hint("keep one of them"));
+        } else if variable
+            .value_from
+            .as_ref()
+            .is_some_and(|sources| sources.values().filter(|it| !it.is_null()).count() != 1)
+        {
+            let finding =
+                Diagnostic::error(Code::InvalidValue, path + "/valueFrom", "valueFrom needs exactly one source");
+            findings.push(finding.with_hint("write it like secretKeyRef: {name: my-secret, key: password}"));
         }
     }
 }

@@ -34,6 +34,17 @@ pub(super) fn autoscaling(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let finding = Diagnostic::error(Code::MissingKey, AUTOSCALING, "the autoscaler needs a metric");
         findings.push(finding.with_hint("write it like targetCPUUtilizationPercentage: 80"));
     }
+    // The user's metrics follow those of the shares.
+    for (index, metric) in autoscaler.metrics.iter().skip(autoscaler.shares.len()).enumerate() {
+        let kind = metric["type"].as_str().unwrap_or_default();
+        let field: String =
+            kind.chars().take(1).map(|first| first.to_ascii_lowercase()).chain(kind.chars().skip(1)).collect();
+        if metric[&field].is_null() {
+            let message = format!("a metric of the type {kind} needs the field {field:?}");
+            let finding = Diagnostic::error(Code::MissingKey, format!("{AUTOSCALING}/metrics/{index}"), message);
+            findings.push(finding.with_hint(format!("add {field}, with what to measure and its target")));
+        }
+    }
     for (resource, setting) in &autoscaler.shares {
         let amounts = set.pod.resources.amounts().into_iter().find(|(name, ..)| name == resource);
         // Kubernetes uses the limit where there is no request.

@@ -21,7 +21,9 @@ const PARTS: &[(&str, &str)] = &[
     ("/readinessProbe/handler", "Probe"),
     ("/lifecycle/postStart", "Handler"),
     ("/lifecycle/preStop", "Handler"),
+    ("/readers/affinity", "Affinity"),
     ("/readers/autoscaling/behavior", "Behavior"),
+    ("/readers/autoscaling/metrics", "Metrics"),
     ("/extraEnv", "Env"),
     ("/extraVolumes", "Volumes"),
     ("/extraVolumeClaimTemplates", "ClaimTemplates"),
@@ -72,7 +74,8 @@ pub fn lint_object(kind: &str, object: &Value) -> Vec<Diagnostic> {
         pod.into_iter().flat_map(|pod| POD_PARTS.iter().map(move |(path, form)| (format!("{pod}{path}"), *form)));
     let claims = object.pointer("/spec/volumeClaimTemplates").and_then(Value::as_array).map_or(0, Vec::len);
     let claims = (0..claims).map(|index| (format!("/spec/volumeClaimTemplates/{index}/spec"), "ClaimSpec"));
-    let scaling = (kind == "HorizontalPodAutoscaler").then(|| ("/spec/behavior".to_owned(), "Behavior"));
+    let scaling = [("/spec/behavior", "Behavior"), ("/spec/metrics", "Metrics")].into_iter();
+    let scaling = scaling.filter(|_| kind == "HorizontalPodAutoscaler").map(|(path, form)| (path.to_owned(), form));
     let parts = pod_parts.chain(claims).chain(scaling);
     parts.flat_map(|(path, form)| lint_part(object, &path, form)).collect()
 }
@@ -148,6 +151,13 @@ mod tests {
                 &[
                     "extraInitContainers[0].env[0].value: expected text, got a number (put it in quotes)",
                     "extraInitContainers[0].ports[0].containerPort: expected a whole number, got the text \"http\"",
+                ],
+            ),
+            (
+                json!({ "readers": { "affinity": { "podAffinty": {} }, "autoscaling": { "metrics": [{ "type": "Pods", "pod": {} }] } } }),
+                &[
+                    "readers.affinity.podAffinty: Kubernetes has no field \"podAffinty\" here (did you mean \"podAffinity\"?)",
+                    "readers.autoscaling.metrics[0].pod: Kubernetes has no field \"pod\" here (did you mean \"pods\"?)",
                 ],
             ),
             (json!({ "affinity": null, "extraVolumes": [{ "name": "scratch", "emptyDir": {} }] }), &[]),

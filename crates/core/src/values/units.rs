@@ -3,7 +3,7 @@
 use super::{Duration, Quantity};
 
 impl Quantity {
-    /// Returns the amount in thousandths of a byte or core. No quantity that the schema accepts overflows.
+    /// Returns the amount in thousandths of a byte or core, rounded up as by Kubernetes. No quantity that the schema accepts overflows.
     ///
     /// ```
     /// # use rqchart_core::values::Quantity;
@@ -35,7 +35,8 @@ impl Quantity {
             return whole;
         }
         let digits = u32::try_from(fraction.len()).unwrap_or(0);
-        let fraction = fraction.parse::<u128>().unwrap_or(0).saturating_mul(scale) / 10_u128.saturating_pow(digits);
+        let fraction =
+            fraction.parse::<u128>().unwrap_or(0).saturating_mul(scale).div_ceil(10_u128.saturating_pow(digits));
         whole.saturating_add(fraction)
     }
 }
@@ -95,6 +96,7 @@ mod tests {
         assert_eq!(millis("1.5Ki"), 1_536_000);
         assert_eq!(millis("1e3"), millis("1k"));
         assert_eq!(millis("0.5"), 500);
+        assert_eq!(millis("0.1234"), 124);
         assert!(millis("1Ei") > millis("999Pi"));
     }
 }

@@ -100,7 +100,7 @@ pub(super) fn cases() -> Vec<Case> {
             json!({ "readers": { "autoscaling": { "minReplicas": 7 } } }),
             vec!["error out-of-range /readers/autoscaling/maxReplicas", "error missing-key /readers/autoscaling"],
         ),
-        (json!({ "readers": { "autoscaling": { "metrics": [{ "type": "External" }] } } }), vec![]),
+        (json!({ "readers": { "autoscaling": { "metrics": [{ "type": "External", "external": {} }] } } }), vec![]),
         (
             json!({ "readers": {
                 "autoscaling": { "targetCPUUtilizationPercentage": 80, "targetMemoryUtilizationPercentage": 80 },

@@ -77,6 +77,14 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["error reserved-name /extraEnv/1"],
         ),
         (
+            json!({ "extraEnv": [{ "name": "A", "valueFrom": {} }, { "name": "B", "valueFrom": { "fieldRef": {}, "secretKeyRef": {} } }] }),
+            vec!["error invalid-value /extraEnv/0/valueFrom", "error invalid-value /extraEnv/1/valueFrom"],
+        ),
+        (
+            json!({ "readers": { "autoscaling": { "metrics": [{ "type": "ContainerResource" }] } } }),
+            vec!["error missing-key /readers/autoscaling/metrics/0"],
+        ),
+        (
             json!({ "extraEnv": [{ "name": "A", "value": "", "valueFrom": {} }] }),
             vec!["error invalid-value /extraEnv/0"],
         ),
