@@ -11,11 +11,12 @@ const ENGINE = 4;
 const HELD = 45;
 
 const example = await readFile(`${EXAMPLES}/s3-backup.yaml`, "utf8");
-const long = Array.from({ length: 1980 }, (_, line) => `    example.com/note-${line}: "${line}"`).join("\n");
+const annotations = (count) => `services:\n  client:\n    annotations:\n${Array.from({ length: count }, (_, line) => `      example.com/note-${line}: "${line}"\n`).join("")}`;
 const CASES = [
   ["the largest example", example],
   ["300 replicas", `replicas: 300\n`],
-  ["2,000 lines", `services:\n  client:\n    annotations:\n${long.replaceAll("    example", "      example")}\n`],
+  ["200 lines", annotations(180)],
+  ["2,000 lines", annotations(1980)],
 ];
 
 /**

@@ -28,4 +28,4 @@ static TARGET: LazyLock<&FuzzTarget> = LazyLock::new(|| {
     target
 });
 
-libfuzzer_sys::fuzz_target!(init: _ = LazyLock::force(&TARGET), |bytes: &[u8]| TARGET.run(bytes));
+libfuzzer_sys::fuzz_target!(init: LazyLock::force(&TARGET), |bytes: &[u8]| TARGET.run(bytes));

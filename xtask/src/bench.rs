@@ -2,6 +2,8 @@
 //!
 //! Machines are noisy. So the programs take turns, and the shortest run of each counts.
 
+mod growth;
+
 use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
@@ -34,7 +36,7 @@ pub(crate) fn run_bench() -> Result<(), String> {
         std::fs::write(&path, result.map_err(|e| e.to_string())?.stdout).map_err(|error| error.to_string())?;
         lines.push(format!("jrsonnet {}", path.display()));
     }
-    let minima = measure(&lines)?;
+    let minima = measure(&lines, ROUNDS)?;
     let floor = minima[0].as_secs_f64();
     println!("| command | min ms | x cat |\n| --- | --- | --- |");
     for (line, time) in lines.iter().zip(&minima) {
@@ -45,6 +47,7 @@ pub(crate) fn run_bench() -> Result<(), String> {
     for (threads, time) in library.lines().filter_map(|line| line.split_once(' ')) {
         println!("| the library, for each of 1,000 releases, threads: {threads} | {time} | |");
     }
+    growth::print(&program)?;
     count_instructions(&program);
     run("cargo bench --quiet -p rqchart --bench render --bench simulate")?;
     measure_page()
@@ -74,10 +77,10 @@ fn count_instructions(program: &Path) {
     println!("\ninstructions of one cold run: {count}\n");
 }
 
-/// Runs each command [`ROUNDS`] times and returns the shortest time of each.
-fn measure(lines: &[String]) -> Result<Vec<Duration>, String> {
+/// Runs each command several times and returns the shortest time of each.
+fn measure(lines: &[String], rounds: usize) -> Result<Vec<Duration>, String> {
     let mut minima = vec![Duration::MAX; lines.len()];
-    for _ in 0..ROUNDS {
+    for _ in 0..rounds {
         for (line, minimum) in lines.iter().zip(&mut minima) {
             let mut command = command(line);
             command.stdout(Stdio::null()).stderr(Stdio::null());
