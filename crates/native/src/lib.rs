@@ -56,8 +56,8 @@
 //! - It never applies manifests. It uses no files, clock, environment, network or random numbers, so the same input gives the
 //!   same bytes.
 //! - It creates no passwords. Values contain them, or name Secrets that exist.
-//! - No values make it panic. Those that would exhaust memory are an error: more than 100 levels, or aliases that expand to
-//!   more than a million values.
+//! - No values make it panic. Those that would exhaust memory are an error, such as more than 100 levels or a million values.
+//!   [docs/limits.md](https://github.com/rqchart/rqchart/blob/main/docs/limits.md) lists all limits.
 //! - A template of your own chart can loop forever, and can't be interrupted.
 
 #![deny(clippy::disallowed_methods)]
