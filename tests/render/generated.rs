@@ -16,6 +16,10 @@ use serde_json::Value;
 use crate::hostile::readers::{READERS, pyyaml};
 use crate::{conformance, release, render};
 
+/// Warnings that an API server may refuse, drop or round something.
+const SERVER_WARNINGS: [Code; 4] =
+    [Code::KubernetesField, Code::KubernetesTooOld, Code::InvalidValue, Code::InvalidQuantity];
+
 /// Returns random values that render.
 pub(crate) fn values(release: &Release) -> Vec<Value> {
     let count = std::env::var("RQCHART_GENERATED").map_or(60, |count| count.parse().unwrap());
@@ -36,7 +40,8 @@ fn without_mistakes(mut values: Value, release: &Release) -> Option<Value> {
     }
     loop {
         let mut findings = render(&values, release).diagnostics.into_iter();
-        let Some(finding) = findings.find(|finding| finding.is_error() || finding.code == Code::KubernetesField) else {
+        let Some(finding) = findings.find(|finding| finding.is_error() || SERVER_WARNINGS.contains(&finding.code))
+        else {
             return Some(values);
         };
         remove(&mut values, &finding.path)?;

@@ -29,9 +29,7 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings;
     let mut resources = Vec::new();
     for set in topology.sets() {
-        if !set.storage.ephemeral {
-            check(&|| set.setting("/storage/size"), &set.storage.size);
-        }
+        check(&|| set.setting("/storage/size"), &set.storage.size);
         resources.push((set.setting("/resources"), set.pod.resources.amounts()));
     }
     resources.push(("/backup/scheduled/resources".to_owned(), settings.backup.scheduled.resources.amounts()));

@@ -88,7 +88,7 @@ fn amounts(path: &str, amounts: [(&str, Option<&Quantity>, Option<&Quantity>); 3
         }
         let (Some(request), Some(limit)) = (request, limit) else { continue };
         // A limit without a unit has a finding of its own.
-        let has_unit = resource == "cpu" || limit.millis() >= super::bytes::MIN_SIZE_MILLIS;
+        let has_unit = resource == "cpu" || !(1..super::bytes::MIN_SIZE_MILLIS).contains(&limit.millis());
         if request.millis() > limit.millis() && has_unit {
             let message = format!("the limit {limit} is less than the request {request}");
             findings.push(Diagnostic::error(Code::InvalidQuantity, format!("{path}/limits/{resource}"), message));

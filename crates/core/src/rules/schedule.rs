@@ -106,85 +106,19 @@ pub(super) fn days(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-/// The first parts of time zones whose names have several parts.
-const AREAS: &[&str] = &[
-    "Africa",
-    "America",
-    "Antarctica",
-    "Arctic",
-    "Asia",
-    "Atlantic",
-    "Australia",
-    "Brazil",
-    "Canada",
-    "Chile",
-    "Etc",
-    "Europe",
-    "Indian",
-    "Mexico",
-    "Pacific",
-    "US",
-];
-/// The time zones whose names have one part.
-const ZONES: &[&str] = &[
-    "CET",
-    "CST6CDT",
-    "Cuba",
-    "EET",
-    "EST",
-    "EST5EDT",
-    "Egypt",
-    "Eire",
-    "Factory",
-    "GB",
-    "GB-Eire",
-    "GMT",
-    "GMT+0",
-    "GMT-0",
-    "GMT0",
-    "Greenwich",
-    "HST",
-    "Hongkong",
-    "Iceland",
-    "Iran",
-    "Israel",
-    "Jamaica",
-    "Japan",
-    "Kwajalein",
-    "Libya",
-    "MET",
-    "MST",
-    "MST7MDT",
-    "NZ",
-    "NZ-CHAT",
-    "Navajo",
-    "PRC",
-    "PST8PDT",
-    "Poland",
-    "Portugal",
-    "ROC",
-    "ROK",
-    "Singapore",
-    "Turkey",
-    "UCT",
-    "UTC",
-    "Universal",
-    "W-SU",
-    "WET",
-    "Zulu",
-];
+/// The names in the IANA time zone database, version 2025c, which is in the public domain.
+const ZONES: &str = include_str!("time_zones.txt");
 
-/// Checks the time zone as far as that is possible without the API server's own list of zones.
+/// Checks the time zone. An unknown one is only a warning, because the API server may have a newer list.
 pub(super) fn time_zone(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let Some(zone) = topology.settings.backup.scheduled.time_zone.as_ref().map(TimeZone::as_str) else { return };
     let path = format!("{GROUP}/timeZone");
-    let known = if zone.contains('/') { AREAS } else { ZONES };
     let finding = if zone.eq_ignore_ascii_case("Local") {
         Diagnostic::error(Code::InvalidValue, path, "Kubernetes rejects the time zone Local")
     } else if zone.split('/').any(|part| part.len() > 14 || part.starts_with('-')) {
         // Parts of names in the IANA database have at most 14 characters. Kubernetes rejects all other names.
         Diagnostic::error(Code::InvalidValue, path, format!("{zone} is not a time zone of the IANA database"))
-    } else if !zone.split('/').next().is_some_and(|first| known.contains(&first)) {
+    } else if !ZONES.split_ascii_whitespace().any(|known| known == zone) {
         let message = format!("the IANA database probably has no time zone {zone}");
         Diagnostic::warning(Code::InvalidValue, path, message)
     } else {

@@ -343,6 +343,10 @@ pub(super) fn cases() -> Vec<Case> {
             json!({ "backup": { "scheduled": { "schedule": "@daily", "timeZone": "Berlin" } } }),
             vec!["warning invalid-value /backup/scheduled/timeZone"],
         ),
+        (
+            json!({ "backup": { "scheduled": { "schedule": "@daily", "timeZone": "Europe/Munich" } } }),
+            vec!["warning invalid-value /backup/scheduled/timeZone"],
+        ),
         (json!({ "backup": { "scheduled": { "schedule": "@daily", "timeZone": "GB-Eire" } } }), vec![]),
         (
             json!({ "backup": { "scheduled": { "schedule": "@daily", "timeZone": "America/Argentina/Buenos_Aires" } } }),

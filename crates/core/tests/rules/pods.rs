@@ -205,6 +205,14 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["error invalid-quantity /resources/limits/cpu", "error invalid-quantity /resources/limits/memory"],
         ),
         (
+            json!({ "resources": { "limits": { "memory": 0 } } }),
+            vec!["error invalid-quantity /resources/limits/memory"],
+        ),
+        (
+            json!({ "readers": { "replicas": 1, "storage": { "ephemeral": true, "size": 10 } } }),
+            vec!["error invalid-quantity /readers/storage/size"],
+        ),
+        (
             json!({ "resources": { "requests": { "cpu": "512Mi" }, "limits": { "memory": 512 } } }),
             vec!["error invalid-quantity /resources/requests/cpu", "error invalid-quantity /resources/limits/memory"],
         ),

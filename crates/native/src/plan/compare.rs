@@ -20,8 +20,10 @@ use display::{abridged, changed_lines, changed_part, field_path, full_text};
 const ENTRY_KEYS: &[&str] =
     &["/mountPath", "/name", "/metadata/name", "/containerPort", "/port", "/topologyKey", "/ip", "/host"];
 
-/// Fields that an API server leaves out if they are false.
-const FALSE_IS_ABSENT: &[&str] = &[
+/// Fields that an API server leaves out if they are false or an empty text.
+const OMITTED_IF_EMPTY: &[&str] = &[
+    "env.value",
+    "volumeMounts.subPath",
     "volumeMounts.readOnly",
     "spec.hostNetwork",
     "spec.hostPID",
@@ -239,16 +241,18 @@ fn entries_by_key(key: &str, list: &[Value]) -> Option<Map<String, Value>> {
 
 /// Returns whether an API server would leave the value out.
 fn is_empty(path: &[String], value: &Value) -> bool {
+    let is_omitted = || {
+        let keys: Vec<_> = path.iter().filter(|part| !part.starts_with('[')).map(String::as_str).collect();
+        let path = keys.join(".");
+        path.starts_with("spec.") && OMITTED_IF_EMPTY.iter().any(|field| path.ends_with(field))
+    };
     match value {
         Value::Null => true,
-        Value::Bool(false) => {
-            let keys: Vec<_> = path.iter().filter(|part| !part.starts_with('[')).map(String::as_str).collect();
-            let path = keys.join(".");
-            FALSE_IS_ABSENT.iter().any(|field| path.ends_with(field))
-        }
+        Value::Bool(false) => is_omitted(),
+        Value::String(text) => text.is_empty() && is_omitted(),
         Value::Array(list) => list.is_empty(),
         Value::Object(map) => map.is_empty(),
-        Value::Bool(true) | Value::Number(_) | Value::String(_) => false,
+        Value::Bool(true) | Value::Number(_) => false,
     }
 }
 

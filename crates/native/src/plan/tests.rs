@@ -50,6 +50,14 @@ fn list_entries_are_compared_by_name() {
     assert_eq!(changes("Deployment", spec, swapped), ["spec.template.spec.containers (order): x, w > w, x"]);
 }
 
+#[test]
+fn an_empty_variable_equals_one_without_a_value() {
+    let spec = "spec: {template: {spec: {containers: [{name: x, env: [{name: A, value: ''}]}]}}}";
+    assert_eq!(changes("Deployment", &spec.replace(", value: ''", ""), spec), [""; 0]);
+    assert_eq!(changes("Deployment", &spec.replace("''", "b"), spec).len(), 1);
+    assert_eq!(changes("ConfigMap", "data: {a: b}", "data: {a: b, env.value: ''}").len(), 1);
+}
+
 /// Comparing every pair of entries would take an hour here.
 #[test]
 fn long_lists_are_compared_quickly() {
