@@ -16,7 +16,7 @@ codes! {
         Error Values "replicas: [3\n"
     }
     YamlLimit "yaml-limit" {
-        because "A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings. Values that aliases repeat count too."
+        because "A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings. Values that aliases repeat count too. Such files can exhaust memory."
         fix "No valid values need this. Find out where the file comes from."
         Error Command r"{ printf 'labels: '; printf '[%.0s' $(seq 101); } | rqchart lint -f -"
     }
