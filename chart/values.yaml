@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=values.schema.json
-# Every setting with its default. Generated from crates/core/src/values by `cargo xtask codegen`.
+# Every setting with its default. Generated from crates/core/src/settings by `cargo xtask codegen`.
 
 # Number of pods. Use 3 or 5: the cluster works as long as more than half of its voters run. Pods beyond maxVoters hold
 # all data and serve reads, but don't vote.

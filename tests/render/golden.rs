@@ -9,7 +9,7 @@ use std::{fs, thread};
 
 use rqchart::{Chart, Renderer, Rendering, chart};
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::values::ApiVersion;
+use rqchart_core::settings::ApiVersion;
 use serde_json::{Value, json};
 
 use crate::{RENDERER, render};

@@ -14,7 +14,7 @@ use rqchart::{Chart, Manifest, chart, objects};
 use rqchart_core::diagnostic::{Code, Diagnostic};
 use rqchart_core::plan::{Fate, Sources};
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::values::ApiVersion;
+use rqchart_core::settings::ApiVersion;
 use rqchart_tests::drill::kubernetes;
 use rqchart_tests::skip::skip;
 use serde_json::{Value, json};

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use rqchart::{Chart, Renderer, connect, objects, users};
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::values::{Auth, Password, Permission, User, Username};
+use rqchart_core::settings::{Auth, Password, Permission, User, Username};
 use rqchart_tests::drill::http::Client;
 use rqchart_tests::rqlited::Rqlited;
 use serde_json::json;

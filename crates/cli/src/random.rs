@@ -1,6 +1,6 @@
 //! Random passwords. Only commands that make Secrets use them; rendering is reproducible.
 
-use rqchart_core::values::Password;
+use rqchart_core::settings::Password;
 
 use crate::failure::Failure;
 

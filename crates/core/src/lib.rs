@@ -2,8 +2,8 @@
 //!
 //! # Stages
 //!
-//! 1. [`schema::validate`] converts JSON to [`values::Values`], or returns every finding about it.
-//! 2. [`topology::Topology::resolve`] derives the whole cluster from values and a [`release::Release`]: names, roles, addresses.
+//! 1. [`schema::parse`] converts JSON to [`settings::Values`], or returns every finding about it.
+//! 2. [`topology::Topology::new`] derives the whole cluster from values and a [`release::Release`]: names, roles, addresses.
 //! 3. [`rules::check`] finds problems that involve several settings.
 //!
 //! From the cluster, [`picture::Picture`] and [`summary::Summary`] make a drawing and a text, [`simulate`] plays failures, and
@@ -27,9 +27,12 @@ pub mod release;
 pub mod rqlited;
 pub mod rules;
 pub mod schema;
+pub mod settings;
 pub mod simulate;
 pub mod summary;
 #[doc(hidden)]
 pub mod topics;
 pub mod topology;
+#[doc(hidden)]
+#[deprecated(note = "use `settings`")]
 pub mod values;

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use serde::Serialize;
 
 use crate::diagnostic::{Code, Diagnostic, Findings};
-use crate::values::{ApiVersion, DnsLabel, Form, ServiceName, Text};
+use crate::settings::{ApiVersion, DnsLabel, Form, ServiceName, Text};
 
 /// The chart's name and versions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -83,7 +83,7 @@ impl ApiVersions {
     /// A version without a kind, such as `apps/v1`, includes all its kinds, unless the list also names some of them.
     ///
     /// ```
-    /// # use rqchart_core::{release::ApiVersions, values::ApiVersion};
+    /// # use rqchart_core::{release::ApiVersions, settings::ApiVersion};
     /// let versions = |texts: &[&str]| ApiVersions::from_iter(texts.iter().map(|text| ApiVersion::new(*text).unwrap()));
     /// assert!(versions(&[]).has("gateway.networking.k8s.io/v1", "HTTPRoute"));
     /// assert!(!versions(&["apps/v1"]).has("gateway.networking.k8s.io/v1", "HTTPRoute"));

@@ -181,8 +181,8 @@ const RULES: &[Rule] = &[
 /// # use rqchart_core::{rules, schema, topology::Topology};
 /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
 /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-/// let values = schema::validate(&serde_json::json!({ "replicas": 4 })).unwrap();
-/// let findings = rules::check(&Topology::resolve(values, &release));
+/// let values = schema::parse(&serde_json::json!({ "replicas": 4 })).unwrap();
+/// let findings = rules::check(&Topology::new(values, &release));
 /// assert_eq!(
 ///     findings[0].to_string(),
 ///     "warning[even-voters]: replicas: with 4 voters, 1 may fail, the same as with 3 (use 3 or 5)"

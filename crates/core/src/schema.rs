@@ -22,7 +22,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::diagnostic::{Code, Diagnostic};
-use crate::values::Values;
+use crate::settings::Values;
 
 pub use generate::{Dialect, bare, generate};
 pub use groups::GROUPS;
@@ -57,13 +57,13 @@ pub fn document() -> &'static Value {
 ///
 /// ```
 /// use rqchart_core::schema;
-/// let values = schema::validate(&serde_json::json!({ "replicas": 5 })).unwrap();
+/// let values = schema::parse(&serde_json::json!({ "replicas": 5 })).unwrap();
 /// assert_eq!(values.replicas.get(), 5);
 ///
-/// let findings = schema::validate(&serde_json::json!({ "replicsa": 5 })).unwrap_err();
+/// let findings = schema::parse(&serde_json::json!({ "replicsa": 5 })).unwrap_err();
 /// assert_eq!(findings[0].hint.as_deref(), Some(r#"did you mean "replicas"?"#));
 /// ```
-pub fn validate(json: &Value) -> Result<Values, Vec<Diagnostic>> {
+pub fn parse(json: &Value) -> Result<Values, Vec<Diagnostic>> {
     read(json).map_err(|strict::Refused| explain(json))
 }
 
@@ -71,11 +71,27 @@ pub fn validate(json: &Value) -> Result<Values, Vec<Diagnostic>> {
 ///
 /// ```
 /// # use rqchart_core::schema;
-/// assert!(schema::accepted(&serde_json::json!({ "replicas": 5 })).is_some());
-/// assert!(schema::accepted(&serde_json::json!({ "replicas": 0 })).is_none());
+/// assert!(schema::parse_if_valid(&serde_json::json!({ "replicas": 5 })).is_some());
+/// assert!(schema::parse_if_valid(&serde_json::json!({ "replicas": 0 })).is_none());
 /// ```
-pub fn accepted(json: &Value) -> Option<Values> {
+pub fn parse_if_valid(json: &Value) -> Option<Values> {
     read(json).ok()
+}
+
+/// The same as [`parse`], for the types of [`crate::values`].
+#[doc(hidden)]
+#[deprecated(note = "use `schema::parse`")]
+#[expect(deprecated)]
+pub fn validate(json: &Value) -> Result<crate::values::Values, Vec<Diagnostic>> {
+    parse(json).map(Into::into)
+}
+
+/// The same as [`parse_if_valid`], for the types of [`crate::values`].
+#[doc(hidden)]
+#[deprecated(note = "use `schema::parse_if_valid`")]
+#[expect(deprecated)]
+pub fn accepted(json: &Value) -> Option<crate::values::Values> {
+    parse_if_valid(json).map(Into::into)
 }
 
 fn read(json: &Value) -> Result<Values, strict::Refused> {
@@ -119,7 +135,7 @@ mod tests {
         let schema = document();
         assert_eq!(schema["properties"]["replicas"]["default"], 3);
         assert_eq!(schema["$defs"]["Membership"]["properties"]["grace"]["default"], "5m");
-        assert_eq!(validate(&serde_json::json!({})).unwrap(), Values::default());
+        assert_eq!(parse(&serde_json::json!({})).unwrap(), Values::default());
         let defaults = serde_json::to_value(Values::default()).unwrap();
         assert_eq!(*Reference::built_in().defaults(), defaults);
     }

@@ -11,11 +11,11 @@
 //!
 //! ```
 //! # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-//! # use rqchart_core::{topology::Topology, values::Values};
+//! # use rqchart_core::{topology::Topology, settings::Values};
 //! use rqchart_core::simulate::{Action, Scenario, Step, Verdict, play};
 //! # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
 //! # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-//! # let topology = Topology::resolve(Values::default(), &release);
+//! # let topology = Topology::new(Values::default(), &release);
 //! let steps = vec![Step::new(0, Action::LoseDisk, ["rqdb-0"]), Step::new(60, Action::Kill, ["rqdb-1"])];
 //! let trace = play(&topology, &Scenario::new("two-faults", "", steps), 1);
 //! assert_eq!((trace.verdict, trace.lost), (Verdict::Held, 0));

@@ -4,8 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::settings::{Container, Quantity};
 use crate::topology::{Amount, Cluster, Limit, Pod, PodSet, Topology};
-use crate::values::{Container, Quantity};
 
 /// How many failures a cluster tolerates, and which resources it requests.
 ///
@@ -42,10 +42,10 @@ impl Summary {
     ///
     /// ```
     /// # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-    /// # use rqchart_core::{summary::Summary, topology::Topology, values::Values};
+    /// # use rqchart_core::{summary::Summary, topology::Topology, settings::Values};
     /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-    /// let summary = Summary::of(&Topology::resolve(Values::default(), &release));
+    /// let summary = Summary::of(&Topology::new(Values::default(), &release));
     /// assert_eq!((summary.voters, summary.quorum, summary.may_lose), (3, 2, 1));
     /// assert_eq!(summary.sentences, [
     ///     "3 voters: a write needs 2 of them, so 1 may fail.",

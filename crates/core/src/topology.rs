@@ -1,6 +1,6 @@
 //! The cluster that a set of values describes, with everything resolved.
 //!
-//! [`Topology::resolve`] takes valid [`Values`] and a [`Release`]. The resulting [`Topology`] is the only source of names,
+//! [`Topology::new`] takes valid [`Values`] and a [`Release`]. The resulting [`Topology`] is the only source of names,
 //! addresses, roles, ports and defaults for the rules, the templates, the simulator and the web page. It also keeps some
 //! values as they were set, in [`Settings`]; only the rules read these.
 //!
@@ -77,13 +77,13 @@ pub use crate::kinds::is_cluster_scoped;
 
 use crate::release::{ApiVersions, KubeVersion, Release};
 use crate::rqlited::Version;
-use crate::values::{self, Duration, Extension, Metrics, Patch, Raft, Readers, Recovery, Restore, Values};
+use crate::settings::{self, Duration, Extension, Metrics, Patch, Raft, Readers, Recovery, Restore, Values};
 
 use shared::SharedParts;
 
 /// A resolved cluster.
 ///
-/// Only [`Topology::resolve`] creates one, so its values are always valid.
+/// Only [`Topology::new`] creates one, so its values are always valid.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct Topology {
@@ -152,7 +152,11 @@ pub struct Settings {
     /// The settings of `readers`.
     pub readers: Readers,
     /// The settings of `backup`.
-    pub backup: values::Backup,
+    pub backups: settings::Backup,
+    #[doc(hidden)]
+    #[deprecated(note = "use `backups`")]
+    #[expect(deprecated)]
+    pub backup: crate::values::Backup,
     /// The settings of `restore`.
     pub restore: Restore,
     /// The settings of `rqlite.extensions`.
@@ -160,7 +164,7 @@ pub struct Settings {
     /// The settings of `rqlite.raft`.
     pub raft: Raft,
     /// The settings of `cdc`.
-    pub cdc: values::Cdc,
+    pub cdc: settings::Cdc,
     /// The settings of `metrics`.
     pub metrics: Metrics,
 }
@@ -175,16 +179,16 @@ impl Topology {
     /// ```
     /// use rqchart_core::release::{ChartInfo, KubeVersion, Release};
     /// use rqchart_core::topology::{Role, Topology};
-    /// use rqchart_core::values::Values;
+    /// use rqchart_core::settings::Values;
     ///
     /// let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-    /// let topology = Topology::resolve(Values::default(), &release);
+    /// let topology = Topology::new(Values::default(), &release);
     /// assert_eq!(topology.voters.members[0].address, "rqdb-0.rqdb-headless.default.svc.cluster.local");
     /// assert_eq!(topology.voters.members[2].role, Role::Seed);
     /// assert_eq!(topology.cluster.tolerated_losses, 1);
     /// ```
-    pub fn resolve(values: Values, release: &Release) -> Self {
+    pub fn new(values: Values, release: &Release) -> Self {
         let names = Names::resolve(&values, release);
         let metadata = Metadata::resolve(&values, release, &names);
         let cluster = Cluster::resolve(&values);
@@ -233,7 +237,9 @@ impl Topology {
             patches: values.patches,
             settings: Settings {
                 readers: values.readers,
-                backup: values.backup,
+                #[expect(deprecated)]
+                backup: values.backup.clone().into(),
+                backups: values.backup,
                 restore: values.restore,
                 extensions: values.rqlite.extensions,
                 raft: values.rqlite.raft,
@@ -249,6 +255,14 @@ impl Topology {
             backup,
             cdc,
         }
+    }
+
+    /// The same as [`Topology::new`], for the types of [`crate::values`].
+    #[doc(hidden)]
+    #[deprecated(note = "use `Topology::new`")]
+    #[expect(deprecated)]
+    pub fn resolve(values: crate::values::Values, release: &Release) -> Self {
+        Self::new(values.into(), release)
     }
 
     /// Returns the pod sets: the voters', then the reader pool if there is one.
@@ -280,6 +294,6 @@ impl Topology {
 /// Resolves values for the release `rqdb`, in tests.
 #[cfg(test)]
 pub(crate) fn resolved(values: &serde_json::Value) -> Topology {
-    let values = crate::schema::validate(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
-    Topology::resolve(values, &crate::release::example())
+    let values = crate::schema::parse(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
+    Topology::new(values, &crate::release::example())
 }

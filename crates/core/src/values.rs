@@ -1,114 +1,140 @@
-//! The settings of the chart, as types.
+//! The types of [`settings`] with the fields of the first release.
 //!
-//! In: JSON that [`crate::schema`] accepts. Out: [`Values`], the input of [`crate::topology`].
+//! A new field breaks programs that name all fields of a struct. So each struct with a new field has a frozen copy here, as do the
+//! structs that contain it. All other types are those of [`settings`].
 //!
-//! # Example
-//!
-//! ```
-//! use rqchart_core::values::{Int, Values};
-//!
-//! let mut values = Values::default();
-//! values.replicas = Int::new(5).expect("it is in range");
-//! values.storage.size = "20Gi".parse()?;
-//! # Ok::<(), rqchart_core::diagnostic::Findings>(())
-//! ```
-//!
-//! `rqchart::render(&values, &target)` renders them. [`Values::to_json`] writes them.
-//!
-//! New versions add fields. So change the defaults, as above, or end a literal with `..Default::default()`.
-//!
-//! # Descriptions
-//!
-//! Users read the doc comments of the settings: they become the schema's descriptions, `values.yaml`, the README's table,
-//! `rqchart explain` and the page's help texts. The defaults are defined here and nowhere else.
+//! [`Values`] keep the settings that they have no field for in an entry of `annotations`, which is never rendered. A program that
+//! replaces all annotations resets these settings.
 
-mod access;
-mod backup;
-mod cdc;
-mod container;
-mod dns;
-mod extensions;
-mod forms;
-mod image;
-mod int;
-mod json;
-mod membership;
-mod metrics;
-mod names;
-mod objects;
-mod pod;
-mod policy;
-mod readers;
-mod resources;
-mod root;
-mod routes;
-mod rqlite;
-mod scheduling;
-mod security;
-mod selector;
-mod services;
-mod storage;
-mod text;
-mod units;
+#[macro_use]
+mod frozen;
 
-use std::collections::BTreeMap;
+use serde::{Deserialize, Serialize};
 
-pub(crate) use access::TlsSide;
-pub use access::{Auth, ClientTls, Issuer, IssuerKind, NodeTls, Permission, Tls, User};
-pub use backup::{
-    AutomaticBackup, Backup, BackupVolume, FileStore, Gcs, GcsCredentials, Restore, S3, S3Credentials, S3Folder,
-    ScheduledBackup,
-};
-pub use cdc::{Cdc, CdcTls, EndpointSecret, RetryPolicy};
-pub use container::{
-    Container, EnvFrom, EnvSource, EnvVar, Lifecycle, MountPropagation, NamedObject, TerminationMessagePolicy,
-    VolumeMount,
-};
-pub use dns::{DnsConfig, DnsOption, DnsPolicy, HostAlias};
-pub use extensions::{BuiltinExtension, ConfigMapFile, Extension, ImageFile};
-pub(crate) use forms::QualifiedNameForm;
-pub use forms::{
-    AbsolutePath, AddressTemplate, ApiVersion, Bucket, Cidr, CommonName, ConfigKey, CronSchedule, Digest, DnsLabel,
-    DnsName, Duration, Endpoint, EnvName, FORMS, FileName, Flag, GroupVersion, HeaderValue, HostPattern, HostPort,
-    ImageReference, Ip, JsonPointer, Kind, LabelValue, MetricLabel, ObjectKey, ObjectName, Password, QualifiedName,
-    Quantity, Region, Registry, Repository, ResolverOption, ResolverValue, SeLinuxPart, SecretKey, ServiceName, Share,
-    SysctlName, Tag, TaintKey, TimeZone, Url, UrlPath, Username,
-};
-pub use image::{ExporterImage, Image, PullPolicy, UploaderImage};
-pub use int::{Id, Int, Port, Seconds};
-pub use membership::{Formation, Membership, Recovery};
-pub use metrics::{AlertName, Alerts, Dashboard, Exporter, Metrics, Otlp, PodMonitor, Thresholds};
-pub use objects::{ExtraMetadata, ExtraObject, JsonOp, JsonOperation, Patch};
-pub use pod::{Object, Probe, ReadinessGate, Strategy, UpdateStrategy};
-pub use policy::{Egress, EgressRule, IngressRule, IpBlock, NetworkPeer, NetworkPolicy, NetworkPort, Protocol};
-pub use readers::{Autoscaling, Metric, MetricType, ReaderBudget, ReaderStorage, Readers};
-pub use resources::{
-    ExporterLimits, ExporterRequests, ExporterResources, JobLimits, JobRequests, JobResources, Limits, Requests,
-    Resources,
-};
-pub use root::Values;
-pub use routes::{
-    Gateway, HttpRoute, Ingress, IngressHost, IngressPath, IngressTls, ParentKind, ParentRef, PathType, RoutePath,
-    RoutePathType, TlsRoute,
-};
-pub use rqlite::{ClusterTraffic, Database, Http, Profiles, Raft, RaftLogLevel, Rqlite, WriteQueue};
-pub use scheduling::{
-    AntiAffinity, DisruptionBudget, EvictionPolicy, NodePolicy, Spread, TaintEffect, Toleration, TolerationOperator,
-    TopologySpread, WhenUnsatisfiable,
-};
-pub use security::{
-    AppArmorProfile, AppArmorType, Capabilities, ChangePolicy, ContainerSecurity, GroupsPolicy, PodSecurity,
-    SeLinuxOptions, SeccompProfile, SeccompType, ServiceAccount, Sysctl,
-};
-pub use selector::{LabelCondition, LabelOperator, LabelSelector};
-pub use services::{
-    ClientService, HeadlessService, IpFamily, IpFamilyPolicy, PerPodServices, ServiceType, Services, SessionAffinity,
-    TrafficDistribution, TrafficPolicy,
-};
-pub use storage::{AccessMode, ClaimTemplate, DataSource, LocalVolumes, Retention, RetentionPolicy, Storage};
-pub use text::{Form, Text};
+use crate::settings;
+pub use crate::settings::*;
+use frozen::Frozen;
 
-/// Labels. Selectors can match them, so Kubernetes limits both keys and values.
-pub type Labels = BTreeMap<QualifiedName, LabelValue>;
-/// Annotations. Kubernetes limits the keys; values can be any text.
-pub type Annotations = BTreeMap<QualifiedName, String>;
+frozen! {
+    Values: Default {
+        shared {
+            replicas: Int<1, 999>, max_voters: Int<1, 31>, formation: Formation, membership: Membership,
+            readers: Readers, rqlite: Rqlite, auth: Auth, metrics: Metrics, cdc: Cdc, revision: Option<LabelValue>,
+            image: Image, storage: Storage, restore: Restore, resources: Resources, services: Services,
+            ingress: Ingress, gateway: Gateway, network_policy: NetworkPolicy, cluster_domain: DnsName,
+            anti_affinity: AntiAffinity, topology_spread_constraints: Vec<TopologySpread>, node_selector: Labels,
+            tolerations: Vec<Toleration>, affinity: Option<Object>, priority_class_name: Option<DnsName>,
+            scheduler_name: Option<DnsName>, runtime_class_name: Option<DnsName>, host_aliases: Vec<HostAlias>,
+            dns_policy: DnsPolicy, dns_config: DnsConfig, pod_disruption_budget: Option<DisruptionBudget>,
+            startup_probe: Option<Probe>, liveness_probe: Option<Probe>, readiness_probe: Option<Probe>,
+            readiness_gates: Vec<ReadinessGate>, termination_grace_period_seconds: Seconds, lifecycle: Lifecycle,
+            termination_message_policy: TerminationMessagePolicy, update_strategy: UpdateStrategy,
+            min_ready_seconds: Seconds, revision_history_limit: Option<Int<0, 1000>>, share_process_namespace: bool,
+            host_users: bool, pod_security_context: PodSecurity, security_context: ContainerSecurity,
+            service_account: ServiceAccount, labels: Labels, annotations: Annotations, pod_labels: Labels,
+            pod_annotations: Annotations, extra_args: Vec<Flag>, extra_env: Vec<EnvVar>, extra_env_from: Vec<EnvFrom>,
+            extra_volumes: Vec<NamedObject>, extra_volume_claim_templates: Vec<ClaimTemplate>,
+            extra_volume_mounts: Vec<VolumeMount>, extra_containers: Vec<Container>,
+            extra_init_containers: Vec<Container>, extra_objects: Vec<ExtraObject>, patches: Vec<Patch>,
+            name_override: Option<LabelValue>, fullname_override: Option<ServiceName>,
+        }
+        frozen { tls: Tls, backup: Backup }
+    }
+    Tls: Default {
+        frozen { client: Option<ClientTls>, node: Option<NodeTls> }
+    }
+    ClientTls: Default {
+        shared {
+            secret_name: Option<DnsName>, ca_secret_name: Option<DnsName>, mutual: bool,
+            common_name: Option<CommonName>,
+        }
+        frozen { issuer: Option<Issuer> }
+    }
+    NodeTls: Default {
+        shared {
+            secret_name: Option<DnsName>, ca_secret_name: Option<DnsName>, mutual: bool,
+            common_name: Option<CommonName>, server_name: Option<DnsName>,
+        }
+        frozen { issuer: Option<Issuer> }
+    }
+    Issuer {
+        shared { name: DnsName, kind: IssuerKind }
+        without { extra_dns_names, extra_ip_addresses, duration, renew_before }
+    }
+    Backup: Default {
+        shared { automatic: AutomaticBackup }
+        frozen { scheduled: ScheduledBackup }
+    }
+    ScheduledBackup: Default {
+        shared {
+            schedule: Option<CronSchedule>, time_zone: Option<TimeZone>, suspend: bool, keep: Int<1, 10000>,
+            volume: BackupVolume, resources: JobResources, starting_deadline_seconds: Option<Int<10, 604_800>>,
+            active_deadline_seconds: Int<60, 604_800>, successful_jobs_history_limit: Int<0, 100>,
+            failed_jobs_history_limit: Int<0, 100>,
+        }
+        without { s3 }
+    }
+}
+
+convert_parts!(Tls, ClientTls, NodeTls, Issuer, Backup, ScheduledBackup);
+
+/// The key of the annotation with [`NewerSettings`].
+const NEWER_SETTINGS: &str = "rqchart/newer-settings";
+
+/// The parts of the settings that lose fields when they are frozen.
+#[derive(PartialEq, Serialize, Deserialize)]
+struct NewerSettings {
+    client: Option<settings::Issuer>,
+    node: Option<settings::Issuer>,
+    s3: Option<S3Folder>,
+}
+
+impl NewerSettings {
+    fn new(values: &settings::Values) -> Self {
+        Self {
+            client: values.tls.client.as_ref().and_then(|tls| tls.issuer.clone()),
+            node: values.tls.node.as_ref().and_then(|tls| tls.issuer.clone()),
+            s3: values.backup.scheduled.s3.clone(),
+        }
+    }
+
+    /// Sets the newer fields. A program may have changed the others, so they stay.
+    fn restore(self, values: &mut settings::Values) {
+        let client = values.tls.client.as_mut().and_then(|tls| tls.issuer.as_mut());
+        let node = values.tls.node.as_mut().and_then(|tls| tls.issuer.as_mut());
+        for (issuer, saved) in [client.zip(self.client), node.zip(self.node)].into_iter().flatten() {
+            *issuer = settings::Issuer { name: issuer.name.clone(), kind: issuer.kind, ..saved };
+        }
+        values.backup.scheduled.s3 = self.s3;
+    }
+}
+
+impl From<settings::Values> for Values {
+    fn from(current: settings::Values) -> Self {
+        let newer = NewerSettings::new(&current);
+        let mut values = Self::freeze(current);
+        if newer != NewerSettings::new(&values.clone().thaw()) {
+            let json = serde_json::to_string(&newer).expect("all keys are text");
+            values.annotations.insert(QualifiedName::known(NEWER_SETTINGS), json);
+        }
+        values
+    }
+}
+
+impl From<Values> for settings::Values {
+    fn from(values: Values) -> Self {
+        let (mut current, key) = (values.thaw(), QualifiedName::known(NEWER_SETTINGS));
+        if let Some(Ok(newer)) = current.annotations.get(&key).map(|json| serde_json::from_str::<NewerSettings>(json)) {
+            current.annotations.remove(&key);
+            newer.restore(&mut current);
+        }
+        current
+    }
+}
+
+impl Values {
+    /// See [`settings::Values::to_json`].
+    pub fn to_json(&self) -> serde_json::Value {
+        settings::Values::from(self.clone()).to_json()
+    }
+}

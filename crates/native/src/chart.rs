@@ -11,7 +11,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use rqchart_core::release::ChartInfo;
-use rqchart_core::values::{LabelValue, Tag};
+use rqchart_core::settings::{LabelValue, Tag};
 use serde::Deserialize;
 
 use crate::{Error, values};

@@ -13,8 +13,8 @@ mod pairs;
 use rqchart_core::diagnostic::{dotted, pointer};
 use rqchart_core::release::Release;
 use rqchart_core::schema::{self, Effect, Reference};
+use rqchart_core::settings::Values;
 use rqchart_core::topology::Topology;
-use rqchart_core::values::Values;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -116,8 +116,8 @@ pub use {DocumentChange as Fate, SettingEffect as Consequence};
 /// # Ok::<(), rqchart::Error>(())
 /// ```
 pub fn diff(renderer: &Renderer, from: &Value, to: &Value, release: &Release) -> Result<Option<Difference>, Error> {
-    let (Some(old), Some(new)) = (schema::accepted(from), schema::accepted(to)) else { return Ok(None) };
-    let render = |values: Values| renderer.render_topology(&Topology::resolve(values, release));
+    let (Some(old), Some(new)) = (schema::parse_if_valid(from), schema::parse_if_valid(to)) else { return Ok(None) };
+    let render = |values: Values| renderer.render_topology(&Topology::new(values, release));
     let (old, new) = (render(old)?, render(new)?);
     let mut documents = compare_documents(&old, &new);
 
@@ -128,7 +128,7 @@ pub fn diff(renderer: &Renderer, from: &Value, to: &Value, release: &Release) ->
     if settings.len() <= MAX_SETTINGS {
         for setting in &settings {
             let reverted = with_setting(&to, setting, from.pointer(setting));
-            if let Some(Ok(others)) = schema::accepted(&reverted).map(render) {
+            if let Some(Ok(others)) = schema::parse_if_valid(&reverted).map(render) {
                 add_setting(&mut documents, setting, &new, &others);
             }
         }

@@ -95,8 +95,8 @@ mod tests {
         let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
         let release = Release::new("rqdb", "default", chart.clone(), KubeVersion::DEFAULT);
         let work = |values: &Value, release: &Release| {
-            let values = rqchart_core::schema::validate(values);
-            let topology = values.map(|values| rqchart_core::topology::Topology::resolve(values, release));
+            let values = rqchart_core::schema::parse(values);
+            let topology = values.map(|values| rqchart_core::topology::Topology::new(values, release));
             Ok(Rendering::failed(topology.map_or_else(|findings| findings, |topology| rules::check(&topology))))
         };
         render(&merge(layers), release, &chart, work).unwrap().diagnostics

@@ -168,11 +168,11 @@ impl Renderer {
     }
 
     fn render_unchecked(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
-        let typed = match schema::validate(values) {
+        let typed = match schema::parse(values) {
             Ok(typed) => typed,
             Err(findings) => return Ok(Rendering::failed(with_other_findings(findings, values, release))),
         };
-        let topology = Box::new(Topology::resolve(typed, release)); // kilobytes that would be copied at each move
+        let topology = Box::new(Topology::new(typed, release)); // kilobytes that would be copied at each move
         let mut diagnostics = rules::check(&topology);
         diagnostics.extend(schema::lint(values));
         let mut documents = if has_error(&diagnostics) { Vec::new() } else { self.render_templates(&topology)? };
@@ -214,7 +214,7 @@ fn with_other_findings(mut findings: Vec<Diagnostic>, values: &Value, release: &
     if findings.len() <= crate::values::MAX_FINDINGS
         && let Some(mut part) = schema::ValidPart::of(values)
     {
-        let topology = Topology::resolve(std::mem::take(&mut part.values), release);
+        let topology = Topology::new(std::mem::take(&mut part.values), release);
         findings.extend(rules::check(&topology).into_iter().filter(|finding| part.supports(finding)));
     }
     findings

@@ -2,7 +2,7 @@
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
 use rqchart_core::release::{ApiVersions, ChartInfo, KubeVersion, Release};
-use rqchart_core::values::ApiVersion;
+use rqchart_core::settings::ApiVersion;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

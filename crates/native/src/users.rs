@@ -1,7 +1,7 @@
 //! The Secret with users that `auth.existingSecret` names.
 
+use rqchart_core::settings::Auth;
 use rqchart_core::topology::UsersSecret;
-use rqchart_core::values::Auth;
 use serde_json::{Value, json};
 
 /// Returns the manifest of a Secret with these users and with those of the pods.

@@ -11,9 +11,9 @@ use rqchart::{
 };
 use rqchart_core::plan::Plan;
 use rqchart_core::release::{KubeVersion, Release};
+use rqchart_core::settings::Values;
 use rqchart_core::simulate::{Scenario, Simulator, Trace};
 use rqchart_core::topology::Topology;
-use rqchart_core::values::Values;
 use rqchart_core::{schema, summary::Summary};
 use serde_json::{Value, json};
 
@@ -34,7 +34,7 @@ fn text_json_and_typed_values_give_the_same_manifests() {
     for (name, text) in chart::examples() {
         let expected = render(text, &target).unwrap_or_else(|findings| panic!("{name}: {findings}"));
         let values = Merged::from(text).into_values();
-        let typed = schema::validate(&values).unwrap();
+        let typed = schema::parse(&values).unwrap();
         let others = [
             render(&[Layer::File { name: "a.yaml", text: text.as_bytes() }], &target),
             render(values, &target),

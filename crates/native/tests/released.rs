@@ -13,6 +13,8 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Severity};
 use rqchart_core::plan::{Kind, Plan, Sources, Verdict};
 use rqchart_core::release::{ApiVersions, KubeVersion, Release};
 use rqchart_core::simulate::{Scenario, Simulator, Step, Verdict as Outcome, What, builtin};
+use rqchart_core::topology::Topology;
+use rqchart_core::{schema, values};
 use serde_json::{Value, json};
 
 fn release(chart: &Chart) -> Release {
@@ -125,4 +127,37 @@ fn a_renderer_can_be_used_after_a_panic() {
     let renderer = Renderer::new(chart).unwrap();
     let rendering = std::panic::catch_unwind(|| renderer.render(&json!({}), &release).unwrap());
     assert!(!rendering.unwrap().documents.is_empty());
+}
+
+#[test]
+fn typed_values_are_written_as_literals() {
+    let issuer = values::Issuer { name: values::DnsName::new("ca").unwrap(), kind: values::IssuerKind::ClusterIssuer };
+    let client = values::ClientTls { issuer: Some(issuer), ..Default::default() };
+    let defaults = values::ScheduledBackup::default();
+    let scheduled = values::ScheduledBackup {
+        schedule: Some(values::CronSchedule::new("0 3 * * *").unwrap()),
+        time_zone: None,
+        suspend: false,
+        keep: defaults.keep,
+        volume: defaults.volume,
+        resources: defaults.resources,
+        starting_deadline_seconds: None,
+        active_deadline_seconds: defaults.active_deadline_seconds,
+        successful_jobs_history_limit: defaults.successful_jobs_history_limit,
+        failed_jobs_history_limit: defaults.failed_jobs_history_limit,
+    };
+    let typed = values::Values {
+        tls: values::Tls { client: Some(client), node: None },
+        backup: values::Backup { automatic: values::AutomaticBackup::default(), scheduled },
+        ..Default::default()
+    };
+    let json = json!({
+        "tls": { "client": { "issuer": { "name": "ca", "kind": "ClusterIssuer" } } },
+        "backup": { "scheduled": { "schedule": "0 3 * * *" } },
+    });
+    assert_eq!(schema::validate(&json).unwrap(), typed);
+    assert_eq!(schema::accepted(&serde_json::to_value(&typed).unwrap()).unwrap(), typed);
+    let topology = Topology::resolve(typed.clone(), &release(&Chart::embedded()));
+    assert_eq!(topology.access.certificates[0].issuer, "ca");
+    assert_eq!((topology.access.tls, topology.settings.backup), (typed.tls, typed.backup));
 }

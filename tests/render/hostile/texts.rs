@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use proptest::prelude::*;
-use rqchart_core::values::{AbsolutePath, DnsLabel, EnvName, Flag, LabelValue, QualifiedName, ServiceName, Tag};
+use rqchart_core::settings::{AbsolutePath, DnsLabel, EnvName, Flag, LabelValue, QualifiedName, ServiceName, Tag};
 
 /// The kind of text that is valid in a place. Tokens start with its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,7 +7,7 @@ use serde_json::Value;
 pub(super) fn yaml(reference: &Reference) -> String {
     let mut text = String::from(
         "# yaml-language-server: $schema=values.schema.json\n\
-         # Every setting with its default. Generated from crates/core/src/values by `cargo xtask codegen`.\n",
+         # Every setting with its default. Generated from crates/core/src/settings by `cargo xtask codegen`.\n",
     );
     let root = reference.root();
     for (name, _) in root.properties().filter(|(name, _)| *name != "global") {

@@ -41,7 +41,7 @@ pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
         let merged = values::file(files::display_name(name), text.as_bytes());
         let release = Release::new("rqlite", "default", chart.info().clone(), KubeVersion::DEFAULT);
         let findings = input::render(&merged, release, chart.info(), |values, _| {
-            Ok(Rendering::failed(schema::validate(values).err().unwrap_or_default()))
+            Ok(Rendering::failed(schema::parse(values).err().unwrap_or_default()))
         })?
         .diagnostics;
         report::findings(&findings);

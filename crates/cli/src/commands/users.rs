@@ -8,8 +8,8 @@ use std::path::Path;
 
 use clap::Args;
 use rqchart_core::schema::Reference;
+use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
 use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
-use rqchart_core::values::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
 use serde::Deserialize;
 use serde_json::Value;
 

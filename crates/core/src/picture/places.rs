@@ -10,8 +10,8 @@
 //! node selectors, taints and full nodes aren't considered.
 
 use super::Separation;
+use crate::settings::{Spread, TopologySpread, WhenUnsatisfiable};
 use crate::topology::PodSet;
-use crate::values::{Spread, TopologySpread, WhenUnsatisfiable};
 
 /// The node label with the node's name.
 pub(super) const HOST: &str = "kubernetes.io/hostname";

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::rqlited::Version;
-use crate::values::Quantity;
+use crate::settings::Quantity;
 
 /// The old or the new state of a release.
 #[derive(Debug, Clone, Default, PartialEq)]

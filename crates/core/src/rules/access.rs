@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::routes::rendered_routes;
 use super::services::services;
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{Auth, CommonName, DnsName, Duration, Issuer, Permission, ServiceType};
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
-use crate::values::{Auth, CommonName, DnsName, Duration, Issuer, Permission, ServiceType};
 
 /// Users must come either from values or from an existing Secret.
 pub(super) fn users(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -101,7 +101,7 @@ pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for side in topology.access.tls.sides() {
+    for side in topology.access.tls_settings.sides() {
         let path = format!("/tls/{}", side.name);
         certificate_source(&path, side.secret_name, side.issuer, findings);
         if let Some(issuer) = side.issuer {

@@ -1,8 +1,8 @@
 //! Rules about sizes in bytes.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::Quantity;
 use crate::topology::Topology;
-use crate::values::Quantity;
 
 /// The smallest plausible size, in thousandths of a byte: 1 KiB. In smaller sizes the unit is missing.
 pub(super) const MIN_SIZE_MILLIS: u128 = 1024 * 1000;
@@ -32,7 +32,7 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         check(&|| set.setting("/storage/size"), &set.storage.size);
         resources.push((set.setting("/resources"), set.pod.resources.amounts()));
     }
-    resources.push(("/backup/scheduled/resources".to_owned(), settings.backup.scheduled.resources.amounts()));
+    resources.push(("/backup/scheduled/resources".to_owned(), settings.backups.scheduled.resources.amounts()));
     resources.push(("/metrics/exporter/resources".to_owned(), settings.metrics.exporter.resources.amounts()));
     for (group, amounts) in resources {
         for (resource, request, limit) in amounts.into_iter().filter(|(resource, ..)| *resource != "cpu") {
@@ -43,7 +43,7 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             }
         }
     }
-    check(&|| "/backup/scheduled/volume/size".to_owned(), &settings.backup.scheduled.volume.size);
+    check(&|| "/backup/scheduled/volume/size".to_owned(), &settings.backups.scheduled.volume.size);
     check(&|| "/metrics/alerts/thresholds/walSize".to_owned(), &settings.metrics.alerts.thresholds.wal_size);
     if let Some(size) = &settings.raft.snapshot_wal_size {
         check(&|| "/rqlite/raft/snapshotWalSize".to_owned(), size);

@@ -5,8 +5,8 @@ use regex_lite::Regex;
 use super::{go_regex, policy};
 use crate::diagnostic::{Code, Diagnostic};
 use crate::rqlited::Version;
+use crate::settings::{Cdc, CdcTls, Duration, RetryPolicy};
 use crate::topology::Topology;
-use crate::values::{Cdc, CdcTls, Duration, RetryPolicy};
 
 pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.cdc;

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::VolumeMount;
 use crate::topology::{HTTP_PORT, RAFT_PORT, Topology, lies_in, may_leave_folder, path_segments};
-use crate::values::VolumeMount;
 
 pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let mut used: BTreeSet<_> = topology.backup.environment.iter().map(|variable| variable.name.as_str()).collect();

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::Extension;
 use crate::topology::Topology;
-use crate::values::Extension;
 
 /// Each extension comes from one place, and has a file name of its own, because rqlited copies all files into one folder.
 pub(super) fn files(topology: &Topology, findings: &mut Vec<Diagnostic>) {

@@ -1,8 +1,8 @@
 //! Rules about load balancers that check the pods' health. By default they ask for `/`, which rqlited answers with a redirect.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{Formation, Permission, ServiceType};
 use crate::topology::{Ingress, Topology};
-use crate::values::{Formation, Permission, ServiceType};
 
 /// The path that shows whether a pod can answer queries.
 const PATH: &str = "/readyz";

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use crate::diagnostic::{Code, Diagnostic};
-use crate::values::Cidr;
+use crate::settings::Cidr;
 
 struct IpRange {
     is_v4: bool,

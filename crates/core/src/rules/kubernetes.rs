@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 
 use crate::diagnostic::{Code, Diagnostic};
 use crate::release::KubeVersion;
+use crate::settings::Object;
 use crate::topology::Topology;
-use crate::values::Object;
 
 /// A field that not all Kubernetes versions from [`KubeVersion::OLDEST`] support. All other fields that settings become
 /// exist in 1.27 and are enabled there.

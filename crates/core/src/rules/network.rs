@@ -1,8 +1,8 @@
 //! Rules about how pods resolve names.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::DnsPolicy;
 use crate::topology::Topology;
-use crate::values::DnsPolicy;
 
 /// Finds DNS settings that the API server rejects.
 pub(super) fn dns(topology: &Topology, findings: &mut Vec<Diagnostic>) {

@@ -1,8 +1,8 @@
 //! Rules about patches.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{JsonOp, JsonOperation};
 use crate::topology::Topology;
-use crate::values::{JsonOp, JsonOperation};
 
 /// Checks the form of patches. Whether they fit the rendered objects is checked when they are applied.
 pub(super) fn patches(topology: &Topology, findings: &mut Vec<Diagnostic>) {

@@ -1,8 +1,8 @@
 //! Rules about how pods start, stop and use resources.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{Object, Quantity, Strategy};
 use crate::topology::Topology;
-use crate::values::{Object, Quantity, Strategy};
 
 /// How long rqlited may need to store its snapshot when it stops.
 const MIN_STOP_SECONDS: i64 = 30;
@@ -63,7 +63,7 @@ pub(super) fn resources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         amounts(&set.setting("/resources"), set.pod.resources.amounts(), findings);
     }
     let settings = &topology.settings;
-    amounts("/backup/scheduled/resources", settings.backup.scheduled.resources.amounts(), findings);
+    amounts("/backup/scheduled/resources", settings.backups.scheduled.resources.amounts(), findings);
     amounts("/metrics/exporter/resources", settings.metrics.exporter.resources.amounts(), findings);
 }
 

@@ -4,8 +4,8 @@ use serde_json::Value;
 
 use super::ip_range;
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{LabelSelector, NetworkPeer, NetworkPort, Port, Protocol};
 use crate::topology::{NetworkPolicy, Topology};
-use crate::values::{LabelSelector, NetworkPeer, NetworkPort, Port, Protocol};
 
 const CLIENTS: &str = "/networkPolicy/clients";
 const SCRAPERS: &str = "/metrics/exporter/scrapers";

@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::Permission;
 use crate::topology::{HTTP_PORT, Probe, Probes, Topology};
-use crate::values::Permission;
 
 const DEFAULT_HANDLER: &str = "remove the handler to use the default";
 

@@ -1,7 +1,7 @@
 //! HTTP proxies between the pods and other servers.
 
+use crate::settings::EnvVar;
 use crate::topology::Topology;
-use crate::values::EnvVar;
 
 /// Returns the ports of the proxies that `extraEnv` names for uploads and downloads. `None` stands for an unknown port.
 ///

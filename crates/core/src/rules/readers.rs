@@ -1,8 +1,8 @@
 //! Rules about the reader pool.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::Readers;
 use crate::topology::Topology;
-use crate::values::Readers;
 
 const AUTOSCALING: &str = "/readers/autoscaling";
 

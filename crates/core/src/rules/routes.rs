@@ -1,8 +1,8 @@
 //! Rules about the Ingress and the routes of the Gateway API.
 
 use crate::diagnostic::{Code, Diagnostic, dotted};
+use crate::settings::{IngressPath, ParentRef, PathType};
 use crate::topology::{Ingress, OPTIONAL_APIS, Topology};
-use crate::values::{IngressPath, ParentRef, PathType};
 
 const HOSTS: &str = "/ingress/hosts";
 const CLASS: &str = "/ingress/className";
@@ -53,7 +53,7 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic
 
 /// With `tls.client` the pods only accept HTTPS, but most controllers connect with plain HTTP by default.
 pub(super) fn https_backend(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(tls) = &topology.access.tls.client else { return };
+    let Some(tls) = &topology.access.tls_settings.client else { return };
     let mut warn = |path: &str, message: &str, hint: &str| {
         findings.push(Diagnostic::warning(Code::Contradiction, path, message).with_hint(hint));
     };

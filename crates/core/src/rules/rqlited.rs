@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use crate::diagnostic::{Code, Diagnostic, closest, dotted};
 use crate::rqlited::{FLAGS, Flag, Kind, Version};
+use crate::settings::Duration;
 use crate::topology::{Argument, RaftTuning, Topology, flag_name, lies_in};
-use crate::values::Duration;
 
 /// The flags that the start script sets for each pod. A second value from `extraArgs` would override them.
 const RESERVED_FLAGS: &[&str] = &[

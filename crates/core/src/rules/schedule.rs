@@ -1,14 +1,14 @@
 //! Rules about the schedule of the backup job.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{BackupVolume, CronSchedule, ScheduledBackup, TimeZone};
 use crate::topology::Topology;
-use crate::values::{BackupVolume, CronSchedule, ScheduledBackup, TimeZone};
 
 const GROUP: &str = "/backup/scheduled";
 const SCHEDULE: &str = "/backup/scheduled/schedule";
 
 pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let settings = &topology.settings.backup.scheduled;
+    let settings = &topology.settings.backups.scheduled;
     if settings.schedule.is_none() {
         if *settings != ScheduledBackup::default() {
             let finding = Diagnostic::error(Code::MissingKey, GROUP, "there are no backups without a schedule");
@@ -68,7 +68,7 @@ pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 fn schedule(topology: &Topology) -> Option<&str> {
-    topology.settings.backup.scheduled.schedule.as_ref().map(CronSchedule::as_str)
+    topology.settings.backups.scheduled.schedule.as_ref().map(CronSchedule::as_str)
 }
 
 /// Splits a field into its ranges, without their steps.
@@ -111,7 +111,7 @@ const ZONES: &str = include_str!("time_zones.txt");
 
 /// Checks the time zone. An unknown one is only a warning, because the API server may have a newer list.
 pub(super) fn time_zone(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(zone) = topology.settings.backup.scheduled.time_zone.as_ref().map(TimeZone::as_str) else { return };
+    let Some(zone) = topology.settings.backups.scheduled.time_zone.as_ref().map(TimeZone::as_str) else { return };
     let path = format!("{GROUP}/timeZone");
     let finding = if zone.eq_ignore_ascii_case("Local") {
         Diagnostic::error(Code::InvalidValue, path, "Kubernetes rejects the time zone Local")

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{TaintEffect, TolerationOperator, WhenUnsatisfiable};
 use crate::topology::{PodSet, Topology};
-use crate::values::{TaintEffect, TolerationOperator, WhenUnsatisfiable};
 
 pub(super) fn anti_affinity(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for set in topology.sets() {

@@ -1,8 +1,8 @@
 //! Rules about users, capabilities and security profiles.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{AppArmorType, Id, SeccompType};
 use crate::topology::{Topology, may_leave_folder};
-use crate::values::{AppArmorType, Id, SeccompType};
 
 /// Returns the user id that rqlited runs as, if values set one, and the setting.
 fn user(topology: &Topology) -> (Option<i64>, &'static str) {

@@ -6,10 +6,10 @@ use std::ops::RangeInclusive;
 
 use super::{ip_range, kubernetes};
 use crate::diagnostic::{Code, Diagnostic};
-use crate::topology::{Families, Service, ServiceSpec, Topology, placeholder};
-use crate::values::{
+use crate::settings::{
     Ip, IpFamily, IpFamilyPolicy, Port, ServiceType, SessionAffinity, TrafficDistribution, TrafficPolicy,
 };
+use crate::topology::{Families, Service, ServiceSpec, Topology, placeholder};
 
 const CLIENT: &str = "/services/client";
 const READERS: &str = "/readers/service";

@@ -1,8 +1,8 @@
 //! Rules about volumes and their claims.
 
 use crate::diagnostic::{Code, Diagnostic};
+use crate::settings::{AccessMode, LabelCondition, LabelOperator, LabelSelector};
 use crate::topology::{Topology, contains_parent};
-use crate::values::{AccessMode, LabelCondition, LabelOperator, LabelSelector};
 
 pub(super) fn ephemeral(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.voters.storage.ephemeral {
@@ -26,7 +26,7 @@ pub(super) fn size(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn access_modes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (path, modes) in [
         ("/storage/accessModes", &topology.voters.storage.access_modes),
-        ("/backup/scheduled/volume/accessModes", &topology.settings.backup.scheduled.volume.access_modes),
+        ("/backup/scheduled/volume/accessModes", &topology.settings.backups.scheduled.volume.access_modes),
     ] {
         if modes.len() > 1 && modes.contains(&AccessMode::ReadWriteOncePod) {
             let message = "ReadWriteOncePod can't be combined with other access modes";

@@ -3,9 +3,9 @@
 use serde_json::Value;
 
 use super::violations::{self, Problem, Violation};
-use super::{accepted, document, findings};
+use super::{document, findings, parse_if_valid};
 use crate::diagnostic::{Diagnostic, is_within, pointer, pointer_keys};
-use crate::values::Values;
+use crate::settings::Values;
 
 /// Values without their mistakes.
 #[derive(Debug, Clone)]
@@ -24,7 +24,7 @@ impl ValidPart {
     pub fn of(values: &Value) -> Option<Self> {
         let (mut rest, mut removed) = (values.clone(), Vec::new());
         for _ in 0..MAX_ROUNDS {
-            if let Some(values) = accepted(&rest) {
+            if let Some(values) = parse_if_valid(&rest) {
                 return Some(Self { values, removed });
             }
             let violations = violations::all(&rest, document(), document(), "");

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::behaviour::Behaviour;
 use super::pods::Pods;
 use crate::picture::Picture;
+use crate::settings::{EvictionPolicy, Formation, RetentionPolicy, Strategy};
 use crate::topology::{Amount, Budget, PodSet, Probe, RaftTuning, Topology};
-use crate::values::{EvictionPolicy, Formation, RetentionPolicy, Strategy};
 
 /// How many pods are simulated at most. The pods beyond have no vote, so they can't change the outcome.
 pub const MAX_PODS: usize = 100;

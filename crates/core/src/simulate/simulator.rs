@@ -80,7 +80,7 @@ impl Expected {
         Self {
             ends: scenario.ends,
             keeps_quorum: scenario.keeps_quorum,
-            longest_outage: scenario.longest_outage.as_ref().map(crate::values::Duration::as_millis),
+            longest_outage: scenario.longest_outage.as_ref().map(crate::settings::Duration::as_millis),
         }
     }
 }

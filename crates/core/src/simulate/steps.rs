@@ -33,7 +33,7 @@ pub(super) fn resolve(scenario: &Scenario, settings: &Settings) -> Vec<ResolvedS
             action: step.what,
             pods: if step.which.is_empty() { Pods::below(settings.pods.len()) } else { pods },
             roles,
-            duration: step.time.as_ref().map(crate::values::Duration::as_millis),
+            duration: step.time.as_ref().map(crate::settings::Duration::as_millis),
             scale: step.replicas.map(|replicas| (settings.set_to_scale(&step.which), replicas as usize)),
         }
     };

@@ -8,7 +8,7 @@ use super::container::secret_source;
 use super::metadata::checksum;
 use super::{Certificate, Member, Mount, Names, certificates};
 use crate::release::Release;
-use crate::values::{Auth, Password, Permission, Text, Tls, User, Values};
+use crate::settings::{Auth, Password, Permission, Text, Tls, User, Values};
 
 /// The folder with the Secret of users. It is outside the scripts' folder, because that is a `ConfigMap` volume, in which
 /// nothing else can be mounted.
@@ -46,7 +46,12 @@ pub struct Access {
     pub auth: Auth,
     /// The settings of `tls`.
     #[serde(skip)]
-    pub tls: Tls,
+    pub tls_settings: Tls,
+    #[doc(hidden)]
+    #[deprecated(note = "use `tls_settings`")]
+    #[expect(deprecated)]
+    #[serde(skip)]
+    pub tls: crate::values::Tls,
 }
 
 /// A rendered Secret with rqlited's users.
@@ -83,13 +88,15 @@ impl Access {
             certificates: certificates::resolve(values, names, release, members),
             users,
             auth: auth.clone(),
-            tls: tls.clone(),
+            tls_settings: tls.clone(),
+            #[expect(deprecated)]
+            tls: tls.clone().into(),
         }
     }
 
     /// Returns the names of Secrets that users must create themselves.
     pub fn existing_secrets(&self) -> Vec<&str> {
-        let tls = self.tls.sides().flat_map(|side| [side.secret_name, side.ca_secret_name]);
+        let tls = self.tls_settings.sides().flat_map(|side| [side.secret_name, side.ca_secret_name]);
         tls.chain([self.auth.existing_secret.as_ref()]).flatten().map(Text::as_str).collect()
     }
 

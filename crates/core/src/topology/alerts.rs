@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Argument, Names};
 use crate::quorum::tolerated_losses;
-use crate::values::{AlertName, Duration, Values};
+use crate::settings::{AlertName, Duration, Values};
 
 /// The parts of an alerting rule that depend on the alert.
 struct Alert {

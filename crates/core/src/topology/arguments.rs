@@ -7,7 +7,7 @@ use super::backup::Purpose;
 use super::certificates::tls_mount;
 use super::{Access, Backup, Cdc, extensions, otlp};
 use crate::diagnostic::pointer;
-use crate::values::{Duration, Membership, Otlp, Quantity, Rqlite, Tls, Values};
+use crate::settings::{Duration, Membership, Otlp, Quantity, Rqlite, Tls, Values};
 
 /// An argument of rqlited.
 #[derive(Debug, Clone, PartialEq, Eq)]

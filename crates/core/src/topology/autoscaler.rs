@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::Names;
-use crate::values::{Autoscaling, Metric, Object};
+use crate::settings::{Autoscaling, Metric, Object};
 
 /// A HorizontalPodAutoscaler.
 #[derive(Debug, Clone, PartialEq, Serialize)]

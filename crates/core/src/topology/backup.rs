@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::container::{MountPoint, secret_source};
 use super::metadata::checksum;
 use super::{Mount, Names, Uploader};
-use crate::values::{
+use crate::settings::{
     AccessMode, AutomaticBackup, EnvName, EnvVar, FileStore, Gcs, JobResources, NamedObject, Quantity, Restore, S3,
     S3Credentials, Values, VolumeMount,
 };
@@ -347,7 +347,7 @@ mod tests {
         {
             let mut s3 = json!({ "bucket": "b", "path": "p" });
             s3[setting] = value.into();
-            assert!(schema::validate(&json!({ "restore": { "s3": s3 } })).is_err(), "{setting}: {value}");
+            assert!(schema::parse(&json!({ "restore": { "s3": s3 } })).is_err(), "{setting}: {value}");
         }
     }
 }

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::Cluster;
-use crate::values::{EvictionPolicy, ReaderBudget, Share, Values};
+use crate::settings::{EvictionPolicy, ReaderBudget, Share, Values};
 
 /// A PodDisruptionBudget.
 #[derive(Debug, Clone, PartialEq, Eq)]

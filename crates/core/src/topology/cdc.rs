@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::metadata::checksum;
 use super::{Mount, Names};
-use crate::values::{self, DnsName, Duration, RetryPolicy, Values};
+use crate::settings::{self, DnsName, Duration, RetryPolicy, Values};
 
 /// The folder with rqlited's configuration file in each pod.
 const CONFIG_PATH: &str = "/etc/rqlite-cdc";
@@ -50,7 +50,7 @@ impl Cdc {
     }
 }
 
-fn mounts(cdc: &values::Cdc, names: &Names) -> Vec<Mount> {
+fn mounts(cdc: &settings::Cdc, names: &Names) -> Vec<Mount> {
     // Each key of the Secret becomes a file of the given name.
     let secret = |name: &DnsName, keys: &[(&str, &str)]| {
         let items: Vec<_> = keys.iter().map(|(key, file)| json!({ "key": key, "path": file })).collect();
@@ -76,8 +76,8 @@ fn mounts(cdc: &values::Cdc, names: &Names) -> Vec<Mount> {
 ///
 /// rqlite's documentation shows durations as text and the retry policy as a word. rqlited 10.2.7 reads numbers instead:
 /// nanoseconds, and 0 or 1.
-fn config(cdc: &values::Cdc) -> Value {
-    let values::Cdc {
+fn config(cdc: &settings::Cdc) -> Value {
+    let settings::Cdc {
         endpoint,
         endpoint_secret: _,
         service_id,

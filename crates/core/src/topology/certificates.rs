@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::container::MountPoint;
 use super::{Member, Names, placeholder};
 use crate::release::Release;
-use crate::values::{IssuerKind, TlsSide, Values};
+use crate::settings::{IssuerKind, TlsSide, Values};
 
 /// A `Certificate` of cert-manager.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::Mount;
-use crate::values::{Extension, Values};
+use crate::settings::{Extension, Values};
 
 /// The folder with the extensions of rqlite's image.
 const BUILTIN_PATH: &str = "/opt/extensions";

@@ -10,7 +10,7 @@ use super::exporter::{PORT_NAME, target_url};
 use super::{Access, Argument, Exporter, Metadata, Names};
 use crate::metrics::Source;
 use crate::release::Release;
-use crate::values::{Object, Values};
+use crate::settings::{Object, Values};
 
 /// The objects for monitoring the cluster.
 #[derive(Debug, Clone, PartialEq, Serialize)]

@@ -2,7 +2,7 @@
 
 use super::Mount;
 use super::container::secret_source;
-use crate::values::{DnsName, Values};
+use crate::settings::{DnsName, Values};
 
 /// The folder with the collector's CA in the rqlite container.
 pub(super) const CA_PATH: &str = "/etc/rqlite-otlp-ca";

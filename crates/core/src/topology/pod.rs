@@ -9,7 +9,7 @@ use super::container::{SCRIPTS, image_reference};
 use super::paths::lies_in;
 use super::shared::SharedParts;
 use super::{Mount, Probes, Scheduling, SideCar, extensions, otlp};
-use crate::values::{
+use crate::settings::{
     Container, ContainerSecurity, DnsConfig, DnsPolicy, EnvFrom, EnvVar, HostAlias, Lifecycle, NamedObject,
     PodSecurity, PullPolicy, ReadinessGate, Resources, TerminationMessagePolicy, Values, VolumeMount,
 };

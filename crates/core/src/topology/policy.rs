@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::Metadata;
-use crate::values::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, Protocol, Values};
+use crate::settings::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, Protocol, Values};
 
 /// The NetworkPolicy for all pods of the release.
 ///

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::Access;
 use super::container::SCRIPTS;
-use crate::values::{self, Formation, Int, Object, Values};
+use crate::settings::{self, Formation, Int, Object, Values};
 
 /// The probes of the rqlite container.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -161,7 +161,7 @@ impl Probes {
 }
 
 impl Probe {
-    fn resolve(changes: &values::Probe, default: &ChartProbe) -> Self {
+    fn resolve(changes: &settings::Probe, default: &ChartProbe) -> Self {
         let own_handler = || default.handler.as_object().cloned().unwrap_or_default();
         Self {
             handler: changes.handler.clone().unwrap_or_else(own_handler),

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::Metadata;
 use super::metadata::to_text;
-use crate::values::{self, IngressPath, IngressTls, ParentRef, PathType, RoutePath, UrlPath, Values};
+use crate::settings::{self, IngressPath, IngressTls, ParentRef, PathType, RoutePath, UrlPath, Values};
 
 /// An Ingress for the Service for clients.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -60,7 +60,7 @@ impl Ingress {
 }
 
 impl IngressHost {
-    fn resolve(host: &values::IngressHost) -> Self {
+    fn resolve(host: &settings::IngressHost) -> Self {
         let mut paths = host.paths.clone();
         if paths.is_empty() {
             paths.push(IngressPath { path: UrlPath::known("/"), path_type: PathType::Prefix });
@@ -170,7 +170,7 @@ mod tests {
         let release = release::example();
         let annotations = |own: serde_json::Value, https| {
             let ingress = json!({ "ingress": { "hosts": [{ "host": "db.example.com" }], "annotations": own } });
-            let values = crate::schema::validate(&ingress).unwrap();
+            let values = crate::schema::parse(&ingress).unwrap();
             let names = Names::resolve(&values, &release);
             let metadata = Metadata::resolve(&values, &release, &names);
             Ingress::resolve(&values, &metadata, https).unwrap().annotations

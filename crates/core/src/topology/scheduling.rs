@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::values::{Labels, Object, Spread, Toleration, TopologySpread, Values};
+use crate::settings::{Labels, Object, Spread, Toleration, TopologySpread, Values};
 
 /// The fields of a pod template that decide on which nodes pods run.
 #[derive(Debug, Clone, PartialEq, Serialize)]

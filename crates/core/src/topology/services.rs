@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::{Member, Metadata, Names, placeholder};
 use crate::diagnostic::pointer;
-use crate::values::{
+use crate::settings::{
     Cidr, ClientService, Int, Ip, IpFamily, IpFamilyPolicy, PerPodServices, Port, QualifiedName, ServiceType,
     SessionAffinity, TrafficDistribution, TrafficPolicy, Values,
 };

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::Mount;
 use super::backup::key_variables;
 use super::container::{SCRIPTS, image_reference};
-use crate::values::{EnvFrom, EnvName, EnvVar, PullPolicy, S3Folder, Values, VolumeMount};
+use crate::settings::{EnvFrom, EnvName, EnvVar, PullPolicy, S3Folder, Values, VolumeMount};
 
 /// The container that uploads each scheduled backup. The rest of it is as in the container that makes the backup.
 #[derive(Debug, Clone, PartialEq, Serialize)]

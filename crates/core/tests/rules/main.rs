@@ -21,7 +21,7 @@ use std::path::Path;
 use rqchart_core::diagnostic::{Code, Diagnostic, pointer_keys};
 use rqchart_core::release::{ApiVersions, ChartInfo, KubeVersion, Release};
 use rqchart_core::schema::{self, Dialect};
-use rqchart_core::values::ApiVersion;
+use rqchart_core::settings::ApiVersion;
 use rqchart_core::{rules, topology::Topology};
 use serde_json::{Value, json};
 
@@ -57,8 +57,8 @@ fn findings_for(kube_version: KubeVersion, values: &Value) -> Vec<Diagnostic> {
     let mut values = values.clone();
     // Without users, many cases would also get warnings about open access.
     values.as_object_mut().unwrap().entry("auth").or_insert_with(|| json!({ "existingSecret": "users" }));
-    let values = schema::validate(&values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
-    rules::check(&Topology::resolve(values, &release))
+    let values = schema::parse(&values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
+    rules::check(&Topology::new(values, &release))
 }
 
 /// An S3 object.
@@ -168,14 +168,14 @@ fn an_unsupported_field_is_an_error_and_one_behind_a_feature_gate_a_warning() {
 
 #[test]
 fn missing_apis_are_reported_only_if_the_available_ones_are_known() {
-    let values = schema::validate(&json!({ "auth": { "existingSecret": "users" }, "gateway": {
+    let values = schema::parse(&json!({ "auth": { "existingSecret": "users" }, "gateway": {
         "httpRoute": { "parentRefs": [{ "name": "g" }] },
         "tlsRoute": { "parentRefs": [{ "name": "g" }], "hostnames": ["a.example"] },
     } }));
     let values = values.unwrap();
     let found = |available: &[&str]| {
         let available: ApiVersions = available.iter().map(|text| ApiVersion::new(*text).unwrap()).collect();
-        let findings = rules::check(&Topology::resolve(values.clone(), &release().with_api_versions(available)));
+        let findings = rules::check(&Topology::new(values.clone(), &release().with_api_versions(available)));
         findings.iter().map(|found| format!("{} {}", found.code, found.path)).collect::<Vec<_>>()
     };
     let (http, tls) = ("api-missing /gateway/httpRoute/parentRefs", "api-missing /gateway/tlsRoute/parentRefs");

@@ -6,7 +6,7 @@ use std::collections::{HashMap, HashSet};
 
 use rqchart_core::plan::{Fate, FieldChange, ObjectChange};
 use rqchart_core::release::KubeVersion;
-use rqchart_core::values::Quantity;
+use rqchart_core::settings::Quantity;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 

@@ -3,7 +3,7 @@
 
 use rqchart_core::kinds;
 use rqchart_core::release::KubeVersion;
-use rqchart_core::values::Quantity;
+use rqchart_core::settings::Quantity;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic};
 use rqchart_core::rqlited::Version;
+use rqchart_core::settings::Quantity;
 use rqchart_core::topology::flag_name;
-use rqchart_core::values::Quantity;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -13,8 +13,8 @@ mod selectors;
 use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Severity};
+use rqchart_core::settings::Text;
 use rqchart_core::topology::Topology;
-use rqchart_core::values::Text;
 use serde_json::Value;
 
 use crate::objects::Manifest;
@@ -189,7 +189,7 @@ struct ExternalNames<'a>(BTreeSet<&'a str>);
 
 impl<'a> ExternalNames<'a> {
     fn new(topology: &'a Topology) -> Self {
-        let backup_claim = &topology.settings.backup.scheduled.volume.existing_claim;
+        let backup_claim = &topology.settings.backups.scheduled.volume.existing_claim;
         let mut names = Self(topology.access.existing_secrets().into_iter().collect());
         names.0.extend(backup_claim.iter().map(Text::as_str));
         topology.foreign_sources().into_iter().for_each(|source| names.collect("", source));

@@ -13,8 +13,8 @@ mod sets;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use rqchart_core::settings::{AccessMode, Quantity};
 use rqchart_core::topology::{self, HTTP_PORT, RAFT_PORT, Topology};
-use rqchart_core::values::{AccessMode, Quantity};
 use serde::Serialize;
 
 use crate::Chart;
@@ -222,7 +222,7 @@ mod tests {
     fn context(values: &Value) -> Value {
         let chart = Chart::embedded();
         let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-        let topology = Topology::resolve(schema::validate(values).unwrap(), &release);
+        let topology = Topology::new(schema::parse(values).unwrap(), &release);
         serde_json::to_value(build(&topology, &chart)).unwrap()
     }
 

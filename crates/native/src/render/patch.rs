@@ -10,8 +10,8 @@ mod operations;
 use std::collections::HashMap;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, closest};
+use rqchart_core::settings::Patch;
 use rqchart_core::topology::Topology;
-use rqchart_core::values::Patch;
 use serde_json::Value;
 
 use crate::{Document, Manifest, objects, yaml_writer};

@@ -1,7 +1,7 @@
 //! Conversions into [`Merged`], for callers with a single source of values.
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
-use rqchart_core::values::Values;
+use rqchart_core::settings::Values;
 use serde_json::Value;
 
 use super::node::MAX_DEPTH;
@@ -57,6 +57,13 @@ fn is_within(value: &Value, levels: usize) -> bool {
 /// Findings about typed values have a path, and no location.
 impl From<&Values> for Merged<'_> {
     fn from(values: &Values) -> Self {
+        values.to_json().into()
+    }
+}
+
+#[expect(deprecated)]
+impl From<&rqchart_core::values::Values> for Merged<'_> {
+    fn from(values: &rqchart_core::values::Values) -> Self {
         values.to_json().into()
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use rqchart::connect::{self, Snippet};
 use rqchart::requirements::{self, Requirement};
 use rqchart::users;
-use rqchart_core::values::{Auth, Password, Permission, User, Username};
+use rqchart_core::settings::{Auth, Password, Permission, User, Username};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

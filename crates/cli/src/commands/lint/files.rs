@@ -5,7 +5,7 @@ use std::path::Path;
 
 use rqchart::check::{Finished, check_files};
 use rqchart::{Renderer, Target, objects};
-use rqchart_core::values::ServiceName;
+use rqchart_core::settings::ServiceName;
 
 use super::LintArgs;
 use crate::args::ReleaseArgs;

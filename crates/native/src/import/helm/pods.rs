@@ -1,7 +1,7 @@
 //! The number of pods, and what is in them.
 
 use rqchart_core::rules::is_reserved_argument;
-use rqchart_core::values::Values;
+use rqchart_core::settings::Values;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};

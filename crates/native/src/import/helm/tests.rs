@@ -174,7 +174,7 @@ fn all_mistakes_are_found_in_the_old_values() {
 }
 
 fn passwords(texts: [&str; 3]) -> PodPasswords {
-    let [probe, member, backup] = texts.map(|text| rqchart_core::values::Password::new(text).unwrap());
+    let [probe, member, backup] = texts.map(|text| rqchart_core::settings::Password::new(text).unwrap());
     PodPasswords { probe, member, backup }
 }
 
@@ -223,7 +223,7 @@ fn no_value_is_converted_to_an_invalid_one() {
             let merged = values::file("old.yaml", text.as_bytes());
             if let Ok(imported) = convert(&merged) {
                 let new = imported.values("COMMAND");
-                assert!(schema::validate(&read(&new)).is_ok(), "{old}:\n{new}");
+                assert!(schema::parse(&read(&new)).is_ok(), "{old}:\n{new}");
                 imported.secrets(&passwords(["a", "b", "c"]));
             }
         }

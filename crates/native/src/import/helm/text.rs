@@ -1,7 +1,7 @@
 //! Writes the converted values with comments, and the Secrets that they name.
 
 use rqchart_core::schema;
-use rqchart_core::values::{Auth, Password};
+use rqchart_core::settings::{Auth, Password};
 use serde_json::{Value, json};
 
 use super::Imported;
@@ -69,7 +69,7 @@ fn manifest(secret: &Secret, passwords: &PodPasswords) -> Value {
             json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": secret.name }, "stringData": texts })
         }
         Content::Users(auth) => {
-            let values = schema::validate(&json!({ "auth": auth })).expect("convert has checked the users");
+            let values = schema::parse(&json!({ "auth": auth })).expect("convert has checked the users");
             let PodPasswords { probe, member, backup } = passwords.clone();
             let auth = Auth {
                 probe_password: Some(probe),

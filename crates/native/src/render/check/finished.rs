@@ -196,7 +196,7 @@ spec: { rules: [{ backendRefs: [{ name: web, port: 80 }, { name: other, namespac
             let found = findings(&CORRECT.replace(from, to), &ApiVersions::default());
             assert!(found.iter().any(|finding| finding.starts_with(expected)), "{to}: {found:#?}");
         }
-        let old: ApiVersions = rqchart_core::values::ApiVersion::new("apps/v1").into_iter().collect();
+        let old: ApiVersions = rqchart_core::settings::ApiVersion::new("apps/v1").into_iter().collect();
         assert!(findings(CORRECT, &old)[0].starts_with("25: error[api-missing]: HTTPRoute web"));
     }
 

@@ -1,7 +1,7 @@
 //! The affinity of a StatefulSet's pods, with Kubernetes' field names.
 
+use rqchart_core::settings::Object;
 use rqchart_core::topology::Scheduling;
-use rqchart_core::values::Object;
 use serde::Serialize;
 
 use super::StringMap;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::topology::{self, Mount, PodVolume, Surroundings, Topology, VolumeMount};
-use rqchart_core::values::{
+use rqchart_core::settings::{
     self, ContainerSecurity, JobResources, Labels, NamedObject, PodSecurity, PullPolicy, Toleration,
 };
+use rqchart_core::topology::{self, Mount, PodVolume, Surroundings, Topology, VolumeMount};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -25,7 +25,7 @@ pub(super) struct HelperPod<'a> {
     spec: HelperPodSpec<'a>,
     security: &'a ContainerSecurity,
     volumes: Vec<ChartOrUser<PodVolume<'a>, &'a NamedObject>>,
-    volume_mounts: Vec<ChartOrUser<VolumeMount<'a>, &'a values::VolumeMount>>,
+    volume_mounts: Vec<ChartOrUser<VolumeMount<'a>, &'a settings::VolumeMount>>,
 }
 
 /// Fields of the pod's spec, with Kubernetes' names. The template writes them all at once.

@@ -9,8 +9,8 @@ mod container;
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Severity, is_within};
+use rqchart_core::settings::{Patch, Text};
 use rqchart_core::topology::Topology;
-use rqchart_core::values::{Patch, Text};
 use serde_json::Value;
 
 use crate::objects::{list, text};

@@ -1,7 +1,7 @@
 //! JSON patches (RFC 6902).
 
 use rqchart_core::diagnostic::pointer_keys;
-use rqchart_core::values::{JsonOp, JsonOperation};
+use rqchart_core::settings::{JsonOp, JsonOperation};
 use serde_json::Value;
 
 use super::PatchError;

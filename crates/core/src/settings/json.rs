@@ -8,16 +8,16 @@ use crate::schema::Reference;
 impl Values {
     /// Returns the values as JSON, with all defaults.
     ///
-    /// [`schema::validate`](crate::schema::validate) reads the same values from it. serde's `to_value` leaves out what has no
+    /// [`schema::parse`](crate::schema::parse) reads the same values from it. serde's `to_value` leaves out what has no
     /// value, as manifests need it. Read again, such a setting would have its default.
     ///
     /// ```
-    /// use rqchart_core::{schema, values::Values};
+    /// use rqchart_core::{schema, settings::Values};
     ///
     /// let mut values = Values::default();
     /// values.resources.limits.memory = None;
     /// assert!(values.to_json()["resources"]["limits"]["memory"].is_null());
-    /// assert_eq!(schema::validate(&values.to_json()), Ok(values));
+    /// assert_eq!(schema::parse(&values.to_json()), Ok(values));
     /// ```
     pub fn to_json(&self) -> Value {
         let mut json = serde_json::to_value(self).expect("all keys are text");

@@ -297,8 +297,7 @@ mod tests {
     }
 
     fn read(values: &Value) -> Value {
-        serde_json::to_value(schema::validate(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}")))
-            .unwrap()
+        serde_json::to_value(schema::parse(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"))).unwrap()
     }
 
     #[test]

@@ -6,7 +6,7 @@ impl Quantity {
     /// Returns the amount in thousandths of a byte or core, rounded up as by Kubernetes. No quantity that the schema accepts overflows.
     ///
     /// ```
-    /// # use rqchart_core::values::Quantity;
+    /// # use rqchart_core::settings::Quantity;
     /// assert!(Quantity::new("1Gi").unwrap().millis() > Quantity::new("1G").unwrap().millis());
     /// assert_eq!(Quantity::new("500m").unwrap().millis(), 500);
     /// ```
@@ -45,7 +45,7 @@ impl Duration {
     /// Creates a duration from seconds. The maximum is 99,999 hours.
     ///
     /// ```
-    /// # use rqchart_core::values::Duration;
+    /// # use rqchart_core::settings::Duration;
     /// assert_eq!(Duration::seconds(90).to_string(), "90s");
     /// assert_eq!(Duration::seconds(2_592_000).as_millis(), 2_592_000_000);
     /// ```
@@ -61,7 +61,7 @@ impl Duration {
     /// Returns the duration in milliseconds.
     ///
     /// ```
-    /// # use rqchart_core::values::Duration;
+    /// # use rqchart_core::settings::Duration;
     /// assert_eq!(Duration::new("1m30s").unwrap().as_millis(), 90_000);
     /// assert_eq!(Duration::new("0.5s").unwrap().as_millis(), 500);
     /// ```

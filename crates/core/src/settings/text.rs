@@ -112,7 +112,7 @@ impl<F: Form> Ord for Text<F> {
 /// Parses text, with a finding that says what form it must have.
 ///
 /// ```
-/// # use rqchart_core::values::Quantity;
+/// # use rqchart_core::settings::Quantity;
 /// assert_eq!("20Gi".parse::<Quantity>().unwrap().as_str(), "20Gi");
 /// let error = "20 GB".parse::<Quantity>().unwrap_err();
 /// assert_eq!(error.to_string(), r#"error[invalid-value]: "20 GB" is not a quantity (write one such as 10Gi)"#);
