@@ -23,6 +23,7 @@ mod render;
 mod report;
 mod sources;
 mod staging;
+mod watchdog;
 
 use std::process::ExitCode;
 

@@ -1,9 +1,6 @@
 //! From arguments to a rendering: read the files, merge the values, render.
 
 use std::mem::ManuallyDrop;
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread;
-use std::time::Duration;
 
 use rqchart::cluster::Clusters;
 use rqchart::values::Layer;
@@ -15,7 +12,7 @@ use crate::content::File;
 use crate::failure::Failure;
 use crate::files::display_name;
 use crate::sources::Sources;
-use crate::{chart, files, report};
+use crate::{chart, files, watchdog};
 
 /// The operation to run on the values.
 #[derive(Clone, Copy)]
@@ -24,6 +21,15 @@ pub(crate) enum Operation {
     Render,
     /// [`Input::lint`]
     Lint,
+}
+
+impl Operation {
+    pub(crate) fn run(self, input: &Input<'_>) -> Result<Rendering, rqchart::Error> {
+        match self {
+            Self::Render => input.render(),
+            Self::Lint => input.lint(),
+        }
+    }
 }
 
 /// Reads what the arguments name and runs an operation on it.
@@ -41,7 +47,7 @@ pub(crate) fn run_loaded(
     sources: &Sources<'_>,
 ) -> Result<Rendering, Failure> {
     // The process is about to exit, so skip the destructors: they take 5% of a cold run.
-    let renderer = ManuallyDrop::new(Renderer::new(chart)?);
+    let renderer = ManuallyDrop::new(watchdog::renderer(chart)?);
     run_prepared(operation, release, &renderer, sources, &[])
 }
 
@@ -65,11 +71,7 @@ pub(crate) fn run_prepared(
         return Err(Failure::findings(&findings));
     }
     let input = Input { renderer, target: &target, values: &values };
-    let run = || match operation {
-        Operation::Render => input.render(),
-        Operation::Lint => input.lint(),
-    };
-    let mut rendering = end_if_endless(&release.place, run)?;
+    let mut rendering = operation.run(&input)?;
     rendering.diagnostics.extend(link_finding);
     Ok(rendering)
 }
@@ -81,30 +83,6 @@ pub(crate) fn clusters<'a>(renderer: &'a Renderer, place: &PlaceArgs) -> Result<
     target.versions().map_err(|findings| Failure::findings(&findings))?;
     let Target { kube_version, api_versions, .. } = target;
     Ok(Clusters { namespace, kube_version, api_versions, ..Clusters::new(renderer) })
-}
-
-/// Runs code that renders. Ends the program if the templates of an edited chart don't come to an end, because the engine can't be
-/// interrupted.
-#[expect(clippy::exit, reason = "the thread that renders never returns")]
-pub(crate) fn end_if_endless<T>(place: &PlaceArgs, render: impl FnOnce() -> T) -> T {
-    /// Rendering takes milliseconds.
-    const LIMIT: Duration = Duration::from_secs(10);
-    if place.chart.is_none() {
-        return render();
-    }
-    let (end, is_ended) = mpsc::channel::<()>();
-    thread::spawn(move || {
-        if is_ended.recv_timeout(LIMIT) == Err(RecvTimeoutError::Timeout) {
-            let seconds = LIMIT.as_secs();
-            report::failure(&Failure::new(format!(
-                "the chart isn't rendered after {seconds} s: does a template loop for ever?"
-            )));
-            std::process::exit(2);
-        }
-    });
-    let result = render();
-    drop(end);
-    result
 }
 
 impl ReleaseArgs {

@@ -97,6 +97,9 @@ pub use input::Input;
 pub use manifests::{Manifests, render};
 #[doc(inline)]
 pub use objects::Manifest;
+#[cfg(not(rqchart_page))]
+#[doc(hidden)] // for the program
+pub use render::TemplateJob;
 pub use render::{Document, Renderer, Rendering, bundle, check};
 pub use target::Target;
 pub use yaml_writer::document as yaml_document;

@@ -28,6 +28,8 @@ use crate::chart::Chart;
 use crate::{Error, objects, yaml_writer};
 
 pub use document::Document;
+#[cfg(not(rqchart_page))]
+pub use edited::TemplateJob;
 
 /// The result of rendering a set of values, which may be invalid. [`Rendering::into_manifests`] returns manifests or an error.
 #[derive(Debug, Clone)]
@@ -130,6 +132,17 @@ impl Renderer {
         } else {
             Err(Error::Template { reason: "the page can't render edited charts".to_owned() })
         }
+    }
+
+    /// Lets a function run the templates of an edited chart, to limit their time and memory.
+    #[cfg(not(rqchart_page))]
+    #[doc(hidden)] // for the program
+    #[must_use]
+    pub fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
+        if let Some(templates) = &mut self.edited {
+            templates.runner = runner;
+        }
+        self
     }
 
     /// Returns the chart that it renders.

@@ -1,13 +1,11 @@
 //! `rqchart fn`: a KRM function for kustomize and kpt.
 
 use clap::Args;
-use rqchart::Renderer;
 use rqchart::cluster::function;
 
 use crate::args::PlaceArgs;
 use crate::failure::Failure;
-use crate::render::end_if_endless;
-use crate::{Verdict, chart, files, output, render, report};
+use crate::{Verdict, chart, files, output, render, report, watchdog};
 
 #[derive(Debug, Args)]
 #[command(
@@ -21,9 +19,9 @@ pub(crate) struct FunctionArgs {
 
 pub(crate) fn run(args: &FunctionArgs) -> Result<Verdict, Failure> {
     let input = files::read_text("-")?;
-    let renderer = Renderer::new(chart::load(args.place.chart.as_deref())?)?;
+    let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
     let clusters = render::clusters(&renderer, &args.place)?;
-    let result = end_if_endless(&args.place, || function::run(&clusters, &input))?;
+    let result = function::run(&clusters, &input)?;
     // kustomize doesn't show the findings in the list.
     report::findings(&result.diagnostics);
     output::print(&result.text)?;

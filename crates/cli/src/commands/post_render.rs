@@ -1,13 +1,11 @@
 //! `rqchart post-render`: a post-renderer for Helm.
 
 use clap::Args;
-use rqchart::Renderer;
 use rqchart::cluster::stream;
 
 use crate::args::PlaceArgs;
 use crate::failure::Failure;
-use crate::render::end_if_endless;
-use crate::{Verdict, chart, files, output, render, report};
+use crate::{Verdict, chart, files, output, render, report, watchdog};
 
 #[derive(Debug, Args)]
 #[command(
@@ -25,9 +23,9 @@ pub(crate) struct PostRenderArgs {
 
 pub(crate) fn run(args: &PostRenderArgs) -> Result<Verdict, Failure> {
     let input = files::read_text("-")?;
-    let renderer = Renderer::new(chart::load(args.place.chart.as_deref())?)?;
+    let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
     let clusters = render::clusters(&renderer, &args.place)?;
-    let replaced = end_if_endless(&args.place, || stream::replace(&clusters, "<stdin>", &input))?;
+    let replaced = stream::replace(&clusters, "<stdin>", &input)?;
     report::findings(&replaced.diagnostics);
     let verdict = report::verdict(&replaced.diagnostics, args.strict);
     if verdict == Verdict::Fine {

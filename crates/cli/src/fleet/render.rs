@@ -10,10 +10,10 @@ use crate::args::{PlaceArgs, ValueArgs};
 use crate::failure::Failure;
 use crate::finding_args::FindingArgs;
 use crate::parallel::in_order;
-use crate::render::{Operation, end_if_endless};
+use crate::render::Operation;
 use crate::report::Progress;
 use crate::sources::Sources;
-use crate::{Verdict, chart, files};
+use crate::{Verdict, chart, files, watchdog};
 
 /// After so many files that can't be read or written, the others are not tried.
 const MAX_FAILURES: usize = 10;
@@ -50,7 +50,7 @@ impl Fleet {
         mut collect: impl FnMut(T) -> Result<(), Failure>,
     ) -> Result<Report<'a>, Failure> {
         let sources = Sources::read(options.values, &mut files::read)?;
-        let shared = Shared { renderer: Renderer::new(chart)?, sources, options };
+        let shared = Shared { renderer: watchdog::renderer(chart)?, sources, options };
         if let Err(findings) = shared.target(&self.releases[0]).versions() {
             return Err(Failure::findings(&findings));
         }
@@ -113,10 +113,6 @@ impl Shared<'_> {
         let values = self.renderer.merge(&layers);
         let target = self.target(release);
         let input = Input { renderer: &self.renderer, target: &target, values: &values };
-        let run = || match operation {
-            Operation::Render => input.render(),
-            Operation::Lint => input.lint(),
-        };
-        Ok(end_if_endless(self.options.place, run)?)
+        Ok(operation.run(&input)?)
     }
 }

@@ -329,10 +329,27 @@ fn hostile_archives_write_nothing_and_fill_nothing() {
 }
 
 #[test]
-fn a_template_that_loops_for_ever_is_stopped() {
+fn a_template_that_loops_for_ever_is_stopped_and_leaves_no_files() {
     let many = "{% for i in range(end=99999) %}";
     let text = format!("{}{}", many.repeat(4), "{% endfor %}".repeat(4));
-    assert_snapshot!(errors(2, &[(ACCOUNT, &text)]), @"error: the chart isn't rendered after 10 s: does a template loop for ever?");
+    let cluster = "{apiVersion: rqchart.github.io/v1, kind: RqliteCluster, metadata: {name: a}, spec: {}}";
+    let workdir = edited(&[(ACCOUNT, &text), ("fleet/db/a.yaml", "replicas: 3"), ("cluster.yaml", cluster)]);
+    let before = workdir.listing(".");
+    for command in
+        ["template rqdb", "template --fleet fleet --output-dir out", "lint fleet/db/a.yaml", "post-render <cluster.yaml"]
+    {
+        let run = workdir.run(&format!("rqchart {command} --chart chart"));
+        assert!(run.failure(2).contains(" s: does one loop for ever?"), "{run}");
+        assert_eq!(workdir.listing("."), before);
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_template_that_takes_much_memory_is_stopped() {
+    let text = r#"{% set a = "a" %}{% for i in range(end=31) %}{% set_global a = a ~ a %}{% endfor %}"#;
+    let report = errors(2, &[(ACCOUNT, text)]);
+    assert!(report.contains("more than 150 MiB of memory"), "{report}");
 }
 
 #[test]

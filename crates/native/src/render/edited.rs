@@ -1,6 +1,7 @@
 //! Renders the templates of edited charts with Tera.
 
 use std::io;
+use std::sync::Arc;
 
 use memchr::{memchr, memchr_iter};
 use tera::Tera;
@@ -36,9 +37,15 @@ impl io::Write for Output {
     }
 }
 
+/// Renders the templates for one release. Tera can't be interrupted, so it may never return.
+pub type TemplateJob = Box<dyn FnOnce() -> Result<Vec<Document>, Error> + Send>;
+
 /// The parsed templates of a chart.
 #[derive(Clone)]
-pub(super) struct Templates(Tera);
+pub(super) struct Templates {
+    engine: Arc<Tera>,
+    pub(super) runner: fn(TemplateJob) -> Result<Vec<Document>, Error>,
+}
 
 impl Templates {
     pub(super) fn parse(chart: &Chart) -> Result<Self, Error> {
@@ -51,7 +58,7 @@ impl Templates {
             let for_helm = is_for_helm(chart).then(|| Error::Template { reason: FOR_HELM.to_owned() });
             for_helm.unwrap_or_else(|| template_error(&error))
         })?;
-        Ok(Self(engine))
+        Ok(Self { engine: Arc::new(engine), runner: |job| job() })
     }
 
     /// Renders the templates whose condition is true, in the order in which Helm installs kinds.
@@ -61,11 +68,17 @@ impl Templates {
         let is_rendered = |(name, text): &(&str, &str)| {
             !name.starts_with('_') && Chart::condition(text).is_none_or(|path| is_truthy(&context, path))
         };
+        let names: Vec<_> = chart.templates().filter(is_rendered).map(|(name, _)| name.to_owned()).collect();
+        let templates = self.clone();
+        (self.runner)(Box::new(move || templates.render_named(&names, &context)))
+    }
+
+    fn render_named(&self, names: &[String], context: &tera::Context) -> Result<Vec<Document>, Error> {
         // One buffer for all templates, large enough for the scripts.
         let (mut documents, mut output) = (Vec::new(), Output(Vec::with_capacity(1 << 15)));
-        for (name, _) in chart.templates().filter(is_rendered) {
+        for name in names {
             let start = output.0.len();
-            self.0.render_to(name, &context, &mut output).map_err(|error| match template_error(&error) {
+            self.engine.render_to(name, context, &mut output).map_err(|error| match template_error(&error) {
                 // Most of the engine's errors name the template, but not the one for a missing filter `yaml`.
                 Error::Template { reason } if !reason.contains(name) => {
                     Error::Template { reason: format!("templates/{name}: {reason}") }

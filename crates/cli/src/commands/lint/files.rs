@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use rqchart::check::{Finished, check_files};
-use rqchart::{Renderer, Target, objects};
+use rqchart::{Target, objects};
 use rqchart_core::settings::ServiceName;
 
 use super::LintArgs;
@@ -15,7 +15,7 @@ use crate::files::display_name;
 use crate::render::Operation;
 use crate::report::Checked;
 use crate::sources::Sources;
-use crate::{chart, files as input_files, parallel, render, report};
+use crate::{chart, files as input_files, parallel, render, report, watchdog};
 
 /// Checks each file, in the order of the arguments. `release` is the name for all of them, if the user gave one.
 ///
@@ -27,7 +27,7 @@ pub(super) fn check(
 ) -> Result<(Vec<Checked>, Vec<String>), Failure> {
     let sources = Sources::read(&args.values, &mut input_files::read)?;
     let contents = read(args, files)?;
-    let renderer = Renderer::new(chart::load(args.place.chart.as_deref())?)?;
+    let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
     let target = Target { api_versions: args.place.api_versions.clone(), ..Target::default() };
     let (_, api_versions) = target.versions().map_err(|findings| Failure::findings(&findings))?;
     let check_file = |(name, content): &(&str, Content)| -> Result<_, Failure> {
