@@ -5,6 +5,7 @@
 
 mod cluster;
 mod finished;
+mod index;
 mod pods;
 mod references;
 mod renamed;
@@ -19,6 +20,8 @@ use serde_json::Value;
 
 use crate::objects::Manifest;
 use cluster::Cluster;
+use index::Index;
+use selectors::Workloads;
 
 pub use finished::{Finished, check_files};
 
@@ -26,7 +29,7 @@ pub use finished::{Finished, check_files};
 pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
     let outside = Outside::Release { topology, names: ExternalNames::new(topology) };
     let mut checker = Checker::new(manifests, outside);
-    checker.check_duplicates();
+    checker.check_duplicates(manifests);
     for manifest in manifests {
         checker.check_namespace(manifest, &topology.namespace);
         checker.check_manifest(manifest);
@@ -35,9 +38,11 @@ pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
 }
 
 struct Checker<'a> {
-    manifests: &'a [Manifest],
-    /// The objects with a pod template. Each selector is compared with all of them.
-    workloads: Vec<selectors::Workload<'a>>,
+    /// The objects by kind and name.
+    objects: Index<'a>,
+    /// The Secrets that controllers create for objects.
+    created_secrets: BTreeSet<&'a str>,
+    workloads: Workloads<'a>,
     outside: Outside<'a>,
     findings: Vec<Diagnostic>,
 }
@@ -52,8 +57,17 @@ enum Outside<'a> {
 
 impl<'a> Checker<'a> {
     fn new(manifests: &'a [Manifest], outside: Outside<'a>) -> Self {
-        let workloads = manifests.iter().filter_map(selectors::Workload::new).collect();
-        Self { manifests, workloads, outside, findings: Vec::new() }
+        let mut objects = Index::default();
+        for manifest in manifests {
+            objects.add(&manifest.kind, &manifest.name, manifest);
+        }
+        let created_secrets = manifests.iter().filter_map(created_secret).collect();
+        Self { objects, created_secrets, workloads: Workloads::new(manifests), outside, findings: Vec::new() }
+    }
+
+    /// Returns whether an object is among the manifests, or is created for one of them.
+    fn has(&self, kind: &str, name: &str) -> bool {
+        !self.objects.get(kind, name).is_empty() || kind == "Secret" && self.created_secrets.contains(name)
     }
 
     /// Runs the checks that need no settings.
@@ -129,9 +143,9 @@ impl<'a> Checker<'a> {
         matches!(&self.outside, Outside::Release { names, .. } if names.contains(name))
     }
 
-    fn check_duplicates(&mut self) {
+    fn check_duplicates(&mut self, manifests: &[Manifest]) {
         let mut seen = BTreeMap::new();
-        for manifest in self.manifests {
+        for manifest in manifests {
             let id = (manifest.api_group(), &manifest.kind, &manifest.namespace, &manifest.name);
             match seen.insert(id, &manifest.template) {
                 None => {}
@@ -181,6 +195,16 @@ impl<'a> Checker<'a> {
             (true, None) | (false, Some(_)) => return,
         };
         self.error(Code::InvalidManifest, manifest, message);
+    }
+}
+
+/// Returns the name of the Secret that a controller creates for an object.
+fn created_secret(manifest: &Manifest) -> Option<&str> {
+    match manifest.kind.as_str() {
+        "Certificate" => manifest.text("/spec/secretName"),
+        "ExternalSecret" => manifest.text("/spec/target/name").or(Some(&manifest.name)),
+        "SealedSecret" => Some(&manifest.name),
+        _ => None,
     }
 }
 

@@ -1,6 +1,6 @@
 //! What finished manifests need from the cluster: objects that they use but don't contain.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
@@ -10,8 +10,10 @@ use crate::render::rendered_release::RenderedRelease;
 
 /// The cluster that finished manifests are for. Nothing but these manifests is known about it.
 pub(super) struct Cluster<'a> {
-    /// The releases among the manifests.
-    pub(super) releases: Vec<RenderedRelease<'a>>,
+    /// The releases among the manifests, by the name that their voters' StatefulSet has here.
+    pub(super) releases: BTreeMap<String, RenderedRelease<'a>>,
+    /// The names that the voters' StatefulSets were rendered with, and whether kustomize has changed them.
+    pub(super) rendered_names: BTreeSet<(String, bool)>,
     /// Objects that must exist already, such as `Secret/users`.
     pub(super) needed: BTreeSet<String>,
     _is_supported: Supported,
@@ -45,8 +47,10 @@ const REFERENCES: &[(&str, &str, &str)] = &[
 impl<'a> Cluster<'a> {
     pub(super) fn new(manifests: &'a [Manifest]) -> Self {
         let config_maps = manifests.iter().filter(|manifest| manifest.kind == "ConfigMap");
-        let releases = config_maps.filter_map(RenderedRelease::find).collect();
-        Self { releases, needed: BTreeSet::new(), _is_supported: supported() }
+        let releases: BTreeMap<_, _> =
+            config_maps.filter_map(RenderedRelease::find).map(|release| (release.voters(), release)).collect();
+        let rendered_names = releases.values().map(|it| (it.env.set.to_owned(), !it.affixes.is_empty())).collect();
+        Self { releases, rendered_names, needed: BTreeSet::new(), _is_supported: supported() }
     }
 }
 
@@ -65,25 +69,12 @@ impl Checker<'_> {
         }
     }
 
-    /// Returns whether an object is among the manifests.
-    pub(super) fn has(&self, kind: &str, name: &str) -> bool {
-        let makes_secret = |other: &Manifest| match other.kind.as_str() {
-            "Certificate" => other.text("/spec/secretName") == Some(name),
-            "ExternalSecret" => other.text("/spec/target/name").unwrap_or(&other.name) == name,
-            "SealedSecret" => other.name == name,
-            _ => false,
-        };
-        let is_it =
-            |other: &Manifest| (other.kind == kind && other.name == name) || kind == "Secret" && makes_secret(other);
-        self.manifests.iter().any(is_it)
-    }
-
     /// Returns the name that kustomize has given to an object, if it is among the manifests.
     pub(super) fn new_name(&self, kind: &str, name: &str) -> Option<String> {
         let Outside::Cluster(cluster) = &self.outside else { return None };
-        let renamed = cluster.releases.iter().filter(|release| !release.affixes.is_empty());
+        let renamed = cluster.releases.values().filter(|release| !release.affixes.is_empty());
         let mut names = renamed.map(|release| release.affixes.added_to(name));
-        names.find(|name| self.manifests.iter().any(|manifest| manifest.kind == kind && manifest.name == *name))
+        names.find(|name| !self.objects.get(kind, name).is_empty())
     }
 
     /// Returns what finished manifests need from the cluster.

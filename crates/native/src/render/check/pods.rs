@@ -84,11 +84,7 @@ impl Checker<'_> {
         for volume in list(pod, "/spec/volumes") {
             for (kind, pointer) in [("ConfigMap", "/configMap/name"), ("Secret", "/secret/secretName")] {
                 let Some(name) = text(volume, pointer) else { continue };
-                let provides = |other: &Manifest| match other.kind.as_str() {
-                    "Certificate" => kind == "Secret" && other.text("/spec/secretName") == Some(name),
-                    other_kind => other_kind == kind && other.name == name,
-                };
-                if !self.is_named_by_settings(name) && !self.manifests.iter().any(provides) {
+                if !self.is_named_by_settings(name) && !self.has(kind, name) {
                     let message = format!("mounts a {kind} {name:?} that is not rendered");
                     self.error(Code::DanglingReference, manifest, &message);
                 }
@@ -108,9 +104,11 @@ impl Checker<'_> {
             for mount in mounts {
                 let volume = volumes.get(&text(mount, "/name"));
                 let config_map = volume.and_then(|volume| text(volume, "/configMap/name")).and_then(|name| {
-                    let in_namespace = |other: &&Manifest| other.namespace == manifest.namespace;
-                    let mut config_maps = self.manifests.iter().filter(in_namespace);
-                    config_maps.find(|other| other.kind == "ConfigMap" && other.name == name)
+                    self.objects
+                        .get("ConfigMap", name)
+                        .iter()
+                        .copied()
+                        .find(|other| other.namespace == manifest.namespace)
                 });
                 let (Some(volume), Some(config_map), Some(path)) = (volume, config_map, text(mount, "/mountPath"))
                 else {
@@ -134,8 +132,7 @@ impl Checker<'_> {
 
     fn check_service_account(&mut self, manifest: &Manifest, pod: &Value) {
         let Some(name) = text(pod, "/spec/serviceAccountName") else { return };
-        let is_rendered = self.manifests.iter().any(|other| other.kind == "ServiceAccount" && other.name == name);
-        if !is_rendered && !self.is_named_by_settings(name) {
+        if !self.has("ServiceAccount", name) && !self.is_named_by_settings(name) {
             let message = format!("uses a ServiceAccount {name:?} that is not rendered");
             self.error(Code::DanglingReference, manifest, &message);
         }

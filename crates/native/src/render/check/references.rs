@@ -29,8 +29,7 @@ impl Checker<'_> {
     /// Checks the Service that traffic is routed to. `port` is the number or the name of its port.
     fn check_backend(&mut self, manifest: &Manifest, name: Option<&str>, port: Option<&Value>) {
         let (Some(name), Some(port)) = (name, port) else { return };
-        let mut services = self.manifests.iter().filter(|other| other.kind == "Service");
-        let Some(service) = services.find(|service| service.name == name) else {
+        let Some(&service) = self.objects.get("Service", name).first() else {
             if self.may_exist(manifest, "Service", name) {
                 return;
             }
@@ -49,14 +48,10 @@ impl Checker<'_> {
             (None, Outside::Cluster(_)) => return, // Kubernetes doesn't need one
             (name, _) => name.unwrap_or_default(),
         };
-        let is_headless = |other: &Manifest| {
-            other.kind == "Service" && other.name == name && other.text("/spec/clusterIP") == Some("None")
-        };
-        let exists = |other: &Manifest| other.kind == "Service" && other.name == name;
-        if !self.manifests.iter().any(exists) && self.may_exist(manifest, "Service", name) {
+        if !self.has("Service", name) && self.may_exist(manifest, "Service", name) {
             return;
         }
-        if !self.manifests.iter().any(is_headless) {
+        if !self.objects.get("Service", name).iter().any(|service| service.text("/spec/clusterIP") == Some("None")) {
             let message = format!("there is no headless Service {name:?}");
             self.error_unless_extra(Code::DanglingReference, manifest, &message);
         }
@@ -66,7 +61,7 @@ impl Checker<'_> {
     pub(super) fn check_scale_target(&mut self, manifest: &Manifest) {
         let field = |name: &str| manifest.text(&format!("/spec/scaleTargetRef/{name}")).unwrap_or_default();
         let (kind, name) = (field("kind"), field("name"));
-        match self.manifests.iter().find(|other| other.kind == kind && other.name == name) {
+        match self.objects.get(kind, name).first().copied() {
             None if self.may_exist(manifest, kind, name) => {}
             None => {
                 let message = format!("scales a {kind} {name:?} that is not rendered");

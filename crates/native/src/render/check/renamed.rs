@@ -65,16 +65,13 @@ impl Checker<'_> {
     fn check_alerts(&mut self, manifest: &Manifest) {
         let Outside::Cluster(cluster) = &self.outside else { return };
         let rules = list(&manifest.object, "/spec/groups").flat_map(|group| list(group, "/rules"));
-        let queries: Vec<_> = rules.filter_map(|rule| text(rule, "/expr")).collect();
-        let all = queries.join("\n"); // most of a thousand releases are in none of them
         let namespace = manifest.namespace.as_ref().map(|namespace| format!("namespace=\"{namespace}\""));
-        let is_old = cluster.releases.iter().any(|release| {
-            let pods = format!("\"{}-[", release.env.set);
-            let is_elsewhere = |query: &&str| namespace.as_ref().is_some_and(|namespace| !query.contains(namespace));
-            all.contains(&pods)
-                && queries
-                    .iter()
-                    .any(|query| query.contains(&pods) && (!release.affixes.is_empty() || is_elsewhere(query)))
+        let is_old = rules.filter_map(|rule| text(rule, "/expr")).any(|query| {
+            let is_elsewhere = namespace.as_ref().is_some_and(|namespace| !query.contains(namespace));
+            // Queries select pods with "NAME-[0-9]+".
+            let mut sets = query.split('"').filter_map(|quoted| Some(quoted.split_once("-[")?.0));
+            let exists = |set: &str, is_renamed| cluster.rendered_names.contains(&(set.to_owned(), is_renamed));
+            sets.any(|set| exists(set, true) || is_elsewhere && exists(set, false))
         });
         if is_old {
             let message = "its alerts watch pods with other names or in another namespace, so they don't work";
@@ -88,7 +85,7 @@ impl Checker<'_> {
     /// Checks that a StatefulSet has as many replicas as its scripts know.
     fn check_replicas(&mut self, manifest: &Manifest) {
         let Outside::Cluster(cluster) = &self.outside else { return };
-        let Some(release) = cluster.releases.iter().find(|release| release.voters() == manifest.name) else { return };
+        let Some(release) = cluster.releases.get(&manifest.name) else { return };
         let rendered = u64::from(release.env.replicas.unwrap_or(release.env.voters));
         let replicas = manifest.object.pointer("/spec/replicas").and_then(Value::as_u64).unwrap_or(1);
         if replicas != rendered {

@@ -5,8 +5,8 @@ use std::sync::OnceLock;
 use rqchart_core::diagnostic::Code;
 use serde_json::{Map, Value};
 
-use super::Checker;
 use super::pods::containers;
+use super::{Checker, Index};
 use crate::objects::{Manifest, list, text};
 
 type Labels = Map<String, Value>;
@@ -14,18 +14,49 @@ type Labels = Map<String, Value>;
 /// Labels that the StatefulSet controller adds to each pod. They are not in the pod template.
 const ADDED_TO_PODS: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
-/// An object that has a pod template.
-#[derive(Clone, Copy)]
-pub(super) struct Workload<'a> {
-    owner: &'a Manifest,
-    pod: &'a Value,
-    labels: &'a Labels,
+/// The objects that have a pod template.
+#[derive(Default)]
+pub(super) struct Workloads<'a> {
+    all: Vec<&'a Manifest>,
+    /// By key and value of each label of their pods.
+    by_label: Index<'a>,
+    /// Disruption budgets, by kind and name of each workload that they select.
+    budgets: Index<'a>,
 }
 
-impl<'a> Workload<'a> {
-    pub(super) fn new(owner: &'a Manifest) -> Option<Self> {
-        owner.pod_template().map(|pod| Self { owner, pod, labels: map(pod, "/metadata/labels") })
+impl<'a> Workloads<'a> {
+    pub(super) fn new(manifests: &'a [Manifest]) -> Self {
+        let mut workloads = Self::default();
+        for workload in manifests.iter().filter(|manifest| manifest.pod_template().is_some()) {
+            workloads.all.push(workload);
+            for (key, value) in pod_labels(workload) {
+                workloads.by_label.add(key, value.as_str().unwrap_or_default(), workload);
+            }
+        }
+        for budget in manifests.iter().filter(|manifest| manifest.kind == "PodDisruptionBudget") {
+            for workload in workloads.selected_by(budget, "/spec/selector") {
+                workloads.budgets.add(&workload.kind, &workload.name, budget);
+            }
+        }
+        workloads
     }
+
+    /// Returns the workloads that have the rarest of some labels.
+    fn candidates(&self, labels: &Labels) -> &[&'a Manifest] {
+        let lists = labels.iter().map(|(key, value)| self.by_label.get(key, value.as_str().unwrap_or_default()));
+        lists.min_by_key(|list| list.len()).unwrap_or(&self.all)
+    }
+
+    /// Returns the workloads whose pods match the label selector at a JSON pointer.
+    fn selected_by(&self, manifest: &Manifest, pointer: &str) -> Vec<&'a Manifest> {
+        let Some(selector) = manifest.object.pointer(pointer) else { return Vec::new() };
+        let candidates = self.candidates(map(selector, "/matchLabels")).iter().copied();
+        candidates.filter(|workload| matches(selector, pod_labels(workload))).collect()
+    }
+}
+
+fn pod_labels(workload: &Manifest) -> &Labels {
+    map(workload.pod_template().unwrap_or(&Value::Null), "/metadata/labels")
 }
 
 impl<'a> Checker<'a> {
@@ -35,7 +66,8 @@ impl<'a> Checker<'a> {
             return; // somebody else manages its endpoints
         }
         selector.retain(|key, _| !ADDED_TO_PODS.contains(&key.as_str()));
-        let Some(&Workload { pod, .. }) = self.workloads.iter().find(|it| has_labels(it.labels, &selector)) else {
+        let selected = self.workloads.candidates(&selector).iter().find(|it| has_labels(pod_labels(it), &selector));
+        let Some(pod) = selected.and_then(|workload| workload.pod_template()) else {
             return self.error_unless_extra(Code::SelectorMismatch, manifest, "its selector matches no pods");
         };
         let ports = containers(pod).flat_map(|container| list(container, "/ports"));
@@ -49,10 +81,8 @@ impl<'a> Checker<'a> {
     }
 
     /// Returns the objects whose pods a selector matches. If there are none, adds a finding.
-    pub(super) fn selected_by(&mut self, manifest: &Manifest, selector: &str) -> Vec<Workload<'a>> {
-        let selector = manifest.object.pointer(selector);
-        let is_selected = |it: &Workload<'_>| selector.is_some_and(|selector| matches(selector, it.labels));
-        let selected: Vec<_> = self.workloads.iter().copied().filter(is_selected).collect();
+    pub(super) fn selected_by(&mut self, manifest: &Manifest, selector: &str) -> Vec<&'a Manifest> {
+        let selected = self.workloads.selected_by(manifest, selector);
         if selected.is_empty() {
             self.error_unless_extra(Code::SelectorMismatch, manifest, "its selector matches no pods");
         }
@@ -61,15 +91,14 @@ impl<'a> Checker<'a> {
 
     /// Checks that no other budget selects the same pods. Kubernetes never evicts a pod with two budgets.
     pub(super) fn check_budget(&mut self, manifest: &Manifest) {
-        for Workload { owner, labels, .. } in self.selected_by(manifest, "/spec/selector") {
+        for owner in self.selected_by(manifest, "/spec/selector") {
             let is_second_budget = |other: &&Manifest| {
-                other.kind == manifest.kind
-                    && other.name != manifest.name
+                other.name != manifest.name
                     && other.namespace == manifest.namespace
-                    && other.object["spec"].get("selector").is_some_and(|selector| matches(selector, labels))
+                    && other.object["spec"].get("selector").is_some_and(|selector| matches(selector, pod_labels(owner)))
             };
             // If one of the two comes from extraObjects, only that one is reported.
-            let other = self.manifests.iter().find(is_second_budget);
+            let other = self.workloads.budgets.get(&owner.kind, &owner.name).iter().copied().find(is_second_budget);
             if let Some(other) = other.filter(|other| manifest.is_extra() || !other.is_extra()) {
                 let message = format!(
                     "selects the same pods as {} (those of the {} {}): Kubernetes evicts no pod that has two budgets, so \
