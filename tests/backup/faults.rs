@@ -64,8 +64,8 @@ impl<'a> Release<'a> {
         assert!(!node.wait_exit().success() && node.log().contains("failed to download"), "{}", node.log());
     }
 
-    /// Tries a slow and a breaking network, and variables with which the store must refuse. Returns the node, which has two rows.
-    fn check(&self, relay: &Relay, wrong: &[&Variables<'_>]) -> Rqlited {
+    /// Tries a slow and a breaking network, variables with which the store must refuse, and a full store.
+    fn check(&self, relay: &Relay, wrong: &[&Variables<'_>], set_full: impl Fn(bool)) {
         self.assert_restore_fails(&[]); // there is no backup yet
         relay.set(Network::Slow);
         let node = self.start_uploads(&[]);
@@ -85,8 +85,15 @@ impl<'a> Release<'a> {
             self.assert_restore_fails(changes);
             wait_for_log(&self.start_uploads(changes), FAILED, 1);
         }
+
+        set_full(true);
+        let failures = count_lines(&node, FAILED);
+        node.execute("INSERT INTO t VALUES(3)");
+        wait_for_log(&node, FAILED, failures + 1);
         self.assert_restores(2);
-        node
+        set_full(false);
+        wait_for_log(&node, UPLOADED, 3);
+        self.assert_restores(3);
     }
 }
 
@@ -122,16 +129,7 @@ fn automatic_backups_to_s3() {
         });
         let release = Release::new("s3", &location, &variables);
         let wrong: &[&Variables<'_>] = if scheme == "https" { &[&wrong_keys, &wrong_ca] } else { &[&wrong_keys] };
-        let node = release.check(&relay, wrong);
-
-        store.set_full(true);
-        let failures = count_lines(&node, FAILED);
-        node.execute("INSERT INTO t VALUES(3)");
-        wait_for_log(&node, FAILED, failures + 1);
-        release.assert_restores(2);
-        store.set_full(false);
-        wait_for_log(&node, UPLOADED, 3);
-        release.assert_restores(3);
+        release.check(&relay, wrong, |is_full| store.set_full(is_full));
     }
 }
 
@@ -142,15 +140,15 @@ fn automatic_backups_to_gcs() {
     let [accepting, refusing] = [200, 400].map(|status| gcs::token_service(status, &certificate));
     let variables = [("HTTPS_PROXY", &*accepting), ("SSL_CERT_FILE", &certificate.file)];
     for scheme in ["http", "https"] {
-        let Some((_server, address)) = gcs::start(scheme, &certificate) else { return };
-        let relay = Relay::start(address);
+        let Some(store) = gcs::Emulator::start(scheme, &certificate) else { return };
+        let relay = Relay::start(store.address);
         let location = json!({
             "bucket": "backups", "name": "a folder/db.gz", "endpoint": format!("{scheme}://{}", relay.address),
             "credentialsSecret": { "name": "gcs" },
         });
         let mut release = Release::new("gcs", &location, &variables);
         release.files[0]["stringData"]["key.json"] = key_file.clone().into();
-        release.check(&relay, &[&[("HTTPS_PROXY", &refusing)]]);
+        release.check(&relay, &[&[("HTTPS_PROXY", &refusing)]], |is_full| store.set_full(is_full));
     }
 }
 

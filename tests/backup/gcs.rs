@@ -3,6 +3,7 @@
 use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::os::unix::fs::MetadataExt as _;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::thread;
@@ -16,16 +17,36 @@ use tempfile::TempDir;
 
 use crate::certificate::Certificate;
 
-/// Starts the emulator with the bucket `backups`. Returns `None`, and skips the test, if there is none.
-pub(crate) fn start(scheme: &str, certificate: &Certificate) -> Option<((Process, TempDir), SocketAddr)> {
-    let mut command = Command::new(or_skip(programs::find("GCS_SERVER", "fake-gcs-server"))?);
-    let (address, buckets) = (reserve_port(), TempDir::new().unwrap());
-    fs::create_dir(buckets.path().join("backups")).unwrap();
-    command.args(["-backend=memory", "-host=127.0.0.1", "-scheme", scheme, "-port", &address.port().to_string()]);
-    command.args(["-cert-location", &certificate.file, "-private-key-location", &certificate.key_file]);
-    let process = Process(command.arg("-data").arg(buckets.path()).stderr(Stdio::null()).spawn().unwrap());
-    wait("listening", || TcpStream::connect(address).is_ok(), String::new);
-    Some(((process, buckets), address))
+/// The emulator, with the bucket `backups`.
+pub(crate) struct Emulator {
+    pub(crate) address: SocketAddr,
+    _process: Process,
+    buckets: TempDir,
+}
+
+impl Emulator {
+    /// Returns `None`, and skips the test, if it isn't installed.
+    pub(crate) fn start(scheme: &str, certificate: &Certificate) -> Option<Self> {
+        let (address, buckets) = (reserve_port(), TempDir::new().unwrap());
+        fs::create_dir(buckets.path().join("backups")).unwrap();
+        let mut command = Command::new(or_skip(programs::find("SETPRIV", "setpriv"))?);
+        if buckets.path().metadata().unwrap().uid() == 0 {
+            command.arg("--bounding-set=-dac_override"); // root could write to read-only files
+        }
+        command.arg(or_skip(programs::find("GCS_SERVER", "fake-gcs-server"))?);
+        command.args(["-host=127.0.0.1", "-scheme", scheme, "-port", &address.port().to_string()]);
+        command.args(["-cert-location", &certificate.file, "-private-key-location", &certificate.key_file]);
+        let process = command.arg("-filesystem-root").arg(buckets.path()).stderr(Stdio::null()).spawn().unwrap();
+        let emulator = Self { address, _process: Process(process), buckets };
+        wait("listening", || TcpStream::connect(address).is_ok(), String::new);
+        Some(emulator)
+    }
+
+    /// Lets uploads fail while downloads work.
+    pub(crate) fn set_full(&self, is_full: bool) {
+        let mode = if is_full { "a-w" } else { "u+w" };
+        assert!(Command::new("chmod").args(["-R", mode]).arg(self.buckets.path()).status().unwrap().success());
+    }
 }
 
 /// Returns the key file of a service account. `None`, and skips the test, without openssl.
