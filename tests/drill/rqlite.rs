@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use serde_json::{Value, json};
 
 use super::cluster::{Cluster, Failure, Outcome, SetRole};
@@ -136,6 +137,15 @@ pub fn version(cluster: &dyn Cluster, ordinal: u32) -> Outcome<String> {
     let answer = get(cluster, ordinal, "/status?key=build.version")?;
     let version = answer.as_str().and_then(|version| version.strip_prefix('v'));
     version.map(str::to_owned).ok_or_else(|| Failure::new(format!("no version in {answer}")))
+}
+
+/// Returns the time of a pod's clock, in seconds since 1970.
+///
+/// # Errors
+/// When the pod doesn't answer.
+pub fn unix_time(cluster: &dyn Cluster, ordinal: u32) -> Outcome<i64> {
+    let time: Time = serde_json::from_value(get(cluster, ordinal, "/status")?["node"]["current_time"].take())?;
+    Ok(time.0.as_second())
 }
 
 fn get(cluster: &dyn Cluster, ordinal: u32, path: &str) -> Outcome<Value> {

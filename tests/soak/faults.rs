@@ -7,6 +7,8 @@ use rqchart_tests::drill::cluster::Delete;
 use rqchart_tests::drill::netns::Netns;
 use rqchart_tests::drill::{Cluster, Outcome};
 
+use crate::clock;
+
 /// A fault of one pod, unless its description says otherwise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
@@ -23,10 +25,14 @@ pub enum Fault {
     PowerCut,
     /// The same, and this pod comes back with an empty disk.
     PowerCutAndLoseDisk,
+    /// The wall clock is wrong by so many seconds. It stays wrong during later faults, until the pod is replaced.
+    SetClock(i64),
 }
 
 impl Fault {
-    pub const ALL: [Self; 9] = [
+    pub const CLOCK_JUMPS: [Self; 4] =
+        [Self::SetClock(-86_400), Self::SetClock(-30), Self::SetClock(30), Self::SetClock(86_400)];
+    pub const OTHERS: [Self; 9] = [
         Self::Kill,
         Self::Restart,
         Self::LoseDisk,
@@ -56,6 +62,7 @@ impl Fault {
                 if cut { cluster.delete_pod((pod + 1) % 3, Delete::Now) } else { Ok(()) }
             }),
             Self::Freeze => lasting(&|frozen| cluster.freeze(pod, frozen)),
+            Self::SetClock(seconds) => clock::set_offset(cluster, pod, seconds),
             Self::PowerCut | Self::PowerCutAndLoseDisk => {
                 cluster.power_off()?;
                 if self == Self::PowerCutAndLoseDisk {

@@ -3,6 +3,7 @@
 //! docs/drills.md describes the method. Logs and histories are in `target/tmp/soak`.
 
 mod clients;
+mod clock;
 mod faults;
 
 use std::collections::BTreeMap;
@@ -55,9 +56,15 @@ fn cause_faults(cluster: &Netns, stage: &mut Stage) -> Outcome {
     let (formation, start, time) = (stage.case.formation, Instant::now(), 60 * number("RQCHART_MINUTES")?);
     let mut random = Random(number("RQCHART_SEED")?.wrapping_mul(2) + formation as u64);
     let mut counts = BTreeMap::<_, u32>::new();
+    let mut faults = Fault::OTHERS.to_vec();
+    if clock::is_settable(cluster) {
+        faults.extend(Fault::CLOCK_JUMPS);
+    } else {
+        println!("skipped: clock jumps need an rqlited from tests/soak/clock/go-build.sh");
+    }
     while start.elapsed().as_secs() < time {
         sleep(Duration::from_secs((2 + random.below(6)).into()));
-        let fault = *random.choose(&Fault::ALL);
+        let fault = *random.choose(&faults);
         let (pod, duration) = (random.below(3), Duration::from_secs((3 + random.below(13)).into()));
         let role = if stage.leads(pod) { "leader" } else { "follower" };
         println!("{formation}, {:.0?}: {fault:?}, pod {pod} ({role})", start.elapsed());
