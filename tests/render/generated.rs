@@ -10,8 +10,9 @@ use rqchart::objects;
 use rqchart_core::diagnostic::{Code, pointer_keys};
 use rqchart_core::release::Release;
 use rqchart_core::schema;
+use rqchart_core::topology::OPTIONAL_APIS;
 use rqchart_tests::skip::skip;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::hostile::readers::{READERS, pyyaml};
 use crate::{conformance, release, render};
@@ -24,16 +25,52 @@ const SERVER_WARNINGS: [Code; 4] =
 pub(crate) fn values(release: &Release) -> Vec<Value> {
     let count = std::env::var("RQCHART_GENERATED").map_or(60, |count| count.parse().unwrap());
     let (strategy, mut runner) = (from_schema::valid(schema::document()), TestRunner::default());
-    let candidates = (0..count * 2).map(|_| strategy.new_tree(&mut runner).unwrap().current());
+    let candidates = (0..count * 2).map(|number| {
+        let mut values = strategy.new_tree(&mut runner).unwrap().current();
+        if number % 4 > 0 {
+            add_missing(&mut values, &features());
+        }
+        values
+    });
     let values: Vec<_> = candidates.filter_map(|values| without_mistakes(values, release)).take(count).collect();
     assert_eq!(values.len(), count, "most values can be corrected");
     values
 }
 
+/// Returns values that turn on optional objects. By chance alone, a random setting is rarely rendered.
+fn features() -> Value {
+    let on = json!({ "enabled": true });
+    json!({
+        "metrics": { "exporter": on, "podMonitor": on, "alerts": on, "dashboard": on },
+        "networkPolicy": on,
+        "readers": { "replicas": 1 },
+        "backup": { "scheduled": { "schedule": "0 3 * * *" } },
+        "tls": { "client": { "issuer": { "name": "ca" } } },
+        "ingress": { "hosts": [{ "host": "db.example.com" }] },
+        "gateway": {
+            "httpRoute": { "parentRefs": [{ "name": "web" }] },
+            "tlsRoute": { "parentRefs": [{ "name": "tls" }], "hostnames": ["db.example.com"] },
+        },
+    })
+}
+
+fn add_missing(values: &mut Value, others: &Value) {
+    let (Some(values), Some(others)) = (values.as_object_mut(), others.as_object()) else { return };
+    for (key, other) in others {
+        values.entry(key).and_modify(|value| add_missing(value, other)).or_insert_with(|| other.clone());
+    }
+}
+
 /// Removes the settings that have errors, as a user might: random values nearly always contradict each other.
 fn without_mistakes(mut values: Value, release: &Release) -> Option<Value> {
-    // They can have any content, which only an API server can judge.
-    values.as_object_mut()?.retain(|key, _| key != "patches" && key != "extraObjects");
+    // A random patch matches no object, and no server knows a random kind.
+    values.as_object_mut()?.shift_remove("patches");
+    let objects = values.get_mut("extraObjects").and_then(Value::as_array_mut).into_iter().flatten();
+    for (object, kind) in objects.zip(["ConfigMap", "Secret", "ServiceAccount"].iter().cycle()) {
+        let mut metadata = object["metadata"].take();
+        metadata.as_object_mut()?.retain(|key, _| ["name", "labels", "annotations"].contains(&key.as_str()));
+        *object = json!({ "apiVersion": "v1", "kind": kind, "metadata": metadata });
+    }
     // An object for each of 999 pods adds nothing but time.
     if let Some(replicas) = values["replicas"].as_f64() {
         values["replicas"] = (1.0 + replicas % 9.0).into();
@@ -73,6 +110,9 @@ fn all_readers_get_the_same_objects_of_known_types() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    for api in OPTIONAL_APIS {
+        assert!(expected.iter().any(|object| object["kind"] == api.kind), "no {} was rendered", api.kind);
+    }
     let Some(read) = pyyaml(&texts.iter().collect()) else { return skip("PyYAML is not installed") };
     read.iter().zip(&expected).for_each(|(read, expected)| assert_eq!(read, expected));
 }

@@ -24,7 +24,8 @@ use crate::plan::CONSEQUENCES;
 use crate::{generated, render};
 
 /// Errors that depend on the cluster's network and not on the manifests.
-const NETWORK: &[&str] = &["is not in the valid range", "not configured on this cluster"];
+const NETWORK: &[&str] =
+    &["is not in the valid range", "not configured on this cluster", "not configured for dual-stack"];
 
 /// Runs kubectl with standard input. Returns its output, or its error message.
 fn kubectl(arguments: &str, input: &str) -> Result<String, String> {

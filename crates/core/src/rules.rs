@@ -169,6 +169,7 @@ const RULES: &[Rule] = &[
     container::unique_names,
     container::ports,
     container::mounts,
+    objects::names,
     objects::patches,
 ];
 

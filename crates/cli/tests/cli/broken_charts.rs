@@ -335,9 +335,12 @@ fn a_template_that_loops_for_ever_is_stopped_and_leaves_no_files() {
     let cluster = "{apiVersion: rqchart.github.io/v1, kind: RqliteCluster, metadata: {name: a}, spec: {}}";
     let workdir = edited(&[(ACCOUNT, &text), ("fleet/db/a.yaml", "replicas: 3"), ("cluster.yaml", cluster)]);
     let before = workdir.listing(".");
-    for command in
-        ["template rqdb", "template --fleet fleet --output-dir out", "lint fleet/db/a.yaml", "post-render <cluster.yaml"]
-    {
+    for command in [
+        "template rqdb",
+        "template --fleet fleet --output-dir out",
+        "lint fleet/db/a.yaml",
+        "post-render <cluster.yaml",
+    ] {
         let run = workdir.run(&format!("rqchart {command} --chart chart"));
         assert!(run.failure(2).contains(" s: does one loop for ever?"), "{run}");
         assert_eq!(workdir.listing("."), before);

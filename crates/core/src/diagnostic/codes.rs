@@ -95,7 +95,7 @@ codes! {
         Warning Values "backup:\n  automatic:\n    s3: { bucket: copies, path: db.sqlite, endpoint: \"https://store.example.com\" }\n"
     }
     InvalidName "invalid-name" {
-        because "Kubernetes or rqlited would refuse a name: that of the release or its namespace, a label or annotation key, or a pod address that starts with `http`, which rqlited takes for a URL."
+        because "Kubernetes or rqlited would refuse a name: that of the release, its namespace or an object, a label or annotation key, or a pod address that starts with `http`, which rqlited takes for a URL."
         fix "Names of releases and namespaces have at most 63 lower-case letters, digits and dashes. Keys have letters, digits, `-`, `_` and `.`, with at most one prefix before a `/`: `example.com/team`."
         Error Command "rqchart lint My_Database"
     }

@@ -1,8 +1,36 @@
-//! Rules about patches.
+//! Rules about patches and extra objects.
 
 use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::{JsonOp, JsonOperation};
+use crate::kinds;
+use crate::settings::{DnsLabel, DnsName, JsonOp, JsonOperation};
 use crate::topology::Topology;
+
+/// Checks the names of extra objects. The schema accepts more, because kinds such as `Role` can have nearly any name.
+pub(super) fn names(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    for (index, object) in topology.extra_objects.iter().enumerate() {
+        let [version, kind, name] = [&object["apiVersion"], &object["kind"], &object["metadata"]["name"]]
+            .map(|it| it.as_str().unwrap_or_default());
+        let group = version.split_once('/').map_or("", |(group, _)| group);
+        let Some(known) = kinds::find(kind).filter(|known| known.group == group) else { continue };
+        let (is_valid, hint) = match kind {
+            "Namespace" | "Service" | "StatefulSet" => {
+                (DnsLabel::new(name).is_some(), "use at most 63 lower-case letters, digits and dashes")
+            }
+            "PodDisruptionBudget" => continue,
+            _ if known.in_chart || known.pod_template.is_some() || group.is_empty() => {
+                (DnsName::new(name).is_some(), "use lower-case letters, digits, dashes and dots")
+            }
+            _ => continue,
+        };
+        if !is_valid {
+            let (path, message) = (
+                format!("/extraObjects/{index}/metadata/name"),
+                format!("{name:?} is not a valid name for the kind {kind}"),
+            );
+            findings.push(Diagnostic::error(Code::InvalidName, path, message).with_hint(hint));
+        }
+    }
+}
 
 /// Checks the form of patches. Whether they fit the rendered objects is checked when they are applied.
 pub(super) fn patches(topology: &Topology, findings: &mut Vec<Diagnostic>) {

@@ -1,8 +1,8 @@
 //! Checks the parts of the values that are passed to Kubernetes unchanged, such as containers and volumes.
 //!
 //! In: valid values as JSON. Out: warnings. They aren't errors, because a newer Kubernetes may have fields that are unknown
-//! here. `kubernetes.json` has the schemas, taken from Kubernetes 1.37 and limited to what people write into values: deeper
-//! fields aren't checked.
+//! here. `kubernetes.json` has the schemas, taken from Kubernetes 1.37 and the Prometheus Operator 0.92. They are limited to what
+//! people write into values: deeper fields aren't checked.
 
 use std::sync::OnceLock;
 
@@ -24,6 +24,9 @@ const PARTS: &[(&str, &str)] = &[
     ("/readers/affinity", "Affinity"),
     ("/readers/autoscaling/behavior", "Behavior"),
     ("/readers/autoscaling/metrics", "Metrics"),
+    ("/metrics/podMonitor/relabelings", "Relabelings"),
+    ("/metrics/podMonitor/metricRelabelings", "Relabelings"),
+    ("/metrics/alerts/extraRules", "Rules"),
     ("/extraEnv", "Env"),
     ("/extraVolumes", "Volumes"),
     ("/extraVolumeClaimTemplates", "ClaimTemplates"),
@@ -132,6 +135,16 @@ mod tests {
                 json!({ "affinity": { "podAffinty": {} } }),
                 &["affinity.podAffinty: Kubernetes has no field \"podAffinty\" here (did you mean \"podAffinity\"?)"]
                     as &[_],
+            ),
+            (
+                json!({ "metrics": {
+                    "podMonitor": { "relabelings": [{ "source_labels": ["pod"], "action": "keep" }] },
+                    "alerts": { "extraRules": [{ "alert": "Slow", "labels": { "team": "db" } }] },
+                } }),
+                &[
+                    "metrics.podMonitor.relabelings[0].source_labels: Kubernetes has no field \"source_labels\" here (did you mean \"sourceLabels\"?)",
+                    "metrics.alerts.extraRules[0]: Kubernetes needs the field \"expr\" here",
+                ],
             ),
             (
                 json!({ "affinity": { "podAntiAffinity": pods } }),

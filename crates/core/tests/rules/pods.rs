@@ -250,6 +250,20 @@ pub(super) fn cases() -> Vec<Case> {
             json!({ "hostAliases": [{ "ip": "10.0.0.1", "hostnames": ["db.example.com", "rqdb-1"] }] }),
             vec!["error reserved-name /hostAliases/0/hostnames/1"],
         ),
+        // Extra objects
+        (
+            json!({ "extraObjects": [
+                { "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "My_Files" } },
+                { "apiVersion": "v1", "kind": "Service", "metadata": { "name": "a.b" } },
+                { "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "a.b" } },
+                { "apiVersion": "example.com/v1", "kind": "Service", "metadata": { "name": "a.b" } },
+                { "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": { "name": "db:Reader" } },
+            ] }),
+            vec![
+                "error invalid-name /extraObjects/0/metadata/name",
+                "error invalid-name /extraObjects/1/metadata/name",
+            ],
+        ),
         // Patches
         (json!({ "patches": [{ "kind": "Service" }] }), vec!["error missing-key /patches/0"]),
         (

@@ -35,7 +35,7 @@ impl OpenFile {
         &self.0
     }
 
-    /// Returns the same as [`edit()`]. Reading the new text afterwards costs nothing.
+    /// Changes a value as [`edit()`] does, but also beside syntax that it refuses. Reading the new text afterwards costs nothing.
     ///
     /// # Errors
     ///
