@@ -25,7 +25,7 @@ pub fn locate(finding: Diagnostic, merged: &Merged<'_>) -> Diagnostic {
 /// Locates findings, adds those about the text itself, and returns all in the order of the text.
 pub fn locate_all(findings: Vec<Diagnostic>, merged: &Merged<'_>) -> Vec<Diagnostic> {
     let located = limited(findings).into_iter().map(|finding| locate(finding, merged));
-    sort_by_location(merged.diagnostics().iter().cloned().chain(located).collect())
+    sort_by_location(limited(merged.diagnostics().iter().cloned().chain(located).collect()))
 }
 
 /// Keeps [`MAX_FINDINGS`], errors first. Without an error all stay, because each warning can decide an exit code.
@@ -33,8 +33,11 @@ pub(crate) fn limited(findings: Vec<Diagnostic>) -> Vec<Diagnostic> {
     if findings.len() <= MAX_FINDINGS || !findings.iter().any(Diagnostic::is_error) {
         return findings;
     }
-    let (errors, warnings): (Vec<_>, Vec<_>) = findings.into_iter().partition(Diagnostic::is_error);
-    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([too_many_findings()]).collect()
+    // Joined lists may have been cut already.
+    let last = too_many_findings();
+    let (errors, warnings): (Vec<_>, Vec<_>) =
+        findings.into_iter().filter(|finding| finding.message != last.message).partition(Diagnostic::is_error);
+    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([last]).collect()
 }
 
 /// Sorts findings by source, line and column. Findings without a location come last.

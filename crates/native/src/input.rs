@@ -106,6 +106,7 @@ pub fn render(
     let is_new = |finding: &Diagnostic| finding.path.is_empty() || !ambiguous.contains(&finding.path);
     let found = release_findings.into_iter().chain(limited(std::mem::take(&mut rendering.diagnostics)));
     findings.extend(found.filter(is_new).map(|finding| place(finding, merged)));
+    let mut findings = limited(findings);
     hide_secrets(&mut findings, merged);
     if findings.iter().any(Diagnostic::is_error) {
         rendering = Rendering::failed(Vec::new());

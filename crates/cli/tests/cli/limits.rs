@@ -22,11 +22,12 @@ fn too_much_is_refused_with_little_memory() {
         ("anchors in anchors", anchors, "aliases repeat more than"),
         ("brackets in values", format!("a:\n- [{entries}]"), "more than 1000000 values"),
         ("brackets in manifests", format!("{OBJECT}a:\n- [{entries}]"), "more than 1000000 values"),
+        ("brackets in brackets", format!("a:\n- [{}]", "[[[[{a: 1}]]]],".repeat(900_000)), "more than 1000000 values"),
         ("JSON", format!("{{\"a\": [{entries}1]}}"), "more than 1000000 values"),
     ] {
         let flag = if text.starts_with(OBJECT) { "" } else { "-f" };
         let run =
-            Workdir::with_values(text).run(&format!("ulimit -d 400000 2>/dev/null; rqchart lint {flag} values.yaml"));
+            Workdir::with_values(text).run(&format!("ulimit -d 195000 2>/dev/null; rqchart lint {flag} values.yaml"));
         assert!(run.failure(1).contains(message), "{case}: {run}");
     }
 }
@@ -41,4 +42,12 @@ fn only_a_thousand_findings_are_shown() {
             assert_eq!((findings.len(), says_so), (1000 + usize::from(is_cut), is_cut), "{count} times {line}");
         }
     }
+}
+
+#[test]
+fn findings_about_text_and_about_settings_have_one_limit() {
+    let lines = |line: &str| (0..1500).map(|number| line.replace('@', &number.to_string())).collect::<String>();
+    let values = format!("{}labels:\n{}", lines("k@: 1\n"), lines("  k@: yes\n"));
+    let findings = rqchart::render(&*values, &rqchart::Target::default()).unwrap_err();
+    assert_eq!((findings.len(), findings.to_string().matches("more than 1000 findings").count()), (1001, 1));
 }

@@ -9,10 +9,17 @@ use super::violations::{self, Problem, Violation, matches};
 use super::{Reference, document};
 use crate::diagnostic::{Code, Diagnostic, closest, dotted, pointer};
 
+/// Unknown keys after so many findings get no hint. Searching for a similar setting is most of the work.
+const MAX_HINTS: usize = 1000;
+
 /// Checks values against the schema and returns all findings, in the order of the values.
 pub(super) fn all(values: &Value) -> Vec<Diagnostic> {
     let violations = violations::all(values, document(), document(), "");
-    violations.iter().flat_map(findings).map(|finding| with_split_registry(finding, values)).collect()
+    let findings = violations.iter().flat_map(causes).enumerate().map(|(index, violation)| match &violation.problem {
+        Problem::UnknownKey(key) => unknown_key(violation, key, index < MAX_HINTS),
+        _ => invalid_value(violation),
+    });
+    findings.map(|finding| with_split_registry(finding, values)).collect()
 }
 
 /// Mirrors often have a path, which belongs to the repository.
@@ -34,13 +41,13 @@ fn with_split_registry(finding: Diagnostic, values: &Value) -> Diagnostic {
     }
 }
 
-fn findings(violation: &Violation<'_>) -> Vec<Diagnostic> {
+/// Returns the violation itself, or those of the alternative that the user meant.
+fn causes<'a, 'b>(violation: &'b Violation<'a>) -> Vec<&'b Violation<'a>> {
     match &violation.problem {
         Problem::Alternatives(_) if allowed_words(violation).is_empty() => {
-            intended(violation).iter().flat_map(findings).collect()
+            intended(violation).iter().flat_map(causes).collect()
         }
-        Problem::UnknownKey(key) => vec![unknown_key(violation, key)],
-        _ => vec![invalid_value(violation)],
+        _ => vec![violation],
     }
 }
 
@@ -88,7 +95,7 @@ fn constants(schema: &Value, root: &Value) -> Vec<Value> {
     schema.get("const").cloned().into_iter().chain(nested).collect()
 }
 
-fn unknown_key(violation: &Violation<'_>, key: &str) -> Diagnostic {
+fn unknown_key(violation: &Violation<'_>, key: &str, needs_hint: bool) -> Diagnostic {
     let Violation { path, schema, value, .. } = violation;
     let finding = Diagnostic::error(Code::UnknownKey, pointer(path, key), format!("there is no setting {key:?} here"));
     let known = properties(schema);
@@ -101,6 +108,9 @@ fn unknown_key(violation: &Violation<'_>, key: &str) -> Diagnostic {
             }
             None => finding,
         };
+    }
+    if !needs_hint {
+        return finding;
     }
     let renamed = Reference::built_in().known_as(&dotted(&pointer(path, key)));
     if !renamed.is_empty() {
