@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
-  eventually, expectCount, expectValue, expectValues, holdAnswers, importValues, linked, openTab, ready, stored, test, useBrowser,
+  allAnswered, eventually, expectCount, expectValue, expectValues, holdAnswers, importValues, linked, openTab, ready, stored, test,
+  useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -183,6 +184,16 @@ describe("going back", () => {
     await page.waitForURL((url) => url.hash === "");
     await page.goForward();
     await expectValues(page, "replicas: 7\n");
+  });
+
+  test("to a link keeps it in the address until the page learns of it", async (page) => {
+    // This changes the address without an event.
+    await page.evaluate((hash) => history.pushState(null, "", hash), SEVEN);
+    await importValues(page, MINE);
+    await page.getByRole("button", { name: "Share" }).click();
+    await expectCount(page.getByRole("dialog"), 1);
+    await allAnswered(page);
+    assert.equal(await page.evaluate(() => location.hash), SEVEN);
   });
 
   test("to an address without a link keeps the user's changes of a linked cluster, and leaves a broken link", async (page) => {

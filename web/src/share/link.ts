@@ -48,6 +48,8 @@ const MAX_LENGTH = 30_000;
 /** Returns the link in the address. Chat programs and mail clients write `%3D` and `%2C` into links; no link contains a `%` itself. */
 const currentHash = (): string => location.hash.replace(/^#/, "").replace(/%3d/gi, "=").replace(/%2c/gi, ",");
 export const urlOf = (link: string): string => `${location.origin}${location.pathname}#${link}`;
+/** The link that the page has opened or written last. Browsers change the address before they send `hashchange`. */
+let knownHash = "";
 
 /** Opens the link that the page was loaded with, and from then on keeps the draft and the address in step. */
 export function followAddress(): void {
@@ -70,6 +72,7 @@ export function followAddress(): void {
 
 /** Opens what the address stands for. Without a link that is the user's own draft. */
 async function openAddress(hash: string): Promise<void> {
+  knownHash = hash;
   isOpeningLink.value = true;
   try {
     await openHash(hash);
@@ -124,12 +127,13 @@ function updateAddress(of: Draft, scenario: string): void {
       const isTooLong = link.length > MAX_LENGTH;
       sharedLink.value = { link, omitted, draft: of, scenario };
       shareError.value = isTooLong ? TEXT.share.tooLong : null;
-      if (of === draftBesideLink || of !== draft.peek()) return;
+      if (of === draftBesideLink || of !== draft.peek() || currentHash() !== knownHash) return;
       draftBesideLink = null;
       setLink(isTooLong ? "" : values, of);
       const isDefault = of.text === EMPTY.text && of.release === EMPTY.release && scenario === "";
       const state: unknown = targetScenario.peek() === null ? OWN_SCENARIO : history.state;
       history.replaceState(state, "", isTooLong || isDefault ? location.pathname : `#${link}`);
+      knownHash = currentHash();
     },
     (error: unknown) => {
       shareError.value = messageOf(error) ?? shareError.value;
