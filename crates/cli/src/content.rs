@@ -86,18 +86,22 @@ impl Content {
     }
 }
 
-/// Collects the manifests below a folder. Symbolic links are skipped, and the files for kustomize, which are no objects.
+/// Returns whether a file in a folder counts as manifests. Those for kustomize are no objects.
+pub(crate) fn is_manifest_name(path: &Path) -> bool {
+    path.extension().is_some_and(|end| ["yaml", "yml", "json"].iter().any(|known| end == *known))
+        && path.file_stem().is_none_or(|name| name != "kustomization")
+}
+
+/// Collects the manifests below a folder. Symbolic links are skipped.
 fn collect_manifests(dir: &Path, found: &mut Vec<File>) -> Result<(), Failure> {
     let failed = |error| Failure::io("read", dir, &error);
     let mut entries = fs::read_dir(dir).map_err(failed)?.collect::<Result<Vec<_>, _>>().map_err(failed)?;
     entries.sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
         let (file_type, path) = (entry.file_type().map_err(failed)?, entry.path());
-        let is_manifest = path.extension().is_some_and(|end| ["yaml", "yml", "json"].iter().any(|known| end == *known))
-            && path.file_stem().is_none_or(|name| name != "kustomization");
         if file_type.is_dir() {
             collect_manifests(&path, found)?;
-        } else if file_type.is_file() && is_manifest {
+        } else if file_type.is_file() && is_manifest_name(&path) {
             let name = path.display().to_string();
             let bytes = files::read(&name)?;
             found.push((name, bytes));

@@ -17,6 +17,8 @@ const NAMES: [&str; 3] = [KUSTOMIZATION, "kustomization.yaml", "kustomization.ym
 pub(crate) struct Kustomization {
     path: PathBuf,
     text: String,
+    /// Whether it has fields besides its type and `resources`, such as `patches`.
+    has_other_fields: bool,
     /// The files and folders that it lists.
     pub(crate) resources: BTreeSet<String>,
 }
@@ -29,7 +31,16 @@ impl Kustomization {
         let merged = values::file("", text.as_bytes());
         let resources = merged.values().get("resources").and_then(Value::as_array).into_iter().flatten();
         let resources = resources.filter_map(Value::as_str).map(|path| path.trim_start_matches("./").to_owned());
-        Some(Self { resources: resources.collect(), path, text })
+        let mut fields = merged.values().as_object().into_iter().flatten();
+        let has_other_fields = fields.any(|(key, _)| !["apiVersion", "kind", "resources"].contains(&key.as_str()));
+        Some(Self { resources: resources.collect(), has_other_fields, path, text })
+    }
+
+    /// Whether kustomize makes exactly these files from it, unchanged. Their paths begin in its folder.
+    pub(crate) fn only_lists<'f>(&self, files: impl Iterator<Item = &'f Path>) -> bool {
+        let listed: BTreeSet<_> = self.resources.iter().map(Path::new).collect();
+        let used: Option<BTreeSet<_>> = files.map(|file| file.ancestors().find(|path| listed.contains(path))).collect();
+        !self.has_other_fields && used.is_some_and(|used| used == listed)
     }
 
     pub(crate) fn has_text(&self, text: &str) -> bool {

@@ -4,6 +4,7 @@
 
 mod args;
 mod chart;
+mod cluster_objects;
 mod commands;
 mod content;
 mod failure;
@@ -16,6 +17,7 @@ mod live;
 mod output;
 mod page;
 mod parallel;
+mod plan_folder;
 mod plan_side;
 mod random;
 mod release_folder;

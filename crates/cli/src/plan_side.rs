@@ -1,7 +1,8 @@
 //! The two sides of a plan, OLD and NEW: values, a chart or manifests. Each becomes Kubernetes objects.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use rqchart::cluster::is_cluster;
 use rqchart::objects;
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, input};
@@ -9,12 +10,13 @@ use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::plan::{Source, quoted};
 
 use crate::args::{PlaceArgs, ReleaseArgs, ValueArgs};
+use crate::cluster_objects::ClusterObjects;
 use crate::content::{Content, File, TextFile};
 use crate::failure::Failure;
 use crate::files::display_name;
 use crate::render::Operation;
 use crate::sources::Sources;
-use crate::{chart, files, render};
+use crate::{chart, files, plan_folder, render, watchdog};
 
 /// One side of a plan as it was read. The type is detected from the content.
 pub(crate) enum Side {
@@ -24,6 +26,8 @@ pub(crate) enum Side {
     Chart(PathBuf, Box<Chart>),
     /// Objects, or findings about their text; and how they are applied.
     Manifests(Result<Vec<Manifest>, Vec<Diagnostic>>, Applied),
+    /// Objects of which some are an `RqliteCluster`, and their files.
+    Clusters(Vec<Manifest>, Vec<TextFile>),
 }
 
 /// How the objects of one side are applied.
@@ -89,11 +93,17 @@ impl Side {
             Content::Chart(path, chart) => Self::Chart(path, chart),
             Content::Manifests(files, folder) => {
                 let applied = match folder {
-                    Some(folder) => Applied::FromFiles(format!("-R -f {}", quoted(&folder.display().to_string()))),
+                    Some(folder) => {
+                        plan_folder::check(&folder, &files.iter().map(|(name, _)| Path::new(name)).collect())?;
+                        Applied::FromFiles(format!("-R -f {}", quoted(&folder.display().to_string())))
+                    }
                     None => kubectl_files(&files),
                 };
                 let texts = files.iter().map(|(name, text)| (display_name(name), text.as_str()));
-                Self::Manifests(objects::parse_files(texts), applied)
+                match objects::parse_files(texts) {
+                    Ok(objects) if objects.iter().any(|it| is_cluster(&it.object)) => Self::Clusters(objects, files),
+                    objects => Self::Manifests(objects, applied),
+                }
             }
         })
     }
@@ -105,7 +115,7 @@ impl Side {
         let has_content =
             |(_, bytes): &File| String::from_utf8_lossy(bytes).lines().any(|line| !is_comment(line.trim()));
         match (self, other) {
-            (Self::Values(files), None | Some(Self::Manifests(..)))
+            (Self::Values(files), None | Some(Self::Manifests(..) | Self::Clusters(..)))
                 if !files.is_empty() && !files.iter().any(has_content) =>
             {
                 Err(Failure::new(format!("{name} contains no object; for values with all defaults write `{{}}`")))
@@ -114,17 +124,26 @@ impl Side {
         }
     }
 
-    /// Returns the release that manifests belong to, by the label and namespace of their StatefulSet.
+    /// Returns the release that manifests belong to, by their StatefulSet or `RqliteCluster`.
     pub(crate) fn release(&self) -> Option<ReleaseName> {
-        let Self::Manifests(Ok(manifests), _) = self else { return None };
-        let set = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?;
-        Some((set.release()?.to_owned(), set.namespace.clone().unwrap_or_else(|| "default".to_owned())))
+        let (name, object) = match self {
+            Self::Manifests(Ok(manifests), _) => {
+                let set = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?;
+                (set.release()?, set)
+            }
+            Self::Clusters(manifests, _) => {
+                let cluster = manifests.iter().find(|manifest| is_cluster(&manifest.object))?;
+                (cluster.name.as_str(), cluster)
+            }
+            _ => return None,
+        };
+        Some((name.to_owned(), object.namespace.clone().unwrap_or_else(|| "default".to_owned())))
     }
 
     /// Renders the objects, with flags over the values. Manifests stay as they are.
     pub(crate) fn objects(self, release: &ReleaseChoice, flags: &ValueArgs) -> Result<Objects, Failure> {
         match self {
-            Self::Manifests(..) if !flags.is_empty() => {
+            Self::Manifests(..) | Self::Clusters(..) if !flags.is_empty() => {
                 Err(Failure::new("NEW consists of manifests, so value flags can't change it"))
             }
             Self::Manifests(objects, applied) => {
@@ -135,6 +154,12 @@ impl Side {
                     Err(findings) => (Vec::new(), findings),
                 };
                 Ok(Objects { manifests, findings, applied, release: (name, namespace) })
+            }
+            Self::Clusters(mut manifests, files) => {
+                let renderer = watchdog::renderer(chart::load(release.place.chart.as_deref())?)?;
+                let findings = ClusterObjects::render(&files, &renderer, &release.place)?.replace(&mut manifests)?;
+                let rendered = Self::Manifests(Ok(manifests), Applied::Together(Source::Unknown));
+                Ok(Objects { findings, ..rendered.objects(release, flags)? })
             }
             Self::Chart(path, chart) => {
                 let place = PlaceArgs { chart: Some(path), ..release.place.clone() };

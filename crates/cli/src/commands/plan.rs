@@ -69,6 +69,7 @@ pub(crate) enum PlanFormat {
 
 pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let (old, new) = report::while_working("Reading the manifests", || read_sides(args))?;
+    let has_clusters = matches!(new, Side::Clusters(..));
     let Some(Change { old, new, old_source, applied }) = load_change(args, old, new)? else {
         return Ok(Verdict::Findings);
     };
@@ -88,6 +89,9 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
         report::warning(
             "Helm manages this release: where a step runs kubectl apply, run helm upgrade instead (docs/helm.md)",
         );
+    }
+    if !plan.steps.is_empty() && has_clusters {
+        report::note("where a step applies NEW, apply the manifests that your tool renders from the RqliteCluster");
     }
     output::print(&format_plan(&plan, args.output))?;
     Ok(match (plan.verdict, args.fail_on) {

@@ -140,3 +140,31 @@ fn argocd_refuses_folders_that_it_cannot_render() {
     7
     "#);
 }
+
+#[test]
+fn lint_checks_the_settings_of_an_object() {
+    let workdir = workdir();
+    assert_eq!(workdir.run("rqchart lint rqdb.yaml").success(), "");
+    assert_eq!(workdir.run("sed 's/, namespace: db//' rqdb.yaml | rqchart lint -").success(), "");
+    for command in ["rqchart lint wrong.yaml", "rqchart plan rqdb.yaml wrong.yaml"] {
+        let run = workdir.run(command);
+        assert!(run.failure(1).starts_with("wrong.yaml:4:19: error[out-of-range]: spec.replicas"), "{run}");
+    }
+}
+
+#[test]
+fn plan_compares_the_clusters_that_objects_stand_for() {
+    let workdir = workdir();
+    workdir.write("one.yaml", CLUSTER.replace('5', "1"));
+    workdir.write("values.yaml", "replicas: 5");
+    workdir.run("rqchart post-render <rqdb.yaml >rendered.yaml").success();
+    let run = workdir.run("rqchart plan rendered.yaml one.yaml,rendered.yaml");
+    assert!(run.failure(2).contains("StatefulSet/rqdb is there twice"), "{run}");
+    for old in ["rqdb.yaml", "values.yaml", "rendered.yaml"] {
+        let run = workdir.run(&format!("rqchart plan {old} one.yaml; echo $?"));
+        assert!(run.stdout().contains("[scale-in-loses-quorum]") && run.stdout().ends_with("\n4\n"), "{run}");
+        assert!(!run.stdout().contains("one.yaml"), "{run}");
+        let run = workdir.run(&format!("rqchart plan {old} rqdb.yaml -o json"));
+        assert!(run.success().contains("\"objects\": []"), "{run}");
+    }
+}

@@ -711,3 +711,24 @@ fn a_file_in_any_encoding_is_equal_to_the_clean_one() {
         }
     }
 }
+
+#[test]
+fn a_folder_is_refused_if_other_manifests_would_be_applied() {
+    let workdir = Workdir::new();
+    workdir.write("fleet/db/a.yaml", "{}");
+    workdir.write("fleet/db/b.yaml", "{}");
+    for flags in ["a --output-dir one", "b --output-dir one", "--fleet fleet --output-dir old"] {
+        let folder = flags.rsplit(' ').next().unwrap();
+        let run = workdir.run(&format!("rqchart template {flags} && rqchart plan {folder} ./{folder}/"));
+        assert!(run.stdout().contains("safe"), "{run}");
+    }
+    for (edit, message) in [
+        ("echo 'namePrefix: eu-' >>db/a/Kustomization", "`kubectl kustomize new/db/a`"),
+        ("echo 'resources: [db/a]' >Kustomization", "`kubectl kustomize new`"),
+        ("echo 'resources: [db/a, db/b, ../more]' >Kustomization", "`kubectl kustomize new`"),
+        ("ln -s ../more.yaml more.yaml", "new/more.yaml is a symbolic link"),
+    ] {
+        let run = workdir.run(&format!("rm -rf new; cp -R old new; (cd new; {edit}); rqchart plan old new"));
+        assert!(run.failure(2).contains(message), "{run}");
+    }
+}

@@ -9,6 +9,7 @@ use rqchart_core::settings::ServiceName;
 
 use super::LintArgs;
 use crate::args::ReleaseArgs;
+use crate::cluster_objects::ClusterObjects;
 use crate::content::Content;
 use crate::failure::Failure;
 use crate::files::display_name;
@@ -39,9 +40,16 @@ pub(super) fn check(
                 Ok((rendering.diagnostics, None))
             }
             Content::Manifests(files, _) => {
-                let files: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
-                let mut finished = check_files(&files, &api_versions);
-                Ok((std::mem::take(&mut finished.findings), Some(finished)))
+                let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
+                let mut finished = check_files(&texts, &api_versions);
+                let mut findings = std::mem::take(&mut finished.findings);
+                if finished.objects > 0 {
+                    let rendered = ClusterObjects::render(files, &renderer, &args.place)?;
+                    findings.extend(rendered.findings);
+                    // The notes are only about the other objects.
+                    finished.objects = finished.objects.saturating_sub(rendered.clusters.len());
+                }
+                Ok((findings, Some(finished)))
             }
             Content::Chart(..) => unreachable!("`read` refuses them"),
         }

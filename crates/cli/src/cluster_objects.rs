@@ -1,0 +1,56 @@
+//! Renders the `RqliteCluster` objects in files with manifests, so that `lint` and `plan` see the clusters that they stand for.
+
+use std::collections::HashSet;
+
+use rqchart::cluster::{Clusters, RenderedCluster, is_cluster, stream};
+use rqchart::{Manifest, Renderer, Target, objects};
+use rqchart_core::diagnostic::Diagnostic;
+
+use crate::args::PlaceArgs;
+use crate::content::TextFile;
+use crate::failure::Failure;
+use crate::files::display_name;
+use crate::render;
+
+/// The `RqliteCluster` objects of some files.
+#[derive(Default)]
+pub(crate) struct ClusterObjects {
+    pub(crate) clusters: Vec<RenderedCluster>,
+    pub(crate) findings: Vec<Diagnostic>,
+}
+
+impl ClusterObjects {
+    pub(crate) fn render(files: &[TextFile], renderer: &Renderer, place: &PlaceArgs) -> Result<Self, Failure> {
+        // The tool that renders them may add the namespace.
+        let namespace = place.namespace.clone().or_else(|| Some(Target::default().namespace));
+        let clusters = Clusters { namespace, allows_other_namespaces: true, ..render::clusters(renderer, place)? };
+        let mut all = Self::default();
+        for (name, text) in files {
+            let replaced = stream::replace(&clusters, display_name(name), text)?;
+            all.clusters.extend(replaced.clusters);
+            all.findings.extend(replaced.diagnostics);
+        }
+        Ok(all)
+    }
+
+    /// Replaces the objects by their manifests, and returns all findings.
+    pub(crate) fn replace(mut self, manifests: &mut Vec<Manifest>) -> Result<Vec<Diagnostic>, Failure> {
+        manifests.retain(|manifest| !is_cluster(&manifest.object));
+        for cluster in self.clusters {
+            match objects::parse(&cluster.documents) {
+                Ok(rendered) => manifests.extend(rendered),
+                Err(findings) => self.findings.extend(findings),
+            }
+        }
+        // kpt writes the manifests beside the object, and either of them may be the newer one.
+        let mut seen = HashSet::new();
+        let mut sets = manifests.iter().filter(|manifest| manifest.kind == "StatefulSet");
+        if let Some(set) = sets.find(|set| !seen.insert((&set.namespace, &set.name))) {
+            let name = &set.name;
+            return Err(Failure::new(format!(
+                "StatefulSet/{name} is there twice, once as an RqliteCluster: name only the file with that object, or only the others"
+            )));
+        }
+        Ok(self.findings)
+    }
+}

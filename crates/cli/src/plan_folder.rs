@@ -1,0 +1,36 @@
+//! Refuses to plan a folder from which tools would apply something other than the files that were read.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use rqchart_core::plan::quoted;
+
+use crate::content::is_manifest_name;
+use crate::failure::Failure;
+use crate::kustomization::Kustomization;
+
+/// Checks a folder and those below it. `files` are the manifests that were read.
+pub(crate) fn check(folder: &Path, files: &BTreeSet<&Path>) -> Result<(), Failure> {
+    let below = files.range(folder..).map_while(|file| file.strip_prefix(folder).ok());
+    if Kustomization::read(folder).is_some_and(|kustomization| !kustomization.only_lists(below)) {
+        let name = quoted(&folder.display().to_string());
+        return Err(Failure::new(format!(
+            "the kustomization in {name} changes, adds or leaves out manifests: plan the output of `kubectl kustomize {name}`"
+        )));
+    }
+    let failed = |error| Failure::io("read", folder, &error);
+    for entry in fs::read_dir(folder).map_err(failed)? {
+        let entry = entry.map_err(failed)?;
+        let (path, file_type) = (entry.path(), entry.file_type().map_err(failed)?);
+        if file_type.is_dir() {
+            check(&path, files)?;
+        } else if file_type.is_symlink() && is_manifest_name(&path) {
+            let name = path.display();
+            return Err(Failure::new(format!(
+                "{name} is a symbolic link, which isn't followed in a folder: name the files, with commas between them"
+            )));
+        }
+    }
+    Ok(())
+}
