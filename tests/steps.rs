@@ -35,6 +35,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
         "{}",
         "{auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: c}}",
     ),
+    ("user", "{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}"),
     ("image", "{image: {tag: 10.2.6}}", "{}"),
     ("stopped-update", "{}", "{revision: a}"),
     ("node-tls", "{}", "{tls: {node: {secretName: ca-one}}}"),

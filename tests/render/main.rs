@@ -13,6 +13,7 @@ mod hostile;
 mod monitoring;
 mod official_chart;
 mod plan;
+mod plan_edited;
 mod plan_played;
 mod policy;
 mod prometheus_operator;

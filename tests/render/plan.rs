@@ -9,7 +9,7 @@ use rqchart_core::schema;
 use serde_json::Value;
 
 use crate::effects::{self, Setting};
-use crate::{golden, release, render};
+use crate::{golden, plan_edited, release, render};
 
 /// Returns the manifests of valid values.
 fn objects(values: &Value) -> Option<Vec<Manifest>> {
@@ -305,6 +305,19 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     ),
     ("replicas: 5", "storage: {storageClassName: fast}", "needs steps: scale-in-with-restart volume-change"),
     ("{}", "services: {client: {port: 80}}", "needs steps: port-change"),
+    ("{}", "{podSecurityContext: {runAsUser: 5000}}", "needs steps: user-change rolling-restart"),
+    ("{}", "{podSecurityContext: {runAsUser: 5000, fsGroup: 5000}}", "safe: rolling-restart"),
+    ("{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}", "safe: rolling-restart"),
+    (
+        "{auth: {users: [{username: a, password: b, permissions: [all]}], memberPassword: c, probePassword: d}}",
+        "{auth: {users: [{username: a, password: b, permissions: [all]}], memberPassword: c, probePassword: e}}",
+        "safe: write-pause rolling-restart",
+    ),
+    (
+        "{auth: {users: [{username: a, password: b, permissions: [all]}], memberPassword: c, probePassword: d}}",
+        "{auth: {existingSecret: shop-auth}}",
+        "needs steps: still-used rolling-restart",
+    ),
 ];
 
 /// Old values, new values, and some texts of the steps, in order.
@@ -389,7 +402,7 @@ fn read(text: &str) -> Vec<Manifest> {
 }
 
 /// Returns the verdict and the names of all consequences.
-fn summary(plan: &Plan) -> String {
+pub(crate) fn summary(plan: &Plan) -> String {
     let ids: Vec<_> = plan.consequences.iter().map(|found| found.id.name()).collect();
     format!("{}: {}", plan.verdict.in_words(), ids.join(" "))
 }
@@ -484,6 +497,7 @@ fn each_kind_of_consequence_has_a_test() {
         assert_eq!(found, expected);
     }
     let tested = CONSEQUENCES.iter().map(|(_, _, summary)| *summary).chain(whole.map(|(_, expected)| expected));
+    let tested = tested.chain(plan_edited::summaries());
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
     let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
     assert_eq!(untested, [""; 0]);

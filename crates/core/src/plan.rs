@@ -14,6 +14,7 @@ mod apply;
 mod change;
 mod consequence;
 mod draft;
+mod hazards;
 mod identity;
 mod joining;
 mod kubectl;
@@ -24,13 +25,14 @@ mod restarts;
 mod shell;
 mod state;
 mod step;
+mod unknown;
 mod versions;
 mod volumes;
 
 use schemars::JsonSchema;
 use serde::Serialize;
 
-pub use change::{Fate, FieldChange, ObjectChange};
+pub use change::{Fate, FieldChange, Hazard, ObjectChange};
 pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
 #[doc(hidden)]
 pub use consequence::{ConsequenceKind as Kind, PlanVerdict as Verdict};
@@ -105,6 +107,9 @@ const RULES: &[fn(&mut Draft<'_>)] = &[
     identity::unknown_cluster,
     identity::removed_cluster,
     identity::addresses,
+    unknown::unrendered,
+    unknown::foreign_clusters,
+    hazards::hazards,
     versions::versions,
     membership::scaling,
     membership::votes,
@@ -113,6 +118,7 @@ const RULES: &[fn(&mut Draft<'_>)] = &[
     access::node_tls,
     access::ca,
     access::clients,
+    access::probe_password,
     volumes::ephemeral,
     membership::recovery,
     objects::refused,

@@ -5,7 +5,10 @@
 
 pub(crate) mod documents;
 mod read;
+mod references;
 mod yaml;
+
+use std::collections::HashMap;
 
 use rqchart_core::kinds;
 use serde::de::DeserializeOwned;
@@ -13,6 +16,7 @@ use serde_json::Value;
 
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{manifest, read_files};
+pub(crate) use references::needed_objects;
 
 /// The older path of [`parse_text`] and [`is_manifests`].
 #[doc(hidden)]
@@ -44,6 +48,13 @@ pub(crate) struct Identity<'a> {
     kind: &'a str,
     namespace: Option<&'a str>,
     name: &'a str,
+}
+
+impl<'a> Identity<'a> {
+    /// Returns the identity of an object of the core API group in the same namespace.
+    pub(crate) fn neighbor(self, kind: &'a str, name: &'a str) -> Self {
+        Self { group: "", kind, name, ..self }
+    }
 }
 
 impl Manifest {
@@ -113,6 +124,11 @@ impl Manifest {
     pub(crate) fn api_group(&self) -> &str {
         self.text("/apiVersion").and_then(|version| version.split_once('/')).map_or("", |(group, _)| group)
     }
+}
+
+/// Indexes objects by what identifies them.
+pub(crate) fn by_identity(objects: &[Manifest]) -> HashMap<Identity<'_>, &Manifest> {
+    objects.iter().map(|object| (object.identity(None), object)).collect()
 }
 
 /// Returns the namespace of the StatefulSets, or of the first object that has one.

@@ -4,7 +4,9 @@ use rqchart_core::plan::Kind;
 
 pub(super) fn table() -> String {
     let mut table = String::from("| id | verdict | meaning |\n| --- | --- | --- |\n");
-    for kind in Kind::ALL {
+    let mut kinds = Kind::ALL.to_vec();
+    kinds.sort_by_key(|kind| kind.verdict());
+    for kind in kinds {
         table.push_str(&format!("| `{kind}` | {} | {} |\n", kind.verdict().in_words(), kind.meaning()));
     }
     table

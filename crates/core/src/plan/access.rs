@@ -92,6 +92,18 @@ pub(super) fn clients(draft: &mut Draft<'_>) {
     }
 }
 
+/// The password that the probes send.
+pub(super) fn probe_password(draft: &mut Draft<'_>) {
+    let changes = |object: &&ObjectChange| {
+        object.kind == "Secret" && object.fields.iter().any(|field| field.path.contains("probe-password"))
+    };
+    for object in draft.objects.iter().filter(changes) {
+        let message = "probes send the new password within two minutes. They fail in all pods that haven't restarted by then, so \
+                       writes may stop until Kubernetes has restarted those";
+        draft.add_for(ConsequenceKind::WritePause, object, message.to_owned());
+    }
+}
+
 /// The voters of both states, if they are the same cluster.
 fn voters<'a>(draft: &Draft<'a>) -> Option<(&'a Set, &'a Set)> {
     draft.old.voters().zip(draft.new.voters()).filter(|(old, new)| old.is_same(new))

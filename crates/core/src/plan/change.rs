@@ -38,6 +38,29 @@ pub struct ObjectChange {
     /// For a StatefulSet: the pod at which an earlier update has stopped.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stopped_at: Option<String>,
+    /// What the change breaks, as far as the whole objects are needed to see it.
+    #[serde(skip)]
+    pub hazards: Vec<Hazard>,
+}
+
+/// A way in which a change that Kubernetes accepts harms a running cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Hazard {
+    /// The object is removed, but pods still use it.
+    StillUsed,
+    /// rqlited runs as another user, and Kubernetes doesn't make the files writable for it.
+    OtherUser,
+    /// An update may restart several pods at once.
+    ParallelRestarts,
+    /// The pods get other names or host names.
+    PodNames,
+    /// Another volume or folder is mounted where the database is.
+    DataMount,
+    /// The start script doesn't run, or arguments override its own.
+    StartScript,
+    /// The headless Service doesn't publish all pods.
+    Addresses,
 }
 
 /// A field that changes.
@@ -67,6 +90,7 @@ impl ObjectChange {
             change,
             fields: Vec::new(),
             stopped_at: None,
+            hazards: Vec::new(),
         }
     }
 
@@ -97,6 +121,11 @@ impl ObjectChange {
         self.refused_fields().next().is_some()
     }
 
+    /// Whether deleting the object deletes all objects in it, or of its kind.
+    pub(super) fn holds_objects(&self) -> bool {
+        matches!(self.kind.as_str(), "Namespace" | "CustomResourceDefinition")
+    }
+
     /// Whether the object is a volume or a claim, which may hold data.
     pub(super) fn holds_data(&self) -> bool {
         matches!(self.kind.as_str(), "PersistentVolumeClaim" | "PersistentVolume")
@@ -116,7 +145,7 @@ impl FieldChange {
         self
     }
 
-    fn is_within(&self, path: &str) -> bool {
+    pub(super) fn is_within(&self, path: &str) -> bool {
         self.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
     }
 }

@@ -56,7 +56,7 @@ macro_rules! kinds {
         }
 
         impl ConsequenceKind {
-            /// All kinds, in the order of the documentation.
+            /// All kinds.
             pub const ALL: &[Self] = &[$(Self::$variant),*];
 
             /// Returns the stable id.
@@ -130,6 +130,12 @@ kinds! {
     DataLeftBehind "data-left-behind" Dangerous "Another name or namespace is another cluster. It starts without data."
     ClusterRemoved "cluster-removed" Dangerous "The voters are deleted, and no others replace them."
     VolumeReplaced "volume-replaced" Dangerous "Kubernetes refuses to change a claim or volume. Deleting it may delete its data."
+    // New kinds come last, because programs can convert a kind to its number.
+    StillUsed "still-used" NeedsSteps "An object is no longer rendered, but pods still use it."
+    UserChange "user-change" NeedsSteps "rqlited runs as another user, who can't write to the existing files."
+    UnsupportedChange "unsupported-change" Dangerous "A field that the pods' scripts rely on was changed after rendering."
+    UnrenderedChange "unrendered-change" Dangerous "An object that stands for manifests changes, such as a HelmRelease. The plan can't see those manifests."
+    ContentsDeleted "contents-deleted" Dangerous "A Namespace or CustomResourceDefinition is no longer rendered. Deleting it deletes all of its objects."
 }
 
 impl fmt::Display for ConsequenceKind {

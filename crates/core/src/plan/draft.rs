@@ -100,6 +100,17 @@ impl<'a> Draft<'a> {
         }
     }
 
+    /// Adds a first step for a change that no steps make safe.
+    pub(super) fn stop(&mut self, action: &str) {
+        self.step(Phase::Check, format!("Don't go on: {action}, and plan again"), Vec::new());
+    }
+
+    /// Adds a step for an object that is no longer rendered, but must stay.
+    pub(super) fn keep(&mut self, object: &ObjectChange) {
+        let text = format!("Make sure that Helm, Argo CD or Flux doesn't delete {}", object.reference());
+        self.step(Phase::Prepare, text, Vec::new());
+    }
+
     /// Adds a step that backs up the data of the voters, unless there is one.
     pub(super) fn back_up(&mut self, set: &Set) {
         if (set.voting() > 0 || set.is_official()) && !self.steps.iter().any(|(phase, _)| *phase == Phase::Backup) {

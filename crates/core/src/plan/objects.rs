@@ -1,6 +1,6 @@
 //! Rules about objects that are not StatefulSets.
 
-use super::change::{Fate, FieldChange, ObjectChange};
+use super::change::{Fate, FieldChange, Hazard, ObjectChange};
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Phase};
 use super::kubectl::{self, namespace_flag};
@@ -65,6 +65,12 @@ pub(super) fn ports(draft: &mut Draft<'_>) {
 /// An autoscaler that sets the number of pods from now on.
 pub(super) fn autoscaler(draft: &mut Draft<'_>) {
     for (old, new) in draft.common_sets() {
+        if old.voting() > 0 && old.replicas.is_some() && new.replicas.is_none() {
+            let message = "an autoscaler can delete more voters at once than the quorum can lose";
+            draft.add_for_set(ConsequenceKind::UnsupportedChange, new, message.to_owned());
+            draft.stop("let the autoscaler scale readers instead");
+            continue;
+        }
         let Some(count) = old.replicas.filter(|count| *count > 1 && new.replicas.is_none()) else { continue };
         let message = format!(
             "the manifest no longer has spec.replicas. kubectl apply would set it to 1, and delete {} of {count} readers until the \
@@ -89,11 +95,18 @@ pub(super) fn scripts(draft: &mut Draft<'_>) {
 
 /// Objects that are no longer rendered.
 pub(super) fn removed(draft: &mut Draft<'_>) {
-    let removed = draft.objects.iter().filter(|object| object.change == Fate::Removed);
-    let (volumes, others): (Vec<_>, Vec<_>) = removed.partition(|object| object.holds_data());
-    for object in volumes {
-        let message = "it is no longer rendered. The steps don't delete it, because it may hold data".to_owned();
-        draft.add_for(ConsequenceKind::VolumeLeft, object, message);
+    let mut others = Vec::new();
+    for object in draft.objects.iter().filter(|object| object.change == Fate::Removed) {
+        if object.holds_data() {
+            let message = "it is no longer rendered. The steps don't delete it, because it may hold data".to_owned();
+            draft.add_for(ConsequenceKind::VolumeLeft, object, message);
+        } else if object.holds_objects() {
+            let message = "it is no longer rendered. Helm, and Argo CD with pruning, delete it with all of its objects";
+            draft.add_for(ConsequenceKind::ContentsDeleted, object, message.to_owned());
+            draft.keep(object);
+        } else if !object.hazards.contains(&Hazard::StillUsed) {
+            others.push(object);
+        }
     }
     if others.is_empty() || draft.makes_new_cluster() {
         return; // the old cluster is deleted as a whole, after its data was copied

@@ -15,6 +15,13 @@ pub struct Step {
     pub commands: Vec<String>,
 }
 
+impl Step {
+    /// Creates a step without commands.
+    pub fn manual(text: &str) -> Self {
+        Self { text: text.to_owned(), commands: Vec::new() }
+    }
+}
+
 /// Where the manifests of a state come from.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum Source {

@@ -2,8 +2,6 @@
 
 mod display;
 
-use std::collections::{HashMap, HashSet};
-
 use rqchart_core::plan::{Fate, FieldChange, ObjectChange};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::Quantity;
@@ -12,7 +10,7 @@ use serde_json::{Map, Value};
 
 use super::immutable;
 use crate::Manifest;
-use crate::objects::Identity;
+use crate::objects::by_identity;
 use crate::values::secrets;
 use display::{abridged, changed_lines, changed_part, field_path, full_text};
 
@@ -41,7 +39,7 @@ pub(super) struct Changed<'a> {
 
 /// Returns the objects that differ, in the order of the new ones. Removed objects come last.
 pub(super) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], version: KubeVersion) -> Vec<Changed<'a>> {
-    let by_identity: HashMap<Identity<'_>, &Manifest> = old.iter().map(|it| (it.identity(None), it)).collect();
+    let (existing, kept) = (by_identity(old), by_identity(new));
     let changed = |manifest: &'a Manifest, fate| {
         let change = ObjectChange::new(&manifest.kind, manifest.namespace.as_deref(), &manifest.name, fate);
         Changed { manifest, change }
@@ -49,7 +47,7 @@ pub(super) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], vers
     let mut changes: Vec<_> = new
         .iter()
         .filter_map(|manifest| {
-            let Some(old) = by_identity.get(&manifest.identity(None)) else {
+            let Some(old) = existing.get(&manifest.identity(None)) else {
                 return Some(changed(manifest, Fate::Added));
             };
             let fields = changed_fields(old, manifest, version);
@@ -61,8 +59,7 @@ pub(super) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], vers
             })
         })
         .collect();
-    let kept: HashSet<Identity<'_>> = new.iter().map(|manifest| manifest.identity(None)).collect();
-    let removed = old.iter().filter(|manifest| !kept.contains(&manifest.identity(None)));
+    let removed = old.iter().filter(|manifest| !kept.contains_key(&manifest.identity(None)));
     changes.extend(removed.map(|manifest| changed(manifest, Fate::Removed)));
     changes
 }

@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 use serde_json::{Map, Value, json};
 
-use crate::objects::{Identity, list, text};
+use crate::objects::{by_identity, list, text};
 use crate::{Manifest, base64};
 
 /// The annotation in which `kubectl apply` keeps the object that it last applied.
@@ -30,8 +30,7 @@ const HELM_RELEASE: &str = "/metadata/annotations/meta.helm.sh~1release-name";
 /// Live objects lose all fields that neither the new object nor the last `kubectl apply` sets. So a field that another tool
 /// has set is not seen if the new object leaves it out.
 pub(super) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Option<&str>) -> Vec<Manifest> {
-    let new: HashMap<Identity<'_>, &Manifest> =
-        new.iter().map(|manifest| (manifest.identity(None), manifest)).collect();
+    let new = by_identity(new);
     let normalized = |manifest: &Manifest| {
         let counterpart = new.get(&manifest.identity(namespace)).copied();
         let object = if is_live(manifest) {

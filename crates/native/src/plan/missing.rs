@@ -5,6 +5,7 @@ use std::fmt;
 
 use rqchart_core::plan::quoted;
 
+use super::state::runs_start_script;
 use crate::Manifest;
 use crate::objects::{list, release_namespace, text};
 use crate::render::rendered_release::RenderedRelease;
@@ -90,10 +91,7 @@ fn namespace_of(manifest: &Manifest, release: Option<&str>) -> Option<String> {
 
 /// Returns the ConfigMap with the scripts that a StatefulSet of this chart runs.
 fn scripts(set: &Manifest) -> Option<&str> {
-    let runs_script = |container: &&serde_json::Value| {
-        list(container, "/command").any(|word| word.as_str() == Some("/etc/rqlite/start.sh"))
-    };
-    list(&set.object, "/spec/template/spec/containers").find(runs_script)?;
+    list(&set.object, "/spec/template/spec/containers").find(|container| runs_start_script(container))?;
     let volume = list(&set.object, "/spec/template/spec/volumes").find(|volume| volume["name"] == "scripts")?;
     text(volume, "/configMap/name")
 }

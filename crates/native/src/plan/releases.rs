@@ -1,16 +1,20 @@
 //! Plans each release by itself, because a folder of manifests can have many.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
-use rqchart_core::plan::{Plan, SetRole, Sources, State};
+use rqchart_core::plan::{Fate, Plan, PlanVerdict, SetRole, Source, Sources, State, Step};
 
 use super::compare::Changed;
 use super::state;
 use crate::Manifest;
-use crate::objects::Identity;
+use crate::objects::{Identity, by_identity};
+use crate::render::rendered_release::RenderedRelease;
 
-/// The namespace and the name of a release.
-type ReleaseName<'a> = (Option<&'a str>, Option<&'a str>);
+/// A namespace, and a value of the label `app.kubernetes.io/instance`.
+type Instance<'a> = (Option<&'a str>, Option<&'a str>);
+
+/// What identifies a release: its label, and the name of its voters if several clusters have that label.
+type ReleaseName<'a> = (Instance<'a>, Option<String>);
 
 /// What a plan needs to know about one release.
 #[derive(Default)]
@@ -29,16 +33,27 @@ pub(super) fn plan<'a>(
 ) -> Plan {
     let (old_state, new_state) = (state::read(old), state::read(new));
     if clusters(&old_state).max(clusters(&new_state)) < 2 {
-        return Release { old: old_state, new: new_state, changes }.plan(sources);
+        let sources = sources(&applied(&changes));
+        return Release { old: old_state, new: new_state, changes }.plan(&sources);
     }
     let objects = changes.iter().map(|changed| changed.change.clone()).collect();
     let mut plan = rqchart_core::plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default());
-    for (name, release) in split((old, old_state), (new, new_state), changes) {
+    // What the steps of the releases so far apply.
+    let (mut applied_files, mut is_all_applied) = (HashSet::new(), false);
+    let mut is_applied_early = false;
+    for (((namespace, label), voters), release) in split((old, old_state), (new, new_state), changes) {
         if release.changes.is_empty() {
             continue;
         }
+        let objects = applied(&release.changes);
+        let sources = sources(&objects);
         let mut part = release.plan(&sources);
-        let prefix = match name {
+        let files = objects.iter().map(|object| object.template.as_str());
+        is_applied_early |= part.verdict > PlanVerdict::Safe
+            && files.clone().any(|file| is_all_applied || applied_files.contains(file));
+        is_all_applied |= objects.is_empty() || !matches!(sources.new, Source::Files(_));
+        applied_files.extend(files);
+        let prefix = match (namespace, voters.as_deref().or(label)) {
             (Some(namespace), Some(name)) => format!("{name} in {namespace}: "),
             (None, Some(name)) => format!("{name}: "),
             (_, None) => String::new(),
@@ -50,19 +65,26 @@ pub(super) fn plan<'a>(
         plan.restarts.append(&mut part.restarts);
         plan.steps.append(&mut part.steps);
     }
+    if is_applied_early {
+        let text = "Don't go on: the steps of one release would also apply another, before its own steps. Change one release at a \
+                    time, and plan again";
+        plan.steps.insert(0, Step::manual(text));
+    }
     plan.consequences.sort_by_key(|consequence| std::cmp::Reverse(consequence.verdict));
     plan.objects = objects;
     plan
 }
 
 impl Release<'_> {
-    fn plan(self, sources: impl Fn(&[&Manifest]) -> Sources) -> Plan {
-        let is_new = |changed: &&Changed<'_>| changed.change.change != rqchart_core::plan::Fate::Removed;
-        let applied: Vec<_> = self.changes.iter().filter(is_new).map(|changed| changed.manifest).collect();
-        let sources = sources(&applied);
+    fn plan(self, sources: &Sources) -> Plan {
         let changes = self.changes.into_iter().map(|changed| changed.change).collect();
-        rqchart_core::plan::plan(&self.old, &self.new, changes, &sources)
+        rqchart_core::plan::plan(&self.old, &self.new, changes, sources)
     }
+}
+
+/// Returns the new objects that differ.
+fn applied<'a>(changes: &[Changed<'a>]) -> Vec<&'a Manifest> {
+    changes.iter().filter(|changed| changed.change.change != Fate::Removed).map(|changed| changed.manifest).collect()
 }
 
 /// Returns the number of rqlite clusters.
@@ -70,22 +92,17 @@ fn clusters(state: &State) -> usize {
     state.sets.iter().filter(|set| matches!(set.role, SetRole::Voters { .. })).count()
 }
 
-/// Sorts StatefulSets and changes into releases, by their label `app.kubernetes.io/instance`.
+/// Sorts StatefulSets and changes into releases.
 fn split<'a>(
     (old, old_state): (&'a [Manifest], State),
     (new, new_state): (&'a [Manifest], State),
     changes: Vec<Changed<'a>>,
 ) -> Vec<(ReleaseName<'a>, Release<'a>)> {
-    let own_name = |manifest: &'a Manifest| -> ReleaseName<'a> { (manifest.namespace.as_deref(), manifest.release()) };
-    // An old object belongs to the release of the new one, because other tools overwrite labels.
-    let names: HashMap<Identity<'a>, ReleaseName<'a>> =
-        new.iter().map(|manifest| (manifest.identity(None), own_name(manifest))).collect();
-    let name_of =
-        |manifest: &'a Manifest| names.get(&manifest.identity(None)).copied().unwrap_or_else(|| own_name(manifest));
+    let names = Names::new(old, new);
     let (mut releases, mut positions) = (Vec::new(), HashMap::new());
     let mut position = |manifest: &'a Manifest, releases: &mut Vec<(ReleaseName<'a>, Release<'a>)>| {
-        let name = name_of(manifest);
-        *positions.entry(name).or_insert_with(|| {
+        let name = names.release(manifest);
+        *positions.entry(name.clone()).or_insert_with(|| {
             releases.push((name, Release::default()));
             releases.len() - 1
         })
@@ -104,4 +121,36 @@ fn split<'a>(
         releases[at].1.changes.push(changed);
     }
     releases
+}
+
+/// Finds the release that an object belongs to.
+struct Names<'a> {
+    new: HashMap<Identity<'a>, &'a Manifest>,
+    /// The clusters with each label, before and after. Argo CD and kustomize can give several of them the same label.
+    clusters: HashMap<Instance<'a>, [Vec<RenderedRelease<'a>>; 2]>,
+}
+
+impl<'a> Names<'a> {
+    fn new(old: &'a [Manifest], new: &'a [Manifest]) -> Self {
+        let mut names = Self { new: by_identity(new), clusters: HashMap::new() };
+        for (side, objects) in [old, new].into_iter().enumerate() {
+            for map in objects.iter().filter(|object| object.kind == "ConfigMap") {
+                names.clusters.entry(names.instance(map)).or_default()[side].extend(RenderedRelease::find(map));
+            }
+        }
+        names
+    }
+
+    /// An old object has the label of the new one, because other tools overwrite labels.
+    fn instance(&self, object: &'a Manifest) -> Instance<'a> {
+        let object = self.new.get(&object.identity(None)).copied().unwrap_or(object);
+        (object.namespace.as_deref(), object.release())
+    }
+
+    fn release(&self, object: &'a Manifest) -> ReleaseName<'a> {
+        let instance = self.instance(object);
+        let shared = self.clusters.get(&instance).filter(|sides| sides.iter().any(|clusters| clusters.len() > 1));
+        let owners = shared.into_iter().flatten().flatten().filter(|cluster| cluster.names(&object.name));
+        (instance, owners.map(RenderedRelease::voters).max_by_key(String::len))
+    }
 }

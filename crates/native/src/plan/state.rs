@@ -63,7 +63,7 @@ impl<'o> Surroundings<'o> {
                         releases.push(release);
                     }
                 }
-                "HorizontalPodAutoscaler" => {
+                "HorizontalPodAutoscaler" if object.text("/spec/scaleTargetRef/kind") == Some("StatefulSet") => {
                     scaled.extend(object.text("/spec/scaleTargetRef/name").map(|set| (namespace, set.to_owned())));
                 }
                 "Deployment" => pruned.extend(pruned_set(object).map(|set| (namespace, set))),
@@ -131,12 +131,18 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
     }
 }
 
-/// Returns the container that mounts the database, or the first one.
-fn rqlite_container(set: &Value) -> &Value {
-    let mut containers = list(set, "/spec/template/spec/containers");
+/// Returns the container that runs the start script, or else the one that mounts the database, or the first one.
+pub(super) fn rqlite_container(set: &Value) -> &Value {
+    let containers = || list(set, "/spec/template/spec/containers");
     let has_database = |container: &&Value| list(container, "/volumeMounts").any(|mount| mount["name"] == "data");
-    let first = list(set, "/spec/template/spec/containers").next();
-    containers.find(has_database).or(first).unwrap_or(&Value::Null)
+    let ours = containers().find(|container| runs_start_script(container));
+    ours.or_else(|| containers().find(has_database)).or_else(|| containers().next()).unwrap_or(&Value::Null)
+}
+
+/// Returns whether a container runs the chart's start script, directly or through a shell.
+pub(super) fn runs_start_script(container: &Value) -> bool {
+    let mut words = list(container, "/command").chain(list(container, "/args")).filter_map(Value::as_str);
+    words.any(|word| word.contains("/etc/rqlite/start.sh"))
 }
 
 fn claim(template: &Value) -> Claim {

@@ -23,6 +23,13 @@ impl<'o> RenderedRelease<'o> {
         self.affixes.added_to(self.env.set)
     }
 
+    /// Returns whether a name has the form that the objects of this release have by default, such as `rqdb-client`.
+    pub(crate) fn names(&self, name: &str) -> bool {
+        let rest =
+            || name.strip_prefix(self.affixes.prefix)?.strip_suffix(self.affixes.suffix)?.strip_prefix(self.env.set);
+        rest().is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+    }
+
     /// Returns the name of the readers' StatefulSet, if there is one.
     pub(crate) fn readers(&self) -> Option<String> {
         self.env.readers.as_ref().map(|readers| self.affixes.added_to(readers.set))

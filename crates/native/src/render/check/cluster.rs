@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::{Checker, Outside};
-use crate::objects::{Manifest, text};
+use crate::objects::{Manifest, needed_objects};
 use crate::render::rendered_release::RenderedRelease;
 
 /// The cluster that finished manifests are for. Nothing but these manifests is known about it.
@@ -31,19 +31,6 @@ fn supported() -> Supported {
     panic!("this needs the feature `finished` of the package rqchart");
 }
 
-/// Fields of pods that name another object: the field, the key of the name in it, and the kind.
-const REFERENCES: &[(&str, &str, &str)] = &[
-    ("configMap", "name", "ConfigMap"),
-    ("configMapRef", "name", "ConfigMap"),
-    ("configMapKeyRef", "name", "ConfigMap"),
-    ("secret", "secretName", "Secret"), // in volumes
-    ("secret", "name", "Secret"),       // in projected volumes
-    ("secretRef", "name", "Secret"),
-    ("secretKeyRef", "name", "Secret"),
-    ("imagePullSecrets", "name", "Secret"),
-    ("persistentVolumeClaim", "claimName", "PersistentVolumeClaim"),
-];
-
 impl<'a> Cluster<'a> {
     pub(super) fn new(manifests: &'a [Manifest]) -> Self {
         let config_maps = manifests.iter().filter(|manifest| manifest.kind == "ConfigMap");
@@ -57,12 +44,7 @@ impl<'a> Cluster<'a> {
 impl Checker<'_> {
     /// Checks the objects that finished pods need to start.
     pub(super) fn check_needed_objects(&mut self, manifest: &Manifest, pod: &Value) {
-        let mut references = Vec::new();
-        collect_references("", &pod["spec"], &mut references);
-        let account = text(pod, "/spec/serviceAccountName").filter(|name| *name != "default");
-        references.extend(account.map(|name| ("ServiceAccount", name)));
-        references.extend(text(pod, "/spec/subdomain").map(|name| ("Service", name)));
-        for (kind, name) in references {
+        for (kind, name) in needed_objects(pod) {
             if !self.has(kind, name) {
                 self.may_exist(manifest, kind, name);
             }
@@ -83,20 +65,5 @@ impl Checker<'_> {
             Outside::Cluster(cluster) => cluster.needed,
             Outside::Release { .. } => BTreeSet::new(),
         }
-    }
-}
-
-/// Collects the kinds and names of all objects that a part of a pod refers to. `key` is the field that contains it.
-fn collect_references<'v>(key: &str, value: &'v Value, found: &mut Vec<(&'static str, &'v str)>) {
-    match value {
-        Value::Array(list) => list.iter().for_each(|entry| collect_references(key, entry, found)),
-        Value::Object(fields) => {
-            if fields.get("optional") != Some(&Value::Bool(true)) {
-                let known = REFERENCES.iter().filter(|(field, ..)| *field == key);
-                found.extend(known.filter_map(|(_, name, kind)| Some((*kind, fields.get(*name)?.as_str()?))));
-            }
-            fields.iter().for_each(|(key, value)| collect_references(key, value, found));
-        }
-        _ => {}
     }
 }

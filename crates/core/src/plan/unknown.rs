@@ -1,0 +1,38 @@
+//! Rules about changes whose consequences the plan can't see. It must not call them safe.
+
+use super::change::{Fate, ObjectChange};
+use super::consequence::ConsequenceKind;
+use super::draft::Draft;
+use super::state::Set;
+
+/// Kinds from which rqchart, Flux, Argo CD, K3s or kustomize make manifests.
+const UNRENDERED: [&str; 6] =
+    ["RqliteCluster", "HelmRelease", "Kustomization", "Application", "ApplicationSet", "HelmChart"];
+
+/// Objects that stand for manifests.
+pub(super) fn unrendered(draft: &mut Draft<'_>) {
+    let changes = |object: &&ObjectChange| {
+        object.change == Fate::Removed || object.fields.iter().any(|field| !field.is_within("metadata"))
+    };
+    for object in draft.objects.iter().filter(|object| UNRENDERED.contains(&object.kind.as_str())).filter(changes) {
+        let message = "it stands for manifests that the plan can't see, so it is unknown whether a cluster loses data";
+        draft.add_for(ConsequenceKind::UnrenderedChange, object, message.to_owned());
+        draft.stop(&format!("replace {} by its rendered manifests", object.reference()));
+    }
+}
+
+/// StatefulSets that run rqlite, but aren't from this chart.
+pub(super) fn foreign_clusters(draft: &mut Draft<'_>) {
+    if draft.makes_new_cluster() {
+        return; // the steps copy the rows
+    }
+    let is_foreign = |set: &&Set| !set.is_rqlite() && (set.is_official() || set.image.contains("rqlite"));
+    for set in draft.old.sets.iter().filter(is_foreign) {
+        if draft.new.find(set).is_none() || draft.change_of(set).is_some_and(|change| change.touches("spec")) {
+            let message =
+                "this rqlite cluster was not made by this chart, so it is unknown whether it keeps its quorum and data";
+            draft.add_for_set(ConsequenceKind::UnknownCluster, set, message.to_owned());
+            draft.stop(&format!("change StatefulSet/{} as its own chart describes", set.name));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+//! Finds changes that Kubernetes accepts, but that break what the pods rely on.
+//!
+//! `patches` can't make most of them, but kustomize, an edited chart or an editor can.
+
+use std::collections::HashSet;
+
+use rqchart_core::plan::{Fate, Hazard};
+use rqchart_core::rules::is_reserved_argument;
+use rqchart_core::topology::lies_in;
+use serde_json::Value;
+
+use super::compare::Changed;
+use super::state::{rqlite_container, runs_start_script};
+use crate::Manifest;
+use crate::objects::{Identity, by_identity, list, needed_objects, text};
+
+/// The folder of the database in the pods, as in `env.sh`.
+const DATABASE: &str = "/rqlite/file/data";
+
+/// Adds the hazards to the changes between two states.
+pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_>]) {
+    let (old, new) = (by_identity(old), by_identity(new));
+    let used: HashSet<_> = new.values().flat_map(|manifest| used_objects(manifest)).collect();
+    // The Services, or else the StatefulSets, whose change takes the DNS names from pods.
+    let mut unpublished = HashSet::new();
+    for (id, old_set) in old.iter().filter(|(_, set)| is_ours(set)) {
+        if let Some((set, service)) = new.get(id).zip(headless_service(old_set))
+            && let Some((before, after)) = old.get(&service).zip(new.get(&service))
+            && publishes(before, old_set)
+            && !publishes(after, set)
+        {
+            unpublished.insert(if publishes(after, old_set) { *id } else { service });
+        }
+    }
+    for Changed { manifest, change } in changes {
+        let id = manifest.identity(None);
+        if change.change == Fate::Removed {
+            change.hazards.extend(used.contains(&id).then_some(Hazard::StillUsed));
+        } else if let Some(old) = old.get(&id).filter(|old| is_ours(old)) {
+            let restarts = change.fields.iter().any(|field| field.path.starts_with("spec.template"));
+            change.hazards = compare_sets(&old.object, &manifest.object, restarts);
+        }
+        change.hazards.extend(unpublished.contains(&id).then_some(Hazard::Addresses));
+    }
+}
+
+/// Returns whether an object is a StatefulSet of this chart.
+fn is_ours(manifest: &Manifest) -> bool {
+    manifest.kind == "StatefulSet" && runs_start_script(rqlite_container(&manifest.object))
+}
+
+/// Returns the objects that the pods of a workload need.
+fn used_objects(workload: &Manifest) -> impl Iterator<Item = Identity<'_>> {
+    let needed = workload.pod_template().map(needed_objects).unwrap_or_default().into_iter();
+    needed.map(|(kind, name)| workload.identity(None).neighbor(kind, name)).chain(headless_service(workload))
+}
+
+fn headless_service(set: &Manifest) -> Option<Identity<'_>> {
+    set.text("/spec/serviceName").map(|name| set.identity(None).neighbor("Service", name))
+}
+
+/// Returns whether a Service gives DNS names to the pods of a StatefulSet, also before they are Ready.
+fn publishes(service: &Manifest, set: &Manifest) -> bool {
+    let (spec, labels) = (&service.object["spec"], &set.object["spec"]["template"]["metadata"]["labels"]);
+    let selector = spec["selector"].as_object().filter(|selector| !selector.is_empty());
+    spec["clusterIP"] == "None"
+        && spec["publishNotReadyAddresses"] == true
+        && selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
+}
+
+fn compare_sets(old: &Value, new: &Value, restarts: bool) -> Vec<Hazard> {
+    let (before, after) = (rqlite_container(old), rqlite_container(new));
+    let mut reserved = list(after, "/args").filter(|arg| arg.as_str().is_some_and(is_reserved_argument));
+    let overrides_script = reserved.any(|arg| list(before, "/args").all(|known| known != arg));
+    let hazards = [
+        (Hazard::PodNames, naming(old) != naming(new)),
+        (Hazard::DataMount, database_mounts(before) != database_mounts(after)),
+        (Hazard::StartScript, !runs_start_script(after) || overrides_script),
+        (Hazard::OtherUser, loses_file_access(old, new)),
+        (Hazard::ParallelRestarts, restarts && restarts_in_parallel(new)),
+    ];
+    hazards.into_iter().filter_map(|(hazard, is_present)| is_present.then_some(hazard)).collect()
+}
+
+fn pod_spec(set: &Value) -> &Value {
+    &set["spec"]["template"]["spec"]
+}
+
+/// Returns the first ordinal, and whether pods have the host name of their node.
+fn naming(set: &Value) -> (u64, bool) {
+    (set["spec"]["ordinals"]["start"].as_u64().unwrap_or(0), pod_spec(set)["hostNetwork"] == true)
+}
+
+/// Returns the mounts that contain the database or hide a part of it: their sources and paths, and whether they are read-only.
+fn database_mounts(container: &Value) -> Vec<([&str; 4], bool)> {
+    let overlaps = |path: &str| lies_in(DATABASE, path) || lies_in(path, DATABASE);
+    let mounts = list(container, "/volumeMounts").filter(|mount| text(mount, "/mountPath").is_some_and(overlaps));
+    let fields = ["name", "mountPath", "subPath", "subPathExpr"];
+    mounts.map(|mount| (fields.map(|key| mount[key].as_str().unwrap_or_default()), mount["readOnly"] == true)).collect()
+}
+
+/// Returns whether existing files belong to another user, and the kubelet doesn't make them writable for the pod's group.
+fn loses_file_access(old: &Value, new: &Value) -> bool {
+    let user =
+        |set| [rqlite_container(set), pod_spec(set)].iter().find_map(|it| it["securityContext"]["runAsUser"].as_u64());
+    let has_claims = |set| list(set, "/spec/volumeClaimTemplates").any(|claim| claim["metadata"]["name"] == "data");
+    let [before, after] = [old, new].map(|set| &pod_spec(set)["securityContext"]);
+    let skips_files = after["fsGroupChangePolicy"] == "OnRootMismatch" && after["fsGroup"] == before["fsGroup"];
+    user(old) != user(new) && has_claims(old) && has_claims(new) && (after["fsGroup"].is_null() || skips_files)
+}
+
+fn restarts_in_parallel(set: &Value) -> bool {
+    let count = &set["spec"]["updateStrategy"]["rollingUpdate"]["maxUnavailable"];
+    !count.is_null() && *count != 1
+}
