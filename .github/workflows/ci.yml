@@ -33,6 +33,21 @@ jobs:
           rustup toolchain install "$version" --profile minimal
           cargo "+$version" check --locked -p rqchart-core -p rqchart -p rqchart-cli -p rqchart-wasm
 
+  compatibility:
+    name: Programs for earlier versions of the libraries
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
+        with:
+          fetch-depth: 0
+      - run: cargo install cargo-semver-checks --locked
+      - name: Compare with the first release and with main
+        run: |
+          for baseline in 1b64549 origin/main; do
+            cargo semver-checks -p rqchart -p rqchart-core --baseline-rev "$baseline" --release-type minor
+          done
+
   dependencies:
     name: Licences, advisories and sources of dependencies
     runs-on: ubuntu-24.04
