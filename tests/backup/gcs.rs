@@ -3,7 +3,6 @@
 use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
-use std::os::unix::fs::MetadataExt as _;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::thread;
@@ -30,7 +29,7 @@ impl Emulator {
         let (address, buckets) = (reserve_port(), TempDir::new().unwrap());
         fs::create_dir(buckets.path().join("backups")).unwrap();
         let mut command = Command::new(or_skip(programs::find("SETPRIV", "setpriv"))?);
-        if buckets.path().metadata().unwrap().uid() == 0 {
+        if rustix::process::geteuid().is_root() {
             command.arg("--bounding-set=-dac_override"); // root could write to read-only files
         }
         command.arg(or_skip(programs::find("GCS_SERVER", "fake-gcs-server"))?);

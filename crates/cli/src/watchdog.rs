@@ -15,7 +15,7 @@ use rqchart::{Chart, Document, Error, Renderer, TemplateJob};
 const MAX_CPU_TIME: Duration = Duration::from_millis(900);
 /// How much the program may grow while the templates of one release run.
 const MAX_MEBIBYTES: u64 = 150;
-/// The only limit on systems without Linux's `/proc`.
+/// The only limit where Linux's `/proc` can't be read.
 const MAX_WALL_TIME: Duration = Duration::from_secs(10);
 const INTERVAL: Duration = Duration::from_millis(5);
 /// That of the main thread on Linux.
@@ -59,14 +59,14 @@ struct Watch {
 
 impl Watch {
     fn exceeded_limit(&mut self) -> Option<String> {
-        let Some(thread) = self.thread.get() else {
+        let usage = self.thread.get().and_then(|thread| resident_kibibytes(thread).zip(cpu_time(thread)));
+        let Some((kibibytes, cpu_time)) = usage else {
             return (self.start.elapsed() > MAX_WALL_TIME).then(|| format!("{} s", MAX_WALL_TIME.as_secs()));
         };
-        let kibibytes = resident_kibibytes(thread)?;
         if kibibytes > *self.first_kibibytes.get_or_insert(kibibytes) + (MAX_MEBIBYTES << 10) {
             return Some(format!("{MAX_MEBIBYTES} MiB of memory"));
         }
-        (cpu_time(thread)? > MAX_CPU_TIME).then(|| format!("{} s", MAX_CPU_TIME.as_secs_f32()))
+        (cpu_time > MAX_CPU_TIME).then(|| format!("{} s", MAX_CPU_TIME.as_secs_f32()))
     }
 }
 
@@ -81,4 +81,16 @@ fn cpu_time(thread: &Path) -> Option<Duration> {
     let stat = fs::read_to_string(thread.join("stat")).ok()?;
     let from_third = stat.rsplit_once(')')?.1.split_whitespace();
     from_third.skip(11).take(2).map(|ticks| Some(Duration::from_millis(10) * ticks.parse::<u32>().ok()?)).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn without_readable_figures_the_clock_decides() {
+        let start = Instant::now().checked_sub(MAX_WALL_TIME + INTERVAL).unwrap();
+        let mut watch = Watch { start, thread: Arc::new(PathBuf::from("missing").into()), first_kibibytes: None };
+        assert_eq!(watch.exceeded_limit().as_deref(), Some("10 s"));
+    }
 }

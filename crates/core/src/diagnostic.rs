@@ -15,6 +15,10 @@ pub use code::{Example, Input};
 pub use codes::Code;
 pub use findings::Findings;
 
+/// The most findings that are reported about invalid values. Explaining, locating and masking each takes time.
+#[doc(hidden)] // for the other crates
+pub const MAX_FINDINGS: usize = 1000;
+
 /// How serious a finding is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]

@@ -51,7 +51,7 @@ pub fn document() -> &'static Value {
 ///
 /// # Errors
 ///
-/// Returns a finding for every mistake, with the JSON pointer of the value.
+/// Returns a finding for every mistake, with the JSON pointer of the value. The search ends after more than 1,000 of them.
 ///
 /// # Example
 ///

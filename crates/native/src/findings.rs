@@ -1,9 +1,9 @@
 //! Findings located in the text of the values: line, column, and the layers that were overridden.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS};
 use rqchart_core::schema::Reference;
 
-use crate::values::{MAX_FINDINGS, Merged, secrets, too_many_findings};
+use crate::values::{Merged, secrets, too_many_findings};
 
 /// Whether all of the text could be read. If not, findings about the rest would mislead.
 pub fn is_readable(merged: &Merged<'_>) -> bool {

@@ -224,7 +224,7 @@ impl Renderer {
 
 /// Adds the findings about settings that have no mistake themselves, so that users can correct everything at once.
 fn with_other_findings(mut findings: Vec<Diagnostic>, values: &Value, release: &Release) -> Vec<Diagnostic> {
-    if findings.len() <= crate::values::MAX_FINDINGS
+    if findings.len() <= rqchart_core::diagnostic::MAX_FINDINGS
         && let Some(mut part) = schema::ValidPart::of(values)
     {
         let topology = Topology::new(std::mem::take(&mut part.values), release);

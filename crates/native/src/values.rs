@@ -42,7 +42,7 @@ use rqchart_core::diagnostic::{Code, Diagnostic};
 
 pub(crate) use edit::{Outline, clear, keep, remove_value, set_value};
 pub use edit::{Refusal, edit, edit_then, move_then};
-pub(crate) use findings::{MAX_FINDINGS, too_many_findings};
+pub(crate) use findings::too_many_findings;
 pub use layer::Layer;
 pub use merged::Merged;
 #[doc(hidden)] // for the web page's engine

@@ -342,7 +342,8 @@ fn a_template_that_loops_for_ever_is_stopped_and_leaves_no_files() {
         "post-render <cluster.yaml",
     ] {
         let run = workdir.run(&format!("rqchart {command} --chart chart"));
-        assert!(run.failure(2).contains(" s: does one loop for ever?"), "{run}");
+        let limit = if cfg!(target_os = "linux") { "more than 0.9 s" } else { "more than 10 s" };
+        assert!(run.failure(2).contains(limit), "{run}");
         assert_eq!(workdir.listing("."), before);
     }
 }

@@ -23,6 +23,7 @@ fn too_much_is_refused_with_little_memory() {
         ("brackets in values", format!("a:\n- [{entries}]"), "more than 1000000 values"),
         ("brackets in manifests", format!("{OBJECT}a:\n- [{entries}]"), "more than 1000000 values"),
         ("brackets in brackets", format!("a:\n- [{}]", "[[[[{a: 1}]]]],".repeat(900_000)), "more than 1000000 values"),
+        ("a quote in a word", format!("a:\n- [a 'b, {entries}]"), "more than 1000000 values"),
         ("JSON", format!("{{\"a\": [{entries}1]}}"), "more than 1000000 values"),
     ] {
         let flag = if text.starts_with(OBJECT) { "" } else { "-f" };
@@ -50,4 +51,17 @@ fn findings_about_text_and_about_settings_have_one_limit() {
     let values = format!("{}labels:\n{}", lines("k@: 1\n"), lines("  k@: yes\n"));
     let findings = rqchart::render(&*values, &rqchart::Target::default()).unwrap_err();
     assert_eq!((findings.len(), findings.to_string().matches("more than 1000 findings").count()), (1001, 1));
+}
+
+#[test]
+fn manifests_have_the_same_limit_of_findings() {
+    for text in [
+        "---\nkind: a\n".repeat(3000),
+        format!("---\n{OBJECT}").repeat(3000),
+        format!("kind: List\nitems:\n{}", "- a\n".repeat(3000)),
+    ] {
+        let findings = rqchart::objects::parse_text("a.yaml", &text).unwrap_err();
+        assert_eq!(findings.len(), 1001);
+        assert!(findings[1000].message.contains("more than 1000 findings"));
+    }
 }

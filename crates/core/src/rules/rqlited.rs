@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Diagnostic, closest, dotted};
+use crate::diagnostic::{Code, Diagnostic, MAX_FINDINGS, closest, dotted};
 use crate::rqlited::{FLAGS, Flag, Kind, Version};
 use crate::settings::Duration;
 use crate::topology::{Argument, RaftTuning, Topology, flag_name, lies_in};
@@ -168,6 +168,9 @@ pub(super) fn known_flags(topology: &Topology, findings: &mut Vec<Diagnostic>) {
                 Some(similar) => finding.with_hint(format!("did you mean -{similar}?")),
                 None => finding.with_hint("see https://rqlite.io/docs/guides/config/ for all flags"),
             });
+            if findings.len() > MAX_FINDINGS {
+                return;
+            }
             continue;
         };
         let Some(version) = version.filter(|version| !flag.is_known_to(*version)) else { continue };

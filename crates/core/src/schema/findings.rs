@@ -9,14 +9,11 @@ use super::violations::{self, Problem, Violation, matches};
 use super::{Reference, document};
 use crate::diagnostic::{Code, Diagnostic, closest, dotted, pointer};
 
-/// Unknown keys after so many findings get no hint. Searching for a similar setting is most of the work.
-const MAX_HINTS: usize = 1000;
-
-/// Checks values against the schema and returns all findings, in the order of the values.
+/// Checks values against the schema and returns the findings, in the order of the values.
 pub(super) fn all(values: &Value) -> Vec<Diagnostic> {
     let violations = violations::all(values, document(), document(), "");
-    let findings = violations.iter().flat_map(causes).enumerate().map(|(index, violation)| match &violation.problem {
-        Problem::UnknownKey(key) => unknown_key(violation, key, index < MAX_HINTS),
+    let findings = violations.iter().flat_map(causes).map(|violation| match &violation.problem {
+        Problem::UnknownKey(key) => unknown_key(violation, key),
         _ => invalid_value(violation),
     });
     findings.map(|finding| with_split_registry(finding, values)).collect()
@@ -95,7 +92,7 @@ fn constants(schema: &Value, root: &Value) -> Vec<Value> {
     schema.get("const").cloned().into_iter().chain(nested).collect()
 }
 
-fn unknown_key(violation: &Violation<'_>, key: &str, needs_hint: bool) -> Diagnostic {
+fn unknown_key(violation: &Violation<'_>, key: &str) -> Diagnostic {
     let Violation { path, schema, value, .. } = violation;
     let finding = Diagnostic::error(Code::UnknownKey, pointer(path, key), format!("there is no setting {key:?} here"));
     let known = properties(schema);
@@ -108,9 +105,6 @@ fn unknown_key(violation: &Violation<'_>, key: &str, needs_hint: bool) -> Diagno
             }
             None => finding,
         };
-    }
-    if !needs_hint {
-        return finding;
     }
     let renamed = Reference::built_in().known_as(&dotted(&pointer(path, key)));
     if !renamed.is_empty() {

@@ -9,7 +9,7 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use regex_lite::Regex;
 use serde_json::{Map, Value};
 
-use crate::diagnostic::pointer;
+use crate::diagnostic::{MAX_FINDINGS, pointer};
 
 /// The keywords that are checked.
 #[cfg(test)]
@@ -63,7 +63,7 @@ pub(super) enum Problem<'a> {
     Alternatives(Vec<Vec<Violation<'a>>>),
 }
 
-/// Finds all violations of a schema, in the order of the values.
+/// Finds the violations of a schema, in the order of the values. Stops when it has more than [`MAX_FINDINGS`].
 ///
 /// `root` is the document that the schema's references point into. `path` is the JSON pointer to the value.
 pub(super) fn all<'a>(
@@ -93,6 +93,10 @@ struct Validator<'a> {
 }
 
 impl<'a> Validator<'a> {
+    fn is_full(&self) -> bool {
+        self.found.len() > MAX_FINDINGS
+    }
+
     fn add(&mut self, problem: Problem<'a>, value: &'a Value, schema: &'static Value, path: &str) {
         self.found.push(Violation { path: path.to_owned(), value, schema, root: self.root, problem });
     }
@@ -132,6 +136,9 @@ impl<'a> Validator<'a> {
         }
         if let Some(entry_schema) = schema.get("items") {
             for (index, entry) in entries.iter().enumerate() {
+                if self.is_full() {
+                    return;
+                }
                 self.check(entry, entry_schema, &format!("{path}/{index}"));
             }
         }
@@ -143,6 +150,9 @@ impl<'a> Validator<'a> {
         let is_closed = schema.get("additionalProperties") == Some(&Value::Bool(false));
         let key_schema = schema.get("propertyNames");
         for (key, field) in map {
+            if self.is_full() {
+                return;
+            }
             let is_valid_key = key_schema.is_none_or(|schema| has_form(key, schema));
             let matching = patterns.into_iter().flatten().filter(|(pattern, _)| is_valid_key && matches(pattern, key));
             let named = properties.and_then(|properties| properties.get(key));

@@ -3,10 +3,11 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
+use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS, dotted};
 use serde_json::Value;
 
 use super::{Manifest, documents, release_namespace, text};
+use crate::findings::limited;
 use crate::values::yaml_text::ManifestFile;
 use crate::{Document, values};
 
@@ -80,15 +81,15 @@ pub(crate) fn read_files<'t>(
     let (mut manifests, mut lines, mut findings) = (Vec::new(), Vec::new(), Vec::new());
     for (name, text) in files {
         let file = ManifestFile::new(name, text);
-        let mut add_finding = |mut finding: Box<Diagnostic>| {
-            finding.location.iter_mut().for_each(|location| name.clone_into(&mut location.source));
-            findings.push(*finding);
-        };
         for value in documents::read(text) {
+            if findings.len() > MAX_FINDINGS {
+                break;
+            }
             let (value, line) = match value {
                 Ok(found) => found,
-                Err(finding) => {
-                    add_finding(finding);
+                Err(mut finding) => {
+                    finding.location.iter_mut().for_each(|location| name.clone_into(&mut location.source));
+                    findings.push(*finding);
                     continue;
                 }
             };
@@ -98,13 +99,14 @@ pub(crate) fn read_files<'t>(
                         manifests.push(manifest);
                         lines.push(line);
                     }
-                    Err(reason) => add_finding(file.finding(line, reason)),
+                    Err(_) if findings.len() > MAX_FINDINGS => break,
+                    Err(reason) => findings.push(*file.finding(line, reason)),
                 }
             }
         }
     }
     findings.extend(duplicates(&manifests, &lines));
-    if findings.is_empty() { Ok((manifests, lines)) } else { Err(findings) }
+    if findings.is_empty() { Ok((manifests, lines)) } else { Err(limited(findings)) }
 }
 
 /// Returns a finding for each object that is there twice. `lines` are the first lines of the objects.

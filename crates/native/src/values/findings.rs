@@ -1,17 +1,14 @@
 //! Findings of the readers, each with the span of text that it is about.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS};
 
 use super::source::{Source, SourceSpan, locate};
-
-/// The most findings that are reported about invalid values. Locating and masking each takes time.
-pub(crate) const MAX_FINDINGS: usize = 1000;
 
 /// Returns the finding that stands for those beyond [`MAX_FINDINGS`].
 pub(crate) fn too_many_findings() -> Diagnostic {
     let message = format!("there are more than {MAX_FINDINGS} findings, and the others aren't shown");
     Diagnostic::error(Code::YamlLimit, "", message)
-        .with_hint("correct these first, or check that this is a values file")
+        .with_hint("correct these first, or check that this is the right file")
 }
 
 /// A mistake that ends the reading of its file or flag.

@@ -60,8 +60,8 @@ impl Mapping {
     }
 
     fn push(&mut self, name: String, entry: Entry) {
-        // Many mappings have one key, and a list would begin with room for four.
-        self.entries.reserve_exact(usize::from(self.entries.is_empty()));
+        // Many mappings have one or two keys, and a list would begin with room for four.
+        self.entries.reserve_exact(usize::from(self.entries.len() < 2));
         self.entries.push((name, entry));
         let first_new = match self.entries.len() {
             0..MIN_INDEXED => return,

@@ -1,5 +1,7 @@
 //! Finds secrets in values: settings that the schema marks as secret, and free text that looks like one.
 
+use std::cell::LazyCell;
+
 use rqchart_core::diagnostic::pointer;
 use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
@@ -42,12 +44,13 @@ fn remove_from_object(setting: Option<Setting<'_>>, map: &mut Map<String, Value>
     let is_kubernetes_secret = map.get("kind").is_some_and(|kind| kind == "Secret");
     let name = ["name", "path"].iter().find_map(|key| map.get(*key)?.as_str());
     let is_value_secret = name.is_some_and(is_secret_name);
+    let is_beside_secrets = LazyCell::new(|| setting.is_some_and(has_secrets));
     map.retain(|key, value| {
         let child = setting.and_then(|setting| setting.child(key));
         let is_unknown = !known.contains(&key.as_str());
         let is_secret = !value.is_null()
             // An unknown key beside secrets may be the misspelt key of a secret.
-            && (is_unknown && setting.is_some_and(has_secrets)
+            && (is_unknown && *is_beside_secrets
                 || is_instead_of_secrets(child, value)
                 || child.is_some_and(|child| child.is_secret())
                 || is_kubernetes_secret && SECRET_CONTENT.contains(&key.as_str())

@@ -88,7 +88,7 @@ impl Builder<'_> {
             self.documents.push(document);
             return Ok(());
         }
-        brackets::check(self.source, text, brackets::KEYS_AND_VALUES)?;
+        brackets::check(self.source, text, brackets::Content::Values)?;
         for event in Parser::new_from_str(text) {
             let (event, span) = event.map_err(|error| syntax_error::convert(self.source, text, &error))?;
             self.event(event, span)?;

@@ -33,7 +33,7 @@ pub(crate) fn syntax_finding(text: &str, error: &ScanError) -> Box<Diagnostic> {
 
 /// Returns a finding if a text has more entries in one pair of brackets than the YAML parser should get.
 pub(crate) fn check_brackets(text: &str) -> Result<(), Box<Diagnostic>> {
-    brackets::check(0, text, brackets::ENTRIES).map_err(|error| locate(text, error))
+    brackets::check(0, text, brackets::Content::Manifests).map_err(|error| locate(text, error))
 }
 
 /// A file with manifests, to locate findings in it.

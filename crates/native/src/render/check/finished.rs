@@ -159,6 +159,16 @@ spec: { rules: [{ backendRefs: [{ name: web, port: 80 }, { name: other, namespac
     }
 
     #[test]
+    fn a_secret_that_a_controller_creates_is_not_needed() {
+        for kind in ["ExternalSecret", "SealedSecret"] {
+            let text =
+                format!("{CORRECT}---\n{{apiVersion: example.com/v1, kind: {kind}, metadata: {{name: mirror}}}}");
+            let needed = check_files(&[("web.yaml", &text)], &ApiVersions::default()).needed;
+            assert_eq!((needed.len(), needed.contains("Secret/mirror")), (3, false), "{kind}");
+        }
+    }
+
+    #[test]
     fn what_no_cluster_can_run_is_an_error() {
         for (from, to, expected) in [
             (

@@ -5,24 +5,33 @@
 
 use std::cell::Cell;
 
-use saphyr_parser::{Parser, Span};
+use saphyr_parser::{Event, Parser, Span};
 
 use super::{source_span, syntax_error};
 use crate::values::findings::ParseError;
 use crate::values::node::MAX_NODES;
 
-/// Each of these characters begins an entry.
-pub(in crate::values) const ENTRIES: &[u8] = b"[{,";
-/// Each of these begins a key or a value.
-pub(in crate::values) const KEYS_AND_VALUES: &[u8] = b"[{,:";
+/// What a text contains, which decides what counts.
+#[derive(Clone, Copy)]
+pub(in crate::values) enum Content {
+    /// Keys and values count, in the whole text.
+    Values,
+    /// The entries of one collection count.
+    Manifests,
+}
 
 /// When the parser has read so many marks without reporting anything, the rest of the collection is counted without it.
 const SUSPICIOUS: usize = MAX_NODES / 10;
 /// The limit for text in which that count goes wrong.
 const MAX_UNREPORTED: usize = MAX_NODES * 3;
 
-/// Returns an error if the parser would have to keep a collection with more than [`MAX_NODES`] of the `marks`.
-pub(in crate::values) fn check(source: u32, text: &str, marks: &[u8]) -> Result<(), ParseError> {
+/// Returns an error if the parser would have to keep a collection with more than [`MAX_NODES`] marks: characters that
+/// begin something that counts.
+pub(in crate::values) fn check(source: u32, text: &str, content: Content) -> Result<(), ParseError> {
+    let (marks, max_nodes): (&[u8], _) = match content {
+        Content::Values => (b"[{,:", MAX_NODES + 1), // their reader refuses the text before it gets further
+        Content::Manifests => (b"[{,", usize::MAX),
+    };
     // The page limits the size of texts instead, which saves a second copy of the parser.
     if cfg!(rqchart_page) || text.len() <= MAX_NODES || !has_many(text, marks) {
         return Ok(());
@@ -34,7 +43,7 @@ pub(in crate::values) fn check(source: u32, text: &str, marks: &[u8]) -> Result<
             match unreported.replace(unreported.get() + 1) {
                 SUSPICIOUS => {
                     skipped += rest.by_ref().take(last.get().end.index().saturating_sub(skipped)).count();
-                    is_refused.set(is_first_collection_too_large(rest.as_str(), marks));
+                    is_refused.set(count_first_collection(rest.as_str(), marks) > MAX_NODES);
                 }
                 MAX_UNREPORTED => is_refused.set(true),
                 _ => {}
@@ -42,16 +51,20 @@ pub(in crate::values) fn check(source: u32, text: &str, marks: &[u8]) -> Result<
         }
         !is_refused.get()
     });
-    // The reader of values refuses the text before it gets further.
-    let max_events = if marks == KEYS_AND_VALUES { 2 * MAX_NODES } else { usize::MAX };
-    for (_, span) in Parser::new_from_iter(characters).map_while(Result::ok).take(max_events) {
+    let mut nodes = 0;
+    for (event, span) in Parser::new_from_iter(characters).map_while(Result::ok) {
+        nodes += usize::from(is_node(&event));
         last.set(span);
         unreported.set(0);
-        if is_refused.get() {
+        if is_refused.get() || nodes == max_nodes {
             break;
         }
     }
     if is_refused.get() { Err(syntax_error::too_many_values("", source_span(source, last.get()))) } else { Ok(()) }
+}
+
+fn is_node(event: &Event<'_>) -> bool {
+    matches!(event, Event::Scalar(..) | Event::SequenceStart(..) | Event::MappingStart(..))
 }
 
 /// Returns whether a text has more than [`MAX_NODES`] marks after its first bracket.
@@ -61,33 +74,71 @@ fn has_many(text: &str, marks: &[u8]) -> bool {
 }
 
 /// Counts marks up to the bracket that closes the first one. Those in quotes, comments and empty collections don't count.
-fn is_first_collection_too_large(text: &str, marks: &[u8]) -> bool {
+fn count_first_collection(text: &str, marks: &[u8]) -> usize {
     let (mut bytes, mut previous) = (text.bytes().peekable(), b' ');
     let (mut depth, mut count) = (0, 0);
+    // In a scalar without quotes, a quote is a character like others.
+    let mut is_in_plain = false;
     while let Some(byte) = bytes.next().filter(|_| count <= MAX_NODES) {
         match byte {
             b'#' if previous.is_ascii_whitespace() => _ = bytes.find(|next| *next == b'\n'),
-            b'"' | b'\'' if !previous.is_ascii_alphanumeric() => {
+            b'"' | b'\'' if !is_in_plain => {
                 while let Some(next) = bytes.next().filter(|next| *next != byte) {
                     bytes.next_if(|_| next == b'\\' && byte == b'"');
                 }
             }
+            b'&' | b'!' if !is_in_plain => while bytes.next_if(|next| !b" \t\r\n,]}".contains(next)).is_some() {},
             b'[' | b'{' => depth += 1,
-            b']' | b'}' if depth <= 1 => return false,
+            b']' | b'}' if depth <= 1 => break,
             b']' | b'}' => depth -= 1,
-            _ => {}
+            b':' | b'?' | b' ' | b'\t' | b'\r' | b'\n' => {}
+            _ => is_in_plain = depth > 0,
         }
-        let is_in_word = byte == b':' && previous != b'"' && bytes.peek().is_some_and(u8::is_ascii_graphic);
+        let is_in_word = byte == b':' && is_in_plain && bytes.peek().is_some_and(u8::is_ascii_graphic);
+        is_in_plain &= is_in_word || !b"[]{},:".contains(&byte);
         let is_empty = matches!(bytes.peek(), Some(b']' | b'}'));
         count += usize::from(depth > 0 && marks.contains(&byte) && !is_in_word && !is_empty);
         previous = if byte == b'#' && previous.is_ascii_whitespace() { b'\n' } else { byte };
     }
-    count > MAX_NODES
+    count
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_count_agrees_with_the_parser() {
+        let entries = [
+            "a",
+            "a 'b",
+            "a \"b",
+            "-'",
+            "a#b",
+            "a:'b",
+            "a ? 'b",
+            "'],'",
+            "'a'',]'",
+            "\"\\\",]\"",
+            "'\\'",
+            "&a '],'",
+            "!!str '],'",
+            "a &b",
+            "a # ',]\n ",
+            "[]",
+            "[a]",
+            "{a: '],'}",
+            "{\"a\":\"],\"}",
+            "{'a':'],'}",
+            "{? '],': b}",
+            "é",
+        ];
+        for (first, second) in entries.iter().flat_map(|first| entries.map(|second| (first, second))) {
+            let text = format!("- [{first}, {second}, a]");
+            let nodes = Parser::new_from_str(&text).map(|event| event.unwrap().0).filter(is_node).count();
+            assert_eq!(count_first_collection(&text, b"[{,:"), nodes - 2, "{text}");
+        }
+    }
 
     #[test]
     fn only_entries_of_one_collection_count() {
@@ -98,7 +149,7 @@ mod tests {
             ("after the collection", format!("- [{entries}1]\n- a{commas}"), true),
             ("after another collection", format!("- [ééé]\n- [it's, {}1]", entries.repeat(6)), false),
         ] {
-            assert_eq!(check(0, &text, ENTRIES).is_ok(), is_accepted, "{case}");
+            assert_eq!(check(0, &text, Content::Manifests).is_ok(), is_accepted, "{case}");
         }
     }
 }
