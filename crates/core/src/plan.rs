@@ -94,8 +94,7 @@ pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sour
     }
     let restarts = restarts::restarts(&mut draft);
     apply::add_steps(&mut draft);
-    let (mut consequences, steps) = draft.finish();
-    consequences.sort_by_key(|consequence| std::cmp::Reverse(consequence.verdict));
+    let (consequences, steps) = draft.finish();
     let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);
     Plan { verdict, consequences, objects, restarts, steps }
 }

@@ -60,6 +60,7 @@ pub(super) struct Draft<'a> {
     pub(super) objects: &'a [ObjectChange],
     pub(super) sources: &'a Sources,
     pub(super) method: Method,
+    // Both are kept in order as they grow: each use of `sort` adds a kilobyte to the page.
     steps: Vec<(Phase, Step)>,
     consequences: Vec<Consequence>,
 }
@@ -85,7 +86,8 @@ impl<'a> Draft<'a> {
     }
 
     fn add_about(&mut self, kind: ConsequenceKind, object: Option<String>, message: String) {
-        self.consequences.push(Consequence { id: kind, verdict: kind.verdict(), object, message });
+        let place = self.consequences.partition_point(|other| other.verdict >= kind.verdict());
+        self.consequences.insert(place, Consequence { id: kind, verdict: kind.verdict(), object, message });
     }
 
     pub(super) fn has(&self, kind: ConsequenceKind) -> bool {
@@ -94,9 +96,13 @@ impl<'a> Draft<'a> {
 
     /// Adds a step, unless it is there already.
     pub(super) fn step(&mut self, phase: Phase, text: impl Into<String>, commands: Vec<String>) {
-        let step = Step { text: text.into(), commands };
+        self.insert_step(phase, Step { text: text.into(), commands });
+    }
+
+    fn insert_step(&mut self, phase: Phase, step: Step) {
         if !self.steps.iter().any(|(_, other)| *other == step) {
-            self.steps.push((phase, step));
+            let place = self.steps.partition_point(|(other, _)| *other <= phase);
+            self.steps.insert(place, (phase, step));
         }
     }
 
@@ -171,9 +177,8 @@ impl<'a> Draft<'a> {
         self.change_of(set).is_some_and(|change| change.touches("spec.template"))
     }
 
-    /// The consequences, and the steps in the order of their phases.
-    pub(super) fn finish(mut self) -> (Vec<Consequence>, Vec<Step>) {
-        self.steps.sort_by_key(|(phase, _)| *phase);
+    /// The consequences, the most severe first, and the steps in the order of their phases.
+    pub(super) fn finish(self) -> (Vec<Consequence>, Vec<Step>) {
         (self.consequences, self.steps.into_iter().map(|(_, step)| step).collect())
     }
 }

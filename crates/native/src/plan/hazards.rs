@@ -19,8 +19,8 @@ const DATABASE: &str = "/rqlite/file/data";
 
 /// Adds the hazards to the changes between two states.
 pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_>]) {
+    let used = used_objects(new);
     let (old, new) = (by_identity(old), by_identity(new));
-    let used: HashSet<_> = new.values().flat_map(|manifest| used_objects(manifest)).collect();
     // The Services, or else the StatefulSets, whose change takes the DNS names from pods.
     let mut unpublished = HashSet::new();
     for (id, old_set) in old.iter().filter(|(_, set)| is_ours(set)) {
@@ -49,10 +49,17 @@ fn is_ours(manifest: &Manifest) -> bool {
     manifest.kind == "StatefulSet" && runs_start_script(rqlite_container(&manifest.object))
 }
 
-/// Returns the objects that the pods of a workload need.
-fn used_objects(workload: &Manifest) -> impl Iterator<Item = Identity<'_>> {
-    let needed = workload.pod_template().map(needed_objects).unwrap_or_default().into_iter();
-    needed.map(|(kind, name)| workload.identity(None).neighbor(kind, name)).chain(headless_service(workload))
+/// Returns the objects that pods need.
+fn used_objects(objects: &[Manifest]) -> HashSet<Identity<'_>> {
+    let mut used = HashSet::new();
+    for workload in objects {
+        let Some(pod) = workload.pod_template() else { continue };
+        for (kind, name) in needed_objects(pod) {
+            used.insert(workload.identity(None).neighbor(kind, name));
+        }
+        used.extend(headless_service(workload));
+    }
+    used
 }
 
 fn headless_service(set: &Manifest) -> Option<Identity<'_>> {

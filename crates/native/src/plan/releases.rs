@@ -38,6 +38,7 @@ pub(super) fn plan<'a>(
     }
     let objects = changes.iter().map(|changed| changed.change.clone()).collect();
     let mut plan = rqchart_core::plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default());
+    let mut consequences = Vec::new();
     // What the steps of the releases so far apply.
     let (mut applied_files, mut is_all_applied) = (HashSet::new(), false);
     let mut is_applied_early = false;
@@ -61,7 +62,7 @@ pub(super) fn plan<'a>(
         part.consequences.iter_mut().for_each(|consequence| consequence.message.insert_str(0, &prefix));
         part.steps.iter_mut().for_each(|step| step.text.insert_str(0, &prefix));
         plan.verdict = plan.verdict.max(part.verdict);
-        plan.consequences.append(&mut part.consequences);
+        consequences.append(&mut part.consequences);
         plan.restarts.append(&mut part.restarts);
         plan.steps.append(&mut part.steps);
     }
@@ -70,7 +71,9 @@ pub(super) fn plan<'a>(
                     time, and plan again";
         plan.steps.insert(0, Step::manual(text));
     }
-    plan.consequences.sort_by_key(|consequence| std::cmp::Reverse(consequence.verdict));
+    for verdict in [PlanVerdict::Dangerous, PlanVerdict::NeedsSteps, PlanVerdict::Safe] {
+        plan.consequences.extend(consequences.extract_if(.., |it| it.verdict == verdict));
+    }
     plan.objects = objects;
     plan
 }
