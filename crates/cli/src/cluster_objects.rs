@@ -15,7 +15,7 @@ use crate::render;
 /// The `RqliteCluster` objects of some files.
 #[derive(Default)]
 pub(crate) struct ClusterObjects {
-    pub(crate) clusters: Vec<RenderedCluster>,
+    clusters: Vec<RenderedCluster>,
     pub(crate) findings: Vec<Diagnostic>,
 }
 

@@ -15,7 +15,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 pub use read::{is_manifests, parse, parse_files, parse_text};
-pub(crate) use read::{manifest, read_files};
+pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::needed_objects;
 
 /// The older path of [`parse_text`] and [`is_manifests`].

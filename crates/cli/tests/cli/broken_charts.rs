@@ -343,7 +343,7 @@ fn a_template_that_loops_for_ever_is_stopped_and_leaves_no_files() {
     ] {
         let run = workdir.run(&format!("rqchart {command} --chart chart"));
         let limit = if cfg!(target_os = "linux") { "more than 0.9 s" } else { "more than 10 s" };
-        assert!(run.failure(2).contains(limit), "{run}");
+        assert!([limit, "does one loop for ever?"].iter().all(|text| run.failure(2).contains(text)), "{run}");
         assert_eq!(workdir.listing("."), before);
     }
 }

@@ -168,3 +168,21 @@ fn plan_compares_the_clusters_that_objects_stand_for() {
         assert!(run.success().contains("\"objects\": []"), "{run}");
     }
 }
+
+#[test]
+fn an_object_is_found_however_its_group_is_spelled() {
+    let workdir = workdir();
+    let rest = r#""kind": "RqliteCluster", "metadata": {"name": "rqdb", "namespace": "db"}, "spec": {"replicas": 5}"#;
+    for (version, code) in [
+        (r#""rqchart.github.io\/v1""#, 4),
+        (r#""\u0072qchart.github.io/v1""#, 4),
+        ("\"rqchart.\\\n  github.io/v1\"", 4),
+        ("!!binary cnFjaGFydC5naXRodWIuaW8vdjE=", 1),
+    ] {
+        let object = format!("{{\"apiVersion\": {version}, {rest}}}");
+        workdir.write("five.yaml", &object);
+        workdir.write("one.yaml", object.replace(": 5", ": 1"));
+        let run = workdir.run("rqchart plan five.yaml one.yaml >plan; echo $?");
+        assert_eq!(run.stdout(), format!("{code}\n"), "{version}: {run}");
+    }
+}

@@ -6,6 +6,7 @@ use serde_json::Value;
 use super::annotate::{annotated, tool_annotations};
 use super::{Clusters, GROUP, RenderedCluster, is_cluster};
 use crate::objects::documents::{self, Part, parts};
+use crate::objects::list_items;
 use crate::render::bundle;
 use crate::{Document, Error};
 
@@ -48,15 +49,14 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
     let mut replaced =
         Replaced { text: String::with_capacity(text.len()), clusters: Vec::new(), diagnostics: Vec::new() };
     let mut copied = 0;
-    for part in parts(text).filter(|part| part.text.contains(GROUP)) {
+    // Escapes and the tag `!!binary` can spell the group, too.
+    for part in parts(text).filter(|part| part.text.contains(GROUP) || part.text.contains(['\\', '!'])) {
+        let Some(object) = cluster_object(part.text).transpose() else { continue };
         let (source, document) = with_source(name, &part);
-        let object = match cluster_object(&document) {
-            Ok(Some(object)) => object,
-            Ok(None) => continue,
-            Err(finding) => {
-                replaced.diagnostics.push(named(*finding, &source));
-                continue;
-            }
+        let Ok(object) = object else {
+            // Read again, so that the finding has the line of its source.
+            replaced.diagnostics.extend(cluster_object(&document).err().map(|finding| named(*finding, &source)));
+            continue;
         };
         let mut cluster = clusters.render(&source, &document)?;
         replaced.diagnostics.append(&mut cluster.diagnostics);
@@ -92,13 +92,16 @@ fn with_source(name: &str, part: &Part<'_>) -> (String, String) {
 fn cluster_object(document: &str) -> Result<Option<Value>, Box<Diagnostic>> {
     let mut objects = Vec::new();
     for value in documents::read(document) {
-        objects.push(value?.0);
+        match value {
+            Ok((object, _)) => objects.push(object),
+            Err(finding) if document.contains(GROUP) => return Err(finding),
+            Err(_) => return Ok(None), // the tool that reads the stream next reports it
+        }
     }
     if objects.len() == 1 && is_cluster(&objects[0]) {
         return Ok(objects.pop());
     }
-    let listed = |object: &Value| object["items"].as_array().is_some_and(|items| items.iter().any(is_cluster));
-    if objects.iter().any(|object| is_cluster(object) || listed(object)) {
+    if objects.into_iter().flat_map(list_items).any(|object| is_cluster(&object)) {
         let message = "an RqliteCluster is in a list or among other JSON objects";
         let finding = Diagnostic::error(Code::InvalidManifest, "", message);
         return Err(Box::new(finding.with_hint("write it as a YAML document of its own, after a line with `---`")));

@@ -130,11 +130,11 @@ fn duplicates(manifests: &[Manifest], lines: &[usize]) -> Vec<Diagnostic> {
     findings.collect()
 }
 
-/// Returns the items of a `List` object, or the object itself.
-fn list_items(mut object: Value) -> Vec<Value> {
+/// Returns the items of a `List` object and of the lists in it, or the object itself.
+pub(crate) fn list_items(mut object: Value) -> Vec<Value> {
     let is_list = object["kind"].as_str().is_some_and(|kind| kind.ends_with("List"));
     match object.get_mut("items") {
-        Some(Value::Array(items)) if is_list => std::mem::take(items),
+        Some(Value::Array(items)) if is_list => std::mem::take(items).into_iter().flat_map(list_items).collect(),
         _ => vec![object],
     }
 }

@@ -43,11 +43,8 @@ pub(super) fn check(
                 let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
                 let mut finished = check_files(&texts, &api_versions);
                 let mut findings = std::mem::take(&mut finished.findings);
-                if finished.objects > 0 {
-                    let rendered = ClusterObjects::render(files, &renderer, &args.place)?;
-                    findings.extend(rendered.findings);
-                    // The notes are only about the other objects.
-                    finished.objects = finished.objects.saturating_sub(rendered.clusters.len());
+                if finished.clusters > 0 {
+                    findings.extend(ClusterObjects::render(files, &renderer, &args.place)?.findings);
                 }
                 Ok((findings, Some(finished)))
             }
@@ -100,7 +97,7 @@ fn release_name(file: &str) -> Option<String> {
 
 /// Says what the checks of manifests leave open, so that a file without findings isn't taken for more than it is.
 fn notes(finished: &[(&str, Finished)]) -> Vec<String> {
-    let finished: Vec<_> = finished.iter().filter(|(_, finished)| finished.objects > 0).collect();
+    let finished: Vec<_> = finished.iter().filter(|(_, finished)| finished.objects > finished.clusters).collect();
     let Some((first, _)) = finished.first() else { return Vec::new() };
     let files = match finished.len() {
         1 => (*first).to_owned(),

@@ -19,7 +19,7 @@ fn other_documents_stay_byte_for_byte() {
     for (before, after) in [
         ("", ""),
         ("---\n# Source: a/b.yaml\n{kind:   Odd}  # comment\n\n\n", "---\n\n--- # nothing\na: |+\n  x\n\n\n"),
-        ("a: rqchart.github.io/v1\n", "---\nbroken: [\n"),
+        ("a: rqchart.github.io/v1\n", "---\nbroken: [!\n"),
         ("\u{feff}a: 1\r\n", "---\r\nkind: ConfigMap\r\ndata: {a: 'apiVersion: rqchart.github.io/v1'}"),
         ("---\nkind: A\n", "---\nkind: B"),
     ] {
@@ -55,6 +55,7 @@ fn objects_that_cannot_be_replaced_are_errors() {
     for (text, code) in [
         (format!("{object}---\n{object}"), Code::DuplicateObject),
         (format!("kind: List\napiVersion: v1\nitems: [{json}]\n"), Code::InvalidManifest),
+        (format!("kind: List\nitems: [{{kind: List, items: [{json}]}}]\n"), Code::InvalidManifest),
         (format!("{json}\n{json}\n"), Code::InvalidManifest),
         (format!("{object}x: [\n"), Code::YamlSyntax),
     ] {

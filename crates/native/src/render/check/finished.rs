@@ -9,6 +9,7 @@ use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::cluster::Cluster;
 use super::{Checker, Outside};
+use crate::cluster::is_cluster;
 use crate::findings::sort_by_location;
 use crate::objects::{self, Manifest, release_namespace, text};
 use crate::values::yaml_text::ManifestFile;
@@ -23,6 +24,8 @@ pub struct Finished {
     pub needed: BTreeSet<String>,
     /// How many objects were checked: none if a file can't be read.
     pub objects: usize,
+    /// How many of them are an `RqliteCluster`. [`Clusters`](crate::cluster::Clusters) checks their settings.
+    pub clusters: usize,
     /// Whether a release of this chart is among the manifests, with the ConfigMap of its scripts. Only then names inside of texts
     /// can be compared with those of the objects.
     pub has_release: bool,
@@ -56,7 +59,8 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
         Ok(found) => found,
         Err(findings) => return Finished { findings, ..Finished::default() },
     };
-    let mut result = Finished { objects: manifests.len(), ..Finished::default() };
+    let clusters = manifests.iter().filter(|manifest| is_cluster(&manifest.object)).count();
+    let mut result = Finished { objects: manifests.len(), clusters, ..Finished::default() };
     let mut namespaces: BTreeMap<Option<String>, Vec<Manifest>> = BTreeMap::new();
     let common = release_namespace(&manifests).map(str::to_owned);
     let places: Vec<_> = manifests.iter().map(|manifest| manifest.template.clone()).zip(lines).collect();
