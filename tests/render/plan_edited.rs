@@ -109,6 +109,13 @@ fn the_steps_keep_objects_that_pods_use() {
 }
 
 #[test]
+fn a_move_to_another_namespace_keeps_the_old_one() {
+    let old = format!("{}---\n{}", render("a", ""), REMOVALS[0].0);
+    let new = rqchart::render("", &Target::new("a", "other")).unwrap().to_string();
+    assert_eq!(between(&old, &new).steps[0].text, "Make sure that Helm, Argo CD or Flux doesn't delete Namespace/db");
+}
+
+#[test]
 fn changes_that_the_plan_cannot_judge_are_not_safe() {
     for (old, expected) in [
         (HELM_RELEASE, "dangerous: unrendered-change"),

@@ -165,7 +165,7 @@ fn keep_volumes(draft: &mut Draft<'_>, set: &Set, field: &str, reason: &str) {
 
 /// Installs the new manifests as a second cluster, and copies the data.
 fn create_new_cluster(draft: &mut Draft<'_>) {
-    draft.remove_all_steps(); // they change the old cluster
+    draft.remove_changes();
     let Some(new) = draft.new.voters() else { return };
     let Some(old) = draft.old.source() else {
         let text = "Install the new manifests as a release with another name, and load a backup into it";

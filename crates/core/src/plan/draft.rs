@@ -10,6 +10,8 @@ use crate::rqlited::Version;
 /// When a step is done. No data is lost in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Phase {
+    /// Correct the change, or protect objects from it. These steps hold for every method.
+    Guard,
     /// Check that the cluster is healthy.
     Check,
     /// Back up the data.
@@ -96,10 +98,7 @@ impl<'a> Draft<'a> {
 
     /// Adds a step, unless it is there already.
     pub(super) fn step(&mut self, phase: Phase, text: impl Into<String>, commands: Vec<String>) {
-        self.insert_step(phase, Step { text: text.into(), commands });
-    }
-
-    fn insert_step(&mut self, phase: Phase, step: Step) {
+        let step = Step { text: text.into(), commands };
         if !self.steps.iter().any(|(_, other)| *other == step) {
             let place = self.steps.partition_point(|(other, _)| *other <= phase);
             self.steps.insert(place, (phase, step));
@@ -108,13 +107,13 @@ impl<'a> Draft<'a> {
 
     /// Adds a first step for a change that no steps make safe.
     pub(super) fn stop(&mut self, action: &str) {
-        self.step(Phase::Check, format!("Don't go on: {action}, and plan again"), Vec::new());
+        self.step(Phase::Guard, format!("Don't go on: {action}, and plan again"), Vec::new());
     }
 
     /// Adds a step for an object that is no longer rendered, but must stay.
     pub(super) fn keep(&mut self, object: &ObjectChange) {
         let text = format!("Make sure that Helm, Argo CD or Flux doesn't delete {}", object.reference());
-        self.step(Phase::Prepare, text, Vec::new());
+        self.step(Phase::Guard, text, Vec::new());
     }
 
     /// Adds a step that backs up the data of the voters, unless there is one.
@@ -145,8 +144,9 @@ impl<'a> Draft<'a> {
         self.step(Phase::Upgrade, format!("Upgrade to {version} first, and check that the cluster works"), commands);
     }
 
-    pub(super) fn remove_all_steps(&mut self) {
-        self.steps.clear();
+    /// Removes the steps that change the old cluster.
+    pub(super) fn remove_changes(&mut self) {
+        self.steps.truncate(self.steps.partition_point(|(phase, _)| *phase == Phase::Guard));
     }
 
     /// Requires a method of applying, or a later one.

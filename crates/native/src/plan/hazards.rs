@@ -2,6 +2,7 @@
 //!
 //! `patches` can't make most of them, but kustomize, an edited chart or an editor can.
 
+use std::cell::LazyCell;
 use std::collections::HashSet;
 
 use rqchart_core::plan::{Fate, Hazard};
@@ -19,7 +20,7 @@ const DATABASE: &str = "/rqlite/file/data";
 
 /// Adds the hazards to the changes between two states.
 pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_>]) {
-    let used = used_objects(new);
+    let used = LazyCell::new(|| used_objects(new));
     let (old, new) = (by_identity(old), by_identity(new));
     // The Services, or else the StatefulSets, whose change takes the DNS names from pods.
     let mut unpublished = HashSet::new();
