@@ -35,6 +35,12 @@ const CHANGES: &[(&str, &str, &str)] = &[
         "{}",
         "{auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: c}}",
     ),
+    (
+        "password-and-scale-out",
+        "{auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: c}}",
+        "{replicas: 5, auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: d}}",
+    ),
+    ("ephemeral", "{storage: {ephemeral: true}}", "{storage: {ephemeral: true}, revision: a}"),
     ("user", "{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}"),
     ("image", "{image: {tag: 10.2.6}}", "{}"),
     ("stopped-update", "{}", "{revision: a}"),
@@ -124,15 +130,20 @@ fn plan_change(folder: &Path, namespace: &str, new: &[Manifest]) -> Result<Plan,
 /// Checks that all pods of the new release are up to date and Ready, and that it has the rows and accepts more.
 fn check(folder: &Path, namespace: &str, new: &[Manifest], limit: &str) -> Result<(), Failed> {
     let (set, pods) = voters(new);
-    for status in ["updatedReplicas", "readyReplicas"] {
-        let condition = format!("--for=jsonpath='{{.status.{status}}}'={pods}");
+    // Until the controller has seen the change, the status is about the old pods.
+    let generation =
+        shell(folder, &format!("kubectl get -n {namespace} statefulset/{set} -o jsonpath={{.metadata.generation}}"))?;
+    for (status, value) in
+        [("observedGeneration", generation.parse()?), ("updatedReplicas", pods), ("readyReplicas", pods)]
+    {
+        let condition = format!("--for=jsonpath='{{.status.{status}}}'={value}");
         shell(folder, &format!("kubectl wait -n {namespace} statefulset/{set} --timeout={limit} {condition}"))?;
     }
     shell(folder, "sleep 5")?; // a leader without a majority notices that after a moment
     let written = sql(folder, new, "INSERT INTO t VALUES (4)")?;
-    let count = sql(folder, new, "SELECT count(*) AS n FROM t")?;
-    let is_right = written.contains("1 row affected") && count.contains('4');
-    if is_right { Ok(()) } else { Err(format!("rows are lost or can't be written: {written}{count}").into()) }
+    let rows = sql(folder, new, "SELECT group_concat(id) FROM t")?;
+    let is_right = written.contains("1 row affected") && rows.contains("1,2,3,4");
+    if is_right { Ok(()) } else { Err(format!("rows are lost or can't be written: {written}{rows}").into()) }
 }
 
 fn follow_steps(folder: &Path, namespace: &str, values: (&str, &str), breaks: bool) -> Result<(), Failed> {
@@ -184,8 +195,11 @@ fn render(namespace: &str, text: &str) -> Result<Vec<Manifest>, Failed> {
     let chart = Chart::embedded();
     let release = Release::new("rqdb", namespace, chart.info().clone(), KubeVersion::DEFAULT);
     let release = release.map_err(|findings| findings[0].message.clone())?;
-    let documents = Renderer::new(chart)?.render(&values, &release)?.documents;
-    objects::parse(&documents).map_err(|findings| findings[0].message.clone().into())
+    let rendering = Renderer::new(chart)?.render(&values, &release)?;
+    if let Some(error) = rendering.diagnostics.iter().find(|finding| finding.is_error()) {
+        return Err(error.into());
+    }
+    objects::parse(&rendering.documents).map_err(|findings| findings[0].message.clone().into())
 }
 
 fn list(objects: &[Manifest]) -> String {

@@ -56,7 +56,11 @@ fn clients_connect_as_the_page_shows() {
             eprintln!("skipped: Python has no module requests");
             continue;
         }
-        assert!(answer.contains('1'), "{}: {answer}{errors}\n{text}", snippet.title);
+        assert!(
+            answer.replace(char::is_whitespace, "").contains("[[1]]"),
+            "{}: {answer}{errors}\n{text}",
+            snippet.title
+        );
         ran += 1;
     }
     assert!(ran > 0);
