@@ -44,11 +44,11 @@ pub(crate) fn summaries() -> impl Iterator<Item = &'static str> {
     EDITS.iter().map(|case| case.2).chain(REMOVALS.iter().map(|case| case.1))
 }
 
-fn render(name: &str, values: &str) -> String {
+pub(crate) fn render(name: &str, values: &str) -> String {
     rqchart::render(values, &Target::new(name, "db")).unwrap().to_string()
 }
 
-fn between(old: &str, new: &str) -> Plan {
+pub(crate) fn between(old: &str, new: &str) -> Plan {
     let [old, new] = [old, new].map(|text| objects::parse_text("all.yaml", text).unwrap());
     plan(&old, &new, &Sources::default())
 }
@@ -71,7 +71,7 @@ fn edits_that_break_the_pods_are_not_safe() {
 
 #[test]
 fn several_voters_that_restart_at_once_are_reported() {
-    for (values, expected) in [("", "safe: write-pause"), ("storage: {ephemeral: true}", UNSUPPORTED)] {
+    for (values, expected) in [("", "safe: write-pause"), ("storage: {ephemeral: true}", "dangerous: data-lost")] {
         let old = render("a", values).replace("type: RollingUpdate", "rollingUpdate: {maxUnavailable: 3}");
         let found = summary(&between(&old, &old.replace("100m", "200m")));
         assert!(found.starts_with(expected), "{found}");

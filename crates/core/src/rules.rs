@@ -107,6 +107,7 @@ const RULES: &[Rule] = &[
     pod::update_strategy,
     probes::handlers,
     probes::http_requests,
+    probes::early_readiness,
     health_checks::ingress,
     health_checks::service,
     health_checks::readiness_gates,

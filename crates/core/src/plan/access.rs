@@ -94,10 +94,7 @@ pub(super) fn clients(draft: &mut Draft<'_>) {
 
 /// The password that the probes send.
 pub(super) fn probe_password(draft: &mut Draft<'_>) {
-    let changes = |object: &&ObjectChange| {
-        object.kind == "Secret" && object.fields.iter().any(|field| field.path.contains("probe-password"))
-    };
-    for object in draft.objects.iter().filter(changes) {
+    for object in draft.objects.iter().filter(|object| object.changes_secret("probe-password")) {
         let message = "probes send the new password within two minutes. They fail in all pods that haven't restarted by then, so \
                        writes may stop until Kubernetes has restarted those";
         draft.add_for(ConsequenceKind::WritePause, object, message.to_owned());

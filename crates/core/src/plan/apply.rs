@@ -45,7 +45,7 @@ fn raise_grace(draft: &mut Draft<'_>, new: &Set) -> bool {
         (Some(from), Some(to)) if from != to => format!("{GRACE},replicas={to}"),
         _ => GRACE.to_owned(),
     };
-    let existing = old.with_replicas(pods_before_apply(old, new));
+    let existing = old.with_replicas(pods_before_apply(draft, old, new));
     let apply = draft.sources.old.apply_with(&settings);
     let commands = apply.map_or_else(Vec::new, |apply| {
         [apply].into_iter().chain(kubectl::remove_partition(old)).chain([kubectl::finish_update(&existing)]).collect()
@@ -82,7 +82,7 @@ fn upgrade_with_new_manifests(draft: &mut Draft<'_>) {
 /// A major upgrade that needs more than `kubectl apply`: only the version changes first.
 fn upgrade_old_sets(draft: &mut Draft<'_>) {
     let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else { return };
-    let existing = old.with_replicas(pods_before_apply(old, new));
+    let existing = old.with_replicas(pods_before_apply(draft, old, new));
     raise_grace(draft, new);
     let last = existing.replicas.unwrap_or(1).saturating_sub(1);
     let set_image = kubectl::set_image(old, &new.image);
@@ -200,7 +200,7 @@ fn wait_for_pods(draft: &mut Draft<'_>) {
     let (mut replace, mut commands) = (Vec::new(), Vec::new());
     for set in draft.new.sets.iter().filter(starts_pods) {
         if let Some(old) = draft.old.find(set).filter(|old| set.has_more_claims(old)) {
-            replace.push(kubectl::replace_pods_upwards(set, pods_before_apply(old, set)));
+            replace.push(kubectl::replace_pods_upwards(set, pods_before_apply(draft, old, set)));
         }
         // A new StatefulSet has no earlier revision, so `rollout status` would return before the update begins.
         if let (true, Some(replicas), Strategy::Rolling { partition }) =

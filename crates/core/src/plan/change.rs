@@ -61,6 +61,8 @@ pub enum Hazard {
     StartScript,
     /// The headless Service doesn't publish all pods.
     Addresses,
+    /// Pods are Ready before they have joined the cluster, so an update doesn't wait for that.
+    ReadyTooEarly,
 }
 
 /// A field that changes.
@@ -109,6 +111,11 @@ impl ObjectChange {
     /// Whether this field changes, or one within it.
     pub(super) fn touches(&self, path: &str) -> bool {
         self.fields.iter().any(|field| field.is_within(path))
+    }
+
+    /// Whether it is a Secret in which this key changes.
+    pub(super) fn changes_secret(&self, key: &str) -> bool {
+        self.kind == "Secret" && self.fields.iter().any(|field| field.path.contains(key))
     }
 
     /// The fields that Kubernetes refuses to change.

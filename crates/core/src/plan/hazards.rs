@@ -3,7 +3,7 @@
 use super::change::{Hazard, ObjectChange};
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Phase};
-use super::state::Set;
+use super::refused::replaces_disks;
 
 pub(super) fn hazards(draft: &mut Draft<'_>) {
     for object in draft.objects {
@@ -17,12 +17,13 @@ fn report(draft: &mut Draft<'_>, object: &ObjectChange, hazard: Hazard) {
     let message = match hazard {
         Hazard::StillUsed => return still_used(draft, object),
         Hazard::OtherUser => return other_user(draft, object),
-        Hazard::ParallelRestarts if draft.new.voters().is_none_or(|voters| voters.name != object.name) => return,
-        Hazard::ParallelRestarts if draft.new.voters().is_some_and(Set::has_claims) => {
-            let message = "maxUnavailable lets several voters restart at once, so writes may stop";
-            return draft.add_for(ConsequenceKind::WritePause, object, message.to_owned());
+        Hazard::ParallelRestarts => {
+            return overlapping_restarts(draft, object, "maxUnavailable is above 1", "remove maxUnavailable");
         }
-        Hazard::ParallelRestarts => "maxUnavailable lets several voters restart at once, and each loses its data",
+        Hazard::ReadyTooEarly => {
+            let cause = "no readiness probe waits until a pod has joined";
+            return overlapping_restarts(draft, object, cause, "use the default readinessProbe");
+        }
         Hazard::PodNames => "ordinals or hostNetwork give the pods other names, which the cluster doesn't know",
         Hazard::DataMount => "the database's volume is mounted differently, so pods start without their data, or fail",
         Hazard::StartScript => "start.sh no longer decides whether a pod starts a new cluster or joins one",
@@ -30,6 +31,22 @@ fn report(draft: &mut Draft<'_>, object: &ObjectChange, hazard: Hazard) {
     };
     draft.add_for(ConsequenceKind::UnsupportedChange, object, message.to_owned());
     draft.stop(&format!("remove the unsupported change of {}", object.reference()));
+}
+
+/// Reports that a voter can stop before the one before it is back.
+fn overlapping_restarts(draft: &mut Draft<'_>, object: &ObjectChange, cause: &str, remedy: &str) {
+    let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else { return };
+    let has_new_disks = replaces_disks(object, old, new);
+    if new.name != object.name || new.voting() < 2 || !(has_new_disks || draft.changes_pods(old)) {
+        return;
+    }
+    let (kind, result) = if old.has_claims() && new.has_claims() && !has_new_disks {
+        (ConsequenceKind::WritePause, "Writes may stop")
+    } else {
+        draft.stop(remedy);
+        (ConsequenceKind::DataLost, "Each starts with an empty disk, so all data may be lost")
+    };
+    draft.add_for(kind, object, format!("{cause}, so several voters can be down at once. {result}"));
 }
 
 fn still_used(draft: &mut Draft<'_>, object: &ObjectChange) {

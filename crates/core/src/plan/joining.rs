@@ -1,11 +1,12 @@
 //! Whether pods with the new configuration can join a cluster that still has the old one.
 
 use super::consequence::ConsequenceKind;
+use super::draft::Draft;
 use super::state::Set;
 
 /// Why a pod with the new configuration can't join nodes with the old one; `None` if it can. TLS between nodes isn't checked,
 /// because all pods stop when it changes.
-pub(super) fn obstacle(old: &Set, new: &Set) -> Option<(ConsequenceKind, String)> {
+pub(super) fn obstacle(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<(ConsequenceKind, String)> {
     if is_major_change(old, new) {
         let why = format!("a pod with {} can't join before all pods have that version", new.image);
         Some((ConsequenceKind::ScaleWithUpgrade, why))
@@ -18,9 +19,21 @@ pub(super) fn obstacle(old: &Set, new: &Set) -> Option<(ConsequenceKind, String)
     } else if old.authenticates && !new.authenticates {
         let why = "a new pod has no user for the others, which still ask for one".to_owned();
         Some((ConsequenceKind::JoinWithChange, why))
+    } else if old.authenticates && may_change_passwords(draft, old) {
+        let why = "a new pod may have another probe or member password, which the others refuse".to_owned();
+        Some((ConsequenceKind::JoinWithChange, why))
     } else {
         None
     }
+}
+
+/// Whether the passwords with which pods ask each other change, or come from another Secret.
+fn may_change_passwords(draft: &Draft<'_>, set: &Set) -> bool {
+    draft
+        .objects
+        .iter()
+        .any(|object| object.changes_secret("probe-password") || object.changes_secret("member-password"))
+        || draft.change_of(set).is_some_and(|change| change.touches("spec.template.spec.volumes[auth]"))
 }
 
 /// Whether the major version of rqlite changes.
@@ -30,7 +43,7 @@ fn is_major_change(old: &Set, new: &Set) -> bool {
 
 /// How many pods exist when the new manifests are applied. Pods that could not join afterwards are added before; surplus pods
 /// aren't counted, because they are deleted.
-pub(super) fn pods_before_apply(old: &Set, new: &Set) -> Option<u32> {
+pub(super) fn pods_before_apply(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<u32> {
     let (from, to) = old.replicas.zip(new.replicas)?;
-    Some(if obstacle(old, new).is_some() { to } else { from.min(to) })
+    Some(if obstacle(draft, old, new).is_some() { to } else { from.min(to) })
 }

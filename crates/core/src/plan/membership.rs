@@ -61,7 +61,7 @@ fn scale_out(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32)
         String::new()
     };
     draft.add_for_set(ConsequenceKind::ScaleOut, new, format!("from {from} to {to} pods{votes}"));
-    if let Some((kind, why)) = obstacle(old, new) {
+    if let Some((kind, why)) = obstacle(draft, old, new) {
         draft.add_for_set(kind, new, format!("{why}. Add the pods first, then apply the new manifests"));
         let commands = vec![kubectl::scale(old, to), kubectl::wait_until_ready(&old.with_replicas(Some(to)))];
         let text = format!("Scale to {to} pods before you apply the new manifests");

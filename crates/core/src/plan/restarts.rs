@@ -130,7 +130,7 @@ impl<'a> RestartingSet<'a> {
             Strategy::OnDelete => {
                 let message = format!("{names} aren't updated until somebody deletes them");
                 draft.add_for_set(ConsequenceKind::RestartByHand, new, message);
-                let pods = pods_before_apply(old, new);
+                let pods = pods_before_apply(draft, old, new);
                 let command = if new.has_more_claims(old) {
                     kubectl::replace_pods_upwards(new, pods)
                 } else {

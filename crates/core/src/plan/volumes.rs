@@ -86,7 +86,7 @@ fn database_claim(draft: &mut Draft<'_>, old: &Set, new: &Set) {
 
 /// Adds a consequence if pods that restart with empty disks can't join the others. Returns whether it did.
 fn cannot_rejoin(draft: &mut Draft<'_>, old: &Set, new: &Set) -> bool {
-    let Some((_, why)) = obstacle(old, new).filter(|_| tolerated_losses(new.voting()) > 0) else { return false };
+    let Some((_, why)) = obstacle(draft, old, new).filter(|_| tolerated_losses(new.voting()) > 0) else { return false };
     let message = format!("each pod restarts with an empty disk, but {why}. The first pod would never become Ready");
     draft.add_for_set(ConsequenceKind::JoinWithChange, old, message);
     draft.require(Method::NewCluster);
@@ -117,7 +117,7 @@ fn volume_attributes(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &st
 fn patch_claims(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, patch: &str, text: &str) {
     // A scale-in may keep claims, which a later scale-out uses again.
     let kept = if old.deletes_when_scaled || new.deletes_when_scaled { None } else { old.replicas };
-    let pods = pods_before_apply(old, new).map(|pods| pods.max(kept.unwrap_or(0)));
+    let pods = pods_before_apply(draft, old, new).map(|pods| pods.max(kept.unwrap_or(0)));
     let command = format!(
         "for i in $(seq 0 {}); do kubectl patch{} {}$i -p {} || break; done",
         kubectl::last_ordinal(&old.with_replicas(pods)),
@@ -149,7 +149,7 @@ fn replace_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, fields: &[&Field
     let claim = quoted(&format!("pvc/{DATABASE}-{}-", old.name));
     let delete_claim = format!("kubectl delete{} --wait=false {claim}$i", namespace_flag(old.namespace.as_deref()));
     let commands = [delete_claim, kubectl::delete_pod_i(old), kubectl::wait_until_ready(new)].join(" && ");
-    let command = kubectl::for_each_pod(&old.with_replicas(pods_before_apply(old, new)), &commands);
+    let command = kubectl::for_each_pod(&old.with_replicas(pods_before_apply(draft, old, new)), &commands);
     let text = "Only if you want to replace the existing volumes: delete them one after the other. Each pod restarts with an empty \
          disk, and gets all data before it votes again";
     draft.step(Phase::Disks, text, vec![command]);

@@ -26,6 +26,18 @@ pub(super) fn handlers(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
+/// Finds a readiness probe that lets an update delete the last copies of the data.
+pub(super) fn early_readiness(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let voters = &topology.voters;
+    let waits = |probe: &Probe| Probe::waits_for_cluster(&probe.handler);
+    if voters.storage.ephemeral && voters.replicas > Some(1) && !voters.pod.probes.readiness.as_ref().is_some_and(waits)
+    {
+        let message = "an update deletes the next pod before the last one has its data again, so all data may be lost";
+        let finding = Diagnostic::warning(Code::EphemeralStorage, "/readinessProbe", message);
+        findings.push(finding.with_hint("use the default probe, or set storage.ephemeral to false"));
+    }
+}
+
 /// Finds HTTP probes that rqlited answers with an error.
 pub(super) fn http_requests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (name, probe) in probes(topology).filter(|(_, probe)| probe.is_foreign) {

@@ -161,6 +161,12 @@ impl Probes {
 }
 
 impl Probe {
+    /// Returns whether a handler is known to fail until the node has joined the cluster.
+    #[doc(hidden)] // for the planner
+    pub fn waits_for_cluster(handler: &Object) -> bool {
+        !matches!(ProbeCheck::of_handler(handler), ProbeCheck::Answers | ProbeCheck::AliveScript)
+    }
+
     fn resolve(changes: &settings::Probe, default: &ChartProbe) -> Self {
         let own_handler = || default.handler.as_object().cloned().unwrap_or_default();
         Self {

@@ -166,6 +166,10 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["error invalid-value /startupProbe/handler"],
         ),
         (json!({ "readinessProbe": { "handler": { "tcpSocket": { "port": "http" } } } }), vec![]),
+        (
+            json!({ "storage": { "ephemeral": true }, "readinessProbe": null }),
+            vec!["warning ephemeral-storage /storage/ephemeral", "warning ephemeral-storage /readinessProbe"],
+        ),
         // The kubelet has no password and no certificate.
         (json!({ "startupProbe": http_probe("/readyz?noleader") }), vec!["warning probe-fails /startupProbe/handler"]),
         (json!({ "auth": users(&json!({})), "startupProbe": http_probe("/readyz?noleader") }), vec![]),

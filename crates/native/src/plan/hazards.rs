@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use rqchart_core::plan::{Fate, Hazard};
 use rqchart_core::rules::is_reserved_argument;
-use rqchart_core::topology::lies_in;
+use rqchart_core::topology::{Probe, lies_in};
 use serde_json::Value;
 
 use super::compare::Changed;
@@ -38,8 +38,7 @@ pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_
         if change.change == Fate::Removed {
             change.hazards.extend(used.contains(&id).then_some(Hazard::StillUsed));
         } else if let Some(old) = old.get(&id).filter(|old| is_ours(old)) {
-            let restarts = change.fields.iter().any(|field| field.path.starts_with("spec.template"));
-            change.hazards = compare_sets(&old.object, &manifest.object, restarts);
+            change.hazards = compare_sets(&old.object, &manifest.object);
         }
         change.hazards.extend(unpublished.contains(&id).then_some(Hazard::Addresses));
     }
@@ -76,7 +75,7 @@ fn publishes(service: &Manifest, set: &Manifest) -> bool {
         && selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
 }
 
-fn compare_sets(old: &Value, new: &Value, restarts: bool) -> Vec<Hazard> {
+fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
     let (before, after) = (rqlite_container(old), rqlite_container(new));
     let mut reserved = list(after, "/args").filter(|arg| arg.as_str().is_some_and(is_reserved_argument));
     let overrides_script = reserved.any(|arg| list(before, "/args").all(|known| known != arg));
@@ -85,7 +84,8 @@ fn compare_sets(old: &Value, new: &Value, restarts: bool) -> Vec<Hazard> {
         (Hazard::DataMount, database_mounts(before) != database_mounts(after)),
         (Hazard::StartScript, !runs_start_script(after) || overrides_script),
         (Hazard::OtherUser, loses_file_access(old, new)),
-        (Hazard::ParallelRestarts, restarts && restarts_in_parallel(new)),
+        (Hazard::ParallelRestarts, restarts_in_parallel(new)),
+        (Hazard::ReadyTooEarly, !after["readinessProbe"].as_object().is_some_and(Probe::waits_for_cluster)),
     ];
     hazards.into_iter().filter_map(|(hazard, is_present)| is_present.then_some(hazard)).collect()
 }

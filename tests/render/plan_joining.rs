@@ -1,0 +1,48 @@
+//! Tests the plans in which pods start with empty disks, and must join the cluster.
+
+use crate::plan::summary;
+use crate::plan_edited::{between, render};
+
+#[test]
+fn restarts_need_a_readiness_probe_that_waits_for_the_cluster() {
+    let ephemeral = "storage: {ephemeral: true}";
+    for (probe, waits) in [
+        ("null", false),
+        ("{handler: {tcpSocket: {port: http}}}", false),
+        ("{handler: {httpGet: {port: http, path: '/readyz?noleader'}}}", false),
+        ("{handler: {httpGet: {port: http, path: /readyz}}}", true),
+        ("{periodSeconds: 9}", true),
+    ] {
+        let side = |values: &str| render("a", &format!("readinessProbe: {probe}\n{values}"));
+        for (old, new, consequence) in [
+            ("", "revision: a", "write-pause"),
+            ("", "storage: {storageClassName: fast}", "data-lost"),
+            (ephemeral, "", "data-lost"),
+            (ephemeral, &format!("{ephemeral}\nrevision: a"), "data-lost"),
+        ] {
+            let found = summary(&between(&side(old), &side(new)));
+            assert_eq!(found.contains(consequence), !waits, "{probe}, {new}: {found}");
+        }
+        let found = summary(&between(&side(ephemeral), &side(&format!("{ephemeral}\nminReadySeconds: 1"))));
+        assert_eq!(found, "safe: ", "no pod restarts");
+    }
+}
+
+#[test]
+fn pods_with_other_passwords_cannot_join() {
+    let old =
+        "{users: [{username: a, password: user1, permissions: [all]}], memberPassword: member1, probePassword: probe1}";
+    let side = |auth: &str, values: &str| render("a", &format!("auth: {auth}\n{values}"));
+    let ephemeral = "storage: {ephemeral: true}";
+    for (new, is_refused) in [
+        (old.replace("member1", "b"), true),
+        (old.replace("probe1", "b"), true),
+        ("{existingSecret: b}".to_owned(), true),
+        (old.replace("user1", "b"), false),
+    ] {
+        for (before, after, joins) in [("", "replicas: 5", true), (ephemeral, ephemeral, true), ("", "", false)] {
+            let found = summary(&between(&side(old, before), &side(&new, after)));
+            assert_eq!(found.contains("join-with-change"), is_refused && joins, "{new}, {after}: {found}");
+        }
+    }
+}
