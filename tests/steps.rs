@@ -41,6 +41,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
         "{replicas: 5, auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: d}}",
     ),
     ("ephemeral", "{storage: {ephemeral: true}}", "{storage: {ephemeral: true}, revision: a}"),
+    ("foreign-keys", "{storage: {ephemeral: true}}", "{storage: {ephemeral: true}, rqlite: {foreignKeys: true}}"),
     ("user", "{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}"),
     ("image", "{image: {tag: 10.2.6}}", "{}"),
     ("stopped-update", "{}", "{revision: a}"),
@@ -107,8 +108,8 @@ fn install(
     shell(&format!("NAMESPACE={namespace}\n{CERTIFICATES}"))?;
     shell("kubectl apply -f old.json")?;
     shell(&format!("kubectl rollout status -n {namespace} statefulset/rqdb --timeout=5m"))?;
-    sql(folder, &old, "CREATE TABLE t (id INTEGER PRIMARY KEY)")?;
-    sql(folder, &old, "INSERT INTO t VALUES (1), (2), (3)")?;
+    sql(folder, &old, "CREATE TABLE t (id INTEGER PRIMARY KEY, parent REFERENCES t)")?;
+    sql(folder, &old, "INSERT INTO t VALUES (1, NULL), (2, 1), (3, 9)")?; // foreign keys would refuse it
     if breaks {
         shell(&format!("kubectl set image -n {namespace} statefulset/rqdb rqlite=localhost/none"))?;
         let updated = "--for=jsonpath='{.status.updatedReplicas}'=1";
@@ -140,7 +141,7 @@ fn check(folder: &Path, namespace: &str, new: &[Manifest], limit: &str) -> Resul
         shell(folder, &format!("kubectl wait -n {namespace} statefulset/{set} --timeout={limit} {condition}"))?;
     }
     shell(folder, "sleep 5")?; // a leader without a majority notices that after a moment
-    let written = sql(folder, new, "INSERT INTO t VALUES (4)")?;
+    let written = sql(folder, new, "INSERT INTO t VALUES (4, NULL)")?;
     let rows = sql(folder, new, "SELECT group_concat(id) FROM t")?;
     let is_right = written.contains("1 row affected") && rows.contains("1,2,3,4");
     if is_right { Ok(()) } else { Err(format!("rows are lost or can't be written: {written}{rows}").into()) }

@@ -46,3 +46,13 @@ fn pods_with_other_passwords_cannot_join() {
         }
     }
 }
+
+#[test]
+fn a_backup_replaces_what_pods_replay_with_other_foreign_keys() {
+    let steps = |values: &str| {
+        between(&render("a", ""), &render("a", &format!("rqlite: {{foreignKeys: true}}\n{values}"))).steps
+    };
+    let verbs: Vec<_> = steps("").iter().map(|step| step.text.split(' ').next().unwrap().to_owned()).collect();
+    assert_eq!(verbs, ["Stop", "Check", "Back", "Apply", "Wait", "Load", "Load"]);
+    assert!(steps("updateStrategy: {partition: 2}")[0].text.starts_with("Don't go on"));
+}

@@ -23,6 +23,7 @@ mod objects;
 mod refused;
 mod restarts;
 mod shell;
+mod sqlite;
 mod state;
 mod step;
 mod unknown;

@@ -171,8 +171,7 @@ fn create_new_cluster(draft: &mut Draft<'_>) {
         let text = "Install the new manifests as a release with another name, and load a backup into it";
         return draft.step(Phase::Apply, text, Vec::new());
     };
-    let text = "Stop all clients that write: rows that they write after the backup aren't copied";
-    draft.step(Phase::Check, text, Vec::new());
+    draft.stop_writers();
     draft.back_up(old);
     if old.is_same(new) || old.shares_labels(new) {
         let text = "Install the new manifests as a release with another name, and load the backup into it";

@@ -63,6 +63,12 @@ pub enum Hazard {
     Addresses,
     /// Pods are Ready before they have joined the cluster, so an update doesn't wait for that.
     ReadyTooEarly,
+    /// SQLite starts or stops to enforce foreign keys.
+    ForeignKeys,
+    /// SQLite no longer loads an extension.
+    ExtensionRemoved,
+    /// SQLite loads another extension.
+    ExtensionAdded,
 }
 
 /// A field that changes.

@@ -136,6 +136,8 @@ kinds! {
     UnsupportedChange "unsupported-change" Dangerous "A field that the pods' scripts rely on was changed after rendering."
     UnrenderedChange "unrendered-change" Dangerous "An object that stands for manifests changes, such as a HelmRelease. The plan can't see those manifests."
     ContentsDeleted "contents-deleted" Dangerous "A Namespace or CustomResourceDefinition is no longer rendered. Deleting it deletes all of its objects."
+    RowsDiverge "rows-diverge" Dangerous "SQLite gives other results for the same statements, so nodes end up with different rows."
+    ExtensionAdded "extension-added" NeedsSteps "Clients must not use a new SQLite extension before all pods have it."
 }
 
 impl fmt::Display for ConsequenceKind {

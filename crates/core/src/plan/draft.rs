@@ -116,6 +116,12 @@ impl<'a> Draft<'a> {
         self.step(Phase::Guard, text, Vec::new());
     }
 
+    /// Adds the step that comes before a backup which is loaded later.
+    pub(super) fn stop_writers(&mut self) {
+        let text = "Stop all clients that write: rows that they write after the backup aren't copied";
+        self.step(Phase::Check, text, Vec::new());
+    }
+
     /// Adds a step that backs up the data of the voters, unless there is one.
     pub(super) fn back_up(&mut self, set: &Set) {
         if (set.voting() > 0 || set.is_official()) && !self.steps.iter().any(|(phase, _)| *phase == Phase::Backup) {
@@ -127,6 +133,7 @@ impl<'a> Draft<'a> {
 
     /// Adds steps that load the backup.
     pub(super) fn restore(&mut self, new: &Set) {
+        self.stop_writers();
         let old = self.old.source().unwrap_or(new);
         let user = if new.authenticates { " as a user with the permissions load and status" } else { "" };
         let text =

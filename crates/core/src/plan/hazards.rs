@@ -4,6 +4,7 @@ use super::change::{Hazard, ObjectChange};
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Phase};
 use super::refused::replaces_disks;
+use super::sqlite;
 
 pub(super) fn hazards(draft: &mut Draft<'_>) {
     for object in draft.objects {
@@ -17,6 +18,9 @@ fn report(draft: &mut Draft<'_>, object: &ObjectChange, hazard: Hazard) {
     let message = match hazard {
         Hazard::StillUsed => return still_used(draft, object),
         Hazard::OtherUser => return other_user(draft, object),
+        Hazard::ForeignKeys => return sqlite::other_results(draft, object, "rqlite.foreignKeys changes"),
+        Hazard::ExtensionRemoved => return sqlite::other_results(draft, object, "an extension is removed"),
+        Hazard::ExtensionAdded => return sqlite::new_extension(draft, object),
         Hazard::ParallelRestarts => {
             return overlapping_restarts(draft, object, "maxUnavailable is above 1", "remove maxUnavailable");
         }

@@ -14,10 +14,10 @@ use super::{AbsolutePath, Duration, Extension, HeaderValue, Int, Quantity};
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct Rqlite {
     /// Makes SQLite enforce foreign keys. Existing rows aren't checked.
-    #[schemars(extend("x-rqchart" = { "level": "essential", "group": "rqlite", "effect": "roll", "flag": "-fk", "docs": "https://rqlite.io/docs/guides/config/" }))]
+    #[schemars(extend("x-rqchart" = { "level": "essential", "group": "rqlite", "effect": "data", "flag": "-fk", "docs": "https://rqlite.io/docs/guides/config/" }))]
     pub foreign_keys: bool,
     /// SQLite extensions that every node loads. If a table needs an extension that a node lacks, the node can't apply writes to it.
-    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-extensions-path", "since": "8.27.0", "docs": "https://rqlite.io/docs/guides/extensions/" }))]
+    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "data", "flag": "-extensions-path", "since": "8.27.0", "docs": "https://rqlite.io/docs/guides/extensions/" }))]
     pub extensions: Vec<Extension>,
     /// Settings of SQLite.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll" }))]

@@ -1,13 +1,13 @@
 //! Finds changes that Kubernetes accepts, but that break what the pods rely on.
 //!
-//! `patches` can't make most of them, but kustomize, an edited chart or an editor can.
+//! Some come from values. The others need kustomize, an edited chart or an editor.
 
 use std::cell::LazyCell;
 use std::collections::HashSet;
 
 use rqchart_core::plan::{Fate, Hazard};
 use rqchart_core::rules::is_reserved_argument;
-use rqchart_core::topology::{Probe, lies_in};
+use rqchart_core::topology::{Probe, flag_name, lies_in};
 use serde_json::Value;
 
 use super::compare::Changed;
@@ -86,6 +86,9 @@ fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
         (Hazard::OtherUser, loses_file_access(old, new)),
         (Hazard::ParallelRestarts, restarts_in_parallel(new)),
         (Hazard::ReadyTooEarly, !after["readinessProbe"].as_object().is_some_and(Probe::waits_for_cluster)),
+        (Hazard::ForeignKeys, enforces_foreign_keys(before) != enforces_foreign_keys(after)),
+        (Hazard::ExtensionRemoved, has_more_extensions(before, after)),
+        (Hazard::ExtensionAdded, has_more_extensions(after, before)),
     ];
     hazards.into_iter().filter_map(|(hazard, is_present)| is_present.then_some(hazard)).collect()
 }
@@ -120,4 +123,21 @@ fn loses_file_access(old: &Value, new: &Value) -> bool {
 fn restarts_in_parallel(set: &Value) -> bool {
     let count = &set["spec"]["updateStrategy"]["rollingUpdate"]["maxUnavailable"];
     !count.is_null() && *count != 1
+}
+
+/// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
+fn flag<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
+    let argument = list(container, "/args").filter_map(Value::as_str).filter(|arg| flag_name(arg) == name).last()?;
+    Some(argument.split_once('=').map_or("true", |(_, value)| value))
+}
+
+fn enforces_foreign_keys(container: &Value) -> bool {
+    flag(container, "fk").is_some_and(|value| value.starts_with(['1', 't', 'T']))
+}
+
+/// Returns whether a container loads a file that another one doesn't. Their folders only depend on their order.
+fn has_more_extensions(container: &Value, other: &Value) -> bool {
+    let files =
+        |it| flag(it, "extensions-path").unwrap_or_default().split_terminator(',').map(|path| path.rsplit('/').next());
+    files(container).any(|file| files(other).all(|known| known != file))
 }

@@ -1,0 +1,29 @@
+//! Rules about settings of SQLite. Raft replicates statements and not rows, so all nodes must run them in the same way.
+
+use super::change::ObjectChange;
+use super::consequence::ConsequenceKind;
+use super::draft::{Draft, Phase};
+use super::state::{Set, Strategy};
+
+/// A change after which statements have other results, also those that are still in the Raft log.
+pub(super) fn other_results(draft: &mut Draft<'_>, object: &ObjectChange, cause: &str) {
+    let message = format!(
+        "{cause}, so a statement can have other results. Nodes get different rows during the update, and when they replay the log"
+    );
+    draft.add_for(ConsequenceKind::RowsDiverge, object, message);
+    let is_held = |set: &Set| set.is_rqlite() && matches!(set.strategy, Strategy::Rolling { partition: 1.. });
+    if draft.new.sets.iter().any(is_held) {
+        draft.stop("set updateStrategy.partition to 0");
+    }
+    // A loaded backup is an entry of the log, too. It replaces whatever the entries before it have left.
+    if let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) {
+        draft.back_up(old);
+        draft.restore(new);
+    }
+}
+
+pub(super) fn new_extension(draft: &mut Draft<'_>, object: &ObjectChange) {
+    let message = "pods that haven't restarted yet skip writes that need the new extension";
+    draft.add_for(ConsequenceKind::ExtensionAdded, object, message.to_owned());
+    draft.step(Phase::Prepare, "Make sure that no client uses the extension until all pods have restarted", Vec::new());
+}
