@@ -89,6 +89,9 @@ fn plans_agree_with_the_effect_of_each_setting() {
         }
         let ids = plans.iter().flat_map(|plan| &plan.consequences).filter(|found| found.verdict > Verdict::Safe);
         let ids: BTreeSet<_> = ids.map(|found| found.id.name()).collect();
+        if ids.contains("unsupported-change") {
+            wrong.push(format!("{pointer} is a setting, but its change is called unsupported"));
+        }
         if effect == "none" && !ids.is_empty() {
             more.insert(pointer, ids);
         }

@@ -77,7 +77,7 @@ fn publishes(service: &Manifest, set: &Manifest) -> bool {
 
 fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
     let (before, after) = (rqlite_container(old), rqlite_container(new));
-    let mut reserved = list(after, "/args").filter(|arg| arg.as_str().is_some_and(is_reserved_argument));
+    let mut reserved = list(after, "/args").filter(|arg| arg.as_str().is_some_and(belongs_to_script));
     let overrides_script = reserved.any(|arg| list(before, "/args").all(|known| known != arg));
     let hazards = [
         (Hazard::PodNames, naming(old) != naming(new)),
@@ -91,6 +91,12 @@ fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
         (Hazard::ExtensionAdded, has_more_extensions(after, before)),
     ];
     hazards.into_iter().filter_map(|(hazard, is_present)| is_present.then_some(hazard)).collect()
+}
+
+/// Returns whether only the start script sets an argument. The other reserved ones have settings.
+fn belongs_to_script(argument: &str) -> bool {
+    let name = flag_name(argument);
+    is_reserved_argument(argument) && name != "http-adv-addr" && !name.starts_with("raft-reap-")
 }
 
 fn pod_spec(set: &Value) -> &Value {
