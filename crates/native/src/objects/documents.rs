@@ -27,18 +27,22 @@ pub(crate) struct Part<'t> {
 
 /// Reads all values of a text. A document that can't be read is a finding, and doesn't hide those after it.
 pub(crate) fn read(text: &str) -> Vec<Result<Located, Box<Diagnostic>>> {
-    let (mut values, mut repeated) = (Vec::new(), 0);
-    for Part { text, line, .. } in parts(text) {
-        let first = values.len();
-        read_part(text, &mut repeated, &mut values);
-        for value in &mut values[first..] {
+    read_lazily(text).collect()
+}
+
+/// Reads as [`read`] does, but each document only when it is asked for.
+pub(super) fn read_lazily(text: &str) -> impl Iterator<Item = Result<Located, Box<Diagnostic>>> {
+    let mut repeated = 0;
+    parts(text).flat_map(move |Part { text, line, .. }| {
+        let mut values = read_part(text, &mut repeated);
+        for value in &mut values {
             match value {
                 Ok((_, at)) => *at += line - 1,
                 Err(finding) => finding.location.iter_mut().for_each(|location| location.line += line - 1),
             }
         }
-    }
-    values
+        values
+    })
 }
 
 /// Returns whether the first document that isn't empty has one of these keys.
@@ -81,18 +85,17 @@ fn line_breaks(text: &str) -> usize {
     memchr::memchr_iter(b'\n', bytes).count() + lone_returns.count()
 }
 
-fn read_part(part: &str, repeated: &mut usize, values: &mut Vec<Result<Located, Box<Diagnostic>>>) {
-    let first = values.len();
+fn read_part(part: &str, repeated: &mut usize) -> Vec<Result<Located, Box<Diagnostic>>> {
     if part.trim_start().starts_with('{') {
-        let error = read_json(part, values);
-        match error {
-            None => return,
-            // As kubectl decides: after two objects it is JSON for certain. Otherwise it may be YAML with braces.
-            Some(error) if values.len() - first > 1 => return values.push(Err(error)),
-            Some(_) => values.truncate(first),
+        let mut values = Vec::new();
+        let error = read_json(part, &mut values);
+        // As kubectl decides: after two objects it is JSON for certain. Otherwise it may be YAML with braces.
+        if error.is_none() || values.len() > 1 {
+            values.extend(error.map(Err));
+            return values;
         }
     }
-    values.extend(yaml::read(part, repeated).transpose());
+    yaml::read(part, repeated).transpose().into_iter().collect()
 }
 
 /// Adds the objects of a JSON stream, up to the first error.

@@ -81,7 +81,7 @@ pub(crate) fn read_files<'t>(
     let (mut manifests, mut lines, mut findings) = (Vec::new(), Vec::new(), Vec::new());
     for (name, text) in files {
         let file = ManifestFile::new(name, text);
-        for value in documents::read(text) {
+        for value in documents::read_lazily(text) {
             if findings.len() > MAX_FINDINGS {
                 break;
             }

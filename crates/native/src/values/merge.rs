@@ -44,6 +44,10 @@ impl<'m, 'a> Merger<'m, 'a> {
             return self.replace(old, new, path);
         };
         let NodeKind::Mapping(new) = new.kind else { return };
+        if mapping.entries().is_empty() {
+            *mapping = new; // saves indexing the first file's keys again
+            return;
+        }
         for (name, entry) in new.into_entries() {
             let Some(old) = mapping.get_mut(&name) else {
                 mapping.insert(name, entry.key_span, entry.node);
