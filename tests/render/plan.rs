@@ -319,6 +319,11 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
         "rqlite: {extensions: [{configMap: {name: a, key: b.so}}, {builtin: sqlean}]}",
         "safe: rolling-restart",
     ),
+    (
+        "extraArgs: [-extensions-path=/opt/extensions/a/lib.so]",
+        "extraArgs: [-extensions-path=/opt/extensions/b/lib.so]",
+        "dangerous: rows-diverge extension-added rolling-restart",
+    ),
     ("{}", "{podSecurityContext: {runAsUser: 5000}}", "needs steps: user-change rolling-restart"),
     ("{}", "{podSecurityContext: {runAsUser: 5000, fsGroup: 5000}}", "safe: rolling-restart"),
     ("{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}", "safe: rolling-restart"),

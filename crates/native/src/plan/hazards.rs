@@ -11,7 +11,7 @@ use rqchart_core::topology::{Probe, flag_name, lies_in};
 use serde_json::Value;
 
 use super::compare::Changed;
-use super::state::{rqlite_container, runs_start_script};
+use super::state::{flag, rqlite_container, runs_start_script};
 use crate::Manifest;
 use crate::objects::{Identity, by_identity, list, needed_objects, text};
 
@@ -131,19 +131,18 @@ fn restarts_in_parallel(set: &Value) -> bool {
     !count.is_null() && *count != 1
 }
 
-/// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
-fn flag<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
-    let argument = list(container, "/args").filter_map(Value::as_str).filter(|arg| flag_name(arg) == name).last()?;
-    Some(argument.split_once('=').map_or("true", |(_, value)| value))
-}
-
 fn enforces_foreign_keys(container: &Value) -> bool {
     flag(container, "fk").is_some_and(|value| value.starts_with(['1', 't', 'T']))
 }
 
-/// Returns whether a container loads a file that another one doesn't. Their folders only depend on their order.
 fn has_more_extensions(container: &Value, other: &Value) -> bool {
-    let files =
-        |it| flag(it, "extensions-path").unwrap_or_default().split_terminator(',').map(|path| path.rsplit('/').next());
-    files(container).any(|file| files(other).all(|known| known != file))
+    extensions(container).any(|path| extensions(other).all(|known| known != path))
+}
+
+/// Returns the paths of the extensions, without the folders that the chart numbers in their order.
+fn extensions(container: &Value) -> impl Iterator<Item = &str> {
+    flag(container, "extensions-path").unwrap_or_default().split_terminator(',').map(|path| {
+        let numbered = path.strip_prefix("/etc/rqlite-extensions/").and_then(|rest| rest.split_once('/'));
+        numbered.map_or(path, |(_, file)| file)
+    })
 }

@@ -90,12 +90,10 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
     let is_voters = matches!(role, SetRole::Voters { .. });
     let recovery = release.filter(|_| is_voters).and_then(|release| release.env.recovery.as_ref());
     let container = rqlite_container(object);
-    let args: Vec<_> = list(container, "/args").filter_map(Value::as_str).collect();
-    let arg = |flag: &str| args.iter().find(|arg| flag_name(arg) == flag).copied();
-    let arg_value = |flag: &str| arg(flag)?.split_once('=').map(|(_, value)| value.to_owned());
+    let arg = |name: &str| flag(container, name);
     let traffic = |side: &str| Traffic {
         tls: arg(&format!("{side}-cert")).is_some(),
-        mutual: arg_value(&format!("{side}-verify-client")).is_some_and(|value| value == "true"),
+        mutual: arg(&format!("{side}-verify-client")) == Some("true"),
     };
     let number =
         |pointer: &str| object.pointer(pointer).and_then(Value::as_u64).and_then(|number| number.try_into().ok());
@@ -120,8 +118,8 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         container: text(container, "/name").unwrap_or_default().to_owned(),
         image: image.to_owned(),
         version: image_version(image),
-        grace: arg_value("raft-reap-node-timeout"),
-        reader_grace: arg_value("raft-reap-read-only-node-timeout"),
+        grace: arg("raft-reap-node-timeout").map(str::to_owned),
+        reader_grace: arg("raft-reap-read-only-node-timeout").map(str::to_owned),
         prunes: surroundings.pruned.contains(&name),
         recovery: recovery
             .map(|recovery| Recovery { survivor: recovery.survivor, attempt: recovery.attempt.to_owned() }),
@@ -143,6 +141,12 @@ pub(super) fn rqlite_container(set: &Value) -> &Value {
 pub(super) fn runs_start_script(container: &Value) -> bool {
     let mut words = list(container, "/command").chain(list(container, "/args")).filter_map(Value::as_str);
     words.any(|word| word.contains("/etc/rqlite/start.sh"))
+}
+
+/// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
+pub(super) fn flag<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
+    let argument = list(container, "/args").filter_map(Value::as_str).filter(|arg| flag_name(arg) == name).last()?;
+    Some(argument.split_once('=').map_or("true", |(_, value)| value))
 }
 
 fn claim(template: &Value) -> Claim {
