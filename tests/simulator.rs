@@ -11,8 +11,7 @@ use std::time::Duration;
 use libtest_mimic::{Failed, Trial};
 use rqchart_tests::drill::Cluster;
 use rqchart_tests::drill::manifests::Formation;
-use rqchart_tests::drill::netns::{self, Netns};
-use rqchart_tests::drill::variant::Access;
+use rqchart_tests::drill::netns::{self, Netns, Options};
 use rqchart_tests::simulated::Play;
 use rqchart_tests::simulated::acts::Act;
 use rqchart_tests::skip::{self, When};
@@ -48,6 +47,7 @@ fn trial(play: Play, when: When, missing: Option<&str>) -> Trial {
 }
 
 fn run(play: &Play) -> Result<(), Failed> {
-    let cluster: Arc<dyn Cluster> = Arc::new(Netns::create(&play.name, play.dns_cache, Access::Open)?);
+    let cluster: Arc<dyn Cluster> =
+        Arc::new(Netns::create(&play.name, Options { dns_cache: play.dns_cache, ..Options::default() })?);
     play.run(&cluster, &Path::new(env!("CARGO_TARGET_TMPDIR")).join("simulator"))
 }

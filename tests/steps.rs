@@ -221,7 +221,7 @@ fn sql(folder: &Path, objects: &[Manifest], statement: &str) -> Result<String, F
     let set = &state.sets[0];
     let user = if set.authenticates { "-u ada:secret" } else { "" };
     let namespace = set.namespace.as_deref().unwrap_or_default();
-    let line = format!("echo '{statement}' | rqlite -H $(hostname -f) {user}");
+    let line = format!("echo '{statement}' | rqlite {user}");
     shell(
         folder,
         &format!("kubectl exec -n {namespace} {}-0 -c rqlite -- sh -c {}", set.name, rqchart_core::plan::quoted(&line)),

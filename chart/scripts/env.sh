@@ -12,8 +12,9 @@ scripts=${0%/*}
 # shellcheck source=ask.sh
 . "$scripts/ask.sh"
 
-fqdn=$(hostname -f) # the kubelet writes it to /etc/hosts: needs no DNS
-me=${fqdn%%.*}      # the pod's name is its Raft ID
+# The kubelet writes the pod's full name to /etc/hosts. busybox's hostname finds it there only for an IPv4 address.
+fqdn=$(grep -s -o -m 1 "$(hostname -s)\.[^[:space:]]*" /etc/hosts) || fqdn=$(hostname -f)
+me=${fqdn%%.*} # the pod's name is its Raft ID
 service=${fqdn#*.}
 service=${service%%.*}
 

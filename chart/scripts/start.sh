@@ -4,9 +4,11 @@
 # shellcheck disable=SC2153 # SEEDS, a number from cluster.env, is not a misspelling of seeds
 set -eu
 . "${0%/*}/env.sh"
+. "${0%/*}/snapshots.sh"
 . "${0%/*}/space.sh"
 
 wait_for_space
+check_mark
 
 # with_endpoint FLAG: prints the flag -cdc-config. If the endpoint is in a Secret, it isn't in the ConfigMap's file, so
 # this writes a complete file.
@@ -155,7 +157,7 @@ if [ -s "$data/raft.db" ] && [ -e "$data/raft/peers.json" ]; then
   # Recovery: peers.json defines the members. This works around two bugs of rqlited 10.2.7: with clean_snapshot it
   # serves the last snapshot instead of the recovered data, and with old recovery.db* files it doesn't start.
   decision='recover'
-  rm -f "$data/clean_snapshot" "$data"/recovery.db*
+  rm -f "$mark" "$data"/recovery.db*
 elif [ -s "$data/raft.db" ]; then
   survey
   # Removed while it was away, so it must join again. With -bootstrap-expect, a late heartbeat would stop the joining.
@@ -251,5 +253,6 @@ for key in BACKUP_ACCESS_KEY_ID BACKUP_SECRET_ACCESS_KEY RESTORE_ACCESS_KEY_ID R
 done
 
 watch_space &
+watch_restores &
 exec rqlited -node-id="$me" -http-addr=0.0.0.0:4001 -http-adv-addr="$advertised" -raft-addr=0.0.0.0:4002 \
   -raft-adv-addr="$fqdn:4002" "$@" "$data"

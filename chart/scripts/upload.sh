@@ -7,6 +7,10 @@ export RCLONE_CONFIG=/dev/null RCLONE_S3_NO_CHECK_BUCKET=true
 export RCLONE_S3_ENV_AUTH=true # if there are no keys, the AWS SDK finds credentials
 export RCLONE_CA_CERT="${AWS_CA_BUNDLE-}" # rqlited reads AWS_CA_BUNDLE
 unset AWS_CA_BUNDLE # rclone ignores it, or fails if it is set
+for key in RCLONE_S3_ACCESS_KEY_ID RCLONE_S3_SECRET_ACCESS_KEY AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY; do
+  eval "value=\${$key-}" # Secrets often end with a line break
+  [ -z "$value" ] || export "$key=$(printf %s "$value" | tr -d '\r\n')"
+done
 
 fail() {
   echo "upload.sh: $*" >&2
@@ -25,7 +29,8 @@ copy=$(echo /backups/*.sqlite)
 release=$NAME.$NAMESPACE # many releases can use one bucket
 new=$release-${copy##*-}.gz
 two='[0-9][0-9]' # the pattern excludes other files, also those of other releases
-earlier=$(rclone lsf --files-only --include "/$release-$two$two$two${two}T$two$two${two}Z.sqlite.gz" "$FOLDER") ||
+# Without the slash, rclone first asks for an object with the folder's name, which keys for this folder may not read.
+earlier=$(rclone lsf --files-only --include "/$release-$two$two$two${two}T$two$two${two}Z.sqlite.gz" "$FOLDER/") ||
   fail 'cannot list the bucket: check backup.scheduled.s3, its keys and the network policy; earlier copies stay'
 # If a cluster has lost all data, empty copies must not replace the last good ones.
 if [ -n "$earlier" ] && ! has_tables "$copy"; then

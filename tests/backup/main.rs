@@ -101,6 +101,7 @@ impl Job {
                 .replace("port=4001", &format!("port={}", self.pod.port()))
                 .replace("$base-$i.$domain", &self.pod.ip().to_string())
                 .replace("$id.$domain", &self.pod.ip().to_string())
+                .replace("$(hostname -s)", "rqdb-backup-x")
                 .replace("$(hostname -f)", "rqdb-backup-x.rqdb-headless.shop.svc.cluster.local")
                 .replace("127.0.0.1:4001", &http.to_string())
                 .replace("-p 4001", &format!("-p {}", http.port()))

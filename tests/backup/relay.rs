@@ -1,4 +1,4 @@
-//! The network between a client and a store. It can be slow, or lose connections.
+//! The network between a client and a store. It can be slow, lose connections, or refuse requests.
 
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -15,6 +15,8 @@ pub(crate) enum Network {
     Breaking,
     /// The same, but only on the way to the store.
     BreakingUploads,
+    /// Requests outside this folder of the bucket get 403, as with keys whose policy names the folder.
+    OnlyFolder(&'static str),
 }
 
 pub(crate) struct Relay {
@@ -53,11 +55,22 @@ fn forward(mut from: TcpStream, mut to: TcpStream, is_upload: bool, network: &Mu
             Network::Slow => sleep(Duration::from_millis(50)),
             Network::Breaking => since_breaking += length,
             Network::BreakingUploads if is_upload => since_breaking += length,
-            Network::Good | Network::BreakingUploads => {}
+            Network::OnlyFolder(folder) if is_upload && is_outside(&buffer[..length], folder) => {
+                let _ = from.write_all(b"HTTP/1.1 403 Forbidden\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
+                break;
+            }
+            Network::Good | Network::BreakingUploads | Network::OnlyFolder(_) => {}
         }
         if since_breaking > 64_000 || to.write_all(&buffer[..length]).is_err() {
             break;
         }
     }
     let _ = to.shutdown(Shutdown::Both);
+}
+
+/// Whether these bytes begin a request that neither names an object in the folder nor lists it.
+fn is_outside(bytes: &[u8], folder: &str) -> bool {
+    let text = String::from_utf8_lossy(bytes);
+    let Some(line) = text.lines().next().filter(|line| line.ends_with(" HTTP/1.1")) else { return false };
+    !line.contains(&format!(" /backups/{folder}/")) && !line.contains(&format!("prefix={folder}%2F"))
 }

@@ -9,14 +9,15 @@ use rqchart::Chart;
 use rqchart_tests::programs;
 use rqchart_tests::rendered::{object, render};
 use rqchart_tests::rqlited::Process;
-use rqchart_tests::skip::or_skip;
+use rqchart_tests::skip::{or_skip, skip};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use super::relay::{Network, Relay};
 use super::{Job, start, start_leader, store, text};
 
 /// The programs that `upload.sh` uses, besides rclone.
-const APPLETS: [&str; 7] = ["busybox", "cmp", "gunzip", "gzip", "od", "sh", "sort"];
+const APPLETS: [&str; 8] = ["busybox", "cmp", "gunzip", "gzip", "od", "sh", "sort", "tr"];
 
 /// Copies that earlier jobs uploaded.
 pub(crate) const OLD: [&str; 3] = [
@@ -167,6 +168,34 @@ fn a_new_copy_replaces_the_oldest_in_the_bucket() {
     left.sort_unstable();
     assert_eq!(uploader.names(), left, "{}", text(&output));
     assert!(!text(&output).contains("se/cr+et"), "{}", text(&output));
+}
+
+#[test]
+fn keys_that_are_limited_to_the_folder_are_enough() {
+    let Some((_server, address)) = store::start() else { return };
+    let relay = Relay::start(address);
+    let Some(mut uploader) = Uploader::for_store(format!("http://{}", relay.address)) else { return };
+    if uploader.rclone(&["version"]).trim_start_matches("rclone v") < "1.72" {
+        return skip("rclone is older than 1.72, and asks stores differently; set $RCLONE");
+    }
+    uploader.variables.insert(0, ("FOLDER".to_owned(), ":s3:backups/mine".to_owned()));
+    uploader.variables.retain(|(name, value)| name != "FOLDER" || value.ends_with("/mine"));
+    uploader.add(&OLD);
+    relay.set(Network::OnlyFolder("mine"));
+    let output = uploader.run(copy().path(), 1);
+    assert!(output.status.success(), "{}", text(&output));
+    relay.set(Network::Good);
+    assert_eq!(uploader.names(), [NEW]);
+}
+
+#[test]
+fn a_line_break_after_a_key_is_removed() {
+    let Some(mut uploader) = Uploader::new() else { return };
+    let keys = [("RCLONE_S3_ACCESS_KEY_ID", "id\n"), ("RCLONE_S3_SECRET_ACCESS_KEY", "-e key\r\n")];
+    uploader.variables.extend(keys.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    uploader.wrap_rclone(r#"[ "$RCLONE_S3_ACCESS_KEY_ID/$RCLONE_S3_SECRET_ACCESS_KEY" = 'id/-e key' ] || exit 1"#);
+    let output = uploader.run(copy().path(), 1);
+    assert!(output.status.success(), "{}", text(&output));
 }
 
 #[test]

@@ -7,7 +7,7 @@
 
 use std::fmt;
 use std::io;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use serde_json::Value;
@@ -219,7 +219,7 @@ pub trait Cluster: Send + Sync {
     fn credentials(&self) -> Option<&Credentials>;
 
     /// Returns the address at which pods reach this test program, if they can.
-    fn test_address(&self) -> Option<Ipv4Addr>;
+    fn test_address(&self) -> Option<IpAddr>;
 
     /// Sends one request to a pod, Ready or not: over HTTPS if there are credentials, else over HTTP.
     ///

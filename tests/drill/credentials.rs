@@ -32,7 +32,7 @@ const PROBE: User =
 const MEMBER: User = User {
     name: "rqchart-member",
     password: r#"member/+= 'it"s' $(ls) %41 \"#,
-    permissions: &["join", "join-read-only", "remove"],
+    permissions: &["join", "join-read-only", "remove", "cdc-hwm-update"],
 };
 const BACKUP: User =
     User { name: "rqchart-backup", password: r#"backup/+= "it's" $HOME %41 \n"#, permissions: &["backup"] };

@@ -9,6 +9,7 @@ mod disk;
 mod first;
 mod readers;
 mod scale;
+mod snapshots;
 mod upgrade;
 mod whole;
 
@@ -98,9 +99,11 @@ pub const DRILLS: &[Drill] = &[
     Drill::new("disk_lost_leader_silent", 3, disk::disk_lost_leader_silent),
     Drill::new("two_disks_lost", 3, disk::two_disks_lost),
     Drill::new("founders_disks_lost", 5, disk::founders_disks_lost),
+    Drill::new("killed_while_loading", 3, snapshots::killed_while_loading),
     Drill::new("power_cut", 3, whole::power_cut),
     Drill::new("whole_restart", 3, whole::whole_restart),
     Drill::new("rolling_restart", 3, whole::rolling_restart),
+    Drill::new("graceful_stop", 3, whole::graceful_stop),
     Drill::new("backup_and_restore", 3, backup::backup_and_restore),
     Drill::new("steps_of_a_plan", 3, backup::steps_of_a_plan),
     Drill::new("begins_with_a_backup", 3, backup::begins_with_a_backup),

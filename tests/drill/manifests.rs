@@ -61,6 +61,8 @@ pub struct Case {
     pub store: Option<SocketAddr>,
     /// The image tag of rqlite, if it is not the chart's.
     pub rqlite: Option<&'static str>,
+    /// Whether nodes take a snapshot every few seconds, so that a node that was away needs one.
+    pub short_log: bool,
 }
 
 impl Case {
@@ -76,6 +78,7 @@ impl Case {
             readers: variant.readers(),
             store: None,
             rqlite: None,
+            short_log: false,
         }
     }
 
@@ -200,6 +203,9 @@ fn render(case: &Case, more: &Value) -> Outcome<Rendering> {
     }
     if let Some(tag) = case.rqlite {
         values["image"]["tag"] = tag.into();
+    }
+    if case.short_log {
+        values["rqlite"]["raft"] = json!({ "snapshotThreshold": 256, "snapshotInterval": "1s" });
     }
     if case.variant == Variant::BackedUp {
         values["backup"]["automatic"] = uploads(case.store);

@@ -12,6 +12,7 @@ pub mod cluster;
 pub mod credentials;
 pub mod disk_full;
 pub mod drills;
+pub mod failed_restore;
 pub mod history;
 pub mod http;
 pub mod isolation;

@@ -14,6 +14,8 @@ pub const TABLE: &str = "drill";
 
 /// The limit for one answer.
 const TIMEOUT: Duration = Duration::from_secs(3);
+/// The limit for a request that writes many pages.
+const LONG_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A member of the cluster, as `/nodes` shows it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -129,6 +131,47 @@ fn results(mut answer: Value) -> Outcome<Value> {
     Ok(answer["results"].take())
 }
 
+/// Makes this node take a snapshot, and remove all entries but one from its log.
+///
+/// # Errors
+/// When it doesn't answer, or has no new rows.
+pub fn cut_log(cluster: &dyn Cluster, ordinal: u32) -> Outcome {
+    send_text(cluster, ordinal, &Request::post("/snapshot?trailing_logs=1", "", LONG_TIMEOUT)).map(drop)
+}
+
+/// Makes this node the leader, unless it leads already.
+///
+/// # Errors
+/// When it doesn't lead afterwards.
+pub fn make_leader(cluster: &dyn Cluster, ordinal: u32) -> Outcome {
+    let leads = |ordinal: &u32| raft_state(cluster, *ordinal).is_ok_and(|state| state.leads);
+    // Only the leader can be asked: the node itself would refuse its own name.
+    let leader = cluster.pods().into_iter().map(|pod| pod.ordinal).find(leads);
+    if let Some(leader) = leader.filter(|leader| *leader != ordinal) {
+        let body = json!({ "id": get(cluster, ordinal, "/status?key=store.node_id")? }).to_string();
+        send_text(cluster, leader, &Request::post("/leader?wait", &body, TIMEOUT))?;
+    }
+    if leads(&ordinal) { Ok(()) } else { Err(Failure::new("it doesn't lead")) }
+}
+
+/// Adds the table `ballast` with so many rows, each of which fills a page of 4 KiB. The statements in the log stay short.
+///
+/// # Errors
+/// When the node doesn't answer or refuses.
+pub fn add_ballast(cluster: &dyn Cluster, ordinal: u32, rows: u32) -> Outcome {
+    const BATCH: usize = 2000;
+    let create = "CREATE TABLE ballast (id INTEGER PRIMARY KEY, total INTEGER NOT NULL DEFAULT 0, text TEXT)";
+    execute(cluster, ordinal, &json!([create]))?;
+    for first in (0..rows).step_by(BATCH) {
+        let insert = format!(
+            "WITH RECURSIVE n(id) AS (SELECT {first} UNION ALL SELECT id + 1 FROM n WHERE id + 1 < {rows} LIMIT {BATCH}) \
+             INSERT INTO ballast(id, text) SELECT id, id || printf('%.3900c', char(97 + id % 26)) FROM n"
+        );
+        results(send(cluster, ordinal, &Request::post("/db/execute", &json!([insert]).to_string(), LONG_TIMEOUT))?)?;
+    }
+    Ok(())
+}
+
 /// Returns the version of rqlite that this node runs, such as `10.2.7`.
 ///
 /// # Errors
@@ -157,9 +200,13 @@ fn post(cluster: &dyn Cluster, ordinal: u32, path: &str, body: &str) -> Outcome<
 }
 
 fn send(cluster: &dyn Cluster, ordinal: u32, request: &Request<'_>) -> Outcome<Value> {
+    Ok(serde_json::from_str(&send_text(cluster, ordinal, request)?)?)
+}
+
+fn send_text(cluster: &dyn Cluster, ordinal: u32, request: &Request<'_>) -> Outcome<String> {
     let response = cluster.http(ordinal, request)?;
     if response.status != 200 {
         return Err(Failure::new(format!("{}: {}", response.status, response.body.trim())));
     }
-    Ok(serde_json::from_str(&response.body)?)
+    Ok(response.body)
 }

@@ -205,6 +205,19 @@ impl Stage {
         others.max_by_key(|pod| pod.ordinal).ok_or_else(|| Failure::new("there is no follower"))
     }
 
+    /// Returns the ordinals of three voters: the leader, and then the followers.
+    ///
+    /// # Errors
+    /// When there is no leader among the first three pods.
+    pub fn roles(&self) -> Outcome<[u32; 3]> {
+        match self.leader()?.ordinal {
+            0 => Ok([0, 1, 2]),
+            1 => Ok([1, 0, 2]),
+            2 => Ok([2, 0, 1]),
+            _ => Err(Failure::new("this drill needs three pods")),
+        }
+    }
+
     /// Returns a pod by its ordinal.
     ///
     /// # Errors

@@ -3,7 +3,7 @@
 //! It stores one object. Every upload replaces it and every download returns it, whatever the path.
 
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::thread::{self, sleep};
 use std::time::{Duration, Instant};
@@ -36,7 +36,7 @@ impl Store {
     ///
     /// # Errors
     /// When this machine doesn't have the address.
-    pub fn start(host: Ipv4Addr, delay: Duration) -> Outcome<Self> {
+    pub fn start(host: IpAddr, delay: Duration) -> Outcome<Self> {
         let listener = TcpListener::bind((host, 0))?;
         let store = Self { address: listener.local_addr()?, object: Arc::default() };
         let own = store.clone();

@@ -12,6 +12,7 @@ mod prune;
 mod ready;
 mod restore;
 mod secured;
+mod snapshots;
 mod space;
 mod start;
 mod text;
@@ -53,6 +54,7 @@ fn main() -> ExitCode {
         ("ready", ready::tests()),
         ("restore", restore::tests()),
         ("secured", secured::tests()),
+        ("snapshots", snapshots::tests()),
         ("space", space::tests()),
         ("start", start::tests()),
         ("text", text::tests()),

@@ -39,8 +39,8 @@ const STUBS: [(&str, &str); 7] = [
 ];
 
 /// The other programs that the scripts may use, besides the shell's built-in commands.
-const APPLETS: [&str; 13] =
-    ["busybox", "cat", "date", "find", "grep", "mkdir", "rm", "sed", "sh", "sync", "tail", "tr", "wc"];
+const APPLETS: [&str; 14] =
+    ["busybox", "cat", "date", "find", "grep", "mkdir", "rm", "sed", "sh", "sort", "sync", "tail", "tr", "wc"];
 
 /// The limit for a script. A run takes much less, even on a busy machine.
 const DEADLINE: Duration = Duration::from_secs(50);
@@ -146,22 +146,29 @@ impl Pod {
             let mut text = text.replace("/tmp/", &format!("{here}/tmp/"));
             text = text.replace("/rqlite/file/data", &format!("{here}/data"));
             text = text.replace("/etc/rqlite-", &format!("{here}/etc/rqlite-"));
+            text = text.replace(" /etc/hosts)", &format!(" {here}/etc/hosts)"));
             text = text.replace("=/backups", &format!("={here}/backups"));
-            // It would run on after the test, and use up its rounds. `space.rs` runs it alone.
-            text = text.replace("watch_space &", "");
+            // They would run on after the test, and use up its rounds. `space.rs` and `snapshots.rs` run them alone.
+            text = text.replace("watch_space &", "").replace("watch_restores &", "");
             for stubbed in ["hostname ", "sleep ", "stat ", "wget ", "within "] {
                 text = text.replace(stubbed, &format!("{programs}/{stubbed}"));
             }
             pod.write(&format!("scripts/{name}"), &text);
         }
-        pod.write("fqdn", &fqdn(name));
         pod.write("signal", "TERM");
-        pod.cluster(3, 5).rounds(0)
+        pod.named(&fqdn(name)).cluster(3, 5).rounds(0)
+    }
+
+    /// Sets the pod's full name, as a kubelet does for a pod with an IPv6 address and `hostAliases`.
+    pub fn named(self, fqdn: &str) -> Self {
+        let name = fqdn.split('.').next().unwrap();
+        let hosts = format!("127.0.0.1\tlocalhost\nfd00::7\t{fqdn}\t{name}\n\n192.0.2.1\t{name}.example.com\n");
+        self.with_text("hostname", name).with_text("etc/hosts", &hosts)
     }
 
     /// Makes a pod that doesn't belong to the StatefulSet `set`, but has its configuration: of a job or a Deployment.
     pub fn outside(set: &str, name: &str) -> Self {
-        Self::new(&format!("{set}-0")).with_text("fqdn", &fqdn(name))
+        Self::new(&format!("{set}-0")).named(&fqdn(name))
     }
 
     /// Sets the numbers of voters in `cluster.env`.

@@ -166,6 +166,7 @@ pub fn tests() -> Vec<Test> {
         a_survivor_without_data_does_not_recover,
         variables_of_the_container_start_no_recovery,
         without_a_recovery_no_file_is_removed,
+        hostname_gives_the_name_if_the_hosts_file_lacks_it,
         missing_settings_are_an_error,
     ];
     roles.chain(others).collect()
@@ -269,7 +270,7 @@ fn names_may_get_a_prefix_and_a_suffix() {
             format!("-raft-non-voter -join={}", seeds.join(",")),
         ),
     ] {
-        let pod = Pod::new("rqdb-0").readers(3, 1).with_text("fqdn", &fqdn).with_data();
+        let pod = Pod::new("rqdb-0").readers(3, 1).named(&fqdn).with_data();
         let (_, started) = start(&pod);
         assert_eq!(started.arguments[0], format!("-node-id={name}"));
         assert_eq!(started.arguments[4], format!("-raft-adv-addr={fqdn}:4002"));
@@ -403,13 +404,19 @@ fn variables_of_the_container_start_no_recovery() {
 
 fn without_a_recovery_no_file_is_removed() {
     let pod = DISK.iter().fold(Pod::new("rqdb-1"), |pod, (file, _)| pod.with_file(file)).with_data();
+    let pod = pod.with_file("data/wsnapshots/2-10-1000/meta.json"); // the snapshot of the marked file
     start(&pod);
     assert!(DISK.iter().all(|(file, _)| pod.has(file)));
 }
 
+fn hostname_gives_the_name_if_the_hosts_file_lacks_it() {
+    let pod = Pod::new("rqdb-1").with_data().with_text("etc/hosts", "").with_text("fqdn", &fqdn("rqdb-1"));
+    assert_eq!(start(&pod).1.arguments, expected(&pod, "rqdb-1", 3, &Way::Notifies, &[]));
+}
+
 fn missing_settings_are_an_error() {
     let nameless = Pod::new("rqdb-1").with_data();
-    fs::remove_file(nameless.path("fqdn")).unwrap();
+    fs::remove_file(nameless.path("etc/hosts")).unwrap();
     let unconfigured = ["SEEDS", "VOTERS", "MAX_VOTERS", "SET", "HEADLESS"].map(|missing| {
         let pod = Pod::new("rqdb-1").with_data();
         let file = pod.path("scripts/cluster.env");

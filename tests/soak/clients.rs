@@ -18,8 +18,7 @@ pub const CLIENTS: [Request; 9] = {
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// Runs the clients during `work`. Returns its result and their answers.
-pub fn record<T>(cluster: &dyn Cluster, work: impl FnOnce() -> T) -> Outcome<(T, Vec<Answer>)> {
-    rqlite::execute(cluster, 0, &json!(["CREATE TABLE soak (position INTEGER PRIMARY KEY, value INTEGER)"]))?;
+pub fn record<T>(cluster: &dyn Cluster, work: impl FnOnce() -> T) -> (T, Vec<Answer>) {
     let (start, stop, next) = (Instant::now(), AtomicBool::new(false), AtomicU64::new(1));
     let run_client = &|request| {
         let mut answers = Vec::new();
@@ -38,7 +37,7 @@ pub fn record<T>(cluster: &dyn Cluster, work: impl FnOnce() -> T) -> Outcome<(T,
         let threads = CLIENTS.map(|request| scope.spawn(move || run_client(request)));
         let result = work();
         stop.store(true, Ordering::Relaxed);
-        Ok((result, threads.into_iter().flat_map(|thread| thread.join().expect("clients don't panic")).collect()))
+        (result, threads.into_iter().flat_map(|thread| thread.join().expect("clients don't panic")).collect())
     })
 }
 
@@ -68,12 +67,6 @@ pub fn table(cluster: &dyn Cluster, pod: u32) -> Outcome<Table> {
 /// Returns the last position that is committed.
 pub fn last_position(cluster: &dyn Cluster) -> Outcome<u64> {
     Ok(send(cluster, 0, Request::Strong, 0)?.map_or(0, |(position, _)| position))
-}
-
-/// Returns the number of rows up to a position in a pod's own database, and the sum of their values.
-pub fn checksum(cluster: &dyn Cluster, pod: u32, position: u64) -> Outcome<Option<(u64, u64)>> {
-    let statement = format!("SELECT count(*), sum(value) FROM soak WHERE position <= {position}");
-    Ok(rqlite::query(cluster, pod, "level=none", &statement)?.first().map(pair))
 }
 
 fn pair(row: &Value) -> (u64, u64) {

@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use rqchart_tests::drill::cluster::Delete;
 use rqchart_tests::drill::netns::Netns;
+use rqchart_tests::drill::stage::Stage;
 use rqchart_tests::drill::{Cluster, Outcome};
 
 use crate::clock;
+use crate::snapshots::Moment;
 
 /// A fault of one pod, unless its description says otherwise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,6 +29,8 @@ pub enum Fault {
     PowerCutAndLoseDisk,
     /// The wall clock is wrong by so many seconds. It stays wrong during later faults, until the pod is replaced.
     SetClock(i64),
+    /// A node is killed while it handles a snapshot, and the leader changes right afterwards.
+    KillAt(Moment),
 }
 
 impl Fault {
@@ -44,14 +48,15 @@ impl Fault {
         Self::PowerCutAndLoseDisk,
     ];
 
-    /// Causes the fault. One that lasts is ended after `duration`.
-    pub fn cause(self, cluster: &Netns, pod: u32, duration: Duration) -> Outcome {
+    /// Causes the fault. One that lasts is ended after `duration`. Returns false if the moment for it didn't come.
+    pub fn cause(self, cluster: &Netns, stage: &Stage, pod: u32, duration: Duration) -> Outcome<bool> {
         let lasting = |set: &dyn Fn(bool) -> Outcome| {
             set(true)?;
             sleep(duration);
             set(false)
         };
-        match self {
+        let caused = match self {
+            Self::KillAt(moment) => return moment.kill(cluster, stage, pod),
             Self::Kill => cluster.delete_pod(pod, Delete::Now),
             Self::Restart => cluster.delete_pod(pod, Delete::Gracefully),
             Self::LoseDisk => cluster.lose_disk(pod),
@@ -71,6 +76,7 @@ impl Fault {
                 sleep(Duration::from_secs(1));
                 cluster.power_on()
             }
-        }
+        };
+        caused.map(|()| true)
     }
 }

@@ -4,7 +4,9 @@
 
 mod clients;
 mod clock;
+mod content;
 mod faults;
+mod snapshots;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,14 +19,15 @@ use std::{env, fs};
 use libtest_mimic::Trial;
 use rqchart_tests::drill::history::{self, Answer, Table, Tally};
 use rqchart_tests::drill::manifests::{Case, Formation};
-use rqchart_tests::drill::netns::{self, Netns};
+use rqchart_tests::drill::netns::{self, Netns, Options};
 use rqchart_tests::drill::stage::{Stage, until};
-use rqchart_tests::drill::variant::{Access, Variant};
-use rqchart_tests::drill::{Cluster, Failure, Outcome, trial};
+use rqchart_tests::drill::variant::Variant;
+use rqchart_tests::drill::{Failure, Outcome, rqlite, trial};
 use rqchart_tests::simulated::acts::Random;
 use rqchart_tests::skip::{self, When};
 
 use faults::Fault;
+use snapshots::Moment;
 
 /// The limit for the recovery from a fault. The kubelet's back-off alone can take five minutes.
 const RECOVERY: Duration = Duration::from_secs(400);
@@ -35,17 +38,21 @@ fn main() -> ExitCode {
 
 fn soak_trial(formation: Formation, missing: Option<&str>) -> Trial {
     skip::trial("soak", formation.to_string(), When::OnRequest, missing.map(str::to_owned), move || {
-        let cluster = Arc::new(Netns::create(&formation.to_string(), Duration::ZERO, Access::Open)?);
-        let mut stage = Stage::open(Case::new(formation, Variant::Plain), Duration::ZERO, cluster.clone())?;
+        // A volume needs room for the database, several snapshots, and the copy that is being loaded.
+        let options = Options { volume_size: 2560, ..Options::default() };
+        let cluster = Arc::new(Netns::create(&formation.to_string(), options)?);
+        let case = Case { short_log: true, ..Case::new(formation, Variant::Plain) };
+        let mut stage = Stage::open(case, Duration::ZERO, cluster.clone())?;
         stage.writer.pause(true);
-        let (outcome, answers) = clients::record(&*cluster, || cause_faults(&cluster, &mut stage))?;
+        content::create(&*cluster)?;
+        let (outcome, answers) = clients::record(&*cluster, || cause_faults(&cluster, &mut stage));
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("soak").join(formation.to_string());
         trial::write_logs(&folder, &*cluster)?;
         fs::write(folder.join("history.json"), serde_json::to_vec(&answers)?)?;
         outcome?;
         stage.allow_restarts();
         stage.finish(3)?;
-        wait_for_equal_rows(&*cluster)?;
+        println!("{formation}: {} rows are equal on all pods", content::compare(&*cluster)?);
         Ok(judge(formation, &answers, &clients::table(&*cluster, 0)?)?)
     })
 }
@@ -57,6 +64,8 @@ fn cause_faults(cluster: &Netns, stage: &mut Stage) -> Outcome {
     let mut random = Random(number("RQCHART_SEED")?.wrapping_mul(2) + formation as u64);
     let mut counts = BTreeMap::<_, u32>::new();
     let mut faults = Fault::OTHERS.to_vec();
+    // Twice, so that about half of all faults hit a snapshot.
+    faults.extend(Moment::ALL.map(Fault::KillAt).repeat(2));
     if clock::is_settable(cluster) {
         faults.extend(Fault::CLOCK_JUMPS);
     } else {
@@ -68,25 +77,24 @@ fn cause_faults(cluster: &Netns, stage: &mut Stage) -> Outcome {
         let (pod, duration) = (random.below(3), Duration::from_secs((3 + random.below(13)).into()));
         let role = if stage.leads(pod) { "leader" } else { "follower" };
         println!("{formation}, {:.0?}: {fault:?}, pod {pod} ({role})", start.elapsed());
-        *counts.entry(fault).or_default() += 1;
-        fault.cause(cluster, pod, duration)?;
-        stage.wait_all_ready("Ready after", 3, RECOVERY)?;
-        stage.wait_members("members after", 3, RECOVERY)?;
-        wait_for_equal_rows(cluster).map_err(|failure| failure.context(format!("after {fault:?} of pod {pod}")))?;
+        let context = |failure: Failure| failure.context(format!("{fault:?} of pod {pod}"));
+        if fault.cause(cluster, stage, pod, duration).map_err(context)? {
+            *counts.entry(fault).or_default() += 1;
+        } else {
+            println!("{formation}: the moment for {fault:?} didn't come");
+        }
+        recover(cluster, stage, pod).map_err(context)?;
     }
     println!("{formation}: {} faults: {counts:?}", counts.values().sum::<u32>());
     Ok(())
 }
 
-/// Waits until all pods have the same rows. A later fault could hide a difference, by replacing a disk.
-fn wait_for_equal_rows(cluster: &dyn Cluster) -> Outcome {
-    until("the same rows on all pods", Duration::from_secs(90), || {
-        let position = clients::last_position(cluster)?;
-        sleep(Duration::from_millis(500));
-        let sums = (0..3).map(|pod| clients::checksum(cluster, pod, position)).collect::<Outcome<Vec<_>>>()?;
-        let are_equal = sums.iter().all(|sum| *sum == sums[0]);
-        if are_equal { Ok(()) } else { Err(Failure::new(format!("counts and sums: {sums:?}"))) }
-    })
+/// Waits until the cluster is whole again. Then lets a pod lead, so that clients see its rows.
+fn recover(cluster: &Netns, stage: &mut Stage, pod: u32) -> Outcome {
+    stage.wait_all_ready("Ready after", 3, RECOVERY)?;
+    stage.wait_members("members after", 3, RECOVERY)?;
+    content::wait_for_equal_sums(cluster)?;
+    until("changing the leader", RECOVERY, || rqlite::make_leader(cluster, pod))
 }
 
 /// Prints the figures. Fails if a row was lost, or an answer was stale that must not be.

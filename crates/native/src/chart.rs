@@ -34,6 +34,7 @@ files! {
     "scripts/env.sh"
     "scripts/prune.sh"
     "scripts/ready.sh"
+    "scripts/snapshots.sh"
     "scripts/space.sh"
     "scripts/start.sh"
     "scripts/upload.sh"

@@ -123,9 +123,13 @@ pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
 
 /// Makes a backup from pod 0 and returns it as base64. Uses the chart's user for backups, if there are users.
 pub(super) fn make_backup(cluster: &dyn Cluster) -> Outcome<String> {
-    let script = "cd /etc/rqlite && . ./ask.sh && echo '.backup /tmp/copy' | shell 20 backup \"$(hostname -f)\" >/dev/null && \
-                  base64 /tmp/copy";
-    Ok(cluster.exec(0, &["sh", "-c", script])?.split_whitespace().collect())
+    let script = "echo '.backup /tmp/copy' | shell 20 backup $here >/dev/null && base64 /tmp/copy";
+    Ok(run_script(cluster, 0, script)?.split_whitespace().collect())
+}
+
+/// Runs a script in a pod, with the variables and functions of the chart's scripts.
+pub(super) fn run_script(cluster: &dyn Cluster, ordinal: u32, script: &str) -> Outcome<String> {
+    cluster.exec(ordinal, &["sh", "-c", &format!(". /etc/rqlite/env.sh; {script}"), "/etc/rqlite/x"])
 }
 
 /// Returns the shell command that restores a file into the database. It uses the drills' user, because none of the chart's users may

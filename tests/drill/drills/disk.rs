@@ -36,13 +36,11 @@ pub(super) fn pvc_lost_0_cold(stage: &mut Stage) -> Outcome {
 /// the third pod has would be lost.
 pub(super) fn lagging_and_empty(stage: &mut Stage) -> Outcome {
     for leaders_disk in [true, false] {
-        let (leader, lagging) = (stage.leader()?.ordinal, stage.follower()?.ordinal);
+        let [leader, other, lagging] = stage.roles()?;
         stage.cluster.freeze(lagging, true)?;
         stage.write_for(Duration::from_secs(4));
         stage.cluster.power_off()?;
-        let other = (0..3).find(|ordinal| *ordinal != leader && *ordinal != lagging);
-        let lost = if leaders_disk { Some(leader) } else { other };
-        stage.cluster.lose_disk(lost.ok_or_else(|| Failure::new("this drill needs three pods"))?)?;
+        stage.cluster.lose_disk(if leaders_disk { leader } else { other })?;
         stage.cluster.power_on()?;
         stage.wait_all_ready("back after", 3, ALL_BACK)?;
     }
@@ -54,9 +52,7 @@ pub(super) fn lagging_and_empty(stage: &mut Stage) -> Outcome {
 ///
 /// Only the leader has the last rows. They are lost if the empty pod takes a missing answer for a yes.
 pub(super) fn disk_lost_leader_silent(stage: &mut Stage) -> Outcome {
-    let (leader, lagging) = (stage.leader()?.ordinal, stage.follower()?.ordinal);
-    let other = (0..3).find(|ordinal| *ordinal != leader && *ordinal != lagging);
-    let other = other.ok_or_else(|| Failure::new("this drill needs three pods"))?;
+    let [leader, other, lagging] = stage.roles()?;
     stage.cluster.freeze(lagging, true)?;
     stage.write_for(Duration::from_secs(4));
     stage.cluster.lose_disk(other)?;
@@ -158,7 +154,7 @@ fn recover_by_hand(stage: &mut Stage, survivor: &Pod) -> Outcome {
 
 /// Writes `raft/peers.json` with this pod as the only member.
 pub(super) fn make_only_member(cluster: &dyn Cluster, ordinal: u32) -> Outcome {
-    let name = cluster.exec(ordinal, &["hostname", "-f"])?;
+    let name = cluster.exec(ordinal, &["sh", "-c", r"grep -o -m 1 $(hostname)'\.[^[:space:]]*' /etc/hosts"])?;
     let id = cluster.exec(ordinal, &["hostname"])?;
     let peers = json!([{"id": id.trim(), "address": format!("{}:4002", name.trim()), "non_voter": false}]);
     // The volume may be mounted anywhere. The folder `raft` is beside `raft.db`.

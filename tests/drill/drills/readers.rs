@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::backup::{make_backup, restore_command};
+use super::backup::{make_backup, restore_command, run_script};
 use super::disk::make_only_member;
 use crate::drill::cluster::{Delete, Eviction, Failure, Outcome, Pod};
 use crate::drill::manifests::{Case, manifests};
@@ -59,8 +59,8 @@ pub(super) fn voters_disks_lost(stage: &mut Stage) -> Outcome {
         stage.readers.lose_disk(reader.ordinal)?;
     }
     stage.wait_all_ready("new cluster after", 3, ALL_BACK)?;
-    let load = format!("echo {copy} | base64 -d >/tmp/copy && {}", restore_command("/tmp/copy", "$(hostname -f)"));
-    let output = stage.cluster.exec(0, &["sh", "-c", &load])?;
+    let load = format!("echo {copy} | base64 -d >/tmp/copy && {}", restore_command("/tmp/copy", "$here"));
+    let output = run_script(&*stage.cluster, 0, &load)?;
     if !output.contains("restored successfully") {
         return Err(Failure::new(output));
     }

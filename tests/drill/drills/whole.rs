@@ -2,7 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use crate::drill::cluster::{Failure, Outcome};
+use crate::drill::cluster::{Delete, Failure, Outcome};
+use crate::drill::rqlite;
 use crate::drill::stage::Stage;
 
 /// The limit until all pods are Ready again.
@@ -38,6 +39,22 @@ pub(super) fn rolling_restart(stage: &mut Stage) -> Outcome {
         stage.wait_replaced(&format!("pod {} new after", pod.ordinal), pod, ALL_BACK)?;
     }
     stage.check_outage(begin, ELECTION)?;
+    stage.finish(3)
+}
+
+/// A deleted pod answers for as long as Services may still send to it.
+pub(super) fn graceful_stop(stage: &mut Stage) -> Outcome {
+    let (pod, begin) = (stage.follower()?, Instant::now());
+    stage.cluster.delete_pod(pod.ordinal, Delete::Gracefully)?;
+    loop {
+        let answer = rqlite::row_ids(&*stage.cluster, pod.ordinal);
+        if begin.elapsed() > Duration::from_millis(2500) {
+            break;
+        }
+        answer.map_err(|failure| failure.context(format!("{:.1?} after the deletion", begin.elapsed())))?;
+        stage.write_for(Duration::from_millis(20));
+    }
+    stage.wait_replaced("back after", &pod, ALL_BACK)?;
     stage.finish(3)
 }
 

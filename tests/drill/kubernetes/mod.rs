@@ -17,7 +17,7 @@ mod scheduling;
 
 use std::collections::BTreeSet;
 use std::env;
-use std::net::Ipv4Addr;
+use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::sleep;
@@ -43,8 +43,16 @@ const CONSENT: &str = "RQCHART_CLUSTER_TESTS";
 const OLDER_IMAGES: &str = "RQCHART_OLDER_IMAGES";
 
 /// Drills with failures that Kubernetes' API cannot cause.
-const NEED_NODE_SHELL: &[&str] =
-    &["join_rule", "frozen", "cut_off", "lagging_and_empty", "disk_lost_leader_silent", "two_disks_lost", "power_cut"];
+const NEED_NODE_SHELL: &[&str] = &[
+    "join_rule",
+    "frozen",
+    "cut_off",
+    "lagging_and_empty",
+    "disk_lost_leader_silent",
+    "two_disks_lost",
+    "killed_while_loading",
+    "power_cut",
+];
 
 /// Returns why a drill cannot run here.
 pub fn missing(drill: &str) -> Option<String> {
@@ -339,7 +347,7 @@ impl Cluster for Kubernetes {
         self.shared.credentials.as_ref()
     }
 
-    fn test_address(&self) -> Option<Ipv4Addr> {
+    fn test_address(&self) -> Option<IpAddr> {
         None
     }
 }

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::net::Ipv4Addr;
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -160,7 +160,7 @@ impl ControlPlane {
         let subdomain = service.or_else(|| spec.subdomain.clone());
         let claims = claims.unwrap_or_default();
         // Like a provisioner, this makes missing volumes.
-        claims.values().try_for_each(|folder| disk::provide(folder))?;
+        claims.values().try_for_each(|folder| disk::provide(folder, self.node.volume_size))?;
         let volumes = self.objects.volumes(&spec, claims, &folder)?;
         let blueprint = Blueprint {
             env: self.objects.environment(&spec, &name, &uid)?,
@@ -237,7 +237,7 @@ impl ControlPlane {
     }
 
     /// Returns the addresses that DNS has for a name, or `None` if it doesn't exist.
-    pub(super) fn resolve(&self, name: &str) -> Option<Vec<Ipv4Addr>> {
+    pub(super) fn resolve(&self, name: &str) -> Option<Vec<IpAddr>> {
         let local = name.strip_suffix(&format!(".{NAMESPACE}.svc.cluster.local"))?;
         let (pod, service) = local.split_once('.').map_or((None, local), |(pod, service)| (Some(pod), service));
         let object = self.objects.get("Service", service)?;

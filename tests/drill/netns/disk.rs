@@ -11,13 +11,13 @@ use crate::drill::cluster::Outcome;
 /// The file that takes all free space of a full volume.
 const FILLER: &str = "filler";
 
-/// Makes a volume, unless it exists.
-pub(super) fn provide(folder: &Path) -> Outcome {
+/// Makes a volume of so many MiB, unless it exists.
+pub(super) fn provide(folder: &Path, size: u32) -> Outcome {
     if folder.exists() {
         return Ok(());
     }
     fs::create_dir_all(folder)?;
-    must(Command::new("mount").args(["-t", "tmpfs", "-o", "size=256m,mode=755", "claim"]).arg(folder))
+    must(Command::new("mount").args(["-t", "tmpfs", "-o", &format!("size={size}m,mode=755"), "claim"]).arg(folder))
 }
 
 /// Removes a volume.

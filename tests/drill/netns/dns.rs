@@ -1,10 +1,10 @@
-//! The cluster's DNS: answers A queries over UDP. AAAA queries get an empty answer if the name exists.
+//! The cluster's DNS: answers A and AAAA queries over UDP. A name without addresses of that type gets an empty answer.
 //!
 //! With a cache time, each answer is repeated for that long, NXDOMAIN too, as by CoreDNS with `cache 30` in clusters that kubeadm made
 //! before v1.34.
 
 use std::collections::HashMap;
-use std::net::{Ipv4Addr, UdpSocket};
+use std::net::{IpAddr, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
@@ -13,9 +13,10 @@ use std::time::{Duration, Instant};
 use crate::drill::cluster::Outcome;
 
 /// Returns the addresses of a name, or `None` if it doesn't exist.
-pub(super) type Resolve = dyn Fn(&str) -> Option<Vec<Ipv4Addr>> + Send + Sync;
+pub(super) type Resolve = dyn Fn(&str) -> Option<Vec<IpAddr>> + Send + Sync;
 
 const TYPE_A: u16 = 1;
+const TYPE_AAAA: u16 = 28;
 
 /// A DNS server that runs until it is dropped.
 pub(super) struct Dns {
@@ -24,7 +25,7 @@ pub(super) struct Dns {
 }
 
 impl Dns {
-    pub(super) fn start(address: Ipv4Addr, cache: Duration, resolve: Box<Resolve>) -> Outcome<Self> {
+    pub(super) fn start(address: IpAddr, cache: Duration, resolve: Box<Resolve>) -> Outcome<Self> {
         let socket = UdpSocket::bind((address, 53))?;
         socket.set_read_timeout(Some(Duration::from_millis(100)))?;
         let stop = Arc::new(AtomicBool::new(false));
@@ -43,7 +44,7 @@ impl Drop for Dns {
     }
 }
 
-type Cached = HashMap<String, (Instant, Option<Vec<Ipv4Addr>>)>;
+type Cached = HashMap<String, (Instant, Option<Vec<IpAddr>>)>;
 
 fn serve(socket: &UdpSocket, cache: Duration, resolve: &Resolve, stop: &AtomicBool) {
     let mut cached = Cached::new();
@@ -88,18 +89,25 @@ impl<'a> Question<'a> {
         Some(Self { id: packet.get(..2)?, raw: body.get(..at + 4)?, name: labels.join("."), kind })
     }
 
-    fn answer(&self, addresses: Option<&[Ipv4Addr]>) -> Vec<u8> {
-        let found = if self.kind == TYPE_A { addresses.unwrap_or_default() } else { &[] };
+    fn answer(&self, addresses: Option<&[IpAddr]>) -> Vec<u8> {
+        let record = |address: &IpAddr| match (address, self.kind) {
+            (IpAddr::V4(address), TYPE_A) => Some(address.octets().to_vec()),
+            (IpAddr::V6(address), TYPE_AAAA) => Some(address.octets().to_vec()),
+            _ => None,
+        };
+        let found: Vec<_> = addresses.into_iter().flatten().filter_map(record).collect();
         let code = if addresses.is_some() { 0 } else { 3 }; // 3 is NXDOMAIN
         let count = u8::try_from(found.len()).unwrap_or(u8::MAX);
         let mut packet = self.id.to_vec();
         // Flags: answer, authoritative, recursion desired and available. Then the number of questions (1) and answers.
         packet.extend([0x85, 0x80 | code, 0, 1, 0, count, 0, 0, 0, 0]);
         packet.extend(self.raw);
-        for address in found.iter().take(usize::from(count)) {
-            // A pointer to the name at byte 12, type A, class IN, valid for 5 s, four bytes.
-            packet.extend([0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 5, 0, 4]);
-            packet.extend(address.octets());
+        for octets in found.iter().take(usize::from(count)) {
+            // A pointer to the name at byte 12, the type, class IN, valid for 5 s, the length.
+            packet.extend([0xc0, 12]);
+            packet.extend(self.kind.to_be_bytes());
+            packet.extend([0, 1, 0, 0, 0, 5, 0, u8::try_from(octets.len()).expect("it is 4 or 16")]);
+            packet.extend(octets);
         }
         packet
     }
@@ -115,7 +123,7 @@ mod tests {
     fn a_name_is_read_and_answered() {
         let question = Question::parse(QUERY).unwrap();
         assert_eq!((question.name.as_str(), question.kind), ("a.bc", TYPE_A));
-        let answer = question.answer(Some(&[Ipv4Addr::new(10, 0, 0, 7)]));
+        let answer = question.answer(Some(&[IpAddr::from([10, 0, 0, 7])]));
         assert_eq!((&answer[..2], answer[3] & 15, answer[7]), (&QUERY[..2], 0, 1));
         assert!(answer.ends_with(&[10, 0, 0, 7]));
     }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::net::Ipv4Addr;
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -70,20 +70,20 @@ impl Selector {
 /// A pod that has a network.
 struct Endpoint<'a> {
     labels: &'a Labels,
-    address: Ipv4Addr,
+    address: IpAddr,
     namespace: String,
 }
 
 /// The firewalls of all pods of a cluster.
 pub(super) struct Firewalls {
     nft: PathBuf,
-    node: Ipv4Addr,
+    node: IpAddr,
     /// The rules in each network namespace.
     loaded: BTreeMap<String, String>,
 }
 
 impl Firewalls {
-    pub(super) fn new(nft: PathBuf, node: Ipv4Addr) -> Self {
+    pub(super) fn new(nft: PathBuf, node: IpAddr) -> Self {
         Self { nft, node, loaded: BTreeMap::new() }
     }
 

@@ -245,10 +245,10 @@ fn environment(pod: &Shared, container: &spec::Container, address: &str) -> BTre
 
 fn hosts(pod: &Shared, address: &str) -> String {
     let Blueprint { name, namespace, subdomain, .. } = &pod.blueprint;
-    let mut hosts = String::from("127.0.0.1 localhost\n");
+    let mut hosts = String::from("127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n");
     let _ = match subdomain {
-        Some(service) => writeln!(hosts, "{address} {name}.{service}.{namespace}.svc.cluster.local {name}"),
-        None => writeln!(hosts, "{address} {name}"),
+        Some(service) => writeln!(hosts, "{address}\t{name}.{service}.{namespace}.svc.cluster.local\t{name}"),
+        None => writeln!(hosts, "{address}\t{name}"),
     };
     hosts
 }

@@ -27,7 +27,7 @@ mod volumes;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{self, Write as _};
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -48,6 +48,8 @@ use dns::Dns;
 use network::Network;
 use pod::{Node, Phase, PodHandle};
 use tools::Tools;
+
+pub use network::IpFamily;
 
 /// The `main` of a test program that uses such clusters: runs the tests inside the namespaces. `trials` gets the reason if
 /// something is missing.
@@ -94,20 +96,41 @@ struct Shared {
     credentials: Option<Credentials>,
 }
 
+/// The properties of a cluster.
+#[derive(Debug, Clone, Copy)]
+pub struct Options {
+    /// For how long its DNS repeats each answer.
+    pub dns_cache: Duration,
+    /// Which clients rqlite accepts.
+    pub access: Access,
+    /// The addresses of its pods.
+    pub family: IpFamily,
+    /// The size of each volume, in MiB. Volumes are in memory.
+    pub volume_size: u32,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self { dns_cache: Duration::ZERO, access: Access::Open, family: IpFamily::V4, volume_size: 256 }
+    }
+}
+
 impl Netns {
-    /// Starts an empty cluster. Its DNS repeats each answer for `dns_cache`.
+    /// Starts an empty cluster.
     ///
     /// # Errors
     /// When a tool is missing or a namespace cannot be made.
-    pub fn create(name: &str, dns_cache: Duration, access: Access) -> Outcome<Self> {
+    pub fn create(name: &str, options: Options) -> Outcome<Self> {
+        let Options { dns_cache, access, family, volume_size } = options;
         let credentials = Credentials::for_access(access, objects::NAMESPACE)?;
-        let (tools, network) = (Tools::find().map_err(Failure::new)?, Network::create()?);
+        let (tools, network) = (Tools::find().map_err(Failure::new)?, Network::create(family)?);
         let root = PathBuf::from(sandbox::ROOT).join(name.replace("::", "-"));
         for folder in ["claims", "images", "logs", "pods"] {
             fs::create_dir_all(root.join(folder))?;
         }
         let address = network.dns();
-        let control_plane = ControlPlane::new(Arc::new(Node::new(tools, network, root.join("images"))), root.clone());
+        let control_plane =
+            ControlPlane::new(Arc::new(Node::new(tools, network, volume_size, root.join("images"))), root.clone());
         let (control_plane, stop) = (Arc::new(Mutex::new(control_plane)), Arc::new(AtomicBool::new(false)));
         let names = Arc::clone(&control_plane);
         let dns = Dns::start(address, dns_cache, Box::new(move |name| lock(&names).resolve(name)))?;
@@ -135,6 +158,31 @@ impl Netns {
     pub fn set_disk_full(&self, ordinal: u32, full: bool) -> Outcome {
         let folders = self.control_plane().claims_of(self.role, ordinal)?;
         folders.values().try_for_each(|folder| disk::set_full(folder, full))
+    }
+
+    /// Returns the folder in which this program sees a pod's volume.
+    ///
+    /// # Errors
+    /// When there is no such claim.
+    pub fn volume(&self, ordinal: u32) -> Outcome<PathBuf> {
+        let folders = self.control_plane().claims_of(self.role, ordinal)?;
+        folders.into_values().next().ok_or_else(|| Failure::new(format!("ordinal {ordinal} has no claim")))
+    }
+
+    /// Kills a pod's container as soon as a condition holds, which is checked every 500 µs. Returns false if it doesn't in time.
+    ///
+    /// # Errors
+    /// When no container runs in the pod.
+    pub fn kill_when(&self, ordinal: u32, limit: Duration, holds: impl Fn() -> bool) -> Outcome<bool> {
+        let (handle, deadline) = (self.handle(ordinal)?, Instant::now() + limit);
+        while Instant::now() < deadline {
+            if holds() {
+                handle.kill();
+                return Ok(true);
+            }
+            sleep(Duration::from_micros(500));
+        }
+        Ok(false)
     }
 
     /// Runs a command in any pod, by its name, and returns its output.
@@ -298,7 +346,7 @@ impl Cluster for Netns {
         self.shared.credentials.as_ref()
     }
 
-    fn test_address(&self) -> Option<Ipv4Addr> {
+    fn test_address(&self) -> Option<IpAddr> {
         Some(self.control_plane().node.network.dns())
     }
 }
@@ -328,7 +376,7 @@ fn status(ordinal: u32, pod: &PodHandle) -> Pod {
     Pod {
         ordinal,
         uid: pod.blueprint().uid.clone(),
-        address: state.link.as_ref().map(|link| IpAddr::V4(link.address)),
+        address: state.link.as_ref().map(|link| link.address),
         running: state.phase == Phase::Running && state.handle.is_some(),
         ready: state.ready && state.deletion.is_none(),
         terminating: state.deletion.is_some(),

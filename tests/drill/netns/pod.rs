@@ -3,7 +3,7 @@
 //! [`super::kubelet`] runs its containers in a thread. Pods are created and replaced by [`super::control_plane`].
 
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::thread::{self, JoinHandle};
@@ -50,13 +50,15 @@ pub(super) enum EnvSource {
 pub(super) struct Node {
     pub(super) tools: Tools,
     pub(super) network: Network,
+    /// The size of each volume, in MiB.
+    pub(super) volume_size: u32,
     /// The folder of images, each made when a container first needs it.
     images: Mutex<PathBuf>,
 }
 
 impl Node {
-    pub(super) fn new(tools: Tools, network: Network, images: PathBuf) -> Self {
-        Self { tools, network, images: Mutex::new(images) }
+    pub(super) fn new(tools: Tools, network: Network, volume_size: u32, images: PathBuf) -> Self {
+        Self { tools, network, volume_size, images: Mutex::new(images) }
     }
 
     /// Returns the folder with an image's programs. Makes it if needed.
@@ -168,7 +170,7 @@ impl PodHandle {
         self.shared.state()
     }
 
-    pub(super) fn address(&self) -> Option<Ipv4Addr> {
+    pub(super) fn address(&self) -> Option<IpAddr> {
         self.state().link.as_ref().map(|link| link.address)
     }
 

@@ -1,6 +1,6 @@
 //! Runs startup, readiness and liveness probes as the kubelet does. [`super::kubelet`] acts on their results.
 
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::net::{IpAddr, SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::thread::{self, JoinHandle, sleep};
@@ -27,7 +27,7 @@ pub(super) enum Verdict {
 pub(super) struct Action {
     pub(super) handler: Handler,
     pub(super) handle: ContainerHandle,
-    pub(super) address: Ipv4Addr,
+    pub(super) address: IpAddr,
     pub(super) container: spec::Container,
 }
 

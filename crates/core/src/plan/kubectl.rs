@@ -150,7 +150,7 @@ pub(super) fn reissue(certificate: &ObjectChange) -> Vec<String> {
 pub(super) fn back_up(set: &Set) -> Vec<String> {
     let file = quoted(&backup_file(set));
     // The leader has no time limit. Other members pass the request on, and stop after 30 seconds.
-    let host = if set.is_rqlite() { "$(leader)" } else { "$(hostname -f)" };
+    let host = if set.is_rqlite() { "$(leader)" } else { own_host(set) };
     let read = if set.authenticates || set.clients.tls {
         format!("echo .backup /dev/fd/3 | {} -t 24h 3>&1 >&2", rqlite_shell(set, host))
     } else {
@@ -170,9 +170,9 @@ pub(super) fn boot(old: &Set, new: &Set) -> String {
 }
 
 fn load(command: &str, old: &Set, new: &Set) -> String {
-    let shell = rqlite_shell(new, "$(hostname -f)");
+    let shell = rqlite_shell(new, own_host(new));
     let line = format!("cat >/tmp/copy && echo {command} /tmp/copy | {shell} -t 24h; rm /tmp/copy");
-    format!("{} < {}", exec(new, " -i", &format!("sh -c {}", quoted(&line))), quoted(&backup_file(old)))
+    format!("{} < {}", run_script(new, " -i", &line), quoted(&backup_file(old)))
 }
 
 /// Runs a command that can use the functions of the chart's scripts, if the pod has them.
@@ -184,6 +184,11 @@ fn run_script(set: &Set, flag: &str, command: &str) -> String {
     } else {
         exec(set, flag, &format!("sh -c {}", quoted(command)))
     }
+}
+
+/// The host at which a command of [`run_script`] reaches the rqlited of its own pod.
+fn own_host(set: &Set) -> &'static str {
+    if set.is_rqlite() { "$here" } else { "127.0.0.1" }
 }
 
 fn backup_file(set: &Set) -> String {
@@ -200,11 +205,7 @@ pub(super) fn show_members(set: &Set) -> String {
 }
 
 fn run_in_rqlite_shell(set: &Set, line: &str) -> String {
-    exec(
-        set,
-        "",
-        &format!("sh -c {}", quoted(&format!("echo {} | {}", quoted(line), rqlite_shell(set, "$(hostname -f)")))),
-    )
+    run_script(set, "", &format!("echo {} | {}", quoted(line), rqlite_shell(set, own_host(set))))
 }
 
 /// Runs a command in the first pod. `flag` begins with a space, if there is one.

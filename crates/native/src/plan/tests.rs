@@ -517,7 +517,7 @@ fn the_rows_of_the_official_chart_are_copied_into_another_release() {
     for expected in [
         "kubectl exec -n default old-rqlite-0 -c rqlite -- sh -c 'wget ",
         "kubectl apply -f NEW\nkubectl rollout status -n default statefulset/rqdb",
-        "kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c 'cat >/tmp/copy && echo .restore ",
+        "kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; cat >/tmp/copy && echo .restore ",
     ] {
         assert!(plain.contains(expected), "{plain}");
     }

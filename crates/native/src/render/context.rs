@@ -251,6 +251,7 @@ mod tests {
             "env.sh",
             "prune.sh",
             "ready.sh",
+            "snapshots.sh",
             "space.sh",
             "start.sh",
         ];

@@ -1,0 +1,55 @@
+# shellcheck shell=sh disable=SC2154 # env.sh sets data
+# Keeps rqlited from running with a database file that doesn't fit its Raft index. start.sh sources this file.
+# docs/scripts.md explains the cases.
+mark=$data/clean_snapshot
+snapshots=$data/wsnapshots
+
+# is_newest_snapshot: succeeds only if the marked file is known to have the content of the newest snapshot.
+is_newest_snapshot() {
+  # An interrupted reap has left the snapshots half merged.
+  [ ! -e "$snapshots/REAP_PLAN" ] || return 1
+  # rqlited writes the mark before it stores a snapshot, so the mark may belong to an unfinished one.
+  for unfinished in "$snapshots"/*.tmp; do
+    [ ! -e "$unfinished" ] || return 1
+  done
+  # The folders are called TERM-INDEX-TIME.
+  newest=$(for meta in "$snapshots"/*/meta.json; do echo "${meta#"$snapshots/"}"; done |
+    sort -t - -k 1,1n -k 2,2n -k 3,3n | tail -n 1)
+  [ -e "$snapshots/$newest" ] || return 1
+  newest=$snapshots/${newest%/*}
+  # A snapshot without a database is incremental. Only this node makes those, from the marked file.
+  [ -e "$newest/data.db" ] || return 0
+  # A full one may be from the leader, and never loaded. It must be a copy of the marked file.
+  for wal in "$newest"/*.wal; do
+    [ ! -e "$wal" ] || return 1
+  done
+  crc=$(sed -n 's/.*"crc32": *\([0-9][0-9]*\).*/\1/p' "$mark")
+  [ -n "$crc" ] && grep -qs "\"crc\":\"$(printf %08x "$crc")\"" "$newest/data.db.crc32"
+}
+
+# check_mark: removes a mark that may be wrong, so that rqlited restores the file from its newest snapshot. With the mark,
+# it keeps the file and applies the log from that snapshot on: an older file hides rows, a newer one gets rows twice.
+# From 10.3.0 on, the mark has the file's index, and rqlited compares it itself.
+check_mark() {
+  if [ -e "$mark" ] && ! grep -q '"index"' "$mark" && ! is_newest_snapshot; then
+    echo 'start.sh: the database file may differ from the newest snapshot: rqlited will restore it'
+    rm "$mark"
+    sync "$data" # before rqlited removes an unfinished snapshot, in case of a power failure
+  fi
+}
+
+# watch_restores: ends rqlited if it fails to load a snapshot. Before 10.3.1 it goes on, even if it has replaced the file
+# already, and applies rows twice. It writes a new mark just before that can happen, so only then it is asked.
+watch_restores() {
+  checked=$(cat "$mark" 2>/dev/null) || :
+  while sleep 1 || :; do
+    current=$(cat "$mark" 2>/dev/null) || continue
+    [ "$current" != "$checked" ] || continue
+    sleep 1 || :
+    answer=$(ask "$here" 'debug/vars?key=store') || continue
+    case $answer in *'"num_restores_failed": '[1-9]*) break ;; esac
+    checked=$current
+  done
+  echo 'start.sh: rqlited failed to load a snapshot: ending it'
+  kill -ABRT "$$" # after SIGTERM it would take a snapshot, which keeps the wrong rows
+}
