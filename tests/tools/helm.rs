@@ -17,6 +17,8 @@ use serde_json::{Value, json};
 
 use crate::documented::write_file;
 
+const DOCS: &str = include_str!("../../docs/helm.md");
+
 /// Returns the versions of Helm on this machine.
 fn helms() -> Vec<PathBuf> {
     [("HELM", "helm"), ("HELM3", "helm3")]
@@ -151,10 +153,25 @@ fn releases_are_installed_upgraded_and_rolled_back() {
         let notes = run(&["install", "rqdb", "chart", "--create-namespace"]);
         assert!(notes.contains(&format!("http://rqdb-client.{namespace}:4001")), "{notes}");
         assert_eq!(differences(3), []);
+        // Steps of plans scale with kubectl, which then owns the field.
+        let scale = || {
+            let arguments = ["scale", "statefulset/rqdb", "--replicas=4", "--namespace", &namespace];
+            self::run(Path::new("kubectl"), folder.path(), &arguments).unwrap();
+        };
+        let is_helm_3 = run(&["version", "--short"]).starts_with("v3");
+        let run_documented = |verb: &str| {
+            let lines = DOCS.lines().filter(|line| line.starts_with(&format!("helm {verb} ")));
+            let mut lines = lines.filter_map(|line| line.split_once('#'));
+            let (line, _) = lines.find(|(_, comment)| comment.contains("Helm 3") == is_helm_3).unwrap();
+            let line = line.replace("deploy/rqdb", "chart").replace(" -n db", "").replace("rqdb 3", "rqdb 1");
+            run(&line.split_whitespace().skip(1).collect::<Vec<_>>());
+        };
         export(folder.path(), &namespace, &values(5));
-        run(&["upgrade", "rqdb", "chart"]);
+        scale();
+        run_documented("upgrade");
         assert_eq!(differences(5), []);
-        run(&["rollback", "rqdb", "1"]);
+        scale();
+        run_documented("rollback");
         assert_eq!(differences(3), []);
         assert!(run(&["history", "rqdb"]).contains("Rollback to 1"));
         run(&["uninstall", "rqdb"]);
