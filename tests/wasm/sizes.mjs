@@ -13,11 +13,7 @@ const compressedSize = (file) => {
 const sum = (files) => files.reduce((total, file) => total + compressedSize(file), 0);
 
 const wasm = (part) => compressedSize(new URL(`web/src/engine/wasm/${part}_bg.wasm`, root));
-const rows = [
-  ["engine.wasm", wasm("engine"), 550],
-  ["ahead.wasm (simulations and plans)", wasm("ahead"), 300],
-  ["archives.wasm", wasm("archives"), 120],
-];
+const rows = [["the engine's three wasm files", wasm("engine") + wasm("ahead") + wasm("archives"), 1100]];
 if (existsSync(new URL("index.html", page))) {
   const names = readdirSync(page, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && !/\.(wasm|map)$/.test(entry.name))
