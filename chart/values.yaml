@@ -220,8 +220,8 @@ rqlite:
 auth:
   # A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password`
   # and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and
-  # `rqchart-member` (join, join-read-only, remove); with backup.scheduled also `rqchart-backup` (backup) and the key
-  # `backup-password`. rqlited reads the Secret only at start: after a change, change `revision`.
+  # `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup`
+  # (backup) and the key `backup-password`. rqlited reads the Secret only at start: after a change, change `revision`.
   existingSecret: null
   # Users with their passwords, instead of existingSecret. They are rendered as a Secret, so keep your values secret
   # too.
@@ -415,7 +415,7 @@ image:
   registry: docker.io
   # The image's path within the registry.
   repository: rqlite/rqlite
-  # The version of rqlite. null means the chart's appVersion.
+  # The version of rqlite, with or without a digest: `10.2.7@sha256:…`. null means the chart's appVersion.
   tag: null
   # Pins the exact image by its digest. From the tag, rqchart then only reads the version.
   digest: null
@@ -522,7 +522,7 @@ backup:
         # Memory in bytes. null sets none.
         memory: "512Mi"
         # Local disk in bytes, for logs and temporary files such as uploads in /tmp. null sets none.
-        ephemeral-storage: "10Gi"
+        ephemeral-storage: "50Gi"
     # How late a job may still start. null means at any time.
     startingDeadlineSeconds: null
     # How long a job may take, including retries.

@@ -168,6 +168,11 @@ fn the_state_of_manifests_matches_the_topology() {
 /// Old values, new values, and the verdict and consequences of the plan.
 pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     ("{}", "replicas: 5", "safe: scale-out"),
+    (
+        "backup: {automatic: {s3: {bucket: b, path: p}}}",
+        "backup: {automatic: {s3: {bucket: b, path: p}}}\nfullnameOverride: other",
+        "dangerous: data-left-behind backup-overwritten",
+    ),
     ("replicas: 5", "replicas: 3", "safe: scale-in"),
     ("{}", "replicas: 1", "dangerous: scale-in-loses-quorum objects-removed"),
     ("replicas: 5", "replicas: 3\nrevision: a", "needs steps: scale-in-with-restart rolling-restart"),

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use rqchart::cluster::{Clusters, RenderedCluster, is_cluster, stream};
+use rqchart::uploads::Upload;
 use rqchart::{Manifest, Renderer, Target, objects};
 use rqchart_core::diagnostic::Diagnostic;
 
@@ -31,6 +32,12 @@ impl ClusterObjects {
             all.findings.extend(replaced.diagnostics);
         }
         Ok(all)
+    }
+
+    /// Returns the places to which the clusters upload their backups.
+    pub(crate) fn uploads(&self) -> impl Iterator<Item = Upload> {
+        let manifests = self.clusters.iter().filter_map(|cluster| objects::parse(&cluster.documents).ok());
+        manifests.flat_map(|manifests| Upload::from_manifests(&manifests))
     }
 
     /// Replaces the objects by their manifests, and returns all findings.

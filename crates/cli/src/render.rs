@@ -3,6 +3,7 @@
 use std::mem::ManuallyDrop;
 
 use rqchart::cluster::Clusters;
+use rqchart::uploads::Upload;
 use rqchart::values::Layer;
 use rqchart::{Chart, Input, Renderer, Rendering, Target};
 use rqchart_core::diagnostic::Diagnostic;
@@ -30,6 +31,17 @@ impl Operation {
             Self::Lint => input.lint(),
         }
     }
+
+    /// Runs it for one of several releases, and adds the places to which that release uploads its backups.
+    pub(crate) fn run_with_uploads(
+        self,
+        input: &Input<'_>,
+        uploads: &mut Vec<Upload>,
+    ) -> Result<Rendering, rqchart::Error> {
+        let rendering = self.run(input)?;
+        uploads.extend(rendering.topology.iter().flat_map(|topology| Upload::from_values(topology, input.values)));
+        Ok(rendering)
+    }
 }
 
 /// Reads what the arguments name and runs an operation on it.
@@ -48,16 +60,16 @@ pub(crate) fn run_loaded(
 ) -> Result<Rendering, Failure> {
     // The process is about to exit, so skip the destructors: they take 5% of a cold run.
     let renderer = ManuallyDrop::new(watchdog::renderer(chart)?);
-    run_prepared(operation, release, &renderer, sources, &[])
+    run_prepared(release, &renderer, sources, &[], |input| operation.run(input))
 }
 
 /// Runs an operation with a renderer that several clusters can share. `files` are layers over the sources.
 pub(crate) fn run_prepared(
-    operation: Operation,
     release: &ReleaseArgs,
     renderer: &Renderer,
     sources: &Sources<'_>,
     files: &[File],
+    operation: impl FnOnce(&Input<'_>) -> Result<Rendering, rqchart::Error>,
 ) -> Result<Rendering, Failure> {
     let mut layers = sources.layers();
     layers.extend(files.iter().map(|(name, text)| Layer::File { name: display_name(name), text }));
@@ -71,7 +83,7 @@ pub(crate) fn run_prepared(
         return Err(Failure::findings(&findings));
     }
     let input = Input { renderer, target: &target, values: &values };
-    let mut rendering = operation.run(&input)?;
+    let mut rendering = operation(&input)?;
     rendering.diagnostics.extend(link_finding);
     Ok(rendering)
 }

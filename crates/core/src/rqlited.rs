@@ -1,14 +1,19 @@
-//! The command line flags of each version of rqlited.
+//! The command line flags of each version of rqlited, and its known [`BUGS`].
 //!
 //! rqlited exits at once if it doesn't know a flag. So with another version of the image, the same flags can cause a crash loop.
 //!
-//! The table comes from rqlite's source, tags v8.0.0 to v10.2.7. For 10.3.0, it is based on the source before that release.
+//! The table comes from rqlite's source, tags v8.0.0 to v10.2.7. For 10.3.0, it is based on the source before that release, and
+//! for 10.3.7 on the changelog.
+
+mod bugs;
 
 use std::fmt;
 
 use serde::Serialize;
 
 use Kind::{Bool, Duration, Int, Text, Uint};
+
+pub use bugs::{BUGS, Bug, Remedy};
 
 /// A version of rqlite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -32,7 +37,7 @@ impl Version {
     /// ```
     pub fn from_tag(tag: &str) -> Option<Self> {
         let number = tag.strip_prefix('v').unwrap_or(tag);
-        let number = number.split(['-', '_']).next().unwrap_or(number);
+        let number = number.split(['-', '_', '@']).next().unwrap_or(number);
         let parts = number.split('.').map(|part| part.parse().ok()).collect::<Option<Vec<u32>>>()?;
         let part = |index: usize| parts.get(index).copied().unwrap_or(u32::MAX);
         (parts.len() <= 3).then(|| Self { major: part(0), minor: part(1), patch: part(2) })
@@ -181,6 +186,7 @@ pub const FLAGS: &[Flag] = &[
     since("auto-vacuum-int", Duration, version(8, 17, 0)),
     old("bootstrap-expect", Int),
     old("bootstrap-expect-timeout", Duration),
+    since("cdc-as", Text, version(10, 3, 7)),
     since("cdc-config", Text, version(8, 43, 4)),
     old("cluster-connect-timeout", Duration),
     since("compress-snap-transport", Bool, version(10, 0, 0)),
@@ -290,5 +296,6 @@ mod tests {
         }
         assert_eq!(Version::from_tag("9.4").unwrap().to_string(), "9.4");
         assert_eq!(Version::from_tag("v10.2.7-arm64").unwrap().to_string(), "10.2.7");
+        assert_eq!(Version::from_tag("10.2.7@sha256:0123").unwrap().to_string(), "10.2.7");
     }
 }

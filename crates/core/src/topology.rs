@@ -20,6 +20,7 @@ mod certificates;
 mod container;
 mod exporter;
 mod extensions;
+mod hooks;
 mod members;
 mod metadata;
 mod monitoring;
@@ -41,7 +42,7 @@ mod uploader;
 
 use serde_json::Value;
 
-pub use access::{Access, BACKUP_USER, MEMBER_USER, PROBE_USER, UsersSecret};
+pub use access::{Access, BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER, UsersSecret};
 pub use alerts::ALERTS;
 pub use apis::{OPTIONAL_APIS, OptionalApi};
 pub(crate) use arguments::RaftTuning;
@@ -53,6 +54,7 @@ pub use cdc::Cdc;
 pub use certificates::Certificate;
 pub use container::{Mount, PodVolume, VolumeMount};
 pub use exporter::{Exporter, SideCar};
+pub(crate) use hooks::PAUSE_SECONDS;
 pub use members::{Cluster, Member, Role};
 pub use metadata::Metadata;
 pub use monitoring::{Alerts, Dashboard, Monitoring, PodMonitor};
@@ -167,6 +169,8 @@ pub struct Settings {
     pub cdc: settings::Cdc,
     /// The settings of `metrics`.
     pub metrics: Metrics,
+    /// The settings of `image`.
+    pub(crate) image: settings::Image,
 }
 
 impl Topology {
@@ -221,7 +225,7 @@ impl Topology {
             recovery: values.membership.recovery.clone(),
             grace_millis: values.membership.grace.as_ref().map(Duration::as_millis),
             reader_grace_millis: values.membership.reader_grace.as_ref().map(Duration::as_millis),
-            rqlite_version: Version::from_tag(values.image.tag(&release.chart.app_version)),
+            rqlite_version: values.image.version(release),
             monitoring: Monitoring {
                 exporter,
                 pod_monitor: PodMonitor::resolve(&values, &metadata, &access),
@@ -245,6 +249,7 @@ impl Topology {
                 raft: values.rqlite.raft,
                 cdc: values.cdc,
                 metrics: values.metrics,
+                image: values.image,
             },
             names,
             metadata,

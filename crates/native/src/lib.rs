@@ -112,6 +112,8 @@ pub mod input;
 #[doc(hidden)]
 pub mod origins;
 #[doc(hidden)]
+pub mod uploads;
+#[doc(hidden)]
 pub use {render::context, yaml_writer::yaml_string};
 
 /// Older paths of modules. Programs that use them keep compiling.

@@ -3,9 +3,11 @@
 //! In: the old and the new objects as [`Manifest`]s, rendered or read from a file or a cluster. Out: a [`Plan`].
 //!
 //! This module knows Kubernetes objects: `live` removes what an API server has added, `compare` finds the changed fields,
-//! `immutable` knows which changes Kubernetes refuses, `hazards` which ones break the pods, [`state()`] reads what matters for the
+//! `immutable` knows which changes Kubernetes refuses, `hazards` which ones break the pods, `backups` which ones
+//! overwrite a backup, [`state()`] reads what matters for the
 //! cluster, and `releases` plans the change of each release. The consequences for a cluster are decided by [`rqchart_core::plan`].
 
+mod backups;
 mod compare;
 mod hazards;
 mod immutable;
@@ -74,6 +76,7 @@ pub fn plan_for(
         changed.change.stopped_at = stopped.get(&changed.manifest.identity(None)).cloned();
     }
     hazards::mark(&old, &new, &mut changes);
+    backups::mark(&old, &new, &mut changes);
     releases::plan(&old, &new, changes, sources)
 }
 

@@ -188,6 +188,7 @@ impl Renderer {
         let topology = Box::new(Topology::new(typed, release)); // kilobytes that would be copied at each move
         let mut diagnostics = rules::check(&topology);
         diagnostics.extend(schema::lint(values));
+        diagnostics.extend(schema::lint_version(values, release.kube_version));
         let mut documents = if has_error(&diagnostics) { Vec::new() } else { self.render_templates(&topology)? };
         if !(documents.is_empty() || topology.patches.is_empty()) {
             diagnostics.extend(patch::apply(&mut documents, &topology));

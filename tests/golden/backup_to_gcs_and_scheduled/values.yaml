@@ -31,7 +31,7 @@ backup:
       limits:
         cpu: 1
         memory: 1Gi
-        ephemeral-storage: 20Gi
+        ephemeral-storage: 30Gi
     startingDeadlineSeconds: 600
     activeDeadlineSeconds: 7200
     successfulJobsHistoryLimit: 1

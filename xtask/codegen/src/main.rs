@@ -3,6 +3,7 @@
 //! From Rust types: the chart's schema, `values.yaml` and README table; tables in `docs/`; the page's TypeScript types.
 //! For the page's build: the JavaScript glue of each wasm file, and what the page shows before its engine runs.
 
+mod bugs;
 mod codes;
 mod glue;
 mod metrics;
@@ -60,6 +61,7 @@ fn files() -> Result<Vec<(&'static str, String)>, String> {
         with_table("chart/README.md", "settings", &readme::table(&reference))?,
         with_table("docs/monitoring.md", "metrics", &metrics::table())?,
         with_table("docs/plan.md", "consequences", &plan::table())?,
+        with_table("docs/rqlite-bugs.md", "bugs", &bugs::table())?,
         ("docs/codes.md", codes::page()),
         ("web/src/engine/types.ts", types::page()),
     ])

@@ -9,7 +9,7 @@ use std::path::Path;
 use clap::Args;
 use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
-use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
+use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -104,6 +104,9 @@ fn read_user(argument: &str) -> Result<(String, Vec<Permission>), String> {
         return Err(format!("{name} is always there, with the permissions that pods need"));
     }
     let permission = |word: &str| {
+        if word == CDC_PERMISSION {
+            return Err(format!("only {MEMBER_USER} needs {CDC_PERMISSION}, and always has it"));
+        }
         let permission = Permission::deserialize(&Value::from(word));
         permission.map_err(|_| format!("an unknown permission; there are {}", known.join(", ")))
     };

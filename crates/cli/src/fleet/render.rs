@@ -1,5 +1,6 @@
 //! Renders the releases of a fleet on all processors.
 
+use rqchart::uploads::{Destinations, Upload};
 use rqchart::values::Layer;
 use rqchart::{Chart, Input, Renderer, Rendering, Target};
 use rqchart_core::diagnostic::Diagnostic;
@@ -60,17 +61,19 @@ impl Fleet {
         let (mut done, all) = (0, self.releases.len());
         let work = |index: usize| {
             let release = &self.releases[index];
-            let mut rendering = shared.run(operation, release)?;
+            let mut uploads = Vec::new();
+            let mut rendering = shared.run(operation, release, &mut uploads)?;
             let findings = std::mem::take(&mut rendering.diagnostics);
             let is_valid = options.findings.verdict(&findings) == Verdict::Fine;
             let result = is_valid.then(|| finish(release, &shared.renderer, rendering)).transpose()?;
-            Ok((findings, result))
+            Ok((findings, uploads, result))
         };
-        let mut failures = Vec::new();
-        in_order(all, work, |result: Result<(Vec<Diagnostic>, Option<T>), Failure>| {
+        let (mut failures, mut destinations) = (Vec::new(), Destinations::default());
+        in_order(all, work, |result: Result<(Vec<Diagnostic>, _, Option<T>), Failure>| {
             let release = &self.releases[done];
             let clash = clashes.next_if(|(clashing, _)| std::ptr::eq(*clashing, release)).map(|(_, finding)| finding);
-            let result = result.and_then(|(findings, result)| {
+            let result = result.and_then(|(mut findings, uploads, result)| {
+                findings.extend(destinations.add(&release.file, uploads));
                 report.add(&release.file, clash.into_iter().chain(findings).collect());
                 result.map_or(Ok(()), &mut collect)
             });
@@ -104,7 +107,7 @@ impl Shared<'_> {
         }
     }
 
-    fn run(&self, operation: Operation, release: &Release) -> Result<Rendering, Failure> {
+    fn run(&self, operation: Operation, release: &Release, uploads: &mut Vec<Upload>) -> Result<Rendering, Failure> {
         let text = files::read(&release.file)?;
         let mut layers = self.sources.layers();
         let shared = release.shared.iter().map(|file| (&file.0, &file.1));
@@ -113,6 +116,6 @@ impl Shared<'_> {
         let values = self.renderer.merge(&layers);
         let target = self.target(release);
         let input = Input { renderer: &self.renderer, target: &target, values: &values };
-        Ok(operation.run(&input)?)
+        Ok(operation.run_with_uploads(&input, uploads)?)
     }
 }

@@ -86,7 +86,7 @@ codes! {
         because "A number is smaller or larger than the setting allows, or a list is too long."
         fix "Stay within the limits that the message names."
         Error Values "replicas: 0\n"
-        Warning Values "auth:\n  existingSecret: users\nservices:\n  client: { type: NodePort, nodePort: 8080 }\n"
+        Warning Values "hostUsers: false\npodSecurityContext:\n  runAsUser: 100000\n"
     }
     MissingKey "missing-key" {
         because "A required key is missing."
@@ -105,7 +105,7 @@ codes! {
         Error Values "fullnameOverride: a-database-of-the-department-for-very-long-descriptions\n"
     }
     NameClash "name-clash" {
-        because "Two things of the same kind would have the same name, address or port, so one would overwrite or hide the other."
+        because "Two things of the same kind would have the same name, address or port, so one would overwrite or hide the other. That includes the backups of two releases in one bucket."
         fix "Rename one of them."
         Error Values "services:\n  client: { name: db }\n  headless: { name: db }\n"
         Warning Values "extraContainers:\n  - { name: proxy, image: envoy, ports: [{ name: http, containerPort: 8080 }] }\nnetworkPolicy: { ingress: [{}] }\n"
@@ -136,8 +136,8 @@ codes! {
         Warning Values "membership:\n  grace: 30s\n"
     }
     TerminationTooShort "termination-too-short" {
-        because "rqlited stores a snapshot before it exits. A pod that is killed before that must restore its whole database at the next start, which takes minutes if it is large."
-        fix "Allow 90 s, or more for a large database. Make sure that preStop uses only a small part of that time."
+        because "rqlited stores a snapshot before it exits. A pod that is killed before that must restore its whole database at the next start, which takes minutes if it is large. And rqlited must keep serving for 3 s, until Services no longer send to it."
+        fix "Allow 90 s, or more for a large database. Make sure that preStop takes 3 s, but only a small part of that time."
         Warning Values "terminationGracePeriodSeconds: 10\n"
     }
     ScaleInManual "scale-in-manual" {
@@ -173,8 +173,8 @@ codes! {
         Warning Values "services:\n  client: { type: LoadBalancer }\n"
     }
     PlainPasswords "plain-passwords" {
-        because "The Ingress has no certificate, so passwords cross the network unencrypted."
-        fix "Set a certificate in ingress.tls. If TLS ends before the ingress controller, set the annotation that your cloud uses for that."
+        because "An Ingress, a load balancer or a node port has no certificate, so passwords cross the network unencrypted."
+        fix "Set a certificate in ingress.tls, or in tls.client for a Service. If TLS ends at a load balancer, set the annotation that your cloud uses for that."
         Warning Values "auth: { existingSecret: users }\ningress:\n  hosts: [{ host: db.example.com }]\n"
     }
     UnknownFlag "unknown-flag" {
@@ -224,12 +224,12 @@ codes! {
         Warning Values "livenessProbe:\n  handler: { httpGet: { path: /readyz, port: http } }\n"
     }
     HardAntiAffinity "hard-anti-affinity" {
-        because "With `hard`, a replica that finds no node or zone of its own stays Pending forever."
-        fix "Use `soft`, or have at least as many nodes or zones as replicas."
+        because "With `hard`, a replica that finds no node or zone of its own stays Pending forever. With `DoNotSchedule`, a pod stays Pending while its zone is down, and in an ordered formation no later pod is replaced meanwhile."
+        fix "Use `soft`, or have at least as many nodes or zones as replicas. With `DoNotSchedule`, set formation to parallel."
         Warning Values "antiAffinity:\n  zone: hard\n"
     }
     InvalidQuantity "invalid-quantity" {
-        because "An amount makes no sense here: a storage size of zero or without a unit, a limit below its request, a part of a byte (`m` is a thousandth, `M` a million), hundreds of CPUs, or less room for a backup than for the database."
+        because "An amount makes no sense here: a storage size of zero or without a unit, a limit below its request, a part of a byte (`m` is a thousandth, `M` a million), hundreds of CPUs, a limit in which rqlited can't start, or too little room for a backup."
         fix "Give sizes a unit, make limits at least as large as requests, and use whole bytes."
         Error Values "resources:\n  requests: { memory: 2Gi }\n  limits: { memory: 2G }\n"
         Warning Values "storage:\n  size: 1.3Gi\n"
@@ -263,7 +263,7 @@ codes! {
         Error Values "networkPolicy:\n  egress: { allowAll: false, dnsPorts: [] }\n"
     }
     UnboundedQueue "unbounded-queue" {
-        because "cdc.transmitMaxRetries isn't set, so rqlited retries forever. While the endpoint is down, changes queue up on the disk of every voter; a node with a full disk stops."
+        because "cdc.transmitMaxRetries isn't set, so rqlited retries forever. While the endpoint is down, changes queue up on the disk of every voter; a node with a full disk stops. From rqlite 10.3.7 on, the same happens with users but without `-cdc-as`, which the chart sets only if image.tag is a version."
         fix "Set a number of retries and accept that changes are lost after that. Or keep free space on the volumes and an alert on the queue."
         Warning Values "cdc: { endpoint: \"https://changes.example.com\" }\n"
     }

@@ -174,7 +174,8 @@ fn create_new_cluster(draft: &mut Draft<'_>) {
     draft.stop_writers();
     draft.back_up(old);
     if old.is_same(new) || old.shares_labels(new) {
-        let text = "Install the new manifests as a release with another name, and load the backup into it";
+        let text = "Install the new manifests as a release with another name, and load the backup into it. If it has backup.automatic, \
+                    set another path, or it overwrites the old cluster's backup";
         draft.step(Phase::Apply, text, Vec::new());
     } else {
         let commands = vec![draft.sources.new.apply(), kubectl::wait_until_ready(new)];

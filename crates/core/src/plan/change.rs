@@ -69,6 +69,10 @@ pub enum Hazard {
     ExtensionRemoved,
     /// SQLite loads another extension.
     ExtensionAdded,
+    /// The cluster uploads to the same object as another one.
+    SharedBackup,
+    /// The cluster uploads, and replaces another one whose place for uploads isn't among the manifests.
+    UnknownBackup,
 }
 
 /// A field that changes.

@@ -138,6 +138,7 @@ kinds! {
     ContentsDeleted "contents-deleted" Dangerous "A Namespace or CustomResourceDefinition is no longer rendered. Deleting it deletes all of its objects."
     RowsDiverge "rows-diverge" Dangerous "SQLite gives other results for the same statements, so nodes end up with different rows."
     ExtensionAdded "extension-added" NeedsSteps "Clients must not use a new SQLite extension before all pods have it."
+    BackupOverwritten "backup-overwritten" Dangerous "Two clusters upload to the same object, so each overwrites the other's only backup."
 }
 
 impl fmt::Display for ConsequenceKind {

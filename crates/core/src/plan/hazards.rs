@@ -21,6 +21,8 @@ fn report(draft: &mut Draft<'_>, object: &ObjectChange, hazard: Hazard) {
         Hazard::ForeignKeys => return sqlite::other_results(draft, object, "rqlite.foreignKeys changes"),
         Hazard::ExtensionRemoved => return sqlite::other_results(draft, object, "an extension is removed"),
         Hazard::ExtensionAdded => return sqlite::new_extension(draft, object),
+        Hazard::SharedBackup => return shared_backup(draft, object),
+        Hazard::UnknownBackup => return unknown_backup(draft),
         Hazard::ParallelRestarts => {
             return overlapping_restarts(draft, object, "maxUnavailable is above 1", "remove maxUnavailable");
         }
@@ -57,6 +59,17 @@ fn still_used(draft: &mut Draft<'_>, object: &ObjectChange) {
     let message = "it is no longer rendered, but pods still use it. Helm, and Argo CD with pruning, delete it";
     draft.add_for(ConsequenceKind::StillUsed, object, message.to_owned());
     draft.keep(object);
+}
+
+fn shared_backup(draft: &mut Draft<'_>, object: &ObjectChange) {
+    let message = "another cluster uploads to the same bucket and path. The first upload of this one overwrites that cluster's only backup";
+    draft.add_for(ConsequenceKind::BackupOverwritten, object, message.to_owned());
+    draft.stop("set another path in backup.automatic");
+}
+
+fn unknown_backup(draft: &mut Draft<'_>) {
+    let text = "Make sure that backup.automatic has another path than the old cluster, or the new one overwrites its only backup";
+    draft.step(Phase::Guard, text, Vec::new());
 }
 
 fn other_user(draft: &mut Draft<'_>, object: &ObjectChange) {

@@ -100,6 +100,27 @@ pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
+/// Finds Services that carry passwords out of the cluster without TLS.
+pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    if !topology.access.has_passwords() || topology.access.https {
+        return;
+    }
+    // Each cloud has its own annotations for a load balancer that ends TLS.
+    let ends_tls = |key: &String| ["ssl", "tls", "cert"].iter().any(|word| key.contains(word));
+    for (service, group) in services(topology) {
+        let (setting, entry) = match service.spec.kind {
+            ServiceType::LoadBalancer if service.annotations.keys().any(ends_tls) => continue,
+            ServiceType::LoadBalancer => ("type", "the load balancer"),
+            ServiceType::NodePort => ("type", "the node port"),
+            ServiceType::ClusterIP if service.spec.external_ips.is_empty() => continue,
+            ServiceType::ClusterIP => ("externalIPs", "the external IP address"),
+        };
+        let message = format!("clients send their passwords to {entry} without encryption");
+        let finding = Diagnostic::warning(Code::PlainPasswords, format!("{group}/{setting}"), message);
+        findings.push(finding.with_hint("set tls.client"));
+    }
+}
+
 pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for side in topology.access.tls_settings.sides() {
         let path = format!("/tls/{}", side.name);

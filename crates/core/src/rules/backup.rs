@@ -8,7 +8,7 @@ use super::policy::blocked_egress;
 use super::proxy;
 use crate::diagnostic::{Code, Diagnostic, dotted};
 use crate::rqlited::Version;
-use crate::settings::{AutomaticBackup, Quantity, Restore, S3};
+use crate::settings::{AutomaticBackup, Restore, S3};
 use crate::topology::{Place, Topology, contains_parent, lies_in};
 
 /// The port of stores whose address contains none.
@@ -83,16 +83,27 @@ pub(super) fn credentials(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn path_style(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (setting, place) in topology.backup.places() {
         let Place::S3(S3 { endpoint: Some(endpoint), bucket, force_path_style: false, .. }) = place else { continue };
-        let address = endpoint.as_str().rsplit("://").next().unwrap_or_default();
-        let authority = address.split('/').next().unwrap_or_default();
-        let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
+        let (host, port) = endpoint.host_and_port();
         let is_address = host.starts_with('[') || host.parse::<IpAddr>().is_ok();
-        // The DNS of Kubernetes has no name for each bucket.
-        let is_service = !host.contains('.') || host.ends_with(".svc") || host.contains(".svc.");
-        if is_address || is_service {
-            let message = format!("the pods would look for the store at {bucket}.{authority}, which doesn't exist");
+        // The DNS of Kubernetes has no name for each bucket. A Service can be called `minio`, or `minio.storage` with its namespace.
+        let is_service = host.split('.').count() < 3 || host.ends_with(".svc") || host.contains(".svc.");
+        // Public stores, which have such names, use the standard ports.
+        let is_private = port.is_some_and(|port| !["80", "443"].contains(&port));
+        if is_address || is_service || is_private {
+            let message = format!("the pods would look for the store at {bucket}.{host}, which probably doesn't exist");
             let finding = Diagnostic::warning(Code::MissingKey, format!("{setting}/forcePathStyle"), message);
             findings.push(finding.with_hint("set it to true, for MinIO and similar stores"));
+        }
+    }
+}
+
+/// Google changes a header that rqlited's S3 client signs, and then refuses the signature. rclone has a setting for that.
+pub(super) fn google_as_s3(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    for (setting, place) in topology.backup.uploads.iter().chain(&topology.backup.begins_with) {
+        if matches!(place, Place::S3(S3 { endpoint: Some(endpoint), .. }) if endpoint.is_google()) {
+            let message = "Google Cloud Storage may refuse the signatures of rqlited's S3 client";
+            let finding = Diagnostic::warning(Code::InvalidValue, format!("{setting}/endpoint"), message);
+            findings.push(finding.with_hint("use gcs instead of s3"));
         }
     }
 }
@@ -192,27 +203,35 @@ pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let uploads = topology.backup.uploads.iter().any(|(_, place)| !matches!(place, Place::File(_)));
     let job = topology.backup.scheduled.as_ref();
     let volume = job.and_then(|job| job.claim.as_ref()).map(|claim| &claim.size);
-    for (room, path, purpose, effect) in [
+    // The job restores the copy, takes a snapshot and copies it again. For a bucket, the copy and its gzip file are local, too.
+    let job_copies = if settings.s3.is_some() { 5 } else { 3 };
+    for (room, copies, path, purpose, effect) in [
         (
             topology.voters.pod.resources.limits.ephemeral_storage.as_ref().filter(|_| uploads),
+            1,
             "/resources/limits/ephemeral-storage",
             "the copy for an upload",
             "the leader would be evicted",
         ),
         (
             settings.resources.limits.ephemeral_storage.as_ref().filter(|_| job.is_some()),
+            job_copies,
             "/backup/scheduled/resources/limits/ephemeral-storage",
             "the check of a backup",
             "the job would be evicted",
         ),
-        (volume, "/backup/scheduled/volume/size", "a backup", "the job would fail"),
+        (volume, 1, "/backup/scheduled/volume/size", "a backup", "the job would fail"),
     ] {
+        let needed = database.millis().saturating_mul(copies);
         // Sizes without a unit have a finding of their own.
-        let is_too_small = |room: &&Quantity| (MIN_SIZE_MILLIS..database.millis()).contains(&room.millis());
-        if let Some(room) = room.filter(is_too_small) {
-            let message = format!("{purpose} has {room}, but the database can grow to {database}: {effect}");
+        if let Some(room) = room.filter(|room| (MIN_SIZE_MILLIS..needed).contains(&room.millis())) {
+            let (times, enough) = match copies {
+                1 => (String::new(), database.to_string()),
+                _ => (format!(", and it needs {copies} copies"), format!("{}Gi", needed.div_ceil(1000 << 30))),
+            };
+            let message = format!("{purpose} has {room}, but the database can grow to {database}{times}: {effect}");
             let finding = Diagnostic::warning(Code::InvalidQuantity, path, message);
-            findings.push(finding.with_hint(format!("use {database} or more")));
+            findings.push(finding.with_hint(format!("use {enough} or more")));
         }
     }
 }

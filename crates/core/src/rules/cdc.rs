@@ -6,7 +6,7 @@ use super::{go_regex, policy};
 use crate::diagnostic::{Code, Diagnostic};
 use crate::rqlited::Version;
 use crate::settings::{Cdc, CdcTls, Duration, RetryPolicy};
-use crate::topology::Topology;
+use crate::topology::{MEMBER_USER, Topology};
 
 pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.cdc;
@@ -98,6 +98,18 @@ pub(super) fn versions(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             let finding = Diagnostic::error(Code::UnknownFlag, format!("/cdc/{name}"), message);
             findings.push(finding.with_hint("remove it, or use a newer image.tag"));
         }
+    }
+}
+
+/// Older versions exit with `-cdc-as`, so the chart sets it only if the tag tells the version.
+pub(super) fn user(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let is_set = topology.voters.arguments.iter().any(|argument| argument.flag() == "cdc-as");
+    if topology.cdc.is_some() && topology.access.authenticates && topology.rqlite_version.is_none() && !is_set {
+        let message =
+            "if this is rqlite 10.3.7 or later, followers never empty their queue of changes, and their disks fill";
+        let finding = Diagnostic::warning(Code::UnboundedQueue, "/image/tag", message);
+        findings
+            .push(finding.with_hint(format!("use a version as the tag, or add -cdc-as={MEMBER_USER} to extraArgs")));
     }
 }
 

@@ -31,6 +31,38 @@ pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
+/// The variables that the entrypoint of rqlite's image reads, and what to use instead. `start.sh` replaces that entrypoint.
+const ENTRYPOINT_VARIABLES: &[(&str, &str)] = &[
+    ("SQLITE_EXTENSIONS", "use rqlite.extensions, such as [{builtin: sqlite-vec}]"),
+    ("CUSTOM_SQLITE_EXTENSIONS_PATH", "use rqlite.extensions, such as [{path: /extensions/mine.so}]"),
+    ("ENABLE_FK", "set rqlite.foreignKeys to true"),
+    ("HTTP_ADV_ADDR", "use services.perPod.advertise"),
+    ("HTTP_ADDR", "remove it; services.client.port sets the port for clients"),
+    ("RAFT_ADDR", "remove it; the chart sets the addresses"),
+    ("RAFT_ADV_ADDR", "remove it; the chart sets the addresses"),
+    ("NODE_ID", "remove it; a node's ID is the name of its pod"),
+    ("DATA_DIR", "remove it; the database is on the volume of `storage`"),
+    ("START_DELAY", "remove it; pods wait for each other by themselves"),
+];
+
+pub(super) fn entrypoint_variables(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let (voters, variables) = (&topology.voters, topology.voters.pod.extra_env());
+    for (name, hint) in ENTRYPOINT_VARIABLES {
+        let Some(index) = variables.iter().position(|variable| variable.name.as_str() == *name) else { continue };
+        // Kubernetes replaces `$(NAME)` in these texts.
+        let arguments = voters.arguments.iter().map(|argument| argument.text.as_str());
+        let values = variables.iter().filter_map(|variable| variable.value.as_deref());
+        let paths = voters.pod.volume_mounts.iter().filter_map(|mount| mount.sub_path_expr.as_deref());
+        let reference = format!("$({name})");
+        if !arguments.chain(values).chain(paths).any(|text| text.contains(&reference)) {
+            let message =
+                format!("{name} has no effect: only the image's entrypoint reads it, which these pods don't run");
+            let finding = Diagnostic::warning(Code::UnusedValue, format!("/extraEnv/{index}/name"), message);
+            findings.push(finding.with_hint(*hint));
+        }
+    }
+}
+
 pub(super) fn environment_sources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (index, source) in topology.voters.pod.conduct.env_from.iter().enumerate() {
         if source.config_map_ref.is_some() == source.secret_ref.is_some() {

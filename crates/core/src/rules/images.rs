@@ -29,3 +29,21 @@ pub(super) fn registries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         }
     }
 }
+
+/// Finds a digest beside a tag that has another one.
+pub(super) fn digests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let (image, exporter) = (&topology.settings.image, &topology.settings.metrics.exporter.image);
+    let uploader = topology.settings.backups.scheduled.s3.as_ref().map(|store| &store.image);
+    for (group, tag, digest) in [
+        ("image", image.tag.as_ref(), image.digest.as_ref()),
+        ("metrics/exporter/image", Some(&exporter.tag), exporter.digest.as_ref()),
+        ("backup/scheduled/s3/image", uploader.map(|it| &it.tag), uploader.and_then(|it| it.digest.as_ref())),
+    ] {
+        let in_tag = tag.and_then(|tag| tag.as_str().split_once('@'));
+        if in_tag.zip(digest).is_some_and(|((_, in_tag), digest)| in_tag != digest.as_str()) {
+            let finding =
+                Diagnostic::error(Code::Contradiction, format!("/{group}/digest"), "the tag has another digest");
+            findings.push(finding.with_hint("keep one of them"));
+        }
+    }
+}

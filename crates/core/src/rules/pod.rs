@@ -2,7 +2,7 @@
 
 use crate::diagnostic::{Code, Diagnostic};
 use crate::settings::{Object, Quantity, Strategy};
-use crate::topology::Topology;
+use crate::topology::{PAUSE_SECONDS, Topology};
 
 /// How long rqlited may need to store its snapshot when it stops.
 const MIN_STOP_SECONDS: i64 = 30;
@@ -24,6 +24,20 @@ pub(super) fn termination(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let finding = Diagnostic::warning(Code::TerminationTooShort, "/lifecycle/preStop", message);
         findings.push(finding.with_hint("increase terminationGracePeriodSeconds"));
     }
+}
+
+/// Finds `preStop` handlers that replace the chart's pause by a shorter one, or by none.
+pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let Some(handler) = &topology.voters.pod.conduct.lifecycle.pre_stop else { return };
+    let hint = match sleep_seconds(handler) {
+        Some(0..PAUSE_SECONDS) => format!("sleep for {PAUSE_SECONDS} s or more, or remove the handler"),
+        None if handler.len() == 1 && ["httpGet", "tcpSocket"].iter().any(|kind| handler.contains_key(*kind)) => {
+            "use a command, which runs after the chart's pause: {exec: {command: [wget, -qO-, URL]}}".to_owned()
+        }
+        _ => return,
+    };
+    let message = "rqlited closes its port while Services still send to it, so requests fail at each restart";
+    findings.push(Diagnostic::warning(Code::TerminationTooShort, "/lifecycle/preStop", message).with_hint(hint));
 }
 
 pub(super) fn lifecycle(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -65,6 +79,25 @@ pub(super) fn resources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings;
     amounts("/backup/scheduled/resources", settings.backups.scheduled.resources.amounts(), findings);
     amounts("/metrics/exporter/resources", settings.metrics.exporter.resources.amounts(), findings);
+}
+
+/// The memory that rqlited and the scripts need with an empty database, in MiB. docs/limits.md has the method.
+const MIN_MEMORY: u128 = 64;
+
+/// Finds memory limits in which rqlited is killed at its start.
+pub(super) fn memory(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let sets = topology.sets().map(|set| (set.setting("/resources/limits/memory"), set.pod.resources.amounts()));
+    let job = topology.backup.scheduled.iter();
+    let job = job.map(|job| ("/backup/scheduled/resources/limits/memory".to_owned(), job.resources.amounts()));
+    for (path, [_, (_, request, limit), _]) in sets.chain(job) {
+        // Limits without a unit or below their request have findings of their own.
+        let too_small =
+            super::bytes::MIN_SIZE_MILLIS.max(request.map_or(0, Quantity::millis))..(MIN_MEMORY << 20) * 1000;
+        if let Some(limit) = limit.filter(|limit| too_small.contains(&limit.millis())) {
+            let message = format!("rqlited needs {MIN_MEMORY}Mi even without data, so it may be killed with {limit}");
+            findings.push(Diagnostic::warning(Code::InvalidQuantity, path, message).with_hint("use 256Mi or more"));
+        }
+    }
 }
 
 /// An implausible number of CPUs, in thousandths: 10 000. It is the result of a unit for bytes, as in `512Mi`.

@@ -42,9 +42,7 @@ fn plain_ingress(topology: &Topology) -> Option<&Ingress> {
 }
 
 pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let auth = &topology.access.auth;
-    let has_passwords = auth.existing_secret.is_some() || !auth.users.is_empty();
-    if has_passwords && plain_ingress(topology).is_some_and(|ingress| ingress.tls.is_empty()) {
+    if topology.access.has_passwords() && plain_ingress(topology).is_some_and(|ingress| ingress.tls.is_empty()) {
         let message = "clients send their passwords to the Ingress without encryption";
         let finding = Diagnostic::warning(Code::PlainPasswords, HOSTS, message);
         findings.push(finding.with_hint("add a certificate to ingress.tls"));

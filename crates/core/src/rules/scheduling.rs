@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::{TaintEffect, TolerationOperator, WhenUnsatisfiable};
+use crate::settings::{Formation, TaintEffect, TolerationOperator, WhenUnsatisfiable};
 use crate::topology::{PodSet, Topology};
 
 pub(super) fn anti_affinity(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -75,5 +75,20 @@ fn spread_constraints(set: &PodSet, findings: &mut Vec<Diagnostic>) {
             let message = format!("another constraint has the same whenUnsatisfiable for {}", constraint.topology_key);
             findings.push(Diagnostic::error(Code::NameClash, format!("{path}/topologyKey"), message));
         }
+    }
+}
+
+/// With ordered pods, one that can't be scheduled keeps all later ones from being created.
+pub(super) fn strict_spread(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let voters = &topology.voters;
+    if voters.formation != Formation::Ordered || topology.cluster.replicas < 2 {
+        return;
+    }
+    let mut constraints = voters.pod.scheduling.topology_spread.iter();
+    if let Some(index) = constraints.position(|it| it.when_unsatisfiable == WhenUnsatisfiable::DoNotSchedule) {
+        let path = format!("/topologySpreadConstraints/{index}/whenUnsatisfiable");
+        let message = "a pod stays Pending while its zone or node is down, and no pod after it is replaced meanwhile";
+        let finding = Diagnostic::warning(Code::HardAntiAffinity, path, message);
+        findings.push(finding.with_hint("set formation to parallel, or use ScheduleAnyway"));
     }
 }

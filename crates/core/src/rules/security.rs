@@ -1,5 +1,7 @@
 //! Rules about users, capabilities and security profiles.
 
+use serde_json::Value;
+
 use crate::diagnostic::{Code, Diagnostic};
 use crate::settings::{AppArmorType, Id, SeccompType};
 use crate::topology::{Topology, may_leave_folder};
@@ -29,6 +31,59 @@ pub(super) fn non_root_user(topology: &Topology, findings: &mut Vec<Diagnostic>)
         let message = "no pod starts, because the image names its user, and runAsNonRoot needs a number";
         let finding = Diagnostic::warning(Code::MissingKey, path, message);
         findings.push(finding.with_hint("use 10050; on OpenShift, set runAsGroup and fsGroup to null, too"));
+    }
+}
+
+/// Returns the security context of each extra container, with its JSON pointer. It is null if the container has none.
+fn extra_contexts(topology: &Topology) -> impl Iterator<Item = (String, &Value)> {
+    let pod = &topology.voters.pod;
+    let lists = [("extraInitContainers", &pod.init_containers), ("extraContainers", &pod.containers)];
+    lists.into_iter().flat_map(|(setting, containers)| {
+        containers.iter().enumerate().map(move |(index, container)| {
+            let context = container.fields.get("securityContext").unwrap_or(&Value::Null);
+            (format!("/{setting}/{index}/securityContext"), context)
+        })
+    })
+}
+
+/// The kubelet starts no container as root while `runAsNonRoot` is true. Containers inherit both fields from the pod.
+pub(super) fn root_containers(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let pod = &topology.voters.pod.security.pod;
+    for (path, context) in extra_contexts(topology) {
+        let user = context["runAsUser"].as_i64().or(pod.run_as_user.map(Id::get));
+        if user == Some(0) && context["runAsNonRoot"].as_bool().unwrap_or(pod.run_as_non_root) {
+            let message = "this container never starts, because user 0 is root, and runAsNonRoot is true";
+            let finding = Diagnostic::warning(Code::Contradiction, path, message);
+            findings.push(finding.with_hint("add runAsNonRoot: false to its securityContext, or use another user"));
+        }
+    }
+}
+
+/// A pod's own user namespace has 65,536 IDs, unless the kubelet is configured otherwise.
+pub(super) fn user_namespace(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    const MAX_ID: i64 = 65_535;
+    if topology.voters.pod.surroundings.host_users != Some(false) {
+        return;
+    }
+    let mut check = |group: &str, key: &str, id: Option<i64>| {
+        if let Some(id) = id.filter(|id| *id > MAX_ID) {
+            let message = format!("no pod starts, because there is no ID {id} with hostUsers: false");
+            let finding = Diagnostic::warning(Code::OutOfRange, format!("{group}/{key}"), message);
+            findings.push(finding.with_hint("use an ID up to 65535, or raise the kubelet's userNamespaces.idsPerPod"));
+        }
+    };
+    let (pod, container) = (&topology.voters.pod.security.pod, &topology.voters.pod.security.container);
+    for (key, id) in [("runAsUser", pod.run_as_user), ("runAsGroup", pod.run_as_group), ("fsGroup", pod.fs_group)] {
+        check("/podSecurityContext", key, id.map(Id::get));
+    }
+    for (index, id) in pod.supplemental_groups.iter().enumerate() {
+        check("/podSecurityContext/supplementalGroups", &index.to_string(), Some(id.get()));
+    }
+    for (key, id) in [("runAsUser", container.run_as_user), ("runAsGroup", container.run_as_group)] {
+        check("/securityContext", key, id.map(Id::get));
+        for (path, context) in extra_contexts(topology) {
+            check(&path, key, context[key].as_i64());
+        }
     }
 }
 

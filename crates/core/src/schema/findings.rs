@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::violations::{self, Problem, Violation, matches};
 use super::{Reference, document};
 use crate::diagnostic::{Code, Diagnostic, closest, dotted, pointer};
+use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 
 /// Checks values against the schema and returns the findings, in the order of the values.
 pub(super) fn all(values: &Value) -> Vec<Diagnostic> {
@@ -16,7 +17,25 @@ pub(super) fn all(values: &Value) -> Vec<Diagnostic> {
         Problem::UnknownKey(key) => unknown_key(violation, key),
         _ => invalid_value(violation),
     });
-    findings.map(|finding| with_split_registry(finding, values)).collect()
+    findings.map(|finding| with_external_issuer(with_split_registry(finding, values), values)).collect()
+}
+
+/// An external issuer of cert-manager has a group and a kind of its own, for which there are no settings.
+fn with_external_issuer(finding: Diagnostic, values: &Value) -> Diagnostic {
+    let issuer = ["/group", "/kind"].iter().find_map(|key| finding.path.strip_suffix(key));
+    let issuer = issuer.filter(|path| path.ends_with("/issuer")).and_then(|path| values.pointer(path));
+    let Some((issuer, group)) = issuer.and_then(|issuer| Some((issuer, issuer.get("group")?))) else { return finding };
+    if group == "cert-manager.io" {
+        return if finding.code == Code::UnknownKey {
+            finding.with_hint("remove it: this is the default")
+        } else {
+            finding
+        };
+    }
+    let kind = issuer.get("kind").map_or_else(String::new, |kind| format!(", kind: {kind}"));
+    finding.with_hint(format!(
+        "keep only the name here, and add patches: [{{kind: Certificate, merge: {{spec: {{issuerRef: {{group: {group}{kind}}}}}}}}}]"
+    ))
 }
 
 /// Mirrors often have a path, which belongs to the repository.
@@ -200,6 +219,9 @@ fn not_allowed(path: &str, value: &Value, allowed: &[Value]) -> Diagnostic {
     let words: Vec<&str> = allowed.iter().filter_map(Value::as_str).collect();
     let message = format!("{} is not one of {}", shortened(value), words.join(", "));
     let finding = Diagnostic::error(Code::InvalidValue, path, message);
+    if value == CDC_PERMISSION {
+        return finding.with_hint(format!("remove it: only {MEMBER_USER} needs it, and has it already"));
+    }
     match value.as_str().and_then(|word| closest(word, words.iter().copied())) {
         Some(similar) => finding.with_hint(format!("did you mean {similar:?}?")),
         None => finding,

@@ -57,9 +57,12 @@ pub(super) fn forms() -> &'static Value {
 /// assert_eq!(findings[0].hint.as_deref(), Some(r#"did you mean "args"?"#));
 /// ```
 pub fn lint(values: &Value) -> Vec<Diagnostic> {
-    // Most values have none of these parts, and following a pointer allocates.
-    let may_exist = |path: &str| path.split('/').nth(1).is_some_and(|key| values.get(key).is_some());
-    PARTS.iter().filter(|(path, _)| may_exist(path)).flat_map(|(path, form)| lint_part(values, path, form)).collect()
+    parts(values).flat_map(|(path, form)| lint_part(values, path, form)).collect()
+}
+
+/// Returns those of [`PARTS`] that the values may have. Most values have none, and following a pointer allocates.
+pub(super) fn parts(values: &Value) -> impl Iterator<Item = &'static (&'static str, &'static str)> {
+    PARTS.iter().filter(|(path, _)| path.split('/').nth(1).is_some_and(|key| values.get(key).is_some()))
 }
 
 /// Warns about the same fields in a finished Kubernetes object. Paths lead to fields of the object.

@@ -10,7 +10,7 @@ use super::{CommonName, DnsName, Duration, HostPattern, Ip, Password, Username};
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[derive(Default)]
 pub struct Auth {
-    /// A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password` and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and `rqchart-member` (join, join-read-only, remove); with backup.scheduled also `rqchart-backup` (backup) and the key `backup-password`. rqlited reads the Secret only at start: after a change, change `revision`.
+    /// A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password` and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup` (backup) and the key `backup-password`. rqlited reads the Secret only at start: after a change, change `revision`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-auth", "docs": "https://rqlite.io/docs/guides/security/" }))]
     pub existing_secret: Option<DnsName>,
     /// Users with their passwords, instead of existingSecret. They are rendered as a Secret, so keep your values secret too.
@@ -126,7 +126,7 @@ impl Tls {
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[derive(Default)]
 pub struct ClientTls {
-    /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names in the headless Service, such as `*.rqdb-headless.default.svc.cluster.local`. null uses the certificate of `issuer`. rqlited picks up a renewed certificate by itself; after a change of the CA, restart the pods (`revision`).
+    /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names, such as `*.rqdb-headless.default.svc.cluster.local`, and for the names that clients use, such as `rqdb-client` and `localhost`: see docs/certificates.md. null uses the certificate of `issuer`. rqlited picks up a renewed certificate by itself; after a change of the CA, restart the pods (`revision`).
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-http-cert" }))]
     pub secret_name: Option<DnsName>,
     /// Another Secret with the CA certificate as `ca.crt`.
@@ -172,7 +172,7 @@ pub struct NodeTls {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Issuer {
-    /// Its name.
+    /// Its name. It must sign with a CA that stays the same, so a self-signed or ACME issuer doesn't work: see docs/certificates.md.
     pub name: DnsName,
     /// Whether the issuer belongs to its namespace or to the whole cluster.
     #[serde(default)]

@@ -83,6 +83,22 @@ pub struct S3 {
     pub credentials_secret: Option<S3Credentials>,
 }
 
+impl Endpoint {
+    /// Returns the host in lower case, and the port if there is one.
+    pub(crate) fn host_and_port(&self) -> (String, Option<&str>) {
+        let address = self.as_str().rsplit("://").next().unwrap_or_default();
+        let authority = address.split('/').next().unwrap_or_default();
+        // In `[::1]` the last colon belongs to the address.
+        let parts = authority.rsplit_once(':').filter(|(_, port)| !port.contains(']'));
+        (parts.map_or(authority, |(host, _)| host).to_ascii_lowercase(), parts.map(|(_, port)| port))
+    }
+
+    /// Whether it is Google Cloud Storage, which also speaks S3.
+    pub(crate) fn is_google(&self) -> bool {
+        self.host_and_port().0.ends_with(".googleapis.com")
+    }
+}
+
 fn default_region() -> Region {
     Region::known("us-east-1")
 }

@@ -53,7 +53,7 @@ pub struct Lifecycle {
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "pods", "effect": "roll" }))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub post_start: Option<Object>,
-    /// Runs before rqlited is asked to stop. It uses up part of terminationGracePeriodSeconds, and rqlited has only the rest for its snapshot.
+    /// Runs before rqlited is asked to stop. rqlited first keeps serving for 3 s, until Services no longer send to it: a command runs after this pause, and other handlers replace it. It uses up part of terminationGracePeriodSeconds, and rqlited has only the rest for its snapshot.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "pods", "effect": "roll" }))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pre_stop: Option<Object>,

@@ -123,9 +123,9 @@ forms! {
     /// The path of an image in its registry.
     Repository(RepositoryForm) "an image repository": r"^[a-z0-9]+((\.|__?|-+)[a-z0-9]+)*(/[a-z0-9]+((\.|__?|-+)[a-z0-9]+)*)*$";
         max 255, example "rqlite/rqlite";
-    /// The tag of an image.
-    Tag(TagForm) "an image tag": r"^[A-Za-z0-9_][A-Za-z0-9_.-]*$";
-        max 128, example "10.2.7";
+    /// The tag of an image. Its digest can follow after `@`, as Renovate writes it.
+    Tag(TagForm) "an image tag": r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(@sha256:[a-f0-9]{64})?$";
+        max 200, example "10.2.7";
     /// The digest of an image.
     Digest(DigestForm) "an image digest": r"^sha256:[a-f0-9]{64}$";
         max 71, example "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";

@@ -4,6 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Digest, DnsName, Registry, Repository, Tag};
+use crate::release::Release;
+use crate::rqlited::Version;
 
 /// An image reference in parts, so that you can use a mirror by changing only the registry.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -15,7 +17,7 @@ pub struct Image {
     /// The image's path within the registry.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "image", "effect": "roll" }))]
     pub repository: Repository,
-    /// The version of rqlite. null means the chart's appVersion.
+    /// The version of rqlite, with or without a digest: `10.2.7@sha256:…`. null means the chart's appVersion.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "image", "effect": "roll" }))]
     pub tag: Option<Tag>,
     /// Pins the exact image by its digest. From the tag, rqchart then only reads the version.
@@ -46,6 +48,11 @@ impl Image {
     /// Returns the tag to pull.
     pub(crate) fn tag<'a>(&'a self, app_version: &'a str) -> &'a str {
         self.tag.as_ref().map_or(app_version, |tag| tag.as_str())
+    }
+
+    /// Returns the version of rqlite; `None` if the tag isn't a version.
+    pub(crate) fn version(&self, release: &Release) -> Option<Version> {
+        Version::from_tag(self.tag(&release.chart.app_version))
     }
 }
 

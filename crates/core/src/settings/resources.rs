@@ -107,5 +107,5 @@ resource_list! {
 }
 resource_list! {
     /// What a job may use at most. Without a CPU limit of its own, it has that of rqlite.
-    JobLimits, "backup", "none", ["advanced", "advanced"], { cpu: None, memory: "512Mi", disk: "10Gi" }
+    JobLimits, "backup", "none", ["advanced", "advanced"], { cpu: None, memory: "512Mi", disk: "50Gi" }
 }

@@ -17,8 +17,10 @@ pub(super) const USERS_PATH: &str = "/etc/rqlite-auth";
 pub const PROBE_USER: &str = "rqchart-probe";
 /// The user that the scheduled backup job logs in as.
 pub const BACKUP_USER: &str = "rqchart-backup";
-/// The user that pods log in as to join and leave the cluster.
+/// The user that pods log in as to join and leave the cluster, and to tell each other which changes were delivered.
 pub const MEMBER_USER: &str = "rqchart-member";
+/// The permission without which followers refuse to hear which changes were delivered. Only [`MEMBER_USER`] needs it.
+pub const CDC_PERMISSION: &str = "cdc-hwm-update";
 
 /// Who may use the HTTP API, and which connections are encrypted.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -100,6 +102,11 @@ impl Access {
         tls.chain([self.auth.existing_secret.as_ref()]).flatten().map(Text::as_str).collect()
     }
 
+    /// Whether clients may log in with a password. With `auth.anonymous` alone, only the pods do.
+    pub(crate) fn has_passwords(&self) -> bool {
+        self.auth.existing_secret.is_some() || !self.auth.users.is_empty()
+    }
+
     /// Whether the kubelet's HTTP probes can reach rqlited. They have no password and no client certificate.
     pub fn lets_kubelet_ask(&self) -> bool {
         !self.authenticates && !self.is_mutual
@@ -157,19 +164,22 @@ impl UsersSecret {
 
 fn users_json(auth: &Auth, probe_password: &str, member_password: &str, backup_password: Option<&str>) -> String {
     // Each entry has all three keys: if one is missing, rqlited uses the value of the entry before.
-    let entry = |username: &str, password: &str, permissions: &[Permission]| json!({ "username": username, "password": password, "perms": permissions });
+    let entry = |username: &str, password: &str, permissions: Value| json!({ "username": username, "password": password, "perms": permissions });
     let mut users = vec![
-        entry(PROBE_USER, probe_password, &[Permission::Ready, Permission::Status]),
-        entry(MEMBER_USER, member_password, &[Permission::Join, Permission::JoinReadOnly, Permission::Remove]),
+        entry(PROBE_USER, probe_password, json!([Permission::Ready, Permission::Status])),
+        // Versions before 10.3.7 ignore the last permission.
+        entry(
+            MEMBER_USER,
+            member_password,
+            json!([Permission::Join, Permission::JoinReadOnly, Permission::Remove, CDC_PERMISSION]),
+        ),
     ];
-    users.extend(backup_password.map(|password| entry(BACKUP_USER, password, &[Permission::Backup])));
-    users.extend(
-        auth.users
-            .iter()
-            .map(|User { username, password, permissions }| entry(username.as_str(), password.as_str(), permissions)),
-    );
+    users.extend(backup_password.map(|password| entry(BACKUP_USER, password, json!([Permission::Backup]))));
+    users.extend(auth.users.iter().map(|User { username, password, permissions }| {
+        entry(username.as_str(), password.as_str(), json!(permissions))
+    }));
     if !auth.anonymous.is_empty() {
-        users.push(entry("*", "", &auth.anonymous));
+        users.push(entry("*", "", json!(auth.anonymous)));
     }
     Value::from(users).to_string()
 }

@@ -7,6 +7,7 @@ use super::backup::Purpose;
 use super::certificates::tls_mount;
 use super::{Access, Backup, Cdc, extensions, otlp};
 use crate::diagnostic::pointer;
+use crate::rqlited::{Flag, Version};
 use crate::settings::{Duration, Membership, Otlp, Quantity, Rqlite, Tls, Values};
 
 /// An argument of rqlited.
@@ -89,13 +90,19 @@ const NOT_FOR_READERS: &[&str] =
 
 /// Returns the arguments for the reader pool.
 pub(super) fn resolve_for_readers(values: &Values, access: &Access) -> Vec<Argument> {
-    let mut arguments = resolve(values, access, None, None);
+    let mut arguments = resolve(values, access, None, None, None);
     arguments.retain(|argument| !NOT_FOR_READERS.contains(&argument.flag()));
     arguments
 }
 
 /// Returns the flags that follow from settings, and then those of `extraArgs`.
-pub(super) fn resolve(values: &Values, access: &Access, backup: Option<&Backup>, cdc: Option<&Cdc>) -> Vec<Argument> {
+pub(super) fn resolve(
+    values: &Values,
+    access: &Access,
+    backup: Option<&Backup>,
+    cdc: Option<&Cdc>,
+    version: Option<Version>,
+) -> Vec<Argument> {
     let mut line = CommandLine::default();
     membership_flags(&mut line, &values.membership);
     // start.sh replaces the placeholders, so the address is right for pods that `kubectl scale` adds, too.
@@ -110,6 +117,10 @@ pub(super) fn resolve(values: &Values, access: &Access, backup: Option<&Backup>,
     // start.sh passes this flag on to voters only, because a non-voter exits with it.
     let endpoint = if values.cdc.endpoint.is_some() { "/cdc/endpoint" } else { "/cdc/endpointSecret" };
     line.flag(endpoint, "cdc-config", cdc.map(|cdc| &cdc.path));
+    // Without this user, followers never empty their queue of changes.
+    let has_flag = Flag::find("cdc-as").zip(version).is_some_and(|(flag, version)| flag.is_known_to(version));
+    let is_set = values.extra_args.iter().any(|argument| flag_name(argument.as_str()) == "cdc-as");
+    line.flag(endpoint, "cdc-as", cdc.filter(|_| access.authenticates && has_flag && !is_set).map(|_| MEMBER_USER));
     otlp_flags(&mut line, &values.metrics.otlp);
     for (index, flag) in values.extra_args.iter().enumerate() {
         let setting = pointer("/extraArgs", &index.to_string());
@@ -220,7 +231,7 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::rqlited::{FLAGS, Version};
+    use crate::rqlited::FLAGS;
     use crate::schema::{Dialect, generate};
     use crate::topology;
 
@@ -308,6 +319,24 @@ mod tests {
             let annotation = rest.split_once('}').expect("the annotation ends with a brace").0;
             let old = since == Version { major: 8, minor: 0, patch: 0 };
             assert_eq!(annotation.contains(&format!("\"since\":\"{since}\"")), !old, "-{flag}: {annotation}");
+        }
+    }
+
+    #[test]
+    fn change_data_capture_has_a_user_where_rqlited_needs_one() {
+        let users = json!({ "existingSecret": "users" });
+        for (tag, auth, extra, expected) in [
+            ("10.3.7", &users, json!([]), &["-cdc-as=rqchart-member"] as &[_]),
+            ("10", &users, json!([]), &["-cdc-as=rqchart-member"]),
+            ("10.4.0", &users, json!(["-cdc-as=mine"]), &["-cdc-as=mine"]),
+            ("10.3.6", &users, json!([]), &[]),
+            ("latest", &users, json!([]), &[]),
+            ("10.3.7", &json!({}), json!([]), &[]),
+        ] {
+            let cdc = json!({ "endpoint": "https://example.com" });
+            let line = resolved(&json!({ "image": { "tag": tag }, "auth": auth, "cdc": cdc, "extraArgs": extra }));
+            let found: Vec<_> = line.iter().filter(|it| it.flag() == "cdc-as").map(|it| it.text.as_str()).collect();
+            assert_eq!(found, expected, "{tag}");
         }
     }
 

@@ -107,6 +107,7 @@ pub(super) fn image_reference(
     tag: &str,
     digest: Option<&Digest>,
 ) -> String {
-    let digest = digest.map_or_else(String::new, |digest| format!("@{digest}"));
+    // A rule reports a tag that has another digest.
+    let digest = digest.filter(|_| !tag.contains('@')).map_or_else(String::new, |digest| format!("@{digest}"));
     format!("{registry}/{repository}:{tag}{digest}")
 }

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::container::{SCRIPTS, image_reference};
 use super::paths::lies_in;
 use super::shared::SharedParts;
-use super::{Mount, Probes, Scheduling, SideCar, extensions, otlp};
+use super::{Mount, Probes, Scheduling, SideCar, extensions, hooks, otlp};
 use crate::settings::{
     Container, ContainerSecurity, DnsConfig, DnsPolicy, EnvFrom, EnvVar, HostAlias, Lifecycle, NamedObject,
     PodSecurity, PullPolicy, ReadinessGate, Resources, TerminationMessagePolicy, Values, VolumeMount,
@@ -143,6 +143,9 @@ pub struct Conduct {
     /// The handlers that run after the container's start and before its end.
     #[serde(skip_serializing_if = "Lifecycle::is_empty")]
     pub lifecycle: Lifecycle,
+    /// Whether one of the handlers comes from the values.
+    #[serde(skip)]
+    has_foreign_hooks: bool,
     /// Where Kubernetes reads the message of a stopped container; `None` means from its message file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub termination_message_policy: Option<TerminationMessagePolicy>,
@@ -152,7 +155,8 @@ impl Conduct {
     fn resolve(values: &Values) -> Self {
         Self {
             env_from: values.extra_env_from.clone(),
-            lifecycle: values.lifecycle.clone(),
+            lifecycle: hooks::resolve(values),
+            has_foreign_hooks: !values.lifecycle.is_empty(),
             termination_message_policy: Some(values.termination_message_policy)
                 .filter(|policy| *policy != TerminationMessagePolicy::default()),
         }
@@ -210,7 +214,7 @@ impl Pod {
     pub(super) fn has_foreign_parts(&self) -> bool {
         let probes = [&self.probes.startup, &self.probes.liveness, &self.probes.readiness];
         self.scheduling.affinity.is_some()
-            || !self.conduct.lifecycle.is_empty()
+            || self.conduct.has_foreign_hooks
             || !(self.volumes.is_empty() && self.containers.is_empty() && self.init_containers.is_empty())
             || self.extra_env().iter().any(|variable| variable.value_from.is_some())
             || probes.into_iter().flatten().any(|probe| probe.is_foreign)

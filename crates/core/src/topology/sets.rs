@@ -75,7 +75,13 @@ impl PodSet {
         Self {
             replicas: Some(parts.cluster.replicas),
             budget: Budget::for_voters(values, parts.cluster),
-            arguments: arguments::resolve(values, parts.access, parts.backup, parts.cdc),
+            arguments: arguments::resolve(
+                values,
+                parts.access,
+                parts.backup,
+                parts.cdc,
+                values.image.version(parts.release),
+            ),
             ..Self::resolve(values, parts, Component::Database, members)
         }
     }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::Mount;
 use super::backup::key_variables;
 use super::container::{SCRIPTS, image_reference};
-use crate::settings::{EnvFrom, EnvName, EnvVar, PullPolicy, S3Folder, Values, VolumeMount};
+use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, S3Folder, Values, VolumeMount};
 
 /// The container that uploads each scheduled backup. The rest of it is as in the container that makes the backup.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -49,7 +49,7 @@ fn client_settings(store: &S3Folder) -> impl Iterator<Item = EnvVar> {
     let folder = folder.as_ref().map_or_else(String::new, |folder| format!("/{folder}"));
     let settings = [
         ("FOLDER", Some(format!(":s3:{bucket}{folder}"))),
-        ("RCLONE_S3_PROVIDER", Some(if endpoint.is_some() { "Other" } else { "AWS" }.to_owned())),
+        ("RCLONE_S3_PROVIDER", Some(provider(endpoint.as_ref()).to_owned())),
         ("RCLONE_S3_REGION", Some(region.to_string())),
         ("RCLONE_S3_ENDPOINT", endpoint.as_ref().map(ToString::to_string)),
         ("RCLONE_S3_FORCE_PATH_STYLE", Some(force_path_style.to_string())),
@@ -62,6 +62,15 @@ fn client_settings(store: &S3Folder) -> impl Iterator<Item = EnvVar> {
     settings.into_iter().filter_map(variable).chain(keys)
 }
 
+/// Returns rclone's name for a store. Google changes a header that rclone signs for other stores (rclone#6670).
+fn provider(endpoint: Option<&Endpoint>) -> &'static str {
+    match endpoint {
+        None => "AWS",
+        Some(endpoint) if endpoint.is_google() => "GCS",
+        Some(_) => "Other",
+    }
+}
+
 /// Returns the variables of `extraEnv` that S3 clients read: credentials, proxies and certificates.
 pub(super) fn connection_variables(values: &Values) -> impl Iterator<Item = &EnvVar> {
     let is_read = |variable: &&EnvVar| {
@@ -69,4 +78,17 @@ pub(super) fn connection_variables(values: &Values) -> impl Iterator<Item = &Env
         name.starts_with("AWS_") || name.starts_with("SSL_CERT_") || name.ends_with("_PROXY")
     };
     values.extra_env.iter().filter(is_read)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_google_has_a_provider_of_its_own() {
+        let provider = |endpoint: &str| provider(Endpoint::new(endpoint).as_ref());
+        assert_eq!(["storage.googleapis.com", "https://Storage.googleapis.com:443/"].map(provider), ["GCS"; 2]);
+        assert_eq!(["https://example.com/storage.googleapis.com", "http://[::1]"].map(provider), ["Other"; 2]);
+        assert_eq!(super::provider(None), "AWS");
+    }
 }

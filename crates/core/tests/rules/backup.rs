@@ -50,6 +50,12 @@ fn nightly(settings: &Value) -> Value {
 
 #[expect(clippy::too_many_lines, reason = "a table")]
 pub(super) fn cases() -> Vec<Case> {
+    const JOB_DISK: &str = "warning invalid-quantity /backup/scheduled/resources/limits/ephemeral-storage";
+    let at = |endpoint: &str| json!({ "bucket": "b", "path": "p", "endpoint": endpoint, "credentialsSecret": { "name": "s" } });
+    let job_disk = |limit: &str, s3: &Value| {
+        let resources = json!({ "limits": { "ephemeral-storage": limit } });
+        json!({ "backup": { "scheduled": { "schedule": "@daily", "s3": s3, "resources": resources } } })
+    };
     vec![
         // Uploads and restoring
         (json!({ "backup": { "automatic": { "s3": bucket() } } }), vec![]),
@@ -358,5 +364,25 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         (json!({ "backup": { "scheduled": { "schedule": "0 0 31 2 MON" } } }), vec![]),
         (json!({ "backup": { "scheduled": { "schedule": "0 0 29,31 2 *" } } }), vec![]),
+        // Stores without a name for each bucket
+        (
+            json!({ "restore": { "s3": at("http://minio.storage:9000") } }),
+            vec!["warning missing-key /restore/s3/forcePathStyle"],
+        ),
+        (json!({ "restore": { "s3": at("minio.storage") } }), vec!["warning missing-key /restore/s3/forcePathStyle"]),
+        (
+            json!({ "restore": { "s3": at("nas.example.com:9000") } }),
+            vec!["warning missing-key /restore/s3/forcePathStyle"],
+        ),
+        (json!({ "restore": { "s3": at("https://s3.example.com:443") } }), vec![]),
+        (
+            json!({ "restore": { "s3": at("https://storage.googleapis.com") } }),
+            vec!["warning invalid-value /restore/s3/endpoint"],
+        ),
+        // The job's local disk: three times the database, and five times with a bucket
+        (job_disk("29Gi", &json!(null)), vec![JOB_DISK]),
+        (job_disk("30Gi", &json!(null)), vec![]),
+        (job_disk("49Gi", &json!({ "bucket": "b" })), vec![JOB_DISK]),
+        (job_disk("50Gi", &json!({ "bucket": "b" })), vec![]),
     ]
 }

@@ -56,9 +56,13 @@ fn findings_for(kube_version: KubeVersion, values: &Value) -> Vec<Diagnostic> {
     release.kube_version = kube_version;
     let mut values = values.clone();
     // Without users, many cases would also get warnings about open access.
+    let has_own_users = values.get("auth").is_some();
     values.as_object_mut().unwrap().entry("auth").or_insert_with(|| json!({ "existingSecret": "users" }));
     let values = schema::parse(&values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
-    rules::check(&Topology::new(values, &release))
+    let mut findings = rules::check(&Topology::new(values, &release));
+    // With these users, each case with an external Service would get this warning.
+    findings.retain(|it| has_own_users || it.code != Code::PlainPasswords || !it.path.contains("service"));
+    findings
 }
 
 /// An S3 object.
@@ -160,7 +164,7 @@ fn an_unsupported_field_is_an_error_and_one_behind_a_feature_gate_a_warning() {
         }
     }
     let codes = |minor| {
-        let found = findings_for(KubeVersion { major: 1, minor }, &json!({ "lifecycle": { "preStop": sleep(0) } }));
+        let found = findings_for(KubeVersion { major: 1, minor }, &json!({ "lifecycle": { "postStart": sleep(0) } }));
         found.iter().map(Diagnostic::is_error).collect::<Vec<_>>()
     };
     assert_eq!([codes(31), codes(32), codes(33)], [vec![true], vec![false], vec![]]);
@@ -199,7 +203,9 @@ fn inner<'a>(schema: &'a Value, key: &str, root: &'a Value) -> Option<&'a Value>
     let named = schema.pointer("/properties").and_then(|properties| properties.get(key));
     let pattern = || schema.get("patternProperties")?.as_object()?.values().next();
     let entry = || schema.get("items").filter(|_| key.parse::<usize>().is_ok());
-    let inner = named.or_else(pattern).or_else(entry)?;
+    // Containers are passed on with all their fields.
+    let passed_on = || (schema["additionalProperties"] == true).then_some(schema);
+    let inner = named.or_else(pattern).or_else(entry).or_else(passed_on)?;
     let reference = inner.get("$ref").or_else(|| inner.pointer("/anyOf/0/$ref")).and_then(Value::as_str);
     reference.map_or(Some(inner), |at| root.pointer(at.trim_start_matches('#')))
 }

@@ -288,5 +288,47 @@ pub(super) fn cases() -> Vec<Case> {
                 "error unused-value /patches/0/json/3/from",
             ],
         ),
+        // The pause before the stop
+        (
+            json!({ "lifecycle": { "preStop": { "sleep": { "seconds": 2 } } } }),
+            vec!["warning termination-too-short /lifecycle/preStop"],
+        ),
+        (
+            json!({ "lifecycle": { "preStop": { "httpGet": { "port": 80 } } } }),
+            vec!["warning termination-too-short /lifecycle/preStop"],
+        ),
+        (json!({ "lifecycle": { "preStop": { "sleep": { "seconds": 3 } } } }), vec![]),
+        // Too little memory
+        (
+            json!({
+                "resources": { "requests": { "memory": "8Mi" }, "limits": { "memory": "8Mi" } },
+                "readers": { "replicas": 1, "resources": { "requests": { "memory": "8Mi" }, "limits": { "memory": "63Mi" } } },
+                "backup": { "scheduled": { "schedule": "@daily", "resources": { "requests": { "memory": "8Mi" }, "limits": { "memory": "8Mi" } } } },
+            }),
+            vec![
+                "warning invalid-quantity /resources/limits/memory",
+                "warning invalid-quantity /readers/resources/limits/memory",
+                "warning invalid-quantity /backup/scheduled/resources/limits/memory",
+            ],
+        ),
+        (json!({ "resources": { "requests": { "memory": "64Mi" }, "limits": { "memory": "64Mi" } } }), vec![]),
+        // Variables of the image's entrypoint
+        (
+            json!({ "extraEnv": [{ "name": "TZ", "value": "UTC" }, { "name": "ENABLE_FK", "value": "1" }, { "name": "NODE_ID", "value": "a" }] }),
+            vec!["warning unused-value /extraEnv/1/name", "warning unused-value /extraEnv/2/name"],
+        ),
+        (
+            json!({ "extraEnv": [{ "name": "DATA_DIR", "value": "/tmp" }, { "name": "TMPDIR", "value": "$(DATA_DIR)" }] }),
+            vec![],
+        ),
+        // A strict spread
+        (
+            json!({ "topologySpreadConstraints": [{ "topologyKey": "zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule" }] }),
+            vec!["warning hard-anti-affinity /topologySpreadConstraints/0/whenUnsatisfiable"],
+        ),
+        (
+            json!({ "formation": "parallel", "topologySpreadConstraints": [{ "topologyKey": "zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule" }] }),
+            vec![],
+        ),
     ]
 }

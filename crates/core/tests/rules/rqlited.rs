@@ -6,6 +6,9 @@ use super::Case;
 
 #[expect(clippy::too_many_lines, reason = "a table")]
 pub(super) fn cases() -> Vec<Case> {
+    let digest = |digit: char| format!("sha256:{}", digit.to_string().repeat(64));
+    let cdc = json!({ "endpoint": "https://example.com", "transmitMaxRetries": 1 });
+    let recovery = json!({ "recovery": { "survivor": 1, "attempt": "a" } });
     vec![
         // Versions
         (json!({ "image": { "tag": "10.7.3" } }), vec!["warning untried-version /image/tag"]),
@@ -149,6 +152,26 @@ pub(super) fn cases() -> Vec<Case> {
         (
             json!({ "rqlite": { "extensions": [{ "image": { "reference": "x:1", "path": "/a.so" } }] } }),
             vec!["warning kubernetes-too-old /rqlite/extensions/0/image"],
+        ),
+        // Tags with a digest
+        (json!({ "image": { "tag": format!("9.4.5@{}", digest('a')) } }), vec!["warning untried-version /image/tag"]),
+        (json!({ "image": { "tag": format!("10.2.7@{}", digest('a')), "digest": digest('a') } }), vec![]),
+        (
+            json!({ "image": { "tag": format!("10.2.7@{}", digest('a')), "digest": digest('b') } }),
+            vec!["error contradiction /image/digest"],
+        ),
+        // The user for change data capture
+        (json!({ "image": { "tag": "10.3.7" }, "cdc": cdc }), vec![]),
+        (json!({ "image": { "tag": "latest" }, "cdc": cdc }), vec!["warning unbounded-queue /image/tag"]),
+        (json!({ "image": { "tag": "latest" }, "cdc": cdc, "extraArgs": ["-cdc-as=rqchart-member"] }), vec![]),
+        // Known bugs
+        (
+            json!({ "membership": recovery, "rqlite": { "foreignKeys": true } }),
+            vec!["warning recovery-asked /membership/recovery", "warning recovery-asked /membership/recovery"],
+        ),
+        (
+            json!({ "membership": recovery, "rqlite": { "foreignKeys": true }, "image": { "tag": "10.3.3" } }),
+            vec!["warning recovery-asked /membership/recovery"],
         ),
     ]
 }

@@ -41,7 +41,7 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         (
             json!({ "services": { "client": { "type": "LoadBalancer" } }, "auth": { "existingSecret": "users" } }),
-            vec![],
+            vec!["warning plain-passwords /services/client/type"],
         ),
         (
             json!({ "auth": users(&json!({})), "backup": { "scheduled": { "schedule": "@daily" } } }),
@@ -149,6 +149,49 @@ pub(super) fn cases() -> Vec<Case> {
         (
             json!({ "serviceAccount": { "create": false, "annotations": { "a": "b" } } }),
             vec!["warning unused-value /serviceAccount/annotations"],
+        ),
+        // Extra containers as root
+        (
+            json!({ "extraInitContainers": [
+                { "name": "a", "securityContext": { "runAsUser": 0, "runAsNonRoot": false } }, { "name": "b", "securityContext": { "runAsUser": 0 } },
+            ] }),
+            vec!["warning contradiction /extraInitContainers/1/securityContext"],
+        ),
+        (
+            json!({ "podSecurityContext": { "runAsUser": 0 }, "securityContext": { "runAsUser": 5 }, "extraContainers": [{ "name": "a" }] }),
+            vec!["warning contradiction /extraContainers/0/securityContext"],
+        ),
+        // IDs in a user namespace
+        (
+            json!({
+                "hostUsers": false, "podSecurityContext": { "runAsUser": 65535, "fsGroup": 65536, "supplementalGroups": [1, 70000] },
+                "securityContext": { "runAsGroup": 70000 }, "extraContainers": [{ "name": "a", "securityContext": { "runAsUser": 70000 } }],
+            }),
+            vec![
+                "warning out-of-range /podSecurityContext/fsGroup",
+                "warning out-of-range /podSecurityContext/supplementalGroups/1",
+                "warning out-of-range /extraContainers/0/securityContext/runAsUser",
+                "warning out-of-range /securityContext/runAsGroup",
+            ],
+        ),
+        (json!({ "podSecurityContext": { "runAsUser": 70000 } }), vec![]),
+        // Passwords that leave the cluster
+        (
+            json!({ "auth": { "existingSecret": "users" }, "services": { "client": { "externalIPs": ["192.0.2.1"] }, "perPod": { "enabled": true, "type": "NodePort" } } }),
+            vec![
+                "warning plain-passwords /services/client/externalIPs",
+                "warning plain-passwords /services/perPod/type",
+            ],
+        ),
+        (
+            json!({ "auth": { "existingSecret": "users" }, "services": { "client": { "type": "LoadBalancer" } }, "tls": { "client": { "secretName": "a" } } }),
+            vec![],
+        ),
+        (
+            json!({ "auth": { "existingSecret": "users" }, "services": { "client": {
+                "type": "LoadBalancer", "annotations": { "service.beta.kubernetes.io/aws-load-balancer-ssl-cert": "arn" },
+            } } }),
+            vec![],
         ),
     ]
 }

@@ -6,6 +6,7 @@
 mod cluster;
 mod finished;
 mod index;
+mod issuers;
 mod pods;
 mod references;
 mod renamed;
@@ -34,6 +35,7 @@ pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
         checker.check_namespace(manifest, &topology.namespace);
         checker.check_manifest(manifest);
     }
+    checker.findings.extend(issuers::check(manifests));
     checker.findings
 }
 

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use rqchart::check::{Finished, check_files};
-use rqchart::{Target, objects};
+use rqchart::uploads::Destinations;
+use rqchart::{Input, Target, objects};
 use rqchart_core::settings::ServiceName;
 
 use super::LintArgs;
@@ -36,25 +37,32 @@ pub(super) fn check(
             Content::Values(files) => {
                 let name = release.map_or_else(|| release_name(name), |name| Some(name.to_owned()));
                 let release = ReleaseArgs { name, place: args.place.clone() };
-                let rendering = render::run_prepared(Operation::Lint, &release, &renderer, &sources, files)?;
-                Ok((rendering.diagnostics, None))
+                let mut uploads = Vec::new();
+                let lint = |input: &Input<'_>| Operation::Lint.run_with_uploads(input, &mut uploads);
+                let rendering = render::run_prepared(&release, &renderer, &sources, files, lint)?;
+                Ok((rendering.diagnostics, uploads, None))
             }
             Content::Manifests(files, _) => {
                 let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
                 let mut finished = check_files(&texts, &api_versions);
                 let mut findings = std::mem::take(&mut finished.findings);
+                let mut uploads = std::mem::take(&mut finished.uploads);
                 if finished.clusters > 0 {
-                    findings.extend(ClusterObjects::render(files, &renderer, &args.place)?.findings);
+                    let clusters = ClusterObjects::render(files, &renderer, &args.place)?;
+                    uploads.extend(clusters.uploads());
+                    findings.extend(clusters.findings);
                 }
-                Ok((findings, Some(finished)))
+                Ok((findings, uploads, Some(finished)))
             }
             Content::Chart(..) => unreachable!("`read` refuses them"),
         }
     };
     let results = report::while_working("Checking the files", || parallel::map(&contents, check_file));
     let (mut checked, mut finished) = (Vec::new(), Vec::new());
+    let mut destinations = Destinations::default();
     for (name, result) in files.iter().map(|file| display_name(file)).zip(results) {
-        let (findings, manifests) = result?;
+        let (mut findings, uploads, manifests) = result?;
+        findings.extend(destinations.add(name, uploads));
         checked.push(Checked { file: Some(name.to_owned()), findings });
         finished.extend(manifests.map(|manifests| (name, manifests)));
     }

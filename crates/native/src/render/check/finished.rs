@@ -8,10 +8,11 @@ use rqchart_core::schema;
 use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::cluster::Cluster;
-use super::{Checker, Outside};
+use super::{Checker, Outside, issuers};
 use crate::cluster::is_cluster;
 use crate::findings::sort_by_location;
 use crate::objects::{self, Manifest, release_namespace, text};
+use crate::uploads::Upload;
 use crate::values::yaml_text::ManifestFile;
 
 /// The result of [`check_files`].
@@ -29,6 +30,9 @@ pub struct Finished {
     /// Whether a release of this chart is among the manifests, with the ConfigMap of its scripts. Only then names inside of texts
     /// can be compared with those of the objects.
     pub has_release: bool,
+    /// Where the releases among them upload their backups to.
+    #[doc(hidden)] // for the program
+    pub uploads: Vec<Upload>,
 }
 
 /// Checks finished manifests that are applied together. Each file has a name and a text.
@@ -71,6 +75,8 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
             manifest.namespace = manifest.namespace.take().or_else(|| common.clone());
         }
     }
+    result.uploads = Upload::from_manifests(&manifests);
+    result.findings = issuers::check(&manifests);
     for manifest in manifests {
         namespaces.entry(manifest.namespace.clone()).or_default().push(manifest);
     }
@@ -78,7 +84,7 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
         result.add(manifests, api_versions);
     }
     let files: HashMap<_, _> = files.iter().map(|(name, text)| (*name, ManifestFile::new(name, text))).collect();
-    for finding in &mut result.findings {
+    for finding in result.findings.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
         let (file, line) = &places[finding.path.parse::<usize>().expect("it was written above")];
         finding.location = files.get(file.as_str()).map(|file| file.line(*line));
         finding.path.clear(); // it is for settings

@@ -1,0 +1,183 @@
+//! Finds releases that upload their backups to the same place, where each overwrites or deletes those of the other.
+
+use std::collections::HashMap;
+
+use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::topology::{Topology, flag_name};
+use serde_json::Value;
+
+use crate::base64;
+use crate::findings::{hide_secrets, locate};
+use crate::objects::{Identity, Manifest, by_identity, list, needed_objects};
+use crate::values::Merged;
+
+/// A place in a bucket that only one cluster may write to.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(crate) struct Destination {
+    /// The store's address. Empty for Amazon's.
+    store: String,
+    /// The bucket and the object's name. For scheduled copies, `*` stands for their time.
+    path: String,
+}
+
+impl Destination {
+    fn new(endpoint: &str, path: String, namespace: &str) -> Self {
+        let address = endpoint.rsplit("://").next().unwrap_or_default().trim_end_matches('/').to_ascii_lowercase();
+        let address = address.trim_end_matches(":443").trim_end_matches(":80");
+        let (host, port) = address.split_once(':').unwrap_or((address, ""));
+        // A Service has several names.
+        let store = match host.split('.').collect::<Vec<_>>()[..] {
+            [""] | [.., "amazonaws", "com"] => String::new(),
+            [service] => format!("{service}.{namespace}:{port}"),
+            [service, namespace, "svc", ..] => format!("{service}.{namespace}:{port}"),
+            _ => format!("{host}:{port}"),
+        };
+        Self { store, path }
+    }
+
+    /// Reads rqlited's file for `-auto-backup`. Returns `None` if it writes to a folder, or gives each upload its own name.
+    fn from_config(config: &str, namespace: &str) -> Option<Self> {
+        let config: Value = serde_json::from_str(config).ok()?;
+        let field = |name: &str| config["sub"][name].as_str().filter(|text| !text.is_empty());
+        let (default_endpoint, name) = match config["type"].as_str()? {
+            "s3" => ("", field("path")?),
+            "gcs" => ("storage.googleapis.com", field("name")?),
+            _ => return None,
+        };
+        let path = format!("{}/{name}", field("bucket")?);
+        (config["timestamp"] != true).then(|| Self::new(field("endpoint").unwrap_or(default_endpoint), path, namespace))
+    }
+
+    /// Returns the place of scheduled copies. `variable` returns a variable of the container that uploads them.
+    fn from_variables<'v>(variable: impl Fn(&str) -> Option<&'v str>, name: &str, namespace: &str) -> Option<Self> {
+        let path = format!("{}/{name}.{namespace}-*", variable("FOLDER")?.strip_prefix(":s3:")?);
+        Some(Self::new(variable("RCLONE_S3_ENDPOINT").unwrap_or_default(), path, namespace))
+    }
+}
+
+/// The uploads of a StatefulSet's rqlited.
+pub(crate) struct AutomaticUpload<'a> {
+    pub(crate) set: Identity<'a>,
+    /// The ConfigMap or Secret with rqlited's file, and its destination. `None` if it isn't among the manifests.
+    pub(crate) config: Option<(&'a Manifest, Option<Destination>)>,
+}
+
+/// Finds the StatefulSets that upload backups, also those of other charts.
+pub(crate) fn automatic(manifests: &[Manifest]) -> Vec<AutomaticUpload<'_>> {
+    let objects = by_identity(manifests);
+    let mut uploads = Vec::new();
+    for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
+        let Some(pod) = set.pod_template() else { continue };
+        let arguments = list(pod, "/spec/containers").flat_map(|container| list(container, "/args"));
+        let flag = arguments.filter_map(Value::as_str).filter(|argument| flag_name(argument) == "auto-backup").last();
+        let Some(file) = flag.and_then(|flag| flag.rsplit('/').next()) else { continue };
+        let config = needed_objects(pod).into_iter().find_map(|(kind, name)| {
+            let object = *objects.get(&set.identity(None).neighbor(kind, name))?;
+            let namespace = set.namespace.as_deref().unwrap_or_default();
+            Some((object, Destination::from_config(&file_text(object, file)?, namespace)))
+        });
+        uploads.push(AutomaticUpload { set: set.identity(None), config });
+    }
+    uploads
+}
+
+/// Returns the text of a file in a ConfigMap or Secret.
+fn file_text(object: &Manifest, file: &str) -> Option<String> {
+    let text = |field: &str| object.object[field][file].as_str();
+    match (text("stringData"), text("data")) {
+        (None, Some(encoded)) if object.kind == "Secret" => {
+            String::from_utf8(base64::decode(encoded.trim_end_matches('='), base64::STANDARD)?).ok()
+        }
+        (plain, data) => plain.or(data).map(str::to_owned),
+    }
+}
+
+/// A destination of a release, with the finding to report if another release has it, too.
+#[derive(Debug, Clone)]
+pub struct Upload {
+    destination: Destination,
+    pub(crate) finding: Diagnostic,
+}
+
+impl Upload {
+    fn new(destination: Destination, path: &str) -> Self {
+        let (effect, hint) = if destination.path.ends_with('*') {
+            ("deletes the copies", "use another folder for each cluster")
+        } else {
+            ("overwrites the only backup", "use another path for each cluster")
+        };
+        let message = format!("uploading to {} {effect} of", destination.path);
+        Self { destination, finding: Diagnostic::warning(Code::NameClash, path, message).with_hint(hint) }
+    }
+
+    /// Returns the uploads of a release, located in its values.
+    pub fn from_values(topology: &Topology, values: &Merged<'_>) -> Vec<Self> {
+        let (backup, namespace) = (&topology.backup, &topology.namespace);
+        let automatic = backup.uploads.first().zip(backup.files.get("backup.json")).and_then(|((setting, _), file)| {
+            let key = if setting.ends_with("gcs") { "name" } else { "path" };
+            Some(Self::new(Destination::from_config(file, namespace)?, &format!("{setting}/{key}")))
+        });
+        let scheduled = backup.scheduled.as_ref().and_then(|job| {
+            let variables = &job.uploader.as_ref()?.env;
+            let variable = |name: &str| variables.iter().find(|it| it.name.as_str() == name)?.value.as_deref();
+            let destination = Destination::from_variables(variable, &topology.names.fullname, namespace)?;
+            Some(Self::new(destination, "/backup/scheduled/s3/bucket"))
+        });
+        let located = automatic.into_iter().chain(scheduled).map(|Self { destination, finding }| {
+            let mut finding = locate(finding, values);
+            hide_secrets(std::slice::from_mut(&mut finding), values);
+            Self { destination, finding }
+        });
+        located.collect()
+    }
+
+    /// Returns the uploads of finished manifests. Their findings have the path of their object.
+    pub fn from_manifests(manifests: &[Manifest]) -> Vec<Self> {
+        let configs = automatic(manifests).into_iter().filter_map(|upload| upload.config);
+        let scheduled = manifests.iter().filter(|manifest| manifest.kind == "CronJob").map(|job| {
+            let container = job.pod_template().map_or(&Value::Null, |pod| &pod["spec"]["containers"][0]);
+            let variable = |name: &str| list(container, "/env").find(|it| it["name"] == name)?["value"].as_str();
+            let namespace = job.namespace.as_deref().unwrap_or_default();
+            (job, variable("NAME").and_then(|name| Destination::from_variables(variable, name, namespace)))
+        });
+        configs.chain(scheduled).filter_map(|(object, place)| Some(Self::new(place?, &object.path))).collect()
+    }
+}
+
+/// The destinations of the releases so far, each with the file of the first release that has it.
+#[derive(Debug, Default)]
+pub struct Destinations(HashMap<Destination, String>);
+
+impl Destinations {
+    /// Adds the uploads in a file. Returns a finding for each one whose destination is in use.
+    pub fn add(&mut self, file: &str, uploads: Vec<Upload>) -> Vec<Diagnostic> {
+        let mut findings = Vec::new();
+        for Upload { destination, finding } in uploads {
+            match self.0.get(&destination) {
+                Some(first) => {
+                    let message = format!("{} another release, in {first}", finding.message);
+                    findings.push(Diagnostic { message, ..finding });
+                }
+                None => drop(self.0.insert(destination, file.to_owned())),
+            }
+        }
+        findings
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_names_of_a_store_are_the_same_destination() {
+        let store = |endpoint: &str, namespace: &str| Destination::new(endpoint, String::new(), namespace);
+        assert_eq!(store("", "a"), store("https://s3.eu-west-1.amazonaws.com/", "b"));
+        assert_eq!(store("S3.example.com", "a"), store("https://s3.example.com:443/", "b"));
+        for name in ["http://minio.storage:9000", "minio.storage.svc:9000", "minio.storage.svc.cluster.local:9000"] {
+            assert_eq!(store(name, "a"), store("http://minio:9000", "storage"), "{name}");
+        }
+        assert_ne!(store("minio:9000", "a"), store("minio:9000", "b"));
+        assert_ne!(store("s3.example.com:9000", "a"), store("s3.example.com:9001", "a"));
+    }
+}
