@@ -38,6 +38,7 @@ for flag; do
   -cdc-config=*) # non-voters exit if they get it
     [ "$ordinal" -ge "$MAX_VOTERS" ] || set -- "$@" "$(with_endpoint "$flag")"
     ;;
+  -cdc-as=*) [ "$ordinal" -ge "$MAX_VOTERS" ] || set -- "$@" "$flag" ;;
   *) set -- "$@" "$flag" ;;
   esac
 done
@@ -121,7 +122,7 @@ led() {
   while [ "$i" -lt "$MAX_VOTERS" ]; do
     if [ "$i" != "$ordinal" ]; then
       case $(ask "$base-$i.$domain" 'status?key=store.leader') in
-      '' | *'"node_id":""'*) ;;
+      '' | '{}' | *'"node_id":""'*) ;; # a node answers {} while it restores its database
       *) return 0 ;;
       esac
     fi

@@ -46,6 +46,7 @@ pub fn run(cluster: &Arc<Netns>, formation: Formation) -> Outcome {
     let has_failed = || cluster.logs().iter().any(|log| log.text.contains("snapshot index post restore"));
     stage.wait("failed after", LIMIT, has_failed)?;
     stage.wait_for("new leader after", LIMIT, || rqlite::make_leader(cluster, other))?;
+    sleep(Duration::from_millis(500)); // the old leader may still be sending the snapshot again, which must fail, too
     fs::remove_dir(broken)?;
 
     stage.write_for(Duration::from_secs(10));

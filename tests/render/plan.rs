@@ -173,6 +173,11 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
         "backup: {automatic: {s3: {bucket: b, path: p}}}\nfullnameOverride: other",
         "dangerous: data-left-behind backup-overwritten",
     ),
+    (
+        "auth: {existingSecret: users}\ncdc: {endpoint: 'https://example.com'}",
+        "auth: {existingSecret: users}\ncdc: {endpoint: 'https://example.com'}\nimage: {tag: 10.3.7}",
+        "needs steps: cdc-permission version-change rolling-restart",
+    ),
     ("replicas: 5", "replicas: 3", "safe: scale-in"),
     ("{}", "replicas: 1", "dangerous: scale-in-loses-quorum objects-removed"),
     ("replicas: 5", "replicas: 3\nrevision: a", "needs steps: scale-in-with-restart rolling-restart"),

@@ -32,7 +32,7 @@ struct Run {
 /// Runs lines of shell after those of `ask.sh`.
 fn run(lines: &str) -> Run {
     let folder = tempfile::tempdir().unwrap();
-    for applet in ["cat", "sh", "tail", "true"] {
+    for applet in ["cat", "echo", "sh", "tail", "true"] {
         symlink(Image::programs().join("busybox"), folder.path().join(applet)).unwrap();
     }
     let (_, ask) = scripts().into_iter().find(|(name, _)| name == "ask.sh").unwrap();

@@ -165,6 +165,7 @@ pub fn tests() -> Vec<Test> {
         there_is_no_recovery_while_there_is_a_leader,
         a_survivor_without_data_does_not_recover,
         variables_of_the_container_start_no_recovery,
+        a_pod_that_restores_its_database_does_not_prevent_a_recovery,
         without_a_recovery_no_file_is_removed,
         hostname_gives_the_name_if_the_hosts_file_lacks_it,
         missing_settings_are_an_error,
@@ -208,13 +209,14 @@ fn the_advertised_address_may_be_set() {
 fn only_voters_send_changes() {
     for (name, sends) in [("rqdb-0", true), ("rqdb-4", true), ("rqdb-5", false)] {
         let pod = Pod::new(name).with_data();
-        pod.run("start.sh", &["-a=1", "-cdc-config=/etc/rqlite-cdc/cdc.json", "-b=2"]);
+        pod.run("start.sh", &["-a=1", "-cdc-config=/etc/rqlite-cdc/cdc.json", "-cdc-as=me", "-b=2"]);
         let arguments = pod.started("rqlited").unwrap().arguments;
         assert_eq!(
             arguments.contains(&"-cdc-config=/etc/rqlite-cdc/cdc.json".to_owned()),
             sends,
             "{name}: {arguments:?}"
         );
+        assert_eq!(arguments.contains(&"-cdc-as=me".to_owned()), sends, "{name}");
         assert!(arguments.contains(&"-a=1".to_owned()) && arguments.contains(&"-b=2".to_owned()), "{name}");
     }
 }
@@ -400,6 +402,12 @@ fn variables_of_the_container_start_no_recovery() {
     let pod = Pod::new("rqdb-1").with_data().variable("SURVIVOR", "1").variable("RECOVERY", "may");
     start(&pod);
     assert!(!pod.has("data/raft/peers.json") && !pod.has("recovery"));
+}
+
+fn a_pod_that_restores_its_database_does_not_prevent_a_recovery() {
+    let pod = Pod::new("rqdb-1").with_data().recovery(1, "may").answers(&fqdn("rqdb-0"), LEADER, "{}");
+    start(&pod);
+    assert!(pod.has("data/raft/peers.json"));
 }
 
 fn without_a_recovery_no_file_is_removed() {

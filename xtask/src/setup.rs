@@ -3,9 +3,9 @@
 //! It only installs what is missing. A test whose program is still missing afterwards is skipped and says so.
 
 use std::env;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use crate::command::{command, exists, output, run};
+use crate::command::{command, exists, output, run, run_command, target_dir};
 
 /// Chromium without windows, which the page's tests use.
 const CHROMIUM: &str = "chromium-headless-shell";
@@ -33,10 +33,11 @@ const DEBIAN_WASM: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "lld-1
 /// # Errors
 /// When something could not be installed.
 pub(crate) fn install() -> Result<(), String> {
-    let failures: Vec<_> = [install_programs(), install_python_yaml(), install_s3_server(), install_wasm_target()]
-        .into_iter()
-        .filter_map(Result::err)
-        .collect();
+    let failures: Vec<_> =
+        [install_programs(), install_rclone(), install_python_yaml(), install_s3_server(), install_wasm_target()]
+            .into_iter()
+            .filter_map(Result::err)
+            .collect();
     if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
 }
 
@@ -45,6 +46,19 @@ fn install_programs() -> Result<(), String> {
     let has = |program| exists(program) || (program == CHROMIUM && env::var_os("CHROMIUM").is_some());
     let missing: Vec<_> = PROGRAMS.iter().filter(|(program, _)| !has(program)).map(|(_, package)| *package).collect();
     apt_install(&missing)
+}
+
+/// Returns the place of an rclone that is as new as the one in the chart's image. Debian's sends other requests to stores.
+pub(crate) fn rclone() -> PathBuf {
+    target_dir().join("tools/bin/rclone")
+}
+
+fn install_rclone() -> Result<(), String> {
+    if rclone().exists() || env::var_os("RCLONE").is_some() || !exists("micromamba") {
+        return Ok(());
+    }
+    let line = "micromamba create --yes --quiet --channel conda-forge rclone>=1.72";
+    run_command(line, command(line).arg("--prefix").arg(target_dir().join("tools")))
 }
 
 /// Tests compare with PyYAML, which reads YAML 1.1 as many tools do.

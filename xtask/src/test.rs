@@ -2,6 +2,7 @@
 //!
 //! A failed check does not stop the others. A test that cannot run here says why and counts as skipped.
 
+use std::env;
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::process::{Command, Stdio};
@@ -59,7 +60,11 @@ impl Tests {
         let reasons = target_dir().join("skipped.txt");
         let _ = fs::remove_file(&reasons);
         let line = "cargo test --workspace --no-fail-fast";
-        self.read_lines(line, command(line).env("RQCHART_SKIPPED", &reasons), |summary, line| {
+        let mut cargo = command(line);
+        if env::var_os("RCLONE").is_none() && setup::rclone().exists() {
+            cargo.env("RCLONE", setup::rclone());
+        }
+        self.read_lines(line, cargo.env("RQCHART_SKIPPED", &reasons), |summary, line| {
             if !summary.read_cargo(line) {
                 println!("{line}");
             }

@@ -163,8 +163,8 @@ fn finished_manifests_are_checked_without_their_values() {
     ! note: deploy/ was checked without its kustomization.yaml; to check the result, use kubectl kustomize deploy/ | rqchart lint -
     ! note: these objects must be in the cluster already: Secret/users
     $ rqchart lint scaled.yaml 2>&1 | head -4
-    scaled.yaml:864:1: error[patch-identity]: StatefulSet rqdb: has 5 replicas, but the scripts of its pods were rendered for 3
-     864 | apiVersion: apps/v1
+    scaled.yaml:865:1: error[patch-identity]: StatefulSet rqdb: has 5 replicas, but the scripts of its pods were rendered for 3
+     865 | apiVersion: apps/v1
          | ^^^^^^^^^^^^^^^^^^^
       hint: set replicas in the values and render again
     $ rqchart lint broken.yaml

@@ -73,6 +73,8 @@ pub enum Hazard {
     SharedBackup,
     /// The cluster uploads, and replaces another one whose place for uploads isn't among the manifests.
     UnknownBackup,
+    /// Change data capture begins to log in, as a user in a Secret that the chart doesn't render.
+    CdcPermission,
 }
 
 /// A field that changes.

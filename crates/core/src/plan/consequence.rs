@@ -139,6 +139,7 @@ kinds! {
     RowsDiverge "rows-diverge" Dangerous "SQLite gives other results for the same statements, so nodes end up with different rows."
     ExtensionAdded "extension-added" NeedsSteps "Clients must not use a new SQLite extension before all pods have it."
     BackupOverwritten "backup-overwritten" Dangerous "Two clusters upload to the same object, so each overwrites the other's only backup."
+    CdcPermission "cdc-permission" NeedsSteps "From rqlite 10.3.7 on, change data capture needs a permission in your Secret of users."
 }
 
 impl fmt::Display for ConsequenceKind {

@@ -5,6 +5,7 @@ use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Phase};
 use super::refused::replaces_disks;
 use super::sqlite;
+use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 
 pub(super) fn hazards(draft: &mut Draft<'_>) {
     for object in draft.objects {
@@ -23,6 +24,7 @@ fn report(draft: &mut Draft<'_>, object: &ObjectChange, hazard: Hazard) {
         Hazard::ExtensionAdded => return sqlite::new_extension(draft, object),
         Hazard::SharedBackup => return shared_backup(draft, object),
         Hazard::UnknownBackup => return unknown_backup(draft),
+        Hazard::CdcPermission => return cdc_permission(draft, object),
         Hazard::ParallelRestarts => {
             return overlapping_restarts(draft, object, "maxUnavailable is above 1", "remove maxUnavailable");
         }
@@ -70,6 +72,17 @@ fn shared_backup(draft: &mut Draft<'_>, object: &ObjectChange) {
 fn unknown_backup(draft: &mut Draft<'_>) {
     let text = "Make sure that backup.automatic has another path than the old cluster, or the new one overwrites its only backup";
     draft.step(Phase::Guard, text, Vec::new());
+}
+
+fn cdc_permission(draft: &mut Draft<'_>, object: &ObjectChange) {
+    let message = format!(
+        "unless {MEMBER_USER} has the permission {CDC_PERMISSION}, followers never empty their queue of changes, and their disks fill"
+    );
+    draft.add_for(ConsequenceKind::CdcPermission, object, message);
+    let text = format!(
+        "Make sure that {MEMBER_USER} has {CDC_PERMISSION} among its perms, in users.json of auth.existingSecret"
+    );
+    draft.step(Phase::Prepare, text, Vec::new());
 }
 
 fn other_user(draft: &mut Draft<'_>, object: &ObjectChange) {

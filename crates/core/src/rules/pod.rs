@@ -81,10 +81,11 @@ pub(super) fn resources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     amounts("/metrics/exporter/resources", settings.metrics.exporter.resources.amounts(), findings);
 }
 
-/// The memory that rqlited and the scripts need with an empty database, in MiB. docs/limits.md has the method.
-const MIN_MEMORY: u128 = 64;
+/// The memory that rqlited 10.2.7 and its shell need with an empty database, in MiB. In a control group with 8 MiB, rqlited never
+/// answered. With 16 to 32 MiB, the kernel had to drop and read their code thousands of times within seconds.
+const MIN_MEMORY: u128 = 48;
 
-/// Finds memory limits in which rqlited is killed at its start.
+/// Finds memory limits in which rqlited doesn't start, or stalls.
 pub(super) fn memory(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let sets = topology.sets().map(|set| (set.setting("/resources/limits/memory"), set.pod.resources.amounts()));
     let job = topology.backup.scheduled.iter();
@@ -94,7 +95,8 @@ pub(super) fn memory(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let too_small =
             super::bytes::MIN_SIZE_MILLIS.max(request.map_or(0, Quantity::millis))..(MIN_MEMORY << 20) * 1000;
         if let Some(limit) = limit.filter(|limit| too_small.contains(&limit.millis())) {
-            let message = format!("rqlited needs {MIN_MEMORY}Mi even without data, so it may be killed with {limit}");
+            let message =
+                format!("rqlited needs {MIN_MEMORY}Mi even without data, so it stalls or is killed with {limit}");
             findings.push(Diagnostic::warning(Code::InvalidQuantity, path, message).with_hint("use 256Mi or more"));
         }
     }

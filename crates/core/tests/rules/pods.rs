@@ -302,7 +302,7 @@ pub(super) fn cases() -> Vec<Case> {
         (
             json!({
                 "resources": { "requests": { "memory": "8Mi" }, "limits": { "memory": "8Mi" } },
-                "readers": { "replicas": 1, "resources": { "requests": { "memory": "8Mi" }, "limits": { "memory": "63Mi" } } },
+                "readers": { "replicas": 1, "resources": { "requests": { "memory": "8Mi" }, "limits": { "memory": "47Mi" } } },
                 "backup": { "scheduled": { "schedule": "@daily", "resources": { "requests": { "memory": "8Mi" }, "limits": { "memory": "8Mi" } } } },
             }),
             vec![
@@ -311,7 +311,7 @@ pub(super) fn cases() -> Vec<Case> {
                 "warning invalid-quantity /backup/scheduled/resources/limits/memory",
             ],
         ),
-        (json!({ "resources": { "requests": { "memory": "64Mi" }, "limits": { "memory": "64Mi" } } }), vec![]),
+        (json!({ "resources": { "requests": { "memory": "48Mi" }, "limits": { "memory": "48Mi" } } }), vec![]),
         // Variables of the image's entrypoint
         (
             json!({ "extraEnv": [{ "name": "TZ", "value": "UTC" }, { "name": "ENABLE_FK", "value": "1" }, { "name": "NODE_ID", "value": "a" }] }),

@@ -79,6 +79,8 @@ fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
     let (before, after) = (rqlite_container(old), rqlite_container(new));
     let mut reserved = list(after, "/args").filter(|arg| arg.as_str().is_some_and(belongs_to_script));
     let overrides_script = reserved.any(|arg| list(before, "/args").all(|known| known != arg));
+    // Only a Secret that the chart renders has a checksum.
+    let has_own_secret = new["spec"]["template"]["metadata"]["annotations"]["rqchart/auth-checksum"].is_null();
     let hazards = [
         (Hazard::PodNames, naming(old) != naming(new)),
         (Hazard::DataMount, database_mounts(before) != database_mounts(after)),
@@ -89,6 +91,7 @@ fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
         (Hazard::ForeignKeys, enforces_foreign_keys(before) != enforces_foreign_keys(after)),
         (Hazard::ExtensionRemoved, has_more_extensions(before, after)),
         (Hazard::ExtensionAdded, has_more_extensions(after, before)),
+        (Hazard::CdcPermission, has_own_secret && flag(before, "cdc-as").is_none() && flag(after, "cdc-as").is_some()),
     ];
     hazards.into_iter().filter_map(|(hazard, is_present)| is_present.then_some(hazard)).collect()
 }
