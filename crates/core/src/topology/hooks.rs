@@ -15,7 +15,9 @@ pub(super) fn resolve(values: &Values) -> Lifecycle {
     // Most of a short grace period is left for rqlited's snapshot.
     let seconds = PAUSE_SECONDS.min(values.termination_grace_period_seconds.get() / 3);
     let mut hooks = values.lifecycle.clone();
-    if seconds > 0 {
+    // Merged with the pause, the handler of a patch would be a second one, which Kubernetes refuses.
+    let is_patched = || values.patches.iter().any(|patch| json!(patch).to_string().contains("preStop"));
+    if seconds > 0 && !is_patched() {
         hooks.pre_stop = Some(with_pause(hooks.pre_stop, seconds));
     }
     hooks
@@ -51,5 +53,8 @@ mod tests {
         assert_eq!(hooks(json!({ "lifecycle": sleep })), sleep);
         assert_eq!(hooks(json!({ "terminationGracePeriodSeconds": 5 })), json!({ "preStop": exec(&["sleep", "1"]) }));
         assert_eq!(hooks(json!({ "terminationGracePeriodSeconds": 2 })), json!({}));
+        let pod = json!({ "spec": { "containers": [{ "name": "rqlite", "lifecycle": sleep }] } });
+        let patch = json!({ "kind": "StatefulSet", "merge": { "spec": { "template": pod } } });
+        assert_eq!(hooks(json!({ "patches": [patch] })), json!({}));
     }
 }
