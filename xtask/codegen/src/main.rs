@@ -3,6 +3,7 @@
 //! From Rust types: the chart's schema, `values.yaml` and README table; tables in `docs/`; the page's TypeScript types.
 //! For the page's build: the JavaScript glue of each wasm file, and what the page shows before its engine runs.
 
+mod about;
 mod bugs;
 mod codes;
 mod glue;
@@ -31,7 +32,7 @@ fn main() -> ExitCode {
     let result = match args.as_slice() {
         [] => write(),
         ["--check"] => check(),
-        ["about", file] => fs::write(file, rqchart_wasm::api::about()).map_err(|error| format!("{file}: {error}")),
+        ["about", file] => about::write(file),
         ["glue", wasm, folder, name] => glue::write(wasm, folder, name),
         _ => Err(HELP.to_owned()),
     };
