@@ -253,6 +253,12 @@ pub const FLAGS: &[Flag] = &[
     old("write-queue-tx", Bool),
 ];
 
+/// Whether a valid value of a boolean flag means true: `1`, `t`, `T`, `true`, `True` or `TRUE`.
+#[doc(hidden)] // for plans
+pub fn is_true(value: &str) -> bool {
+    value.starts_with(['1', 't', 'T'])
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

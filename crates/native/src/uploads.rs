@@ -1,5 +1,6 @@
 //! Finds releases that upload their backups to the same place, where each overwrites or deletes those of the other.
 
+use std::cell::LazyCell;
 use std::collections::HashMap;
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
@@ -64,7 +65,7 @@ pub(crate) struct AutomaticUpload<'a> {
 
 /// Finds the StatefulSets that upload backups, also those of other charts.
 pub(crate) fn automatic(manifests: &[Manifest]) -> Vec<AutomaticUpload<'_>> {
-    let objects = by_identity(manifests);
+    let objects = LazyCell::new(|| by_identity(manifests)); // most clusters upload nothing
     let mut uploads = Vec::new();
     for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
         let Some(pod) = set.pod_template() else { continue };

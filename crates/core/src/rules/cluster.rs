@@ -1,7 +1,7 @@
 //! Rules about the size of the cluster and its members.
 
 use crate::diagnostic::{Code, Diagnostic};
-use crate::rqlited::Bug;
+use crate::rqlited::{Bug, is_true};
 use crate::topology::Topology;
 
 /// How long a normal restart may take: about a minute in a cluster that caches DNS answers for 30 s.
@@ -74,9 +74,8 @@ pub(super) fn recovery(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 /// A recovery applies the log again, and older versions do that without foreign keys.
 pub(super) fn recovery_with_foreign_keys(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let bug = Bug::find(2782).expect("it is in the table");
-    let is_on = |value: &str| value.starts_with(['1', 't', 'T']);
     let mut arguments = topology.voters.arguments.iter();
-    let has_keys = arguments.any(|argument| argument.flag() == "fk" && argument.value().is_none_or(is_on));
+    let has_keys = arguments.any(|argument| argument.flag() == "fk" && argument.value().is_none_or(is_true));
     if topology.recovery.is_some() && has_keys && topology.rqlite_version.is_none_or(|version| bug.affects(version)) {
         let message = "this rqlite may recover without foreign keys: deletes don't cascade, and refused rows appear";
         let finding = Diagnostic::warning(Code::RecoveryAsked, "/membership/recovery", message);

@@ -6,6 +6,7 @@ use std::cell::LazyCell;
 use std::collections::HashSet;
 
 use rqchart_core::plan::{Fate, Hazard};
+use rqchart_core::rqlited::is_true;
 use rqchart_core::rules::is_reserved_argument;
 use rqchart_core::topology::{Probe, flag_name, lies_in};
 use serde_json::Value;
@@ -135,7 +136,7 @@ fn restarts_in_parallel(set: &Value) -> bool {
 }
 
 fn enforces_foreign_keys(container: &Value) -> bool {
-    flag(container, "fk").is_some_and(|value| value.starts_with(['1', 't', 'T']))
+    flag(container, "fk").is_some_and(is_true)
 }
 
 fn has_more_extensions(container: &Value, other: &Value) -> bool {
