@@ -196,7 +196,7 @@ fn decides((_, name, cluster, others, way): &Case) {
     let (run, started) = start(&pod);
     assert_eq!(started.arguments, expected(&pod, name, seeds(cluster.0), way, &[]));
     assert!(!run.log.iter().any(|line| line.starts_with("sleep")), "{run:?}");
-    assert_eq!(run.out.last().unwrap(), "start.sh: found");
+    assert_eq!(run.out.last().unwrap(), "start.sh: bootstrap");
 }
 
 /// Checks that the old member is removed before the pod joins.
