@@ -6,6 +6,7 @@
 //! Templates refer to the fields by name, also those in users' own charts. So a field cannot be renamed or removed.
 
 mod affinity;
+mod backup;
 mod helpers;
 mod metadata;
 mod sets;
@@ -19,6 +20,7 @@ use serde::Serialize;
 
 use crate::Chart;
 use crate::render::cluster_env::{self, ClusterEnv};
+use backup::Backup;
 use helpers::HelperPod;
 use metadata::{MetadataBuilder, ObjectMeta, SingletonMeta};
 use sets::{ClientService, HorizontalPodAutoscaler, PodDisruptionBudget, StatefulSet};
@@ -34,7 +36,7 @@ pub struct Context<'a> {
     /// The selector that matches all pods of the release.
     metadata: &'a topology::Metadata,
     access: &'a topology::Access,
-    backup: &'a topology::Backup,
+    backup: Backup<'a>,
     cdc: Option<&'a topology::Cdc>,
     monitoring: &'a topology::Monitoring,
     ingress: Option<&'a topology::Ingress>,
@@ -124,7 +126,7 @@ pub fn build<'a>(topology: &'a Topology, chart: &'a Chart) -> Context<'a> {
         names: &topology.names,
         metadata: &topology.metadata,
         access: &topology.access,
-        backup: &topology.backup,
+        backup: Backup::new(&topology.backup),
         cdc: topology.cdc.as_ref(),
         monitoring: &topology.monitoring,
         ingress: topology.ingress.as_ref(),
