@@ -3,7 +3,6 @@
 //! The program `release` in `xtask/release` packs. It has dependencies, which `cargo xtask` doesn't wait for.
 
 mod build;
-mod profile;
 
 use std::fs;
 use std::path::{Path, PathBuf};

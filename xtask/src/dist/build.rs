@@ -6,16 +6,15 @@
 use std::path::PathBuf;
 use std::process::Stdio;
 
-use super::profile;
 use crate::command::{command, exists, output, root};
 use crate::setup::{apt_install, install_target};
 
+/// Cargo's target folder for these builds, whose flags differ from those of all others.
+const FOLDER: &str = "target/static";
 /// No dynamic linking and no relocation when the program starts.
 const LINUX: [&str; 2] = ["-Ctarget-feature=+crt-static", "-Crelocation-model=static"];
 /// Users need not install Microsoft's runtime library.
 const WINDOWS: [&str; 1] = ["-Ctarget-feature=+crt-static"];
-/// Keeps functions that ran apart from the others. It is the default of GNU's linker, but not of others.
-const KEEP_SECTIONS: &str = "-Clink-arg=-Wl,-z,keep-text-section-prefix";
 
 /// Returns Rust's name of this machine's platform.
 pub(super) fn host() -> Result<String, String> {
@@ -27,21 +26,7 @@ pub(super) fn host() -> Result<String, String> {
 /// Builds the program for a platform, and returns its path.
 pub(super) fn build_for(target: &str) -> Result<PathBuf, String> {
     install_target(target)?;
-    if !is_linux(target) {
-        return compile(target, "static", &[]);
-    }
-    match profile::record() {
-        Ok(profile) => compile(target, "static", &[KEEP_SECTIONS, &format!("-Cprofile-use={}", profile.display())]),
-        Err(reason) => {
-            eprintln!("built without a profile, so it is slower: {reason}");
-            compile(target, "static", &[])
-        }
-    }
-}
-
-/// Compiles the program into a folder of its own in `target/`, and returns its path.
-pub(super) fn compile(target: &str, folder: &str, flags: &[&str]) -> Result<PathBuf, String> {
-    let folder = root().join("target").join(folder);
+    let folder = root().join(FOLDER);
     let line = format!("cargo build --quiet --locked --profile dist -p rqchart-cli --target {target} --target-dir");
     let mut build = command(&line);
     build.arg(&folder).stderr(Stdio::inherit());
@@ -51,7 +36,7 @@ pub(super) fn compile(target: &str, folder: &str, flags: &[&str]) -> Result<Path
         () => &[],
     };
     let remap = remap_dependencies()?;
-    let flags = [platform, flags, &[&remap]].concat();
+    let flags = [platform, &[&remap]].concat();
     build.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f")); // cargo's separator: paths may have spaces
     if is_linux(target) && processor(target) != processor(&host()?) {
         let variable = format!("CARGO_TARGET_{}_LINKER", target.to_uppercase().replace('-', "_"));
