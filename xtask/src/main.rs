@@ -22,7 +22,7 @@ cargo xtask web                 build the page into web/dist; the next build of 
 cargo xtask dist                build the released program: target/dist/rqchart
 cargo xtask dist TARGET...      write the release archives for these platforms, named as by `rustc`
 cargo xtask dist finish         write the rest of a release: SBOM, container image, krew manifest, checksums
-cargo xtask bench               measure the program and the page
+cargo xtask bench               measure the program, the library and the page, and print the figures beside their budgets
 cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
 cargo xtask fuzz --seconds N    fuzz each parser for that long, or those that are named after it
 ";

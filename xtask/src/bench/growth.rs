@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use super::measure;
+use super::timing::shortest_times;
 use crate::command::{command, output, target_dir};
 
 const SCALES: [usize; 3] = [1, 10, 100];
@@ -30,7 +30,7 @@ pub(super) fn print(program: &Path) -> Result<(), String> {
     for (name, arguments) in CASES {
         let lines: Vec<_> =
             folders.iter().map(|folder| format!("{program} {}", arguments.replace('@', folder))).collect();
-        let times = measure(&lines, ROUNDS)?;
+        let times = shortest_times(&lines, ROUNDS)?;
         let [ten, hundred] = [1, 2].map(|index| times[index].div_duration_f64(times[0]));
         let memory: Vec<_> =
             lines.iter().map(|line| megabytes(line).map_or("?".to_owned(), |it| it.to_string())).collect();
