@@ -1,7 +1,7 @@
 //! Values of the official Helm chart for rqlite, converted to values for rqchart.
 //!
-//! `keys` lists the chart's keys and what becomes of each; `check` finds mistakes; `pods`, `traffic`, `access` and `backup`
-//! convert the keys that mean something else here; `text` writes the result.
+//! `check` finds mistakes. `keys` lists the chart's keys and converts each into a `draft`, with `pods`, `traffic`, `access` and
+//! `backup` for those that mean something else here. `text` writes the result.
 
 mod access;
 mod backup;
@@ -23,12 +23,7 @@ use crate::findings::{hide_secrets, is_readable, locate_all};
 use crate::values::Merged;
 
 use draft::{Content, Draft};
-use keys::{KEYS, Key, Rule};
-pub use text::PodPasswords;
-
-/// Converted values.
-#[derive(Debug)]
-pub struct Imported<'a>(Draft<'a>);
+pub use text::{Imported, PodPasswords};
 
 /// Converts merged values of the official chart.
 ///
@@ -50,9 +45,9 @@ pub struct Imported<'a>(Draft<'a>);
 /// ```
 pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Diagnostic>> {
     let mut findings = if is_readable(merged) { check::check(merged.values()) } else { Vec::new() };
-    let mut draft = Draft::new(merged.values());
+    let mut draft = Draft::new(merged.values(), keys::defaults());
     if findings.is_empty() {
-        convert_keys(&mut draft, |_| true);
+        keys::convert(&mut draft, |_| true);
         findings = invalid_settings(&draft);
     }
     findings = locate_all(findings, merged);
@@ -63,20 +58,6 @@ pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Diagnosti
         .flat_map(|finding| finding.location.iter_mut().chain(&mut finding.overrides))
         .for_each(|it| mask.apply(it));
     if findings.iter().any(Diagnostic::is_error) { Err(findings) } else { Ok(Imported(draft)) }
-}
-
-/// Converts those keys that the user has changed.
-fn convert_keys(draft: &mut Draft<'_>, is_included: impl Fn(&Key) -> bool) {
-    for key in KEYS.iter().filter(|key| is_included(key)) {
-        let is_changed = draft.user_value(key.path).is_some_and(|value| !value.is_null() && value != key.default());
-        match key.rule {
-            Rule::Always(convert) => convert(draft),
-            Rule::With(convert) if is_changed => convert(draft),
-            Rule::Same if is_changed => draft.copy(key.path),
-            Rule::LeftOut(reason) if is_changed => draft.leave_out(key.path, reason),
-            _ => {}
-        }
-    }
 }
 
 /// Returns what the schema refuses in the new values, with the paths of the old ones.

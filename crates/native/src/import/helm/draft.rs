@@ -6,13 +6,15 @@ use rqchart_core::diagnostic::dotted;
 use rqchart_core::schema::Reference;
 use serde_json::{Map, Value, json};
 
-use super::keys;
+/// The official chart's defaults, by the paths of their keys.
+pub(super) type Defaults = BTreeMap<&'static str, Value>;
 
 /// The new values so far, and what users must know about them.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Draft<'a> {
     /// The values of the official chart, as the user wrote them.
     old: Option<&'a Value>,
+    defaults: &'a Defaults,
     /// Whether `old` is what `readonly` overrides, which goes to `readers`.
     for_readers: bool,
     pub(super) new: Map<String, Value>,
@@ -46,8 +48,18 @@ pub(super) enum Content {
 }
 
 impl<'a> Draft<'a> {
-    pub(super) fn new(old: &'a Value) -> Self {
-        Self { old: Some(old), ..Self::default() }
+    pub(super) fn new(old: &'a Value, defaults: &'a Defaults) -> Self {
+        Self {
+            old: Some(old),
+            defaults,
+            for_readers: false,
+            new: Map::new(),
+            later: Map::new(),
+            origins: Vec::new(),
+            comments: Vec::new(),
+            left_out: Vec::new(),
+            secrets: Vec::new(),
+        }
     }
 
     /// Runs a conversion on the values in `readonly`. What it sets goes to `readers`.
@@ -61,7 +73,7 @@ impl<'a> Draft<'a> {
 
     /// Returns the value of a key. Without one, it is the official chart's default.
     pub(super) fn get(&self, path: &str) -> Value {
-        self.user_value(path).or_else(|| keys::find(path).map(keys::Key::default)).cloned().unwrap_or_default()
+        self.user_value(path).or_else(|| self.defaults.get(path)).cloned().unwrap_or_default()
     }
 
     /// Returns the value that the user has set.

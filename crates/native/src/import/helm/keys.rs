@@ -1,11 +1,10 @@
 //! The keys of the official Helm chart, with their defaults and what becomes of them.
 
-use std::collections::HashMap;
 use std::sync::OnceLock;
 
 use serde_json::Value;
 
-use super::draft::Draft;
+use super::draft::{Defaults, Draft};
 use super::{access, backup, pods, traffic};
 
 /// A key of the official chart.
@@ -49,7 +48,7 @@ const READINESS: &str = r#"{"periodSeconds":5,"timeoutSeconds":2,"initialDelaySe
 /// All keys of version 2.0.0, and two that only its templates know: `forcePathStyle` and `type`.
 pub(super) const KEYS: &[Key] = &[
     key("replicaCount", "1", Always(pods::replicas)),
-    key("readonly.replicaCount", "0", With(pods::readers)),
+    key("readonly.replicaCount", "0", With(readers)),
     key("nameOverride", "null", Same),
     key("fullnameOverride", "null", LeftOut("the new release needs other names as long as the old one exists")),
     key("image.repository", r#""docker.io/rqlite/rqlite""#, With(pods::image)),
@@ -146,10 +145,38 @@ pub(super) fn find(path: &str) -> Option<&'static Key> {
     KEYS.iter().find(|key| key.path == path)
 }
 
+/// Returns the defaults of all keys.
+pub(super) fn defaults() -> &'static Defaults {
+    static DEFAULTS: OnceLock<Defaults> = OnceLock::new();
+    let parse = |key: &Key| (key.path, serde_json::from_str(key.default).expect("a test reads all defaults"));
+    DEFAULTS.get_or_init(|| KEYS.iter().map(parse).collect())
+}
+
 impl Key {
     pub(super) fn default(&self) -> &'static Value {
-        static DEFAULTS: OnceLock<HashMap<&str, Value>> = OnceLock::new();
-        let parse = |key: &Key| (key.path, serde_json::from_str(key.default).expect("a test reads all defaults"));
-        &DEFAULTS.get_or_init(|| KEYS.iter().map(parse).collect())[self.path]
+        &defaults()[self.path]
+    }
+}
+
+/// Converts those keys that the user has changed.
+pub(super) fn convert(draft: &mut Draft<'_>, is_included: impl Fn(&Key) -> bool) {
+    for key in KEYS.iter().filter(|key| is_included(key)) {
+        let is_changed = draft.user_value(key.path).is_some_and(|value| !value.is_null() && value != key.default());
+        match key.rule {
+            Rule::Always(convert) => convert(draft),
+            Rule::With(convert) if is_changed => convert(draft),
+            Rule::Same if is_changed => draft.copy(key.path),
+            Rule::LeftOut(reason) if is_changed => draft.leave_out(key.path, reason),
+            _ => {}
+        }
+    }
+}
+
+/// Converts the keys that `readonly` overrides, as far as readers have settings of their own.
+fn readers(draft: &mut Draft<'_>) {
+    let count = draft.get("readonly.replicaCount");
+    if count != 0 {
+        draft.set("readers.replicas", "readonly.replicaCount", count);
+        draft.convert_readers(|draft| convert(draft, |key| !matches!(key.rule, Rule::Always(_))));
     }
 }

@@ -5,7 +5,6 @@ use rqchart_core::settings::Values;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};
-use super::keys::Rule;
 
 pub(super) fn replicas(draft: &mut Draft<'_>) {
     let replicas = Some(draft.get("replicaCount")).filter(|count| !count.is_null()).unwrap_or_else(|| 1.into());
@@ -13,15 +12,6 @@ pub(super) fn replicas(draft: &mut Draft<'_>) {
         draft.comment("replicas", "The official chart's default. With 3, the cluster keeps working without one pod.");
     }
     draft.set("replicas", "replicaCount", replicas);
-}
-
-/// Converts the keys that `readonly` overrides, as far as readers have settings of their own.
-pub(super) fn readers(draft: &mut Draft<'_>) {
-    let count = draft.get("readonly.replicaCount");
-    if count != 0 {
-        draft.set("readers.replicas", "readonly.replicaCount", count);
-        draft.convert_readers(|draft| super::convert_keys(draft, |key| !matches!(key.rule, Rule::Always(_))));
-    }
 }
 
 pub(super) fn image(draft: &mut Draft<'_>) {

@@ -2,6 +2,7 @@ use rqchart_core::release::{KubeVersion, Release};
 use serde_json::Value;
 
 use super::draft::counterpart;
+use super::keys::{KEYS, Rule};
 use super::*;
 use crate::{Chart, Input, Renderer, Target, values};
 

@@ -4,8 +4,7 @@ use rqchart_core::schema;
 use rqchart_core::settings::{Auth, Password};
 use serde_json::{Value, json};
 
-use super::Imported;
-use super::draft::{Content, Secret};
+use super::draft::{Content, Draft, Secret};
 use crate::{users, yaml_document};
 
 /// The length of a comment's line.
@@ -21,6 +20,10 @@ pub struct PodPasswords {
     /// For the user that scheduled backups log in as.
     pub backup: Password,
 }
+
+/// Converted values.
+#[derive(Debug)]
+pub struct Imported<'a>(pub(super) Draft<'a>);
 
 impl Imported<'_> {
     /// Returns the values for rqchart, with comments. `command` is the one that converts them, for the way to their Secrets.
