@@ -16,7 +16,7 @@ use std::sync::Arc;
 use rqchart_core::diagnostic::{Code, Diagnostic};
 
 use crate::failure::Failure;
-use crate::files;
+use crate::input::files;
 
 pub(crate) use render::{Options, lint};
 pub(crate) use write::{print, write};

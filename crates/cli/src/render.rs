@@ -1,19 +1,20 @@
 //! From arguments to a rendering: read the files, merge the values, render.
 
-use std::mem::ManuallyDrop;
+pub(crate) mod cluster_objects;
+pub(crate) mod parallel;
+pub(crate) mod watchdog;
 
-use rqchart::cluster::Clusters;
 use rqchart::uploads::Upload;
 use rqchart::values::Layer;
 use rqchart::{Chart, Input, Renderer, Rendering, Target};
 use rqchart_core::diagnostic::Diagnostic;
 
-use crate::args::{PlaceArgs, ReleaseArgs, ValueArgs};
-use crate::content::File;
 use crate::failure::Failure;
-use crate::files::display_name;
-use crate::sources::Sources;
-use crate::{chart, files, watchdog};
+use crate::flags::{ReleaseArgs, ValueArgs};
+use crate::input::chart;
+use crate::input::content::File;
+use crate::input::files::{self, display_name};
+use crate::input::sources::Sources;
 
 /// The operation to run on the values.
 #[derive(Clone, Copy)]
@@ -58,8 +59,7 @@ pub(crate) fn run_loaded(
     chart: Chart,
     sources: &Sources<'_>,
 ) -> Result<Rendering, Failure> {
-    // The process is about to exit, so skip the destructors: they take 5% of a cold run.
-    let renderer = ManuallyDrop::new(watchdog::renderer(chart)?);
+    let renderer = watchdog::renderer(chart)?;
     run_prepared(release, &renderer, sources, &[], |input| operation.run(input))
 }
 
@@ -86,15 +86,6 @@ pub(crate) fn run_prepared(
     let mut rendering = operation(&input)?;
     rendering.diagnostics.extend(link_finding);
     Ok(rendering)
-}
-
-/// Returns what renders the objects of kind `RqliteCluster` in the input.
-pub(crate) fn clusters<'a>(renderer: &'a Renderer, place: &PlaceArgs) -> Result<Clusters<'a>, Failure> {
-    let PlaceArgs { namespace, kube_version, api_versions, .. } = place.clone();
-    let target = Target { kube_version, api_versions, ..Target::default() };
-    target.versions().map_err(|findings| Failure::findings(&findings))?;
-    let Target { kube_version, api_versions, .. } = target;
-    Ok(Clusters { namespace, kube_version, api_versions, ..Clusters::new(renderer) })
 }
 
 impl ReleaseArgs {

@@ -15,7 +15,6 @@ use std::io::{self, Write};
 
 use rqchart_core::diagnostic::Diagnostic;
 
-use crate::Verdict;
 use crate::failure::Failure;
 use text::{BLUE, RED, Style, YELLOW};
 
@@ -65,10 +64,4 @@ pub(crate) fn note(text: &str) {
 /// Prints clap's message about wrong arguments.
 pub(crate) fn usage(text: &str) {
     let _ = io::stderr().lock().write_all(printable_lines(text).as_bytes());
-}
-
-/// Returns the exit code for findings.
-pub(crate) fn verdict(findings: &[Diagnostic], strict: bool) -> Verdict {
-    let bad = findings.iter().any(|finding| strict || finding.is_error());
-    if bad { Verdict::Findings } else { Verdict::Fine }
 }

@@ -14,7 +14,9 @@ use rqchart_core::diagnostic::Diagnostic;
 use serde_json::Value;
 
 use crate::failure::Failure;
-use crate::{Verdict, files, output, report};
+use crate::input::files;
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(
@@ -47,7 +49,7 @@ fn generate() -> Result<Verdict, Failure> {
     let Folder { text, values, findings: others } = render_folder(&clusters)?;
     findings.extend(others);
     report::findings(&findings);
-    let verdict = report::verdict(&findings, false);
+    let verdict = Verdict::from_findings(&findings, false);
     if verdict == Verdict::Fine {
         // Argo CD deletes everything that is missing in the output.
         if values.is_empty() {

@@ -8,7 +8,8 @@ use std::fs;
 use rqchart::chart;
 
 use crate::failure::Failure;
-use crate::{Verdict, output};
+use crate::output;
+use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct CreateArgs {

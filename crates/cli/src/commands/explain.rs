@@ -8,7 +8,8 @@ use rqchart_core::topics::{self, Topic};
 use serde_json::Value;
 
 use crate::failure::Failure;
-use crate::{Verdict, output};
+use crate::output;
+use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct ExplainArgs {

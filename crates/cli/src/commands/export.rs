@@ -6,12 +6,14 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use rqchart::export::helm;
 
-use crate::args::{ReleaseArgs, ValueArgs};
 use crate::failure::Failure;
-use crate::output::Changes;
-use crate::render::Operation;
-use crate::sources::Sources;
-use crate::{Verdict, chart, files, output, render, report};
+use crate::flags::{ReleaseArgs, ValueArgs};
+use crate::input::sources::Sources;
+use crate::input::{chart, files};
+use crate::output::{self, Changes};
+use crate::render::{self, Operation};
+use crate::report;
+use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct ExportArgs {
@@ -49,7 +51,7 @@ pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     let mut findings = rendering.diagnostics;
     findings.extend(rendering.topology.as_ref().and_then(|topology| helm::check_release_name(&topology.release)));
     report::findings(&findings);
-    let verdict = report::verdict(&findings, args.strict);
+    let verdict = Verdict::from_findings(&findings, args.strict);
     let Some(topology) = rendering.topology.filter(|_| verdict == Verdict::Fine) else { return Ok(verdict) };
     let files = helm::chart_files(&topology, &rendering.documents, &info);
     check_folder(&args.destination, &files)?;

@@ -3,9 +3,12 @@
 use clap::Args;
 use rqchart::cluster::function;
 
-use crate::args::PlaceArgs;
 use crate::failure::Failure;
-use crate::{Verdict, chart, files, output, render, report, watchdog};
+use crate::flags::PlaceArgs;
+use crate::input::{chart, files};
+use crate::render::{cluster_objects, watchdog};
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(
@@ -20,10 +23,10 @@ pub(crate) struct FunctionArgs {
 pub(crate) fn run(args: &FunctionArgs) -> Result<Verdict, Failure> {
     let input = files::read_text("-")?;
     let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
-    let clusters = render::clusters(&renderer, &args.place)?;
+    let clusters = cluster_objects::clusters(&renderer, &args.place)?;
     let result = function::run(&clusters, &input)?;
     // kustomize doesn't show the findings in the list.
     report::findings(&result.diagnostics);
     output::print(&result.text)?;
-    Ok(report::verdict(&result.diagnostics, false))
+    Ok(Verdict::from_findings(&result.diagnostics, false))
 }

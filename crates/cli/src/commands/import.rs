@@ -6,7 +6,9 @@ use rqchart::values::{self, Layer};
 use rqchart_core::plan::quoted;
 
 use crate::failure::Failure;
-use crate::{Verdict, files, output, random, report};
+use crate::input::{files, random};
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 pub(crate) struct ImportArgs {

@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 
-use crate::args::{PlaceArgs, ReleaseArgs, ValueArgs};
 use crate::failure::Failure;
-use crate::finding_args::FindingArgs;
+use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
 use crate::fleet::{self, Fleet, Options};
-use crate::render::Operation;
-use crate::report::{Checked, Repository};
-use crate::{Verdict, output, render, report};
+use crate::output;
+use crate::render::{self, Operation};
+use crate::report::{self, Checked, Repository};
+use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct LintArgs {

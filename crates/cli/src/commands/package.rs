@@ -8,7 +8,9 @@ use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
 
 use crate::failure::Failure;
-use crate::{Verdict, chart, files, output, report};
+use crate::input::{chart, files};
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(disable_version_flag = true)]
@@ -45,7 +47,7 @@ pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
         })?
         .diagnostics;
         report::findings(&findings);
-        if report::verdict(&findings, false) == Verdict::Findings {
+        if Verdict::from_findings(&findings, false) == Verdict::Findings {
             return Ok(Verdict::Findings);
         }
         chart = chart.with_values(&text);

@@ -6,12 +6,13 @@ use rqchart::plan::{self, text};
 use rqchart_core::plan::{Plan, Source, Sources, Verdict as PlanVerdict};
 use rqchart_core::release::KubeVersion;
 
-use crate::args::{PlaceArgs, ValueArgs};
 use crate::failure::Failure;
-use crate::finding_args::FindingArgs;
-use crate::live::{self, Forbidden, LiveObjects};
-use crate::plan_side::{Applied, Objects, ReleaseChoice, Side};
-use crate::{Verdict, kubectl, output, report};
+use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
+use crate::plan::kubectl;
+use crate::plan::live::{self, Forbidden, LiveObjects};
+use crate::plan::side::{Applied, Objects, ReleaseChoice, Side};
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 /// OLD and NEW can each be values files (separated by commas), manifests, a chart (folder or archive), or a folder of manifests. The type is detected from the content. Value flags change NEW. Without NEW, give values with -f, --preset or --from-link.
 #[derive(Debug, Args)]
@@ -201,6 +202,6 @@ fn format_plan(plan: &Plan, format: PlanFormat) -> String {
     match format {
         PlanFormat::Text => report::printable_lines(&text::plain(plan)),
         PlanFormat::Markdown => report::printable_lines(&text::markdown(plan)),
-        PlanFormat::Json => output::json(plan),
+        PlanFormat::Json => report::json::indented(plan),
     }
 }

@@ -3,9 +3,12 @@
 use clap::Args;
 use rqchart::cluster::stream;
 
-use crate::args::PlaceArgs;
 use crate::failure::Failure;
-use crate::{Verdict, chart, files, output, render, report, watchdog};
+use crate::flags::PlaceArgs;
+use crate::input::{chart, files};
+use crate::render::{cluster_objects, watchdog};
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(
@@ -24,10 +27,10 @@ pub(crate) struct PostRenderArgs {
 pub(crate) fn run(args: &PostRenderArgs) -> Result<Verdict, Failure> {
     let input = files::read_text("-")?;
     let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
-    let clusters = render::clusters(&renderer, &args.place)?;
+    let clusters = cluster_objects::clusters(&renderer, &args.place)?;
     let replaced = stream::replace(&clusters, "<stdin>", &input)?;
     report::findings(&replaced.diagnostics);
-    let verdict = report::verdict(&replaced.diagnostics, args.strict);
+    let verdict = Verdict::from_findings(&replaced.diagnostics, args.strict);
     if verdict == Verdict::Fine {
         output::print(&replaced.text)?;
     }

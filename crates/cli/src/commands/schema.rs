@@ -5,7 +5,8 @@ use rqchart::chart;
 use rqchart_core::schema;
 
 use crate::failure::Failure;
-use crate::{Verdict, output};
+use crate::output;
+use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct SchemaArgs {

@@ -1,19 +1,31 @@
 //! `rqchart serve`: serves the configurator's page to a browser on this machine.
 
-use clap::Args;
+mod page;
+
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
 
+use clap::Args;
+
 use crate::failure::Failure;
-use crate::page::{FILES, answer};
-use crate::{Verdict, output};
+use crate::output;
+use crate::verdict::Verdict;
+use page::{FILES, answer};
 
 /// The size limit for a request's head, in bytes.
 const MAX_HEAD: u64 = 16 << 10;
 /// The time limit for reading and writing.
 const TIMEOUT: Duration = Duration::from_secs(10);
+
+const NO_PAGE: &str = concat!(
+    "this rqchart was built without the configurator's page. To get the page, clone ",
+    env!("CARGO_PKG_REPOSITORY"),
+    " and run there:\n",
+    "  to build and serve it:   cargo xtask serve\n",
+    "  to embed it in rqchart:  cargo xtask web && cargo install --locked --path crates/cli",
+);
 
 #[derive(Debug, Args)]
 pub(crate) struct ServeArgs {
@@ -24,9 +36,7 @@ pub(crate) struct ServeArgs {
 
 pub(crate) fn run(args: &ServeArgs) -> Result<Verdict, Failure> {
     if FILES.is_empty() {
-        return Err(Failure::new(
-            "this rqchart was built without the page; in a clone, run `cargo xtask web` and build it again",
-        ));
+        return Err(Failure::new(NO_PAGE));
     }
     let failed = |error: io::Error| Failure::new(format!("cannot listen on port {}: {error}", args.port));
     // Only loopback, because there is no password.

@@ -4,8 +4,9 @@ use clap::{Args, Subcommand};
 use rqchart::chart;
 
 use crate::failure::Failure;
-use crate::sources::example;
-use crate::{Verdict, output};
+use crate::input::sources::example;
+use crate::output;
+use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct ShowArgs {

@@ -5,11 +5,12 @@ use rqchart::{input, link, values};
 use rqchart_core::simulate::{self, Scenario, Search, Simulator, Trace, Verdict as Outcome, builtin};
 use serde_json::json;
 
-use crate::Verdict;
-use crate::args::{ReleaseArgs, ValueArgs};
 use crate::failure::Failure;
-use crate::render::Operation;
-use crate::{files, output, render, report};
+use crate::flags::{ReleaseArgs, ValueArgs};
+use crate::input::files;
+use crate::render::{self, Operation};
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 pub(crate) struct SimulateArgs {
@@ -53,7 +54,7 @@ pub(crate) enum TraceFormat {
 pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
     let rendering = render::run(Operation::Lint, &args.release, &args.values)?;
     report::findings(&rendering.diagnostics);
-    let verdict = report::verdict(&rendering.diagnostics, false);
+    let verdict = Verdict::from_findings(&rendering.diagnostics, false);
     let Some(topology) = rendering.topology.filter(|_| verdict == Verdict::Fine) else {
         return Ok(Verdict::Findings);
     };

@@ -7,14 +7,15 @@ use rqchart::bundle::{files, stream};
 use rqchart::{Document, objects};
 use serde_json::json;
 
-use crate::args::{ReleaseArgs, ValueArgs};
 use crate::failure::Failure;
-use crate::finding_args::FindingArgs;
+use crate::flags::{FindingArgs, ReleaseArgs, ValueArgs};
 use crate::fleet::{self, Fleet, Options};
-use crate::release_folder::{Owner, ReleaseFolder};
-use crate::render::Operation;
-use crate::sources::Sources;
-use crate::{Verdict, chart, files as input_files, output, render, report};
+use crate::input::sources::Sources;
+use crate::input::{chart, files as input_files};
+use crate::output::release_folder::{Owner, ReleaseFolder};
+use crate::render::{self, Operation};
+use crate::verdict::Verdict;
+use crate::{output, report};
 
 #[derive(Debug, Args)]
 pub(crate) struct TemplateArgs {

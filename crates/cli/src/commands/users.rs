@@ -14,7 +14,9 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::failure::Failure;
-use crate::{Verdict, files, output, random};
+use crate::input::{files, random};
+use crate::output;
+use crate::verdict::Verdict;
 
 /// The Secret also has the users of the pods themselves: rqchart-probe, rqchart-member and rqchart-backup.
 #[derive(Debug, Args)]

@@ -7,14 +7,14 @@ use rqchart_core::diagnostic::Diagnostic;
 
 use super::report::Report;
 use super::{Fleet, Release};
-use crate::args::{PlaceArgs, ValueArgs};
 use crate::failure::Failure;
-use crate::finding_args::FindingArgs;
-use crate::parallel::in_order;
-use crate::render::Operation;
+use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
+use crate::input::sources::Sources;
+use crate::input::{chart, files};
+use crate::render::parallel::in_order;
+use crate::render::{Operation, watchdog};
 use crate::report::Progress;
-use crate::sources::Sources;
-use crate::{Verdict, chart, files, watchdog};
+use crate::verdict::Verdict;
 
 /// After so many files that can't be read or written, the others are not tried.
 const MAX_FAILURES: usize = 10;

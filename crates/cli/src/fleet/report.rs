@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::diagnostic::Diagnostic;
 
-use crate::finding_args::FindingArgs;
-use crate::report::Checked;
-use crate::{Verdict, report};
+use crate::flags::FindingArgs;
+use crate::report::{self, Checked};
+use crate::verdict::Verdict;
 
 /// How many findings are shown that differ only in their place.
 const MAX_SAME: usize = 5;

@@ -10,12 +10,14 @@ use tempfile::SpooledTempFile;
 
 use super::{Fleet, Options};
 use crate::failure::Failure;
-use crate::kustomization::{self, Kustomization};
+use crate::input::chart;
+use crate::output::kustomization::{self, Kustomization};
+use crate::output::release_folder::ReleaseFolder;
+use crate::output::staging::Staging;
 use crate::output::{self, Changes};
-use crate::release_folder::ReleaseFolder;
 use crate::render::Operation;
-use crate::staging::Staging;
-use crate::{Verdict, chart, report};
+use crate::report;
+use crate::verdict::Verdict;
 
 /// More output than this waits in a temporary file until all releases are rendered: 64 MiB.
 const MAX_IN_MEMORY: usize = 64 << 20;

@@ -5,10 +5,8 @@ use std::collections::hash_map::Entry;
 use std::path::{Component, Path, PathBuf};
 
 use rqchart::input::CHART_VALUES;
-use rqchart_core::diagnostic::{Diagnostic, Location};
+use rqchart_core::diagnostic::{Diagnostic, Location, printable};
 use sha2::{Digest, Sha256};
-
-use super::text::printable;
 
 /// One cluster or set of manifests, and the findings about it.
 pub(crate) struct Checked {

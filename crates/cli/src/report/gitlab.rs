@@ -7,11 +7,11 @@ use rqchart_core::diagnostic::Severity;
 use serde_json::{Value, json};
 
 use super::checked::{Annotation, Checked, Repository, annotations};
-use crate::output;
+use super::json::indented;
 
 /// Returns findings as a Code Quality report.
 pub(crate) fn report(checked: &[Checked], repository: &Repository) -> String {
-    output::json(&annotations(checked, repository).iter().map(entry).collect::<Vec<_>>())
+    indented(&annotations(checked, repository).iter().map(entry).collect::<Vec<_>>())
 }
 
 fn entry(annotation: &Annotation<'_>) -> Value {

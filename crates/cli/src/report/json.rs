@@ -1,10 +1,10 @@
 //! `-o json`: findings for programs.
 
 use rqchart_core::diagnostic::{Diagnostic, Severity};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::checked::Checked;
-use crate::output;
 
 /// Returns findings as JSON.
 pub(crate) fn report(findings: &[Diagnostic]) -> String {
@@ -29,5 +29,11 @@ pub(crate) fn report_files(checked: &[Checked]) -> String {
     let findings: Vec<Value> = findings.collect();
     let count = |severity: &str| findings.iter().filter(|finding| finding["severity"] == severity).count();
     let (errors, warnings) = (count("error"), count("warning"));
-    output::json(&json!({ "diagnostics": findings, "errors": errors, "warnings": warnings, "files": checked.len() }))
+    indented(&json!({ "diagnostics": findings, "errors": errors, "warnings": warnings, "files": checked.len() }))
+}
+
+/// Returns data as indented JSON.
+pub(crate) fn indented(data: &impl Serialize) -> String {
+    let text = serde_json::to_string_pretty(data).expect("it is plain data");
+    format!("{text}\n")
 }

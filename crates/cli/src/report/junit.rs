@@ -5,14 +5,15 @@
 
 use std::slice;
 
+use rqchart_core::diagnostic::printable;
+
 use super::checked::{Checked, unique};
-use super::text::{self, Style, printable};
-use super::verdict;
-use crate::Verdict;
+use super::text::{self, Style};
+use crate::verdict::Verdict;
 
 /// Returns findings as JUnit XML.
 pub(crate) fn report(checked: &[Checked], strict: bool) -> String {
-    let has_failed = |checked: &&Checked| verdict(&checked.findings, strict) == Verdict::Findings;
+    let has_failed = |checked: &&Checked| Verdict::from_findings(&checked.findings, strict) == Verdict::Findings;
     let (tests, failures) = (checked.len(), checked.iter().filter(has_failed).count());
     let counts = format!("tests=\"{tests}\" failures=\"{failures}\" errors=\"0\"");
     let cases: String = checked.iter().map(|checked| case(checked, has_failed(&checked))).collect();

@@ -9,7 +9,7 @@ use rqchart_core::diagnostic::{Code, Severity};
 use serde_json::{Value, json};
 
 use super::checked::{Annotation, Checked, Repository, annotations};
-use crate::output;
+use super::json::indented;
 
 /// GitHub refuses files with more results.
 const MAX_RESULTS: usize = 25_000;
@@ -37,7 +37,7 @@ pub(crate) fn report(checked: &[Checked], repository: &Repository) -> String {
         run["invocations"] = json!([{ "executionSuccessful": true, "toolExecutionNotifications": [notification] }]);
     }
     let schema = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
-    output::json(&json!({ "$schema": schema, "version": "2.1.0", "runs": [run] }))
+    indented(&json!({ "$schema": schema, "version": "2.1.0", "runs": [run] }))
 }
 
 fn rule(code: Code) -> Value {

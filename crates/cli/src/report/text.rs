@@ -2,7 +2,7 @@
 
 use std::io::{self, IsTerminal};
 
-pub(super) use rqchart_core::diagnostic::printable;
+use rqchart_core::diagnostic::printable;
 
 use super::checked::Unique;
 

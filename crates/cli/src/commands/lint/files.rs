@@ -9,15 +9,15 @@ use rqchart::{Input, Target, objects};
 use rqchart_core::settings::ServiceName;
 
 use super::LintArgs;
-use crate::args::ReleaseArgs;
-use crate::cluster_objects::ClusterObjects;
-use crate::content::Content;
 use crate::failure::Failure;
-use crate::files::display_name;
-use crate::render::Operation;
-use crate::report::Checked;
-use crate::sources::Sources;
-use crate::{chart, files as input_files, parallel, render, report, watchdog};
+use crate::flags::ReleaseArgs;
+use crate::input::content::Content;
+use crate::input::files::display_name;
+use crate::input::sources::Sources;
+use crate::input::{chart, files as input_files};
+use crate::render::cluster_objects::ClusterObjects;
+use crate::render::{self, Operation, parallel, watchdog};
+use crate::report::{self, Checked};
 
 /// Checks each file, in the order of the arguments. `release` is the name for all of them, if the user gave one.
 ///

@@ -6,9 +6,9 @@ use std::path::Path;
 
 use rqchart_core::plan::quoted;
 
-use crate::content::is_manifest_name;
 use crate::failure::Failure;
-use crate::kustomization::Kustomization;
+use crate::input::content::is_manifest_name;
+use crate::output::kustomization::Kustomization;
 
 /// Checks a folder and those below it. `files` are the manifests that were read.
 pub(crate) fn check(folder: &Path, files: &BTreeSet<&Path>) -> Result<(), Failure> {

@@ -3,7 +3,7 @@
 use clap::Args;
 use rqchart_core::diagnostic::{Code, Diagnostic, closest};
 
-use crate::Verdict;
+use crate::verdict::Verdict;
 
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct FindingArgs {

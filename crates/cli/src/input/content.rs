@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use rqchart::{Chart, export, objects};
 
+use super::chart;
+use super::files::{self, display_name};
 use crate::failure::Failure;
-use crate::files::display_name;
-use crate::{chart, files};
 
 /// A file's name as the user gave it, and its content.
 pub(crate) type File = (String, Vec<u8>);

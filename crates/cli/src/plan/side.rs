@@ -9,14 +9,15 @@ use rqchart::{Chart, Manifest, input};
 use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::plan::{Source, quoted};
 
-use crate::args::{PlaceArgs, ReleaseArgs, ValueArgs};
-use crate::cluster_objects::ClusterObjects;
-use crate::content::{Content, File, TextFile};
+use super::folder;
 use crate::failure::Failure;
-use crate::files::display_name;
-use crate::render::Operation;
-use crate::sources::Sources;
-use crate::{chart, files, plan_folder, render, watchdog};
+use crate::flags::{PlaceArgs, ReleaseArgs, ValueArgs};
+use crate::input::chart;
+use crate::input::content::{Content, File, TextFile};
+use crate::input::files::{self, display_name};
+use crate::input::sources::Sources;
+use crate::render::cluster_objects::ClusterObjects;
+use crate::render::{self, Operation, watchdog};
 
 /// One side of a plan as it was read. The type is detected from the content.
 pub(crate) enum Side {
@@ -94,7 +95,7 @@ impl Side {
             Content::Manifests(files, folder) => {
                 let applied = match folder {
                     Some(folder) => {
-                        plan_folder::check(&folder, &files.iter().map(|(name, _)| Path::new(name)).collect())?;
+                        folder::check(&folder, &files.iter().map(|(name, _)| Path::new(name)).collect())?;
                         Applied::FromFiles(format!("-R -f {}", quoted(&folder.display().to_string())))
                     }
                     None => kubectl_files(&files),

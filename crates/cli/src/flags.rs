@@ -1,69 +1,12 @@
-//! The subcommands, and the arguments that several of them share. Each command declares its own in `commands`.
+//! The flags that several commands share: values, the release, and how findings count.
+
+mod findings;
 
 use std::path::PathBuf;
 
-use clap::{Args, Parser, Subcommand};
+use clap::Args;
 
-use crate::commands::{
-    argocd, create, explain, export, function, import, lint, manual, package, plan, post_render, schema, serve, show,
-    simulate, template, users,
-};
-
-/// Packages rqlite for Kubernetes: renders and checks manifests, plans changes, simulates failures.
-#[derive(Debug, Parser)]
-#[command(name = "rqchart", version, propagate_version = true, disable_help_subcommand = true)]
-#[command(
-    after_help = "Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run. For plan also 3 needs steps, 4 dangerous."
-)]
-pub(crate) struct Cli {
-    /// The subcommand.
-    #[command(subcommand)]
-    pub(crate) command: Command,
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum Command {
-    /// Render the manifests of a release to standard output
-    Template(template::TemplateArgs),
-    /// Check values or finished manifests, and print errors and warnings
-    ///
-    /// Each FILE has the values of one cluster, or finished manifests. The type is detected from the content; a folder must have
-    /// manifests. All clusters share the values from flags: a FILE wins over -f and --preset, and --set wins over a FILE.
-    Lint(lint::LintArgs),
-    /// Show what a change does to a running cluster, and the safe steps
-    Plan(plan::PlanArgs),
-    /// Simulate failures and operations on the cluster that the values describe
-    Simulate(simulate::SimulateArgs),
-    /// Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
-    Explain(explain::ExplainArgs),
-    /// Print the JSON Schema of values
-    Schema(schema::SchemaArgs),
-    /// Print a part of the chart
-    Show(show::ShowArgs),
-    /// Write the chart's files into a folder, to edit them and render them with --chart
-    Create(create::CreateArgs),
-    /// Write the chart as a reproducible archive
-    Package(package::PackageArgs),
-    /// Write a release for another tool: as a Helm chart
-    Export(export::ExportArgs),
-    /// Convert the settings of another tool: values of the official Helm chart
-    Import(import::ImportArgs),
-    /// Make a Secret with users and passwords, for auth.existingSecret
-    Users(users::UsersArgs),
-    /// Serve the web configurator on this machine
-    Serve(serve::ServeArgs),
-    /// Render clusters inside kustomize or kpt, as a KRM function
-    Fn(function::FunctionArgs),
-    /// Render clusters inside Helm, as a post-renderer
-    PostRender(post_render::PostRenderArgs),
-    /// Render clusters inside Argo CD, as a config management plugin
-    Argocd(argocd::ArgocdArgs),
-    /// Print a completion script for a shell
-    Completion(manual::CompletionArgs),
-    /// Print the manual page
-    #[command(hide = true)]
-    Man,
-}
+pub(crate) use findings::FindingArgs;
 
 /// Sources of values, from the lowest to the highest: preset, link, files, --set-json, --set, --set-string, --set-file, --set-literal.
 #[derive(Debug, Clone, Default, Args)]

@@ -85,7 +85,16 @@ fn cpu_time(thread: &Path) -> Option<Duration> {
 
 #[cfg(test)]
 mod tests {
+    use rqchart::{Input, Target};
+
     use super::*;
+
+    #[test]
+    fn the_built_in_chart_is_not_watched() {
+        let renderer = Renderer::new(Chart::embedded()).unwrap().with_runner(|_| panic!("the runner was called"));
+        let input = Input { renderer: &renderer, target: &Target::default(), values: &renderer.merge(&[]) };
+        assert!(!input.render().unwrap().documents.is_empty());
+    }
 
     #[test]
     fn without_readable_figures_the_clock_decides() {

@@ -7,8 +7,8 @@ use rqchart::{Manifest, objects as manifests};
 use rqchart_core::kinds;
 use rqchart_core::topology::OPTIONAL_APIS;
 
+use super::kubectl::{self, Answer, FORBIDDEN};
 use crate::failure::Failure;
-use crate::kubectl::{self, Answer, FORBIDDEN};
 
 /// Kinds that a plan can't do without: they say which pods and disks exist, and which pods vote.
 const REQUIRED: &[&str] = &["StatefulSet", "ConfigMap"];

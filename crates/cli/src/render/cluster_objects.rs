@@ -1,4 +1,5 @@
-//! Renders the `RqliteCluster` objects in files with manifests, so that `lint` and `plan` see the clusters that they stand for.
+//! Renders the `RqliteCluster` objects in files with manifests: for other tools, and so that `lint` and `plan` see the
+//! clusters that they stand for.
 
 use std::collections::HashSet;
 
@@ -7,11 +8,19 @@ use rqchart::uploads::Upload;
 use rqchart::{Manifest, Renderer, Target, objects};
 use rqchart_core::diagnostic::Diagnostic;
 
-use crate::args::PlaceArgs;
-use crate::content::TextFile;
 use crate::failure::Failure;
-use crate::files::display_name;
-use crate::render;
+use crate::flags::PlaceArgs;
+use crate::input::content::TextFile;
+use crate::input::files::display_name;
+
+/// Returns what renders the objects of kind `RqliteCluster` in the input.
+pub(crate) fn clusters<'a>(renderer: &'a Renderer, place: &PlaceArgs) -> Result<Clusters<'a>, Failure> {
+    let PlaceArgs { namespace, kube_version, api_versions, .. } = place.clone();
+    let target = Target { kube_version, api_versions, ..Target::default() };
+    target.versions().map_err(|findings| Failure::findings(&findings))?;
+    let Target { kube_version, api_versions, .. } = target;
+    Ok(Clusters { namespace, kube_version, api_versions, ..Clusters::new(renderer) })
+}
 
 /// The `RqliteCluster` objects of some files.
 #[derive(Default)]
@@ -24,7 +33,7 @@ impl ClusterObjects {
     pub(crate) fn render(files: &[TextFile], renderer: &Renderer, place: &PlaceArgs) -> Result<Self, Failure> {
         // The tool that renders them may add the namespace.
         let namespace = place.namespace.clone().or_else(|| Some(Target::default().namespace));
-        let clusters = Clusters { namespace, allows_other_namespaces: true, ..render::clusters(renderer, place)? };
+        let clusters = Clusters { namespace, allows_other_namespaces: true, ..clusters(renderer, place)? };
         let mut all = Self::default();
         for (name, text) in files {
             let replaced = stream::replace(&clusters, display_name(name), text)?;

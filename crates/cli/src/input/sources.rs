@@ -7,9 +7,9 @@ use rqchart::values::{self, Layer};
 use rqchart_core::diagnostic::Diagnostic;
 use serde_json::Value;
 
-use crate::args::ValueArgs;
+use super::files::display_name;
 use crate::failure::Failure;
-use crate::files::display_name;
+use crate::flags::ValueArgs;
 
 /// Everything that the value flags name, read into memory.
 pub(crate) struct Sources<'a> {

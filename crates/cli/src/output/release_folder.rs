@@ -10,8 +10,8 @@ use std::path::Path;
 use rqchart::{bundle, objects};
 use rqchart_core::topology::Topology;
 
-use crate::kustomization::Kustomization;
-use crate::output::Changes;
+use super::changes::Changes;
+use super::kustomization::Kustomization;
 
 /// The folder of the chart's own objects. All of them are in the namespace of the release, or in none.
 const TEMPLATES: &str = "templates";

@@ -6,8 +6,8 @@ use std::path::Path;
 
 use rqchart::Chart;
 
+use super::files;
 use crate::failure::Failure;
-use crate::files;
 
 /// Loads the chart at a path. Without a path: the built-in chart.
 pub(crate) fn load(path: Option<&Path>) -> Result<Chart, Failure> {

@@ -1,0 +1,7 @@
+//! Reads from outside of the program: files, standard input, charts, sources of values, and random numbers.
+
+pub(crate) mod chart;
+pub(crate) mod content;
+pub(crate) mod files;
+pub(crate) mod random;
+pub(crate) mod sources;

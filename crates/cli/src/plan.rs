@@ -1,0 +1,6 @@
+//! Gets the two sides of `rqchart plan`: from values, charts and manifests, or from a cluster. The library compares them.
+
+mod folder;
+pub(crate) mod kubectl;
+pub(crate) mod live;
+pub(crate) mod side;
