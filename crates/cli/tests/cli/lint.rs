@@ -152,19 +152,21 @@ fn finished_manifests_are_checked_without_their_values() {
         "other.yaml",
         "apiVersion: v1\nkind: Service\nmetadata: { name: web }\nspec: { selector: { app: web } }\n",
     );
+    // The StatefulSet begins one line above its kind. The number changes with the length of the scripts.
+    let line = workdir.read("scaled.yaml").lines().position(|line| line == "kind: StatefulSet").unwrap().to_string();
     assert_snapshot!(workdir.session(&[
         "rqchart lint rqdb.yaml deploy/ --strict",
         "rqchart lint scaled.yaml 2>&1 | head -4",
         "rqchart lint broken.yaml",
         "rqchart lint other.yaml",
-    ]), @r#"
+    ]).replace(&line, "NNN"), @r#"
     $ rqchart lint rqdb.yaml deploy/ --strict
     ! note: only the objects were checked in rqdb.yaml and 1 more, not the settings behind them, such as the number of voters: for that, check the values
     ! note: deploy/ was checked without its kustomization.yaml; to check the result, use kubectl kustomize deploy/ | rqchart lint -
     ! note: these objects must be in the cluster already: Secret/users
     $ rqchart lint scaled.yaml 2>&1 | head -4
-    scaled.yaml:865:1: error[patch-identity]: StatefulSet rqdb: has 5 replicas, but the scripts of its pods were rendered for 3
-     865 | apiVersion: apps/v1
+    scaled.yaml:NNN:1: error[patch-identity]: StatefulSet rqdb: has 5 replicas, but the scripts of its pods were rendered for 3
+     NNN | apiVersion: apps/v1
          | ^^^^^^^^^^^^^^^^^^^
       hint: set replicas in the values and render again
     $ rqchart lint broken.yaml
