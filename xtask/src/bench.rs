@@ -1,6 +1,6 @@
 //! `cargo xtask bench`: measures the program, the library and the page, and prints the figures beside their budgets.
 //!
-//! A figure over its budget doesn't make the task fail, because times depend on the machine.
+//! A time over its budget doesn't make the task fail, because it depends on the machine. A size does.
 
 mod budgets;
 mod growth;
@@ -19,13 +19,13 @@ pub(crate) fn run_bench() -> Result<(), String> {
     measure_page()
 }
 
-/// Measures the simulator in WebAssembly, and the page in Chromium.
+/// Measures the page in Chromium, and the size of its engine.
 fn measure_page() -> Result<(), String> {
     if !exists("npm") {
         println!("\nthe page is not measured: npm is not on PATH");
         return Ok(());
     }
     web::build()?;
-    run("cargo bench --quiet -p rqchart-wasm")?;
-    run("node web/bench.mjs")
+    run("node web/bench.mjs")?;
+    run("node tests/wasm/sizes.mjs")
 }
