@@ -1,7 +1,7 @@
 //! Measures the program and the library against their budgets.
 //!
-//! Helm is `$HELM`, or `helm` on PATH. It renders the chart in `$HELM_CHART`, such as the official one for rqlite. Without that
-//! variable it renders the chart of `rqchart export helm`, whose manifests are finished, so that Helm has the least work.
+//! Helm renders the chart in `$HELM_CHART`, such as the official one for rqlite. Without that variable it renders the
+//! chart of `rqchart export helm`, whose manifests are finished, so that Helm has the least work.
 
 use std::path::Path;
 use std::{env, fs};
@@ -36,8 +36,8 @@ fn against_cat(program: &Path, folder: &Path) -> Result<String, String> {
 
 fn against_helm(program: &Path, folder: &Path) -> Result<String, String> {
     let name = "`template` of a release build / `helm template`";
-    let Some(helm) = env::var("HELM").ok().or_else(|| exists("helm").then(|| "helm".to_owned())) else {
-        return Ok(format!("| {name} | | {MAX_SHARE_OF_HELM} | not measured: set HELM, or put helm on PATH | |"));
+    let Some(helm) = find_helm() else {
+        return Ok(format!("| {name} | | {MAX_SHARE_OF_HELM} | not measured: there is no helm; set HELM | |"));
     };
     let (chart, chart_name) = match env::var("HELM_CHART") {
         Ok(chart) => (chart.clone(), chart),
@@ -45,6 +45,13 @@ fn against_helm(program: &Path, folder: &Path) -> Result<String, String> {
     };
     let lines = [template(program), format!("{helm} template rqdb {chart}")];
     compare(&format!("{name} of {chart_name}"), &lines, MAX_SHARE_OF_HELM)
+}
+
+/// Returns `$HELM`, the program that `cargo xtask setup` installed, or the one on PATH.
+fn find_helm() -> Option<String> {
+    let installed = target_dir().join("tools/bin/helm");
+    let installed = installed.is_file().then(|| installed.display().to_string());
+    env::var("HELM").ok().or(installed).or_else(|| exists("helm").then(|| "helm".to_owned()))
 }
 
 /// Writes the release as a Helm chart, and returns the chart's folder.
