@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{fs, thread};
 
-use rqchart::{Chart, Renderer, Rendering, chart};
+use rqchart::{Chart, Rendering, chart};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::settings::ApiVersion;
 use serde_json::{Value, json};
@@ -160,22 +160,6 @@ fn checks_of_manifests_find_nothing_in_valid_cases() {
         let checked = case.render();
         assert_eq!(checked.diagnostics, rendered.diagnostics, "{}", case.name);
         assert_eq!(checked.documents, rendered.documents, "{}", case.name);
-    }
-}
-
-/// Tera renders edited charts. The built-in one has its own renderer, which knows only a part of Tera's language.
-#[test]
-fn tera_renders_the_built_in_templates_to_the_same_text() {
-    let files = chart::embedded_files().map(|(path, text)| (path.to_owned(), text.to_owned()));
-    let with_tera = Renderer::new(Chart::from_files(files).unwrap()).unwrap();
-    for case in cases() {
-        let built_in = RENDERER.render(&case.values, &case.release).unwrap();
-        assert_eq!(
-            with_tera.render(&case.values, &case.release).unwrap().documents,
-            built_in.documents,
-            "{}",
-            case.name
-        );
     }
 }
 

@@ -2,20 +2,19 @@
 //!
 //! In: the merged values as JSON. Out: [`Values`], or every finding about that JSON.
 //!
-//! serde deserialises valid values within microseconds. Only if it fails, the values are checked against the schema, to report
-//! all mistakes instead of only the first. A property test makes sure that serde, the schema and a complete validator accept the
-//! same values.
+//! jsonschema validates the values, and then serde reads them. A property test makes sure that serde accepts all that the schema
+//! accepts.
 
 mod findings;
 mod generate;
 mod groups;
 mod kubernetes;
 mod kubernetes_versions;
+mod mistakes;
 mod reference;
 mod setting;
-mod strict;
 mod valid_part;
-mod violations;
+mod validator;
 
 use std::sync::OnceLock;
 
@@ -35,13 +34,8 @@ pub use valid_part::ValidPart;
 
 /// The JSON Schema of the values, as text. `x-rqchart` annotations contain what forms and documentation need to know.
 ///
-/// `cargo xtask codegen` generates it with [`generate`], because the code for that is larger than everything that reads values.
-/// Without the feature `descriptions`, it is the smaller schema of [`bare`].
-pub const TEXT: &str = if cfg!(feature = "descriptions") {
-    include_str!("schema/values.schema.json")
-} else {
-    include_str!("schema/bare.schema.json")
-};
+/// `cargo xtask codegen` writes it with [`generate`], because the validator is generated from this file.
+pub const TEXT: &str = include_str!("schema/values.schema.json");
 
 /// Returns the parsed [`TEXT`]. It is parsed only once.
 pub fn document() -> &'static Value {
@@ -66,7 +60,7 @@ pub fn document() -> &'static Value {
 /// assert_eq!(findings[0].hint.as_deref(), Some(r#"did you mean "replicas"?"#));
 /// ```
 pub fn parse(json: &Value) -> Result<Values, Vec<Diagnostic>> {
-    read(json).map_err(|strict::Refused| explain(json))
+    parse_if_valid(json).ok_or_else(|| explain(json))
 }
 
 /// Converts JSON to values, without findings if it is invalid. This is faster for code that tries many values.
@@ -77,7 +71,7 @@ pub fn parse(json: &Value) -> Result<Values, Vec<Diagnostic>> {
 /// assert!(schema::parse_if_valid(&serde_json::json!({ "replicas": 0 })).is_none());
 /// ```
 pub fn parse_if_valid(json: &Value) -> Option<Values> {
-    read(json).ok()
+    (validator::VALUES.is_valid)(json).then(|| Values::deserialize(&*without_global(json)).ok())?
 }
 
 /// The same as [`parse`], for the types of [`crate::values`].
@@ -94,10 +88,6 @@ pub fn validate(json: &Value) -> Result<crate::values::Values, Vec<Diagnostic>> 
 #[expect(deprecated)]
 pub fn accepted(json: &Value) -> Option<crate::values::Values> {
     parse_if_valid(json).map(Into::into)
-}
-
-fn read(json: &Value) -> Result<Values, strict::Refused> {
-    Values::deserialize(strict::Strict(&without_global(json)))
 }
 
 /// Removes Helm's `global` values, which this chart ignores.
@@ -127,9 +117,7 @@ mod tests {
 
     #[test]
     fn the_text_is_up_to_date() {
-        let written: Value = serde_json::from_str(include_str!("schema/values.schema.json")).unwrap();
-        assert!(written == generate(Dialect::Draft2020), "run `cargo xtask codegen`"); // assert_eq would print both schemas
-        assert_eq!(*document(), if cfg!(feature = "descriptions") { written } else { bare(written) });
+        assert!(*document() == generate(Dialect::Draft2020), "run `cargo xtask codegen`"); // assert_eq would print both schemas
     }
 
     #[test]

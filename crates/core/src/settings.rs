@@ -34,7 +34,6 @@ mod int;
 mod json;
 mod membership;
 mod metrics;
-mod names;
 mod objects;
 mod pod;
 mod policy;

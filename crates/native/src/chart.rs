@@ -123,8 +123,6 @@ impl Chart {
 
     /// Returns the built-in chart without its examples and documentation. It renders the same.
     ///
-    /// A program that packs no chart, such as the page's engine, is smaller with it.
-    ///
     /// ```
     /// # use rqchart::Chart;
     /// let (whole, bare) = (Chart::embedded(), Chart::bare());
@@ -136,12 +134,9 @@ impl Chart {
     }
 
     fn built_in(files: impl Iterator<Item = (&'static str, &'static str)>) -> Self {
-        let files = files.map(|(path, text)| (Cow::Borrowed(path), Cow::Borrowed(text)));
-        // Without a YAML parser, which would take a tenth of a cold run. Each field is on a line of its own.
-        let text = SOURCES.iter().find(|(path, _)| *path == "Chart.yaml").map_or("", |(_, text)| text);
-        let field = |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).unwrap_or_default().to_owned();
-        let info = ChartInfo { name: field("name: "), version: field("version: "), app_version: field("appVersion: ") };
-        Self { info, files: files.collect(), is_built_in: true }
+        let files: BTreeMap<Text, Text> = files.map(|(path, text)| (path.into(), text.into())).collect();
+        let info = read_info(&files["Chart.yaml"]).expect("tests read the built-in Chart.yaml");
+        Self { info, files, is_built_in: true }
     }
 
     /// Makes a chart of files, given as their paths in the chart's folder (with `/`) and their text.
@@ -272,17 +267,6 @@ pub fn embedded_files() -> impl Iterator<Item = (&'static str, &'static str)> {
     SOURCES.iter().chain(EXAMPLES).chain(DOCUMENTS).copied()
 }
 
-/// Returns the paths and texts of the built-in chart's templates.
-pub(crate) fn built_in_templates() -> impl Iterator<Item = (&'static str, &'static str)> {
-    SOURCES.iter().copied().filter(|(path, _)| path.starts_with("templates/"))
-}
-
-/// Returns the texts of the built-in chart's scripts and dashboard, which become files of ConfigMaps.
-pub(crate) fn built_in_config_files() -> impl Iterator<Item = &'static str> {
-    let is_config = |path: &str| path.starts_with("scripts/") || path.starts_with("dashboards/");
-    SOURCES.iter().filter(move |(path, _)| is_config(path)).map(|(_, text)| *text)
-}
-
 /// Returns the text of a file of the built-in chart.
 pub fn embedded_file(path: &str) -> Option<&'static str> {
     embedded_files().find(|(known, _)| *known == path).map(|(_, text)| text)
@@ -326,15 +310,4 @@ fn read_info(text: &str) -> Result<ChartInfo, Error> {
         return invalid("appVersion", &app_version, "the tag of an image, such as \"10.2.7\"");
     }
     Ok(ChartInfo { name, version, app_version })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_built_in_description_is_read_as_a_yaml_parser_does() {
-        let read = read_info(embedded_file("Chart.yaml").unwrap()).unwrap();
-        assert_eq!(Chart::embedded().info(), &read);
-    }
 }

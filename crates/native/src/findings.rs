@@ -48,11 +48,9 @@ pub(crate) fn sort_by_location(mut findings: Vec<Diagnostic>) -> Vec<Diagnostic>
             sources.push(location.source.clone());
         }
     }
-    // One number as the key, as for documents: each further type of key adds a kilobyte to the page's engine.
-    findings.sort_by_cached_key(|finding| {
-        let Some(at) = &finding.location else { return u64::MAX };
-        let source = sources.iter().position(|source| *source == at.source).unwrap_or(0);
-        [at.line, at.column].iter().fold(source as u64, |key, part| (key << 26) | (*part as u64).min((1 << 26) - 1))
+    findings.sort_by_cached_key(|finding| match &finding.location {
+        Some(at) => (sources.iter().position(|source| *source == at.source).unwrap_or(0), at.line, at.column),
+        None => (usize::MAX, 0, 0),
     });
     findings
 }

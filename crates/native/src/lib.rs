@@ -79,7 +79,6 @@ pub mod plan;
 mod render;
 pub mod requirements;
 mod target;
-mod tree;
 pub mod users;
 pub mod values;
 mod yaml_writer;
@@ -97,7 +96,6 @@ pub use input::Input;
 pub use manifests::{Manifests, render};
 #[doc(inline)]
 pub use objects::Manifest;
-#[cfg(not(rqchart_page))]
 #[doc(hidden)] // for the program
 pub use render::TemplateJob;
 pub use render::{Document, Renderer, Rendering, bundle, check};

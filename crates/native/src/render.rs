@@ -6,13 +6,10 @@ pub mod check;
 pub(crate) mod cluster_env;
 pub mod context;
 mod document;
-#[cfg(not(rqchart_page))]
-mod edited;
-#[cfg(not(rqchart_page))]
 mod filter;
 mod patch;
 pub(crate) mod rendered_release;
-mod template;
+mod templates;
 
 use std::fmt;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -28,8 +25,7 @@ use crate::chart::Chart;
 use crate::{Error, objects, yaml_writer};
 
 pub use document::Document;
-#[cfg(not(rqchart_page))]
-pub use edited::TemplateJob;
+pub use templates::TemplateJob;
 
 /// The result of rendering a set of values, which may be invalid. [`Rendering::into_manifests`] returns manifests or an error.
 #[derive(Debug, Clone)]
@@ -97,9 +93,7 @@ fn has_error(diagnostics: &[Diagnostic]) -> bool {
 #[derive(Clone)]
 pub struct Renderer {
     chart: Chart,
-    /// The templates of an edited chart. The built-in ones are parsed once for all renderers.
-    #[cfg(not(rqchart_page))]
-    edited: Option<edited::Templates>,
+    templates: templates::Templates,
 }
 
 // Rendering changes nothing in a renderer, so a panic elsewhere leaves it intact.
@@ -119,28 +113,17 @@ impl Renderer {
     /// # Errors
     ///
     /// When a template of an edited chart has a syntax error, or uses a filter, component or template that does not
-    /// exist. The web page's engine has no edited charts.
+    /// exist.
     pub fn new(chart: Chart) -> Result<Self, Error> {
-        #[cfg(not(rqchart_page))]
-        return Ok(Self {
-            edited: (!chart.is_built_in()).then(|| edited::Templates::parse(&chart)).transpose()?,
-            chart,
-        });
-        #[cfg(rqchart_page)]
-        if chart.is_built_in() {
-            Ok(Self { chart })
-        } else {
-            Err(Error::Template { reason: "the page can't render edited charts".to_owned() })
-        }
+        Ok(Self { templates: templates::Templates::parse(&chart)?, chart })
     }
 
-    /// Lets a function run the templates of an edited chart, to limit their time and memory.
-    #[cfg(not(rqchart_page))]
+    /// Lets a function run the templates of an edited chart, to limit their time and memory. The built-in ones need no limits.
     #[doc(hidden)] // for the program
     #[must_use]
     pub fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
-        if let Some(templates) = &mut self.edited {
-            templates.runner = runner;
+        if !self.chart.is_built_in() {
+            self.templates.runner = runner;
         }
         self
     }
@@ -185,7 +168,7 @@ impl Renderer {
             Ok(typed) => typed,
             Err(findings) => return Ok(Rendering::failed(with_other_findings(findings, values, release))),
         };
-        let topology = Box::new(Topology::new(typed, release)); // kilobytes that would be copied at each move
+        let topology = Box::new(Topology::new(typed, release));
         let mut diagnostics = rules::check(&topology);
         diagnostics.extend(schema::lint(values));
         diagnostics.extend(schema::lint_version(values, release.kube_version));
@@ -212,14 +195,8 @@ impl Renderer {
     }
 
     /// Renders the chart's templates, in the order in which Helm installs kinds.
-    #[cfg_attr(rqchart_page, expect(clippy::unnecessary_wraps, reason = "Tera can fail"))]
     fn render_templates(&self, topology: &Topology) -> Result<Vec<Document>, Error> {
-        let context = context::build(topology, &self.chart);
-        #[cfg(not(rqchart_page))]
-        if let Some(templates) = &self.edited {
-            return templates.render(&self.chart, &context);
-        }
-        Ok(template::render(&context))
+        self.templates.render(&self.chart, &context::build(topology, &self.chart))
     }
 }
 

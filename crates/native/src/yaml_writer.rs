@@ -4,21 +4,18 @@
 
 use std::fmt::Write as _;
 
-use memchr::memchr_iter;
-
-use crate::tree::{Kind, Tree, Value};
+use serde_json::{Number, Value};
 
 /// The longest key that may have its `:` on the same line (YAML 1.2, section 7.4.3).
 const MAX_KEY: usize = 1024;
 
 /// Writes JSON as a YAML document, formatted like the rendered manifests. Ends with a line break.
-pub fn document(object: &serde_json::Value) -> String {
-    let tree = json_tree(object);
+pub fn document(object: &Value) -> String {
     let mut out = String::new();
-    if tree.root().has_children() {
-        write_block(&mut out, tree.root(), 0, false);
+    if has_children(object) {
+        write_block(&mut out, object, 0, false);
     } else {
-        write_text(&mut out, tree.root(), 2);
+        write_text(&mut out, object, 2);
     }
     out.push('\n');
     out
@@ -26,14 +23,19 @@ pub fn document(object: &serde_json::Value) -> String {
 
 /// Writes a scalar, or an empty map or list, to stand after a key. Text of several lines becomes a literal block, indented to a
 /// column.
-pub(crate) fn scalar(value: &serde_json::Value, column: usize) -> String {
+pub(crate) fn scalar(value: &Value, column: usize) -> String {
     let mut out = String::new();
-    write_text(&mut out, json_tree(value).root(), column);
+    write_text(&mut out, value, column);
     out
 }
 
-fn json_tree(value: &serde_json::Value) -> Tree {
-    Tree::new(value).expect("every JSON value can be written")
+/// Whether a value is a map or list with entries.
+pub(crate) fn has_children(value: &Value) -> bool {
+    match value {
+        Value::Array(entries) => !entries.is_empty(),
+        Value::Object(map) => !map.is_empty(),
+        _ => false,
+    }
 }
 
 /// Writes text in double quotes.
@@ -44,45 +46,42 @@ pub(crate) fn quoted(text: &str) -> String {
 }
 
 /// Writes a map or list as lines. The first one begins with a line break only if `lead` is set.
-pub(crate) fn write_block(out: &mut String, value: Value<'_>, indent: usize, lead: bool) {
-    let is_list = matches!(value.kind(), Kind::List);
-    for (index, (key, child)) in value.children().enumerate() {
+pub(crate) fn write_block(out: &mut String, value: &Value, indent: usize, lead: bool) {
+    let start_entry = |out: &mut String, index| {
         if lead || index > 0 {
             new_line(out, indent);
         }
-        if is_list {
-            out.push_str("- ");
-            write_value(out, child, indent + 2, false);
-        } else {
-            write_pair(out, key, child, indent);
-        }
+    };
+    for (index, entry) in value.as_array().into_iter().flatten().enumerate() {
+        start_entry(out, index);
+        out.push_str("- ");
+        write_value(out, entry, indent + 2, false);
+    }
+    for (index, (key, field)) in value.as_object().into_iter().flatten().enumerate() {
+        start_entry(out, index);
+        write_pair(out, key, field, indent);
     }
 }
 
 fn new_line(out: &mut String, indent: usize) {
-    // Copied in one piece, because a script has hundreds of lines. Manifests are rarely indented further.
-    const LINE: &str = "\n                                        ";
-    let copied = indent.min(LINE.len() - 1);
-    out.push_str(&LINE[..=copied]);
-    for _ in copied..indent {
-        out.push(' ');
-    }
+    out.push('\n');
+    out.extend(std::iter::repeat_n(' ', indent));
 }
 
-fn write_pair(out: &mut String, key: &str, value: Value<'_>, indent: usize) {
+fn write_pair(out: &mut String, key: &str, value: &Value, indent: usize) {
     let start = out.len();
     write_string(out, key);
     if out.len() - start > MAX_KEY {
         out.insert_str(start, "? ");
         new_line(out, indent);
     }
-    out.push_str(if value.has_children() { ":" } else { ": " });
+    out.push_str(if has_children(value) { ":" } else { ": " });
     write_value(out, value, indent + 2, true);
 }
 
 /// Writes any value: a map or list as a block, everything else beside what stands before it.
-fn write_value(out: &mut String, value: Value<'_>, indent: usize, lead: bool) {
-    if value.has_children() {
+fn write_value(out: &mut String, value: &Value, indent: usize, lead: bool) {
+    if has_children(value) {
         write_block(out, value, indent, lead);
     } else {
         write_text(out, value, indent);
@@ -90,25 +89,18 @@ fn write_value(out: &mut String, value: Value<'_>, indent: usize, lead: bool) {
 }
 
 /// Writes a scalar. Text of several lines becomes a literal block if that keeps every character.
-pub(crate) fn write_text(out: &mut String, value: Value<'_>, indent: usize) {
-    match value.kind() {
-        Kind::Text(text) if is_literal(text) => write_literal(out, text, indent),
+pub(crate) fn write_text(out: &mut String, value: &Value, indent: usize) {
+    match value {
+        Value::String(text) if is_literal(text) => write_literal(out, text, indent),
         _ => write_scalar(out, value),
     }
 }
 
 fn write_literal(out: &mut String, text: &str, indent: usize) {
     out.push('|');
-    out.reserve(text.len() * 9 / 8);
-    let mut start = 0;
-    for end in memchr_iter(b'\n', text.as_bytes()) {
-        if start == end {
-            out.push('\n');
-        } else {
-            new_line(out, indent);
-            out.push_str(&text[start..end]);
-        }
-        start = end + 1;
+    for line in text.lines() {
+        new_line(out, if line.is_empty() { 0 } else { indent });
+        out.push_str(line);
     }
 }
 
@@ -121,21 +113,30 @@ fn is_literal(text: &str) -> bool {
     body.contains('\n')
         && !body.starts_with([' ', '\n'])
         && !body.ends_with('\n')
-        && memchr_iter(b'\n', text.as_bytes()).all(|end| !text[..end].ends_with(' '))
-        // Unlike `all`, a fold is compiled to vector instructions. Scripts are most of the rendered text.
-        && body.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~' | b'\n'))
+        && !text.contains(" \n")
+        && body.bytes().all(|byte| matches!(byte, b' '..=b'~' | b'\n'))
 }
 
 /// Writes a scalar, or an empty map or list, on one line.
-pub(crate) fn write_scalar(out: &mut String, value: Value<'_>) {
-    match value.kind() {
-        Kind::Null => out.push_str("null"),
-        Kind::Bool(value) => out.push_str(if value { "true" } else { "false" }),
-        Kind::Number(number) => out.push_str(number),
-        Kind::Text(text) => write_string(out, text),
-        Kind::List => out.push_str("[]"),
-        Kind::Map => out.push_str("{}"),
+pub(crate) fn write_scalar(out: &mut String, value: &Value) {
+    match value {
+        Value::Null => out.push_str("null"),
+        Value::Bool(value) => out.push_str(if *value { "true" } else { "false" }),
+        Value::Number(number) => out.push_str(&number_text(number)),
+        Value::String(text) => write_string(out, text),
+        Value::Array(_) => out.push_str("[]"),
+        Value::Object(_) => out.push_str("{}"),
     }
+}
+
+/// Formats a number. A float gets a point, and its exponent a sign: without them YAML 1.1 reads text.
+fn number_text(number: &Number) -> String {
+    let Some(float) = number.as_f64().filter(|_| number.is_f64()) else { return number.to_string() };
+    let text = format!("{float:?}");
+    let Some((mantissa, exponent)) = text.split_once('e') else { return text };
+    let point = if mantissa.contains('.') { "" } else { ".0" };
+    let sign = if exponent.starts_with('-') { "" } else { "+" };
+    [mantissa, point, "e", sign, exponent].concat()
 }
 
 /// Writes text as a YAML scalar: without quotes if every reader takes it for this text, otherwise in double quotes.
@@ -160,9 +161,7 @@ fn write_string(out: &mut String, text: &str) {
 
 fn write_quoted(out: &mut String, text: &str) {
     out.push('"');
-    let plain = text.bytes().take_while(|byte| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\')).count();
-    out.push_str(&text[..plain]);
-    for c in text[plain..].chars() {
+    for c in text.chars() {
         match c {
             '"' => out.push_str("\\\""),
             '\\' => out.push_str("\\\\"),
@@ -178,22 +177,12 @@ fn write_quoted(out: &mut String, text: &str) {
     out.push('"');
 }
 
-/// The bytes that text without quotes may have. A table, because each key and value is looked up in it.
-static IS_SAFE: [bool; 256] = {
-    let (mut table, mut byte) = ([false; 256], 0_u8);
-    while byte.is_ascii() {
-        table[byte as usize] = byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'/' | b'-');
-        byte += 1;
-    }
-    table
-};
-
 /// Whether text needs no quotes.
 fn is_plain(text: &str) -> bool {
     const WORDS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
-    let is_word = || text.len() <= "false".len() && WORDS.iter().any(|word| word.eq_ignore_ascii_case(text));
-    let is_safe = |all, byte| all & IS_SAFE[usize::from(byte)];
-    text.as_bytes().first().is_some_and(u8::is_ascii_alphabetic) && text.bytes().fold(true, is_safe) && !is_word()
+    text.starts_with(|first: char| first.is_ascii_alphabetic())
+        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'/' | b'-'))
+        && !WORDS.iter().any(|word| word.eq_ignore_ascii_case(text))
 }
 
 #[cfg(test)]

@@ -38,7 +38,7 @@ pub fn compare_with_server(schema: &Value) -> Outcome {
     for (group, pairs) in TYPES {
         let document = api.get(&format!("/openapi/v3/{group}"))?;
         for (ours, theirs) in pairs {
-            let pair = (schema.pointer(ours), document.pointer(&format!("/components/schemas/{theirs}")));
+            let pair = (schema["properties"].pointer(ours), document.pointer(&format!("/components/schemas/{theirs}")));
             compare((schema, &document), pair, theirs, &mut different);
         }
     }

@@ -18,7 +18,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use rqchart_core::schema::{Dialect, Reference, bare, generate};
+use rqchart_core::schema::{Dialect, Reference, generate};
 
 const HELP: &str = "\
 codegen                    write all files that are generated from Rust types
@@ -56,7 +56,6 @@ fn files() -> Result<Vec<(&'static str, String)>, String> {
     let reference = Reference::new(schema.clone());
     Ok(vec![
         ("crates/core/src/schema/values.schema.json", schema::text(&schema)),
-        ("crates/core/src/schema/bare.schema.json", schema::text(&bare(schema))),
         ("chart/values.schema.json", schema::text(&generate(Dialect::Draft07))),
         ("chart/values.yaml", values::yaml(&reference)),
         with_table("chart/README.md", "settings", &readme::table(&reference))?,

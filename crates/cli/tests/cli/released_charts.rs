@@ -15,9 +15,6 @@ const RELEASES: [(&str, &[u8]); 2] = [
     ("06189c1", include_bytes!("released_charts/06189c1.tgz")),
 ];
 
-/// The released `values.yaml` has a lower limit than today's default, which counts as a backup job without a schedule.
-const DEFAULT_LIMIT: &str = "--set backup.scheduled.resources.limits.ephemeral-storage=50Gi";
-
 fn unpack(archive: &[u8]) -> Workdir {
     let workdir = Workdir::new();
     workdir.write("release.tgz", archive);
@@ -33,7 +30,7 @@ fn released_charts_render_all_their_examples() {
         assert_eq!(examples.len(), 11, "{commit}");
         let examples = examples.into_keys().map(|name| format!("chart/examples/{name}"));
         for values in examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()]) {
-            let run = workdir.run(&format!("rqchart template rqdb --chart chart -f {values} {DEFAULT_LIMIT}"));
+            let run = workdir.run(&format!("rqchart template rqdb --chart chart -f {values}"));
             assert!(run.code == 0 && run.stdout().contains("\nkind: StatefulSet\n"), "{commit}: {run}");
         }
     }

@@ -1,5 +1,7 @@
 //! A plan that the rules are writing.
 
+use std::cmp::Reverse;
+
 use super::change::{Fate, ObjectChange};
 use super::consequence::{Consequence, ConsequenceKind};
 use super::kubectl;
@@ -62,7 +64,6 @@ pub(super) struct Draft<'a> {
     pub(super) objects: &'a [ObjectChange],
     pub(super) sources: &'a Sources,
     pub(super) method: Method,
-    // Both are kept in order as they grow: each use of `sort` adds a kilobyte to the page.
     steps: Vec<(Phase, Step)>,
     consequences: Vec<Consequence>,
 }
@@ -88,8 +89,7 @@ impl<'a> Draft<'a> {
     }
 
     fn add_about(&mut self, kind: ConsequenceKind, object: Option<String>, message: String) {
-        let place = self.consequences.partition_point(|other| other.verdict >= kind.verdict());
-        self.consequences.insert(place, Consequence { id: kind, verdict: kind.verdict(), object, message });
+        self.consequences.push(Consequence { id: kind, verdict: kind.verdict(), object, message });
     }
 
     pub(super) fn has(&self, kind: ConsequenceKind) -> bool {
@@ -100,8 +100,7 @@ impl<'a> Draft<'a> {
     pub(super) fn step(&mut self, phase: Phase, text: impl Into<String>, commands: Vec<String>) {
         let step = Step { text: text.into(), commands };
         if !self.steps.iter().any(|(_, other)| *other == step) {
-            let place = self.steps.partition_point(|(other, _)| *other <= phase);
-            self.steps.insert(place, (phase, step));
+            self.steps.push((phase, step));
         }
     }
 
@@ -153,7 +152,7 @@ impl<'a> Draft<'a> {
 
     /// Removes the steps that change the old cluster.
     pub(super) fn remove_changes(&mut self) {
-        self.steps.truncate(self.steps.partition_point(|(phase, _)| *phase == Phase::Guard));
+        self.steps.retain(|(phase, _)| *phase == Phase::Guard);
     }
 
     /// Requires a method of applying, or a later one.
@@ -185,7 +184,9 @@ impl<'a> Draft<'a> {
     }
 
     /// The consequences, the most severe first, and the steps in the order of their phases.
-    pub(super) fn finish(self) -> (Vec<Consequence>, Vec<Step>) {
+    pub(super) fn finish(mut self) -> (Vec<Consequence>, Vec<Step>) {
+        self.consequences.sort_by_key(|consequence| Reverse(consequence.verdict));
+        self.steps.sort_by_key(|(phase, _)| *phase);
         (self.consequences, self.steps.into_iter().map(|(_, step)| step).collect())
     }
 }

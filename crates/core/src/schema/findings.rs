@@ -1,22 +1,20 @@
-//! Turns violations of the schema into findings.
+//! Turns mistakes into findings.
 //!
-//! A violation only names the schema's keyword. A finding explains it in terms of settings: which key was probably meant, which
-//! words or numbers are allowed, or what the value should look like.
+//! A mistake only says which rule of the schema a value breaks. A finding explains it in terms of settings: which key was probably
+//! meant, which words or numbers are allowed, or what the value should look like.
 
+use regex_lite::Regex;
 use serde_json::Value;
 
-use super::violations::{self, Problem, Violation, matches};
+use super::mistakes::{self, Mistake, Problem};
+use super::validator::VALUES;
 use super::{Reference, document};
-use crate::diagnostic::{Code, Diagnostic, closest, dotted, pointer};
+use crate::diagnostic::{Code, Diagnostic, closest, dotted};
 use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 
 /// Checks values against the schema and returns the findings, in the order of the values.
 pub(super) fn all(values: &Value) -> Vec<Diagnostic> {
-    let violations = violations::all(values, document(), document(), "");
-    let findings = violations.iter().flat_map(causes).map(|violation| match &violation.problem {
-        Problem::UnknownKey(key) => unknown_key(violation, key),
-        _ => invalid_value(violation),
-    });
+    let findings = mistakes::find(VALUES, values).into_iter().map(|mistake| finding(&mistake));
     findings.map(|finding| with_external_issuer(with_split_registry(finding, values), values)).collect()
 }
 
@@ -57,63 +55,27 @@ fn with_split_registry(finding: Diagnostic, values: &Value) -> Diagnostic {
     }
 }
 
-/// Returns the violation itself, or those of the alternative that the user meant.
-fn causes<'a, 'b>(violation: &'b Violation<'a>) -> Vec<&'b Violation<'a>> {
-    match &violation.problem {
-        Problem::Alternatives(_) if allowed_words(violation).is_empty() => {
-            intended(violation).iter().flat_map(causes).collect()
-        }
-        _ => vec![violation],
-    }
-}
-
-/// Explains what is wrong with the value itself. Unknown keys and alternatives of mappings are handled by the caller.
-pub(super) fn invalid_value(violation: &Violation<'_>) -> Diagnostic {
-    let Violation { path, value, schema, problem, .. } = violation;
+/// Explains a mistake.
+pub(super) fn finding(mistake: &Mistake<'_>) -> Diagnostic {
+    let Mistake { path, value, schema, root, problem } = mistake;
     match problem {
+        Problem::UnknownKey(key) => unknown_key(mistake, key),
         Problem::MissingKey(key) => Diagnostic::error(Code::MissingKey, path, format!("the key {key:?} is missing")),
-        Problem::Type(types) => wrong_type(violation, types),
-        Problem::Constant(constant) => not_allowed(path, value, std::slice::from_ref(constant)),
+        Problem::Type => wrong_type(mistake),
+        Problem::Word => not_allowed(path, value, &mistakes::allowed_words(schema, root)),
         Problem::Range => out_of_range(path, value, schema),
-        Problem::Form => wrong_form(violation),
+        Problem::Form => wrong_form(mistake),
         Problem::TooFew(min) => {
             let entries = if *min == 1 { "entry" } else { "entries" };
             Diagnostic::error(Code::InvalidValue, path, format!("needs at least {min} {entries}"))
         }
-        Problem::Alternatives(_) | Problem::UnknownKey(_) => not_allowed(path, value, &allowed_words(violation)),
     }
 }
 
-/// Returns the violations of the alternative that the user probably meant: not null, and with the deepest violation. Empty for
-/// other problems.
-pub(super) fn intended<'a, 'b>(violation: &'b Violation<'a>) -> &'b [Violation<'a>] {
-    let Problem::Alternatives(alternatives) = &violation.problem else { return &[] };
-    let is_null = |violations: &&Vec<Violation<'_>>| {
-        violations.iter().all(|violation| matches!(&violation.problem, Problem::Type(types) if types == &["null"]))
-    };
-    let depth = |violations: &Vec<Violation<'_>>| violations.iter().map(|violation| violation.path.len()).max();
-    let likely = alternatives.iter().filter(|violations| !is_null(violations));
-    likely.max_by_key(|violations| depth(violations)).map_or(&[], Vec::as_slice)
-}
-
-/// Returns the words that a setting with a fixed set of words allows.
-fn allowed_words(violation: &Violation<'_>) -> Vec<Value> {
-    let alternatives = ["oneOf", "anyOf"].iter().filter_map(|keyword| violation.schema.get(keyword)?.as_array());
-    alternatives.flatten().flat_map(|schema| constants(schema, violation.root)).collect()
-}
-
-/// Returns the constants of a schema and of its alternatives.
-fn constants(schema: &Value, root: &Value) -> Vec<Value> {
-    let target = schema.get("$ref").and_then(Value::as_str).and_then(|at| root.pointer(at.trim_start_matches('#')));
-    let schema = target.unwrap_or(schema);
-    let alternatives = schema.get("oneOf").and_then(Value::as_array).into_iter().flatten();
-    let nested = alternatives.flat_map(|schema| constants(schema, root));
-    schema.get("const").cloned().into_iter().chain(nested).collect()
-}
-
-fn unknown_key(violation: &Violation<'_>, key: &str) -> Diagnostic {
-    let Violation { path, schema, value, .. } = violation;
-    let finding = Diagnostic::error(Code::UnknownKey, pointer(path, key), format!("there is no setting {key:?} here"));
+fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Diagnostic {
+    let Mistake { path, schema, value, .. } = mistake;
+    let group = path.rsplit_once('/').map_or("", |(group, _)| group);
+    let finding = Diagnostic::error(Code::UnknownKey, path, format!("there is no setting {key:?} here"));
     let known = properties(schema);
     if known.is_empty() {
         // Labels and annotations allow any key of the right form.
@@ -125,18 +87,18 @@ fn unknown_key(violation: &Violation<'_>, key: &str) -> Diagnostic {
             None => finding,
         };
     }
-    let renamed = Reference::built_in().known_as(&dotted(&pointer(path, key)));
+    let renamed = Reference::built_in().known_as(&dotted(path));
     if !renamed.is_empty() {
         return finding.with_hint(format!("use {} instead", renamed.join(", ")));
     }
     let top = properties(document());
     let is_top = |key: &str| top.contains(&key);
     // In the values of a chart that contains this one, its settings are below its name.
-    let wrapped = if path.is_empty() { value.get(key).and_then(Value::as_object) } else { None };
+    let wrapped = value.as_object().filter(|_| group.is_empty());
     if wrapped.is_some_and(|inner| !inner.is_empty() && inner.keys().all(|key| is_top(key))) {
         return finding.with_hint(format!("write its settings at the top level, without {key:?}"));
     }
-    if path == "/rqlite" && is_top(key) {
+    if group == "/rqlite" && is_top(key) {
         return finding.with_hint(format!("write {key:?} at the top level"));
     }
     if let Some(similar) = closest(key, known.iter().copied()) {
@@ -145,7 +107,7 @@ fn unknown_key(violation: &Violation<'_>, key: &str) -> Diagnostic {
     // In other charts, nearly every group has a switch named `enabled`, so it says nothing about the group that was meant.
     match find_elsewhere(key).filter(|_| key != "enabled") {
         Some(setting) => finding.with_hint(format!("did you mean {setting:?}?")),
-        None if path.is_empty() => finding.with_hint("`rqchart show values` lists all settings"),
+        None if group.is_empty() => finding.with_hint("`rqchart show values` lists all settings"),
         None => finding.with_hint(format!("the settings here are {}", known.join(", "))),
     }
 }
@@ -167,11 +129,12 @@ fn find_elsewhere(key: &str) -> Option<String> {
     found.next().is_none().then_some(first).or_else(|| properties.contains_key(key).then(|| key.to_owned()))
 }
 
-fn wrong_type(violation: &Violation<'_>, types: &[&str]) -> Diagnostic {
-    let Violation { path, value, schema, .. } = violation;
-    let types: Vec<&str> = types.iter().copied().filter(|name| *name != "null").collect();
+fn wrong_type(mistake: &Mistake<'_>) -> Diagnostic {
+    let Mistake { path, value, schema, .. } = mistake;
+    let types = schema["type"].as_array().map_or(std::slice::from_ref(&schema["type"]), Vec::as_slice);
+    let types: Vec<&str> = types.iter().filter_map(Value::as_str).filter(|name| *name != "null").collect();
     let expected = types.iter().map(|name| type_in_words(name)).collect::<Vec<_>>().join(" or ");
-    let message = format!("expected {expected}, got {}", describe(violation));
+    let message = format!("expected {expected}, got {}", describe(mistake));
     let finding = Diagnostic::error(Code::WrongType, path, message);
     match (value, types.as_slice()) {
         (Value::Null, _) => finding.with_hint("leave the key out to get the default"),
@@ -185,11 +148,11 @@ fn wrong_type(violation: &Violation<'_>, types: &[&str]) -> Diagnostic {
         },
         (Value::Number(_) | Value::Bool(_), types) if types.contains(&"string") => {
             let text = value.to_string();
-            let is_valid_text =
-                schema.get("pattern").and_then(Value::as_str).is_none_or(|pattern| matches(pattern, &text));
+            let pattern = schema["pattern"].as_str().and_then(|pattern| Regex::new(pattern).ok());
+            let is_valid_text = pattern.is_none_or(|pattern| pattern.is_match(&text));
             if !is_valid_text && example(schema).is_some() {
                 with_example(finding, schema)
-            } else if holds_secret(violation) {
+            } else if holds_secret(mistake) {
                 finding.with_hint("put it in quotes")
             } else if value.is_f64() {
                 // YAML has already turned 9.10 into 9.1, so the text can't be quoted here.
@@ -215,8 +178,7 @@ fn wrong_type(violation: &Violation<'_>, types: &[&str]) -> Diagnostic {
     }
 }
 
-fn not_allowed(path: &str, value: &Value, allowed: &[Value]) -> Diagnostic {
-    let words: Vec<&str> = allowed.iter().filter_map(Value::as_str).collect();
+fn not_allowed(path: &str, value: &Value, words: &[&str]) -> Diagnostic {
     let message = format!("{} is not one of {}", shortened(value), words.join(", "));
     let finding = Diagnostic::error(Code::InvalidValue, path, message);
     if value == CDC_PERMISSION {
@@ -237,10 +199,10 @@ fn out_of_range(path: &str, value: &Value, schema: &Value) -> Diagnostic {
     }
 }
 
-fn wrong_form(violation: &Violation<'_>) -> Diagnostic {
-    let Violation { path, value, schema, .. } = violation;
+fn wrong_form(mistake: &Mistake<'_>) -> Diagnostic {
+    let Mistake { path, value, schema, .. } = mistake;
     let form = schema.get("x-form").and_then(Value::as_str).unwrap_or("valid here");
-    let subject = if holds_secret(violation) { "this".to_owned() } else { shortened(value) };
+    let subject = if holds_secret(mistake) { "this".to_owned() } else { shortened(value) };
     let finding = Diagnostic::error(Code::InvalidValue, path, format!("{subject} is not {form}"));
     let length = value.as_str().map_or(0, |text| text.chars().count() as u64);
     match schema.get("maxLength").and_then(Value::as_u64) {
@@ -265,8 +227,8 @@ fn with_example(finding: Diagnostic, schema: &Value) -> Diagnostic {
 }
 
 /// Describes the type of a value, and the value itself unless it is a secret.
-fn describe(violation: &Violation<'_>) -> String {
-    let (value, is_secret) = (violation.value, holds_secret(violation));
+fn describe(mistake: &Mistake<'_>) -> String {
+    let (value, is_secret) = (mistake.value, holds_secret(mistake));
     match value {
         Value::Null => "null".to_owned(),
         Value::Bool(_) if is_secret => "a boolean".to_owned(),
@@ -281,8 +243,8 @@ fn describe(violation: &Violation<'_>) -> String {
 }
 
 /// Whether the value may be a secret: the setting is one, or the value stands where a mapping with a secret belongs.
-fn holds_secret(violation: &Violation<'_>) -> bool {
-    let Violation { schema, root, .. } = violation;
+fn holds_secret(mistake: &Mistake<'_>) -> bool {
+    let Mistake { schema, root, .. } = mistake;
     let is_secret = |schema: &Value| schema.get("writeOnly") == Some(&Value::Bool(true));
     let entry = schema.pointer("/items/$ref").and_then(Value::as_str);
     let entry = entry.and_then(|at| root.pointer(at.trim_start_matches('#')));

@@ -6,15 +6,16 @@
 
 use std::sync::OnceLock;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::findings;
-use super::violations::{self, Problem, Violation};
-use crate::diagnostic::{Code, Diagnostic, closest, pointer};
+use super::mistakes::{self, Mistake, Problem};
+use super::validator::KUBERNETES;
+use crate::diagnostic::{Code, Diagnostic, closest};
 use crate::kinds;
 
 /// The settings to check, as JSON pointers, with the names of their schemas in `kubernetes.json`.
-const PARTS: &[(&str, &str)] = &[
+pub(super) const PARTS: &[(&str, &str)] = &[
     ("/affinity", "Affinity"),
     ("/startupProbe/handler", "Probe"),
     ("/livenessProbe/handler", "Probe"),
@@ -42,9 +43,11 @@ const POD_PARTS: &[(&str, &str)] = &[
     ("/spec/volumes", "Volumes"),
 ];
 
-pub(super) fn forms() -> &'static Value {
-    static FORMS: OnceLock<Value> = OnceLock::new();
-    FORMS.get_or_init(|| serde_json::from_str(include_str!("kubernetes.json")).expect("a test reads it"))
+/// Returns the parsed `kubernetes.json`.
+pub(super) fn document() -> &'static Value {
+    static DOCUMENT: OnceLock<Value> = OnceLock::new();
+    DOCUMENT
+        .get_or_init(|| serde_json::from_str(include_str!("kubernetes.json")).expect("the validator was made of it"))
 }
 
 /// Warns about fields that Kubernetes would refuse, in containers, volumes, an affinity and similar settings.
@@ -57,12 +60,7 @@ pub(super) fn forms() -> &'static Value {
 /// assert_eq!(findings[0].hint.as_deref(), Some(r#"did you mean "args"?"#));
 /// ```
 pub fn lint(values: &Value) -> Vec<Diagnostic> {
-    parts(values).flat_map(|(path, form)| lint_part(values, path, form)).collect()
-}
-
-/// Returns those of [`PARTS`] that the values may have. Most values have none, and following a pointer allocates.
-pub(super) fn parts(values: &Value) -> impl Iterator<Item = &'static (&'static str, &'static str)> {
-    PARTS.iter().filter(|(path, _)| path.split('/').nth(1).is_some_and(|key| values.get(key).is_some()))
+    PARTS.iter().flat_map(|(path, form)| lint_part(values, path, form)).collect()
 }
 
 /// Warns about the same fields in a finished Kubernetes object. Paths lead to fields of the object.
@@ -89,32 +87,34 @@ pub fn lint_object(kind: &str, object: &Value) -> Vec<Diagnostic> {
 /// Compares a part with its schema. A part that is missing is fine.
 fn lint_part(whole: &Value, path: &str, form: &str) -> Vec<Diagnostic> {
     let Some(part) = whole.pointer(path).filter(|part| !part.is_null()) else { return Vec::new() };
-    violations::all(part, &forms()[form], forms(), path).iter().map(finding).collect()
+    let named = json!({ form: part });
+    let finding = |mistake: Mistake<'_>| {
+        finding(&Mistake { path: [path, &mistake.path["/".len() + form.len()..]].concat(), ..mistake })
+    };
+    mistakes::find(KUBERNETES, &named).into_iter().map(finding).collect()
 }
 
-fn finding(violation: &Violation<'_>) -> Diagnostic {
-    let warning = |path: &str, message| Diagnostic::warning(Code::KubernetesField, path, message);
-    match &violation.problem {
+fn finding(mistake: &Mistake<'_>) -> Diagnostic {
+    let warning = |message| Diagnostic::warning(Code::KubernetesField, &mistake.path, message);
+    match &mistake.problem {
         Problem::UnknownKey(key) => {
-            let finding = warning(&pointer(&violation.path, key), format!("Kubernetes has no field {key:?} here"));
-            let fields = findings::properties(violation.schema);
+            let finding = warning(format!("Kubernetes has no field {key:?} here"));
+            let fields = findings::properties(mistake.schema);
             finding.with_hint(match closest(key, fields.iter().copied()) {
                 Some(similar) => format!("did you mean {similar:?}?"),
                 None => format!("the fields here are {}", fields.join(", ")),
             })
         }
-        Problem::MissingKey(key) => warning(&violation.path, format!("Kubernetes needs the field {key:?} here")),
+        Problem::MissingKey(key) => warning(format!("Kubernetes needs the field {key:?} here")),
         _ => {
-            let Diagnostic { path, message, hint, .. } = findings::invalid_value(violation);
-            Diagnostic { hint, ..warning(&path, message) }
+            let Diagnostic { message, hint, .. } = findings::finding(mistake);
+            Diagnostic { hint, ..warning(message) }
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
     use crate::diagnostic::dotted;
     use crate::schema::Reference;
@@ -122,7 +122,7 @@ mod tests {
     #[test]
     fn every_form_is_there_and_belongs_to_a_setting() {
         for (path, form) in PARTS {
-            assert!(forms().get(form).is_some(), "{form}");
+            assert!(document()["properties"].get(form).is_some(), "{form}");
             assert!(Reference::built_in().find(&dotted(path)).is_ok(), "{path}");
         }
     }

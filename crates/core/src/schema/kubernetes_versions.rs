@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 
-use super::kubernetes::parts;
+use super::kubernetes::PARTS;
 use crate::diagnostic::{Code, Diagnostic, pointer};
 use crate::release::KubeVersion;
 
@@ -45,7 +45,7 @@ const FIELDS: &[(&str, u32, Option<u32>, &str)] = &[
 #[doc(hidden)] // for the renderer
 pub fn lint_version(values: &Value, version: KubeVersion) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
-    for (path, _) in parts(values) {
+    for (path, _) in PARTS {
         values.pointer(path).into_iter().for_each(|part| walk(part, path, path, version, &mut findings));
     }
     findings

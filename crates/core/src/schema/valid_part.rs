@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use super::violations::{self, Problem, Violation};
-use super::{document, findings, parse_if_valid};
-use crate::diagnostic::{Diagnostic, is_within, pointer, pointer_keys};
+use super::validator::VALUES;
+use super::{mistakes, parse_if_valid};
+use crate::diagnostic::{Diagnostic, is_within, pointer_keys};
 use crate::settings::Values;
 
 /// Values without their mistakes.
@@ -27,11 +27,10 @@ impl ValidPart {
             if let Some(values) = parse_if_valid(&rest) {
                 return Some(Self { values, removed });
             }
-            let violations = violations::all(&rest, document(), document(), "");
-            let mistakes: Vec<_> = violations.iter().flat_map(mistakes).collect();
-            for mistake in mistakes {
-                remove(&mut rest, &mistake)?;
-                removed.push(mistake);
+            let paths: Vec<_> = mistakes::find(VALUES, &rest).iter().map(|it| outside_lists(&it.path)).collect();
+            for path in paths {
+                remove(&mut rest, &path)?;
+                removed.push(path);
             }
         }
         None
@@ -48,20 +47,9 @@ impl ValidPart {
     }
 }
 
-/// Returns the JSON pointers of what must go. Without one entry, a list would give the others another number, so the whole list
-/// goes.
-fn mistakes(violation: &Violation<'_>) -> Vec<String> {
-    match findings::intended(violation) {
-        [] => vec![mistake(violation)],
-        nested => nested.iter().flat_map(mistakes).collect(),
-    }
-}
-
-fn mistake(violation: &Violation<'_>) -> String {
-    let path = match &violation.problem {
-        Problem::UnknownKey(key) => pointer(&violation.path, key),
-        _ => violation.path.clone(),
-    };
+/// Returns the JSON pointer of what must go with a mistake. Without one entry, a list would give the others another number, so the
+/// whole list goes.
+fn outside_lists(path: &str) -> String {
     let is_number = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
     let end = path.match_indices('/').find(|(start, _)| is_number(path[start + 1..].split('/').next().unwrap_or("")));
     path[..end.map_or(path.len(), |(start, _)| start)].to_owned()

@@ -101,11 +101,7 @@ impl<F: Form> PartialOrd for Text<F> {
 
 impl<F: Form> Ord for Text<F> {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        // Keys often have the same prefix, and WebAssembly's `memcmp` compares single bytes.
-        let (left, right) = (self.0.as_bytes(), other.0.as_bytes());
-        let words = left.as_chunks::<8>().0.iter().zip(right.as_chunks::<8>().0);
-        let equal = 8 * words.take_while(|(left, right)| left == right).count();
-        left[equal..].cmp(&right[equal..])
+        self.0.cmp(&other.0)
     }
 }
 

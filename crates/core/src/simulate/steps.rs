@@ -37,10 +37,7 @@ pub(super) fn resolve(scenario: &Scenario, settings: &Settings) -> Vec<ResolvedS
             scale: step.replicas.map(|replicas| (settings.set_to_scale(&step.which), replicas as usize)),
         }
     };
-    // Scenarios are short, and `sort` would add a kilobyte to the page.
-    let mut steps: Vec<ResolvedStep> = Vec::new();
-    for step in scenario.steps.iter().map(step) {
-        steps.insert(steps.partition_point(|other| other.at <= step.at), step);
-    }
+    let mut steps: Vec<_> = scenario.steps.iter().map(step).collect();
+    steps.sort_by_key(|step| step.at);
     steps
 }

@@ -158,9 +158,7 @@ fn claim(template: &Value) -> Claim {
 
 fn labels(map: Option<&Value>) -> BTreeMap<String, String> {
     let entries = map.and_then(Value::as_object).into_iter().flatten();
-    let mut labels = BTreeMap::new(); // `collect` sorts, which adds a kilobyte to the page
-    labels.extend(entries.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))));
-    labels
+    entries.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect()
 }
 
 /// Returns the StatefulSet whose members a Deployment removes after a scale-in. Other Deployments have none.

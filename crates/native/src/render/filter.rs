@@ -7,8 +7,7 @@ use std::io;
 
 use tera::{Error, Kwargs, State, TeraResult, Value};
 
-use crate::tree::Tree;
-use crate::yaml_writer::{write_block, write_scalar, write_text};
+use crate::yaml_writer::{has_children, write_block, write_scalar, write_text};
 
 /// The largest `indent=` that a template can use, in columns.
 const MAX_INDENT: u64 = 1000;
@@ -39,13 +38,12 @@ pub(super) fn yaml(value: &Value, kwargs: Kwargs, _: &State) -> TeraResult<Value
     if value.is_undefined() {
         return Err(Error::message("undefined value"));
     }
-    let tree = Tree::new(value).map_err(Error::message)?;
-    let value = tree.root();
+    let value = &serde_json::to_value(value).map_err(Error::message)?;
     let mut out = String::new();
     match indent {
-        Some(indent) if value.has_children() => write_block(&mut out, value, indent, lead),
+        Some(indent) if has_children(value) => write_block(&mut out, value, indent, lead),
         Some(indent) => write_text(&mut out, value, indent),
-        None if value.has_children() => {
+        None if has_children(value) => {
             return Err(Error::message("a map or list needs an indentation: yaml(indent=…)"));
         }
         None => write_scalar(&mut out, value),

@@ -16,19 +16,6 @@ pub(super) struct Cluster<'a> {
     pub(super) rendered_names: BTreeSet<(String, bool)>,
     /// Objects that must exist already, such as `Secret/users`.
     pub(super) needed: BTreeSet<String>,
-    _is_supported: Supported,
-}
-
-#[cfg(feature = "finished")]
-type Supported = ();
-
-/// Without the feature, this type has no values, so there can be no `Cluster`, and the compiler leaves out all code for it.
-#[cfg(not(feature = "finished"))]
-type Supported = std::convert::Infallible;
-
-fn supported() -> Supported {
-    #[cfg(not(feature = "finished"))]
-    panic!("this needs the feature `finished` of the package rqchart");
 }
 
 impl<'a> Cluster<'a> {
@@ -37,7 +24,7 @@ impl<'a> Cluster<'a> {
         let releases: BTreeMap<_, _> =
             config_maps.filter_map(RenderedRelease::find).map(|release| (release.voters(), release)).collect();
         let rendered_names = releases.values().map(|it| (it.env.set.to_owned(), !it.affixes.is_empty())).collect();
-        Self { releases, rendered_names, needed: BTreeSet::new(), _is_supported: supported() }
+        Self { releases, rendered_names, needed: BTreeSet::new() }
     }
 }
 

@@ -32,8 +32,7 @@ pub(in crate::values) fn check(source: u32, text: &str, content: Content) -> Res
         Content::Values => (b"[{,:", MAX_NODES + 1), // their reader refuses the text before it gets further
         Content::Manifests => (b"[{,", usize::MAX),
     };
-    // The page limits the size of texts instead, which saves a second copy of the parser.
-    if cfg!(rqchart_page) || text.len() <= MAX_NODES || !has_many(text, marks) {
+    if text.len() <= MAX_NODES || !has_many(text, marks) {
         return Ok(());
     }
     let (unreported, last, is_refused) = (Cell::new(0), Cell::new(Span::default()), Cell::new(false));

@@ -1,4 +1,4 @@
-//! Renders the templates of edited charts with Tera.
+//! Renders a chart's templates with Tera.
 
 use std::io;
 use std::sync::Arc;
@@ -74,8 +74,7 @@ impl Templates {
     }
 
     fn render_named(&self, names: &[String], context: &tera::Context) -> Result<Vec<Document>, Error> {
-        // One buffer for all templates, large enough for the scripts.
-        let (mut documents, mut output) = (Vec::new(), Output(Vec::with_capacity(1 << 15)));
+        let (mut documents, mut output) = (Vec::new(), Output(Vec::new()));
         for name in names {
             let start = output.0.len();
             self.engine.render_to(name, context, &mut output).map_err(|error| match template_error(&error) {
