@@ -15,6 +15,7 @@
 #![deny(clippy::disallowed_methods)]
 #![warn(missing_debug_implementations)]
 
+mod compat;
 pub mod diagnostic;
 #[doc(hidden)] // tables for the program and the docs
 pub mod kinds;
@@ -33,6 +34,7 @@ pub mod summary;
 #[doc(hidden)]
 pub mod topics;
 pub mod topology;
+
 #[doc(hidden)]
-#[deprecated(note = "use `settings`")]
-pub mod values;
+#[expect(deprecated)]
+pub use compat::values;

@@ -33,10 +33,10 @@ mod volumes;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+#[doc(hidden)]
+pub use crate::compat::plan::*;
 pub use change::{Fate, FieldChange, Hazard, ObjectChange};
 pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
-#[doc(hidden)]
-pub use consequence::{ConsequenceKind as Kind, PlanVerdict as Verdict};
 pub use restarts::{Restart, Standing};
 pub use shell::quoted;
 pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic};

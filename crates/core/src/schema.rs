@@ -24,7 +24,9 @@ use serde_json::Value;
 use crate::diagnostic::{Code, Diagnostic};
 use crate::settings::Values;
 
-pub use generate::{Dialect, bare, generate};
+#[doc(hidden)]
+pub use crate::compat::schema::*;
+pub use generate::{Dialect, generate};
 pub use groups::GROUPS;
 pub use kubernetes::{lint, lint_object};
 pub use kubernetes_versions::lint_version;
@@ -72,22 +74,6 @@ pub fn parse(json: &Value) -> Result<Values, Vec<Diagnostic>> {
 /// ```
 pub fn parse_if_valid(json: &Value) -> Option<Values> {
     (validator::VALUES.is_valid)(json).then(|| Values::deserialize(&*without_global(json)).ok())?
-}
-
-/// The same as [`parse`], for the types of [`crate::values`].
-#[doc(hidden)]
-#[deprecated(note = "use `schema::parse`")]
-#[expect(deprecated)]
-pub fn validate(json: &Value) -> Result<crate::values::Values, Vec<Diagnostic>> {
-    parse(json).map(Into::into)
-}
-
-/// The same as [`parse_if_valid`], for the types of [`crate::values`].
-#[doc(hidden)]
-#[deprecated(note = "use `schema::parse_if_valid`")]
-#[expect(deprecated)]
-pub fn accepted(json: &Value) -> Option<crate::values::Values> {
-    parse_if_valid(json).map(Into::into)
 }
 
 /// Removes Helm's `global` values, which this chart ignores.

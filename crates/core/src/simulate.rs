@@ -50,20 +50,14 @@ mod verdict;
 mod world;
 mod writes;
 
+#[doc(hidden)]
+pub use crate::compat::simulate::*;
 pub use behaviour::{Behaviour, EmptyDisks, Founding, Readiness};
 pub use builtin::builtin;
-#[doc(hidden)]
-pub use check::MAX_STEPS as MOST_STEPS;
 pub use check::{MAX_STEPS, check, read};
 pub use lint::lint;
-#[doc(hidden)]
-pub use scenario::Action as What;
 pub use scenario::{Action, Ends, PARTS, Scenario, Step};
-#[doc(hidden)]
-pub use search::FailedCombination as Found;
 pub use search::{FailedCombination, Search};
 pub use settings::MAX_PODS;
-#[doc(hidden)]
-pub use settings::MAX_PODS as MOST_PODS;
 pub use simulator::{Simulator, play};
 pub use trace::{Event, PodState, State, Trace, Verdict, seconds};

@@ -262,14 +262,6 @@ impl Topology {
         }
     }
 
-    /// The same as [`Topology::new`], for the types of [`crate::values`].
-    #[doc(hidden)]
-    #[deprecated(note = "use `Topology::new`")]
-    #[expect(deprecated)]
-    pub fn resolve(values: crate::values::Values, release: &Release) -> Self {
-        Self::new(values.into(), release)
-    }
-
     /// Returns the pod sets: the voters', then the reader pool if there is one.
     pub fn sets(&self) -> impl Iterator<Item = &PodSet> {
         std::iter::once(&self.voters).chain(&self.readers)

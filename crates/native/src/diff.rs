@@ -86,9 +86,8 @@ pub struct SettingEffect {
     pub sentence: String,
 }
 
-// The older names of these types.
 #[doc(hidden)]
-pub use {DocumentChange as Fate, SettingEffect as Consequence};
+pub use crate::compat::diff::*;
 
 /// Compares what two sets of values render. Returns `None` if one of them is invalid.
 ///

@@ -11,7 +11,8 @@ use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
 use crate::{Error, Renderer, Rendering};
 
-pub use crate::findings::{is_readable, locate as place, locate_all as located};
+pub use crate::compat::input::*;
+pub use crate::findings::is_readable;
 
 /// A chart, a release and layers of values: what one rendering needs.
 ///

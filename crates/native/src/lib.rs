@@ -66,6 +66,7 @@
 mod base64;
 pub mod chart;
 pub mod cluster;
+mod compat;
 pub mod diff;
 mod error;
 pub mod export;
@@ -114,23 +115,5 @@ pub mod uploads;
 #[doc(hidden)]
 pub use {render::context, yaml_writer::yaml_string};
 
-/// Older paths of modules. Programs that use them keep compiling.
-macro_rules! renamed {
-    ($($old:ident, $new:path, $note:literal;)*) => {$(
-        #[deprecated(note = $note)]
-        #[doc(hidden)]
-        pub mod $old {
-            pub use $new::*;
-        }
-    )*};
-}
-
-renamed! {
-    layers, crate::values, "use `values`";
-    manifest, crate::objects, "use `objects`";
-    placed, crate::input, "use `input`";
-}
-#[cfg(feature = "package")]
-renamed! {
-    package, crate::archive, "use `archive`";
-}
+#[doc(hidden)]
+pub use compat::modules::*;

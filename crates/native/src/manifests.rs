@@ -41,7 +41,7 @@ use crate::{Chart, Document, Input, Manifest, Renderer, Rendering, Target, bundl
 /// ```
 pub fn render<'a>(values: impl Into<Merged<'a>>, target: &Target) -> Result<Manifests, Findings> {
     static RENDERER: LazyLock<Renderer> =
-        LazyLock::new(|| Renderer::new(Chart::bare()).expect("tests render the built-in chart"));
+        LazyLock::new(|| Renderer::new(Chart::embedded()).expect("tests render the built-in chart"));
     let input = Input { renderer: &RENDERER, target, values: &values.into() };
     input.render().expect("tests render the built-in chart").into_manifests()
 }

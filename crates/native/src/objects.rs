@@ -14,15 +14,11 @@ use rqchart_core::kinds;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+#[doc(hidden)]
+pub use crate::compat::stream;
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::needed_objects;
-
-/// The older path of [`parse_text`] and [`is_manifests`].
-#[doc(hidden)]
-pub mod stream {
-    pub use super::read::{is_manifests, parse_text as read};
-}
 
 /// A Kubernetes object, with its source.
 #[derive(Debug, Clone, PartialEq)]

@@ -24,8 +24,8 @@ use rqchart_core::release::KubeVersion;
 use crate::Manifest;
 use crate::objects::release_namespace;
 
-#[doc(hidden)] // the older path
-pub use crate::objects::stream;
+#[doc(hidden)]
+pub use crate::compat::stream;
 #[doc(no_inline)]
 pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Sources};
 

@@ -44,3 +44,14 @@ fn released_charts_give_the_backup_job_its_resources() {
         assert!(run.code == 0 && run.stdout().contains("memory: \"777Mi\""), "{commit}: {run}");
     }
 }
+
+#[test]
+fn a_chart_that_cannot_upload_backups_gets_a_warning() {
+    for (commit, archive) in RELEASES {
+        let workdir = unpack(archive);
+        workdir.write("s3.yaml", "backup: {scheduled: {schedule: '@daily', s3: {bucket: backups, region: eu-west-1}}}");
+        let run = workdir.run("rqchart template rqdb --chart chart -f s3.yaml");
+        assert_eq!(run.code, 0, "{commit}: {run}");
+        assert_eq!(run.to_string().contains("no backup reaches the bucket"), commit == "1b64549", "{commit}: {run}");
+    }
+}

@@ -1,7 +1,8 @@
 //! Rules about the schedule of the backup job.
 
+use crate::compat;
 use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::{BackupVolume, CronSchedule, Quantity, ScheduledBackup, TimeZone};
+use crate::settings::{BackupVolume, CronSchedule, ScheduledBackup, TimeZone};
 use crate::topology::Topology;
 
 const GROUP: &str = "/backup/scheduled";
@@ -10,7 +11,7 @@ const SCHEDULE: &str = "/backup/scheduled/schedule";
 pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.backups.scheduled;
     if settings.schedule.is_none() {
-        if !has_only_defaults(settings) {
+        if ![ScheduledBackup::default(), compat::released_backup_job()].contains(settings) {
             let finding = Diagnostic::error(Code::MissingKey, GROUP, "there are no backups without a schedule");
             findings.push(finding.with_hint("set schedule, such as \"@daily\""));
         }
@@ -32,13 +33,6 @@ pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let finding = Diagnostic::error(Code::InvalidQuantity, format!("{GROUP}/volume/size"), "the size can't be 0");
         findings.push(finding.with_hint("write it like \"10Gi\""));
     }
-}
-
-/// Whether the job has today's defaults, or those that copies of released charts repeat in their `values.yaml`.
-fn has_only_defaults(settings: &ScheduledBackup) -> bool {
-    let mut released = ScheduledBackup::default();
-    released.resources.limits.ephemeral_storage = Some(Quantity::known("10Gi"));
-    *settings == ScheduledBackup::default() || *settings == released
 }
 
 /// The fields of a schedule, with the names that cron accepts instead of numbers.

@@ -3,7 +3,7 @@
 //! Only `cargo xtask codegen` calls this. All other programs use the generated files, so this code isn't part of them.
 
 use schemars::generate::SchemaSettings;
-use schemars::transform::{RecursiveTransform, Transform, transform_subschemas};
+use schemars::transform::{RecursiveTransform, transform_subschemas};
 use schemars::{Schema, SchemaGenerator};
 use serde_json::Value;
 
@@ -41,21 +41,6 @@ pub fn generate(dialect: Dialect) -> Value {
     let mut schema = schema.to_value();
     drop_repeated_defaults(&mut schema);
     schema
-}
-
-/// Removes the texts that only help people: descriptions, units and links. The result accepts the same values and still says
-/// what effect a change has, but it is less than half as large.
-pub fn bare(schema: Value) -> Value {
-    let mut schema = Schema::try_from(schema).expect("a schema is an object");
-    RecursiveTransform(drop_descriptions).transform(&mut schema);
-    schema.to_value()
-}
-
-fn drop_descriptions(schema: &mut Schema) {
-    schema.remove("description");
-    if let Some(annotations) = schema.get_mut("x-rqchart").and_then(Value::as_object_mut) {
-        annotations.retain(|name, _| !["docs", "flag", "group", "level", "unit"].contains(&name.as_str()));
-    }
 }
 
 /// Removes formats such as `uint32`, which only mean something in Rust.

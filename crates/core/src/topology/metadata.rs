@@ -90,16 +90,6 @@ impl Metadata {
     pub fn selector(&self, component: &str) -> BTreeMap<String, String> {
         extended(&self.identity, from_pairs(&[("app.kubernetes.io/component", component)]))
     }
-
-    #[doc(hidden)]
-    pub fn of_kept(&self) -> BTreeMap<String, String> {
-        self.kept_annotations()
-    }
-
-    #[doc(hidden)]
-    pub fn of_helper(&self, component: &str) -> BTreeMap<String, String> {
-        self.job_labels(component)
-    }
 }
 
 /// The annotation with Argo CD's options for one object.

@@ -13,8 +13,9 @@ use crate::yaml_writer::{has_children, write_block, write_scalar, write_text};
 const MAX_INDENT: u64 = 1000;
 
 /// The engine's escape function: always fails, because the text did not go through the filter `yaml`.
-pub(super) fn refuse_unfiltered(text: &str, _: &mut dyn io::Write) -> io::Result<()> {
-    Err(io::Error::other(format!("{text:?} is written without the filter `yaml`")))
+pub(super) fn refuse_unfiltered(_: &str, _: &mut dyn io::Write) -> io::Result<()> {
+    // Without the text, which may be a password.
+    Err(io::Error::other("a value is written without the filter `yaml`"))
 }
 
 /// Replaces Tera's filter `safe`, which would write text unescaped.

@@ -60,10 +60,3 @@ impl From<&Values> for Merged<'_> {
         values.to_json().into()
     }
 }
-
-#[expect(deprecated)]
-impl From<&rqchart_core::values::Values> for Merged<'_> {
-    fn from(values: &rqchart_core::values::Values) -> Self {
-        values.to_json().into()
-    }
-}

@@ -7,8 +7,9 @@ use rqchart_core::release::ApiVersions;
 use rqchart_core::schema;
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::cluster::Cluster;
-use super::{Checker, Outside, issuers};
+use super::checker::Checker;
+use super::issuers;
+use super::outside::{Cluster, Outside};
 use crate::cluster::is_cluster;
 use crate::findings::sort_by_location;
 use crate::objects::{self, Manifest, release_namespace, text};

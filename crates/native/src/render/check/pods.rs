@@ -5,11 +5,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use rqchart_core::diagnostic::Code;
 use serde_json::Value;
 
-use super::selectors::{has_labels, map};
-use super::{Checker, Outside};
-use crate::objects::{Manifest, list, text};
+use super::checker::Checker;
+use super::outside::Outside;
+use super::workloads::{containers, has_labels, map};
+use crate::objects::{Manifest, list, needed_objects, text};
 
 impl Checker<'_> {
+    /// Checks the objects that finished pods need to start.
+    fn check_needed_objects(&mut self, manifest: &Manifest, pod: &Value) {
+        for (kind, name) in needed_objects(pod) {
+            if !self.has(kind, name) {
+                self.may_exist(manifest, kind, name);
+            }
+        }
+    }
+
     pub(super) fn check_pod_template(&mut self, manifest: &Manifest, pod: &Value) {
         self.check_own_selector(manifest, pod);
         self.check_volumes_and_containers(manifest, pod);
@@ -137,11 +147,6 @@ impl Checker<'_> {
             self.error(Code::DanglingReference, manifest, &message);
         }
     }
-}
-
-/// Returns the containers and init containers of a pod.
-pub(super) fn containers(pod: &Value) -> impl Iterator<Item = &Value> {
-    list(pod, "/spec/containers").chain(list(pod, "/spec/initContainers"))
 }
 
 /// Returns the words of all commands of a container, also those of shell scripts in them.

@@ -4,7 +4,8 @@
 use rqchart_core::diagnostic::Code;
 use serde_json::Value;
 
-use super::{Checker, Outside};
+use super::checker::Checker;
+use super::outside::Outside;
 use crate::objects::{Manifest, list, text};
 
 impl Checker<'_> {

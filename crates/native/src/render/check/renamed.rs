@@ -4,12 +4,9 @@
 use rqchart_core::diagnostic::Code;
 use serde_json::Value;
 
-use super::{Checker, Outside};
+use super::checker::Checker;
+use super::outside::Outside;
 use crate::objects::{Manifest, list, text};
-
-/// What to do about an old name.
-pub(super) const HINT: &str =
-    "kustomize doesn't rename this: use fullnameOverride in the values instead of namePrefix or nameSuffix";
 
 impl Checker<'_> {
     /// Checks the names and numbers in a finished object that other tools don't change.

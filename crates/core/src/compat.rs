@@ -1,0 +1,55 @@
+//! All code that exists only for programs written against a released version. docs/stability.md has the promise.
+//!
+//! Each module here is re-exported at its older path. Only two deprecated fields must stay in their structs:
+//! `topology::Settings::backup` and `topology::Access::tls`.
+
+#![expect(deprecated)]
+
+pub(crate) mod schema;
+#[doc(hidden)]
+#[deprecated(note = "use `settings`")]
+pub mod values;
+
+use std::collections::BTreeMap;
+
+use crate::release::Release;
+use crate::settings::{Quantity, ScheduledBackup};
+use crate::topology::{Metadata, Topology};
+
+pub(crate) mod plan {
+    pub use crate::plan::{ConsequenceKind as Kind, PlanVerdict as Verdict};
+}
+
+pub(crate) mod simulate {
+    pub use crate::simulate::{
+        Action as What, FailedCombination as Found, MAX_PODS as MOST_PODS, MAX_STEPS as MOST_STEPS,
+    };
+}
+
+impl Topology {
+    /// The same as [`Topology::new`], for the types of [`crate::values`].
+    #[doc(hidden)]
+    #[deprecated(note = "use `Topology::new`")]
+    pub fn resolve(values: crate::values::Values, release: &Release) -> Self {
+        Self::new(values.into(), release)
+    }
+}
+
+impl Metadata {
+    #[doc(hidden)]
+    pub fn of_kept(&self) -> BTreeMap<String, String> {
+        self.kept_annotations()
+    }
+
+    #[doc(hidden)]
+    pub fn of_helper(&self, component: &str) -> BTreeMap<String, String> {
+        self.job_labels(component)
+    }
+}
+
+/// Returns the defaults of the backup job that copies of released charts repeat in their `values.yaml`.
+pub(crate) fn released_backup_job() -> ScheduledBackup {
+    let mut job = ScheduledBackup::default();
+    job.resources.limits.ephemeral_storage = Some(Quantity::known("10Gi"));
+    job
+}

@@ -1,0 +1,119 @@
+//! What all checks share: the objects, and the ways to report a finding.
+
+use std::collections::BTreeSet;
+
+use rqchart_core::diagnostic::{Code, Diagnostic, Severity};
+
+use super::index::Index;
+use super::outside::Outside;
+use super::workloads::Workloads;
+use crate::objects::Manifest;
+
+/// What to do about an old name.
+pub(super) const RENAMED_HINT: &str =
+    "kustomize doesn't rename this: use fullnameOverride in the values instead of namePrefix or nameSuffix";
+
+pub(super) struct Checker<'a> {
+    /// The objects by kind and name.
+    pub(super) objects: Index<'a>,
+    /// The Secrets that controllers create for objects.
+    created_secrets: BTreeSet<&'a str>,
+    pub(super) workloads: Workloads<'a>,
+    pub(super) outside: Outside<'a>,
+    pub(super) findings: Vec<Diagnostic>,
+}
+
+impl<'a> Checker<'a> {
+    pub(super) fn new(manifests: &'a [Manifest], outside: Outside<'a>) -> Self {
+        let mut objects = Index::default();
+        for manifest in manifests {
+            objects.add(&manifest.kind, &manifest.name, manifest);
+        }
+        let created_secrets = manifests.iter().filter_map(created_secret).collect();
+        Self { objects, created_secrets, workloads: Workloads::new(manifests), outside, findings: Vec::new() }
+    }
+
+    /// Returns whether an object is among the manifests, or is created for one of them.
+    pub(super) fn has(&self, kind: &str, name: &str) -> bool {
+        !self.objects.get(kind, name).is_empty() || kind == "Secret" && self.created_secrets.contains(name)
+    }
+
+    pub(super) fn error(&mut self, code: Code, manifest: &Manifest, message: &str) {
+        let mut message = format!("{} {}: {message}", manifest.kind, manifest.name);
+        if let Outside::Release { .. } = self.outside {
+            message.push_str(&format!(" ({})", manifest.template));
+        }
+        self.findings.push(Diagnostic::error(code, manifest.path.clone(), message));
+    }
+
+    pub(super) fn warning(&mut self, code: Code, manifest: &Manifest, message: &str) {
+        self.error(code, manifest, message);
+        self.findings.iter_mut().last().expect("it was just added").severity = Severity::Warning;
+    }
+
+    /// Returns whether an object that isn't among the manifests may be in the cluster, which only finished manifests leave
+    /// open. Reports it if it is there under another name.
+    pub(super) fn may_exist(&mut self, manifest: &Manifest, kind: &str, name: &str) -> bool {
+        if let Some(new_name) = self.new_name(kind, name) {
+            let message = format!("uses the {kind} {name:?}, which has the name {new_name:?} here");
+            self.error(Code::DanglingReference, manifest, &message);
+            self.add_hint(RENAMED_HINT);
+        } else if let Outside::Cluster(cluster) = &mut self.outside {
+            cluster.needed.insert(format!("{kind}/{name}"));
+        } else {
+            return false;
+        }
+        true
+    }
+
+    /// Adds a hint to the last finding.
+    pub(super) fn add_hint(&mut self, hint: &str) {
+        self.findings.iter_mut().last().expect("it was just added").hint = Some(hint.to_owned());
+    }
+
+    /// Adds an error, or a warning if the object may belong to others that are not among the manifests: it is finished, or it
+    /// comes from `extraObjects`.
+    pub(super) fn error_unless_extra(&mut self, code: Code, manifest: &Manifest, message: &str) {
+        if let Outside::Cluster(_) = self.outside {
+            self.warning(code, manifest, message);
+            if matches!(code, Code::DanglingReference | Code::SelectorMismatch) {
+                self.add_hint("if another file has what is missing here, check the folder that contains both");
+            }
+        } else if manifest.is_extra() {
+            self.warning(code, manifest, message);
+        } else {
+            self.error(code, manifest, message);
+        }
+    }
+
+    /// Returns whether the settings name an object that isn't rendered.
+    pub(super) fn is_named_by_settings(&self, name: &str) -> bool {
+        matches!(&self.outside, Outside::Release { names, .. } if names.contains(name))
+    }
+
+    /// Returns the name that kustomize has given to an object, if it is among the manifests.
+    pub(super) fn new_name(&self, kind: &str, name: &str) -> Option<String> {
+        let Outside::Cluster(cluster) = &self.outside else { return None };
+        let renamed = cluster.releases.values().filter(|release| !release.affixes.is_empty());
+        let mut names = renamed.map(|release| release.affixes.added_to(name));
+        names.find(|name| !self.objects.get(kind, name).is_empty())
+    }
+
+    /// Returns what finished manifests need from the cluster.
+    pub(super) fn needed(self) -> BTreeSet<String> {
+        match self.outside {
+            Outside::Cluster(cluster) => cluster.needed,
+            Outside::Release { .. } => BTreeSet::new(),
+        }
+    }
+}
+
+/// Returns the name of the Secret that a controller creates for an object.
+fn created_secret(manifest: &Manifest) -> Option<&str> {
+    match manifest.kind.as_str() {
+        "Certificate" => manifest.text("/spec/secretName"),
+        "ExternalSecret" => manifest.text("/spec/target/name").or(Some(&manifest.name)),
+        "SealedSecret" => Some(&manifest.name),
+        _ => None,
+    }
+}

@@ -1,0 +1,85 @@
+//! Checks that every object gets, and the choice of further ones by its kind.
+
+use std::collections::BTreeMap;
+
+use rqchart_core::diagnostic::Code;
+use serde_json::Value;
+
+use super::checker::Checker;
+use crate::objects::Manifest;
+
+impl<'a> Checker<'a> {
+    /// Runs the checks that need no settings.
+    pub(super) fn check_manifest(&mut self, manifest: &'a Manifest) {
+        self.check_size(manifest);
+        if let Some(pod) = manifest.pod_template() {
+            self.check_pod_template(manifest, pod);
+        }
+        match manifest.kind.as_str() {
+            "Service" => self.check_service(manifest),
+            "PodDisruptionBudget" => self.check_budget(manifest),
+            "NetworkPolicy" => {
+                self.selected_by(manifest, "/spec/podSelector");
+            }
+            "Ingress" => self.check_ingress(manifest),
+            "HTTPRoute" | "TLSRoute" => self.check_route(manifest),
+            "StatefulSet" => self.check_headless_service(manifest),
+            "HorizontalPodAutoscaler" => self.check_scale_target(manifest),
+            _ => {}
+        }
+    }
+
+    pub(super) fn check_duplicates(&mut self, manifests: &[Manifest]) {
+        let mut seen = BTreeMap::new();
+        for manifest in manifests {
+            let id = (manifest.api_group(), &manifest.kind, &manifest.namespace, &manifest.name);
+            match seen.insert(id, &manifest.template) {
+                None => {}
+                Some(other) if *other == manifest.template => {
+                    self.error(Code::DuplicateObject, manifest, "is rendered twice");
+                }
+                Some(other) => {
+                    self.error(Code::DuplicateObject, manifest, &format!("{other} renders the same object"));
+                }
+            }
+        }
+    }
+
+    /// The API server has a limit for the data of a ConfigMap or Secret, and one for the annotations of an object.
+    fn check_size(&mut self, manifest: &Manifest) {
+        const MAX_DATA: usize = 1 << 20;
+        const MAX_ANNOTATIONS: usize = 1 << 18;
+        let texts = |field: &str| manifest.object.pointer(field).and_then(Value::as_object).into_iter().flatten();
+        let length = |(_, text): (&String, &Value)| text.as_str().map_or(0, str::len);
+        if ["ConfigMap", "Secret"].contains(&manifest.kind.as_str()) {
+            let base64 = texts("/data").chain(texts("/binaryData")).map(length).sum::<usize>();
+            // Only these are encoded in a manifest.
+            let encoded = if manifest.kind == "Secret" { base64 } else { texts("/binaryData").map(length).sum() };
+            let size = base64 - encoded / 4 + texts("/stringData").map(length).sum::<usize>();
+            if size > MAX_DATA {
+                let message = format!("has {} KiB of data, and Kubernetes allows 1024", size.div_ceil(1024));
+                self.error(Code::InvalidManifest, manifest, &message);
+            }
+        }
+        let size: usize = texts("/metadata/annotations").map(|(key, text)| key.len() + length((key, text))).sum();
+        if size > MAX_ANNOTATIONS {
+            let message = format!("has {} KiB of annotations, and Kubernetes allows 256", size.div_ceil(1024));
+            self.error(Code::InvalidManifest, manifest, &message);
+        }
+    }
+
+    /// `release` is the namespace of the release.
+    pub(super) fn check_namespace(&mut self, manifest: &Manifest, release: &str) {
+        let message = match (manifest.is_cluster_scoped(), manifest.namespace.as_deref()) {
+            (true, Some(_)) => "objects of this kind can't have a namespace",
+            // Users can put their own objects anywhere.
+            (false, _) if manifest.is_extra() => return,
+            (false, None) => "metadata.namespace is missing",
+            (false, Some(other)) if other != release => {
+                &format!("is in the namespace {other:?}, not in that of the release, {release:?}")
+            }
+            (true, None) | (false, Some(_)) => return,
+        };
+        self.error(Code::InvalidManifest, manifest, message);
+    }
+}
