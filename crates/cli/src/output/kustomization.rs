@@ -7,7 +7,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use rqchart::bundle::{self, KUSTOMIZATION};
-use rqchart::values;
 use serde_json::Value;
 
 /// The names that kustomize looks for. It refuses a folder with two of them.
@@ -28,10 +27,10 @@ impl Kustomization {
     pub(crate) fn read(folder: &Path) -> Option<Self> {
         let path = NAMES.iter().map(|name| folder.join(name)).find(|path| path.exists())?;
         let text = fs::read_to_string(&path).unwrap_or_default().replace("\r\n", "\n");
-        let merged = values::file("", text.as_bytes());
-        let resources = merged.values().get("resources").and_then(Value::as_array).into_iter().flatten();
+        let object: Value = serde_yaml::from_str(&text).unwrap_or_default();
+        let resources = object.get("resources").and_then(Value::as_array).into_iter().flatten();
         let resources = resources.filter_map(Value::as_str).map(|path| path.trim_start_matches("./").to_owned());
-        let mut fields = merged.values().as_object().into_iter().flatten();
+        let mut fields = object.as_object().into_iter().flatten();
         let has_other_fields = fields.any(|(key, _)| !["apiVersion", "kind", "resources"].contains(&key.as_str()));
         Some(Self { resources: resources.collect(), has_other_fields, path, text })
     }
