@@ -1,12 +1,11 @@
 // Measures in Chromium how long the page takes to show the result of a keystroke, and how smoothly a scenario plays. It prints the times
 // beside their budgets and never fails. `cargo xtask bench` runs it if the page is built. Usage: node bench.mjs [KEYSTROKES]
 import { readFile } from "node:fs/promises";
-import { begin, checked, end, EXAMPLES, fieldOf, importValues, open, show, skip, workersOf } from "./tests/page.mjs";
+import { begin, checked, end, EXAMPLES, fieldOf, importValues, open, show, skip } from "./tests/page.mjs";
 
-const KEYSTROKES = Number(process.argv[2] ?? 300);
-/** The budgets for the 99th percentile, in milliseconds: a frame, and the engine's part of it. */
-const FRAME = 16;
-const ENGINE = 4;
+const KEYSTROKES = Number(process.argv[2] ?? 100);
+/** A frame, in milliseconds. At the median a key may take two. */
+const FRAME = 1000 / 60;
 /** How long a key is held down, in milliseconds. */
 const HELD = 45;
 
@@ -40,52 +39,24 @@ function watchKeys() {
   }).observe(document.body, all);
 }
 
-/** Returns the times since the last call. */
-const takeTimes = () => ({ keystrokes: keystrokes.splice(0), spent: spent.splice(0) });
-
-/** Measures how long the engine works on each answer in the page's own thread. Must run before the engine is loaded. */
-function watchMainThread() {
-  const { instantiate } = WebAssembly;
-  WebAssembly.instantiate = async (module, imports) => {
-    const instance = await instantiate.call(WebAssembly, module, imports);
-    const exports = { ...instance.exports };
-    for (const call of ["edit", "preview"]) {
-      exports[call] = (...request) => {
-        const begun = performance.now();
-        const answer = instance.exports[call](...request);
-        globalThis.spent?.push(performance.now() - begun);
-        return answer;
-      };
+/** Records how long the engine works on each answer, as its worker reports. */
+function watchEngine() {
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (message) {
+    if (message.call === "edit" || message.call === "preview") {
+      this.addEventListener("message", ({ data }) => globalThis.spent?.push(data.milliseconds), { once: true });
     }
-    return { module, instance: { exports } };
-  };
-}
-
-/** Does the same in the engine's worker, which answers after a slow answer. */
-function watchWorker() {
-  const reply = self.postMessage.bind(self);
-  let [begun, call] = [0, ""];
-  self.spent = [];
-  // The worker's own listener runs first, so the first one to read the data is about to answer it.
-  const { get } = Object.getOwnPropertyDescriptor(MessageEvent.prototype, "data");
-  Object.defineProperty(MessageEvent.prototype, "data", {
-    get() {
-      const data = get.call(this);
-      [begun, call] = [performance.now(), data.call];
-      return data;
-    },
-  });
-  self.postMessage = (message) => {
-    if (call === "edit" || call === "preview") self.spent.push(performance.now() - begun);
-    reply(message);
+    postMessage.call(this, message);
   };
 }
 
 const at = (sorted, share) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))];
 
+/** Returns the median and the 99th percentile as cells of a table, and the median's ratio to a budget. */
 function figures(times, budget) {
   times.sort((a, b) => a - b);
-  return `${at(times, 0.5).toFixed(1)} | ${at(times, 0.99).toFixed(1)} | ${(at(times, 0.99) / budget).toFixed(1)}`;
+  const ratio = budget === undefined ? [] : [at(times, 0.5) / budget];
+  return [at(times, 0.5), at(times, 0.99), ...ratio].map((figure) => figure.toFixed(1)).join(" | ");
 }
 
 /** Presses keys. Between them it asks the page nothing, because that would take time from what is measured. */
@@ -99,21 +70,14 @@ async function type(page, key, keystrokes) {
 }
 
 async function measure(name, page, key) {
-  const [worker] = workersOf(page, "engine");
-  await worker.evaluate(watchWorker);
   await page.evaluate(watchKeys);
-  // During the first hundreds of keys the browser still compiles code in the background, which slows the page down.
-  for (const which of ["first", "later"]) {
-    await type(page, key, KEYSTROKES);
-    const { keystrokes, spent } = await page.evaluate(takeTimes);
-    if (spent.length === 0) console.log("(only the worker has answered)");
-    const engine = [...spent, ...(await worker.evaluate(() => self.spent.splice(0)))];
-    console.log(`| ${name}, ${which} | ${figures(keystrokes, FRAME)} | ${figures(engine, ENGINE)} |`);
-  }
+  await type(page, key, KEYSTROKES);
+  const { keystrokes, spent } = await page.evaluate(() => ({ keystrokes: globalThis.keystrokes, spent: globalThis.spent }));
+  console.log(`| ${name} | ${figures(keystrokes, 2 * FRAME)} | ${figures(spent)} |`);
 }
 
 async function run(name, values, into) {
-  const { page, context } = await open({ before: watchMainThread });
+  const { page, context } = await open({ before: watchEngine });
   await importValues(page, values);
   // The notice disappears after a while, which would count as a change.
   await page.locator(".banner.notice").waitFor({ state: "detached" });
@@ -122,7 +86,7 @@ async function run(name, values, into) {
 }
 
 async function table() {
-  console.log(`|${" --- |".repeat(7)}`);
+  console.log(`|${" --- |".repeat(6)}`);
   for (const [name, values] of CASES) {
     await run(name, `${values.trimEnd()}\nlabels:\n  team: a`, async (page) => {
       await show(page, "Manifests");
@@ -169,7 +133,7 @@ function watchFrames(maxTime) {
 }
 
 async function plays() {
-  console.log("\n| playing | frames a second | p50 ms | p99 ms | x 16.7 ms |\n| --- | --- | --- | --- | --- |");
+  console.log("\n| playing | frames a second | p50 ms | p99 ms | p50 / 1 frame |\n| --- | --- | --- | --- | --- |");
   for (const [name, values] of CLUSTERS) {
     await run(name, values, async (page) => {
       await show(page, "Simulate");
@@ -178,7 +142,7 @@ async function plays() {
       await page.getByRole("button", { name: "Play" }).click();
       const gaps = await page.evaluate(watchFrames, MAX_TIME);
       const rate = (1000 * gaps.length) / gaps.reduce((sum, gap) => sum + gap, 0);
-      console.log(`| ${name} | ${rate.toFixed(1)} | ${figures(gaps, 1000 / 60)} |`);
+      console.log(`| ${name} | ${rate.toFixed(1)} | ${figures(gaps, FRAME)} |`);
     });
   }
 }
@@ -187,7 +151,7 @@ if (skip) {
   console.log(skip);
 } else {
   await begin();
-  console.log(`\n| ${KEYSTROKES} keystrokes | p50 ms | p99 ms | x ${FRAME} ms | engine: p50 ms | p99 ms | x ${ENGINE} ms |`);
+  console.log(`\n| ${KEYSTROKES} keystrokes | p50 ms | p99 ms | p50 / 2 frames | engine: p50 ms | p99 ms |`);
   await table();
   await plays();
   await end();

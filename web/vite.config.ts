@@ -40,8 +40,6 @@ export default defineConfig({
   base: "./",
   plugins: [offline(), developEngine()],
   build: {
-    // One style sheet: if that of a later view couldn't be loaded, Vite would never try again.
-    cssCodeSplit: false,
     target: "es2022",
     // The content security policy forbids inline files.
     assetsInlineLimit: 0,

@@ -9,9 +9,9 @@ import { load } from "./cases.mjs";
 const root = new URL("../../", import.meta.url);
 const at = (path) => new URL(path, root);
 const rqchart = process.argv[2];
-const [engine, ahead] = [await load("engine"), await load("ahead")];
-const call = (wasm, name, request) => {
-  const answer = JSON.parse(wasm[name](JSON.stringify(request)));
+const engine = await load();
+const call = (name, request) => {
+  const answer = JSON.parse(engine[name](JSON.stringify(request)));
   if (answer?.error !== undefined) throw new Error(`${name}: ${answer.error}`);
   return answer;
 };
@@ -38,18 +38,18 @@ const clusters = {
   sixty: "replicas: 60\n",
 };
 for (const [name, text] of Object.entries(clusters)) {
-  const simulator = call(engine, "simulator", { release, text });
-  const played = call(ahead, "scenarios", { simulator }).map((scenario) => {
+  const simulator = call("simulator", { release, text });
+  const played = call("scenarios", { simulator }).map((scenario) => {
     // The scenario passes through a link unchanged.
-    const { link } = call(ahead, "attach", { link: "v=1", text: scenario.text });
-    return call(ahead, "play", { simulator, text: call(ahead, "attached", { link }), seed: 1 }).trace;
+    const { link } = call("attach", { link: "v=1", text: scenario.text });
+    return call("play", { simulator, text: call("attached", { link }), seed: 1 }).trace;
   });
   const { traces } = run("simulate", release.name, "--values", file("values.yaml", text));
   compare(`${name}: number of scenarios`, played.length, traces.length);
   traces.forEach((trace, index) => compare(`${name}: ${trace.scenario}`, played[index], trace));
 }
-const mistaken = call(ahead, "play", {
-  simulator: call(engine, "simulator", { release, text: "" }),
+const mistaken = call("play", {
+  simulator: call("simulator", { release, text: "" }),
   text: "name: x\nsteps:\n  - { at: -5s, what: kil, which: [rqdb-9] }\n",
   seed: 1,
 });
@@ -60,12 +60,12 @@ compare("errors have positions", mistaken.findings.map(({ code, line, column }) 
 
 const examples = readdirSync(at("chart/examples")).map((name) => [name, readFileSync(at(`chart/examples/${name}`), "utf8")]);
 const command = "rqchart template rqdb --values new.yaml";
-const yaml = (text) => call(engine, "manifests", { release, text }).stream;
+const yaml = (text) => call("manifests", { release, text }).stream;
 const withTexts = ({ steps, ...plan }) => ({ ...plan, steps: steps.map((step) => step.text) });
 examples.forEach(([name, text], index) => {
   const [next, other] = examples[(index + 1) % examples.length];
   const [from, to] = [yaml(text), yaml(other)];
-  const { plan, markdown } = call(ahead, "plan", { old: from, new: to, command });
+  const { plan, markdown } = call("plan", { old: from, new: to, command });
   const program = run("plan", file("old.yaml", from), file("new.yaml", to));
   compare(`${name} to ${next}`, withTexts(plan), withTexts(program));
   const hasCommand = ({ steps }, text) => steps.some((step) => step.commands.some((line) => line.includes(text)));

@@ -19,9 +19,9 @@ const golden = readdirSync(at("tests/golden")).map((name) => {
 });
 export const CASES = [...examples, ...golden];
 
-/** Loads one of the engine's wasm files. They must have been built: `cargo xtask web`. */
-export async function load(part) {
-  const wasm = await import(at(`web/src/engine/wasm/${part}.js`));
-  wasm.initSync({ module: readFileSync(at(`web/src/engine/wasm/${part}_bg.wasm`)) });
-  return wasm;
+/** Loads the engine. It must have been built: `cargo xtask web`. */
+export async function load() {
+  const engine = await import(at("web/src/engine/wasm/engine.js"));
+  engine.initSync({ module: readFileSync(at("web/src/engine/wasm/engine_bg.wasm")) });
+  return engine;
 }

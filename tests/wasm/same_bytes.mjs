@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { CASES, load } from "./cases.mjs";
 
 const rqchart = process.argv[2];
-const [engine, archives] = [await load("engine"), await load("archives")];
+const engine = await load();
 
 const folder = mkdtempSync(join(tmpdir(), "rqchart-"));
 let differences = 0;
@@ -27,7 +27,7 @@ for (const { name, text, release } of CASES) {
   for (const version of release.apiVersions ?? []) flags.push("--api-versions", version);
   const request = JSON.stringify({ release, text });
 
-  const { findings } = JSON.parse(engine.preview(request).split("\0")[0]);
+  const { findings } = JSON.parse(engine.preview(request));
   const linted = spawnSync(rqchart, ["lint", "--output", "json", ...flags], { maxBuffer: 1 << 28 }).stdout;
   const fields = (finding) => [finding.code, finding.severity, finding.path, finding.message, finding.hint ?? null];
   const placed = (list, place) => JSON.stringify(list.map((finding) => [...fields(finding), ...place(finding)]));
@@ -52,7 +52,7 @@ for (const { name, text, release } of CASES) {
   for (const file of files) compare(`${name}: ${file.path}`, file.text, readFileSync(file.path === "values.yaml" ? values : join(outputDir, file.path)));
   execFileSync(rqchart, ["package", "--values", values, "--destination", folder]);
   const archive = readdirSync(folder).find((file) => file.endsWith(".tgz"));
-  compare(`${name}: the archive`, archives.pack(JSON.stringify({ text })), readFileSync(join(folder, archive)));
+  compare(`${name}: the archive`, engine.pack(JSON.stringify({ text })), readFileSync(join(folder, archive)));
 }
 rmSync(folder, { recursive: true });
 console.log(`${CASES.length} cases, ${differences} differences`);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
-  checked, eventually, expectFocus, expectValue, expectValues, findings, holdAnswers, importValues, onlyWorkers, openFindings, searchField,
+  checked, eventually, expectFocus, expectValue, expectValues, findings, holdAnswers, importValues, openFindings, searchField,
   show, test, useBrowser,
 } from "./page.mjs";
 
@@ -43,7 +43,7 @@ describe("a list", () => {
     for (const [entry, direction] of [[1, "up"], [3, "down"]]) {
       assert.equal(await moveButton(page, entry, direction).getAttribute("aria-disabled"), "true");
     }
-    const release = await holdAnswers(page, "engine");
+    const release = await holdAnswers(page);
     await page.getByLabel("Auth › Users 1: Password", { exact: true }).fill("typed");
     await moveButton(page, 1, "down").focus();
     await page.keyboard.press("Enter");
@@ -66,7 +66,7 @@ describe("a list", () => {
     }
     await undo(page);
     await expectValues(page, USERS);
-  }, { before: onlyWorkers });
+  });
 
   test("hides a password that was shown when another one takes its place", async (page) => {
     await importValues(page, USERS);
@@ -100,7 +100,7 @@ describe("a list", () => {
     await searchField(page).fill("auth.users");
     const first = page.getByLabel("Users 1: Username");
     const remove = (entry) => page.getByRole("button", { name: `Remove Auth › Users ${entry}`, exact: true }).click();
-    const release = await holdAnswers(page, "engine");
+    const release = await holdAnswers(page);
     await moveButton(page, 4, "up").click();
     await remove(1);
     await expectValue(first, "b");
@@ -109,7 +109,7 @@ describe("a list", () => {
     await checked(page);
     await expectValue(first, "b");
     await expectValues(page, /^auth:\n {2}users:\n {4}- .*b.*\n {4}- .*c.*\n$/);
-  }, { before: onlyWorkers });
+  });
 
   test("keeps the place of an entry that is emptied", async (page) => {
     await importValues(page, "networkPolicy:\n  egress: { allowAll: false, dnsPorts: [53, 5353] }\n");
@@ -194,7 +194,7 @@ describe("a map", () => {
     await page.keyboard.press("Enter");
     await expectFocus(keyField(page, "on"));
     assert.deepEqual(await podLabels(page).locator(".pair-key").evaluateAll((all) => all.map((field) => field.value)), ["on", "cost-center"]);
-    const release = await holdAnswers(page, "engine");
+    const release = await holdAnswers(page);
     await keyField(page, "on").fill("squad");
     await page.keyboard.press("Tab");
     await page.keyboard.type("mine");
@@ -207,7 +207,7 @@ describe("a map", () => {
       await page.keyboard.press("Control+z");
       await expectValues(page, labelsWith(key));
     }
-  }, { before: onlyWorkers });
+  });
 
   test("renames a key in every notation of YAML", async (page) => {
     await searchField(page).fill("podLabels");

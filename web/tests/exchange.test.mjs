@@ -217,7 +217,7 @@ describe("a link", () => {
     await unreadable(page).waitFor();
     await page.goBack();
     await unreadable(page).waitFor({ state: "detached" });
-    const release = await holdAnswers(page, "engine");
+    const release = await holdAnswers(page);
     await setHash(page, "v=1,r=rqdb");
     await page.goBack();
     await release();
@@ -277,29 +277,26 @@ describe("the tab Install", () => {
 });
 
 // `tests/wasm/same_bytes.mjs` compares the engine in Node with the command-line program.
-test("the engine's workers return the same bytes as in Node, for every example and golden case", async (page) => {
-  const [engine, archives] = [await load("engine"), await load("archives")];
-  await showOtherFiles(page);
-  await downloadBy(page, "Chart package with these values");
-  const expectSame = async (part, wasm, calls) => {
-    const answers = await workersOf(page, part)[0].evaluate(async (requests) => {
+test("the engine's worker returns the same bytes as in Node, for every example and golden case", async (page) => {
+  const engine = await load();
+  const expectSame = async (calls) => {
+    const answers = await workersOf(page)[0].evaluate((requests) => {
       const { postMessage } = self;
       const received = [];
       self.postMessage = ({ answer, ...refusal }) =>
         received.push(answer instanceof Uint8Array ? Array.from(answer, (byte) => String.fromCharCode(byte)).join("") : (answer ?? refusal.error));
       for (const data of requests) self.dispatchEvent(new MessageEvent("message", { data }));
-      while (received.length < requests.length) await new Promise((resolve) => setTimeout(resolve));
       self.postMessage = postMessage;
       return received;
     }, calls.map(({ call, request }) => ({ id: -1, call, request: JSON.stringify(request) })));
     assert.equal(answers.length, calls.length);
     calls.forEach(({ name, call, request }, index) => {
-      const answer = wasm[call](JSON.stringify(request));
+      const answer = engine[call](JSON.stringify(request));
       assert.ok(answers[index] === (typeof answer === "string" ? answer : Buffer.from(answer).toString("latin1")), `${name}: ${call}`);
     });
   };
-  await expectSame("engine", engine, ["preview", "manifests"].flatMap((call) => CASES.map(({ name, release, text }) => ({ name, call, request: { release, text } }))));
-  await expectSame("archives", archives, CASES.flatMap(({ name, release, text }) => {
+  await expectSame(["preview", "manifests"].flatMap((call) => CASES.map(({ name, release, text }) => ({ name, call, request: { release, text } }))));
+  await expectSame(CASES.flatMap(({ name, release, text }) => {
     const { files = [] } = JSON.parse(engine.manifests(JSON.stringify({ release, text })));
     return [{ name, call: "pack", request: { text } }, { name, call: "zip", request: { files } }];
   }));

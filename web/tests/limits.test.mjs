@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
-  checked, expectCount, expectValue, expectValues, findings, holdRequests, importValues, linked, ready, replicas, searchField, show, test,
-  useBrowser, workersOf,
+  checked, expectCount, expectValue, expectValues, findings, holdAnswers, holdRequests, importValues, linked, ready, replicas, searchField, show,
+  slowWorker, test, useBrowser, workersOf,
 } from "./page.mjs";
 
 useBrowser();
@@ -71,69 +71,36 @@ describe("the network", () => {
     await ready(page);
   }, { ...FROM_NETWORK, expectedProblems: /Failed to load resource|dynamically imported module/ });
 
-  test("can lose a view, which loads when it is opened again", async (page, { context, url }) => {
-    await context.route(/assets\/later-/, (route) => route.abort());
+  test("can lose the editor: a plain field takes its place, and all other views are there", async (page, { context, url }) => {
     await page.goto(url);
     await ready(page);
-    const notice = page.locator(".banner.notice", { hasText: "This part could not be loaded." });
-    await page.getByRole("button", { name: "Download as SVG" }).click();
-    await notice.getByRole("button", { name: "Close" }).click();
-    await show(page, "Install");
-    await page.getByText("This part could not be loaded. Check your network connection and open it again.").waitFor();
-    await page.getByRole("button", { name: "Share" }).click();
-    await notice.waitFor();
-    await context.unrouteAll();
-    await show(page, "Diagram");
-    await show(page, "Install");
-    await page.locator(".command").first().waitFor();
-    await page.getByRole("button", { name: "Share" }).click();
-    await page.getByRole("textbox", { name: "Link" }).waitFor();
-    // Its styles are there, too.
-    assert.notEqual(await page.locator("dialog").evaluate((dialog) => getComputedStyle(dialog).borderRadius), "0px");
+    await context.route(/\.(js|css)$/, (route) => (route.request().url().includes("engine.worker") ? route.continue() : route.abort()));
+    await show(page, "values.yaml");
+    await page.locator('.plain-text[aria-busy="false"]').fill("replicas: 5\n");
+    await expectCount(page.locator(".pod"), 5);
+    for (const [tab, content] of [["Simulate", ".simulate .outcome"], ["Manifests", ".line"], ["Changes", ".difference"], ["Install", ".command"]]) {
+      await show(page, tab);
+      await page.locator(content).first().waitFor();
+    }
   }, { ...FROM_NETWORK, expectedProblems: /Failed to load resource|dynamically imported module/ });
 });
 
 describe("the engine", () => {
-  test("answers typing in the page's own thread, and everything else in a worker", async (page) => {
-    await page.addInitScript(() => {
-      globalThis.workerCalls = 0;
-      const { postMessage } = Worker.prototype;
-      Worker.prototype.postMessage = function (request) {
-        if (["edit", "preview"].includes(request.call)) workerCalls += 1;
-        postMessage.call(this, request);
-      };
-    });
-    await page.reload();
-    await ready(page);
-    const callsWorker = async (action) => {
-      const before = await page.evaluate(() => workerCalls);
-      await action();
-      await checked(page);
-      return (await page.evaluate(() => workerCalls)) > before;
-    };
-    const type = (count) => callsWorker(() => replicas(page).fill(String(count)));
-    // The worker still answers until the engine is loaded in the page, and while the machine is slow.
-    let count = 3;
-    do count = 8 - count;
-    while (await type(count));
-    await expectCount(page.locator(".pod"), count);
-    assert.ok(await callsWorker(() => importValues(page, `replicas: 3\n# ${"x".repeat(500)}\n`)));
-    await page.evaluate(() => {
-      TextDecoder.prototype.decode = () => {
-        throw new Error("broken");
-      };
-    });
-    for (const next of [5, 7]) {
-      assert.ok(await type(next));
-      await expectCount(page.locator(".pod"), next);
-    }
+  test("answers typing while a simulation is still running", async (page) => {
+    await show(page, "Simulate");
+    await page.locator(".simulate .outcome").waitFor();
+    await holdAnswers(page, [slowWorker(page)]);
+    await page.getByRole("combobox", { name: "Scenario" }).selectOption("rolling-restart");
+    await replicas(page).fill("5");
+    await show(page, "Diagram");
+    await expectCount(page.locator(".pod"), 5);
   });
 
   test("restarts after a crash, and the values stay", async (page) => {
     await replicas(page).fill("5");
     await checked(page);
     // No known input makes the engine panic, so the worker reports a panic without one.
-    await workersOf(page, "engine")[0].evaluate(() => self.postMessage({ id: null, crash: "panicked at src/lib.rs" }));
+    await workersOf(page)[0].evaluate(() => self.postMessage({ id: null, crash: "panicked at src/lib.rs" }));
     await page.getByText("The engine crashed and was restarted.").waitFor();
     await page.getByRole("link", { name: "Report this problem" }).waitFor();
     await replicas(page).fill("7");

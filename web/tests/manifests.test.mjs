@@ -66,7 +66,7 @@ describe("a line of the manifests", () => {
 
 /** Returns a function that waits until the engine has answered a call that comes after this one. */
 async function watchAnswer(page, call) {
-  const workers = workersOf(page, "engine");
+  const workers = workersOf(page);
   const watch = (wanted) => {
     const [called, answered] = [new Set(), new Set()];
     self.addEventListener("message", ({ data }) => data.call === wanted && called.add(data.id));
@@ -189,8 +189,8 @@ describe("changes", () => {
 
   test("say that the engine is still working", async (page) => {
     await showManifests(page);
-    await eventually(() => assert.equal(workersOf(page, "engine").length, 2));
-    const release = await holdAnswers(page, "engine");
+    await eventually(() => assert.equal(workersOf(page).length, 2));
+    const release = await holdAnswers(page);
     await show(page, "Changes");
     await page.getByText("Comparing…").waitFor();
     await page.getByText("Planning…").waitFor();

@@ -268,12 +268,12 @@ export async function holdRequests(target, pattern) {
   return release;
 }
 
-/** The workers of the page whose file has this name. The engine has two: one for fast calls, one for slow calls. */
-export const workersOf = (page, name) => page.workers().filter((worker) => worker.url().includes(`/${name}.worker`));
+/** The engine's workers, in the order in which they started: one for typing, and one for slow calls once it is needed. */
+export const workersOf = (page) => page.workers().filter((worker) => worker.url().includes("/engine.worker"));
+export const slowWorker = (page) => workersOf(page)[1];
 
 /** Holds back all answers of workers. Returns a function that lets them through. */
-export async function holdAnswers(page, name) {
-  const workers = workersOf(page, name);
+export async function holdAnswers(page, workers = workersOf(page)) {
   const hold = () => {
     const { postMessage } = self;
     const held = [];
@@ -306,14 +306,9 @@ export async function allAnswered(page) {
     };
     call();
   });
-  await Promise.all(workersOf(page, "engine").map((worker) => worker.evaluate(callLast)));
+  await Promise.all(workersOf(page).map((worker) => worker.evaluate(callLast)));
   await drawn(page);
 }
-
-/** For `before`: keeps the engine out of the page's own thread, so that its worker answers everything. */
-export const onlyWorkers = () => {
-  WebAssembly.instantiate = () => new Promise(() => {});
-};
 
 export async function screenshot(page, name) {
   await mkdir(OUTPUT, { recursive: true });

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expectCount, expectFocus, importValues, ready, RQCHART, show, skipWithoutProgram, test, useBrowser } from "./page.mjs";
+import { expectCount, expectFocus, importValues, RQCHART, show, skipWithoutProgram, test, useBrowser } from "./page.mjs";
 
 useBrowser();
 
@@ -47,15 +47,19 @@ test("the plan is that of the command-line program, and can start from pasted ma
   await expectFocus(pasted);
 }, { skip: skipWithoutProgram });
 
-test("without a plan, the list of settings describes their effects", async (page, { context, url }) => {
-  await context.route(/ahead_bg/, (route) => route.fulfill({ status: 503 }));
-  await page.goto(url);
-  await ready(page);
+test("without a plan, the list of settings describes their effects", async (page) => {
+  // The engine refuses a request that it can't read.
+  await page.evaluate(() => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message) {
+      postMessage.call(this, message.call === "plan" ? { ...message, request: "" } : message);
+    };
+  });
   await importValues(page, "replicas: 5\n");
   await show(page, "Changes");
   await plan(page).getByText("No plan:").waitFor();
   await page.locator(".effects li", { hasText: "restarts no pod" }).waitFor();
-}, { serviceWorkers: "block", isReady: false });
+});
 
 test("a change that loses data is dangerous", async (page) => {
   await importValues(page, "storage: { ephemeral: true }\n");

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { describe } from "node:test";
 import {
-  allAnswered, drawn, eventually, expectCount, expectFits, expectNoBarriers, expectText, expectValue, holdAnswers, holdRequests,
-  importValues, linked, onlyWorkers, open, openTab, ready, replicas, RQCHART, show, skipWithoutProgram, test, useBrowser, workersOf,
+  allAnswered, drawn, eventually, expectCount, expectFits, expectNoBarriers, expectText, expectValue, holdAnswers,
+  importValues, linked, open, openTab, ready, replicas, RQCHART, show, skipWithoutProgram, slowWorker, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -135,7 +135,9 @@ describe("a run", () => {
   });
 
   test("starts when its files could be loaded at last", async (page, { context, url }) => {
-    await context.route(/ahead_bg/, (route) => route.fulfill({ status: 503 }));
+    // Only the first worker gets the wasm file.
+    let requests = 0;
+    await context.route(/engine_bg/, (route) => (++requests === 1 ? route.continue() : route.fulfill({ status: 503 })));
     await page.goto(url);
     await ready(page);
     await show(page, "Simulate");
@@ -250,14 +252,14 @@ describe("a scenario", () => {
     await expectValue(target(page), "rqlite-1");
     await target(page).focus();
     await page.keyboard.press("Tab");
-    await workersOf(page, "ahead")[0].evaluate(() => {
+    await slowWorker(page).evaluate(() => {
       self.runs = 0;
       self.addEventListener("message", ({ data }) => (self.runs += Number(data.call === "play")));
     });
     await page.keyboard.press("Enter");
     await expectCount(steps(page), 2);
     // The run that tests the step is also the one that is shown.
-    assert.equal(await workersOf(page, "ahead")[0].evaluate(() => self.runs), 1);
+    assert.equal(await slowWorker(page).evaluate(() => self.runs), 1);
     await page.getByRole("button", { name: "Remove step: 0s kill leader" }).press("Enter");
     await expectSteps(page, ["0s kill rqlite-1"]);
   });
@@ -268,12 +270,12 @@ describe("a scenario", () => {
     await text.fill(scenarioOf("mine", kill("rqlite-0"), kill("rqlite-1"), kill("rqlite-2")));
     await expectCount(steps(page), 3);
     const remove = (name) => page.getByRole("button", { name: `Remove step: 5s kill ${name}` }).click();
-    const release = await holdAnswers(page, "ahead");
+    const release = await holdAnswers(page, [slowWorker(page)]);
     await remove("rqlite-0");
     await remove("rqlite-1");
     await release();
     await expectSteps(page, ["5s kill rqlite-2"]);
-    const releaseAgain = await holdAnswers(page, "ahead");
+    const releaseAgain = await holdAnswers(page, [slowWorker(page)]);
     await remove("rqlite-2");
     await scenario(page).selectOption("leader-kill");
     await releaseAgain();
@@ -287,10 +289,10 @@ describe("a scenario", () => {
     const text = await openOwnText(page);
     await text.fill(scenarioOf("mine", kill("rqlite-0")));
     await expectSteps(page, ["5s kill rqlite-0"]);
-    const releases = [await holdAnswers(page, "engine"), await holdAnswers(page, "ahead")];
+    const release = await holdAnswers(page);
     await page.getByRole("button", { name: "Remove step: 5s kill rqlite-0" }).click();
     await scenario(page).selectOption("leader-kill");
-    for (const release of releases) await release();
+    await release();
     await expectSteps(page, ["0s kill leader"]);
   });
 
@@ -327,7 +329,7 @@ describe("a scenario", () => {
     await allAnswered(page);
     const address = page.url();
     // The link of the next change is never made.
-    await holdAnswers(page, "engine");
+    await holdAnswers(page);
     await text.fill(scenarioOf("second", kill("rqlite-2")));
     await page.reload();
     assert.equal(page.url(), address);
@@ -363,14 +365,14 @@ describe("a scenario", () => {
     await page.getByText("Scenario as YAML").click();
     const command = page.locator(".simulate .command");
     await command.evaluate((element) => (globalThis.commandElement = element));
-    const release = await holdAnswers(page, "engine");
+    const release = await holdAnswers(page);
     await replicas(page).fill("5");
     await page.getByLabel("Release name").fill("rqdb");
     await page.getByLabel("Release name").fill("rqdc");
     await release();
     await command.getByText("rqchart simulate rqdc ").waitFor();
     assert.ok(await page.evaluate(() => globalThis.commandElement.isConnected));
-  }, { before: onlyWorkers });
+  });
 });
 
 describe("a link", () => {
@@ -379,7 +381,7 @@ describe("a link", () => {
     const text = await openOwnText(page);
     await text.fill(scenarioOf("mine", "at: 5s, what: freeze, which: [rqlite-1]"));
     await hasScenarioInAddress(page);
-    const release = await holdAnswers(page, "ahead");
+    const release = await holdAnswers(page, [slowWorker(page)]);
     await text.press("End");
     await text.press("Space");
     await scenario(page).selectOption("leader-kill");
@@ -421,11 +423,20 @@ describe("a link", () => {
     const link = page.url();
     await text.fill(scenarioOf("second # mine", kill("rqlite-1")));
     await page.waitForURL((url) => url.href.includes(",p=") && url.href !== link);
-    const release = await holdRequests(context, /ahead\.worker/);
+    // The call that reads the link's scenario waits for `release`.
+    await context.addInitScript(() => {
+      const { postMessage } = Worker.prototype;
+      const { promise, resolve } = Promise.withResolvers();
+      globalThis.release = resolve;
+      Worker.prototype.postMessage = async function (message) {
+        if (message.call === "attached") await promise;
+        postMessage.call(this, message);
+      };
+    });
     const other = await openTab(context, link);
     await allAnswered(other);
     assert.equal(other.url(), link);
-    release();
+    await other.evaluate(() => globalThis.release());
     await other.getByText("Scenario as YAML").click();
     await other.waitForFunction(() => document.querySelector(".simulate textarea")?.value.startsWith("name: first"));
     assert.equal(other.url(), link);

@@ -164,7 +164,7 @@ describe("going back", () => {
 
   test("to the page as it was before the first link works, too", async (page) => {
     // The page learns the link of its first values late. By then the address has another link, which must stay.
-    const release = await holdAnswers(page, "engine");
+    const release = await holdAnswers(page);
     await page.evaluate((hash) => {
       location.hash = hash;
       const { replaceState } = history;

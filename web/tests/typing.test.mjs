@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
   checked, drawn, dropFile, expectFocus, expectText, expectValue, expectValues, fieldOf, holdAnswers, holdRequests, importValues,
-  onlyWorkers, openFindings, ready, replicas, searchField, show, test, useBrowser,
+  openFindings, ready, replicas, searchField, show, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -68,7 +68,7 @@ describe("a focused field", () => {
 describe("the buttons of a number", () => {
   test("count every click, also before the engine has answered", async (page) => {
     await importValues(page, "replicas: 3\n");
-    const release = await holdAnswers(page, "engine");
+    const release = await holdAnswers(page);
     for (let click = 0; click < 3; click += 1) await page.getByRole("button", { name: "Increase Replicas" }).click();
     await expectValue(replicas(page), "6");
     await release();
@@ -76,7 +76,7 @@ describe("the buttons of a number", () => {
     await show(page, "All settings");
     await page.getByRole("button", { name: "Decrease Replicas" }).click();
     await expectValues(page, "replicas: 5\n");
-  }, { before: onlyWorkers });
+  });
 
   test("stop at the limits of the schema", async (page) => {
     const decrease = page.getByRole("button", { name: "Decrease Replicas" });

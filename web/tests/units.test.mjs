@@ -1,6 +1,6 @@
 // Parts of the page that need no browser.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { after, before, describe, it, mock } from "node:test";
 import { fileURLToPath } from "node:url";
 import { createServer } from "vite";
@@ -320,13 +320,20 @@ describe("a worker's queue", () => {
   });
 });
 
-describe("an answer", () => {
-  it("has the texts of files after its JSON", async () => {
-    const { parseAnswer } = await load("engine/calls.ts");
-    const preview = { files: [{ name: "a", text: "" }, { name: "b", text: "" }] };
-    const files = [{ name: "a", text: "x: 1\n" }, { name: "b", text: "y: é\n" }];
-    assert.deepEqual(parseAnswer(`${JSON.stringify(preview)}\0x: 1\n\0y: é\n`), { files });
-    assert.deepEqual(parseAnswer(`${JSON.stringify({ text: "t", preview })}\0x: 1\n\0y: é\n`), { text: "t", preview: { files } });
-    assert.deepEqual(parseAnswer('{"text":"t","preview":null}'), { text: "t", preview: null });
+describe("the page's folders", () => {
+  /** A file may import from its own folder and from earlier ones. docs/page.md describes them. */
+  const ORDER = [
+    "engine", "state", "ui", "diagram", "form", "install", "manifests", "changes", "editor", "start", "share", "simulate", "offline", "shell",
+  ];
+
+  it("import in one direction", () => {
+    const files = readdirSync(new URL("../src", import.meta.url), { recursive: true }).filter((file) => /\/.*\.tsx?$/.test(file));
+    const rank = (path) => ORDER.indexOf(path.split("/")[0]);
+    assert.deepEqual(new Set(files.map((file) => file.split("/")[0])), new Set(ORDER));
+    const backwards = files.flatMap((file) => {
+      const imported = readFileSync(new URL(`../src/${file}`, import.meta.url), "utf8").match(/(?<="\.\.\/)\w+\/[^"]+/g) ?? [];
+      return imported.filter((path) => rank(path) > rank(file)).map((path) => `${file} imports ${path}`);
+    });
+    assert.deepEqual(backwards, []);
   });
 });

@@ -17,6 +17,7 @@ const HELP: &str = "\
 cargo xtask setup               install the programs that the tests need
 cargo xtask test                run setup, then all checks and tests, as CI does
 cargo xtask codegen [--check]   write the generated files, or fail if one is not up to date
+cargo xtask serve [--port N]    build the page if needed, then serve it on this machine
 cargo xtask dev                 serve the page, and update it when its sources or those of its engine change
 cargo xtask web                 build the page into web/dist; the next build of rqchart embeds it
 cargo xtask dist                build the released program: target/dist/rqchart
@@ -35,6 +36,8 @@ fn main() -> ExitCode {
         ["test"] => test::run_all(),
         ["codegen"] => codegen(&[]),
         ["codegen", "--check"] => codegen(&["--check"]),
+        ["serve"] => web::serve("8080"),
+        ["serve", "--port", port] => web::serve(port),
         ["dev"] => web::develop(),
         ["dev", "engine"] => web::build_engine_quickly(), // the development server calls this
         ["web"] => web::build(),

@@ -1,19 +1,18 @@
 //! `cargo xtask web`: builds the page into `web/dist`, a folder that any static host can serve.
 //!
-//! 1. Cargo compiles the engine to wasm: three files of one crate, each with one feature.
-//! 2. `codegen` writes the JavaScript glue of each file, and `about.json`, which the page shows before the engine runs.
+//! 1. Cargo compiles the engine to wasm.
+//! 2. `codegen` writes the JavaScript glue, and `about.json`, which the page shows before the engine runs.
 //! 3. Vite bundles the page.
 //! 4. The result is copied to `crates/cli/page`, where the next build of the program embeds it.
 //!
-//! `cargo xtask dev` starts Vite's development server instead. It builds the engine with the profile
-//! `quick` whenever its sources change (`web/develop.ts`).
+//! `cargo xtask serve` does the same, then serves the folder. `cargo xtask dev` starts Vite's development server instead. It
+//! builds the engine with the profile `quick` whenever its sources change (`web/develop.ts`).
 
 use std::fs;
 use std::path::Path;
-use std::thread;
 
 use crate::codegen;
-use crate::command::{command, root, run, run_command, target_dir};
+use crate::command::{command, exists, root, run, run_command, target_dir};
 use crate::setup::{WASM, has_target, install_wasm_target};
 
 /// Where the page imports the engine from.
@@ -22,10 +21,10 @@ const ENGINE: &str = "web/src/engine/wasm";
 const ABOUT: &str = "web/src/engine/about.json";
 /// What the program embeds.
 const EMBEDDED: &str = "crates/cli/page";
-const INSTALL_PACKAGES: &str = "npm --prefix web ci --no-audit --no-fund";
 
 /// Builds the engine and the page.
 pub(crate) fn build() -> Result<(), String> {
+    install_packages()?; // first, because compiling takes minutes and is useless without npm
     build_engine()?;
     build_page()
 }
@@ -35,57 +34,54 @@ pub(crate) fn build_if_missing() -> Result<(), String> {
     if root().join(EMBEDDED).join("index.html").is_file() { Ok(()) } else { build() }
 }
 
-/// Compiles the engine and writes its glue.
-///
-/// The page loads the file `engine` at once, `ahead` for the first simulation or plan, and `archives` for the first download.
-pub(crate) fn build_engine() -> Result<(), String> {
-    install_wasm_target()?;
-    // Two at a time: most of the work is one large crate, which keeps one core busy.
-    thread::scope(|scope| {
-        let ahead = scope.spawn(|| build_part("ahead"));
-        let others = build_part("engine").and_then(|()| build_part("archives"));
-        others.and(ahead.join().expect("it returns its errors"))
-    })
+/// Builds whatever is missing or outdated, then serves the page on the loopback address until the user presses Ctrl-C.
+pub(crate) fn serve(port: &str) -> Result<(), String> {
+    build()?;
+    run(&format!("npm --prefix web run serve -- --port {port}"))
 }
 
 /// Serves the page for development until the user presses Ctrl-C.
 pub(crate) fn develop() -> Result<(), String> {
-    install_wasm_target()?;
-    run(INSTALL_PACKAGES)?;
+    install_packages()?;
     run("npm --prefix web run dev")
 }
 
-/// Compiles the engine for [`develop`], as quickly as possible: all three files have the same content.
+/// Compiles the engine and writes its glue.
+pub(crate) fn build_engine() -> Result<(), String> {
+    codegen(&["glue", &compile("engine")?, ENGINE])
+}
+
+/// Compiles the engine for [`develop`], as quickly as possible.
 pub(crate) fn build_engine_quickly() -> Result<(), String> {
-    let wasm = compile("engine,ahead,archives", "quick")?;
-    // `crate::codegen` compiles all tests, too, which takes longer in a fresh clone.
-    let program = "cargo run --quiet -p codegen --";
-    let codegen = |args: &[&str]| run_command(&format!("{program} {}", args.join(" ")), command(program).args(args));
-    codegen(&["about", ABOUT])?;
-    ["engine", "ahead", "archives"].into_iter().try_for_each(|name| codegen(&["glue", &wasm, ENGINE, name]))
+    codegen(&["glue", &compile("quick")?, ENGINE])?;
+    codegen(&["about", ABOUT])
 }
 
 /// Bundles the page. The engine must have been built.
 pub(crate) fn build_page() -> Result<(), String> {
     codegen(&["about", ABOUT])?;
-    run(INSTALL_PACKAGES)?;
+    install_packages()?;
     run("npm --prefix web run build")?;
     embed()
 }
 
-/// Compiles `rqchart-wasm` with the feature and the profile of one name, and writes the glue.
-fn build_part(name: &str) -> Result<(), String> {
-    codegen(&["glue", &compile(name, name)?, ENGINE, name])
+/// Installs the page's npm packages, unless that was done after the last change of their list.
+fn install_packages() -> Result<(), String> {
+    if !exists("npm") {
+        return Err("npm is not on PATH: install Node.js with npm to build the page".to_owned());
+    }
+    let modified = |path| fs::metadata(root().join(path)).and_then(|file| file.modified()).ok();
+    // npm writes the first file at the end of an installation.
+    if modified("web/node_modules/.package-lock.json") > modified("web/package-lock.json") {
+        return Ok(());
+    }
+    run("npm --prefix web ci --no-audit --no-fund")
 }
 
 /// Compiles `rqchart-wasm` and returns the path of the wasm file.
-///
-/// `rqchart_page` leaves out what only other programs need.
-fn compile(features: &str, profile: &str) -> Result<String, String> {
-    let build = format!(
-        "build --quiet --config target.{WASM}.rustflags=['--cfg=rqchart_page'] --profile {profile} -p rqchart-wasm \
-         --target {WASM} --no-default-features --features {features}"
-    );
+fn compile(profile: &str) -> Result<String, String> {
+    install_wasm_target()?;
+    let build = format!("build --profile {profile} -p rqchart-wasm --target {WASM}");
     if has_target(WASM) {
         run(&format!("cargo {build}"))?;
     } else {

@@ -4,8 +4,6 @@
 
 #[cfg(feature = "package")]
 pub mod archive;
-#[cfg(feature = "package")]
-pub(crate) mod checksum;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

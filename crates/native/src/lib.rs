@@ -63,7 +63,6 @@
 #![deny(clippy::disallowed_methods)]
 #![warn(missing_debug_implementations)]
 
-mod base64;
 pub mod chart;
 pub mod cluster;
 mod compat;

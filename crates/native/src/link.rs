@@ -16,6 +16,7 @@ mod compact;
 
 use std::io::{Read, Write};
 
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
@@ -27,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::values::secrets;
-use crate::{base64, yaml_writer};
+use crate::yaml_writer;
 
 pub use crate::target::Target;
 
@@ -146,7 +147,7 @@ pub struct Unpacked {
     pub omitted: Vec<String>,
 }
 
-/// Returns the JSON that [`share`] compresses, for callers that compress it themselves, as a browser can.
+/// Returns the JSON that [`share`] compresses, for callers that compress it themselves.
 ///
 /// [`packed`] makes the link of it.
 ///
@@ -184,7 +185,7 @@ pub fn unpacked(release: &Target, values: &Value) -> Result<Unpacked, Box<Diagno
 /// assert_eq!(open(&packed(&unpacked.json, &deflated).unwrap()).unwrap().values["replicas"], 5);
 /// ```
 pub fn packed(json: &str, deflated: &[u8]) -> Result<String, Box<Diagnostic>> {
-    let link = if json == "{}" { "v=1".to_owned() } else { format!("v=1,{STATE}{}", base64::encode_url(deflated)) };
+    let link = if json == "{}" { "v=1".to_owned() } else { format!("v=1,{STATE}{}", BASE64.encode(deflated)) };
     if link.len() > MAX_LINK { Err(too_large()) } else { Ok(link) }
 }
 
@@ -196,7 +197,7 @@ fn too_large() -> Box<Diagnostic> {
 pub fn with_scenario(link: &str, scenario: &Value) -> String {
     let link = decoded(link);
     let other_parts: Vec<_> = link.split(',').filter(|part| !part.starts_with(SCENARIO)).collect();
-    format!("{},{SCENARIO}{}", other_parts.join(","), base64::encode_url(scenario.to_string().as_bytes()))
+    format!("{},{SCENARIO}{}", other_parts.join(","), BASE64.encode(scenario.to_string()))
 }
 
 /// Returns the scenario of a link, if it has one. Only its syntax is checked.
@@ -217,7 +218,7 @@ pub fn with_scenario(link: &str, scenario: &Value) -> String {
 /// ```
 pub fn scenario(link: &str) -> Result<Option<Value>, Box<Diagnostic>> {
     let Some(text) = find_part(link, SCENARIO)? else { return Ok(None) };
-    let json = base64::decode(&text, base64::URL).and_then(|json| serde_json::from_slice(&json).ok());
+    let json = BASE64.decode(text).ok().and_then(|json| serde_json::from_slice(&json).ok());
     json.map(Some).ok_or_else(damaged)
 }
 
@@ -228,7 +229,7 @@ pub fn scenario(link: &str) -> Result<Option<Value>, Box<Diagnostic>> {
 /// A finding `invalid-link`, if the link is incomplete, changed, too long or of another version.
 pub fn open(link: &str) -> Result<State, Box<Diagnostic>> {
     let Some(text) = find_part(link, STATE)? else { return Ok(State::default()) };
-    let deflated = base64::decode(&text, base64::URL).ok_or_else(damaged)?;
+    let deflated = BASE64.decode(text).map_err(|_| damaged())?;
     let mut json = Vec::new();
     DeflateDecoder::new(&deflated[..]).take(MAX_JSON + 1).read_to_end(&mut json).map_err(|_| damaged())?;
     if json.len() as u64 > MAX_JSON {

@@ -3,11 +3,11 @@
 use std::cell::LazyCell;
 use std::collections::HashMap;
 
+use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use rqchart_core::diagnostic::{Code, Diagnostic};
 use rqchart_core::topology::{Topology, flag_name};
 use serde_json::Value;
 
-use crate::base64;
 use crate::findings::{hide_secrets, locate};
 use crate::objects::{Identity, Manifest, by_identity, list, needed_objects};
 use crate::values::Merged;
@@ -87,7 +87,7 @@ fn file_text(object: &Manifest, file: &str) -> Option<String> {
     let text = |field: &str| object.object[field][file].as_str();
     match (text("stringData"), text("data")) {
         (None, Some(encoded)) if object.kind == "Secret" => {
-            String::from_utf8(base64::decode(encoded.trim_end_matches('='), base64::STANDARD)?).ok()
+            String::from_utf8(BASE64_STANDARD_NO_PAD.decode(encoded.trim_end_matches('=')).ok()?).ok()
         }
         (plain, data) => plain.or(data).map(str::to_owned),
     }

@@ -3,13 +3,8 @@
 //! Each function returns its answer, or `{"error": …}` for an invalid request or a broken chart. Mistakes in values aren't
 //! errors but findings in the answer. `cargo xtask codegen` makes the page's TypeScript types from the structs here. The
 //! build calls [`about`], which needs no request.
-//!
-//! [`preview`] and [`edit`] answer each keystroke, so they don't escape the texts of files as JSON, which took as long as
-//! rendering. The texts follow the JSON, each after a NUL, and are empty in the JSON itself. YAML escapes a NUL, so no text
-//! contains one.
 
 mod about;
-mod ahead;
 mod archives;
 mod changes;
 mod commands;
@@ -18,29 +13,23 @@ mod contract;
 mod install;
 mod links;
 mod manifests;
+mod plans;
 mod preview;
 mod request;
+mod simulations;
 
-use std::cell::RefCell;
 use std::sync::LazyLock;
 
-use rqchart::values::OpenFile;
-use rqchart::{Chart, Renderer};
+use rqchart::{Chart, Renderer, values};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 
 #[cfg(not(target_arch = "wasm32"))]
 pub use contract::{Call, contract};
 
 /// Keeps parsed templates: parsing takes longer than rendering.
 static RENDERER: LazyLock<Renderer> =
-    LazyLock::new(|| Renderer::new(Chart::bare()).expect("the built-in chart has no syntax errors"));
-
-thread_local! {
-    /// The text of the last keystroke. It makes the next answer faster, but never different.
-    static OPEN_FILE: RefCell<OpenFile> = RefCell::new(OpenFile::new(preview::FILE));
-}
+    LazyLock::new(|| Renderer::new(Chart::embedded()).expect("the built-in chart has no syntax errors"));
 
 /// Returns data that never changes: version, schema, defaults, examples, causes of findings.
 ///
@@ -49,29 +38,23 @@ pub fn about() -> String {
     text(&about::about())
 }
 
-/// Renders values: findings, manifests and picture, followed by the texts of the manifests.
+/// Renders values: findings, manifests and picture.
 ///
 /// # Example
 ///
 /// ```
 /// let request = r#"{ "release": { "name": "rqdb", "namespace": "db" }, "text": "replicas: 4 # even\n" }"#;
-/// let answer = rqchart_wasm::api::preview(request);
-/// let (answer, texts) = answer.split_once('\0').unwrap();
-/// let answer: serde_json::Value = answer.parse().unwrap();
+/// let answer: serde_json::Value = rqchart_wasm::api::preview(request).parse().unwrap();
 /// assert_eq!(answer["findings"][0]["code"], "even-voters");
 /// assert_eq!((&answer["findings"][0]["line"], &answer["findings"][0]["column"]), (&1.into(), &11.into()));
 /// assert_eq!(answer["values"]["replicas"], 4);
 /// assert_eq!(answer["files"][0]["kind"], "NetworkPolicy");
-/// assert!(texts.lines().any(|line| line == "kind: NetworkPolicy"));
+/// assert!(answer["files"][0]["text"].as_str().unwrap().contains("\nkind: NetworkPolicy\n"));
 /// ```
 pub fn preview(request: &str) -> String {
-    let mut texts = Vec::new();
-    let answer = OPEN_FILE.with_borrow_mut(|file| {
-        answer(request, |request::Input { release, text }| {
-            Ok(preview::Preview::of(&release, file.read(&text))?.without_texts(&mut texts))
-        })
-    });
-    append_texts(answer, &texts)
+    answer(request, |request::Input { release, text }| {
+        preview::Preview::of(&release, &values::file(preview::FILE, text.as_bytes()))
+    })
 }
 
 /// Returns the commands that install a release with rqchart, kubectl, Kustomize, Argo CD and Flux.
@@ -81,11 +64,7 @@ pub fn commands(request: &str) -> String {
 
 /// Changes one setting in a text and keeps everything else. With a release it also returns the [`preview`] of the new text.
 pub fn edit(request: &str) -> String {
-    let mut texts = Vec::new();
-    let answer = OPEN_FILE.with_borrow_mut(|file| {
-        answer(request, |request| Ok(changes::edit(file, &request)?.without_texts(&mut texts)))
-    });
-    append_texts(answer, &texts)
+    answer(request, |request| changes::edit(&request))
 }
 
 /// Returns the line of a setting in a text, from 1. Null if it is not there.
@@ -112,12 +91,12 @@ pub fn diff(request: &str) -> String {
 
 /// Returns the simulator for the cluster, as opaque JSON for the functions below. Null if the values are invalid.
 pub fn simulator(request: &str) -> String {
-    answer(request, |request| ahead::simulator(&request))
+    answer(request, |request| simulations::simulator(&request))
 }
 
 /// Returns the built-in scenarios that a cluster has enough pods for.
 pub fn scenarios(request: &str) -> String {
-    answer(request, |request| Ok(ahead::scenarios(&request)))
+    answer(request, |request| Ok(simulations::scenarios(&request)))
 }
 
 /// Plays a scenario on a cluster.
@@ -136,7 +115,7 @@ pub fn scenarios(request: &str) -> String {
 /// assert_eq!((&played["trace"]["verdict"], &played["trace"]["lost"]), (&"held".into(), &0.into()));
 /// ```
 pub fn play(request: &str) -> String {
-    answer(request, |request| Ok(ahead::play(&request)))
+    answer(request, |request| Ok(simulations::play(&request)))
 }
 
 /// Returns a finding for each single fault that harms the cluster. `rqchart lint` reports them too, a preview doesn't.
@@ -154,22 +133,22 @@ pub fn play(request: &str) -> String {
 /// assert_eq!((&found[0]["code"], &found[0]["line"]), (&"single-fault".into(), &1.into()));
 /// ```
 pub fn faults(request: &str) -> String {
-    answer(request, |request| Ok(ahead::faults(&request)))
+    answer(request, |request| Ok(simulations::faults(&request)))
 }
 
 /// Adds a scenario to a link.
 pub fn attach(request: &str) -> String {
-    answer(request, |request| Ok(ahead::attach(&request)))
+    answer(request, |request| Ok(links::attach(&request)))
 }
 
 /// Returns the scenario of a link.
 pub fn attached(request: &str) -> String {
-    answer(request, |request| ahead::attached(&request))
+    answer(request, |request| links::attached(&request))
 }
 
 /// Plans the change from old to new manifests.
 pub fn plan(request: &str) -> String {
-    answer(request, |request| ahead::plan(&request))
+    answer(request, |request| plans::plan(&request))
 }
 
 /// Returns the running release that the output of `kubectl get` belongs to, and the command that prints all of its objects.
@@ -184,7 +163,7 @@ pub fn plan(request: &str) -> String {
 /// assert!(running["command"].as_str().unwrap().starts_with("kubectl get --namespace db --selector"));
 /// ```
 pub fn running(request: &str) -> String {
-    answer(request, |request| ahead::running(&request))
+    answer(request, |request| plans::running(&request))
 }
 
 /// Returns what users do before and after they apply manifests.
@@ -221,18 +200,9 @@ pub fn secrets(request: &str) -> String {
     answer(request, |request| install::secrets(&request))
 }
 
-/// Returns the content for a link, without secrets. The browser compresses it, and [`packed`] makes the link.
-pub fn unpacked(request: &str) -> String {
-    answer(request, |request| links::unpacked(&request))
-}
-
-/// Makes a link from the result of [`unpacked`] and its compressed form (raw deflate).
-///
-/// # Errors
-///
-/// When the link would be too long.
-pub fn packed(json: &str, deflated: &[u8]) -> Result<String, String> {
-    rqchart::link::packed(json, deflated).map_err(|finding| finding.message)
+/// Returns a link that contains the release and its values, without secrets.
+pub fn share(request: &str) -> String {
+    answer(request, |request| links::share(&request))
 }
 
 /// Reads a link.
@@ -289,23 +259,7 @@ fn answer<Q: DeserializeOwned, A: Serialize>(request: &str, work: impl FnOnce(Q)
 }
 
 fn read<Q: DeserializeOwned>(request: &str) -> Result<Q, String> {
-    // A Value in between saves 3 KB in the page's engine: the parser is compiled for one type only.
-    let value: Value = serde_json::from_str(request).map_err(unreadable)?;
-    Q::deserialize(value).map_err(unreadable)
-}
-
-#[expect(clippy::needless_pass_by_value, reason = "for map_err")]
-fn unreadable(error: serde_json::Error) -> String {
-    format!("the request cannot be read: {error}")
-}
-
-fn append_texts(mut answer: String, texts: &[String]) -> String {
-    answer.reserve_exact(texts.iter().map(|text| text.len() + 1).sum());
-    for text in texts {
-        answer.push('\0');
-        answer.push_str(text);
-    }
-    answer
+    serde_json::from_str(request).map_err(|error| format!("the request cannot be read: {error}"))
 }
 
 fn text(answer: &impl Serialize) -> String {
@@ -314,18 +268,12 @@ fn text(answer: &impl Serialize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     use super::*;
 
     fn ask(call: fn(&str) -> String, release: &Value, values: &str) -> Value {
-        answered(&call(&json!({ "release": release, "text": values }).to_string())).0
-    }
-
-    /// An answer, and the texts that stand beside it.
-    fn answered(answer: &str) -> (Value, Vec<&str>) {
-        let mut parts = answer.split('\0');
-        (parts.next().unwrap().parse().unwrap(), parts.collect())
+        call(&json!({ "release": release, "text": values }).to_string()).parse().unwrap()
     }
 
     fn rqdb() -> Value {
@@ -377,27 +325,18 @@ mod tests {
     }
 
     #[test]
-    fn beside_an_answer_stands_a_text_for_each_file_whatever_is_in_the_values() {
-        // What is added is written as it is said, but for what YAML cannot hold raw.
-        let object =
-            json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "a" }, "data": { "b": "\0" } });
-        let values = json!({ "extraObjects": [object], "labels": { "team": "a" } }).to_string();
-        let request = json!({ "release": rqdb(), "text": values });
-        let previewed = preview(&request.to_string());
-        let (answer, texts) = answered(&previewed);
-        let kinds: Vec<_> = texts.iter().map(|text| text.lines().find(|line| line.starts_with("kind: "))).collect();
-        let files = answer["files"].as_array().unwrap();
-        let expected: Vec<_> = files.iter().map(|file| format!("kind: {}", file["kind"].as_str().unwrap())).collect();
-        assert!(kinds.iter().flatten().eq(&expected), "{kinds:?} {expected:?}");
-        assert!(
-            files.iter().all(|file| file["text"] == "") && texts.iter().any(|text| text.contains(r#"b: "\u0000""#))
-        );
-        // An edit answers with the same.
-        let before = json!({ "extraObjects": [object] }).to_string();
-        let request = json!({ "release": rqdb(), "text": before, "path": "/labels", "value": { "team": "a" } });
-        let edited = edit(&request.to_string());
-        let (edited, beside) = answered(&edited);
-        assert_eq!((&edited["preview"], beside), (&answer, texts));
+    fn an_edit_comes_with_the_preview_of_the_new_text() {
+        let request = json!({ "release": rqdb(), "text": "replicas: 3 # ours\n", "path": "/replicas", "value": 4 });
+        let edited: Value = edit(&request.to_string()).parse().unwrap();
+        assert_eq!(edited["text"], "replicas: 4 # ours\n");
+        assert_eq!(edited["preview"], ask(preview, &rqdb(), "replicas: 4 # ours\n"));
+    }
+
+    #[test]
+    fn a_link_opens_with_its_release_and_values() {
+        let link = ask(share, &rqdb(), "replicas: 5\n")["link"].take();
+        let opened: Value = open(&json!({ "link": link }).to_string()).parse().unwrap();
+        assert_eq!((&opened["release"]["name"], &opened["text"]), (&json!("rqdb"), &json!("replicas: 5\n")));
     }
 
     #[test]

@@ -1,8 +1,6 @@
-//! JavaScript bindings: one line for each function of `api`. The feature names its wasm file.
+//! JavaScript bindings: one line for each function of `api`.
 
-#[cfg(any(feature = "archives", feature = "engine"))]
-use wasm_bindgen::prelude::JsError;
-use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen::prelude::{JsError, wasm_bindgen};
 
 use crate::api;
 
@@ -14,8 +12,7 @@ pub fn start() {
 }
 
 macro_rules! text_functions {
-    ($feature:literal: $($name:ident)*) => {$(
-        #[cfg(feature = $feature)]
+    ($($name:ident)*) => {$(
         #[doc = concat!("See [`crate::api::", stringify!($name), "`].")]
         #[wasm_bindgen]
         pub fn $name(request: &str) -> String {
@@ -24,7 +21,7 @@ macro_rules! text_functions {
     )*};
 }
 
-text_functions! { "engine":
+text_functions! {
     preview
     commands
     edit
@@ -32,19 +29,9 @@ text_functions! { "engine":
     manifests
     origins
     diff
-    unpacked
+    share
     open
     simulator
-}
-
-/// See [`crate::api::packed`].
-#[cfg(feature = "engine")]
-#[wasm_bindgen]
-pub fn packed(json: &str, deflated: &[u8]) -> Result<String, JsError> {
-    api::packed(json, deflated).map_err(|error| JsError::new(&error))
-}
-
-text_functions! { "ahead":
     scenarios
     play
     faults
@@ -57,8 +44,7 @@ text_functions! { "ahead":
 }
 
 macro_rules! byte_functions {
-    ($feature:literal: $($name:ident)*) => {$(
-        #[cfg(feature = $feature)]
+    ($($name:ident)*) => {$(
         #[doc = concat!("See [`crate::api::", stringify!($name), "`].")]
         #[wasm_bindgen]
         pub fn $name(request: &str) -> Result<Vec<u8>, JsError> {
@@ -67,7 +53,7 @@ macro_rules! byte_functions {
     )*};
 }
 
-byte_functions! { "archives":
+byte_functions! {
     pack
     zip
 }

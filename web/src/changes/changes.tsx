@@ -3,20 +3,17 @@ import { signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Difference, DocumentDifference, Line, SettingEffect } from "../engine/types.ts";
 import { titleOf } from "../form/schema.ts";
-import { useAnswer } from "../page/use-answer.ts";
-import { showSetting } from "../page/views.ts";
 import { about } from "../state/about.ts";
 import { imported, usedExample } from "../state/comparison.ts";
 import type { Draft } from "../state/draft.ts";
 import { dotted } from "../state/json.ts";
 import { errors } from "../state/results.ts";
-import { LATER } from "../text.later.ts";
-import { TEXT as COMMON } from "../text.ts";
+import { showSetting } from "../state/views.ts";
+import { TEXT } from "../text.ts";
+import { useAnswer } from "../ui/use-answer.ts";
 import { PlanView, usePlan } from "./plan.tsx";
 import { comparesWithCluster, pastedManifests, RunningCluster } from "./running.tsx";
-import "../manifests/lines.css";
-
-const TEXT = LATER.changes;
+import "../ui/lines.css";
 
 /** Values to compare with. */
 interface Source {
@@ -24,14 +21,14 @@ interface Source {
   title: string;
   text: string;
 }
-const DEFAULTS: Source = { id: "defaults", title: TEXT.defaults, text: "" };
+const DEFAULTS: Source = { id: "defaults", title: TEXT.changes.defaults, text: "" };
 
 /** The ID of the source that the user has selected. */
 const selectedSource = signal<string | null>(null);
 
 function listSources(): Source[] {
   const sources = [DEFAULTS];
-  if (imported.value !== null) sources.push({ id: "imported", title: TEXT.imported(imported.value.name), text: imported.value.text });
+  if (imported.value !== null) sources.push({ id: "imported", title: TEXT.changes.imported(imported.value.name), text: imported.value.text });
   for (const { name, text } of about.value?.examples ?? []) sources.push({ id: `example ${name}`, title: titleOf(name), text });
   return sources;
 }
@@ -41,7 +38,7 @@ export function Changes() {
   return (
     <div class="changes">
       <fieldset class="labelled-select">
-        <legend>{TEXT.source}</legend>
+        <legend>{TEXT.changes.source}</legend>
         <div class="segments">
           {[false, true].map((running) => (
             <label key={String(running)}>
@@ -53,7 +50,7 @@ export function Changes() {
                   comparesWithCluster.value = running;
                 }}
               />
-              <span>{running ? TEXT.running : TEXT.values}</span>
+              <span>{running ? TEXT.changes.running : TEXT.changes.values}</span>
             </label>
           ))}
         </div>
@@ -70,7 +67,7 @@ function ChangesOfCluster() {
   return (
     <>
       <RunningCluster />
-      {hasErrors && <p class="banner warning">{TEXT.hasErrors}</p>}
+      {hasErrors && <p class="banner warning">{TEXT.changes.hasErrors}</p>}
       {!hasErrors && manifests.trim() !== "" && <PlanView {...planning} />}
     </>
   );
@@ -88,7 +85,7 @@ function ChangesOfValues() {
   return (
     <>
       <label class="labelled-select">
-        {TEXT.which}{" "}
+        {TEXT.changes.which}{" "}
         <select
           value={source.id}
           onChange={(event) => {
@@ -103,11 +100,11 @@ function ChangesOfValues() {
         </select>
       </label>
       {hasErrors ? (
-        <p class="banner warning">{TEXT.hasErrors}</p>
+        <p class="banner warning">{TEXT.changes.hasErrors}</p>
       ) : (
         <>
-          {difference === null && <p class="banner warning">{TEXT.sourceHasErrors}</p>}
-          {difference === undefined && <p class="empty">{failure ?? TEXT.working}</p>}
+          {difference === null && <p class="banner warning">{TEXT.changes.sourceHasErrors}</p>}
+          {difference === undefined && <p class="empty">{failure ?? TEXT.changes.working}</p>}
           {difference && <Settings effects={difference.effects} isPlanned={planning.failure === null} />}
           <PlanView {...planning} />
           {difference && <Files documents={difference.documents} />}
@@ -122,7 +119,7 @@ function Settings({ effects, isPlanned }: { effects: SettingEffect[]; isPlanned:
   if (effects.length === 0) return null;
   return (
     <section>
-      <h2>{TEXT.settings}</h2>
+      <h2>{TEXT.changes.settings}</h2>
       <ul class="effects">
         {effects.map(({ setting, effect, sentence }) => (
           <li key={setting + sentence}>
@@ -132,7 +129,7 @@ function Settings({ effects, isPlanned }: { effects: SettingEffect[]; isPlanned:
             {!isPlanned && (
               <>
                 {" "}
-                <span class={`effect ${effect}`}>{COMMON.form.effects[effect]}</span> {sentence}
+                <span class={`effect ${effect}`}>{TEXT.form.effects[effect]}</span> {sentence}
               </>
             )}
           </li>
@@ -144,7 +141,7 @@ function Settings({ effects, isPlanned }: { effects: SettingEffect[]; isPlanned:
 
 function Files({ documents }: { documents: readonly DocumentDifference[] }) {
   const changed = documents.filter((document) => document.change !== "same");
-  if (changed.length === 0) return <p class="empty">{TEXT.none}</p>;
+  if (changed.length === 0) return <p class="empty">{TEXT.changes.none}</p>;
   return changed.map((document) => <FileChange key={`${document.template} ${document.kind} ${document.name}`} document={document} />);
 }
 
@@ -153,11 +150,11 @@ const LINE_CLASSES: Record<Line["tag"], string> = { " ": "line", "+": "line plus
 const FileChange = ({ document: { kind, name, change, settings, hunks } }: { document: DocumentDifference }) => (
   <details open class="difference">
     <summary>
-      <span class={`change ${change}`}>{TEXT.change[change]}</span> <b>{kind}</b> {name}
+      <span class={`change ${change}`}>{TEXT.changes.change[change]}</span> <b>{kind}</b> {name}
     </summary>
     {settings.length > 0 && (
       <p class="about">
-        {TEXT.causes} <code>{settings.map(dotted).join(", ")}</code>
+        {TEXT.changes.causes} <code>{settings.map(dotted).join(", ")}</code>
       </p>
     )}
     <div class="code" role="region" aria-label={`${kind} ${name}`} tabIndex={0}>

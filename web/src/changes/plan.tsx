@@ -1,23 +1,22 @@
 // What applying the values does to a running cluster, and the steps for it.
-import { ask, askAhead } from "../engine/client.ts";
+import { ask } from "../engine/client.ts";
 import type { Input, ObjectChange, Plan, Planned, PlanStep, Restart } from "../engine/types.ts";
-import { copy } from "../page/copy.ts";
-import { useAnswer } from "../page/use-answer.ts";
 import { manifestsOf } from "../state/answers.ts";
 import type { Draft } from "../state/draft.ts";
-import { LATER } from "../text.later.ts";
-import "../page/later.css";
+import { TEXT } from "../text.ts";
+import { copy } from "../ui/copy.ts";
+import { useAnswer } from "../ui/use-answer.ts";
+import "../ui/views.css";
 import "./plan.css";
 
-const TEXT = LATER.plan;
-const CHANGES = LATER.changes.change;
+const CHANGES = TEXT.changes.change;
 const LOOKS = { safe: "fine", "needs-steps": "warning", dangerous: "error" } as const;
 
 /** Plans the change from manifests or values to new values. */
 async function makePlan(from: string | Input, to: Draft): Promise<Planned> {
   const old = typeof from === "string" ? from : (await ask("manifests", from)).stream;
   const { render: command } = await ask("commands", to);
-  return askAhead("plan", { old, new: (await manifestsOf(to)).stream, command });
+  return ask("plan", { old, new: (await manifestsOf(to)).stream, command });
 }
 
 interface Planning {
@@ -35,25 +34,25 @@ export function usePlan(from: string, isManifests: boolean): Planning {
 export function PlanView({ planned, failure }: Planning) {
   return (
     <section class="plan">
-      <h2>{TEXT.title}</h2>
+      <h2>{TEXT.plan.title}</h2>
       {failure !== null && (
         <p class="banner error" role="alert">
-          {TEXT.failed} {failure}
+          {TEXT.plan.failed} {failure}
         </p>
       )}
-      {planned === null && failure === null && <p class="about">{TEXT.working}</p>}
+      {planned === null && failure === null && <p class="about">{TEXT.plan.working}</p>}
       {planned !== null && <Outcome plan={planned.plan} markdown={planned.markdown} />}
     </section>
   );
 }
 
 function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, markdown }: { plan: Plan; markdown: string }) {
-  if (objects.length === 0) return <p class="about">{TEXT.same}</p>;
+  if (objects.length === 0) return <p class="about">{TEXT.plan.same}</p>;
   const commands = steps.flatMap((step) => [`# ${step.text}`, ...step.commands]).join("\n");
   return (
     <>
       <div class={`outcome ${LOOKS[verdict]}`} role="status">
-        <strong>{TEXT.verdict[verdict]}</strong>
+        <strong>{TEXT.plan.verdict[verdict]}</strong>
         <ul>
           {consequences.map((consequence, index) => (
             <li key={index} class="about">
@@ -67,10 +66,10 @@ function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, ma
       <Steps steps={steps} />
       <p class="downloads">
         <button type="button" onClick={() => copy(commands)}>
-          {TEXT.copySteps}
+          {TEXT.plan.copySteps}
         </button>
         <button type="button" onClick={() => copy(markdown)}>
-          {TEXT.markdown}
+          {TEXT.plan.markdown}
         </button>
       </p>
     </>
@@ -79,7 +78,7 @@ function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, ma
 
 const ChangedObjects = ({ objects }: { objects: readonly ObjectChange[] }) => (
   <details class="more">
-    <summary>{TEXT.objects(objects.length)}</summary>
+    <summary>{TEXT.plan.objects(objects.length)}</summary>
     <ul>
       {objects.map(({ kind, name, change, fields = [] }) => (
         <li key={`${kind}/${name}`}>
@@ -87,7 +86,7 @@ const ChangedObjects = ({ objects }: { objects: readonly ObjectChange[] }) => (
           <ul class="about">
             {fields.map(({ path, from, to }) => (
               <li key={path}>
-                <code>{path}</code>: {from ?? TEXT.nothing} → {to ?? TEXT.nothing}
+                <code>{path}</code>: {from ?? TEXT.plan.nothing} → {to ?? TEXT.plan.nothing}
               </li>
             ))}
           </ul>
@@ -99,21 +98,21 @@ const ChangedObjects = ({ objects }: { objects: readonly ObjectChange[] }) => (
 
 const Restarts = ({ restarts }: { restarts: readonly Restart[] }) => (
   <div class="restarts">
-    <h3>{TEXT.restarts}</h3>
+    <h3>{TEXT.plan.restarts}</h3>
     <table>
       <thead>
         <tr>
-          <th scope="col">{TEXT.columns.pod}</th>
-          <th scope="col">{TEXT.columns.votes}</th>
-          <th scope="col">{TEXT.columns.meanwhile}</th>
+          <th scope="col">{TEXT.plan.columns.pod}</th>
+          <th scope="col">{TEXT.plan.columns.votes}</th>
+          <th scope="col">{TEXT.plan.columns.meanwhile}</th>
         </tr>
       </thead>
       <tbody>
         {restarts.map((restart) => (
           <tr key={restart.pod}>
             <th scope="row">{restart.pod}</th>
-            <td>{restart.votes ? TEXT.yes : TEXT.no}</td>
-            <td>{restart.standing && TEXT.standing(restart.standing)}</td>
+            <td>{restart.votes ? TEXT.plan.yes : TEXT.plan.no}</td>
+            <td>{restart.standing && TEXT.plan.standing(restart.standing)}</td>
           </tr>
         ))}
       </tbody>
@@ -123,7 +122,7 @@ const Restarts = ({ restarts }: { restarts: readonly Restart[] }) => (
 
 const Steps = ({ steps }: { steps: readonly PlanStep[] }) => (
   <div class="command">
-    <h3>{TEXT.steps}</h3>
+    <h3>{TEXT.plan.steps}</h3>
     <ol>
       {steps.map((step, index) => (
         <li key={index}>

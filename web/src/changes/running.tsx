@@ -1,15 +1,13 @@
 // The comparison with a running cluster, whose objects the user pastes.
 import { signal } from "@preact/signals";
-import { askAhead } from "../engine/client.ts";
-import { Snippet } from "../install/snippet.tsx";
-import { notify } from "../page/notice.ts";
-import { useAnswer } from "../page/use-answer.ts";
-import { resultTab, visibleHalf } from "../page/views.ts";
+import { ask } from "../engine/client.ts";
 import { manifestsOf } from "../state/answers.ts";
 import { type Draft, draft, setRelease } from "../state/draft.ts";
-import { LATER } from "../text.later.ts";
-
-const TEXT = LATER.running;
+import { notify } from "../state/notice.ts";
+import { resultTab, visibleHalf } from "../state/views.ts";
+import { TEXT } from "../text.ts";
+import { Snippet } from "../ui/snippet.tsx";
+import { useAnswer } from "../ui/use-answer.ts";
 
 /** The objects of the running cluster, as the user has pasted them. They stay when the tab is closed, but are never stored. */
 export const pastedManifests = signal("");
@@ -23,9 +21,9 @@ export async function openRunning(old: string): Promise<void> {
   resultTab.value = "changes";
   visibleHalf.value = "result";
   try {
-    const { name, namespace } = await askAhead("running", { old, new: "", release: draft.peek().release });
+    const { name, namespace } = await ask("running", { old, new: "", release: draft.peek().release });
     setRelease({ name, namespace }, "");
-    notify(TEXT.found(name, namespace));
+    notify(TEXT.running.found(name, namespace));
   } catch {
     // The tab shows why the text can't be read.
   }
@@ -34,7 +32,7 @@ export async function openRunning(old: string): Promise<void> {
 /** Returns the command that prints the objects of a draft's release. */
 async function commandFor(now: Draft): Promise<string> {
   const { stream } = await manifestsOf(now);
-  return (await askAhead("running", { old: "", new: stream, release: now.release })).command;
+  return (await ask("running", { old: "", new: stream, release: now.release })).command;
 }
 
 export function RunningCluster() {
@@ -42,10 +40,10 @@ export function RunningCluster() {
   const pasted = pastedManifests.value;
   return (
     <section class="running">
-      <p>{TEXT.run}</p>
-      <Snippet label={TEXT.run} text={command} />
+      <p>{TEXT.running.run}</p>
+      <Snippet label={TEXT.running.run} text={command} />
       <label class="stack">
-        {TEXT.paste}
+        {TEXT.running.paste}
         <textarea
           rows={pasted === "" ? 6 : 3}
           spellcheck={false}
@@ -57,7 +55,7 @@ export function RunningCluster() {
           }}
         />
       </label>
-      {pasted !== "" && draft.value.text.trim() === "" && <p class="banner warning">{TEXT.noValues}</p>}
+      {pasted !== "" && draft.value.text.trim() === "" && <p class="banner warning">{TEXT.running.noValues}</p>}
     </section>
   );
 }

@@ -1,11 +1,10 @@
 // The tab Diagram: the cluster's pods by zone and node, their volumes, and the services in front of them.
 import { useRef, useState } from "preact/hooks";
 import type { Picture } from "../engine/types.ts";
-import { later, loadViews } from "../page/later.tsx";
-import { notify } from "../page/notice.ts";
 import { isOutdated, picture } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { Cluster, useLayout } from "./cluster.tsx";
+import { DiagramTable, downloadDiagram } from "./export.tsx";
 import type { Layout } from "./layout.ts";
 import { currentPod, describePod } from "./pods.tsx";
 import { Summary } from "./summary.tsx";
@@ -34,7 +33,7 @@ function Drawing({ data }: { data: Picture }) {
         <p class="about">
           {TEXT.diagram.nodesAreExamples} {TEXT.diagram.spreadText(spread[data.spread.host], spread[data.spread.zone])} {TEXT.diagram.legend}
         </p>
-        <button type="button" onClick={() => svg.current !== null && download(svg.current)}>
+        <button type="button" onClick={() => svg.current !== null && downloadDiagram(svg.current)}>
           {TEXT.diagram.download}
         </button>
         <AsText data={data} />
@@ -54,22 +53,13 @@ function CurrentPod({ layout }: { layout: Layout }) {
   );
 }
 
-function download(svg: SVGSVGElement): void {
-  loadViews().then(
-    ({ downloadDiagram }) => downloadDiagram(svg),
-    () => notify(TEXT.later.failed),
-  );
-}
-
-const Table = later((views) => views.DiagramTable);
-
 function AsText({ data }: { data: Picture }) {
   // A table with hundreds of rows is only made when the user opens it.
   const [wasOpened, setOpened] = useState(false);
   return (
     <details>
       <summary onClick={() => setOpened(true)}>{TEXT.diagram.asText}</summary>
-      {wasOpened && <Table data={data} />}
+      {wasOpened && <DiagramTable data={data} />}
     </details>
   );
 }

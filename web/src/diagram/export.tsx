@@ -1,11 +1,10 @@
 // The diagram as an SVG file and as a table. Loaded when the user asks for one of them.
 import type { Picture, Set as PodSet } from "../engine/types.ts";
-import { download } from "../share/download.ts";
 import { release } from "../state/draft.ts";
-import { LATER } from "../text.later.ts";
 import { TEXT } from "../text.ts";
+import { download } from "../ui/download.ts";
 import { describeVolumes } from "./pods.tsx";
-import "../page/later.css";
+import "../ui/views.css";
 
 /** The styles that the file must contain, because it has no style sheet. */
 const STYLES = ["fill", "stroke", "stroke-width", "stroke-dasharray", "font-size", "font-weight"];
@@ -34,7 +33,7 @@ export function downloadDiagram(svg: SVGSVGElement): void {
 function describeBudget({ name, budget }: PodSet): string {
   const limits = Object.entries({ maxUnavailable: budget?.maxUnavailable, minAvailable: budget?.minAvailable });
   const texts = limits.flatMap(([key, limit]) => (limit === undefined || limit === null ? [] : `${key} ${limit}`));
-  return `${LATER.diagram.budget} ${name}: ${texts.join(", ")}`;
+  return `${TEXT.diagram.budget} ${name}: ${texts.join(", ")}`;
 }
 
 export function DiagramTable({ data }: { data: Picture }) {
@@ -44,7 +43,7 @@ export function DiagramTable({ data }: { data: Picture }) {
       <table>
         <thead>
           <tr>
-            {Object.entries(LATER.diagram.columns).map(([key, title]) => (
+            {Object.entries(TEXT.diagram.columns).map(([key, title]) => (
               <th key={key} scope="col">
                 {title}
               </th>
@@ -66,7 +65,7 @@ export function DiagramTable({ data }: { data: Picture }) {
         </tbody>
       </table>
       <ul>
-        <li>{LATER.diagram.clients(data.tls, data.users)}</li>
+        <li>{TEXT.diagram.clientAccess(data.tls, data.users)}</li>
         {data.services.map(({ name, type, ports, selects: selected }) => (
           <li key={name}>
             {serviceWord} {name} ({type} {ports.map((port) => `${port.name} ${port.port}`).join(", ")}) {selects[selected]}
@@ -79,7 +78,7 @@ export function DiagramTable({ data }: { data: Picture }) {
             ),
         )}
         {data.backups.map(({ place, schedule }) => (
-          <li key={place}>{LATER.diagram.backup(place, TEXT.diagram.backup(schedule))}</li>
+          <li key={place}>{TEXT.diagram.backupPlace(place, TEXT.diagram.backup(schedule))}</li>
         ))}
       </ul>
     </>

@@ -2,8 +2,8 @@
 import { signal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 import type { Pod } from "../engine/types.ts";
-import { memo } from "../page/memo.ts";
 import { TEXT } from "../text.ts";
+import { memo } from "../ui/memo.ts";
 import type { Layout, PodBox } from "./layout.ts";
 import { CYLINDER, fit, frame, star } from "./shapes.ts";
 

@@ -5,8 +5,8 @@ import { type EditorView, hoverTooltip, type Tooltip } from "@codemirror/view";
 import { render } from "preact";
 import { formatValue, type Setting, type ValueType } from "../form/schema.ts";
 import { typeAt } from "../form/visible.ts";
-import { Prose } from "../page/prose.tsx";
 import { TEXT } from "../text.ts";
+import { Prose } from "../ui/prose.tsx";
 import { type Place, placeAt } from "./place.ts";
 
 /** Shows a description. */

@@ -3,9 +3,9 @@
 import { effect } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { targetLine } from "../page/views.ts";
 import { redo, text, typeText, undo } from "../state/draft.ts";
 import { checkedDraft, findings } from "../state/results.ts";
+import { targetLine } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import type { Editor } from "./codemirror.ts";
 import { offset } from "./offset.ts";

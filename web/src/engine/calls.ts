@@ -1,5 +1,5 @@
 // The messages between the page and its workers.
-import type { Calls, Edited, Preview } from "./types.ts";
+import type { Calls } from "./types.ts";
 
 export type { Calls };
 export type Call = keyof Calls;
@@ -19,23 +19,9 @@ export type CallReply =
   | { id: number; error: string }
   | { id: number | null; crash: string };
 
-/** The error of a call that the wasm file doesn't have. */
-export const NO_SUCH_CALL = "no such call";
-
-/**
- * Parses an answer of the engine. Throws the error that it reports.
- *
- * An answer is JSON. The texts of a preview's files follow it, each after a NUL byte.
- */
+/** Parses an answer of the engine. Throws the error that it reports. */
 export function parseAnswer(answer: string): unknown {
-  const [json = "", ...texts] = answer.split("\0");
-  const parsed: unknown = JSON.parse(json);
-  if (texts.length > 0) {
-    const preview = (parsed as Edited).preview ?? (parsed as Preview);
-    preview.files.forEach((file, index) => {
-      file.text = texts[index] ?? "";
-    });
-  }
+  const parsed: unknown = JSON.parse(answer);
   const error = typeof parsed === "object" && parsed !== null && "error" in parsed ? parsed.error : undefined;
   if (typeof error === "string") throw new Error(error);
   return parsed;

@@ -4,7 +4,7 @@ import { TEXT } from "../text.ts";
 /** A newer call of the same kind replaced this one. */
 export class Superseded extends Error {}
 
-/** The engine isn't available, or doesn't have this call. */
+/** The engine isn't available. */
 export class Unavailable extends Error {
   constructor() {
     super(TEXT.engine.missing);

@@ -1,5 +1,5 @@
 // A worker and the calls that wait for it. It works on one call at a time.
-import { type Call, type CallReply, type CallRequest, type Calls, NO_SUCH_CALL, parseAnswer } from "./calls.ts";
+import { type Call, type CallReply, type CallRequest, type Calls, parseAnswer } from "./calls.ts";
 import { Crashed, Superseded, Unavailable } from "./errors.ts";
 import { answerTime, crash } from "./status.ts";
 
@@ -43,7 +43,7 @@ export class WorkerQueue {
     });
   }
 
-  /** Calls the worker's wasm file. The first call starts the worker. */
+  /** Calls the engine. The first call starts the worker. */
   async ask<C extends Call>(call: C, request: string): Promise<Calls[C][1]> {
     return new Promise<Calls[C][1]>((resolve, reject) => {
       this.#enqueue({ id: nextId++, call, request, resolve: resolve as (answer: unknown) => void, reject, sentAt: 0 });
@@ -118,7 +118,7 @@ export class WorkerQueue {
       return;
     }
     if ("answer" in reply && (pending.call === "preview" || pending.call === "edit")) answerTime.value = reply.milliseconds;
-    if ("error" in reply) pending.reject(reply.error === NO_SUCH_CALL ? new Unavailable() : new Error(reply.error));
+    if ("error" in reply) pending.reject(new Error(reply.error));
     else if (typeof reply.answer !== "string") pending.resolve(reply.answer);
     else {
       try {

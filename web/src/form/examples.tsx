@@ -1,24 +1,22 @@
 // The chart's examples, which the user can start from, and the button that deletes what the browser has stored.
 import { computed } from "@preact/signals";
 import { useState } from "preact/hooks";
-import { notify } from "../page/notice.ts";
+import type { Example } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { usedExample } from "../state/comparison.ts";
 import { draft, setText, text } from "../state/draft.ts";
+import { notify } from "../state/notice.ts";
 import { clearStorage } from "../state/store.ts";
 import { replacedDraft } from "../state/visits.ts";
-import type { Example } from "../engine/types.ts";
-import { LATER } from "../text.later.ts";
+import { TEXT } from "../text.ts";
 import { titleOf } from "./schema.ts";
 import "./examples.css";
-
-const TEXT = LATER.examples;
 
 const examples = computed<readonly Example[]>(() => {
   const previous = replacedDraft.value;
   return [
-    { name: TEXT.defaults, about: TEXT.defaultsAbout, text: "" },
-    ...(previous === null ? [] : [{ name: TEXT.previous, about: TEXT.previousAbout, text: previous.text }]),
+    { name: TEXT.examples.defaults, about: TEXT.examples.defaultsAbout, text: "" },
+    ...(previous === null ? [] : [{ name: TEXT.examples.previous, about: TEXT.examples.previousAbout, text: previous.text }]),
     ...(about.value?.examples ?? []),
   ];
 });
@@ -28,7 +26,7 @@ const openExample = computed(() => examples.value.find((example) => example.text
 export function Examples() {
   return (
     <>
-      <p class="about">{TEXT.hint}</p>
+      <p class="about">{TEXT.examples.hint}</p>
       <ul>
         {examples.value.map((example) => (
           <ExampleItem key={example.name} example={example} />
@@ -44,20 +42,20 @@ function ExampleItem({ example }: { example: Example }) {
   const use = (): void => {
     setText(example.text);
     usedExample.value = example.text;
-    notify(TEXT.used(title), draft.peek());
+    notify(TEXT.examples.used(title), draft.peek());
   };
   return (
     <li class={openExample.value === example.text ? "example open" : "example"}>
       <div class="example-head">
         <strong>{title}</strong>
         <button type="button" onClick={use}>
-          {TEXT.use(title)}
+          {TEXT.examples.use(title)}
         </button>
       </div>
       <p class="about">{example.about}</p>
       <details>
-        <summary>{TEXT.values}</summary>
-        <pre tabIndex={0}>{example.text === "" ? TEXT.none : example.text}</pre>
+        <summary>{TEXT.examples.values}</summary>
+        <pre tabIndex={0}>{example.text === "" ? TEXT.examples.none : example.text}</pre>
       </details>
     </li>
   );
@@ -76,9 +74,9 @@ function ClearStorage() {
   return (
     <div class="example">
       <button type="button" onClick={click} onBlur={() => setConfirming(false)}>
-        {isConfirming ? TEXT.clearNow : TEXT.clear}
+        {isConfirming ? TEXT.examples.clearNow : TEXT.examples.clear}
       </button>
-      <p class="about">{TEXT.clearAbout}</p>
+      <p class="about">{TEXT.examples.clearAbout}</p>
     </div>
   );
 }

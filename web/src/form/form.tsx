@@ -1,14 +1,14 @@
 // The form: all settings in groups.
 import { computed, signal, useComputed } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { Icon } from "../page/icon.tsx";
-import { later } from "../page/later.tsx";
-import { Prose } from "../page/prose.tsx";
-import { settingsQuery, showLine, targetSetting } from "../page/views.ts";
 import { edit, editError } from "../state/edits.ts";
 import { isWithin, parentOf, valueAt } from "../state/json.ts";
 import { errors, hasSyntaxError, values } from "../state/results.ts";
+import { settingsQuery, showLine, targetSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { Icon } from "../ui/icon.tsx";
+import { Prose } from "../ui/prose.tsx";
+import { Examples } from "./examples.tsx";
 import { Field, FindingsAt } from "./field.tsx";
 import type { Setting } from "./schema.ts";
 import { changedOnly, changedSettings, fields, type Group, groups, isSearchingManifests, showAll, sortBySearch, visibleSettings } from "./visible.ts";
@@ -104,14 +104,12 @@ function ResultCount() {
   );
 }
 
-const Examples = later((views) => views.Examples);
-
 function ExamplesSection() {
   const [isOpen, setOpen] = useState(false);
   return (
-    <details class="group" aria-label={TEXT.examples} onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details class="group" aria-label={TEXT.examples.title} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <h2>{TEXT.examples}</h2>
+        <h2>{TEXT.examples.title}</h2>
       </summary>
       {isOpen && <Examples />}
     </details>

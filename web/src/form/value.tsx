@@ -2,11 +2,11 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Json } from "../engine/types.ts";
-import { Icon } from "../page/icon.tsx";
 import { fieldResets } from "../state/draft.ts";
 import { applyEdit, isObject, type JsonObject, pointer } from "../state/json.ts";
 import { newEntry } from "../state/results.ts";
 import { TEXT } from "../text.ts";
+import { Icon } from "../ui/icon.tsx";
 import { Choice, Switch } from "./choice.tsx";
 import type { Setting, ValueType } from "./schema.ts";
 import { TextField } from "./text-field.tsx";

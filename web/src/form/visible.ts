@@ -1,11 +1,11 @@
 // Which settings the form shows, and in which order: by search, by what is changed, or by level.
 import { computed, type ReadonlySignal, signal } from "@preact/signals";
 import { hasNoEngine } from "../engine/status.ts";
-import { needsOrigins, settingsQuery } from "../page/views.ts";
 import { about } from "../state/about.ts";
 import { isObject, isSet, isWithin, keysOf } from "../state/json.ts";
 import { areOriginsCurrent, origins } from "../state/origins.ts";
 import { fileKey, files, findings, values } from "../state/results.ts";
+import { needsOrigins, settingsQuery } from "../state/views.ts";
 import { leaves, readSettings, type Setting, type ValueType } from "./schema.ts";
 
 export const showAll = signal(false);

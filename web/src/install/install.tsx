@@ -1,23 +1,21 @@
 // The tab Install: what must exist before, the download, and how to connect afterwards.
 import { useState } from "preact/hooks";
-import { ask, askAhead } from "../engine/client.ts";
+import { ask } from "../engine/client.ts";
 import type { Command, Installation } from "../engine/types.ts";
-import { Icon } from "../page/icon.tsx";
-import { Prose } from "../page/prose.tsx";
-import { Tabs } from "../page/tabs.tsx";
-import { useAnswer } from "../page/use-answer.ts";
-import { download } from "../share/download.ts";
 import { manifestsOf } from "../state/answers.ts";
 import { type Draft, draft, isOpeningLink } from "../state/draft.ts";
 import { errors } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
-import { LATER } from "../text.later.ts";
+import { TEXT } from "../text.ts";
+import { download } from "../ui/download.ts";
+import { Icon } from "../ui/icon.tsx";
+import { Prose } from "../ui/prose.tsx";
+import { Snippet } from "../ui/snippet.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import { useAnswer } from "../ui/use-answer.ts";
 import { downloadAs, downloadManifests, FORMATS } from "./downloads.ts";
 import { Requirements } from "./requirements.tsx";
-import { Snippet } from "./snippet.tsx";
-import "../page/later.css";
-
-const TEXT = LATER.install;
+import "../ui/views.css";
 
 interface Guide {
   installation: Installation;
@@ -27,7 +25,7 @@ interface Guide {
 async function loadGuide(now: Draft): Promise<Guide> {
   const { stream } = await manifestsOf(now);
   const { commands } = await ask("commands", now);
-  return { installation: await askAhead("installation", { manifests: stream, file: `${now.release.name}.yaml` }), commands };
+  return { installation: await ask("installation", { manifests: stream, file: `${now.release.name}.yaml` }), commands };
 }
 
 export function Install() {
@@ -36,17 +34,17 @@ export function Install() {
   const file = `${draft.value.release.name}.yaml`;
   return (
     <div class="install">
-      {errors.value.length > 0 && <p class="banner warning">{TEXT.hasErrors}</p>}
+      {errors.value.length > 0 && <p class="banner warning">{TEXT.install.hasErrors}</p>}
       {failure !== null && <p class="empty">{failure}</p>}
       {guide !== undefined && (guide.installation.requirements.length > 0 || samples.value.length > 0) && <Requirements installation={guide.installation} />}
       <section>
-        <h2>{TEXT.apply}</h2>
+        <h2>{TEXT.install.apply}</h2>
         <p class="downloads">
           <button type="button" class="main" disabled={hasErrors} onClick={() => downloadManifests()}>
-            <Icon name="download" /> {TEXT.download(file)}
+            <Icon name="download" /> {TEXT.install.download(file)}
           </button>
         </p>
-        {guide !== undefined && <Snippet label={TEXT.apply} text={guide.installation.apply} />}
+        {guide !== undefined && <Snippet label={TEXT.install.apply} text={guide.installation.apply} />}
       </section>
       {guide !== undefined && guide.installation.connect.length > 0 && <Connect installation={guide.installation} />}
       {guide !== undefined && <OtherTools commands={guide.commands} />}
@@ -62,8 +60,8 @@ function Connect({ installation: { connect } }: { installation: Installation }) 
   const index = connect.indexOf(snippet);
   return (
     <section>
-      <h2>{TEXT.connect}</h2>
-      <Tabs name="connect" label={TEXT.connect} tabs={connect.map(({ title }) => ({ id: title, text: title }))} selected={snippet.title} select={select} />
+      <h2>{TEXT.install.connect}</h2>
+      <Tabs name="connect" label={TEXT.install.connect} tabs={connect.map(({ title }) => ({ id: title, text: title }))} selected={snippet.title} select={select} />
       <div role="tabpanel" id="connect-panel" aria-labelledby={`connect-tab-${index}`}>
         <Snippet label={snippet.title} text={snippet.text} />
       </div>
@@ -74,12 +72,12 @@ function Connect({ installation: { connect } }: { installation: Installation }) 
 const OtherTools = ({ commands }: { commands: readonly Command[] }) => (
   <details class="more">
     <summary>
-      <h2>{TEXT.otherTools}</h2>
+      <h2>{TEXT.install.otherTools}</h2>
     </summary>
     {commands.map(({ tool, title, text }) => (
       <Snippet key={title} label={title} text={text}>
         <h3>
-          {TEXT.tools[tool]} <small>{title}</small>
+          {TEXT.install.tools[tool]} <small>{title}</small>
         </h3>
       </Snippet>
     ))}
@@ -89,20 +87,20 @@ const OtherTools = ({ commands }: { commands: readonly Command[] }) => (
 const OtherFiles = ({ hasErrors }: { hasErrors: boolean }) => (
   <details class="more">
     <summary>
-      <h2>{TEXT.otherFiles}</h2>
+      <h2>{TEXT.install.otherFiles}</h2>
     </summary>
     <p class="downloads">
       <button type="button" onClick={() => download("values.yaml", draft.peek().text, "application/yaml")}>
-        {TEXT.files.values}
+        {TEXT.install.files.values}
       </button>
       {FORMATS.map((format) => (
         <button type="button" key={format} disabled={hasErrors} onClick={() => downloadAs(format)}>
-          {TEXT.files[format]}
+          {TEXT.install.files[format]}
         </button>
       ))}
     </p>
     <p class="about">
-      <Prose text={TEXT.package} />
+      <Prose text={TEXT.install.package} />
     </p>
   </details>
 );

@@ -1,18 +1,15 @@
 // What must exist in the cluster before the manifests are applied. Secrets can be filled in here.
 import { useState } from "preact/hooks";
 import type { Installation, Requirement } from "../engine/types.ts";
-import { Icon } from "../page/icon.tsx";
-import { notify } from "../page/notice.ts";
-import { showSetting } from "../page/views.ts";
 import { release } from "../state/draft.ts";
 import { dotted } from "../state/json.ts";
+import { notify } from "../state/notice.ts";
 import { samples } from "../state/samples.ts";
-import { LATER } from "../text.later.ts";
-import { TEXT as COMMON } from "../text.ts";
+import { showSetting } from "../state/views.ts";
+import { TEXT } from "../text.ts";
+import { Icon } from "../ui/icon.tsx";
+import { Snippet } from "../ui/snippet.tsx";
 import { canFillIn, downloadSecrets, fieldsOf, hasUsers, textOf, type } from "./secrets.ts";
-import { Snippet } from "./snippet.tsx";
-
-const TEXT = LATER.install;
 
 export function Requirements({ installation: { requirements, check } }: { installation: Installation }) {
   const { name, namespace } = release.value;
@@ -21,10 +18,10 @@ export function Requirements({ installation: { requirements, check } }: { instal
   const create = requirements.flatMap(({ command }) => command ?? []);
   return (
     <section>
-      <h2>{TEXT.before}</h2>
+      <h2>{TEXT.install.before}</h2>
       {samples.value.length > 0 && (
         <p class="banner warning">
-          {TEXT.samples}{" "}
+          {TEXT.install.samples}{" "}
           {samples.value.map((path) => (
             <button key={path} type="button" class="quiet" onClick={() => showSetting(path)}>
               <code>{dotted(path)}</code>
@@ -32,7 +29,7 @@ export function Requirements({ installation: { requirements, check } }: { instal
           ))}
         </p>
       )}
-      <p class="about">{TEXT.beforeAbout}</p>
+      <p class="about">{TEXT.install.beforeAbout}</p>
       <ul class="requirements">
         {requirements.map((one) => (
           <li key={`${one.kind}/${one.name}`}>
@@ -41,7 +38,7 @@ export function Requirements({ installation: { requirements, check } }: { instal
           </li>
         ))}
       </ul>
-      {create.length > 0 && <Snippet label={TEXT.create} text={`${create.join("\n")}\n`} />}
+      {create.length > 0 && <Snippet label={TEXT.install.create} text={`${create.join("\n")}\n`} />}
       {toFillIn.length > 0 && (
         <>
           <p class="downloads">
@@ -50,17 +47,17 @@ export function Requirements({ installation: { requirements, check } }: { instal
               disabled={toFillIn.flatMap(fieldsOf).some((field) => textOf(field) === "")}
               onClick={() => downloadSecrets(file, namespace, toFillIn).catch((error: Error) => notify(error.message))}
             >
-              <Icon name="download" /> {TEXT.download(file)}
+              <Icon name="download" /> {TEXT.install.download(file)}
             </button>
           </p>
-          <p class="about">{TEXT.secretsAbout}</p>
-          <Snippet label={TEXT.applySecrets} text={`kubectl apply -f ${file} && rm ${file}\n`} />
+          <p class="about">{TEXT.install.secretsAbout}</p>
+          <Snippet label={TEXT.install.applySecrets} text={`kubectl apply -f ${file} && rm ${file}\n`} />
         </>
       )}
       {check !== null && (
         <details class="more">
-          <summary>{TEXT.check}</summary>
-          <Snippet label={TEXT.check} text={`${check}\n`} />
+          <summary>{TEXT.install.check}</summary>
+          <Snippet label={TEXT.install.check} text={`${check}\n`} />
         </details>
       )}
     </section>
@@ -84,7 +81,7 @@ function SecretFields({ requirement }: { requirement: Requirement }) {
         </label>
       ))}
       <button type="button" class="quiet" aria-pressed={isRevealed} onClick={() => setRevealed(!isRevealed)}>
-        {isRevealed ? COMMON.form.hide : COMMON.form.show}
+        {isRevealed ? TEXT.form.hide : TEXT.form.show}
       </button>
     </div>
   );

@@ -1,10 +1,10 @@
 // The Secrets that the user fills in. What is typed here stays in this tab's memory: it is never stored and in no link.
 import { signal } from "@preact/signals";
-import { askAhead } from "../engine/client.ts";
+import { ask } from "../engine/client.ts";
 import type { Requirement, SecretsRequest } from "../engine/types.ts";
-import { download } from "../share/download.ts";
 import { randomPassword } from "../state/password.ts";
-import { LATER } from "../text.later.ts";
+import { TEXT } from "../text.ts";
+import { download } from "../ui/download.ts";
 
 /** The key of a Secret with users. It holds a file, which the engine writes. */
 const USERS_FILE = "users.json";
@@ -35,7 +35,7 @@ const firstPassword = randomPassword();
 export function fieldsOf(requirement: Requirement): SecretField[] {
   const { name: secret, keys } = requirement;
   if (!hasUsers(requirement)) return keys.map((key) => ({ secret, key, title: key, isSecret: true, initial: "" }));
-  const { username, password } = LATER.install.users;
+  const { username, password } = TEXT.install.users;
   return [
     { secret, key: "username", title: username, isSecret: false, initial: "app" },
     { secret, key: "password", title: password, isSecret: true, initial: firstPassword },
@@ -52,5 +52,5 @@ export async function downloadSecrets(name: string, namespace: string, requireme
       request.users = { secret: one.name, username, password, others: [randomPassword(), randomPassword(), randomPassword()] };
     } else request.secrets[one.name] = texts;
   }
-  download(name, await askAhead("secrets", request), "application/yaml");
+  download(name, await ask("secrets", request), "application/yaml");
 }

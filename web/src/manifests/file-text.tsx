@@ -1,8 +1,8 @@
 // The text of a manifest, with colours, marked lines and lines to select.
 import { useComputed } from "@preact/signals";
 import type { File as Manifest } from "../engine/types.ts";
-import { memo } from "../page/memo.ts";
 import { fileKey, touchedLines } from "../state/results.ts";
+import { memo } from "../ui/memo.ts";
 import { highlightedLines, selectedLine, selectLine } from "./selection.ts";
 import { tokens } from "./tokens.ts";
 

@@ -2,22 +2,19 @@
 import { computed } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import type { File as Manifest } from "../engine/types.ts";
-import { copy } from "../page/copy.ts";
-import { Icon } from "../page/icon.tsx";
-import { Tabs } from "../page/tabs.tsx";
-import { highlightedSetting, showSetting } from "../page/views.ts";
 import { about } from "../state/about.ts";
 import { dotted } from "../state/json.ts";
 import { origins } from "../state/origins.ts";
 import { fileKey, files, isOutdated, touchedLines } from "../state/results.ts";
-import { LATER } from "../text.later.ts";
-import { TEXT as COMMON } from "../text.ts";
+import { highlightedSetting, showSetting } from "../state/views.ts";
+import { TEXT } from "../text.ts";
+import { copy } from "../ui/copy.ts";
+import { Icon } from "../ui/icon.tsx";
+import { Tabs } from "../ui/tabs.tsx";
 import { FileText } from "./file-text.tsx";
 import { clearMatches, lowerCase, query, Search, search, showMatch } from "./search.tsx";
 import { ALL, highlightedLines, openFile, selectedFile, selectedLine, selectLine } from "./selection.ts";
-import "./lines.css";
-
-const TEXT = LATER.manifests;
+import "../ui/lines.css";
 
 /** Joins all files as `rqchart template` prints them. */
 const joinFiles = (manifests: readonly Manifest[]): string =>
@@ -37,13 +34,13 @@ export function Manifests() {
   useEffect(() => clearMatches, []);
   useEffect(() => search(panel.current), [all, open]);
   useEffect(() => showMatch(0), [open]);
-  if (all.length === 0) return <p class="empty">{TEXT.empty}</p>;
-  const tabs = [...all.map((file) => ({ id: fileKey(file), text: <FileTitle file={file} /> })), { id: ALL, text: <>{TEXT.all}</> }];
+  if (all.length === 0) return <p class="empty">{TEXT.manifests.empty}</p>;
+  const tabs = [...all.map((file) => ({ id: fileKey(file), text: <FileTitle file={file} /> })), { id: ALL, text: <>{TEXT.manifests.all}</> }];
   const shown = open === ALL ? all : all.filter((file) => fileKey(file) === open);
   return (
     <div class="manifests">
-      {isOutdated.value && <p class="banner warning">{COMMON.outdated}</p>}
-      <Tabs name="file" label={TEXT.files} tabs={tabs} selected={open} select={openByUser} class="files" />
+      {isOutdated.value && <p class="banner warning">{TEXT.outdated}</p>}
+      <Tabs name="file" label={TEXT.manifests.files} tabs={tabs} selected={open} select={openByUser} class="files" />
       <div class="manifest-tools">
         <Search
           element={panel}
@@ -62,11 +59,11 @@ export function Manifests() {
               openByUser(ALL);
             }}
           >
-            {TEXT.otherFiles(otherFilesWithMatch.value.length)}
+            {TEXT.manifests.otherFiles(otherFilesWithMatch.value.length)}
           </button>
         )}
         <button type="button" onClick={() => copy(open === ALL ? joinFiles(all) : shown.map(({ text }) => text).join(""))}>
-          <Icon name="copy" /> {LATER.copy}
+          <Icon name="copy" /> {TEXT.copy}
         </button>
       </div>
       <div
@@ -90,7 +87,7 @@ export function Manifests() {
 const FileTitle = ({ file }: { file: Manifest }) => (
   <>
     <b>{file.kind}</b> {file.name}
-    {touchedLines.value.has(fileKey(file)) && <i class="dot" role="img" aria-label={TEXT.touched} />}
+    {touchedLines.value.has(fileKey(file)) && <i class="dot" role="img" aria-label={TEXT.manifests.touched} />}
   </>
 );
 
@@ -147,7 +144,7 @@ function LineOrigins() {
   }, [selected, known]);
   return (
     <p class="origins" role="status" ref={element}>
-      {selected === null ? TEXT.originsHint : known === null ? COMMON.findings.checking : <OriginList file={selected.file} line={selected.line} />}
+      {selected === null ? TEXT.manifests.originsHint : known === null ? TEXT.findings.checking : <OriginList file={selected.file} line={selected.line} />}
     </p>
   );
 }
@@ -158,7 +155,7 @@ function OriginList({ file, line }: { file: string; line: number }) {
   const paths = settings.flatMap((index) => known?.settings[index] ?? []);
   return (
     <>
-      {TEXT.line(line + 1)}: {paths.length === 0 ? TEXT.noOrigins : TEXT.origins}{" "}
+      {TEXT.manifests.line(line + 1)}: {paths.length === 0 ? TEXT.manifests.noOrigins : TEXT.manifests.origins}{" "}
       {paths.map((path) => (
         <button type="button" class="quiet" key={path} onClick={() => showSetting(path)}>
           <code>{dotted(path)}</code>

@@ -1,10 +1,8 @@
 // The search in the manifests. The browser highlights the matches (CSS Custom Highlight API), so the text's elements don't change.
 import { signal } from "@preact/signals";
 import type { RefObject } from "preact";
-import { Icon } from "../page/icon.tsx";
-import { LATER } from "../text.later.ts";
-
-const TEXT = LATER.manifests;
+import { TEXT } from "../text.ts";
+import { Icon } from "../ui/icon.tsx";
 
 export const query = signal("");
 const matchCount = signal(0);
@@ -89,8 +87,8 @@ export function Search({ element, showOtherFile }: SearchProps) {
         <Icon name="search" />
         <input
           type="search"
-          aria-label={TEXT.search}
-          placeholder={TEXT.search}
+          aria-label={TEXT.manifests.search}
+          placeholder={TEXT.manifests.search}
           value={query.value}
           onInput={(event) => {
             query.value = event.currentTarget.value;
@@ -106,13 +104,13 @@ export function Search({ element, showOtherFile }: SearchProps) {
       {query.value !== "" && (
         <>
           <span role="status" class="matches">
-            {TEXT.matches(currentIndex.value + 1, matchCount.value)}
+            {TEXT.manifests.matches(currentIndex.value + 1, matchCount.value)}
             {matchCount.value === MAX_MATCHES && "+"}
           </span>
-          <button type="button" class="icon" aria-label={TEXT.previous} onClick={() => move(-1)}>
+          <button type="button" class="icon" aria-label={TEXT.manifests.previous} onClick={() => move(-1)}>
             <Icon name="up" />
           </button>
-          <button type="button" class="icon" aria-label={TEXT.next} onClick={() => move(1)}>
+          <button type="button" class="icon" aria-label={TEXT.manifests.next} onClick={() => move(1)}>
             <Icon name="down" />
           </button>
         </>

@@ -1,9 +1,9 @@
 // Which file and which line of the manifests are selected, and which lines are highlighted.
 import { computed, signal } from "@preact/signals";
-import { highlightedSetting } from "../page/views.ts";
 import { isWithin } from "../state/json.ts";
 import { origins } from "../state/origins.ts";
 import { fileKey, files } from "../state/results.ts";
+import { highlightedSetting } from "../state/views.ts";
 
 /** Stands for all files in one view. */
 export const ALL = "all";

@@ -1,6 +1,4 @@
-import { loadViews } from "../page/later.tsx";
-import { notify } from "../page/notice.ts";
-import { TEXT } from "../text.ts";
+import { importFile } from "./import.ts";
 
 /** Imports a file that is dropped anywhere on the page. */
 export function acceptDroppedFiles(): void {
@@ -16,8 +14,5 @@ function drop(event: DragEvent): void {
   event.preventDefault();
   // Otherwise the editor would also insert the file's text.
   event.stopPropagation();
-  loadViews().then(
-    ({ importFile }) => importFile(file),
-    () => notify(TEXT.later.failed),
-  );
+  void importFile(file);
 }

@@ -1,23 +1,25 @@
-import { dialog } from "../page/views.ts";
-import { notify } from "../page/notice.ts";
 import { openRunning } from "../changes/running.tsx";
-import { looksLikeManifests } from "./paste.ts";
 import { imported } from "../state/comparison.ts";
 import { draft, setText } from "../state/draft.ts";
-import { LATER } from "../text.later.ts";
+import { notify } from "../state/notice.ts";
+import { dialog } from "../state/views.ts";
+import { TEXT } from "../text.ts";
 
 const MAX_MEGABYTES = 2;
 const MAX_BYTES_PER_CHARACTER = 4;
 
+/** Whether a text begins like Kubernetes objects, even if its end is missing. */
+export const looksLikeManifests = (text: string): boolean => /^(- |\{|\s*")?(apiVersion|kind)"?:/m.test(text);
+
 /** Replaces the values by a text, or compares them with Kubernetes objects. Returns false if the text can be neither. */
 export function importText(text: string, name: string): boolean {
   if (text.length > MAX_MEGABYTES * 1_000_000) {
-    notify(LATER.importing.tooLarge(MAX_MEGABYTES));
+    notify(TEXT.importing.tooLarge(MAX_MEGABYTES));
     return false;
   }
   // An archive or a picture. YAML never contains a NUL byte.
   if (text.includes("\0")) {
-    notify(LATER.importing.unreadable(name));
+    notify(TEXT.importing.unreadable(name));
     return false;
   }
   if (looksLikeManifests(text)) void openRunning(text);
@@ -32,14 +34,14 @@ function useValues(text: string, name: string): void {
   const values = text.replace(/^(USER-SUPPLIED|COMPUTED) VALUES:\r?\n(null\s*$)?/, ""); // the first line of `helm get values`
   setText(values);
   imported.value = { name, text: values };
-  notify(LATER.importing.done(name), draft.peek());
+  notify(TEXT.importing.done(name), draft.peek());
 }
 
-export const importPasted = (text: string): boolean => importText(text, LATER.importing.pasted);
+export const importPasted = (text: string): boolean => importText(text, TEXT.importing.pasted);
 
 export async function importFile(file: File): Promise<void> {
   if (file.size > MAX_MEGABYTES * 1_000_000 * MAX_BYTES_PER_CHARACTER) {
-    notify(LATER.importing.tooLarge(MAX_MEGABYTES));
+    notify(TEXT.importing.tooLarge(MAX_MEGABYTES));
     return;
   }
   try {
@@ -47,6 +49,6 @@ export async function importFile(file: File): Promise<void> {
     importText(new TextDecoder("utf-8", { fatal: true }).decode(await file.arrayBuffer()), file.name);
   } catch {
     // Another encoding, a folder, or a file that was deleted.
-    notify(LATER.importing.unreadable(file.name));
+    notify(TEXT.importing.unreadable(file.name));
   }
 }

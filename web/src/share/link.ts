@@ -4,10 +4,10 @@ import { effect, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState } from "../engine/status.ts";
-import { notify } from "../page/notice.ts";
-import { dialog, showScenario, targetScenario } from "../page/views.ts";
 import { imported } from "../state/comparison.ts";
 import { type Draft, draft, EMPTY, isOpeningLink, link as draftLink, setLink } from "../state/draft.ts";
+import { notify } from "../state/notice.ts";
+import { dialog, showScenario, targetScenario } from "../state/views.ts";
 import { openLinked, restoreOwn, restoreVisit } from "../state/visits.ts";
 import { TEXT } from "../text.ts";
 

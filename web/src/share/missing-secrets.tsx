@@ -1,15 +1,13 @@
 // Asks for the passwords of a link's values, because links contain none.
 import { signal } from "@preact/signals";
 import { settingAt } from "../form/visible.ts";
-import { dialog } from "../page/views.ts";
 import { editTogether } from "../state/edits.ts";
 import { dotted } from "../state/json.ts";
 import { randomPassword } from "../state/password.ts";
-import { LATER } from "../text.later.ts";
-import { Dialog } from "./dialogs.tsx";
+import { dialog } from "../state/views.ts";
+import { TEXT } from "../text.ts";
+import { Dialog } from "./dialog.tsx";
 import { missingSecrets } from "./link.ts";
-
-const TEXT = LATER.missingSecrets;
 
 const typed = signal<Readonly<Record<string, string>>>({});
 
@@ -29,8 +27,8 @@ const generate = (): void => {
 
 export function MissingSecrets() {
   return (
-    <Dialog title={TEXT.title}>
-      <p>{TEXT.about}</p>
+    <Dialog title={TEXT.missingSecrets.title}>
+      <p>{TEXT.missingSecrets.about}</p>
       {missingSecrets.value.map((path) => (
         <label class="stack" key={path}>
           <span>
@@ -49,10 +47,10 @@ export function MissingSecrets() {
       ))}
       <p class="downloads">
         <button type="button" class="main" disabled={Object.keys(typed.value).length === 0} onClick={use}>
-          {TEXT.use}
+          {TEXT.missingSecrets.use}
         </button>
         <button type="button" onClick={generate}>
-          {TEXT.generate}
+          {TEXT.missingSecrets.generate}
         </button>
         <button
           type="button"
@@ -60,7 +58,7 @@ export function MissingSecrets() {
             dialog.value = null;
           }}
         >
-          {TEXT.later}
+          {TEXT.missingSecrets.later}
         </button>
       </p>
     </Dialog>

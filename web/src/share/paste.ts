@@ -1,10 +1,6 @@
 // Text that is pasted anywhere on the page: the output of `kubectl get` or values.
-import { loadViews } from "../page/later.tsx";
-import { notify } from "../page/notice.ts";
-import { TEXT } from "../text.ts";
+import { importPasted, looksLikeManifests } from "./import.ts";
 
-/** Whether a text begins like Kubernetes objects, even if its end is missing. */
-export const looksLikeManifests = (text: string): boolean => /^(- |\{|\s*")?(apiVersion|kind)"?:/m.test(text);
 /** Whether a text has objects that run in a cluster, and not some that a user writes into `extraObjects`. */
 const isRunning = (text: string): boolean => looksLikeManifests(text) && /^\s*"?(creationTimestamp|resourceVersion)"?:/m.test(text);
 /** Whether a text begins like values.yaml. */
@@ -21,9 +17,6 @@ export function acceptPastedText(): void {
     if (!isMeant) return;
     event.preventDefault();
     event.stopPropagation();
-    loadViews().then(
-      ({ importPasted }) => importPasted(text),
-      () => notify(TEXT.later.failed),
-    );
+    importPasted(text);
   }, { capture: true });
 }

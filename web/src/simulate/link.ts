@@ -1,9 +1,9 @@
 // The user's scenario in links.
 import { batch, computed, effect } from "@preact/signals";
-import { askAhead } from "../engine/client.ts";
+import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
-import { targetScenario } from "../page/views.ts";
 import { OWN_SCENARIO, scenarioPart } from "../share/link.ts";
+import { targetScenario } from "../state/views.ts";
 import { fail, result } from "./run.ts";
 import { EMPTY, keepOwnText, linkError, OWN, ownText, selectedId, selectScenario } from "./scenarios.ts";
 
@@ -19,7 +19,7 @@ effect(() => {
   if (isOwnSelected.value && result.value === null) return;
   if (text === null) scenarioPart.value = "";
   else {
-    askAhead("attach", { link: "", text }).then(({ link }) => {
+    ask("attach", { link: "", text }).then(({ link }) => {
       if (sharedText.peek() === text) scenarioPart.value = link;
     }, fail);
   }
@@ -42,7 +42,7 @@ async function openScenario(link: string): Promise<void> {
     });
   };
   try {
-    const [text, own] = await Promise.all([askAhead("attached", { link }), askAhead("attach", { link: "", text: ownText.peek() })]);
+    const [text, own] = await Promise.all([ask("attached", { link }), ask("attach", { link: "", text: ownText.peek() })]);
     finish(() => {
       if (text === null) return;
       // Links leave out comments. If the user's scenario is otherwise the same, it stays.

@@ -1,6 +1,6 @@
 // Simulates the selected scenario with the present values, while the tab Simulate is open.
 import { batch, computed, effect, signal } from "@preact/signals";
-import { askAhead } from "../engine/client.ts";
+import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Json, Played, Trace } from "../engine/types.ts";
 import type { Draft } from "../state/draft.ts";
@@ -33,7 +33,7 @@ let last: { simulator: Json; text: string; answer: Promise<Played> } | null = nu
 export async function simulate(text: string): Promise<Played> {
   const input = simulator.peek();
   if (last?.simulator !== input || last.text !== text) {
-    last = { simulator: input, text, answer: askAhead("play", { simulator: input, text, seed: SEED }) };
+    last = { simulator: input, text, answer: ask("play", { simulator: input, text, seed: SEED }) };
   }
   return last.answer;
 }
@@ -56,7 +56,7 @@ effect(() => {
 
 effect(() => {
   if (simulator.value === null || !isOpen.value) return;
-  askAhead("scenarios", { simulator: simulator.value }).then((answer) => {
+  ask("scenarios", { simulator: simulator.value }).then((answer) => {
     builtIn.value = reuse(builtIn.value, answer);
   }, fail);
 });

@@ -4,22 +4,20 @@ import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Step } from "../engine/types.ts";
 import { titleOf } from "../form/schema.ts";
-import { copy } from "../page/copy.ts";
 import { release } from "../state/draft.ts";
 import { isOutdated } from "../state/results.ts";
-import { LATER, seconds } from "../text.later.ts";
+import { seconds, TEXT } from "../text.ts";
+import { copy } from "../ui/copy.ts";
 import { currentEvent, pause, seek } from "./clock.ts";
+import "./link.ts";
 import { Outcome, ScenarioFinding } from "./outcome.tsx";
 import { failure, isOpen, isTraceOutdated, result, trace } from "./run.ts";
 import { builtIn, changeScenario, earlierId, earlierTexts, linkError, OWN, selectedId, selectedText, selectScenario } from "./scenarios.ts";
 import { Stage } from "./stage.tsx";
 import { removeStep } from "./steps.ts";
 import { Timeline } from "./timeline.tsx";
-import "./link.ts";
-import "../page/later.css";
+import "../ui/views.css";
 import "./simulate.css";
-
-const TEXT = LATER.simulate;
 
 export function Simulate() {
   useEffect(() => {
@@ -31,24 +29,24 @@ export function Simulate() {
   }, []);
   return (
     <div class="simulate">
-      {isOutdated.value && <p class="banner warning">{TEXT.outdated}</p>}
+      {isOutdated.value && <p class="banner warning">{TEXT.simulate.outdated}</p>}
       {[failure.value, linkError.value].map(
         (message) =>
           message !== null && (
             <p class="banner error" role="alert" key={message}>
-              {TEXT.failed} {message}
+              {TEXT.simulate.failed} {message}
             </p>
           ),
       )}
       <ScenarioSelect />
       <Outcome />
-      {isTraceOutdated.value && <p class="banner warning">{TEXT.lastRun}</p>}
+      {isTraceOutdated.value && <p class="banner warning">{TEXT.simulate.lastRun}</p>}
       <Timeline />
       <Stage />
       <Steps />
       <Events />
       <ScenarioText />
-      <p class="about">{TEXT.about}</p>
+      <p class="about">{TEXT.simulate.about}</p>
     </div>
   );
 }
@@ -58,15 +56,15 @@ function ScenarioSelect() {
   return (
     <div>
       <label class="labelled-select">
-        {TEXT.scenario}{" "}
+        {TEXT.simulate.scenario}{" "}
         <select value={selectedId.value} onChange={(event) => selectScenario(event.currentTarget.value)}>
-          <option value={OWN}>{TEXT.own}</option>
+          <option value={OWN}>{TEXT.simulate.own}</option>
           {earlierTexts.value.map((_, index) => (
             <option key={index} value={earlierId(index)}>
-              {TEXT.earlier(index)}
+              {TEXT.simulate.earlier(index)}
             </option>
           ))}
-          <optgroup label={TEXT.builtin}>
+          <optgroup label={TEXT.simulate.builtin}>
             {builtIn.value.map(({ name }) => (
               <option key={name} value={name}>
                 {titleOf(name)}
@@ -75,14 +73,14 @@ function ScenarioSelect() {
           </optgroup>
         </select>
       </label>
-      <p class="about">{scenario?.about ?? TEXT.ownAbout}</p>
+      <p class="about">{scenario?.about ?? TEXT.simulate.ownAbout}</p>
     </div>
   );
 }
 
 function describeStep({ at, what, which = [], replicas, for: duration }: Step): string {
   const targets = replicas ?? which.join(", ");
-  return TEXT.step(at, what, String(targets === "" ? TEXT.all : targets)) + (duration ? ` (${duration})` : "");
+  return TEXT.simulate.step(at, what, String(targets === "" ? TEXT.simulate.all : targets)) + (duration ? ` (${duration})` : "");
 }
 
 function Steps() {
@@ -90,8 +88,8 @@ function Steps() {
   if (!scenario) return null;
   return (
     <section>
-      <h2>{TEXT.steps}</h2>
-      {scenario.steps.length === 0 && <p class="about">{TEXT.noSteps}</p>}
+      <h2>{TEXT.simulate.steps}</h2>
+      {scenario.steps.length === 0 && <p class="about">{TEXT.simulate.noSteps}</p>}
       <ol class="steps" tabIndex={-1}>
         {scenario.steps.map((step, index) => (
           <li key={index}>
@@ -99,7 +97,7 @@ function Steps() {
             <button
               type="button"
               class="quiet"
-              aria-label={TEXT.removeStep(describeStep(step))}
+              aria-label={TEXT.simulate.removeStep(describeStep(step))}
               onClick={(event) => {
                 // This button disappears, so the focus moves to the list.
                 event.currentTarget.closest("ol")?.focus();
@@ -130,9 +128,9 @@ function Events() {
   const start = Math.max(0, Math.min(current - MAX_EVENTS / 2, run.events.length - MAX_EVENTS));
   return (
     <section>
-      <h2>{TEXT.events}</h2>
-      {run.events.length === 0 && <p class="about">{TEXT.noEvents}</p>}
-      <ol class="events" ref={list} tabIndex={0} aria-label={TEXT.events}>
+      <h2>{TEXT.simulate.events}</h2>
+      {run.events.length === 0 && <p class="about">{TEXT.simulate.noEvents}</p>}
+      <ol class="events" ref={list} tabIndex={0} aria-label={TEXT.simulate.events}>
         {run.events.slice(start, start + MAX_EVENTS).map((event, offset) => {
           const index = start + offset;
           return (
@@ -158,11 +156,11 @@ function ScenarioText() {
   const findings = result.value?.findings ?? [];
   return (
     <details open={isShown || findings.length > 0} onToggle={(event) => setShown(event.currentTarget.open)}>
-      <summary>{TEXT.yaml}</summary>
+      <summary>{TEXT.simulate.yaml}</summary>
       <textarea
         rows={10}
         spellcheck={false}
-        aria-label={TEXT.yaml}
+        aria-label={TEXT.simulate.yaml}
         aria-invalid={findings.length > 0}
         value={selectedText.value ?? ""}
         onInput={(event) => {
@@ -179,7 +177,7 @@ function ScenarioText() {
       </ul>
       <SimulateCommand />
       <button type="button" onClick={() => copy(selectedText.value ?? "")}>
-        {TEXT.copy}
+        {TEXT.simulate.copy}
       </button>
     </details>
   );
@@ -201,8 +199,8 @@ function SimulateCommand() {
   if (command === "") return null;
   return (
     <div class="command">
-      <p class="about">{TEXT.cli}</p>
-      <pre tabIndex={0} role="region" aria-label={TEXT.command}>
+      <p class="about">{TEXT.simulate.cli}</p>
+      <pre tabIndex={0} role="region" aria-label={TEXT.simulate.command}>
         {command}
       </pre>
     </div>

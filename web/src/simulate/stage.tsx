@@ -6,13 +6,12 @@ import { Cluster, useLayout } from "../diagram/cluster.tsx";
 import type { Layout } from "../diagram/layout.ts";
 import type { PodStatus } from "../diagram/pods.tsx";
 import { picture } from "../state/results.ts";
-import { LATER } from "../text.later.ts";
+import { TEXT } from "../text.ts";
 import { currentState } from "./clock.ts";
 import { trace } from "./run.ts";
 import { addStep, stepTime } from "./steps.ts";
 
-const TEXT = LATER.simulate;
-const ACTIONS = Object.entries(TEXT.actions) as [Action & keyof typeof TEXT.actions, string][];
+const ACTIONS = Object.entries(TEXT.simulate.actions) as [Action & keyof typeof TEXT.simulate.actions, string][];
 
 /** The name of the selected pod, node or zone. */
 const target = signal("");
@@ -32,7 +31,7 @@ const data = computed<Picture | null>(() => {
   const added = addedPods.value.map((name): Pod => {
     const ordinal = Number(name.slice(name.lastIndexOf("-") + 1));
     const role = voters.has(name) ? "voter" : "nonVoter";
-    return { name, ordinal, role, seed: false, mayFound: false, node: TEXT.unknownPlace, zone: TEXT.unknownPlace, volumes: [] };
+    return { name, ordinal, role, seed: false, mayFound: false, node: TEXT.simulate.unknownPlace, zone: TEXT.simulate.unknownPlace, volumes: [] };
   });
   return { ...picture.value, services: [], backups: [], sets: [{ ...first, pods: [...first.pods, ...added] }, ...others] };
 });
@@ -51,11 +50,11 @@ const statusOf = computed<(name: string) => PodStatus>(() => {
   const [pods, responding, ready] = [new Set(state.pods), new Set(state.answering), new Set(state.ready)];
   const isIncluded = isSimulated.value;
   return (name) => {
-    if (!isIncluded(name)) return { class: "", text: TEXT.status.notSimulated };
+    if (!isIncluded(name)) return { class: "", text: TEXT.simulate.status.notSimulated };
     // Pods on a node without power stay ready until Kubernetes notices, so "silent" comes before "ready".
     const status = !pods.has(name) ? "missing" : !responding.has(name) ? "silent" : ready.has(name) ? "ready" : "responding";
-    if (state.leader !== name) return { class: status, text: TEXT.status[status] };
-    return { class: `${status} leader`, text: `${TEXT.status.leader}, ${TEXT.status[status]}` };
+    if (state.leader !== name) return { class: status, text: TEXT.simulate.status[status] };
+    return { class: `${status} leader`, text: `${TEXT.simulate.status.leader}, ${TEXT.simulate.status[status]}` };
   };
 });
 
@@ -78,7 +77,7 @@ function Cast({ data: shown }: { data: Picture }) {
       <Cluster layout={layout} svg={svg} selection={selection} />
       <figcaption>
         <Actions layout={layout} />
-        <p class="about">{TEXT.addHint}</p>
+        <p class="about">{TEXT.simulate.addHint}</p>
       </figcaption>
     </figure>
   );
@@ -88,16 +87,16 @@ function Actions({ layout }: { layout: Layout }) {
   const pods = layout.pods.map(({ pod }) => pod).filter(({ name }) => isSimulated.value(name));
   const usedNodes = new Set(pods.map(({ node }) => node));
   const groups = [
-    { title: TEXT.pods, names: pods.map(({ name }) => name) },
-    { title: TEXT.nodes, names: layout.nodes.map(({ name }) => name).filter((name) => usedNodes.has(name)) },
-    { title: TEXT.zones, names: layout.zones.map(({ name }) => name) },
+    { title: TEXT.simulate.pods, names: pods.map(({ name }) => name) },
+    { title: TEXT.simulate.nodes, names: layout.nodes.map(({ name }) => name).filter((name) => usedNodes.has(name)) },
+    { title: TEXT.simulate.zones, names: layout.zones.map(({ name }) => name) },
   ];
   const isKnown = groups.some(({ names }) => names.includes(target.value));
   return (
     <fieldset class="actions-on-target">
-      <legend>{TEXT.addStep}</legend>
+      <legend>{TEXT.simulate.addStep}</legend>
       <label>
-        {TEXT.target}{" "}
+        {TEXT.simulate.target}{" "}
         <select
           value={isKnown ? target.value : ""}
           onChange={(event) => {
@@ -105,12 +104,12 @@ function Actions({ layout }: { layout: Layout }) {
           }}
         >
           <option value="" disabled>
-            {TEXT.noTarget}
+            {TEXT.simulate.noTarget}
           </option>
           {groups.map(({ title, names }) => (
             <optgroup key={title} label={title}>
               {names
-                .filter((name) => name !== TEXT.unknownPlace)
+                .filter((name) => name !== TEXT.simulate.unknownPlace)
                 .map((name) => (
                   <option key={name}>{name}</option>
                 ))}
@@ -130,5 +129,5 @@ function Actions({ layout }: { layout: Layout }) {
 
 /** A component of its own, because it changes in every frame. */
 function Moment() {
-  return <span class="moment">{TEXT.at(stepTime.value)}</span>;
+  return <span class="moment">{TEXT.simulate.at(stepTime.value)}</span>;
 }

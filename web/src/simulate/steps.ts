@@ -3,7 +3,7 @@ import { computed } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { unlessSuperseded } from "../engine/errors.ts";
 import type { Action, Json, Step } from "../engine/types.ts";
-import { LATER } from "../text.later.ts";
+import { TEXT } from "../text.ts";
 import { now, pause } from "./clock.ts";
 import { fail, failure, result, simulate, whenRunEnds } from "./run.ts";
 import { changeScenario, EMPTY, OWN, selectedId, selectedText, selectionCount } from "./scenarios.ts";
@@ -41,7 +41,7 @@ function editSteps(pathOf: PathOf, value?: Json): void {
       const answer = isOutdated() ? null : await unlessSuperseded(simulate(text));
       // If the user changed the text or the values meanwhile, the edit is made again.
       if (answer === null || isOutdated()) continue;
-      if (answer.scenario === null) throw new Error(answer.findings[0]?.message ?? LATER.simulate.invalid);
+      if (answer.scenario === null) throw new Error(answer.findings[0]?.message ?? TEXT.simulate.invalid);
       failure.value = null;
       changeScenario(text);
       return;
@@ -52,7 +52,7 @@ function editSteps(pathOf: PathOf, value?: Json): void {
 
 async function editText(pathOf: PathOf, value?: Json): Promise<string> {
   const scenario = result.peek()?.scenario;
-  if (!scenario) throw new Error(LATER.simulate.invalid);
+  if (!scenario) throw new Error(TEXT.simulate.invalid);
   let text = selectedText.peek() ?? EMPTY;
   if (selectedId.peek() !== OWN) {
     // The user's copy of a built-in scenario has its steps, but not its name and description.

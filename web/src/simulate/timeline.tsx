@@ -1,11 +1,10 @@
 // The timeline: who leads, and whether writes and reads work. A slider selects the shown moment.
 import { useMemo } from "preact/hooks";
 import type { Event, State } from "../engine/types.ts";
-import { LATER, seconds } from "../text.later.ts";
+import { seconds, TEXT } from "../text.ts";
 import { BEGINNING, currentState, end, isPlaying, now, pause, play, seek, seekEvent, speed, states } from "./clock.ts";
 import { isTraceOutdated, trace } from "./run.ts";
 
-const TEXT = LATER.simulate;
 const SPEEDS = [1, 5, 20, 100];
 const LANE_HEIGHT = 22;
 const SCALE_HEIGHT = 18;
@@ -16,7 +15,7 @@ const MAX_TICKS = 6;
 const COLOURS = 8;
 
 /** The lanes, each with a function that returns its value in a state. An empty value isn't drawn. */
-const LANES: Record<keyof typeof TEXT.lanes, (state: State) => string> = {
+const LANES: Record<keyof typeof TEXT.simulate.lanes, (state: State) => string> = {
   leader: ({ leader }) => leader ?? "",
   quorum: ({ quorum }) => (quorum ? "yes" : ""),
   writes: ({ writes }) => (writes ? "yes" : ""),
@@ -46,11 +45,11 @@ export function Timeline() {
   const run = trace.value;
   if (run === null) return null;
   return (
-    <section class="timeline" aria-label={TEXT.timeline}>
+    <section class="timeline" aria-label={TEXT.simulate.timeline}>
       <Controls />
       <div class="lanes">
         <ul>
-          {Object.values(TEXT.lanes).map((title) => (
+          {Object.values(TEXT.simulate.lanes).map((title) => (
             <li key={title}>{title}</li>
           ))}
         </ul>
@@ -67,19 +66,19 @@ function Controls() {
   return (
     <div class="transport">
       <button type="button" class="main" disabled={isTraceOutdated.value} onClick={() => (isPlaying.value ? pause() : play())}>
-        {isPlaying.value ? TEXT.pause : TEXT.play}
+        {isPlaying.value ? TEXT.simulate.pause : TEXT.simulate.play}
       </button>
-      <button type="button" class="icon" aria-label={TEXT.restart} title={TEXT.restart} onClick={() => seek(BEGINNING)}>
+      <button type="button" class="icon" aria-label={TEXT.simulate.restart} title={TEXT.simulate.restart} onClick={() => seek(BEGINNING)}>
         «
       </button>
-      <button type="button" class="icon" aria-label={TEXT.previousEvent} title={TEXT.previousEvent} onClick={() => seekEvent(-1)}>
+      <button type="button" class="icon" aria-label={TEXT.simulate.previousEvent} title={TEXT.simulate.previousEvent} onClick={() => seekEvent(-1)}>
         ‹
       </button>
-      <button type="button" class="icon" aria-label={TEXT.nextEvent} title={TEXT.nextEvent} onClick={() => seekEvent(1)}>
+      <button type="button" class="icon" aria-label={TEXT.simulate.nextEvent} title={TEXT.simulate.nextEvent} onClick={() => seekEvent(1)}>
         ›
       </button>
       <label>
-        {TEXT.speed}{" "}
+        {TEXT.simulate.speed}{" "}
         <select
           value={String(speed.value)}
           onChange={(event) => {
@@ -88,7 +87,7 @@ function Controls() {
         >
           {SPEEDS.map((factor) => (
             <option key={factor} value={String(factor)}>
-              {TEXT.speeds(factor)}
+              {TEXT.simulate.speeds(factor)}
             </option>
           ))}
         </select>
@@ -111,8 +110,8 @@ function TimeSlider() {
       max={end.value}
       step={100}
       value={now.value}
-      aria-label={TEXT.time}
-      aria-valuetext={TEXT.moment(now.value, currentState.value?.leader ?? null, currentState.value?.writes ?? false)}
+      aria-label={TEXT.simulate.time}
+      aria-valuetext={TEXT.simulate.moment(now.value, currentState.value?.leader ?? null, currentState.value?.writes ?? false)}
       onInput={(event) => {
         pause();
         seek(Number(event.currentTarget.value));
@@ -166,7 +165,7 @@ function Tracks({ all, events, until }: TracksProps) {
           <g class="tick" key={time}>
             <line x1={x(time)} x2={x(time)} y1={height} y2={height + 4} />
             <text x={x(time)} y={height + 15} text-anchor="middle">
-              {interval < 60_000 ? TEXT.second(time / 1000) : TEXT.minute(time / 60_000)}
+              {interval < 60_000 ? TEXT.simulate.second(time / 1000) : TEXT.simulate.minute(time / 60_000)}
             </text>
           </g>
         ))}

@@ -2,11 +2,11 @@
 import { useComputed } from "@preact/signals";
 import { Field, FindingList } from "../form/field.tsx";
 import { settingAt } from "../form/visible.ts";
-import { settingsTab } from "../page/views.ts";
 import { release } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
 import { isWithin } from "../state/json.ts";
 import { findings, values } from "../state/results.ts";
+import { settingsTab } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { type Answer, type Question, QUESTIONS } from "./questions.ts";
 import "./start.css";

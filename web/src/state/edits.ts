@@ -1,6 +1,6 @@
 // Edits of single settings by the form. The engine writes them into the text of values.yaml and keeps everything else as it is.
 import { batch, computed, signal } from "@preact/signals";
-import { ask, askNow } from "../engine/client.ts";
+import { ask } from "../engine/client.ts";
 import { Crashed, messageOf } from "../engine/errors.ts";
 import type { Edited, Preview } from "../engine/types.ts";
 import { type Draft, draft, fieldResets, setDraft } from "./draft.ts";
@@ -40,19 +40,6 @@ function refuse(error: unknown): void {
   fieldResets.value += 1;
 }
 
-/** Changes one setting in the text. */
-export function edit(change: Edit): void {
-  const before = draftToEdit(draft.peek(), change);
-  try {
-    const answer = pendingEdits.peek().length === 0 ? askNow("edit", { ...before, ...requestOf(change) }) : null;
-    // In a batch, so that the page draws the edit and its result together.
-    if (answer !== null) batch(() => accept(before, answer, change));
-    else editInWorker(change);
-  } catch (error) {
-    refuse(error);
-  }
-}
-
 let lastStep = 0;
 
 /** Changes several settings in one undo step. */
@@ -63,8 +50,8 @@ export function editTogether(changes: readonly Omit<Edit, "undoStep">[]): void {
 
 let lastEdit: Promise<void> = Promise.resolve();
 
-/** Makes an edit after all pending ones, in the text that they leave. */
-function editInWorker(change: Edit): void {
+/** Changes one setting, after all pending edits and in the text that they leave. */
+export function edit(change: Edit): void {
   const finish = (update: () => void): void =>
     batch(() => {
       update();

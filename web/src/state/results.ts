@@ -1,6 +1,6 @@
 // The engine's answers about the draft: findings, manifests, picture and summary. They are requested after every change.
 import { batch, computed, effect, signal, untracked } from "@preact/signals";
-import { ask, askNow } from "../engine/client.ts";
+import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState, hasNoEngine } from "../engine/status.ts";
 import type { File, Finding, Json, Picture, Preview, Summary } from "../engine/types.ts";
@@ -138,11 +138,7 @@ function check(now: Draft): void {
   const fail = (error: unknown): void => {
     if (now === draft.peek()) failure.value = messageOf(error) ?? failure.value;
   };
-  try {
-    const answer = previewOfEdit(now) ?? askNow("preview", now);
-    if (answer !== null) accept(now, answer);
-    else ask("preview", now).then((preview) => accept(now, preview), fail);
-  } catch (error) {
-    fail(error);
-  }
+  const known = previewOfEdit(now);
+  if (known !== null) accept(now, known);
+  else ask("preview", now).then((preview) => accept(now, preview), fail);
 }

@@ -1,7 +1,7 @@
 //! Writes the generated files of this repository; `cargo xtask codegen` and `cargo xtask web` run it.
 //!
 //! From Rust types: the chart's schema, `values.yaml` and README table; tables in `docs/`; the page's TypeScript types.
-//! For the page's build: the JavaScript glue of each wasm file, and what the page shows before its engine runs.
+//! For the page's build: the JavaScript glue of the wasm file, and what the page shows before its engine runs.
 
 mod about;
 mod bugs;
@@ -24,7 +24,7 @@ const HELP: &str = "\
 codegen                    write all files that are generated from Rust types
 codegen --check            fail if one of them is not up to date
 codegen about FILE         write what the page shows before its engine runs
-codegen glue WASM DIR NAME write the JavaScript glue of a wasm file";
+codegen glue WASM DIR      write the JavaScript glue of the wasm file";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
@@ -33,7 +33,7 @@ fn main() -> ExitCode {
         [] => write(),
         ["--check"] => check(),
         ["about", file] => about::write(file),
-        ["glue", wasm, folder, name] => glue::write(wasm, folder, name),
+        ["glue", wasm, folder] => glue::write(wasm, folder),
         _ => Err(HELP.to_owned()),
     };
     match result {

@@ -6,10 +6,9 @@ use std::io::{Read, Write};
 
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
-use flate2::write::DeflateEncoder;
+use flate2::write::GzEncoder;
 use tar::{Archive, Builder, EntryType, Header};
 
-use crate::chart::checksum::crc32;
 use crate::{Chart, Error};
 
 /// The most bytes that an archive may unpack to.
@@ -44,19 +43,11 @@ pub fn pack(chart: &Chart) -> Vec<u8> {
     gzip(&archive.into_inner().expect("writing to memory does not fail"))
 }
 
-/// Compresses bytes as gzip (RFC 1952), without a file name, time or operating system.
+/// Compresses bytes as gzip. The header has no file name, time or operating system.
 fn gzip(bytes: &[u8]) -> Vec<u8> {
-    const DEFLATE: u8 = 8;
-    const SMALLEST: u8 = 2;
-    const UNKNOWN: u8 = 255;
-    let header = vec![0x1f, 0x8b, DEFLATE, 0, 0, 0, 0, 0, SMALLEST, UNKNOWN];
-    let mut encoder = DeflateEncoder::new(header, Compression::best());
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
     encoder.write_all(bytes).expect("writing to memory does not fail");
-    let mut gzip = encoder.finish().expect("writing to memory does not fail");
-    gzip.extend(crc32(bytes).to_le_bytes());
-    // The length modulo 2^32.
-    gzip.extend(&(bytes.len() as u64).to_le_bytes()[..4]);
-    gzip
+    encoder.finish().expect("writing to memory does not fail")
 }
 
 /// Unpacks the archive of a chart.
@@ -110,12 +101,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn gzip_gives_the_same_bytes_as_flate2() {
-        let text = include_bytes!("archive.rs");
-        let builder = flate2::GzBuilder::new().operating_system(255);
-        let mut encoder = builder.write(Vec::new(), Compression::best());
-        encoder.write_all(text).unwrap();
-        assert_eq!(gzip(text), encoder.finish().unwrap());
+    fn the_header_of_gzip_is_the_same_on_every_machine() {
+        // RFC 1952: deflate, no flags, no time, best compression, unknown operating system.
+        assert_eq!(pack(&Chart::embedded())[..10], [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 2, 255]);
     }
 
     #[test]

@@ -2,8 +2,9 @@
 
 use schemars::JsonSchema;
 use serde::Serialize;
+use similar::{ChangeTag, DiffOp};
 
-use super::lines::{self, Change};
+use super::lines;
 
 /// How many unchanged lines are shown before and after changed ones.
 const CONTEXT: usize = 3;
@@ -48,32 +49,18 @@ pub enum Tag {
 /// Returns the differences between two texts.
 pub fn hunks(old: &str, new: &str) -> Vec<Hunk> {
     let (old, new): (Vec<_>, Vec<_>) = (old.lines().collect(), new.lines().collect());
-    // Changes whose context lines would touch belong to one hunk.
-    let mut groups: Vec<Vec<Change>> = Vec::new();
-    for change in lines::changes(&old, &new) {
-        let is_near =
-            |group: &&mut Vec<Change>| group.last().is_some_and(|last| change.old.start <= last.old.end + 2 * CONTEXT);
-        match groups.last_mut().filter(is_near) {
-            Some(group) => group.push(change),
-            None => groups.push(vec![change]),
-        }
-    }
+    let groups = similar::group_diff_ops(lines::operations(&old, &new), CONTEXT);
     groups.iter().map(|group| hunk(&old, &new, group)).collect()
 }
 
-fn hunk(old: &[&str], new: &[&str], group: &[Change]) -> Hunk {
-    let (first, last) = (&group[0], &group[group.len() - 1]);
-    let start = first.old.start.saturating_sub(CONTEXT);
-    let end = (last.old.end + CONTEXT).min(old.len());
-    let mut lines = Vec::new();
-    let mut add = |tag, texts: &[&str]| lines.extend(texts.iter().map(|text| Line { tag, text: (*text).to_owned() }));
-    let mut copied = start;
-    for change in group {
-        add(Tag::Same, &old[copied..change.old.start]);
-        add(Tag::Removed, &old[change.old.clone()]);
-        add(Tag::Added, &new[change.new.clone()]);
-        copied = change.old.end;
-    }
-    add(Tag::Same, &old[copied..end]);
-    Hunk { from_line: start + 1, to_line: first.new.start - (first.old.start - start) + 1, lines }
+fn hunk(old: &[&str], new: &[&str], group: &[DiffOp]) -> Hunk {
+    let lines = group.iter().flat_map(|operation| operation.iter_changes(old, new)).map(|change| {
+        let tag = match change.tag() {
+            ChangeTag::Equal => Tag::Same,
+            ChangeTag::Insert => Tag::Added,
+            ChangeTag::Delete => Tag::Removed,
+        };
+        Line { tag, text: change.value().to_owned() }
+    });
+    Hunk { from_line: group[0].old_range().start + 1, to_line: group[0].new_range().start + 1, lines: lines.collect() }
 }

@@ -37,6 +37,14 @@ fn equal_values_give_equal_links() {
 }
 
 #[test]
+fn a_link_that_a_browser_has_compressed_opens() {
+    // Made by Chromium's `CompressionStream`. People keep such links.
+    let link = "v=1,s=q1YqS8wpTS1WsqpWyklMSs0Bs0pSE3OVrJSKS_KLEtNTlXSUSjJTi5AEanWUilILcjKTE4HKTXXg4kCtxZlVQFrJyMA9U6m2thYA";
+    let labels = json!({ "team": "storage", "tier": "storage" });
+    assert_eq!(values_of(link), json!({ "labels": labels, "replicas": 5, "storage": { "size": "20Gi" } }));
+}
+
+#[test]
 fn a_release_that_is_not_the_default_is_in_the_link() {
     let release = Target {
         name: "shop".into(),
@@ -92,7 +100,7 @@ fn invalid_links_are_findings() {
     let link = |json: &str| {
         let mut encoder = DeflateEncoder::new(Vec::new(), Compression::best());
         encoder.write_all(json.as_bytes()).unwrap();
-        format!("v=1,s={}", base64::encode_url(&encoder.finish().unwrap()))
+        format!("v=1,s={}", BASE64.encode(encoder.finish().unwrap()))
     };
     let valid = shared(&json!({ "replicas": 5 })).link;
     let deep = format!("{{\"values\":{{\"a\":{}{}}}}}", "[".repeat(1_000), "]".repeat(1_000));
@@ -160,7 +168,7 @@ fn a_new_scenario_replaces_the_old_one() {
     let message = |link: &str| scenario(link).unwrap_err().message;
     assert_eq!(message(&link[..link.len() - 2]), "the link is incomplete or was changed");
     assert_eq!(message("v=2,p=e30"), "the link has version 2, which this rqchart cannot read");
-    let deep = format!("v=1,p={}", base64::encode_url("[".repeat(1_000).as_bytes()));
+    let deep = format!("v=1,p={}", BASE64.encode("[".repeat(1_000)));
     assert_eq!(message(&deep), "the link is incomplete or was changed");
 }
 

@@ -5,11 +5,11 @@
 
 use std::collections::HashMap;
 
+use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use rqchart_core::diagnostic::Diagnostic;
 use saphyr_parser::{Event, Parser, ScalarStyle, Tag};
 use serde_json::{Map, Value};
 
-use crate::base64;
 use crate::values::yaml_text::{self, core_tag, kubectl_value};
 
 /// The deepest nesting of values. It is `serde_json`'s limit, too.
@@ -165,7 +165,7 @@ fn scalar(text: &str, is_plain: bool, tag: Option<&Tag>) -> Result<Value, String
     match name {
         None if !is_plain => Ok(Value::from(text)),
         Some(Some("binary")) => {
-            let bytes = base64::decode(text.trim_end_matches('='), base64::STANDARD);
+            let bytes = BASE64_STANDARD_NO_PAD.decode(text.trim_end_matches('=')).ok();
             let bytes = bytes.ok_or("a value of the type !!binary isn't valid Base64")?;
             Ok(Value::from(String::from_utf8_lossy(&bytes)))
         }

@@ -5,10 +5,11 @@
 
 use std::collections::{HashMap, HashSet};
 
+use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use serde_json::{Map, Value, json};
 
+use crate::Manifest;
 use crate::objects::{by_identity, list, text};
-use crate::{Manifest, base64};
 
 /// The annotation in which `kubectl apply` keeps the object that it last applied.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -218,7 +219,7 @@ fn with_string_data(mut object: Value, new: Option<&Manifest>) -> Value {
         let Some(encoded) = data.remove(key) else { continue };
         let decoded = encoded
             .as_str()
-            .and_then(|text| base64::decode(text.trim_end_matches('='), base64::STANDARD))
+            .and_then(|text| BASE64_STANDARD_NO_PAD.decode(text.trim_end_matches('=')).ok())
             .and_then(|bytes| String::from_utf8(bytes).ok());
         texts.insert(key.clone(), decoded.map_or(encoded, Value::from));
     }

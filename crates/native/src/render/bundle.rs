@@ -3,13 +3,11 @@
 #[cfg(feature = "package")]
 use std::io::Write as _;
 
-#[cfg(feature = "package")]
-use crate::chart::checksum::crc32;
 use crate::{Document, yaml_writer};
 
 /// Returns all documents as one YAML stream, each after a comment that names its template.
 pub fn stream(documents: &[&Document], chart_name: &str) -> String {
-    let mut text = String::with_capacity(documents.iter().map(|document| document.text.len() + 80).sum());
+    let mut text = String::new();
     for document in documents {
         text.extend(["---\n# Source: ", chart_name, "/", &document.template, "\n", &document.text]);
     }
@@ -78,6 +76,8 @@ pub fn zip(files: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Vec<u8> {
         let mut deflated = flate2::write::DeflateEncoder::new(Vec::new(), flate2::Compression::best());
         deflated.write_all(content).expect("writing to memory does not fail");
         let deflated = deflated.finish().expect("writing to memory does not fail");
+        let mut checksum = flate2::Crc::new();
+        checksum.update(content);
 
         // The part that the file's header and its entry in the directory share.
         let mut entry = Vec::new();
@@ -86,7 +86,7 @@ pub fn zip(files: &[(impl AsRef<str>, impl AsRef<[u8]>)]) -> Vec<u8> {
         entry.extend(8_u16.to_le_bytes()); // deflate
         entry.extend(0_u16.to_le_bytes()); // time: 00:00
         entry.extend((1_u16 << 5 | 1).to_le_bytes()); // date: 1980-01-01
-        entry.extend(crc32(content).to_le_bytes());
+        entry.extend(checksum.sum().to_le_bytes());
         entry.extend(to_u32(deflated.len()).to_le_bytes());
         entry.extend(to_u32(content.len()).to_le_bytes());
         entry.extend(to_u16(name.len()).to_le_bytes());

@@ -213,12 +213,3 @@ pub(super) fn find<'n>(root: &'n Node, pointer: &str) -> Found<'n> {
     }
     found
 }
-
-/// Returns the value at a JSON pointer.
-pub(super) fn find_mut<'n>(root: &'n mut Node, pointer: &str) -> Option<&'n mut Node> {
-    pointer_keys(pointer).try_fold(root, |node, key| match &mut node.kind {
-        NodeKind::Mapping(mapping) => Some(&mut mapping.get_mut(&key)?.node),
-        NodeKind::List(items) => items.get_mut(key.parse::<usize>().ok()?),
-        NodeKind::Scalar(_) | NodeKind::Gap => None,
-    })
-}

@@ -57,11 +57,6 @@ impl<'a> Source<'a> {
         self.lines.get_or_init(|| LineIndex::new(&self.text))
     }
 
-    /// Returns the number of the line that a byte is in, from 1.
-    pub(super) fn line_number(&self, offset: usize) -> usize {
-        self.lines().starts.partition_point(|start| *start <= offset)
-    }
-
     /// Returns the bytes of a line without its line break. Empty if there is no such line.
     pub(super) fn line_range(&self, number: usize) -> Range<usize> {
         let start_of = |index: usize| self.lines().starts.get(index).copied().unwrap_or(self.text.len());

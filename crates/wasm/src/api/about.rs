@@ -1,10 +1,9 @@
 //! Data that never changes while the page is open.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 
 use rqchart::chart::examples;
-use rqchart::values::{self, Merged};
+use rqchart::values;
 use rqchart_core::diagnostic::Code;
 use rqchart_core::schema::{self, GROUPS, Reference};
 use schemars::JsonSchema;
@@ -37,7 +36,7 @@ pub(super) struct About {
     /// The causes of findings, by code.
     because: BTreeMap<&'static str, &'static str>,
     /// The preview of the first release that the page shows.
-    preview: Preview<'static>,
+    preview: Preview,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -56,7 +55,6 @@ struct Example {
 }
 
 pub(super) fn about() -> About {
-    static NO_VALUES: LazyLock<Merged<'_>> = LazyLock::new(|| values::file(FILE, b""));
     let example = |(name, text): (&'static str, &'static str)| {
         let about = text.lines().next().unwrap_or_default().trim_start_matches("# ");
         Example { name, about, text }
@@ -64,14 +62,14 @@ pub(super) fn about() -> About {
     About {
         version: env!("CARGO_PKG_VERSION"),
         chart: &chart().name,
-        archive: rqchart::archive::file_name(&rqchart::Chart::bare()),
+        archive: rqchart::archive::file_name(&rqchart::Chart::embedded()),
         rqlite: &chart().app_version,
         schema: schema::document(),
         defaults: Reference::built_in().defaults(),
         groups: GROUPS.iter().map(|(id, title)| Group { id, title }).collect(),
         examples: examples().map(example).collect(),
         because: Code::ALL.iter().map(|code| (code.name(), code.cause())).collect(),
-        preview: Preview::of(&rqchart::Target::default().into(), &NO_VALUES)
+        preview: Preview::of(&rqchart::Target::default().into(), &values::file(FILE, b""))
             .expect("the built-in chart renders its defaults"),
     }
 }

@@ -1,7 +1,6 @@
 //! Archives, with the same bytes as those of the program.
 //!
-//! These functions are in a wasm file of their own, which the page loads for the first download: only a package contains the
-//! chart's README, schema and documented values. They check nothing, because the engine has rendered the values before.
+//! These functions check nothing, because the page has rendered the values before.
 
 use rqchart::{Chart, archive, bundle};
 use schemars::JsonSchema;

@@ -37,28 +37,22 @@ fn present<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<V
 
 /// The edited text, and its preview, which the page needs next.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct Edited<'a> {
+pub(super) struct Edited {
     text: String,
-    preview: Option<Preview<'a>>,
+    preview: Option<Preview>,
 }
 
-impl Edited<'_> {
-    /// Moves the texts of the preview's files out.
-    pub(super) fn without_texts(mut self, texts: &mut Vec<String>) -> Self {
-        self.preview = self.preview.map(|preview| preview.without_texts(texts));
-        self
-    }
-}
-
-pub(super) fn edit<'a>(file: &'a mut values::OpenFile, request: &EditRequest) -> Result<Edited<'a>, String> {
+pub(super) fn edit(request: &EditRequest) -> Result<Edited, String> {
     let EditRequest { release, text, path, value, from } = request;
-    let edited = match from {
-        Some(from) => values::move_then(FILE, text, path, from, |text, _| text.to_owned()),
-        None => file.edit(text, path, value.as_ref()),
+    let with_preview = |text: &str, merged: &values::Merged<'_>| {
+        let preview = release.as_ref().map(|release| Preview::of(release, merged)).transpose()?;
+        Ok(Edited { text: text.to_owned(), preview })
     };
-    let text = edited.map_err(|refusal| refusal.to_string())?;
-    let merged = file.read(&text);
-    Ok(Edited { preview: release.as_ref().map(|release| Preview::of(release, merged)).transpose()?, text })
+    let edited = match from {
+        Some(from) => values::move_then(FILE, text, path, from, with_preview),
+        None => values::edit_then(FILE, text, path, value.as_ref(), with_preview),
+    };
+    edited.map_err(|refusal| refusal.to_string())?
 }
 
 /// A setting to find in a text.

@@ -1,11 +1,11 @@
-//! The schemas of all calls, for the page's TypeScript types. They aren't part of the wasm files.
+//! The schemas of all calls, for the page's TypeScript types. They aren't part of the wasm file.
 
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::Value;
 
 use super::request::Input;
-use super::{about, ahead, archives, changes, commands, install, links, manifests, preview};
+use super::{about, archives, changes, commands, install, links, manifests, plans, preview, simulations};
 
 /// A function that the page can call.
 pub struct Call {
@@ -83,54 +83,54 @@ pub fn contract() -> (Vec<Call>, Vec<(String, Value)>) {
             Some(Types::answer::<manifests::Manifests>),
         ),
     ];
-    calls.extend(ahead_calls(&mut types));
+    calls.extend(cluster_calls(&mut types));
     calls.extend(archive_calls(&mut types));
     (calls, types.definitions())
 }
 
-fn ahead_calls(types: &mut Types) -> Vec<Call> {
+fn cluster_calls(types: &mut Types) -> Vec<Call> {
     vec![
         types.call(
             "scenarios",
             "Returns the built-in scenarios.",
-            Types::request::<ahead::Cluster>,
-            Some(Types::answer::<Vec<ahead::Offered>>),
+            Types::request::<simulations::Cluster>,
+            Some(Types::answer::<Vec<simulations::Offered>>),
         ),
         types.call(
             "play",
             "Plays a scenario.",
-            Types::request::<ahead::PlayRequest>,
-            Some(Types::answer::<ahead::Played>),
+            Types::request::<simulations::PlayRequest>,
+            Some(Types::answer::<simulations::Played>),
         ),
         types.call(
             "faults",
             "Returns a finding for each single fault that harms the cluster.",
-            Types::request::<ahead::FaultsRequest>,
+            Types::request::<simulations::FaultsRequest>,
             Some(Types::answer::<Vec<preview::Finding>>),
         ),
         types.call(
             "attach",
             "Adds a scenario to a link.",
-            Types::request::<ahead::AttachRequest>,
-            Some(Types::answer::<ahead::Link>),
+            Types::request::<links::AttachRequest>,
+            Some(Types::answer::<links::Link>),
         ),
         types.call(
             "attached",
             "Returns the scenario of a link, or null.",
-            Types::request::<ahead::Link>,
+            Types::request::<links::Link>,
             Some(Types::answer::<Option<String>>),
         ),
         types.call(
             "plan",
             "Plans the change from old to new manifests.",
-            Types::request::<ahead::PlanRequest>,
-            Some(Types::answer::<ahead::Planned>),
+            Types::request::<plans::PlanRequest>,
+            Some(Types::answer::<plans::Planned>),
         ),
         types.call(
             "running",
             "Returns the running release that the output of `kubectl get` belongs to.",
-            Types::request::<ahead::RunningRequest>,
-            Some(Types::answer::<ahead::Running>),
+            Types::request::<plans::RunningRequest>,
+            Some(Types::answer::<plans::Running>),
         ),
         types.call(
             "installation",

@@ -1,6 +1,4 @@
 //! What users need besides the manifests: objects that must exist before, Secrets for them, and commands to connect.
-//!
-//! Like `ahead`, whose wasm file contains it, this reads manifests and renders nothing.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::ahead;
+use super::plans;
 
 /// The manifests of a release.
 #[derive(Deserialize, JsonSchema)]
@@ -37,7 +35,7 @@ pub(super) struct Installation {
 }
 
 pub(super) fn installation(request: &InstallRequest) -> Result<Installation, String> {
-    let manifests = ahead::read("the manifests", &request.manifests)?;
+    let manifests = plans::read("the manifests", &request.manifests)?;
     let requirements = requirements::find(&manifests);
     let check = requirements::check_command(&manifests, &requirements);
     let mut apply = format!("kubectl apply -f {}\n", request.file);

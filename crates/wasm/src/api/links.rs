@@ -1,6 +1,6 @@
-//! Links that contain a release and its values.
+//! Links that contain a release, its values and a scenario.
 
-use rqchart::link::{self, State, Unpacked};
+use rqchart::link::{self, Shared, State};
 use rqchart_core::diagnostic::Diagnostic;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -26,9 +26,9 @@ pub(super) struct Opened {
     omitted: Vec<String>,
 }
 
-pub(super) fn unpacked(input: &Input) -> Result<Unpacked, String> {
+pub(super) fn share(input: &Input) -> Result<Shared, String> {
     let values = values(&input.text).ok_or("the values cannot be read")?;
-    link::unpacked(&input.release.clone().into(), &values).map_err(|finding| finding.message)
+    link::share(&input.release.clone().into(), &values).map_err(|finding| finding.message)
 }
 
 pub(super) fn open(request: &OpenRequest) -> Result<Opened, String> {
@@ -40,4 +40,31 @@ pub(super) fn open(request: &OpenRequest) -> Result<Opened, String> {
     let text = state.text();
     let State { release, omitted, .. } = state;
     Ok(Opened { text, omitted, release: release.into() })
+}
+
+/// A link, and a scenario to add to it.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct AttachRequest {
+    link: String,
+    /// The scenario, as YAML.
+    text: String,
+}
+
+/// A link.
+#[derive(Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Link {
+    link: String,
+}
+
+pub(super) fn attach(request: &AttachRequest) -> Link {
+    let merged = rqchart::values::file(super::simulations::FILE, request.text.as_bytes());
+    Link { link: link::with_scenario(&request.link, merged.values()) }
+}
+
+/// Returns the scenario of a link, which `play` checks. Null if the link has none.
+pub(super) fn attached(request: &Link) -> Result<Option<String>, String> {
+    let scenario = link::scenario(&request.link).map_err(|finding| finding.message)?;
+    Ok(scenario.as_ref().map(rqchart::yaml_document))
 }

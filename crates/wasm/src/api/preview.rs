@@ -17,11 +17,11 @@ pub(super) const FILE: &str = "values.yaml";
 
 /// The result for a release and a text of values.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct Preview<'a> {
+pub(super) struct Preview {
     /// All findings, in the order of the text. Findings without a position come last.
     findings: Vec<Finding>,
     /// The values as JSON. Null if the text can't be parsed.
-    values: &'a Value,
+    values: Value,
     /// The manifests, in the order in which they are applied. Empty if there are errors.
     files: Vec<File>,
     /// The cluster to draw. Null if the values are invalid.
@@ -85,23 +85,17 @@ fn render_merged(release: &Release, values: &Merged<'_>) -> Result<Rendering, St
     input.render().map_err(|error| error.to_string())
 }
 
-impl<'a> Preview<'a> {
+impl Preview {
     /// Renders a text that was parsed before.
-    pub(super) fn of(release: &Release, merged: &'a Merged<'_>) -> Result<Self, String> {
+    pub(super) fn of(release: &Release, merged: &Merged<'_>) -> Result<Self, String> {
         let rendering = render_merged(release, merged)?;
         Ok(Self {
             findings: rendering.diagnostics.into_iter().map(Finding::from).collect(),
-            values: if input::is_readable(merged) { merged.values() } else { &Value::Null },
+            values: if input::is_readable(merged) { merged.values().clone() } else { Value::Null },
             topology: rendering.topology.as_deref().map(Picture::of),
             summary: rendering.topology.as_deref().map(Summary::of),
             files: rendering.documents.into_iter().map(File::from).collect(),
         })
-    }
-
-    /// Moves the texts of the files out, in their order.
-    pub(super) fn without_texts(mut self, texts: &mut Vec<String>) -> Self {
-        texts.extend(self.files.iter_mut().map(|file| std::mem::take(&mut file.text)));
-        self
     }
 }
 

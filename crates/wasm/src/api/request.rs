@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::sync::LazyLock;
 
-static CHART: LazyLock<ChartInfo> = LazyLock::new(|| Chart::bare().info().clone());
+static CHART: LazyLock<ChartInfo> = LazyLock::new(|| Chart::embedded().info().clone());
 
 /// Returns the built-in chart's name and versions.
 pub(super) fn chart() -> &'static ChartInfo {

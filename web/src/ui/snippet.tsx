@@ -1,8 +1,8 @@
 // A text to copy.
 import type { ComponentChildren } from "preact";
-import { copy } from "../page/copy.ts";
-import { Icon } from "../page/icon.tsx";
-import { LATER } from "../text.later.ts";
+import { TEXT } from "../text.ts";
+import { copy } from "./copy.ts";
+import { Icon } from "./icon.tsx";
 
 /** Shows a text with a button that copies it. `label` names it for screen readers. */
 export function Snippet({ label, text, children }: { label: string; text: string; children?: ComponentChildren }) {
@@ -10,8 +10,8 @@ export function Snippet({ label, text, children }: { label: string; text: string
     <section class="command">
       <div class={children === undefined ? "command-head beside" : "command-head"}>
         {children}
-        <button type="button" aria-label={`${LATER.copy}: ${label}`} onClick={() => copy(text)}>
-          <Icon name="copy" /> <span>{LATER.copy}</span>
+        <button type="button" aria-label={`${TEXT.copy}: ${label}`} onClick={() => copy(text)}>
+          <Icon name="copy" /> <span>{TEXT.copy}</span>
         </button>
       </div>
       {/* Long lines scroll. The keyboard can only scroll an element that has the focus. */}

@@ -3,9 +3,9 @@ import { computed, signal } from "@preact/signals";
 import { about } from "../state/about.ts";
 import { dotted } from "../state/json.ts";
 import { checkedDraft, errors, findings, isBusy } from "../state/results.ts";
+import { settingsTab, showFinding } from "../state/views.ts";
 import { TEXT } from "../text.ts";
-import { Prose } from "./prose.tsx";
-import { settingsTab, showFinding } from "./views.ts";
+import { Prose } from "../ui/prose.tsx";
 
 /** Broken text can have thousands of findings. This many are listed. */
 const MAX_FINDINGS = 200;

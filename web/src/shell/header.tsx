@@ -2,11 +2,11 @@ import { useState } from "preact/hooks";
 import { about } from "../state/about.ts";
 import { canRedo, canUndo, redo, release, setRelease, undo } from "../state/draft.ts";
 import { findings } from "../state/results.ts";
+import { dialog, isAboutRelease } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { Icon } from "../ui/icon.tsx";
 import { DownloadButton } from "./download-button.tsx";
-import { Icon } from "./icon.tsx";
 import { theme, type Theme } from "./theme.ts";
-import { dialog, isAboutRelease } from "./views.ts";
 
 export function Header() {
   return (

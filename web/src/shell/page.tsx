@@ -1,25 +1,29 @@
 // The page: settings on the left, the result on the right.
 import { computed } from "@preact/signals";
 import type { ComponentChild } from "preact";
-import { answerTime, crash, engineState, hasNoEngine } from "../engine/status.ts";
-import { Values } from "../editor/editor.tsx";
-import { Form } from "../form/form.tsx";
-import { updatePage } from "../offline/register.ts";
-import { Findings } from "./findings.tsx";
+import { Changes } from "../changes/changes.tsx";
 import { Diagram } from "../diagram/diagram.tsx";
+import { Values } from "../editor/editor.tsx";
+import { answerTime, crash, engineState, hasNoEngine } from "../engine/status.ts";
+import { Form } from "../form/form.tsx";
+import { Install } from "../install/install.tsx";
+import { Manifests } from "../manifests/manifests.tsx";
+import { updatePage } from "../offline/register.ts";
+import { Dialogs } from "../share/dialogs.tsx";
 import { linkError } from "../share/link.ts";
+import { Simulate } from "../simulate/simulate.tsx";
 import { Start } from "../start/start.tsx";
 import { about, hasAboutFailed } from "../state/about.ts";
 import { isStored, startsEmpty } from "../state/draft.ts";
+import { notice } from "../state/notice.ts";
 import { checkedDraft, errors, failure, isOutdated, renderedDraft } from "../state/results.ts";
+import { dialog, isWide, resultTab, settingsTab, visibleHalf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { Prose } from "../ui/prose.tsx";
+import { Tabs } from "../ui/tabs.tsx";
 import { DownloadButton } from "./download-button.tsx";
+import { Findings } from "./findings.tsx";
 import { Header } from "./header.tsx";
-import { later } from "./later.tsx";
-import { notice, notify } from "./notice.ts";
-import { Prose } from "./prose.tsx";
-import { Tabs } from "./tabs.tsx";
-import { dialog, isWide, resultTab, settingsTab, visibleHalf } from "./views.ts";
 
 export function Page() {
   return (
@@ -103,17 +107,6 @@ function FormWhenReady({ isShort }: { isShort: boolean }) {
   return <p class="empty">{hasAboutFailed.value ? TEXT.form.failed : TEXT.engine[engineState.value]}</p>;
 }
 
-const Manifests = later((views) => views.Manifests);
-const Simulate = later((views) => views.Simulate);
-const Changes = later((views) => views.Changes);
-const Install = later((views) => views.Install);
-const Dialogs = later(
-  (views) => views.Dialogs,
-  () => {
-    dialog.value = null;
-    notify(TEXT.later.failed);
-  },
-);
 /** Whether there is a cluster to show. After a reload with errors in the values there was none without. */
 const hasResult = computed(() => !isOutdated.value || renderedDraft.value !== null);
 /** The tabs that show the last cluster without errors. */

@@ -1,11 +1,11 @@
 // The most important button: it downloads the manifests and shows how to install them.
+import { downloadManifests } from "../install/downloads.ts";
 import { isOpeningLink } from "../state/draft.ts";
+import { notify } from "../state/notice.ts";
 import { errors, newEntry } from "../state/results.ts";
+import { resultTab, showFinding, visibleHalf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
-import { Icon } from "./icon.tsx";
-import { loadViews } from "./later.tsx";
-import { notify } from "./notice.ts";
-import { resultTab, showFinding, visibleHalf } from "./views.ts";
+import { Icon } from "../ui/icon.tsx";
 
 async function download(): Promise<void> {
   newEntry.value = null;
@@ -15,7 +15,6 @@ async function download(): Promise<void> {
     showFinding(error);
     return;
   }
-  const { downloadManifests } = await loadViews();
   if (!(await downloadManifests())) return;
   resultTab.value = "install";
   visibleHalf.value = "result";
@@ -23,7 +22,7 @@ async function download(): Promise<void> {
 
 export function DownloadButton() {
   return (
-    <button type="button" class="main download" disabled={isOpeningLink.value} onClick={() => void download().catch((error: Error) => notify(error.message))}>
+    <button type="button" class="main download" disabled={isOpeningLink.value} onClick={() => void download()}>
       <Icon name="download" /> <span>{TEXT.download.button}</span>
     </button>
   );

@@ -1,8 +1,8 @@
 // Which views are open, and how one view leads to a place in another: from a finding to its field, from a field to its lines.
 import { computed, signal } from "@preact/signals";
 import type { Finding } from "../engine/types.ts";
-import { about } from "../state/about.ts";
-import { startsEmpty } from "../state/draft.ts";
+import { about } from "./about.ts";
+import { startsEmpty } from "./draft.ts";
 
 /** Those who begin see the quick start first. Those who have values or a link see all settings. */
 export const settingsTab = signal<"start" | "form" | "values">(startsEmpty ? "start" : "form");

@@ -1,0 +1,92 @@
+//! Simulations of a cluster.
+//!
+//! The page passes the cluster as a [`Simulator`], not as values: it plays a scenario again only if the simulator has changed.
+
+use rqchart::{input, values};
+use rqchart_core::simulate::{self, Scenario, Simulator, Trace};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::preview::Finding;
+use super::request::Input;
+
+/// Name of a scenario's text in findings.
+pub(super) const FILE: &str = "scenario.yaml";
+
+/// Returns the simulator for the cluster that values describe. Null if the values are invalid.
+pub(super) fn simulator(input: &Input) -> Result<Option<Simulator>, String> {
+    let rendering = super::preview::render(&input.release, &input.text)?;
+    Ok(rendering.topology.as_deref().map(Simulator::of))
+}
+
+/// A cluster, as `simulator` returns it.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Cluster {
+    #[schemars(with = "Value")]
+    simulator: Simulator,
+}
+
+/// A built-in scenario.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Offered {
+    name: String,
+    /// Its description, in one sentence.
+    about: String,
+    /// The scenario, as YAML.
+    text: String,
+}
+
+pub(super) fn scenarios(cluster: &Cluster) -> Vec<Offered> {
+    let describe = |scenario: Scenario| Offered {
+        text: rqchart::yaml_document(&json!(scenario)),
+        name: scenario.name,
+        about: scenario.about,
+    };
+    simulate::builtin(&cluster.simulator).into_iter().map(describe).collect()
+}
+
+/// A cluster, and the text of its values.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct FaultsRequest {
+    #[schemars(with = "Value")]
+    simulator: Simulator,
+    text: String,
+}
+
+pub(super) fn faults(request: &FaultsRequest) -> Vec<Finding> {
+    let merged = values::file(super::preview::FILE, request.text.as_bytes());
+    let found = simulate::lint(&request.simulator).into_iter().map(|finding| input::place(finding, &merged));
+    found.map(Finding::from).collect()
+}
+
+/// A scenario to play.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct PlayRequest {
+    #[schemars(with = "Value")]
+    simulator: Simulator,
+    /// The scenario, as JSON or YAML.
+    text: String,
+    seed: u64,
+}
+
+/// The result of a scenario.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Played {
+    /// The mistakes in the scenario.
+    findings: Vec<Finding>,
+    /// The parsed scenario. Null if it has errors.
+    scenario: Option<Scenario>,
+    /// Null if the scenario has errors.
+    trace: Option<Trace>,
+}
+
+pub(super) fn play(request: &PlayRequest) -> Played {
+    let merged = values::file(FILE, request.text.as_bytes());
+    let (scenario, found) = input::scenario(&merged, &request.simulator);
+    let trace = scenario.as_ref().map(|scenario| request.simulator.play(scenario, request.seed));
+    Played { findings: found.into_iter().map(Finding::from).collect(), scenario, trace }
+}

@@ -1,0 +1,35 @@
+// The frame of a dialog: its title, a button that closes it, and notices.
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { notice } from "../state/notice.ts";
+import { dialog } from "../state/views.ts";
+import { TEXT } from "../text.ts";
+import { Icon } from "../ui/icon.tsx";
+
+export function Dialog({ title, children }: { title: string; children: ComponentChildren }) {
+  const element = useRef<HTMLDialogElement>(null);
+  useEffect(() => {
+    // The dialog shows notices too. An earlier one isn't about it.
+    notice.value = null;
+    element.current?.showModal();
+    element.current?.querySelector<HTMLElement>("textarea:not([readonly])")?.focus();
+  }, []);
+  return (
+    <dialog
+      ref={element}
+      aria-labelledby="dialog-title"
+      onClose={() => {
+        dialog.value = null;
+      }}
+    >
+      <div class="dialog-head">
+        <h2 id="dialog-title">{title}</h2>
+        <button type="button" class="icon" aria-label={TEXT.menu.close} onClick={() => element.current?.close()}>
+          <Icon name="close" />
+        </button>
+      </div>
+      {children}
+      <p role="status">{notice.value?.message}</p>
+    </dialog>
+  );
+}
