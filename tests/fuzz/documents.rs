@@ -33,7 +33,8 @@ pub(crate) fn manifests(_: &[u8], [yaml, ..]: [&str; 4]) {
 
 /// The input of kustomize and of Helm's post-renderer gets an answer.
 pub(crate) fn function(_: &[u8], [yaml, ..]: [&str; 4]) {
-    static RENDERER: LazyLock<Renderer> = LazyLock::new(|| Renderer::new(Chart::bare()).expect("the chart is valid"));
+    static RENDERER: LazyLock<Renderer> =
+        LazyLock::new(|| Renderer::new(Chart::embedded()).expect("the chart is valid"));
     let clusters = Clusters::new(&RENDERER);
     cluster::function::run(&clusters, yaml).expect("the chart renders");
     cluster::stream::replace(&clusters, "f", yaml).expect("the chart renders");

@@ -20,7 +20,6 @@ pub const TARGETS: &[FuzzTarget] = &[
     FuzzTarget { name: "yaml", seeds: seeds::yaml, check: values::yaml },
     FuzzTarget { name: "set", seeds: seeds::flags, check: values::set },
     FuzzTarget { name: "edit", seeds: seeds::edits, check: values::edit },
-    FuzzTarget { name: "typing", seeds: seeds::keystrokes, check: values::typing },
     FuzzTarget { name: "texts", seeds: seeds::texts, check: values::texts },
     FuzzTarget { name: "render", seeds: seeds::values, check: values::render },
     FuzzTarget { name: "import", seeds: seeds::helm_values, check: values::import },

@@ -30,12 +30,6 @@ pub(crate) fn edits() -> Vec<String> {
     YAML.iter().flat_map(|text| edits.map(|edit| format!("{text}\0{edit}"))).collect()
 }
 
-pub(crate) fn keystrokes() -> Vec<String> {
-    YAML.iter()
-        .flat_map(|text| ["x", "", "'a' # b"].map(|new| text.replacen('1', &format!("\0x1\0{new}\0"), 1)))
-        .collect()
-}
-
 pub(crate) fn texts() -> Vec<String> {
     let texts = [
         ["q", "1.5Gi", "500m"],

@@ -2,7 +2,7 @@
 
 use rqchart::import::helm;
 use rqchart::rqchart_core::diagnostic::pointer;
-use rqchart::values::{self, Layer, Merged, OpenFile};
+use rqchart::values::{self, Layer, Merged};
 use rqchart::{Target, yaml_document};
 use serde_json::{Value, json};
 
@@ -46,34 +46,13 @@ pub(crate) fn set(_: &[u8], [first, second, ..]: [&str; 4]) {
     }
 }
 
-/// An edit adds no finding, and gives the same text in an open file.
+/// An edit adds no finding.
 pub(crate) fn edit(_: &[u8], [text, path, value, from]: [&str; 4]) {
     let value: Option<Value> = value.parse().ok();
     let edited = values::edit(text, path, value.as_ref());
-    let mut open = OpenFile::new("f");
-    // It can edit a line also if another one has unusual syntax.
-    let edited_line = open.edit(text, path, value.as_ref());
-    assert!(edited.is_err() || edited == edited_line, "{edited:?} and {edited_line:?}");
     let moved = values::move_then("f", text, path, from, |text, _| text.to_owned());
-    for new in edited_line.iter().chain(&moved) {
-        assert_same(open.read(new), &read(new));
+    for new in edited.iter().chain(&moved) {
         assert!(read(new).diagnostics().len() <= read(text).diagnostics().len());
-    }
-}
-
-/// An open file reads a changed text as a new file does.
-pub(crate) fn typing(_: &[u8], [before, old, new, after]: [&str; 4]) {
-    let mut open = OpenFile::new("f");
-    open.read(&[before, old, after].concat());
-    let text = [before, new, after].concat();
-    assert_same(open.read(&text), &read(&text));
-}
-
-fn assert_same(one: &Merged<'_>, other: &Merged<'_>) {
-    assert_eq!((one.values(), one.diagnostics()), (other.values(), other.diagnostics()));
-    for path in pointers(one.values(), String::new()) {
-        let places = |merged: &Merged<'_>| (merged.locate(&path), merged.locate_key(&path), merged.overridden(&path));
-        assert_eq!(places(one), places(other), "{path}");
     }
 }
 

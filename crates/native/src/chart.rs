@@ -17,7 +17,7 @@ use crate::{Error, values};
 macro_rules! files {
     ($(#[doc = $about:literal])* $name:ident: $($path:literal)*) => {
         $(#[doc = $about])*
-        const $name: &[(&str, &str)] = &[$(($path, include_str!(concat!("../../../chart/", $path)))),*];
+        pub(crate) const $name: &[(&str, &str)] = &[$(($path, include_str!(concat!("../../../chart/", $path)))),*];
     };
 }
 
@@ -119,19 +119,7 @@ impl Chart {
         Self::built_in(embedded_files())
     }
 
-    /// Returns the built-in chart without its examples and documentation. It renders the same.
-    ///
-    /// ```
-    /// # use rqchart::Chart;
-    /// let (whole, bare) = (Chart::embedded(), Chart::bare());
-    /// assert!(whole.files().count() > bare.files().count());
-    /// assert!(whole.templates().eq(bare.templates()) && whole.scripts().eq(bare.scripts()));
-    /// ```
-    pub fn bare() -> Self {
-        Self::built_in(SOURCES.iter().copied())
-    }
-
-    fn built_in(files: impl Iterator<Item = (&'static str, &'static str)>) -> Self {
+    pub(crate) fn built_in(files: impl Iterator<Item = (&'static str, &'static str)>) -> Self {
         let files: BTreeMap<Text, Text> = files.map(|(path, text)| (path.into(), text.into())).collect();
         let info = read_info(&files["Chart.yaml"]).expect("tests read the built-in Chart.yaml");
         Self { info, files, is_built_in: true }

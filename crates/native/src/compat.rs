@@ -2,6 +2,9 @@
 //!
 //! Each module here is re-exported at its older path.
 
+pub(crate) mod open_file;
+
+use crate::Chart;
 use crate::values::Merged;
 
 /// Older names of modules.
@@ -45,5 +48,19 @@ pub mod stream {
 impl From<&rqchart_core::values::Values> for Merged<'_> {
     fn from(values: &rqchart_core::values::Values) -> Self {
         values.to_json().into()
+    }
+}
+
+impl Chart {
+    /// Returns the built-in chart without its examples and documentation. It renders the same.
+    ///
+    /// ```
+    /// # use rqchart::Chart;
+    /// let (whole, bare) = (Chart::embedded(), Chart::bare());
+    /// assert!(whole.files().count() > bare.files().count());
+    /// assert!(whole.templates().eq(bare.templates()) && whole.scripts().eq(bare.scripts()));
+    /// ```
+    pub fn bare() -> Self {
+        Self::built_in(crate::chart::SOURCES.iter().copied())
     }
 }

@@ -26,7 +26,6 @@ mod mask;
 mod merge;
 mod merged;
 mod node;
-mod open_file;
 mod scalar;
 pub(crate) mod secrets;
 mod set;
@@ -40,13 +39,13 @@ pub(crate) mod yaml_text;
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
 
+#[doc(hidden)]
+pub use crate::compat::open_file::OpenFile;
 pub(crate) use edit::{Outline, clear, keep, remove_value, set_value};
 pub use edit::{Refusal, edit, edit_then, move_then};
 pub(crate) use findings::too_many_findings;
 pub use layer::Layer;
 pub use merged::Merged;
-#[doc(hidden)] // for the web page's engine
-pub use open_file::OpenFile;
 pub use set_file::set_file_paths;
 
 use cursor::Cursor;

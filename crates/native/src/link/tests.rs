@@ -39,7 +39,8 @@ fn equal_values_give_equal_links() {
 #[test]
 fn a_link_that_a_browser_has_compressed_opens() {
     // Made by Chromium's `CompressionStream`. People keep such links.
-    let link = "v=1,s=q1YqS8wpTS1WsqpWyklMSs0Bs0pSE3OVrJSKS_KLEtNTlXSUSjJTi5AEanWUilILcjKTE4HKTXXg4kCtxZlVQFrJyMA9U6m2thYA";
+    let link =
+        "v=1,s=q1YqS8wpTS1WsqpWyklMSs0Bs0pSE3OVrJSKS_KLEtNTlXSUSjJTi5AEanWUilILcjKTE4HKTXXg4kCtxZlVQFrJyMA9U6m2thYA";
     let labels = json!({ "team": "storage", "tier": "storage" });
     assert_eq!(values_of(link), json!({ "labels": labels, "replicas": 5, "storage": { "size": "20Gi" } }));
 }

@@ -31,7 +31,7 @@ impl Merged<'_> {
     }
 
     /// Copies the texts that it borrows.
-    pub(super) fn into_owned(self) -> Merged<'static> {
+    pub(crate) fn into_owned(self) -> Merged<'static> {
         let Self { values, diagnostics, root, sources } = self;
         Merged { values, diagnostics, root, sources: sources.into_iter().map(Source::into_owned).collect() }
     }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{Merged, Refusal, edit, file};
+use crate::values::{Merged, Refusal, edit, file};
 
 /// A file's name, and the values of the text that was read last.
 #[derive(Debug, Clone)]
