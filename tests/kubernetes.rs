@@ -38,15 +38,10 @@ fn trials() -> Vec<Trial> {
             }
         }
     }
-    let compare = || Ok(kubernetes::forms::compare_with_server(&serde_json::from_str(FIELDS)?)?);
-    trials.push(skip::trial("test on Kubernetes", "forms", When::Always, kubernetes::missing_cluster(), compare));
     // The cluster's DNS cannot be changed, so only plays with the same cache time are possible.
     trials.extend(Play::random().filter(|play| play.dns_cache == dns_cache()).map(simulation));
     trials
 }
-
-/// The fields of Kubernetes' objects that `lint` knows.
-const FIELDS: &str = include_str!("../crates/core/src/schema/kubernetes.json");
 
 fn trial(drill: &'static Drill, when: When, formation: Formation, variant: Variant) -> Trial {
     let name = format!("{formation}::{variant}{}", drill.name);

@@ -6,20 +6,32 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
 
-/// Returns the program that an environment variable names, or the first one of this name on PATH.
+/// Set by `cargo xtask test --quick`. No program is found then, so that only tests run that need nothing but Rust.
+const QUICK: &str = "RQCHART_QUICK";
+
+/// Returns the program that an environment variable names. Without the variable, it returns the one that `cargo xtask setup` has
+/// installed, or the first one of this name on PATH.
 ///
 /// # Errors
 /// When there is none, with the reason for skipping a test.
 pub fn find(variable: &str, name: &str) -> Result<PathBuf, String> {
+    if env::var_os(QUICK).is_some() {
+        return Err(format!("${QUICK} is set"));
+    }
+    let installed =
+        || Some(build_folder().with_file_name("tools").join("bin").join(name)).filter(|file| file.is_file());
     match env::var_os(variable).filter(|path| !path.is_empty()).map(PathBuf::from) {
         Some(path) if path.is_file() => Ok(path),
         Some(path) => Err(format!("${variable} is not a file: {}", path.display())),
-        None => on_path(name).ok_or_else(|| format!("{name} is not on PATH; set ${variable}")),
+        None => installed().or_else(|| on_path(name)).ok_or_else(|| format!("{name} is not on PATH; set ${variable}")),
     }
 }
 
 /// Returns the first program of this name on PATH.
 pub fn on_path(name: &str) -> Option<PathBuf> {
+    if env::var_os(QUICK).is_some() {
+        return None;
+    }
     let path = env::var_os("PATH").unwrap_or_default();
     // Debian has some programs where only root's login shell looks.
     let folders = env::split_paths(&path).chain(["/usr/sbin", "/sbin"].map(PathBuf::from));
@@ -53,13 +65,17 @@ pub fn rqchart_folder() -> &'static Path {
     static FOLDER: OnceLock<PathBuf> = OnceLock::new();
     FOLDER.get_or_init(|| {
         let mut build = Command::new(env!("CARGO"));
-        build.args(["build", "--quiet", "--workspace", "--bin", "rqchart"]);
+        // `cargo build` would choose other features than the tests have, and compile many crates again.
+        build.args(["test", "--quiet", "--workspace", "--no-run", "--test", "cli"]);
         build.args((!cfg!(debug_assertions)).then_some("--release"));
         assert!(build.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/..")).status().unwrap().success());
-        // The test is in the folder `deps` beside the program.
-        let test = env::current_exe().unwrap();
-        test.parent().and_then(Path::parent).unwrap().to_owned()
+        build_folder()
     })
+}
+
+/// Returns the folder of the profile that is tested, such as `target/debug`. The test itself is in its folder `deps`.
+fn build_folder() -> PathBuf {
+    env::current_exe().unwrap().parent().and_then(Path::parent).unwrap().to_owned()
 }
 
 /// Returns a command that finds `rqchart` on its PATH, and runs in a folder.

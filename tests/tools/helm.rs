@@ -1,6 +1,6 @@
 //! Exported charts in Helm 3 and 4: `cargo test --workspace --test tools -- helm`.
 //!
-//! `$HELM` and `$HELM3` name the programs. Installing also needs a cluster and your consent; see tests/README.md.
+//! `$HELM` and `$HELM3` name the programs. Installing also needs an API server.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use std::process::Command;
 use rqchart::{Chart, Document, Renderer, Rendering, archive, bundle, chart, export, objects, plan};
 use rqchart_core::plan::Sources;
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_tests::drill::kubernetes;
+use rqchart_tests::api_server::ApiServer;
 use rqchart_tests::programs;
 use rqchart_tests::skip::or_skip;
 use serde::Deserialize as _;
@@ -28,8 +28,8 @@ fn helms() -> Vec<PathBuf> {
 }
 
 /// Runs Helm and returns its output, or its error message.
-fn run(helm: &Path, folder: &Path, arguments: &[&str]) -> Result<String, String> {
-    let output = Command::new(helm).args(arguments).current_dir(folder).output().unwrap();
+fn run(mut helm: Command, folder: &Path, arguments: &[&str]) -> Result<String, String> {
+    let output = helm.args(arguments).current_dir(folder).output().unwrap();
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stdout) + &text(&output.stderr)) }
 }
@@ -75,7 +75,7 @@ fn helm_renders_the_same_manifests() {
         "metrics": { "exporter": { "enabled": true }, "dashboard": { "enabled": true }, "alerts": { "enabled": true } },
     });
     for helm in helms() {
-        let run = |arguments: &[&str]| run(&helm, folder.path(), arguments);
+        let run = |arguments: &[&str]| run(Command::new(&helm), folder.path(), arguments);
         for values in [json!({}), all.clone()] {
             let documents = export(folder.path(), "db", &values);
             write(folder.path(), [("chart/values.yaml".to_owned(), "replicas: 5 # for rqchart, not for Helm\n")]);
@@ -101,9 +101,14 @@ fn helm_refuses_another_release_and_values() {
             (["other", "--namespace=db", "--set=global.a=1"], "only the release rqdb in the namespace db"),
             (["rqdb", "--namespace=db", "--set=replicas=5"], "this chart has no values, but replicas is set"),
         ] {
-            let error = run(&helm, folder.path(), &[&["template", "chart"], &arguments[1..]].concat()).unwrap_err();
+            let error = run(Command::new(&helm), folder.path(), &[&["template", "chart"], &arguments[1..]].concat())
+                .unwrap_err();
             assert!(error.contains("only the release"), "{error}");
-            let error = run(&helm, folder.path(), &[&["template", arguments[0], "chart"], &arguments[1..]].concat());
+            let error = run(
+                Command::new(&helm),
+                folder.path(),
+                &[&["template", arguments[0], "chart"], &arguments[1..]].concat(),
+            );
             assert!(error.as_ref().is_err_and(|error| error.contains(expected)), "{arguments:?}: {error:?}");
         }
     }
@@ -117,7 +122,8 @@ fn helm_says_what_the_charts_of_rqchart_are_for() {
     for helm in helms() {
         for arguments in [["lint", "chart"], ["lint", "chart.tgz"], ["template", "chart"], ["template", "chart.tgz"]] {
             // Versions that weren't built by the Helm project take themselves for Kubernetes 1.20.
-            let error = run(&helm, folder.path(), &[&arguments[..], &["--kube-version=1.34"]].concat()).unwrap_err();
+            let error = run(Command::new(&helm), folder.path(), &[&arguments[..], &["--kube-version=1.34"]].concat())
+                .unwrap_err();
             let expected =
                 "): this chart is for rqchart, not for Helm. To get a chart for Helm, run “rqchart export helm\"";
             assert!(error.contains(expected), "{arguments:?}: {error}");
@@ -126,13 +132,13 @@ fn helm_says_what_the_charts_of_rqchart_are_for() {
 }
 
 #[test]
-fn releases_are_installed_upgraded_and_rolled_back() {
-    let Some(()) = or_skip(kubernetes::missing_cluster().map_or(Ok(()), Err)) else { return };
+fn releases_are_installed_upgraded_and_rolled_back_on_an_api_server() {
+    let Some(server) = or_skip(ApiServer::start()) else { return };
     let folder = tempfile::tempdir().unwrap();
     for (number, helm) in helms().iter().enumerate() {
         let namespace = format!("helm-test-{number}");
         let run = |arguments: &[&str]| {
-            run(helm, folder.path(), &[arguments, &["--namespace", &namespace]].concat())
+            run(server.client(helm), folder.path(), &[arguments, &["--namespace", &namespace]].concat())
                 .unwrap_or_else(|error| panic!("{error}"))
         };
         // No node has this label, so that no pod starts.
@@ -140,11 +146,7 @@ fn releases_are_installed_upgraded_and_rolled_back() {
         let differences = |replicas: u32| {
             let kinds = "statefulsets,services,configmaps,serviceaccounts,networkpolicies,poddisruptionbudgets";
             let selector = "--selector=app.kubernetes.io/instance=rqdb";
-            let live = self::run(
-                Path::new("kubectl"),
-                folder.path(),
-                &["get", kinds, selector, "--output=json", "--namespace", &namespace],
-            );
+            let live = server.kubectl(&format!("get {kinds} {selector} --output=json --namespace={namespace}"), "");
             let live = objects::parse_text("kubectl", &live.unwrap()).unwrap();
             let rendered = objects::parse(&render(&namespace, &values(replicas)).documents).unwrap();
             plan::plan(&live, &rendered, &Sources::default()).objects
@@ -154,10 +156,8 @@ fn releases_are_installed_upgraded_and_rolled_back() {
         assert!(notes.contains(&format!("http://rqdb-client.{namespace}:4001")), "{notes}");
         assert_eq!(differences(3), []);
         // Steps of plans scale with kubectl, which then owns the field.
-        let scale = || {
-            let arguments = ["scale", "statefulset/rqdb", "--replicas=4", "--namespace", &namespace];
-            self::run(Path::new("kubectl"), folder.path(), &arguments).unwrap();
-        };
+        let scale =
+            || server.kubectl(&format!("scale statefulset/rqdb --replicas=4 --namespace={namespace}"), "").unwrap();
         let is_helm_3 = run(&["version", "--short"]).starts_with("v3");
         let run_documented = |verb: &str| {
             let lines = DOCS.lines().filter(|line| line.starts_with(&format!("helm {verb} ")));
@@ -175,6 +175,6 @@ fn releases_are_installed_upgraded_and_rolled_back() {
         assert_eq!(differences(3), []);
         assert!(run(&["history", "rqdb"]).contains("Rollback to 1"));
         run(&["uninstall", "rqdb"]);
-        self::run(Path::new("kubectl"), folder.path(), &["delete", "namespace", &namespace, "--wait=false"]).unwrap();
+        server.kubectl(&format!("delete namespace {namespace} --wait=false"), "").unwrap();
     }
 }

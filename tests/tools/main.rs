@@ -6,6 +6,7 @@ mod documented;
 mod gitops;
 mod helm;
 mod krm_function;
+mod kubernetes_fields;
 mod kustomize;
 mod packages;
 mod pipelines;

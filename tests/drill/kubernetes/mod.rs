@@ -1,13 +1,12 @@
 //! A real Kubernetes cluster: the one of `$KUBECONFIG`.
 //!
 //! Each drill has its own namespace with the `restricted` pod security standard, and deletes it at the end. Most actions use kubectl;
-//! what happens many times a second uses one `kubectl proxy` ([`api`]). Power cuts, frozen pods and cut networks need access to the node
-//! ([`node`]); without `$RQCHART_NODE_SHELL` such drills are skipped.
+//! what happens many times a second uses one `kubectl proxy` (`api`). Power cuts, frozen pods and cut networks need access to the node
+//! (`node`); without `$RQCHART_NODE_SHELL` such drills are skipped.
 //!
 //! The cluster needs a default storage class, rqlite's image, and pod addresses that are reachable from here.
 
 mod api;
-pub mod forms;
 mod kubectl;
 mod logs;
 mod node;
