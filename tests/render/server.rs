@@ -1,13 +1,12 @@
 //! Applies golden and generated cases to a real API server with `--dry-run=server`. It must accept them, and `rqchart plan` must find no difference
 //! between a manifest and the server's result.
 //!
-//! Needs `RQCHART_CLUSTER_TESTS=1`, `KUBECONFIG` and kubectl. An API server with etcd is enough. Manifests are rendered for the server's
-//! version; kinds that it lacks are skipped and printed.
+//! Manifests are rendered for the server's version, or for the oldest supported one if the server is older. Kinds that the server lacks
+//! are left out and printed.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io::Write as _;
-use std::process::{Command, Stdio};
 
 use rqchart::plan::{plan, plan_for};
 use rqchart::{Chart, Manifest, chart, objects};
@@ -15,8 +14,8 @@ use rqchart_core::diagnostic::{Code, Diagnostic};
 use rqchart_core::plan::{Fate, Sources};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::settings::ApiVersion;
-use rqchart_tests::drill::kubernetes;
-use rqchart_tests::skip::skip;
+use rqchart_tests::api_server::ApiServer;
+use rqchart_tests::skip::or_skip;
 use serde_json::{Value, json};
 
 use crate::golden::{self, Case};
@@ -27,42 +26,34 @@ use crate::{generated, render};
 const NETWORK: &[&str] =
     &["is not in the valid range", "not configured on this cluster", "not configured for dual-stack"];
 
-/// Runs kubectl with standard input. Returns its output, or its error message.
-fn kubectl(arguments: &str, input: &str) -> Result<String, String> {
-    let mut command = Command::new("kubectl");
-    command.args(arguments.split(' ')).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().unwrap();
-    child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
-    let output = child.wait_with_output().unwrap();
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
-    if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
-}
-
 /// The version, kinds and namespaces of a server.
 struct Server {
+    api: ApiServer,
     version: KubeVersion,
     kinds: Vec<ApiVersion>,
     namespaces: BTreeSet<String>,
 }
 
 impl Server {
-    fn ask() -> Self {
-        let version: Value = kubectl("version -o json", "").unwrap().parse().unwrap();
-        let resources = kubectl("api-resources --no-headers", "").unwrap();
+    /// Starts a server, or skips the test.
+    fn start() -> Option<Self> {
+        let api = or_skip(ApiServer::start())?;
+        let resources = api.kubectl("api-resources --no-headers", "").unwrap();
         let kinds = resources.lines().map(|line| {
             let words: Vec<&str> = line.split_whitespace().rev().take(3).collect();
             ApiVersion::new(format!("{}/{}", words[2], words[0])).unwrap()
         });
-        let namespaces = kubectl("get namespaces -o name", "").unwrap();
-        Self {
-            version: KubeVersion::parse(version["serverVersion"]["gitVersion"].as_str().unwrap()).unwrap(),
+        let namespaces = api.kubectl("get namespaces -o name", "").unwrap();
+        Some(Self {
+            version: api.version().max(KubeVersion::OLDEST),
             kinds: kinds.collect(),
             namespaces: namespaces
                 .lines()
                 .filter_map(|line| line.strip_prefix("namespace/"))
                 .map(str::to_owned)
                 .collect(),
-        }
+            api,
+        })
     }
 
     /// Returns the release of a case for this server.
@@ -106,7 +97,7 @@ impl Server {
                 skipped.insert(format!("{}: the namespace {namespace} of {} {}", case.name, object.kind, object.name));
             }
         }
-        let errors = match kubectl("apply --dry-run=server -o json -f -", &text) {
+        let errors = match self.api.kubectl("apply --dry-run=server -o json -f -", &text) {
             Ok(made) => {
                 let made = objects::parse_text("kubectl", &made).unwrap();
                 let different = plan(&made, &given, &Sources::default()).objects;
@@ -124,19 +115,14 @@ impl Server {
 
 #[test]
 fn an_api_server_accepts_all_golden_cases() {
-    if let Some(reason) = kubernetes::missing_cluster() {
-        return skip(&reason);
-    }
+    let Some(server) = Server::start() else { return };
     let cases = golden::cases().into_iter().filter(|case| !case.render().documents.is_empty());
-    assert_accepted(&Server::ask(), cases);
+    assert_accepted(&server, cases);
 }
 
 #[test]
 fn an_api_server_accepts_generated_values() {
-    if let Some(reason) = kubernetes::missing_cluster() {
-        return skip(&reason);
-    }
-    let server = Server::ask();
+    let Some(server) = Server::start() else { return };
     let values = generated::values(&server.release(&Case::example("", "{}"))).into_iter().enumerate();
     assert_accepted(
         &server,
@@ -147,8 +133,7 @@ fn an_api_server_accepts_generated_values() {
 fn assert_accepted(server: &Server, cases: impl Iterator<Item = Case>) {
     let mut skipped = BTreeSet::new();
     let results: Vec<_> = cases.map(|case| server.apply(&case, &mut skipped)).collect();
-    let KubeVersion { major, minor } = server.version;
-    let _ = writeln!(std::io::stderr(), "Kubernetes {major}.{minor}: applied {} cases", results.len());
+    let _ = writeln!(std::io::stderr(), "Kubernetes {}: applied {} cases", server.api.version(), results.len());
     for reason in skipped {
         let _ = writeln!(std::io::stderr(), "not applied: {reason}");
     }
@@ -175,19 +160,16 @@ fn without_pods(server: &Server, text: &str, namespace: &str) -> Vec<Manifest> {
 /// Tools for GitOps apply the same manifests again and again.
 #[test]
 fn applying_the_defaults_or_an_example_again_changes_nothing() {
-    if let Some(reason) = kubernetes::missing_cluster() {
-        return skip(&reason);
-    }
-    let server = Server::ask();
+    let Some(server) = Server::start() else { return };
     for (name, text) in chart::examples().chain([("defaults", "{}")]) {
         let namespace = format!("rqchart-again-{name}");
-        kubectl(&format!("create namespace {namespace}"), "").unwrap();
+        server.api.kubectl(&format!("create namespace {namespace}"), "").unwrap();
         let objects = without_pods(&server, text, &namespace);
-        kubectl("apply --server-side -f -", &list(&objects)).unwrap();
+        server.api.kubectl("apply --server-side -f -", &list(&objects)).unwrap();
         // This fails if there is a difference.
-        let difference = kubectl("diff --server-side -f -", &list(&objects));
-        kubectl(&format!("delete namespace {namespace} --wait=false"), "").unwrap();
-        delete_volumes(&objects);
+        let difference = server.api.kubectl("diff --server-side -f -", &list(&objects));
+        server.api.kubectl(&format!("delete namespace {namespace} --wait=false"), "").unwrap();
+        delete_volumes(&server, &objects);
         assert_eq!(difference, Ok(String::new()), "{name}");
     }
 }
@@ -198,27 +180,30 @@ fn list(objects: &[Manifest]) -> String {
 }
 
 /// Deletes PersistentVolumes, which don't go with their namespace.
-fn delete_volumes(objects: &[Manifest]) {
+fn delete_volumes(server: &Server, objects: &[Manifest]) {
     let volumes: Vec<_> = objects.iter().filter(|object| object.kind == "PersistentVolume").cloned().collect();
     if !volumes.is_empty() {
-        kubectl("delete --wait=false -f -", &list(&volumes)).unwrap();
+        server.api.kubectl("delete --wait=false -f -", &list(&volumes)).unwrap();
     }
 }
 
 /// Makes every change of the tests of plans, and compares what the server refuses with what the plan says.
 #[test]
 fn a_server_refuses_the_changes_that_plans_say_it_refuses() {
-    if let Some(reason) = kubernetes::missing_cluster() {
-        return skip(&reason);
-    }
-    let server = Server::ask();
+    let Some(server) = Server::start() else { return };
     let mut wrong = Vec::new();
-    for (number, (old, new, _)) in CONSEQUENCES.iter().enumerate() {
-        let namespace = format!("rqchart-plan-{number}");
-        kubectl(&format!("create namespace {namespace}"), "").unwrap();
-        let (before, after) = (without_pods(&server, old, &namespace), without_pods(&server, new, &namespace));
-        kubectl("apply -f -", &list(&before)).unwrap();
-        let errors = kubectl("apply --dry-run=server -f -", &list(&after)).err().unwrap_or_default();
+    let namespaces: Vec<_> = (0..CONSEQUENCES.len()).map(|number| format!("rqchart-plan-{number}")).collect();
+    // All at once, because most of this test's time goes into starting kubectl.
+    let object =
+        |name| format!("---\n{}\n", json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } }));
+    let namespace_objects = namespaces.iter().map(object).collect::<Vec<_>>().concat();
+    server.api.kubectl("create -f -", &namespace_objects).unwrap();
+    for (namespace, (old, new, _)) in namespaces.iter().zip(CONSEQUENCES) {
+        let (before, after) = (without_pods(&server, old, namespace), without_pods(&server, new, namespace));
+        server.api.kubectl("apply --validate=false -f -", &list(&before)).unwrap();
+        // With these flags, kubectl doesn't parse the server's OpenAPI documents each time.
+        let apply = "apply --dry-run=server --validate=false --openapi-patch=false -f -";
+        let errors = server.api.kubectl(apply, &list(&after)).err().unwrap_or_default();
         let plan = plan_for(&before, &after, server.version, |_| Sources::default());
         let expected = plan.objects.iter().filter(|object| object.change == Fate::Replaced);
         let expected: BTreeSet<_> = expected.map(|object| format!("{} {:?}", object.kind, object.name)).collect();
@@ -228,8 +213,8 @@ fn a_server_refuses_the_changes_that_plans_say_it_refuses() {
         if refused != expected {
             wrong.push(format!("{old:?} to {new:?}: refused {refused:?}, planned {expected:?}\n{errors}"));
         }
-        kubectl(&format!("delete namespace {namespace} --wait=false"), "").unwrap();
-        delete_volumes(&before);
+        delete_volumes(&server, &before);
     }
+    server.api.kubectl("delete --wait=false -f -", &namespace_objects).unwrap();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

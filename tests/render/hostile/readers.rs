@@ -55,9 +55,10 @@ def plain(v):
     return v if v is None or isinstance(v, (str, bool, int, float)) else 'not JSON: %r' % (v,)
 json.dump([plain(yaml.load(t, Loader=loader)) for t in json.load(sys.stdin)], sys.stdout)
 ";
-    let has = Command::new("python3").args(["-c", "import yaml"]).stderr(Stdio::null()).status();
+    let python = rqchart_tests::programs::on_path("python3")?;
+    let has = Command::new(&python).args(["-c", "import yaml"]).stderr(Stdio::null()).status();
     has.ok().filter(std::process::ExitStatus::success)?;
-    let mut python = Command::new("python3");
+    let mut python = Command::new(python);
     python.args(["-c", SCRIPT]).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut python = python.spawn().expect("python3 has just run");
     let input = serde_json::to_vec(documents).expect("text is JSON");
