@@ -3,19 +3,24 @@
 //! Reasons are short and equal for equal causes (`helm is not on PATH; set $HELM`), because `cargo xtask test` counts skipped
 //! tests by reason.
 
+use std::cell::Cell;
 use std::env;
 use std::fs::OpenOptions;
 use std::io::{self, Write as _};
+use std::thread;
 
 use libtest_mimic::{Completion, Failed, Trial};
 
 /// Reports that a `#[test]` is skipped. The test must return afterwards.
 ///
 /// Rust's own harness counts such a test as passed. `cargo xtask test` reads the reason from the file `$RQCHART_SKIPPED` and
-/// counts the test as skipped.
+/// counts the test as skipped. Only the first reason of a test is written there.
 pub fn skip(reason: &str) {
+    thread_local!(static IS_COUNTED: Cell<bool> = const { Cell::new(false) });
+    // Each test has a thread of its own, unless all run one after the other on the main thread.
+    let is_counted = IS_COUNTED.replace(thread::current().name() != Some("main"));
     let _ = writeln!(io::stderr(), "skipped: {reason}");
-    if let Some(path) = env::var_os("RQCHART_SKIPPED") {
+    if let Some(path) = env::var_os("RQCHART_SKIPPED").filter(|_| !is_counted) {
         let file = OpenOptions::new().create(true).append(true).open(path);
         // In one piece, because several tests write at once.
         let line = format!("{reason}\n");
@@ -31,7 +36,7 @@ pub fn or_skip<T>(found: Result<T, String>) -> Option<T> {
 /// When a trial runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum When {
-    /// With all tests.
+    /// In the sample that runs without `--ignored`.
     Always,
     /// Only with `--ignored` or `--include-ignored`, because it takes minutes.
     OnRequest,
@@ -47,11 +52,9 @@ pub fn trial(
     missing: Option<String>,
     run: impl FnOnce() -> Result<(), Failed> + Send + 'static,
 ) -> Trial {
-    // A trial that cannot run always says why, also if nobody requested it.
-    let is_ignored = when == When::OnRequest && missing.is_none();
     let run = move || match missing {
         Some(reason) => Ok(Completion::ignored_with(reason)),
         None => run().map(|()| Completion::Completed),
     };
-    Trial::ignorable_test(name, run).with_kind(kind).with_ignored_flag(is_ignored)
+    Trial::ignorable_test(name, run).with_kind(kind).with_ignored_flag(when == When::OnRequest)
 }

@@ -22,6 +22,9 @@ use super::variant::{Access, Variant};
 /// `@SEEDS@` and `@GRACE@` in them are replaced. A secured release gets a Secret for each Certificate in its file.
 pub const FOLDER: &str = "RQCHART_DRILL_MANIFESTS";
 
+/// Names a version of rqlite that is drilled instead of the chart's.
+const IMAGE_TAG: &str = "RQCHART_IMAGE_TAG";
+
 /// The order in which pods start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Formation {
@@ -201,7 +204,7 @@ fn render(case: &Case, more: &Value) -> Outcome<Rendering> {
     if let Some(survivor) = case.survivor {
         values["membership"]["recovery"] = json!({ "survivor": survivor, "attempt": "drill" });
     }
-    if let Some(tag) = case.rqlite {
+    if let Some(tag) = case.rqlite.map(str::to_owned).or_else(|| env::var(IMAGE_TAG).ok()) {
         values["image"]["tag"] = tag.into();
     }
     if case.short_log {

@@ -5,7 +5,6 @@ mod command;
 mod dist;
 mod long_run;
 mod setup;
-mod summary;
 mod test;
 mod web;
 
@@ -15,7 +14,14 @@ use command::Program;
 
 const HELP: &str = "\
 cargo xtask setup               install the programs that the tests need
-cargo xtask test                run setup, then all checks and tests, as CI does
+cargo xtask test --quick        run the lints, and the tests that need only Rust
+cargo xtask test                run setup, then also test the page, an API server, Helm and a few drills, as CI does
+    --api-server VERSION        run only the tests with an API server, of a version such as 1.29
+    --strict                    fail if a test is skipped although setup installs what it needs
+cargo xtask drills [NAME...]    run all drills as processes, for hours; or those with NAME in their names
+    --kubernetes                run them on the cluster of $KUBECONFIG; see tests/README.md first
+    --sample                    run each drill once for each formation, and a few with each other kind of release
+    --strict                    fail if a drill is skipped for an unexpected reason
 cargo xtask codegen [--check]   write the generated files, or fail if one is not up to date
 cargo xtask serve [--port N]    build the page if needed, then serve it on this machine
 cargo xtask dev                 serve the page, and update it when its sources or those of its engine change
@@ -33,7 +39,8 @@ fn main() -> ExitCode {
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     let result = match args.as_slice() {
         ["setup"] => setup::install(),
-        ["test"] => test::run_all(),
+        ["test", options @ ..] => test::test(options),
+        ["drills", options @ ..] => test::drills(options),
         ["codegen"] => codegen(&[]),
         ["codegen", "--check"] => codegen(&["--check"]),
         ["serve"] => web::serve("8080"),

@@ -2,25 +2,22 @@
 //!
 //! It only installs what is missing. A test whose program is still missing afterwards is skipped and says so.
 
-use std::env;
-use std::path::{Path, PathBuf};
+pub(crate) mod tools;
 
-use crate::command::{command, exists, output, run, run_command, target_dir};
+use std::env;
+use std::path::Path;
+
+use crate::command::{command, exists, output, run};
 
 /// Chromium without windows, which the page's tests use.
 const CHROMIUM: &str = "chromium-headless-shell";
 
-/// Programs that tests use, with the Debian package of each.
-const PROGRAMS: &[(&str, &str)] = &[
-    ("shellcheck", "shellcheck"),
-    ("busybox", "busybox-static"),
-    ("rclone", "rclone"),
-    ("ip", "iproute2"),
-    ("nft", "nftables"),
-    ("strace", "strace"),
-    ("setpriv", "util-linux"),
-    (CHROMIUM, CHROMIUM),
-];
+/// Programs that the drills need besides rqlited, with the Debian package of each.
+const DRILL_PROGRAMS: &[(&str, &str)] =
+    &[("busybox", "busybox-static"), ("ip", "iproute2"), ("nft", "nftables"), ("setpriv", "util-linux")];
+
+/// Programs that the other tests need, with the Debian package of each.
+const PROGRAMS: &[(&str, &str)] = &[("shellcheck", "shellcheck"), ("strace", "strace"), (CHROMIUM, CHROMIUM)];
 
 /// The platform of the page's engine.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
@@ -33,32 +30,28 @@ const DEBIAN_WASM: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "lld-1
 /// # Errors
 /// When something could not be installed.
 pub(crate) fn install() -> Result<(), String> {
-    let failures: Vec<_> =
-        [install_programs(), install_rclone(), install_python_yaml(), install_s3_server(), install_wasm_target()]
-            .into_iter()
-            .filter_map(Result::err)
-            .collect();
+    // Debian's rclone is enough for all tests but one.
+    let rclone: &[_] = if exists("micromamba") { &[] } else { &[("rclone", "rclone")] };
+    let programs = install_programs(&[DRILL_PROGRAMS, PROGRAMS, rclone].concat());
+    all([programs, tools::install(), install_python_yaml(), install_s3_server(), install_wasm_target()])
+}
+
+/// Installs only what drills with processes need.
+pub(crate) fn install_for_drills() -> Result<(), String> {
+    install_programs(DRILL_PROGRAMS)
+}
+
+/// Joins the errors of several installations.
+fn all(results: impl IntoIterator<Item = Result<(), String>>) -> Result<(), String> {
+    let failures: Vec<_> = results.into_iter().filter_map(Result::err).collect();
     if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
 }
 
-fn install_programs() -> Result<(), String> {
+fn install_programs(programs: &[(&str, &str)]) -> Result<(), String> {
     // Browser tests can use another Chromium than Debian's.
     let has = |program| exists(program) || (program == CHROMIUM && env::var_os("CHROMIUM").is_some());
-    let missing: Vec<_> = PROGRAMS.iter().filter(|(program, _)| !has(program)).map(|(_, package)| *package).collect();
+    let missing: Vec<_> = programs.iter().filter(|(program, _)| !has(program)).map(|(_, package)| *package).collect();
     apt_install(&missing)
-}
-
-/// Returns the place of an rclone that is as new as the one in the chart's image. Debian's sends other requests to stores.
-pub(crate) fn rclone() -> PathBuf {
-    target_dir().join("tools/bin/rclone")
-}
-
-fn install_rclone() -> Result<(), String> {
-    if rclone().exists() || env::var_os("RCLONE").is_some() || !exists("micromamba") {
-        return Ok(());
-    }
-    let line = "micromamba create --yes --quiet --channel conda-forge rclone>=1.72";
-    run_command(line, command(line).arg("--prefix").arg(target_dir().join("tools")))
 }
 
 /// Tests compare with PyYAML, which reads YAML 1.1 as many tools do.
@@ -108,10 +101,13 @@ pub(crate) fn apt_install(packages: &[&str]) -> Result<(), String> {
     if !exists("apt-get") {
         return Err(format!("install these with your package manager (names of Debian): {}", packages.join(" ")));
     }
+    apt_get("update -qq")?;
+    all(packages.iter().map(|package| apt_get(&format!("install -y -qq {package}"))))
+}
+
+/// Runs `apt-get` as root.
+fn apt_get(arguments: &str) -> Result<(), String> {
     let is_root = output(&mut command("id -u")).is_ok_and(|id| id.trim() == "0");
-    let apt_get = if is_root || !exists("sudo") { "apt-get" } else { "sudo apt-get" };
-    run(&format!("{apt_get} update -qq"))?;
-    let install = |package: &&str| run(&format!("{apt_get} install -y -qq {package}"));
-    let failures: Vec<_> = packages.iter().map(install).filter_map(Result::err).collect();
-    if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
+    let sudo = if is_root || !exists("sudo") { "" } else { "sudo " };
+    run(&format!("{sudo}apt-get {arguments}"))
 }

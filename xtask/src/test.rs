@@ -1,117 +1,148 @@
-//! `cargo xtask test`: installs what the tests need, runs all checks and tests, and counts.
+//! `cargo xtask test` and `cargo xtask drills`: which checks and tests each of the three tiers runs.
 //!
-//! A failed check does not stop the others. A test that cannot run here says why and counts as skipped.
+//! `tests/README.md` describes the tiers. [`session`] runs the commands, and [`summary`] counts their results.
+
+mod session;
+mod summary;
 
 use std::env;
-use std::fs;
-use std::io::{BufRead as _, BufReader};
-use std::process::{Command, Stdio};
 use std::thread;
 
-use crate::command::{Program, build, command, exists, run, run_command, target_dir};
-use crate::summary::Summary;
-use crate::{setup, web};
+use crate::command::{Program, build, command, exists, run, run_command};
+use crate::setup::{self, tools};
+use crate::web;
+use session::Session;
 
-/// Runs everything.
+const CARGO_TEST: &str = "cargo test --workspace --no-fail-fast";
+
+/// The drills of the default tier. Together they have both formations, TLS and users, and every kind of pod that starts.
+const DRILLS: [&str; 4] =
+    ["ordered::power_cut", "ordered::backup_and_restore", "parallel::pvc_lost_0", "parallel::secured::leader_kill"];
+
+/// Runs `cargo xtask test` with its options.
 ///
 /// # Errors
 /// When a check or test failed.
-pub(crate) fn run_all() -> Result<(), String> {
-    if let Err(message) = setup::install() {
+pub(crate) fn test(options: &[&str]) -> Result<(), String> {
+    let mut options = options.to_vec();
+    let mut session = Session::new(take_flag(&mut options, "--strict"));
+    match options[..] {
+        [] => default_tier(&mut session),
+        ["--quick"] => quick_tier(&mut session),
+        ["--api-server", version] => api_server(&mut session, version)?,
+        _ => return Err("usage: cargo xtask test [--quick | --api-server VERSION] [--strict]".to_owned()),
+    }
+    session.finish()
+}
+
+/// Runs `cargo xtask drills` with its options.
+///
+/// # Errors
+/// When a drill failed, or none could run.
+pub(crate) fn drills(options: &[&str]) -> Result<(), String> {
+    let mut filters = options.to_vec();
+    let mut session = Session::new(take_flag(&mut filters, "--strict"));
+    let on_kubernetes = take_flag(&mut filters, "--kubernetes");
+    let ignored = if take_flag(&mut filters, "--sample") { "" } else { "--include-ignored " };
+    if filters.iter().any(|filter| filter.starts_with('-')) {
+        return Err("usage: cargo xtask drills [--kubernetes] [--sample] [--strict] [PART OF A NAME...]".to_owned());
+    }
+    if !on_kubernetes {
+        print_failure(setup::install_for_drills());
+    }
+    let tests = if on_kubernetes { "--test kubernetes --test steps" } else { "--test drills --test simulator" };
+    // The harness of these tests takes one filter at most.
+    for filter in if filters.is_empty() { &[""][..] } else { &filters } {
+        session.cargo_test(&format!("{CARGO_TEST} {tests} -- {ignored}{filter}"), &[]);
+    }
+    if on_kubernetes && filters.is_empty() && !ignored.is_empty() {
+        session.cargo_test(&format!("{CARGO_TEST} --test tools -- --ignored gitops"), &[]);
+    }
+    session.finish()
+}
+
+/// Removes a flag from the options, and returns whether it was there.
+fn take_flag(options: &mut Vec<&str>, flag: &str) -> bool {
+    let was_there = options.contains(&flag);
+    options.retain(|option| *option != flag);
+    was_there
+}
+
+/// Prints why something wasn't installed. The tests that need it are skipped.
+fn print_failure(installation: Result<(), String>) {
+    if let Err(message) = installation {
         eprintln!("{message}");
     }
-    let mut tests = Tests::default();
+}
+
+fn quick_tier(session: &mut Session) {
+    lint(session);
+    session.cargo_test(CARGO_TEST, &[("RQCHART_QUICK", "1".as_ref())]);
+    session.leave_out_skipped();
+}
+
+fn default_tier(session: &mut Session) {
     thread::scope(|scope| {
-        // Compiling the page's engine takes minutes, and mostly one core. So it starts first and runs beside the other tests.
+        // Installing and compiling the page's engine each keep one core busy at most. So they run beside the other work.
+        let installation = scope.spawn(|| print_failure(setup::install()));
+        lint(session);
+        installation.join().expect("it prints its errors");
         let engine = scope.spawn(web::build_engine);
-        tests.check("the code is formatted", run("cargo fmt --all --check"));
-        tests.check("clippy finds nothing", run("cargo clippy --workspace --all-targets --quiet -- -Dwarnings"));
-        let line = "cargo doc --no-deps -p rqchart -p rqchart-core";
-        let docs = run_command(line, command(line).env("RUSTDOCFLAGS", "-Dwarnings"));
-        tests.check("the libraries' docs have no warnings", docs);
-        tests.cargo_test();
-        if tests.check("the page's engine is built", engine.join().expect("it returns its errors")) {
-            tests.page();
+        session.cargo_test(CARGO_TEST, &[]);
+        if session.check("the page's engine is built", || engine.join().expect("it returns its errors")) {
+            page(session);
         }
     });
-    println!("\n{}", tests.summary);
-    if tests.summary.failed == 0 { Ok(()) } else { Err("some tests failed".to_owned()) }
+    // Last and alone, because rqlite's elections fail on a machine that is too busy.
+    for drill in DRILLS {
+        if session.cargo_test(&format!("{CARGO_TEST} --test drills -- --exact {drill}"), &[]) == 0 {
+            session.check(drill, || Err("there is no such drill".to_owned()));
+        }
+    }
 }
 
-#[derive(Debug, Default)]
-struct Tests {
-    summary: Summary,
+/// Runs only the tests that need an API server, with one version of Kubernetes. Their names have the word `server`.
+fn api_server(session: &mut Session, version: &str) -> Result<(), String> {
+    if env::var_os("RQCHART_CLUSTER_TESTS").is_some() {
+        return Err("unset RQCHART_CLUSTER_TESTS: with it, the tests use your cluster".to_owned());
+    }
+    let folder = tools::install_kubernetes(version)?;
+    print_failure(tools::install());
+    let (server, kubectl) = (folder.join("kube-apiserver"), folder.join("kubectl"));
+    let programs = [("KUBE_APISERVER", server.as_os_str()), ("KUBECTL", kubectl.as_os_str())];
+    session.cargo_test(&format!("{CARGO_TEST} --test render --test tools -- server:: api_server"), &programs);
+    Ok(())
 }
 
-impl Tests {
-    /// Counts a check as one test, and returns whether it passed.
-    fn check(&mut self, name: &str, result: Result<(), String>) -> bool {
-        let passed = result.is_ok();
-        match result {
-            Ok(()) => println!("ok: {name}"),
-            Err(message) => println!("FAILED: {name}: {message}"),
-        }
-        self.summary.count(passed);
-        passed
-    }
+fn lint(session: &mut Session) {
+    session.check("the code is formatted", || run("cargo fmt --all --check"));
+    // `--all-targets` alone leaves out the tests of the third tier.
+    let clippy = "cargo clippy --workspace --lib --bins --tests --benches --test * --quiet -- -Dwarnings";
+    session.check("clippy finds nothing", || run(clippy));
+    // With `--examples`, dependencies have the same features as for clippy, so that they aren't checked again.
+    let line = "cargo doc --workspace --lib --examples --no-deps --quiet";
+    let mut doc = command(line);
+    session.check("the libraries' docs have no warnings", || run_command(line, doc.env("RUSTDOCFLAGS", "-Dwarnings")));
+}
 
-    fn cargo_test(&mut self) {
-        // Tests whose harness cannot report a skipped test write the reason here, one a line.
-        let reasons = target_dir().join("skipped.txt");
-        let _ = fs::remove_file(&reasons);
-        let line = "cargo test --workspace --no-fail-fast";
-        let mut cargo = command(line);
-        if env::var_os("RCLONE").is_none() && setup::rclone().exists() {
-            cargo.env("RCLONE", setup::rclone());
-        }
-        self.read_lines(line, cargo.env("RQCHART_SKIPPED", &reasons), |summary, line| {
-            if !summary.read_cargo(line) {
-                println!("{line}");
-            }
-        });
-        for reason in fs::read_to_string(reasons).unwrap_or_default().lines() {
-            self.summary.skip_instead_of_pass(reason);
-        }
+/// Compares the page's engine with the program, builds the page, and tests it in a browser.
+fn page(session: &mut Session) {
+    if !exists("node") || !exists("npm") {
+        return session.skip("page test", "node or npm is not on PATH");
     }
-
-    /// Compares the page's engine with the program, builds the page, and tests it in a browser.
-    fn page(&mut self) {
-        if !exists("node") || !exists("npm") {
-            return self.summary.skip("page test", "node or npm is not on PATH");
-        }
-        let compare = |test: &str| {
-            let rqchart = build(Program::Rqchart)?;
-            run(&format!("node tests/wasm/{test}.mjs {}", rqchart.display()))
-        };
-        self.check("the engine gives the same bytes as the program", compare("same_bytes"));
-        self.check("it simulates and plans as the program does", compare("ahead"));
-        let is_built = self.check("the page is built", web::build_page());
-        self.check("downloads are within their budgets", run("node tests/wasm/sizes.mjs"));
-        if !is_built {
-            return;
-        }
-        self.check("the page's types fit", run("npm --prefix web run check"));
-        // Once more: now there is a page to embed.
-        self.check("the program embeds the page", build(Program::Rqchart).map(drop));
-        let line = "npm --prefix web test";
-        self.read_lines(line, &mut command(line), |summary, line| {
-            println!("{line}");
-            summary.read_node(line);
-        });
+    let compare = |test: &str| {
+        let rqchart = build(Program::Rqchart)?;
+        run(&format!("node tests/wasm/{test}.mjs {}", rqchart.display()))
+    };
+    session.check("the engine gives the same bytes as the program", || compare("same_bytes"));
+    session.check("it simulates and plans as the program does", || compare("ahead"));
+    let is_built = session.check("the page is built", web::build_page);
+    session.check("downloads are within their budgets", || run("node tests/wasm/sizes.mjs"));
+    if !is_built {
+        return;
     }
-
-    /// Runs a test command and reads its standard output. Counts a failure if the command fails without a failed test,
-    /// for example because it doesn't compile.
-    fn read_lines(&mut self, line: &str, command: &mut Command, read: impl Fn(&mut Summary, &str)) {
-        eprintln!("$ {line}");
-        let failed_before = self.summary.failed;
-        let status = command.stdout(Stdio::piped()).spawn().and_then(|mut child| {
-            let output = BufReader::new(child.stdout.take().expect("it is piped"));
-            output.lines().map_while(Result::ok).for_each(|line| read(&mut self.summary, &line));
-            child.wait()
-        });
-        if !status.is_ok_and(|status| status.success()) && self.summary.failed == failed_before {
-            self.check(line, Err("see above".to_owned()));
-        }
-    }
+    session.check("the page's types fit", || run("npm --prefix web run check"));
+    // Once more: now there is a page to embed.
+    session.check("the program embeds the page", || build(Program::Rqchart).map(drop));
+    session.node_test("npm --prefix web test");
 }

@@ -4,7 +4,7 @@
 //! Kubernetes documents them. Unsupported objects and fields are refused.
 //!
 //! There are no nodes, schedulers, kube-proxy, resource limits or capabilities. An image only selects the version of rqlite, and the name
-//! of a Service stands for its ready pods. [`sandbox`] keeps everything away from the machine.
+//! of a Service stands for its ready pods. `sandbox` keeps everything away from the machine.
 
 mod budget;
 mod container;

@@ -20,6 +20,7 @@ spec:
 "#;
 
 #[test]
+#[ignore = "needs a whole cluster: cargo xtask drills --kubernetes"]
 fn argo_cd_deploys_a_release_and_keeps_its_data() {
     let Some(argocd) = or_skip(controller("ARGOCD", "argocd", "applications.argoproj.io")) else { return };
     let Some(redis_server) = or_skip(programs::find("REDIS_SERVER", "redis-server")) else { return };

@@ -7,6 +7,7 @@ use rqchart_tests::skip::or_skip;
 use super::site::{Site, controller};
 
 #[test]
+#[ignore = "needs a whole cluster: cargo xtask drills --kubernetes"]
 fn flux_deploys_a_release_and_keeps_its_data_and_scripts() {
     let crds = ["gitrepositories.source.toolkit.fluxcd.io", "kustomizations.kustomize.toolkit.fluxcd.io"];
     let Some(source) = or_skip(controller("SOURCE_CONTROLLER", "source-controller", crds[0])) else { return };

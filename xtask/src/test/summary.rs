@@ -5,16 +5,30 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// For a test that says only that it was ignored.
-const ON_REQUEST: &str = "run only on request (cargo test … -- --ignored)";
+/// Parts of the reasons for skips that `--strict` allows, because `cargo xtask setup` can't prevent them.
+const EXPECTED: &[&str] = &[
+    "rqlited is not on PATH",
+    "set $RQLITED_",
+    "drills need root",
+    "set $WEED",
+    "set $GCS_SERVER",
+    "set $JSON_EXPORTER",
+    "policy tools are not on PATH",
+    "set $ARGOCD",
+    "set $SOURCE_CONTROLLER",
+    "pods of a real cluster cannot reach",
+    "this does not work here: unshare", // some systems forbid user namespaces
+];
 
 /// The results of all tests so far.
 #[derive(Debug, Default)]
 pub(crate) struct Summary {
-    passed: usize,
+    pub(crate) passed: usize,
     pub(crate) failed: usize,
     /// How many tests were skipped, by kind of test and reason.
     skipped: BTreeMap<(String, String), usize>,
+    /// How many tests belong to another tier. They don't count as skipped.
+    left_out: usize,
 }
 
 impl Summary {
@@ -34,7 +48,31 @@ impl Summary {
         self.skip("test", reason);
     }
 
-    /// Reads one line that `cargo test` has printed. Returns whether it is about a skipped test.
+    /// Returns how many tests passed, failed or were skipped.
+    pub(crate) fn total(&self) -> usize {
+        self.passed + self.failed + self.skipped.values().sum::<usize>()
+    }
+
+    /// Counts the skipped tests as tests of another tier.
+    pub(crate) fn leave_out_skipped(&mut self) {
+        self.left_out += std::mem::take(&mut self.skipped).values().sum::<usize>();
+    }
+
+    /// Counts unexpected skips as failures, and returns a line for each reason.
+    pub(crate) fn fail_unexpected_skips(&mut self) -> Vec<String> {
+        let mut lines = Vec::new();
+        self.skipped.retain(|(_, reason), count| {
+            let is_expected = EXPECTED.iter().any(|expected| reason.contains(expected));
+            if !is_expected {
+                self.failed += *count;
+                lines.push(format!("{count} skipped unexpectedly: {reason}"));
+            }
+            is_expected
+        });
+        lines
+    }
+
+    /// Reads one line that `cargo test` has printed. Returns whether it is about a test that didn't run.
     pub(crate) fn read_cargo(&mut self, line: &str) -> bool {
         if let Some(result) = line.strip_prefix("test result: ") {
             let number = |word: &str| {
@@ -45,15 +83,17 @@ impl Summary {
             self.failed += number("failed").unwrap_or(0);
             return false;
         }
-        // test NAME ... ignored
-        // test NAME ... ignored, REASON            (Rust's harness)
-        // test [KIND] NAME ... ignored (REASON)    (libtest-mimic)
+        // test NAME ... ignored                    (of another tier)
+        // test NAME ... ignored, REASON            (the same, with `#[ignore = "REASON"]`)
+        // test [KIND] NAME ... ignored (REASON)    (skipped while it ran, by libtest-mimic)
         let Some((name, reason)) = line.strip_prefix("test ").and_then(|line| line.split_once(" ... ignored")) else {
             return false;
         };
         let kind = name.strip_prefix('[').and_then(|name| name.split_once(']')).map_or("test", |(kind, _)| kind);
-        let reason = reason.strip_prefix(", ").or_else(|| reason.strip_prefix(" (")?.strip_suffix(')'));
-        self.skip(kind, reason.unwrap_or(ON_REQUEST));
+        match reason.strip_prefix(" (").and_then(|reason| reason.strip_suffix(')')) {
+            Some(reason) => self.skip(kind, reason),
+            None => self.left_out += 1,
+        }
         true
     }
 
@@ -76,6 +116,9 @@ impl Summary {
 /// Skipped tests by reason, then one line with all counts.
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.left_out > 0 {
+            writeln!(f, "left out: {} of longer runs", self.left_out)?;
+        }
         for ((kind, reason), count) in &self.skipped {
             let (noun, place) = kind.split_at(kind.find(" on ").unwrap_or(kind.len()));
             let plural = if *count == 1 { "" } else { "s" };
@@ -94,22 +137,36 @@ mod tests {
     fn skipped_tests_are_counted_by_reason() {
         let mut summary = Summary::default();
         for line in [
-            "running 6 tests",
+            "running 7 tests",
             "test reads_a_file ... ok",
             "test [drill] ordered::power_cut   ... ignored (rqlited is not on PATH)",
             "test [drill] ordered::drain       ... ignored (rqlited is not on PATH)",
             "test takes_an_hour ... ignored",
-            "test result: FAILED. 2 passed; 1 failed; 3 ignored; 0 measured; 0 filtered out; finished in 0.00s",
+            "test deploys ... ignored, needs a whole cluster",
+            "test result: FAILED. 2 passed; 1 failed; 4 ignored; 0 measured; 0 filtered out; finished in 0.00s",
         ] {
             assert_eq!(summary.read_cargo(line), line.contains("ignored") && !line.contains("result"), "{line}");
         }
         summary.skip_instead_of_pass("helm is not on PATH");
         assert_eq!(
             summary.to_string(),
-            "skipped: 2 drills: rqlited is not on PATH\n\
+            "left out: 2 of longer runs\n\
+             skipped: 2 drills: rqlited is not on PATH\n\
              skipped: 1 test: helm is not on PATH\n\
-             skipped: 1 test: run only on request (cargo test … -- --ignored)\n\
-             1 passed, 1 failed, 4 skipped"
+             1 passed, 1 failed, 3 skipped"
+        );
+    }
+
+    #[test]
+    fn only_unexpected_skips_become_failures() {
+        let mut summary = Summary::default();
+        summary.skip("drill", "rqlited is not on PATH; set $RQLITED");
+        summary.skip("test", "helm is not on PATH; set $HELM");
+        summary.skip("test", "helm is not on PATH; set $HELM");
+        assert_eq!(summary.fail_unexpected_skips(), ["2 skipped unexpectedly: helm is not on PATH; set $HELM"]);
+        assert_eq!(
+            summary.to_string(),
+            "skipped: 1 drill: rqlited is not on PATH; set $RQLITED\n0 passed, 2 failed, 1 skipped"
         );
     }
 
