@@ -16,10 +16,60 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
-      - run: cargo xtask test
+      - name: Install micromamba
+        run: |
+          "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/conda" micromamba
+          sudo ln -s "$RUNNER_TEMP/conda/bin/micromamba" /usr/local/bin/micromamba
+      - run: cargo xtask test --strict
         env:
           BROWSER_TRIES: 2
           CHROMIUM: /usr/bin/google-chrome # Ubuntu has no package with Chromium itself
+      - name: The oldest supported API server that conda-forge has
+        run: cargo xtask test --api-server 1.29 --strict
+
+  kind:
+    name: Drills on kind, with the ${{ matrix.rqlite }} rqlite
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        rqlite: [default, newest]
+    env:
+      RQCHART_CLUSTER_TESTS: 1
+      RQCHART_NODE_SHELL: docker exec -i kind-control-plane
+      RQCHART_OLDER_IMAGES: 1
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
+      - name: Choose the version of rqlite
+        env:
+          GH_TOKEN: ${{ github.token }}
+          RQLITE: ${{ matrix.rqlite }}
+        run: |
+          if [ "$RQLITE" = newest ]; then
+            version=$(gh release view --repo rqlite/rqlite --json tagName --jq .tagName)
+          else
+            version=$(sed -n 's/^appVersion: //p' chart/Chart.yaml)
+          fi
+          echo "RQCHART_IMAGE_TAG=${version#v}" >> "$GITHUB_ENV"
+      - name: Start a cluster with the official image
+        run: |
+          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
+          echo "KUBECONFIG=$KUBECONFIG" >> "$GITHUB_ENV"
+          # This version of kind starts Kubernetes 1.37. The drills need 1.36 or later.
+          go run sigs.k8s.io/kind@v0.33.0 create cluster --wait 5m
+          # A download during the first drill would count against its limits.
+          docker exec kind-control-plane crictl pull "rqlite/rqlite:$RQCHART_IMAGE_TAG"
+          # Drills send requests to the addresses of pods.
+          node=$(docker inspect --format '{{.NetworkSettings.Networks.kind.IPAddress}}' kind-control-plane)
+          sudo ip route add "$(kubectl get node kind-control-plane --output 'jsonpath={.spec.podCIDR}')" via "$node"
+      - name: Run the drills of both formations
+        run: "cargo xtask drills --kubernetes --sample --strict ordered:: parallel::"
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7
+        if: failure()
+        with:
+          name: drill-logs-${{ matrix.rqlite }}
+          path: target/tmp/kubernetes
 
   minimum-rust:
     name: Minimum Rust version
@@ -29,7 +79,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
       - name: cargo check with the version of Cargo.toml
         run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+          version=$(sed -n 's/^appVersion: //p' chart/Chart.yaml)
           rustup toolchain install "$version" --profile minimal
           cargo "+$version" check --locked -p rqchart-core -p rqchart -p rqchart-cli -p rqchart-wasm
 
