@@ -272,7 +272,8 @@ tests:
   - name: leaders change every minute
     interval: 1m
     input_series:
-      - { series: 'rqlite_raft_term{namespace="default",pod="rqdb-1"}', values: '0+1x120' }
+      # Minutes 45 and 46 are equal, because Prometheus 2 includes the sample at the start of a range, and Prometheus 3 doesn't.
+      - { series: 'rqlite_raft_term{namespace="default",pod="rqdb-1"}', values: '0+1x44 46 46+1x74' }
     alert_rule_test:
       - alertname: RqliteLeaderChanging
         eval_time: 60m
