@@ -121,9 +121,9 @@ fn each_path_in_a_template_exists() {
     assert!(walk.read.len() > 120, "only {} paths were found", walk.read.len());
 }
 
-/// Parts of the context that no template needs. The first three are for templates that users add to their own chart. The last exists
-/// because two pods share one type.
-const UNREAD: [&str; 4] = ["/release", "/namespace", "/names", "/copier/selector"];
+/// Parts of the context that no template needs. The first three are for templates that users add to their own chart. The fourth exists
+/// because two pods share one type. Copies of the first release's chart read the last.
+const UNREAD: [&str; 5] = ["/release", "/namespace", "/names", "/copier/selector", "/backup/scheduled/resources"];
 
 #[test]
 fn each_part_of_the_context_is_used() {
