@@ -1,6 +1,6 @@
 //! `cargo xtask bench`: measures the program, the library and the page, and prints the figures beside their budgets.
 //!
-//! A time over its budget doesn't make the task fail, because it depends on the machine. A size does.
+//! A time over its budget doesn't make the task fail, because it depends on the machine. An engine over its size limit does.
 
 mod budgets;
 mod growth;

@@ -137,7 +137,7 @@ fn page(session: &mut Session) {
     session.check("the engine gives the same bytes as the program", || compare("same_bytes"));
     session.check("it simulates and plans as the program does", || compare("ahead"));
     let is_built = session.check("the page is built", web::build_page);
-    session.check("downloads are within their budgets", || run("node tests/wasm/sizes.mjs"));
+    session.check("the engine is within its size limit", || run("node tests/wasm/sizes.mjs"));
     if !is_built {
         return;
     }
