@@ -4,6 +4,7 @@ import { createReadStream, existsSync, statSync } from "node:fs";
 import { createServer } from "node:http";
 import { extname, join, normalize } from "node:path";
 import { createInterface } from "node:readline";
+import { createGzip } from "node:zlib";
 
 const TYPES = {
   ".html": "text/html; charset=utf-8",
@@ -16,7 +17,7 @@ const TYPES = {
 };
 
 /** Serves a folder under a path of a free port on loopback, and records the names of requested files. */
-export async function serve(folder, path = "/some/path/") {
+export async function serve(folder, path = "/some/path/", { gzip = false } = {}) {
   const requested = [];
   const server = createServer((request, response) => {
     const url = new URL(request.url ?? "/", "http://localhost");
@@ -29,8 +30,9 @@ export async function serve(folder, path = "/some/path/") {
     requested.push(name);
     // Files in assets/ have a hash in their name and never change.
     const caching = name.startsWith("assets/") ? "max-age=31536000, immutable" : "no-cache";
-    response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "application/octet-stream", "cache-control": caching });
-    createReadStream(file).pipe(response);
+    const headers = { "content-type": TYPES[extname(file)] ?? "application/octet-stream", "cache-control": caching };
+    response.writeHead(200, gzip ? { ...headers, "content-encoding": "gzip" } : headers);
+    (gzip ? createReadStream(file).pipe(createGzip({ level: 1 })) : createReadStream(file)).pipe(response);
   });
   await new Promise((resolve) => {
     server.listen(0, "127.0.0.1", resolve);

@@ -12,7 +12,8 @@ let server;
 useBrowser({
   host: async () => {
     cpSync(DIST, folder, { recursive: true });
-    server = await serve(folder);
+    // Uncompressed, the engine is too large for the cache of a private window, which these tests use.
+    server = await serve(folder, undefined, { gzip: true });
     return server;
   },
 });

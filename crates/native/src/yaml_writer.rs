@@ -65,7 +65,9 @@ pub(crate) fn write_block(out: &mut String, value: &Value, indent: usize, lead: 
 
 fn new_line(out: &mut String, indent: usize) {
     out.push('\n');
-    out.extend(std::iter::repeat_n(' ', indent));
+    for _ in 0..indent {
+        out.push(' ');
+    }
 }
 
 fn write_pair(out: &mut String, key: &str, value: &Value, indent: usize) {
@@ -114,7 +116,8 @@ fn is_literal(text: &str) -> bool {
         && !body.starts_with([' ', '\n'])
         && !body.ends_with('\n')
         && !text.contains(" \n")
-        && body.bytes().all(|byte| matches!(byte, b' '..=b'~' | b'\n'))
+        // Unlike `all`, a fold is compiled to vector instructions. Scripts are most of the rendered text.
+        && body.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~' | b'\n'))
 }
 
 /// Writes a scalar, or an empty map or list, on one line.
