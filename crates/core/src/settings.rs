@@ -34,6 +34,7 @@ mod int;
 mod json;
 mod membership;
 mod metrics;
+mod names;
 mod objects;
 mod pod;
 mod policy;

@@ -4,6 +4,7 @@ use std::sync::OnceLock;
 
 use regex_lite::Regex;
 
+use super::names::{is_dns_label, is_dns_name, is_label_value, is_qualified_name, is_quantity, is_service_name};
 use super::text::{Form, Text};
 
 // Parts of patterns. They are macros because `concat!` accepts no constants.
@@ -47,13 +48,14 @@ const PREFIX: &str = r"^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z
 ///
 /// `Type(Form) "name in messages": pattern, and another pattern; max length, example "text", options;`
 ///
-/// The options are `integer true`, `number true` and `secret true` (see the constants of [`Form`]).
+/// The options are `integer true`, `number true` and `secret true` (see the constants of [`Form`]), and `check function`, which
+/// replaces the regular expressions by a faster function with the same result.
 macro_rules! forms {
     ($(
         $(#[$doc:meta])*
         $name:ident($form:ident) $what:literal: $pattern:expr $(, and $also:expr)?;
             max $max:literal, example $example:literal
-            $(, integer $integer:literal)? $(, number $number:literal)? $(, secret $secret:literal)?;
+            $(, integer $integer:literal)? $(, number $number:literal)? $(, secret $secret:literal)? $(, check $check:ident)?;
     )*) => {
         $(
             #[doc = concat!("The form of ", $what, ".")]
@@ -75,6 +77,10 @@ macro_rules! forms {
                     let compile = |pattern| Regex::new(pattern).expect("a test compiles every pattern");
                     REGEXES.get_or_init(|| std::iter::once(Self::PATTERN).chain(Self::ALSO).map(compile).collect())
                 }
+
+                $(fn matches(text: &str) -> bool {
+                    $check(text)
+                })?
             }
 
             $(#[$doc])*
@@ -89,22 +95,22 @@ macro_rules! forms {
 forms! {
     /// The name of a Service, and of everything that Services and pods are named after (RFC 1035 label).
     ServiceName(ServiceNameForm) "a DNS label that starts with a letter": r"^[a-z]([-a-z0-9]*[a-z0-9])?$";
-        max 63, example "rqdb";
+        max 63, example "rqdb", check is_service_name;
     /// The name of a namespace, container or volume (RFC 1123 label).
     DnsLabel(DnsLabelForm) "a DNS label": r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?$";
-        max 63, example "data";
+        max 63, example "data", check is_dns_label;
     /// The name of most other objects (RFC 1123 subdomain).
     DnsName(DnsNameForm) "a DNS name": r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$";
-        max 253, example "my-name";
+        max 253, example "my-name", check is_dns_name;
     /// The key of a label or annotation, with an optional DNS prefix.
     QualifiedName(QualifiedNameForm) "a qualified name": r"^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$", and PREFIX;
-        max 317, example "example.com/team";
+        max 317, example "example.com/team", check is_qualified_name;
     /// The value of a label.
     LabelValue(LabelValueForm) "a label value": r"^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$";
-        max 63, example "storage";
+        max 63, example "storage", check is_label_value;
     /// A Kubernetes quantity of bytes or cores.
     Quantity(QuantityForm) "a quantity": r"^(0|[1-9][0-9]*)(\.[0-9]+)?([KMGTPE]i|[mkMGTPE]|[eE][0-9]{1,2})?$";
-        max 32, example "10Gi", number true;
+        max 32, example "10Gi", number true, check is_quantity;
     /// A number or percentage of pods.
     Share(ShareForm) "a number of pods or a percentage of them": r"^([0-9]{1,16}|(100|[1-9]?[0-9])%)$";
         max 16, example "25%", integer true;
@@ -236,7 +242,7 @@ forms! {
         max 63, example "Europe/Berlin";
     /// The key of a taint in a toleration.
     TaintKey(TaintKeyForm) "a taint key": r"^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$", and PREFIX;
-        max 317, example "dedicated";
+        max 317, example "dedicated", check is_qualified_name;
 }
 
 #[cfg(test)]
@@ -250,6 +256,42 @@ mod tests {
             assert!(pattern.starts_with('^') && pattern.ends_with('$'), "{what} is not anchored");
             assert!(regex.is_match(example), "{what} refuses its example {example:?}");
             assert!(!regex.is_match(&format!("{example}\n")), "{what} accepts a line break at the end");
+        }
+    }
+
+    #[test]
+    fn names_are_those_of_their_patterns() {
+        fn assert_same<F: Form>(text: &str) {
+            let said = F::regexes().iter().all(|regex| regex.is_match(text));
+            assert_eq!(F::matches(text), said, "{}: {text:?}", F::WHAT);
+        }
+        let parts = [
+            "", "a", "A", "-", ".", "_", "a-a", "a.a", "a..a", "a_a", "A-a", "a-", "-a", "a.", "ä", "a\n", "a b", "9",
+            "9.a", "a.-a", "a-.a",
+        ];
+        let long = [62, 63, 64, 252, 253, 254].map(|length| "a".repeat(length));
+        let parts: Vec<&str> = parts.into_iter().chain(long.iter().map(String::as_str)).collect();
+        for name in &parts {
+            let prefixed = parts.iter().flat_map(|prefix| [format!("{prefix}/{name}"), format!("{prefix}/{name}/a")]);
+            for text in prefixed.chain([(*name).to_owned()]) {
+                assert_same::<QualifiedNameForm>(&text);
+                assert_same::<TaintKeyForm>(&text);
+                assert_same::<ServiceNameForm>(&text);
+                assert_same::<DnsLabelForm>(&text);
+                assert_same::<DnsNameForm>(&text);
+                assert_same::<LabelValueForm>(&text);
+            }
+        }
+    }
+
+    #[test]
+    fn quantities_are_those_of_their_pattern() {
+        let mut texts = vec![String::new()];
+        for _ in 0..5 {
+            texts = texts.iter().flat_map(|text| "01.eEikKmé".chars().map(move |c| format!("{text}{c}"))).collect();
+            for text in &texts {
+                assert_eq!(QuantityForm::matches(text), QuantityForm::regexes()[0].is_match(text), "{text:?}");
+            }
         }
     }
 
