@@ -7,6 +7,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use rqchart::bundle::{self, KUSTOMIZATION};
+use serde::Deserialize;
 use serde_json::Value;
 
 /// The names that kustomize looks for. It refuses a folder with two of them.
@@ -27,7 +28,10 @@ impl Kustomization {
     pub(crate) fn read(folder: &Path) -> Option<Self> {
         let path = NAMES.iter().map(|name| folder.join(name)).find(|path| path.exists())?;
         let text = fs::read_to_string(&path).unwrap_or_default().replace("\r\n", "\n");
-        let object: Value = serde_yaml::from_str(&text).unwrap_or_default();
+        // A `---` at the start or the end makes an empty document.
+        let documents = serde_yaml::Deserializer::from_str(&text).map_while(|text| Value::deserialize(text).ok());
+        let documents: Vec<_> = documents.filter(|document| !document.is_null()).collect();
+        let object = if let [object] = documents.as_slice() { object } else { &Value::Null };
         let resources = object.get("resources").and_then(Value::as_array).into_iter().flatten();
         let resources = resources.filter_map(Value::as_str).map(|path| path.trim_start_matches("./").to_owned());
         let mut fields = object.as_object().into_iter().flatten();
