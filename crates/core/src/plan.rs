@@ -12,6 +12,7 @@
 mod access;
 mod apply;
 mod change;
+mod concern;
 mod consequence;
 mod draft;
 mod hazards;
@@ -36,6 +37,7 @@ use serde::Serialize;
 #[doc(hidden)]
 pub use crate::compat::plan::*;
 pub use change::{Fate, FieldChange, Hazard, ObjectChange};
+pub use concern::{Concern, Remedy};
 pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
 pub use restarts::{Restart, Standing};
 pub use shell::quoted;
@@ -80,7 +82,18 @@ pub struct Plan {
 /// assert!(plan.steps.iter().any(|step| step.commands[0] == "kubectl scale -n default statefulset/rqdb --replicas=3"));
 /// ```
 pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources) -> Plan {
-    if objects.is_empty() {
+    plan_with(old, new, objects, sources, &[])
+}
+
+/// Plans a change as [`plan()`] does, with consequences that the caller has found.
+pub fn plan_with(
+    old: &State,
+    new: &State,
+    objects: Vec<ObjectChange>,
+    sources: &Sources,
+    concerns: &[Concern],
+) -> Plan {
+    if objects.is_empty() && concerns.is_empty() {
         return Plan {
             verdict: PlanVerdict::Safe,
             consequences: Vec::new(),
@@ -94,6 +107,11 @@ pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sour
         rule(&mut draft);
     }
     let restarts = restarts::restarts(&mut draft);
+    for concern in concerns {
+        if !concern.explained_by.iter().any(|kind| draft.has(*kind)) {
+            draft.add_about(concern.kind, Some(concern.object.clone()), concern.message.clone());
+        }
+    }
     apply::add_steps(&mut draft);
     let (consequences, steps) = draft.finish();
     let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);

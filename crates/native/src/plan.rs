@@ -77,7 +77,8 @@ pub fn plan_for(
     }
     hazards::mark(&old, &new, &mut changes);
     backups::mark(&old, &new, &mut changes);
-    releases::plan(&old, &new, changes, sources)
+    let concerns = Vec::new();
+    releases::plan(&old, &new, changes, concerns, sources)
 }
 
 #[cfg(test)]

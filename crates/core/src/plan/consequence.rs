@@ -140,6 +140,19 @@ kinds! {
     ExtensionAdded "extension-added" NeedsSteps "Clients must not use a new SQLite extension before all pods have it."
     BackupOverwritten "backup-overwritten" Dangerous "Two clusters upload to the same object, so each overwrites the other's only backup."
     CdcPermission "cdc-permission" NeedsSteps "From rqlite 10.3.7 on, change data capture needs a permission in your Secret of users."
+    UnknownEffect "unknown-effect" NeedsSteps "No rule explains a changed field or object, and it isn't known to be harmless. The steps change one pod first."
+    NewWarning "new-warning" NeedsSteps "lint has a warning about the new manifests that the old ones don't have."
+    NewError "new-error" Dangerous "lint finds an error in the new manifests that the old ones don't have."
+    FewerBackups "fewer-backups" NeedsSteps "Backups end or are suspended, or fewer of them are made or kept."
+    ProtectionRemoved "protection-removed" NeedsSteps "Users, TLS, the NetworkPolicy or another protection is removed or weakened."
+    Exposed "exposed" NeedsSteps "The database becomes reachable from outside the cluster, or from more addresses."
+    RestartNeeded "restart-needed" NeedsSteps "Only pods that start after the change get it, and no pod restarts by itself."
+    DigestUnchanged "digest-unchanged" NeedsSteps "The image gets another tag but keeps its digest, so the pods run the same version as before."
+    PodsNotReady "pods-not-ready" NeedsSteps "Some pods in the cluster aren't Ready, or are missing."
+    NoQuorum "no-quorum" Dangerous "Too few voters in the cluster are Ready for a quorum."
+    ClaimsDiffer "claims-differ" NeedsSteps "Claims in the cluster differ from the template of their StatefulSet."
+    StorageClassUnfit "storage-class-unfit" Dangerous "A StorageClass that the change needs doesn't exist, or can't expand volumes."
+    PartitionLeft "partition-left" NeedsSteps "The StatefulSet in the cluster has a partition that the new manifests don't remove. It holds back updates."
 }
 
 impl fmt::Display for ConsequenceKind {

@@ -88,7 +88,7 @@ impl<'a> Draft<'a> {
         self.add_about(kind, Some(format!("StatefulSet/{}", set.name)), message);
     }
 
-    fn add_about(&mut self, kind: ConsequenceKind, object: Option<String>, message: String) {
+    pub(super) fn add_about(&mut self, kind: ConsequenceKind, object: Option<String>, message: String) {
         self.consequences.push(Consequence { id: kind, verdict: kind.verdict(), object, message });
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::plan::{Fate, Plan, PlanVerdict, SetRole, Source, Sources, State, Step};
+use rqchart_core::plan::{Concern, Fate, Plan, PlanVerdict, SetRole, Source, Sources, State, Step};
 
 use super::compare::Changed;
 use super::state;
@@ -22,19 +22,22 @@ struct Release<'a> {
     old: State,
     new: State,
     changes: Vec<Changed<'a>>,
+    concerns: Vec<Concern>,
 }
 
-/// Plans the changes. `sources` says how the new objects of a release are applied.
+/// Plans the changes. Each concern comes with the object that it is about. `sources` says how the new objects of a release are applied.
 pub(super) fn plan<'a>(
     old: &'a [Manifest],
     new: &'a [Manifest],
     changes: Vec<Changed<'a>>,
+    concerns: Vec<(&'a Manifest, Concern)>,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
     let (old_state, new_state) = (state::read(old), state::read(new));
     if clusters(&old_state).max(clusters(&new_state)) < 2 {
         let sources = sources(&applied(&changes));
-        return Release { old: old_state, new: new_state, changes }.plan(&sources);
+        let concerns = concerns.into_iter().map(|(_, concern)| concern).collect();
+        return Release { old: old_state, new: new_state, changes, concerns }.plan(&sources);
     }
     let objects = changes.iter().map(|changed| changed.change.clone()).collect();
     let mut plan = rqchart_core::plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default());
@@ -42,8 +45,8 @@ pub(super) fn plan<'a>(
     // What the steps of the releases so far apply.
     let (mut applied_files, mut is_all_applied) = (HashSet::new(), false);
     let mut is_applied_early = false;
-    for (((namespace, label), voters), release) in split((old, old_state), (new, new_state), changes) {
-        if release.changes.is_empty() {
+    for (((namespace, label), voters), release) in split((old, old_state), (new, new_state), changes, concerns) {
+        if release.changes.is_empty() && release.concerns.is_empty() {
             continue;
         }
         let objects = applied(&release.changes);
@@ -81,7 +84,7 @@ pub(super) fn plan<'a>(
 impl Release<'_> {
     fn plan(self, sources: &Sources) -> Plan {
         let changes = self.changes.into_iter().map(|changed| changed.change).collect();
-        rqchart_core::plan::plan(&self.old, &self.new, changes, sources)
+        rqchart_core::plan::plan_with(&self.old, &self.new, changes, sources, &self.concerns)
     }
 }
 
@@ -100,6 +103,7 @@ fn split<'a>(
     (old, old_state): (&'a [Manifest], State),
     (new, new_state): (&'a [Manifest], State),
     changes: Vec<Changed<'a>>,
+    concerns: Vec<(&'a Manifest, Concern)>,
 ) -> Vec<(ReleaseName<'a>, Release<'a>)> {
     let names = Names::new(old, new);
     let (mut releases, mut positions) = (Vec::new(), HashMap::new());
@@ -122,6 +126,10 @@ fn split<'a>(
     for changed in changes {
         let at = position(changed.manifest, &mut releases);
         releases[at].1.changes.push(changed);
+    }
+    for (manifest, concern) in concerns {
+        let at = position(manifest, &mut releases);
+        releases[at].1.concerns.push(concern);
     }
     releases
 }

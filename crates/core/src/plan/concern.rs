@@ -1,0 +1,59 @@
+//! Consequences that the caller of [`plan_with`](super::plan_with) has found, because they need whole objects or a cluster.
+
+use super::consequence::ConsequenceKind;
+
+/// A consequence that a [`State`](super::State) doesn't show, and what the steps do about it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Concern {
+    /// The kind of the consequence, which gives its verdict.
+    pub kind: ConsequenceKind,
+    /// The object that it is about: `StatefulSet/rqdb`.
+    pub object: String,
+    /// What happens, and why.
+    pub message: String,
+    /// What the steps do about it.
+    pub remedy: Remedy,
+    /// The concern is dropped if a rule reports one of these kinds, because that rule explains the change.
+    pub explained_by: &'static [ConsequenceKind],
+}
+
+/// What the steps do about a [`Concern`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Remedy {
+    /// Nothing: the message is enough.
+    None,
+    /// Back up, change one pod, check it, and go on.
+    OnePodFirst,
+    /// Stop before anything changes. The text says what to do instead: `remove the flag`.
+    Stop(String),
+    /// Ask a person before anything changes. The text is the whole step.
+    Confirm(String),
+    /// Restart the pods after the change, unless they restart anyway.
+    RestartPods,
+    /// Replace these pods of the StatefulSet, which aren't Ready, if the change can repair them. Otherwise stop.
+    RepairPods(Vec<String>),
+    /// Request another size for these claims of the StatefulSet.
+    EnlargeClaims {
+        /// The names of the claims.
+        claims: Vec<String>,
+        /// The size: `20Gi`.
+        size: String,
+    },
+    /// Remove a partition of the StatefulSet that the new manifests would leave in place.
+    RemovePartition,
+}
+
+impl Concern {
+    /// Creates a concern about an object such as `StatefulSet/rqdb`.
+    pub fn new(kind: ConsequenceKind, object: String, message: String, remedy: Remedy) -> Self {
+        Self { kind, object, message, remedy, explained_by: &[] }
+    }
+
+    /// Drops the concern if a rule reports one of these kinds.
+    #[must_use]
+    pub fn unless(self, explained_by: &'static [ConsequenceKind]) -> Self {
+        Self { explained_by, ..self }
+    }
+}
