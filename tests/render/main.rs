@@ -16,6 +16,7 @@ mod plan;
 mod plan_edited;
 mod plan_joining;
 mod plan_played;
+mod plan_steps;
 mod policy;
 mod prometheus_operator;
 mod reach;

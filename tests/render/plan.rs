@@ -166,7 +166,7 @@ fn the_state_of_manifests_matches_the_topology() {
 }
 
 /// Old values, new values, and the verdict and consequences of the plan.
-pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
+pub(crate) pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     ("{}", "replicas: 5", "safe: scale-out"),
     (
         "backup: {automatic: {s3: {bucket: b, path: p}}}",
@@ -349,84 +349,7 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     ),
 ];
 
-/// Old values, new values, and some texts of the steps, in order.
-const STEPS: &[(&str, &str, &[&str])] = &[
-    (
-        "{}",
-        "replicas: 5\ntls: {client: {secretName: a}}",
-        &["kubectl scale -n default statefulset/shop --replicas=5", "kubectl apply"],
-    ),
-    // With the same labels, Services would select the pods of both releases.
-    ("{}", "fullnameOverride: other", &["as a release with another name, and load the backup"]),
-    (
-        "replicas: 5",
-        "storage: {storageClassName: fast}",
-        &["--replicas=3", "for i in $(seq 2 -1 0); do kubectl delete -n default --wait=false pvc/data-shop-$i"],
-    ),
-    (
-        "image: {tag: 8.43.4}\nupdateStrategy: {type: OnDelete}",
-        "updateStrategy: {type: OnDelete}",
-        &["rqlite:9.4.5", "for i in $(seq 2 -1 0); do kubectl delete", "kubectl apply", "for i in $(seq 2 -1 0)"],
-    ),
-    (
-        "image: {tag: 8.43.4}\nupdateStrategy: {partition: 2}",
-        "updateStrategy: {partition: 2}",
-        &[r#"{"rollingUpdate":{"partition":0}}"#, "rqlite:9.4.5", "kubectl rollout status"],
-    ),
-    (
-        "updateStrategy: {type: OnDelete}",
-        "replicas: 5\nrevision: a\nupdateStrategy: {type: OnDelete}",
-        &["for i in $(seq 2 -1 0); do kubectl delete", "readyReplicas}'=5"],
-    ),
-    (
-        "image: {tag: 9.4.5}\nupdateStrategy: {type: OnDelete}",
-        "replicas: 5\nupdateStrategy: {type: OnDelete}",
-        &["--replicas=5", "readyReplicas}'=5", "for i in $(seq 4 -1 0); do kubectl delete"],
-    ),
-    (
-        "tls: {node: {issuer: {name: a}}}",
-        "tls: {node: {issuer: {name: b}}}",
-        &[
-            "--replicas=0",
-            r#"kubectl patch -n default certificate/shop-node-tls --type=merge -p '{"spec":{"issuerRef":{"name":"b"}}}'"#,
-            "kubectl wait --timeout=10m -n default secret/shop-node-tls",
-            "kubectl apply",
-        ],
-    ),
-    (
-        "image: {tag: 9.4.5}",
-        "replicas: 5\nstorage: {size: 20Gi}",
-        &[
-            "--replicas=5",
-            "membership.grace",
-            "Upgrade shop-4 alone",
-            r#"{"partition":4}"#,
-            "rqlite:10.2.7",
-            r#"{"partition":0}"#,
-            "for i in $(seq 0 4); do kubectl patch -n default",
-            "--cascade=orphan",
-        ],
-    ),
-    (
-        "readers: {autoscaling: {minReplicas: 2, maxReplicas: 6, targetCPUUtilizationPercentage: 50}}",
-        "storage: {size: 20Gi}\nreaders: {autoscaling: {minReplicas: 2, maxReplicas: 6, targetCPUUtilizationPercentage: 50}}",
-        &[
-            "for i in $(seq 0 $(($(kubectl get -n default statefulset/shop-readers -o jsonpath='{.spec.replicas}') - 1)))",
-        ],
-    ),
-    (
-        "readers: {replicas: 3}\nmembership: {grace: null}",
-        "membership: {grace: null}",
-        &["Remove the member shop-readers-2"],
-    ),
-    (
-        "replicas: 7\nmembership: {grace: null}",
-        "membership: {grace: null}\nrevision: a",
-        &["--replicas=3", ".remove shop-6", ".remove shop-5", ".remove shop-4", ".remove shop-3"],
-    ),
-];
-
-fn read(text: &str) -> Vec<Manifest> {
+pub(crate) fn read(text: &str) -> Vec<Manifest> {
     objects(&serde_yaml::from_str(text).unwrap()).unwrap_or_else(|| panic!("{text}"))
 }
 
@@ -469,20 +392,6 @@ fn a_scale_in_says_when_members_are_removed() {
     assert!(text_of_plan.contains("from the members after 90s (membership.readerGrace)"), "{text_of_plan}");
 }
 
-#[test]
-fn steps_have_the_right_order() {
-    for (old, new, expected) in STEPS {
-        let text_of_plan = text::plain(&plan(&read(old), &read(new), &Sources::default()));
-        let mut rest = text_of_plan.split_once("Steps").map_or("", |(_, steps)| steps);
-        for part in *expected {
-            let Some((_, after)) = rest.split_once(part) else {
-                panic!("{old:?} to {new:?}: {part} is missing in\n{text_of_plan}")
-            };
-            rest = after;
-        }
-    }
-}
-
 /// Returns a cluster whose last update has stopped, as `kubectl get` shows it.
 fn with_stopped_update() -> Vec<Manifest> {
     let mut cluster = read("image: {tag: 10.2.99}");
@@ -498,8 +407,10 @@ fn with_stopped_update() -> Vec<Manifest> {
 fn the_pod_that_stops_an_update_is_deleted_after_the_correction() {
     let plan = plan(&with_stopped_update(), &read("{}"), &Sources::default());
     let commands: Vec<_> = plan.steps.iter().flat_map(|step| &step.commands).map(String::as_str).collect();
-    let expected = ["kubectl apply -f NEW", "kubectl delete -n default pod/shop-2"];
-    assert!(commands.windows(2).any(|pair| pair == expected), "{commands:#?}");
+    let position = |start: &str| commands.iter().position(|command| command.starts_with(start));
+    assert!(position("kubectl apply -f NEW").is_some_and(|at| Some(at) < position("kubectl delete -n default pod/shop-2 ")));
+    // The broken pod must not fail the first check.
+    assert!(position("kubectl wait -n default pod/shop-0 pod/shop-1 --for").is_some(), "{commands:#?}");
 }
 
 #[test]

@@ -7,27 +7,34 @@
 //! steps are the safe way, if there is one.
 //!
 //! Each rule in `RULES` adds consequences and steps to a `Draft`, and may require a more careful method of applying the
-//! manifests. `apply` then adds the steps for that method.
+//! manifests. `remedies` adds what the caller has found, and `apply` the steps for that method. A step consists of typed
+//! [`Action`]s, which `shell` prints as commands or as a [`script()`].
 
 mod access;
+mod action;
 mod apply;
+mod backup;
 mod change;
+mod checks;
 mod concern;
 mod consequence;
 mod draft;
 mod hazards;
 mod identity;
 mod joining;
-mod kubectl;
 mod membership;
 mod objects;
 mod refused;
+mod remedies;
 mod restarts;
+mod sets;
 mod shell;
 mod sqlite;
 mod state;
 mod step;
+mod target;
 mod unknown;
+mod upgrade;
 mod versions;
 mod volumes;
 
@@ -36,13 +43,15 @@ use serde::Serialize;
 
 #[doc(hidden)]
 pub use crate::compat::plan::*;
+pub use action::{Action, Condition, DryRun};
 pub use change::{Fate, FieldChange, Hazard, ObjectChange};
-pub use concern::{Concern, Remedy};
+pub use concern::{Concern, Context, Remedy};
 pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
 pub use restarts::{Restart, Standing};
-pub use shell::quoted;
+pub use shell::{quoted, script};
 pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic};
 pub use step::{Source, Sources, Step};
+pub use target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
 pub use versions::LAST_OF_9;
 
 use draft::Draft;
@@ -54,7 +63,7 @@ use draft::Draft;
 pub struct Plan {
     /// The most severe verdict of the consequences.
     pub verdict: PlanVerdict,
-    /// The consequences, the most severe ones first.
+    /// The consequences, the most severe ones first. Lost protection comes before others with its verdict.
     pub consequences: Vec<Consequence>,
     /// The objects that differ, in the order of the new manifests. Objects that are no longer rendered come last.
     pub objects: Vec<ObjectChange>,
@@ -65,6 +74,8 @@ pub struct Plan {
 }
 
 /// Plans the change from one state to another.
+///
+/// It reports what its rules know. Whether the other changes are harmless needs whole objects: `rqchart::plan::plan` judges those.
 ///
 /// # Example
 ///
@@ -82,18 +93,12 @@ pub struct Plan {
 /// assert!(plan.steps.iter().any(|step| step.commands[0] == "kubectl scale -n default statefulset/rqdb --replicas=3"));
 /// ```
 pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources) -> Plan {
-    plan_with(old, new, objects, sources, &[])
+    plan_with(old, new, objects, sources, &Context::default())
 }
 
-/// Plans a change as [`plan()`] does, with consequences that the caller has found.
-pub fn plan_with(
-    old: &State,
-    new: &State,
-    objects: Vec<ObjectChange>,
-    sources: &Sources,
-    concerns: &[Concern],
-) -> Plan {
-    if objects.is_empty() && concerns.is_empty() {
+/// Plans a change as [`plan()`] does, with what the caller knows besides.
+pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources, context: &Context) -> Plan {
+    if objects.is_empty() && context.concerns.is_empty() {
         return Plan {
             verdict: PlanVerdict::Safe,
             consequences: Vec::new(),
@@ -102,16 +107,12 @@ pub fn plan_with(
             steps: Vec::new(),
         };
     }
-    let mut draft = Draft::new(old, new, &objects, sources);
+    let mut draft = Draft::new(old, new, &objects, sources, context);
     for rule in RULES {
         rule(&mut draft);
     }
     let restarts = restarts::restarts(&mut draft);
-    for concern in concerns {
-        if !concern.explained_by.iter().any(|kind| draft.has(*kind)) {
-            draft.add_about(concern.kind, Some(concern.object.clone()), concern.message.clone());
-        }
-    }
+    remedies::add(&mut draft);
     apply::add_steps(&mut draft);
     let (consequences, steps) = draft.finish();
     let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);
@@ -146,36 +147,3 @@ const RULES: &[fn(&mut Draft<'_>)] = &[
     objects::scripts,
     objects::removed,
 ];
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::rqlited::Version;
-
-    #[test]
-    fn a_major_upgrade_raises_the_grace_as_the_old_update_strategy_needs() {
-        let on_delete = "for i in $(seq 2 -1 0); do kubectl delete -n default pod/rqdb-$i &&";
-        let rollout = "kubectl rollout status -n default statefulset/rqdb";
-        let remove_partition = "kubectl patch -n default statefulset/rqdb";
-        let (held, all) = (Strategy::Rolling { partition: 3 }, Strategy::Rolling { partition: 0 });
-        for (old, new, expected) in [
-            (Strategy::OnDelete, all, vec!["", on_delete]),
-            (all, Strategy::OnDelete, vec!["", rollout]),
-            (held, all, vec!["", remove_partition, rollout]),
-        ] {
-            let state = |strategy, tag| {
-                let version = Version::from_tag(tag);
-                let set = Set { strategy, version, image: tag.to_owned(), ..Set::voters("rqdb", "default", 3) };
-                State { sets: vec![set] }
-            };
-            let field = FieldChange::new("spec.template.x", None, None);
-            let set = ObjectChange::new("StatefulSet", Some("default"), "rqdb", Fate::Changed).with(field);
-            let source = Source::Rendered("render".to_owned());
-            let sources = Sources { old: source.clone(), new: source };
-            let plan = plan(&state(old, "9.4.5"), &state(new, "10.2.7"), vec![set], &sources);
-            let step = plan.steps.iter().find(|step| step.text.starts_with("Set membership.grace")).unwrap();
-            let is_so = step.commands.iter().zip(&expected).all(|(found, expected)| found.starts_with(expected));
-            assert!(is_so && step.commands.len() == expected.len(), "{old:?} to {new:?}: {:?}", step.commands);
-        }
-    }
-}

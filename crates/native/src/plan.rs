@@ -10,6 +10,7 @@
 mod backups;
 mod compare;
 mod hazards;
+mod helm;
 mod immutable;
 mod live;
 mod missing;
@@ -29,6 +30,7 @@ pub use crate::compat::stream;
 #[doc(no_inline)]
 pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Sources};
 
+pub use helm::helm_release;
 pub use missing::{MissingObject, MissingSet, missing_objects, missing_sets};
 pub use running::{RunningRelease, get_command, running_releases};
 pub use state::read as state;
@@ -69,6 +71,7 @@ pub fn plan_for(
 ) -> Plan {
     let (old_namespace, new_namespace) = (release_namespace(old), release_namespace(new));
     let stopped = rollout::stopped_updates(old, old_namespace.or(new_namespace));
+    let helm = helm::releases(old, old_namespace.or(new_namespace));
     let new = live::normalize_new(new, new_namespace.or(old_namespace));
     let old = live::normalize_old(old, &new, old_namespace.or(new_namespace));
     let mut changes = compare::changed_objects(&old, &new, version);
@@ -78,7 +81,7 @@ pub fn plan_for(
     hazards::mark(&old, &new, &mut changes);
     backups::mark(&old, &new, &mut changes);
     let concerns = Vec::new();
-    releases::plan(&old, &new, changes, concerns, sources)
+    releases::plan(&old, &new, changes, concerns, &helm, sources)
 }
 
 #[cfg(test)]

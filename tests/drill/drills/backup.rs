@@ -102,15 +102,17 @@ pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
     let read =
         |text: &str| objects::parse_text("the manifests", text).map_err(|findings| Failure::new(&findings[0].message));
     let plan = plan::plan(&read(&old)?, &read(&old.replace("rqdb", "other"))?, &Sources::default());
-    // The part of a command that runs in the pod, without the file on the user's machine.
-    let in_pod = |marker: &str, redirection: &str| {
-        let commands = plan.steps.iter().flat_map(|step| &step.commands);
-        let (_, line) = commands.clone().find(|line| line.contains(marker))?.split_once(" -- ")?;
-        Some(line.rsplit_once(redirection)?.0.replace("NAME:PASSWORD", &Credentials::user()))
+    let command = |marker: &str| {
+        let found = plan.steps.iter().flat_map(|step| &step.commands).find(|line| line.contains(marker));
+        found.ok_or_else(|| Failure::new(format!("no command has {marker} in {plan:#?}")))
     };
-    let commands = in_pod("/db/backup", " > ").or_else(|| in_pod(".backup", " > ")).zip(in_pod(".restore", " < "));
-    let (back_up, restore) = commands.ok_or_else(|| Failure::new(format!("commands are missing in {plan:#?}")))?;
-    let script = format!("{back_up} >/tmp/rows && {restore} </tmp/rows");
+    let (count, back_up, load) = (command(" >rqdb.sqlite.rows")?, command(" >rqdb.sqlite.part")?, command(".restore")?);
+    // All of it runs in the pod, without the parts that need sqlite3.
+    let kubectl = r#"kubectl() { while [ "$1" != -- ]; do shift; done; shift; "$@"; }"#;
+    let script = format!(
+        "{kubectl}; cd /tmp; rm -f rqdb.sqlite; RQLITE_LOGIN={}; {count} && {back_up} && mv rqdb.sqlite.part rqdb.sqlite && {load}",
+        Credentials::user()
+    );
     for pod in stage.cluster.pods() {
         let output = stage.cluster.exec(pod.ordinal, &["sh", "-c", &script])?;
         if !output.contains("restored successfully") {

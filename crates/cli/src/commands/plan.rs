@@ -66,6 +66,8 @@ pub(crate) enum PlanFormat {
     Markdown,
     /// For programs
     Json,
+    /// A shell script that runs the steps
+    Script,
 }
 
 pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
@@ -83,16 +85,18 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     if let Some(missing) = plan::missing_sets(&old).first().filter(|_| !args.from_cluster) {
         return Err(Failure::new(missing.to_string()));
     }
+    let applied = applied.with_owner(old.iter().find_map(plan::helm_release).as_ref());
     let sources = |objects: &[&Manifest]| Sources { old: old_source.clone(), new: applied.source(objects) };
     let version = kube_version(args)?;
     let plan = report::while_working("Comparing the objects", || plan::plan_for(&old, &new, version, sources));
-    if !plan.steps.is_empty() && is_managed_by_helm(&old, &new) {
-        report::warning(
-            "Helm manages this release: where a step runs kubectl apply, run helm upgrade instead (docs/helm.md)",
-        );
-    }
     if !plan.steps.is_empty() && has_clusters {
         report::note("where a step applies NEW, apply the manifests that your tool renders from the RqliteCluster");
+    }
+    if args.output == PlanFormat::Script {
+        // The script is on stdout, so say here what it is for.
+        for consequence in plan.consequences.iter().filter(|it| it.verdict > PlanVerdict::Safe) {
+            report::note(&format!("{} [{}] {}", consequence.verdict.in_words(), consequence.id, consequence.message));
+        }
     }
     output::print(&format_plan(&plan, args.output))?;
     Ok(match (plan.verdict, args.fail_on) {
@@ -100,13 +104,6 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
         (PlanVerdict::NeedsSteps, FailOn::Steps) => Verdict::NeedsSteps,
         (PlanVerdict::Dangerous, FailOn::Steps | FailOn::Dangerous) => Verdict::Dangerous,
     })
-}
-
-/// Whether Helm has installed one of the StatefulSets that change. It marks its objects with an annotation.
-fn is_managed_by_helm(old: &[Manifest], new: &[Manifest]) -> bool {
-    let is_marked = |object: &&Manifest| object.text("/metadata/annotations/meta.helm.sh~1release-name").is_some();
-    let is_changed = |object: &Manifest| new.iter().any(|it| it.kind == object.kind && it.name == object.name);
-    old.iter().filter(is_marked).any(|object| object.kind == "StatefulSet" && is_changed(object))
 }
 
 /// Returns the cluster's version of Kubernetes: the flag's, the server's, or the default.
@@ -202,6 +199,7 @@ fn format_plan(plan: &Plan, format: PlanFormat) -> String {
     match format {
         PlanFormat::Text => report::printable_lines(&text::plain(plan)),
         PlanFormat::Markdown => report::printable_lines(&text::markdown(plan)),
+        PlanFormat::Script => report::printable_lines(&text::script(plan)),
         PlanFormat::Json => report::json::indented(plan),
     }
 }

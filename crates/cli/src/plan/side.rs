@@ -7,7 +7,7 @@ use rqchart::objects;
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, input};
 use rqchart_core::diagnostic::Diagnostic;
-use rqchart_core::plan::{Source, quoted};
+use rqchart_core::plan::{HelmRelease, Source, quoted};
 
 use super::folder;
 use crate::failure::Failure;
@@ -38,6 +38,8 @@ pub(crate) enum Applied {
     Together(Source),
     /// From the files that contain them. The text gives all files to kubectl.
     FromFiles(String),
+    /// From the files of a chart of `rqchart export helm`, unless Helm owns the release.
+    FromExport { chart: PathBuf, all_files: String },
 }
 
 /// The release for the sides that are rendered.
@@ -58,11 +60,18 @@ pub(crate) struct Objects {
 pub(crate) type ReleaseName = (String, String);
 
 impl Applied {
+    /// Lets Helm apply an exported chart if it owns the release.
+    pub(crate) fn with_owner(self, helm: Option<&HelmRelease>) -> Self {
+        let (Self::FromExport { chart, .. }, Some(release)) = (&self, helm) else { return self };
+        let words = [&release.name, &chart.display().to_string(), &release.namespace].map(|word| quoted(word));
+        Self::Together(Source::Rendered(format!("helm template {} {} -n {}", words[0], words[1], words[2])))
+    }
+
     /// Returns how some of the objects are applied.
     pub(crate) fn source(&self, objects: &[&Manifest]) -> Source {
         let all = match self {
             Self::Together(source) => return source.clone(),
-            Self::FromFiles(all) => all,
+            Self::FromFiles(all) | Self::FromExport { all_files: all, .. } => all,
         };
         let mut files: Vec<_> = objects.iter().map(|object| object.template.as_str()).collect();
         files.sort_unstable();
@@ -96,7 +105,13 @@ impl Side {
                 let applied = match folder {
                     Some(folder) => {
                         folder::check(&folder, &files.iter().map(|(name, _)| Path::new(name)).collect())?;
-                        Applied::FromFiles(format!("-R -f {}", quoted(&folder.display().to_string())))
+                        let all_files = format!("-R -f {}", quoted(&folder.display().to_string()));
+                        // Only the manifests of an exported chart are in another folder than the one that was named.
+                        if folder == Path::new(name) {
+                            Applied::FromFiles(all_files)
+                        } else {
+                            Applied::FromExport { chart: name.into(), all_files }
+                        }
                     }
                     None => kubectl_files(&files),
                 };

@@ -622,10 +622,19 @@ fn a_release_of_helm_is_upgraded_with_helm() {
         workdir.run("rqchart template rqdb -n db -o json --set metrics.exporter.enabled=true").success().to_owned();
     let marked = r#""metadata": { "uid": "1", "annotations": { "meta.helm.sh/release-name": "rqdb" }, "#;
     workdir.write("live.yaml", list.replace(r#""metadata": {"#, marked));
-    for (old, is_warned) in [("live.yaml", true), ("values.yaml", false)] {
-        let run = workdir.run(&format!("rqchart plan {old} values.yaml -r rqdb -n db --set minReadySeconds=5"));
-        assert_eq!(run.to_string().contains("run helm upgrade instead"), is_warned, "{run}");
-    }
+    workdir.run("rqchart export helm rqdb -n db -d exported --set minReadySeconds=5").success();
+    let apply = |sides: &str| {
+        let plan = workdir.run(&format!("rqchart plan {sides} -r rqdb -n db --fail-on never")).success().to_owned();
+        let (_, step) = plan.split_once("Apply the new manifests").unwrap();
+        step.lines().take(2).collect::<Vec<_>>().join("\n")
+    };
+    let values = apply("live.yaml values.yaml --set minReadySeconds=5");
+    assert!(values.contains(
+        r#"rqchart export helm rqdb -n db -f values.yaml --set minReadySeconds=5 -d "$chart" && helm upgrade"#
+    ));
+    assert!(apply("live.yaml exported").contains(" helm upgrade rqdb exported -n db "));
+    assert!(apply("live.yaml exported/manifests").starts_with(". Helm owns the release, so run helm upgrade"));
+    assert!(apply("values.yaml exported").contains(" kubectl apply -f exported/manifests/"));
 }
 
 #[test]
@@ -722,6 +731,7 @@ fn a_folder_is_refused_if_other_manifests_would_be_applied() {
         let run = workdir.run(&format!("rqchart template {flags} && rqchart plan {folder} ./{folder}/"));
         assert!(run.stdout().contains("safe"), "{run}");
     }
+    workdir.run("cp -R old new; echo --- >>new/Kustomization; rqchart plan old new").success();
     for (edit, message) in [
         ("echo 'namePrefix: eu-' >>db/a/Kustomization", "`kubectl kustomize new/db/a`"),
         ("echo 'resources: [db/a]' >Kustomization", "`kubectl kustomize new`"),

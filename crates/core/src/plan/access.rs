@@ -1,9 +1,11 @@
 //! Rules about TLS, certificates and users.
 
+use serde_json::{Map, json};
+
+use super::action::{Action, Condition};
 use super::change::{Fate, ObjectChange};
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
-use super::kubectl;
 use super::state::{Set, State};
 
 /// TLS between nodes.
@@ -51,8 +53,24 @@ pub(super) fn ca(draft: &mut Draft<'_>) {
     draft.require(Method::StopPods);
     for certificate in issuers {
         let text = format!("Let cert-manager issue {} again, and wait for it", certificate.name);
-        draft.step(Phase::Delete, text, kubectl::reissue(certificate));
+        draft.step(Phase::Delete, text, reissue(certificate));
     }
+}
+
+/// Gives a certificate its new issuer, and waits until cert-manager has issued it again.
+fn reissue(certificate: &ObjectChange) -> Vec<Action> {
+    let secret = certificate.object().neighbor("Secret", certificate.name.clone());
+    let (mut issuer, mut wait) = (Map::new(), Vec::new());
+    for field in &certificate.fields {
+        let (Some(key), Some(to)) = (field.path.strip_prefix("spec.issuerRef."), &field.to) else { continue };
+        issuer.insert(key.to_owned(), json!(to));
+        // cert-manager notes the issuer on the Secret.
+        let annotation = format!(r".metadata.annotations.cert-manager\.io/issuer-{key}");
+        wait.push(Condition::field(secret.clone(), &annotation, to).wait());
+    }
+    let patch =
+        Action::Patch { objects: vec![certificate.object()], patch: json!({ "spec": { "issuerRef": issuer } }) };
+    [vec![patch], wait].concat()
 }
 
 /// Whether a certificate for one of these volumes gets another issuer.
@@ -76,7 +94,7 @@ pub(super) fn clients(draft: &mut Draft<'_>) {
         };
         let message = format!("{change}. While pods restart, some expect the old way and some the new one");
         draft.add_for_set(ConsequenceKind::ClientTlsChange, old, message);
-        draft.step(Phase::Prepare, format!("Prepare the clients: {change}"), Vec::new());
+        draft.confirm(Phase::Prepare, &format!("Prepare the clients: {change}"));
     }
     if old.authenticates != new.authenticates {
         let message = if new.authenticates {
@@ -87,7 +105,7 @@ pub(super) fn clients(draft: &mut Draft<'_>) {
         draft.add_for_set(ConsequenceKind::AuthChange, old, message.to_owned());
         if new.authenticates {
             let text = "Configure the users in the clients. Pods that don't ask for a user yet ignore it";
-            draft.step(Phase::Prepare, text, Vec::new());
+            draft.confirm(Phase::Prepare, text);
         }
     }
 }

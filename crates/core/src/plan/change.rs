@@ -3,6 +3,8 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::target::ObjectRef;
+
 /// What happens to an object.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -118,6 +120,10 @@ impl ObjectChange {
     /// Returns the kind and the name: `Service/rqdb`.
     pub fn reference(&self) -> String {
         format!("{}/{}", self.kind, self.name)
+    }
+
+    pub(super) fn object(&self) -> ObjectRef {
+        ObjectRef { kind: self.kind.clone(), namespace: self.namespace.clone(), name: self.name.clone() }
     }
 
     /// Whether this field changes, or one within it.

@@ -1,6 +1,18 @@
 //! Consequences that the caller of [`plan_with`](super::plan_with) has found, because they need whole objects or a cluster.
 
 use super::consequence::ConsequenceKind;
+use super::state::Set;
+use super::target::HelmRelease;
+
+/// What the caller knows about a release besides its states.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Context {
+    /// The consequences that the caller has found.
+    pub concerns: Vec<Concern>,
+    /// The Helm release that owns the old objects.
+    pub helm: Option<HelmRelease>,
+}
 
 /// A consequence that a [`State`](super::State) doesn't show, and what the steps do about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,5 +67,9 @@ impl Concern {
     #[must_use]
     pub fn unless(self, explained_by: &'static [ConsequenceKind]) -> Self {
         Self { explained_by, ..self }
+    }
+
+    pub(super) fn is_about(&self, set: &Set) -> bool {
+        self.object.strip_prefix("StatefulSet/") == Some(&set.name)
     }
 }

@@ -155,6 +155,13 @@ kinds! {
     PartitionLeft "partition-left" NeedsSteps "The StatefulSet in the cluster has a partition that the new manifests don't remove. It holds back updates."
 }
 
+impl ConsequenceKind {
+    /// Returns whether the data is protected less afterwards. Plans show these consequences first.
+    pub const fn is_lost_protection(self) -> bool {
+        matches!(self, Self::FewerBackups | Self::ProtectionRemoved | Self::Exposed)
+    }
+}
+
 impl fmt::Display for ConsequenceKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())

@@ -2,23 +2,30 @@
 
 use std::cmp::Reverse;
 
+use super::action::Action;
+use super::backup::Backup;
 use super::change::{Fate, ObjectChange};
+use super::concern::{Concern, Context, Remedy};
 use super::consequence::{Consequence, ConsequenceKind};
-use super::kubectl;
+use super::shell::{accepts_settings, helm_can_apply};
 use super::state::{Set, State};
 use super::step::{Sources, Step};
-use crate::rqlited::Version;
+use super::target::{HelmRelease, Manifests};
 
 /// When a step is done. No data is lost in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Phase {
-    /// Correct the change, or protect objects from it. These steps hold for every method.
+    /// Refuse a change that no steps make safe. This holds for every method.
+    Refuse,
+    /// Confirm the change, or protect objects from it. This holds for every method.
     Guard,
-    /// Check that the cluster is healthy.
+    /// Check the new manifests.
+    Manifests,
+    /// Check that the cluster is healthy, and has what the steps need.
     Check,
     /// Back up the data.
     Backup,
-    /// Prepare clients and values.
+    /// Prepare clients and tools.
     Prepare,
     /// Remove pods, before anything else changes.
     ScaleIn,
@@ -28,20 +35,40 @@ pub(super) enum Phase {
     Upgrade,
     /// Change existing claims.
     Claims,
+    /// Keep Kubernetes from deleting claims in the next steps.
+    KeepVolumes,
     /// Stop all pods.
     Stop,
     /// Delete what the new manifests can't change.
     Delete,
     /// Apply the new manifests.
     Apply,
+    /// Replace pods that aren't Ready.
+    Repair,
+    /// Update one pod before the others.
+    FirstPod,
+    /// Let Kubernetes update the other pods.
+    Release,
+    /// Update pods that Kubernetes doesn't update.
+    ByHand,
     /// Wait until pods are updated.
     Wait,
-    /// Replace disks, or fill them.
-    Disks,
-    /// Change members.
+    /// Remove the members whose pods are gone.
+    Departed,
+    /// Load the backup.
+    Load,
+    /// Try a change with an unknown effect.
+    Verify,
+    /// Restart pods that need it, or replace their disks.
+    Restart,
+    /// Let members join again.
     Members,
     /// Delete what is no longer needed.
     CleanUp,
+    /// Remove the members of a StatefulSet that is deleted.
+    Deleted,
+    /// Tell what is left to do.
+    Reminder,
 }
 
 /// How the new manifests are applied. Each method includes what the ones before it do.
@@ -63,14 +90,23 @@ pub(super) struct Draft<'a> {
     pub(super) new: &'a State,
     pub(super) objects: &'a [ObjectChange],
     pub(super) sources: &'a Sources,
+    pub(super) context: &'a Context,
     pub(super) method: Method,
+    pub(super) backup: Backup<'a>,
     steps: Vec<(Phase, Step)>,
     consequences: Vec<Consequence>,
 }
 
 impl<'a> Draft<'a> {
-    pub(super) fn new(old: &'a State, new: &'a State, objects: &'a [ObjectChange], sources: &'a Sources) -> Self {
-        Self { old, new, objects, sources, method: Method::Apply, steps: Vec::new(), consequences: Vec::new() }
+    pub(super) fn new(
+        old: &'a State,
+        new: &'a State,
+        objects: &'a [ObjectChange],
+        sources: &'a Sources,
+        context: &'a Context,
+    ) -> Self {
+        let (method, backup) = (Method::Apply, Backup::default());
+        Self { old, new, objects, sources, context, method, backup, steps: Vec::new(), consequences: Vec::new() }
     }
 
     /// Adds a consequence for the whole release.
@@ -97,62 +133,87 @@ impl<'a> Draft<'a> {
     }
 
     /// Adds a step, unless it is there already.
-    pub(super) fn step(&mut self, phase: Phase, text: impl Into<String>, commands: Vec<String>) {
-        let step = Step { text: text.into(), commands };
-        if !self.steps.iter().any(|(_, other)| *other == step) {
-            self.steps.push((phase, step));
+    pub(super) fn step(&mut self, phase: Phase, text: impl Into<String>, actions: Vec<Action>) {
+        let step = (phase, Step::new(text.into(), actions));
+        if !self.steps.contains(&step) {
+            self.steps.push(step);
         }
+    }
+
+    /// Adds a step that a person does.
+    pub(super) fn confirm(&mut self, phase: Phase, text: &str) {
+        self.step(phase, text, vec![Action::Confirm]);
     }
 
     /// Adds a first step for a change that no steps make safe.
     pub(super) fn stop(&mut self, action: &str) {
-        self.step(Phase::Guard, format!("Don't go on: {action}, and plan again"), Vec::new());
+        self.step(Phase::Refuse, format!("Don't go on: {action}, and plan again"), vec![Action::Stop]);
     }
 
     /// Adds a step for an object that is no longer rendered, but must stay.
     pub(super) fn keep(&mut self, object: &ObjectChange) {
-        let text = format!("Make sure that Helm, Argo CD or Flux doesn't delete {}", object.reference());
-        self.step(Phase::Guard, text, Vec::new());
+        if self.helm().is_some() {
+            return self.stop(&format!("keep {} among the manifests, or Helm deletes it", object.reference()));
+        }
+        self.confirm(
+            Phase::Guard,
+            &format!("Make sure that Helm, Argo CD or Flux doesn't delete {}", object.reference()),
+        );
     }
 
-    /// Adds the step that comes before a backup which is loaded later.
-    pub(super) fn stop_writers(&mut self) {
-        let text = "Stop all clients that write: rows that they write after the backup aren't copied";
-        self.step(Phase::Check, text, Vec::new());
-    }
-
-    /// Adds a step that backs up the data of the voters, unless there is one.
-    pub(super) fn back_up(&mut self, set: &Set) {
-        if (set.voting() > 0 || set.is_official()) && !self.steps.iter().any(|(phase, _)| *phase == Phase::Backup) {
-            let user = if set.authenticates { " as a user with the permissions backup and status" } else { "" };
-            let text = format!("Back up the data{user}. The check must print ok");
-            self.step(Phase::Backup, text, kubectl::back_up(set));
+    /// Asks for a backup of the voters' data.
+    pub(super) fn back_up(&mut self, set: &'a Set) {
+        if set.voting() > 0 || set.is_official() {
+            self.backup.source.get_or_insert(set);
         }
     }
 
-    /// Adds steps that load the backup.
-    pub(super) fn restore(&mut self, new: &Set) {
-        self.stop_writers();
-        let old = self.old.source().unwrap_or(new);
-        let user = if new.authenticates { " as a user with the permissions load and status" } else { "" };
-        let text =
-            format!("Load the backup{user}, if it is smaller than 100 MB. The output must say restored successfully");
-        self.step(Phase::Disks, text, vec![kubectl::restore(old, new)]);
-        let text = "Load a larger backup into a release that has one replica, and add the other replicas afterwards. The output must say \
-                    booted successfully";
-        self.step(Phase::Disks, text, vec![kubectl::boot(old, new)]);
-    }
-
-    /// Adds a step that upgrades all pods to a version between the old and the new one.
-    pub(super) fn upgrade_through(&mut self, version: Version) {
-        let sets = self.old.sets.iter().filter(|set| set.is_rqlite());
-        let commands = sets.flat_map(|set| kubectl::update_image(set, &set.image_with(version))).collect();
-        self.step(Phase::Upgrade, format!("Upgrade to {version} first, and check that the cluster works"), commands);
+    /// Asks for the backup to be loaded after the change.
+    pub(super) fn restore(&mut self, new: &'a Set) {
+        (self.backup.is_final, self.backup.target) = (true, Some(new));
     }
 
     /// Removes the steps that change the old cluster.
     pub(super) fn remove_changes(&mut self) {
-        self.steps.retain(|(phase, _)| *phase == Phase::Guard);
+        self.steps.retain(|(phase, _)| *phase <= Phase::Guard);
+        self.backup = Backup::default();
+    }
+
+    /// The Helm release that the steps upgrade. A second cluster is installed beside it.
+    pub(super) fn helm(&self) -> Option<&'a HelmRelease> {
+        self.context.helm.as_ref().filter(|_| !self.makes_new_cluster())
+    }
+
+    pub(super) fn new_manifests(&self) -> Manifests {
+        Manifests { is_old: false, settings: Vec::new(), source: self.sources.new.clone() }
+    }
+
+    /// The action that applies the new manifests. `None` if Helm must apply them, and they are no chart.
+    pub(super) fn apply(&self) -> Option<Action> {
+        self.apply_manifests(self.new_manifests())
+    }
+
+    /// The action that applies the old or new manifests with other settings. `None` if they aren't rendered from values.
+    pub(super) fn apply_with(&self, is_old: bool, settings: Vec<String>) -> Option<Action> {
+        let source = if is_old { &self.sources.old } else { &self.sources.new };
+        self.apply_manifests(Manifests { is_old, settings, source: source.clone() })
+            .filter(|_| accepts_settings(source))
+    }
+
+    fn apply_manifests(&self, manifests: Manifests) -> Option<Action> {
+        let helm = self.helm().cloned();
+        (helm.is_none() || helm_can_apply(&manifests.source)).then_some(Action::Apply { manifests, helm })
+    }
+
+    /// The pods of a StatefulSet that aren't Ready, if it has any. The list is empty if their names are unknown.
+    pub(super) fn broken_pods(&self, set: &Set) -> Option<&'a [String]> {
+        let pods = |concern: &'a Concern| match &concern.remedy {
+            Remedy::RepairPods(pods) if concern.is_about(set) => Some(pods.as_slice()),
+            _ => None,
+        };
+        let stopped = self.change_of(set).filter(|_| self.changes_pods(set)).and_then(|it| it.stopped_at.as_ref());
+        let reported = self.context.concerns.iter().filter_map(pods).max_by_key(|pods| pods.len());
+        reported.filter(|pods| !pods.is_empty()).or(stopped.map(std::slice::from_ref)).or(reported)
     }
 
     /// Requires a method of applying, or a later one.
@@ -185,7 +246,8 @@ impl<'a> Draft<'a> {
 
     /// The consequences, the most severe first, and the steps in the order of their phases.
     pub(super) fn finish(mut self) -> (Vec<Consequence>, Vec<Step>) {
-        self.consequences.sort_by_key(|consequence| Reverse(consequence.verdict));
+        self.consequences
+            .sort_by_key(|consequence| Reverse((consequence.verdict, consequence.id.is_lost_protection())));
         self.steps.sort_by_key(|(phase, _)| *phase);
         (self.consequences, self.steps.into_iter().map(|(_, step)| step).collect())
     }

@@ -71,7 +71,7 @@ fn shared_backup(draft: &mut Draft<'_>, object: &ObjectChange) {
 
 fn unknown_backup(draft: &mut Draft<'_>) {
     let text = "Make sure that backup.automatic has another path than the old cluster, or the new one overwrites its only backup";
-    draft.step(Phase::Guard, text, Vec::new());
+    draft.confirm(Phase::Guard, text);
 }
 
 fn cdc_permission(draft: &mut Draft<'_>, object: &ObjectChange) {
@@ -82,14 +82,14 @@ fn cdc_permission(draft: &mut Draft<'_>, object: &ObjectChange) {
     let text = format!(
         "Make sure that {MEMBER_USER} has {CDC_PERMISSION} among its perms, in users.json of auth.existingSecret"
     );
-    draft.step(Phase::Prepare, text, Vec::new());
+    draft.confirm(Phase::Prepare, &text);
 }
 
 fn other_user(draft: &mut Draft<'_>, object: &ObjectChange) {
     let message =
         "runAsUser changes, and the new user can't write to the existing files. The first pod that restarts crashes";
     draft.add_for(ConsequenceKind::UserChange, object, message.to_owned());
-    let text =
-        "In the new podSecurityContext, set an fsGroup and fsGroupChangePolicy: Always, until all pods have restarted";
-    draft.step(Phase::Prepare, text, Vec::new());
+    draft.stop(
+        "set an fsGroup and fsGroupChangePolicy: Always in the new podSecurityContext, until all pods have restarted",
+    );
 }

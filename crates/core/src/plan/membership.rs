@@ -3,7 +3,6 @@
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
 use super::joining::obstacle;
-use super::kubectl;
 use super::refused::replaces_disks;
 use super::state::{Recovery, Set, SetRole};
 use crate::quorum::tolerated_losses;
@@ -47,8 +46,12 @@ fn reader_pool(draft: &mut Draft<'_>) {
             // membership.prune doesn't help: it ignores the reader pool.
             let message = "nobody removes the deleted readers from the members".to_owned();
             draft.add_for_set(ConsequenceKind::MembersStay, set, message);
-            let pods = set.replicas.unwrap_or_default();
-            remove_members(draft, voters, (0..pods).map(|ordinal| set.pod(ordinal)));
+        }
+        // After the step that deletes them, or they would join again.
+        let members: Vec<_> = (0..set.replicas.unwrap_or(0)).map(|ordinal| set.pod(ordinal)).collect();
+        if !members.is_empty() {
+            let text = "Remove the deleted readers from the members";
+            draft.step(Phase::Deleted, text, vec![voters.remove_members(members)]);
         }
     }
 }
@@ -63,13 +66,13 @@ fn scale_out(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32)
     draft.add_for_set(ConsequenceKind::ScaleOut, new, format!("from {from} to {to} pods{votes}"));
     if let Some((kind, why)) = obstacle(draft, old, new) {
         draft.add_for_set(kind, new, format!("{why}. Add the pods first, then apply the new manifests"));
-        let commands = vec![kubectl::scale(old, to), kubectl::wait_until_ready(&old.with_replicas(Some(to)))];
+        let actions = vec![old.scale(to), old.with_replicas(Some(to)).wait_until_ready()];
         let text = format!("Scale to {to} pods before you apply the new manifests");
-        draft.step(Phase::ScaleOut, text, commands);
+        draft.step(Phase::ScaleOut, text, actions);
     }
 }
 
-fn scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32)) {
+fn scale_in<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &Set, (from, to): (u32, u32)) {
     let change = format!("from {from} to {to} pods");
     let deletes_volumes = (old.deletes_when_scaled || new.deletes_when_scaled) && !old.claims.is_empty();
     if deletes_volumes && old.role != SetRole::Readers {
@@ -109,12 +112,18 @@ fn scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32))
 /// A scale-in that the quorum survives. The deleted pods stay members until somebody removes them.
 fn members_after_scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32), volumes: &str) {
     let change = format!("from {from} to {to} pods");
-    let never_removed = never_removed(old, to, from);
-    if old.is_rqlite() && !never_removed.is_empty() && !new.prunes {
+    if let Some(voters) = draft.new.voters().filter(|voters| old.is_rqlite() && voters.voting() > 0) {
+        let action = voters.remove_members(pods(old, to, from));
+        draft.step(
+            Phase::Departed,
+            "Remove the deleted pods from the members, without waiting for the leader",
+            vec![action],
+        );
+    }
+    if old.is_rqlite() && (to..from).any(|ordinal| old.grace_of(ordinal).is_none()) && !new.prunes {
         let message =
             format!("{change}: membership.grace is null, so nobody removes the deleted ones from the members{volumes}");
-        draft.add_for_set(ConsequenceKind::MembersStay, old, message);
-        return remove_members(draft, new, never_removed.into_iter());
+        return draft.add_for_set(ConsequenceKind::MembersStay, old, message);
     }
     let members = if !old.is_rqlite() {
         String::new()
@@ -129,21 +138,13 @@ fn members_after_scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to
     draft.add_for_set(ConsequenceKind::ScaleIn, old, format!("{change}{members}{volumes}"));
 }
 
-/// The pods with these ordinals that no leader removes from the members, the highest ordinal first.
-fn never_removed(set: &Set, first: u32, end: u32) -> Vec<String> {
-    let ordinals = (first..end).rev().filter(|ordinal| set.grace_of(*ordinal).is_none());
-    ordinals.map(|ordinal| set.pod(ordinal)).collect()
-}
-
-fn remove_members(draft: &mut Draft<'_>, voters: &Set, pods: impl Iterator<Item = String>) {
-    for pod in pods {
-        let commands = vec![kubectl::remove_member(voters, &pod)];
-        draft.step(Phase::Members, format!("Remove the member {pod} when its pod is deleted"), commands);
-    }
+/// The pods with these ordinals, the highest first.
+fn pods(set: &Set, first: u32, end: u32) -> Vec<String> {
+    (first..end).rev().map(|ordinal| set.pod(ordinal)).collect()
 }
 
 /// Without pods, nobody removes members. So all of them are members again after a scale-out.
-fn scale_to_zero(draft: &mut Draft<'_>, set: &Set, deletes_volumes: bool) {
+fn scale_to_zero<'a>(draft: &mut Draft<'a>, set: &'a Set, deletes_volumes: bool) {
     if deletes_volumes || !set.has_claims() {
         draft.add_for_set(ConsequenceKind::DataLost, set, "all pods are deleted, and their disks with them".to_owned());
         draft.back_up(set);
@@ -157,26 +158,23 @@ fn scale_to_zero(draft: &mut Draft<'_>, set: &Set, deletes_volumes: bool) {
 fn scale_in_stages(draft: &mut Draft<'_>, set: &Set, remaining: u32) {
     let mut voters = set.voting();
     // The first stage deletes the pods without a vote, too.
-    let mut pods = set.replicas.unwrap_or(voters);
+    let mut count = set.replicas.unwrap_or(voters);
     while voters > remaining {
         let next = remaining.max(voters - tolerated_losses(voters).max(1));
-        let scale = kubectl::scale(set, next);
-        let (text, mut commands, never_removed) = if tolerated_losses(voters) == 0 {
+        let members = pods(set, next, count);
+        let names = members.join(", ");
+        let (scale, wait, remove) = (set.scale(next), set.wait_for_count(next), set.remove_members(members));
+        let (text, mut actions) = if tolerated_losses(voters) == 0 {
             // One of two voters must be removed while both are up to agree on it.
-            let pod = set.pod(next);
-            let text = format!("Remove the member {pod}, and scale to {next} at once, or {pod} joins again");
-            (text, vec![kubectl::remove_member(set, &pod), scale], never_removed(set, voters, pods))
+            let text = format!("Remove {names} from the members, and scale to {next} at once, before it joins again");
+            (text, vec![remove, scale, wait])
         } else {
-            let wait = match &set.grace {
-                Some(grace) => format!("wait until only {next} voters are members (after {grace})"),
-                None => format!("remove the deleted pods from the members, until only {next} voters are left"),
-            };
-            (format!("Scale to {next} pods, and {wait}"), vec![scale], never_removed(set, next, pods))
+            (format!("Scale to {next} pods, and remove {names} from the members"), vec![scale, wait, remove])
         };
-        commands.extend(never_removed.iter().map(|pod| kubectl::remove_member(set, pod)));
-        commands.push(kubectl::show_members(set));
-        draft.step(Phase::ScaleIn, text, commands);
-        (voters, pods) = (next, next);
+        // The next stage needs all of these pods, and Argo CD or Flux must not have added the others again.
+        actions.extend([set.with_replicas(Some(next)).wait_for_pods(), set.check_replicas(next)]);
+        draft.step(Phase::ScaleIn, text, actions);
+        (voters, count) = (next, next);
     }
 }
 
@@ -195,10 +193,8 @@ pub(super) fn recovery(draft: &mut Draft<'_>) {
                  are lost then. While another pod knows a leader, nothing happens"
             );
             draft.add_for_set(ConsequenceKind::Recovery, old, message);
-            let text = format!(
-                "Only if the cluster can't elect a leader any more: restart {survivor}, which becomes the only member"
-            );
-            draft.step(Phase::Members, text, vec![kubectl::delete_pod(new, &survivor)]);
+            let text = format!("Restart {survivor}, which becomes the only member if there is no leader");
+            draft.step(Phase::Repair, text, vec![new.replace_pod(survivor), new.wait_for_pods()]);
             continue;
         }
         let message = format!(
@@ -206,9 +202,7 @@ pub(super) fn recovery(draft: &mut Draft<'_>) {
              that only the others have are lost"
         );
         draft.add_for_set(ConsequenceKind::RecoveryWhileStopped, old, message);
-        draft.back_up(old);
-        let text = "Remove membership.recovery from the new values: a cluster that has a leader doesn't need it";
-        draft.step(Phase::Prepare, text, Vec::new());
+        draft.stop("remove membership.recovery from the new values, which a cluster with a leader doesn't need");
     }
 }
 
@@ -228,10 +222,10 @@ pub(super) fn votes(draft: &mut Draft<'_>) {
         let message = format!("{} {change}, but only when they join again", pods.join(", "));
         draft.add_for_set(ConsequenceKind::RoleChange, old, message);
         for pod in pods.iter().rev() {
-            let commands =
-                vec![kubectl::remove_member(new, pod), kubectl::delete_pod(new, pod), kubectl::wait_until_ready(new)];
+            let actions =
+                vec![new.remove_members(vec![pod.clone()]), new.replace_pod(pod.clone()), new.wait_for_pods()];
             let text = format!("Let {pod} join again: remove the member, restart its pod, and wait until it is Ready");
-            draft.step(Phase::Members, text, commands);
+            draft.step(Phase::Members, text, actions);
         }
     }
 }

@@ -1,10 +1,9 @@
 //! Rules about objects that are not StatefulSets.
 
+use super::action::Action;
 use super::change::{Fate, FieldChange, Hazard, ObjectChange};
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Phase};
-use super::kubectl::{self, namespace_flag};
-use super::shell::quoted;
 
 /// Objects with fields that Kubernetes refuses to change.
 pub(super) fn refused(draft: &mut Draft<'_>) {
@@ -18,14 +17,16 @@ pub(super) fn refused(draft: &mut Draft<'_>) {
                  the data, and then delete the old claim"
             );
             draft.add_for(ConsequenceKind::VolumeReplaced, object, message);
-            let text = format!("Move the data of {reference} first, or leave its {fields} unchanged");
-            draft.step(Phase::Prepare, text, Vec::new());
+            draft.stop(&format!("move the data of {reference} first, or leave its {fields} unchanged"));
             continue;
         }
         let gap = if object.kind == "Service" { ". Its name doesn't work until it is created again" } else { "" };
         draft.add_for(ConsequenceKind::ObjectReplaced, object, format!("Kubernetes refuses to change {fields}{gap}"));
-        let command = delete(object.namespace.as_deref(), &[object]);
-        draft.step(Phase::Delete, format!("Delete {reference}. The next step creates it again"), vec![command]);
+        draft.step(
+            Phase::Delete,
+            format!("Delete {reference}. The next step creates it again"),
+            vec![delete(&[object])],
+        );
     }
 }
 
@@ -45,7 +46,8 @@ pub(super) fn services(draft: &mut Draft<'_>) {
         };
         draft.add_for(ConsequenceKind::ServiceGone, object, format!("clients can't resolve {name} any more"));
         let text = format!("Switch the clients of {name} to another address before the Service is deleted");
-        draft.step(Phase::Apply, text, Vec::new());
+        // Helm deletes it in the upgrade; otherwise the clients can switch to a Service that the change adds.
+        draft.confirm(if draft.helm().is_some() { Phase::Prepare } else { Phase::Verify }, &text);
     }
 }
 
@@ -57,8 +59,8 @@ pub(super) fn ports(draft: &mut Draft<'_>) {
             continue;
         };
         draft.add_for(ConsequenceKind::PortChange, object, format!("its port changes from {from} to {to}"));
-        let text = format!("Prepare the clients of {}: its port is {to} after the next step", object.name);
-        draft.step(Phase::Delete, text, Vec::new());
+        let text = format!("Prepare the clients of {}: its port will be {to}", object.name);
+        draft.confirm(Phase::Prepare, &text);
     }
 }
 
@@ -78,8 +80,11 @@ pub(super) fn autoscaler(draft: &mut Draft<'_>) {
             count - 1
         );
         draft.add_for_set(ConsequenceKind::AutoscalerTakesOver, new, message);
-        let text = "Remove spec.replicas in the editor that this command opens. Then kubectl apply doesn't change it";
-        draft.step(Phase::Prepare, text, vec![kubectl::edit_last_applied(new)]);
+        if draft.helm().is_none() {
+            let text =
+                "Remove spec.replicas from the manifest that was applied last, so that kubectl apply doesn't change it";
+            draft.step(Phase::Claims, text, vec![Action::ForgetReplicas { set: new.object() }]);
+        }
     }
 }
 
@@ -125,12 +130,10 @@ pub(super) fn removed(draft: &mut Draft<'_>) {
             None => by_namespace.push((namespace, vec![object])),
         }
     }
-    let commands = by_namespace.iter().map(|(namespace, objects)| delete(*namespace, objects)).collect();
-    draft.step(Phase::CleanUp, "Delete the objects that are no longer rendered", commands);
+    let actions = by_namespace.iter().map(|(_, objects)| delete(objects)).collect();
+    draft.step(Phase::CleanUp, "Delete the objects that are no longer rendered", actions);
 }
 
-fn delete(namespace: Option<&str>, objects: &[&ObjectChange]) -> String {
-    let name = |object: &&ObjectChange| quoted(&format!("{}/{}", object.kind.to_lowercase(), object.name));
-    let names: Vec<_> = objects.iter().map(name).collect();
-    format!("kubectl delete{} {}", namespace_flag(namespace), names.join(" "))
+fn delete(objects: &[&ObjectChange]) -> Action {
+    Action::Delete { objects: objects.iter().map(|object| object.object()).collect() }
 }

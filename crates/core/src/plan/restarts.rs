@@ -6,7 +6,6 @@ use serde::Serialize;
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
 use super::joining::pods_before_apply;
-use super::kubectl;
 use super::state::{Set, Strategy};
 use crate::quorum::majority;
 
@@ -90,8 +89,6 @@ fn stopped_update(draft: &mut Draft<'_>, set: &Set) {
         "the last update has stopped at {pod}, which isn't Ready. Kubernetes goes on only when that pod is deleted"
     );
     draft.add_for_set(ConsequenceKind::UpdateStopped, set, message);
-    let text = format!("Delete {pod}, so that it starts with the new manifests");
-    draft.step(Phase::Wait, text, vec![kubectl::delete_pod(set, pod)]);
 }
 
 impl<'a> RestartingSet<'a> {
@@ -130,14 +127,14 @@ impl<'a> RestartingSet<'a> {
             Strategy::OnDelete => {
                 let message = format!("{names} aren't updated until somebody deletes them");
                 draft.add_for_set(ConsequenceKind::RestartByHand, new, message);
-                let pods = pods_before_apply(draft, old, new);
-                let command = if new.has_more_claims(old) {
-                    kubectl::replace_pods_upwards(new, pods)
+                // New pods start only when the existing ones have all their claims.
+                let action = if new.has_more_claims(old) {
+                    new.with_replicas(pods_before_apply(draft, old, new)).replace_pods_upwards()
                 } else {
-                    kubectl::replace_pods(new, pods)
+                    new.replace_pods()
                 };
                 let text = "Delete the pods one after the other, and wait after each until all are Ready";
-                return draft.step(Phase::Wait, text, vec![command]);
+                return draft.step(Phase::ByHand, text, vec![action]);
             }
             Strategy::Rolling { partition } if lowest > 0 => {
                 let held =

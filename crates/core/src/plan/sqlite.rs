@@ -25,5 +25,5 @@ pub(super) fn other_results(draft: &mut Draft<'_>, object: &ObjectChange, cause:
 pub(super) fn new_extension(draft: &mut Draft<'_>, object: &ObjectChange) {
     let message = "pods that haven't restarted yet skip writes that need the new extension";
     draft.add_for(ConsequenceKind::ExtensionAdded, object, message.to_owned());
-    draft.step(Phase::Prepare, "Make sure that no client uses the extension until all pods have restarted", Vec::new());
+    draft.confirm(Phase::Prepare, "Make sure that no client uses the extension until all pods have restarted");
 }

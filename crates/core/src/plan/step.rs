@@ -1,7 +1,10 @@
-//! The steps of a plan, and the commands that apply manifests.
+//! The steps of a plan, and where its manifests come from.
 
 use schemars::JsonSchema;
 use serde::Serialize;
+
+use super::action::Action;
+use super::shell::Shell;
 
 /// One step of a plan.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -11,14 +14,25 @@ use serde::Serialize;
 pub struct Step {
     /// What to do, and why.
     pub text: String,
-    /// The shell commands for it, in order. Empty if the step can't be done with a command.
+    /// The actions as shell commands, in order. Empty if the step can't be done with a command.
     pub commands: Vec<String>,
+    /// What the step does, in order. Empty for a reminder at the end.
+    pub actions: Vec<Action>,
 }
 
 impl Step {
-    /// Creates a step without commands.
+    pub(super) fn new(text: String, actions: Vec<Action>) -> Self {
+        Self { text, commands: actions.iter().flat_map(|action| Shell::Alone.commands(action)).collect(), actions }
+    }
+
+    /// Creates a step that a person does.
     pub fn manual(text: &str) -> Self {
-        Self { text: text.to_owned(), commands: Vec::new() }
+        Self::new(text.to_owned(), vec![Action::Confirm])
+    }
+
+    /// Creates a step after which no other may run.
+    pub fn stop(text: &str) -> Self {
+        Self::new(text.to_owned(), vec![Action::Stop])
     }
 }
 
@@ -41,37 +55,4 @@ pub struct Sources {
     pub old: Source,
     /// The new state.
     pub new: Source,
-}
-
-impl Source {
-    /// The command that applies the manifests.
-    pub(super) fn apply(&self) -> String {
-        match self {
-            Self::Rendered(command) => format!("{command} | kubectl apply -f -"),
-            Self::Files(files) => format!("kubectl apply {files}"),
-            Self::Unknown => "kubectl apply -f NEW".to_owned(),
-        }
-    }
-
-    /// The command that applies the manifests with other values for some settings: `a=1,b=2`. Only rendered manifests have
-    /// one.
-    pub(super) fn apply_with(&self, settings: &str) -> Option<String> {
-        match self {
-            Self::Rendered(_) if settings.is_empty() => Some(self.apply()),
-            Self::Rendered(command) => Some(format!("{command} --set {settings} | kubectl apply -f -")),
-            Self::Files(_) | Self::Unknown => None,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn without_other_settings_there_is_no_flag() {
-        let source = Source::Rendered("render".to_owned());
-        assert_eq!(source.apply_with("").as_deref(), Some("render | kubectl apply -f -"));
-        assert_eq!(source.apply_with("a=1").as_deref(), Some("render --set a=1 | kubectl apply -f -"));
-    }
 }

@@ -2,6 +2,7 @@
 
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method};
+use super::upgrade;
 use crate::rqlited::Version;
 
 /// The last version 9. Version 10 can read its databases.
@@ -91,7 +92,7 @@ pub(super) fn versions(draft: &mut Draft<'_>) {
             let message = format!("{change} skips {version}, the last version that is known to be upgradable to it");
             draft.add_for_set(ConsequenceKind::UpgradeSkips, old, message);
             draft.back_up(old);
-            draft.upgrade_through(version);
+            upgrade::through(draft, version);
         }
         Upgrade::NotInPlace(kind, why) => {
             draft.add_for_set(kind, old, format!("{change}: {why}"));

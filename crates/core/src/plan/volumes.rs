@@ -1,12 +1,13 @@
 //! Rules about StatefulSets that Kubernetes refuses to change, most of all their volumes.
 
+use serde_json::{Value, json};
+
+use super::action::{Action, Condition};
 use super::change::FieldChange;
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
 use super::joining::{obstacle, pods_before_apply};
-use super::kubectl::{self, namespace_flag};
 use super::refused::{RefusedField, is_claim, is_database_claim};
-use super::shell::quoted;
 use super::state::{DATABASE, Set, SetRole};
 use crate::quorum::tolerated_losses;
 
@@ -53,7 +54,7 @@ fn selector(draft: &mut Draft<'_>, old: &Set, field: &FieldChange) {
 }
 
 /// The database moves from the pods to claims, or back.
-fn database_claim(draft: &mut Draft<'_>, old: &Set, new: &Set) {
+fn database_claim<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &'a Set) {
     if old.has_claims() == new.has_claims() || !old.is_rqlite() {
         return;
     }
@@ -80,8 +81,17 @@ fn database_claim(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     if !survives {
         let message = "each voter restarts with an empty disk, and too few others have the data".to_owned();
         draft.add_for_set(ConsequenceKind::DataLost, old, message);
-        draft.restore(new);
+        start_again(draft, new);
     }
+}
+
+/// Loads the backup into a cluster that starts without data. That needs all pods empty at once: a pod that still has data keeps
+/// the others from starting a new cluster.
+fn start_again<'a>(draft: &mut Draft<'a>, new: &'a Set) {
+    if new.replicas != Some(1) || draft.new.sets.len() > 1 {
+        draft.require(Method::StopPods);
+    }
+    draft.restore(new);
 }
 
 /// Adds a consequence if pods that restart with empty disks can't join the others. Returns whether it did.
@@ -98,39 +108,33 @@ fn larger_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, claim: &str) {
     let (from, to) = (size(old), size(new));
     let message = format!("the volumes {claim} grow from {from} to {to}. No pod restarts for that");
     draft.add_for_set(ConsequenceKind::VolumeExpansion, old, message);
-    let patch = format!(r#"{{"spec":{{"resources":{{"requests":{{"storage":"{to}"}}}}}}}}"#);
+    let patch = json!({ "spec": { "resources": { "requests": { "storage": to } } } });
     let text = "Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true";
-    patch_claims(draft, (old, new), claim, &patch, text);
+    patch_claims(draft, (old, new), claim, patch, text);
 }
 
 fn volume_attributes(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, field: &FieldChange) {
     let message = format!("the volumes {claim} get another VolumeAttributesClass. No pod restarts for that");
     draft.add_for_set(ConsequenceKind::VolumeAttributes, old, message);
     if let Some(class) = &field.to {
-        let patch = format!(r#"{{"spec":{{"volumeAttributesClassName":"{class}"}}}}"#);
-        patch_claims(draft, (old, new), claim, &patch, "Change the existing claims");
+        let patch = json!({ "spec": { "volumeAttributesClassName": class } });
+        patch_claims(draft, (old, new), claim, patch, "Change the existing claims");
     }
     draft.require(Method::ReplaceSets);
 }
 
 /// Changes the claim of each pod.
-fn patch_claims(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, patch: &str, text: &str) {
+fn patch_claims(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, patch: Value, text: &str) {
     // A scale-in may keep claims, which a later scale-out uses again.
     let kept = if old.deletes_when_scaled || new.deletes_when_scaled { None } else { old.replicas };
     let pods = pods_before_apply(draft, old, new).map(|pods| pods.max(kept.unwrap_or(0)));
-    let command = format!(
-        "for i in $(seq 0 {}); do kubectl patch{} {}$i -p {} || break; done",
-        kubectl::last_ordinal(&old.with_replicas(pods)),
-        namespace_flag(old.namespace.as_deref()),
-        quoted(&format!("pvc/{claim}-{}-", old.name)),
-        quoted(patch)
-    );
-    draft.step(Phase::Claims, text, vec![command]);
+    let action = Action::PatchClaims { pods: old.with_replicas(pods).pods(), claim: claim.to_owned(), patch };
+    draft.step(Phase::Claims, text, vec![action]);
     draft.require(Method::ReplaceSets);
 }
 
 /// Volumes with fields that existing claims can't change.
-fn replace_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, fields: &[&FieldChange]) {
+fn replace_volumes<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &Set, fields: &[&FieldChange]) {
     let value = |value: &Option<String>| value.clone().unwrap_or_else(|| "the default".to_owned());
     let change = |field: &&FieldChange| format!("{} from {} to {}", field.path, value(&field.from), value(&field.to));
     let changes: Vec<_> = fields.iter().map(change).collect();
@@ -141,18 +145,26 @@ fn replace_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, fields: &[&Field
         return;
     }
     draft.back_up(old);
+    check_class(draft, fields);
     if new.voting() > 0 && tolerated_losses(new.voting()) == 0 {
         let text = "To replace the existing volumes, load the backup into a release with another name: this cluster has too few voters \
              to replace one disk after the other";
-        return draft.step(Phase::Disks, text, Vec::new());
+        return draft.step(Phase::Reminder, text, vec![Action::Stop]);
     }
-    let claim = quoted(&format!("pvc/{DATABASE}-{}-", old.name));
-    let delete_claim = format!("kubectl delete{} --wait=false {claim}$i", namespace_flag(old.namespace.as_deref()));
-    let commands = [delete_claim, kubectl::delete_pod_i(old), kubectl::wait_until_ready(new)].join(" && ");
-    let command = kubectl::for_each_pod(&old.with_replicas(pods_before_apply(draft, old, new)), &commands);
-    let text = "Only if you want to replace the existing volumes: delete them one after the other. Each pod restarts with an empty \
-         disk, and gets all data before it votes again";
-    draft.step(Phase::Disks, text, vec![command]);
+    let action = Action::ReplacePods { pods: new.pods(), upwards: false, claim: Some(DATABASE.to_owned()) };
+    let text = "Replace the volumes one after the other. Each pod restarts with an empty disk, and gets all data before it votes again";
+    draft.step(Phase::Restart, text, vec![action]);
+}
+
+/// Adds a check that the new storage class exists, unless the manifests bring its volumes.
+fn check_class(draft: &mut Draft<'_>, fields: &[&FieldChange]) {
+    let class =
+        fields.iter().find(|field| field.path.ends_with(".storageClassName")).and_then(|field| field.to.clone());
+    let has_volumes = draft.objects.iter().any(|object| object.kind == "PersistentVolume");
+    if let Some(name) = class.filter(|name| !name.is_empty() && !has_volumes) {
+        let text = format!("Check that the storage class {name} exists");
+        draft.step(Phase::Check, text, vec![Condition::StorageClass { name }.check()]);
+    }
 }
 
 /// Volumes that are deleted automatically.
@@ -197,6 +209,6 @@ pub(super) fn ephemeral(draft: &mut Draft<'_>) {
         let message = format!("{why}, and their data is stored in the pods (storage.ephemeral)");
         draft.add_for_set(ConsequenceKind::DataLost, old, message);
         draft.back_up(old);
-        draft.restore(new);
+        start_again(draft, new);
     }
 }

@@ -1,10 +1,12 @@
 //! Plans each release by itself, because a folder of manifests can have many.
 
+use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::plan::{Concern, Fate, Plan, PlanVerdict, SetRole, Source, Sources, State, Step};
+use rqchart_core::plan::{Concern, Context, Fate, Plan, PlanVerdict, SetRole, Source, Sources, State, Step};
 
 use super::compare::Changed;
+use super::helm::HelmReleases;
 use super::state;
 use crate::Manifest;
 use crate::objects::{Identity, by_identity};
@@ -22,7 +24,7 @@ struct Release<'a> {
     old: State,
     new: State,
     changes: Vec<Changed<'a>>,
-    concerns: Vec<Concern>,
+    context: Context,
 }
 
 /// Plans the changes. Each concern comes with the object that it is about. `sources` says how the new objects of a release are applied.
@@ -31,13 +33,16 @@ pub(super) fn plan<'a>(
     new: &'a [Manifest],
     changes: Vec<Changed<'a>>,
     concerns: Vec<(&'a Manifest, Concern)>,
+    helm: &HelmReleases<'a>,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
     let (old_state, new_state) = (state::read(old), state::read(new));
     if clusters(&old_state).max(clusters(&new_state)) < 2 {
         let sources = sources(&applied(&changes));
-        let concerns = concerns.into_iter().map(|(_, concern)| concern).collect();
-        return Release { old: old_state, new: new_state, changes, concerns }.plan(&sources);
+        let mut context = Context::default();
+        context.concerns = concerns.into_iter().map(|(_, concern)| concern).collect();
+        context.helm = old.iter().find_map(|object| helm.get(&object.identity(None))).cloned();
+        return Release { old: old_state, new: new_state, changes, context }.plan(&sources);
     }
     let objects = changes.iter().map(|changed| changed.change.clone()).collect();
     let mut plan = rqchart_core::plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default());
@@ -45,8 +50,8 @@ pub(super) fn plan<'a>(
     // What the steps of the releases so far apply.
     let (mut applied_files, mut is_all_applied) = (HashSet::new(), false);
     let mut is_applied_early = false;
-    for (((namespace, label), voters), release) in split((old, old_state), (new, new_state), changes, concerns) {
-        if release.changes.is_empty() && release.concerns.is_empty() {
+    for (((namespace, label), voters), release) in split((old, old_state), (new, new_state), changes, concerns, helm) {
+        if release.changes.is_empty() && release.context.concerns.is_empty() {
             continue;
         }
         let objects = applied(&release.changes);
@@ -72,11 +77,10 @@ pub(super) fn plan<'a>(
     if is_applied_early {
         let text = "Don't go on: the steps of one release would also apply another, before its own steps. Change one release at a \
                     time, and plan again";
-        plan.steps.insert(0, Step::manual(text));
+        plan.steps.insert(0, Step::stop(text));
     }
-    for verdict in [PlanVerdict::Dangerous, PlanVerdict::NeedsSteps, PlanVerdict::Safe] {
-        plan.consequences.extend(consequences.extract_if(.., |it| it.verdict == verdict));
-    }
+    consequences.sort_by_key(|consequence| Reverse((consequence.verdict, consequence.id.is_lost_protection())));
+    plan.consequences = consequences;
     plan.objects = objects;
     plan
 }
@@ -84,7 +88,7 @@ pub(super) fn plan<'a>(
 impl Release<'_> {
     fn plan(self, sources: &Sources) -> Plan {
         let changes = self.changes.into_iter().map(|changed| changed.change).collect();
-        rqchart_core::plan::plan_with(&self.old, &self.new, changes, sources, &self.concerns)
+        rqchart_core::plan::plan_with(&self.old, &self.new, changes, sources, &self.context)
     }
 }
 
@@ -104,6 +108,7 @@ fn split<'a>(
     (new, new_state): (&'a [Manifest], State),
     changes: Vec<Changed<'a>>,
     concerns: Vec<(&'a Manifest, Concern)>,
+    helm: &HelmReleases<'a>,
 ) -> Vec<(ReleaseName<'a>, Release<'a>)> {
     let names = Names::new(old, new);
     let (mut releases, mut positions) = (Vec::new(), HashMap::new());
@@ -121,7 +126,9 @@ fn split<'a>(
     }
     for (manifest, set) in old.iter().filter(is_set).zip(old_state.sets) {
         let at = position(manifest, &mut releases);
-        releases[at].1.old.sets.push(set);
+        let release = &mut releases[at].1;
+        release.old.sets.push(set);
+        release.context.helm = release.context.helm.take().or_else(|| helm.get(&manifest.identity(None)).cloned());
     }
     for changed in changes {
         let at = position(changed.manifest, &mut releases);
@@ -129,7 +136,7 @@ fn split<'a>(
     }
     for (manifest, concern) in concerns {
         let at = position(manifest, &mut releases);
-        releases[at].1.concerns.push(concern);
+        releases[at].1.context.concerns.push(concern);
     }
     releases
 }

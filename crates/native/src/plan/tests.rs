@@ -443,7 +443,10 @@ fn objects_without_a_namespace_are_in_that_of_the_other_side() {
         assert!(plan.objects.is_empty() && plan.consequences.is_empty(), "{plan:?}");
     }
     let plan = plan(&nowhere, &there[..1], &Sources::default());
-    assert_eq!(plan.steps.last().unwrap().commands, ["kubectl delete -n b service/old"]);
+    assert_eq!(
+        plan.steps.last().unwrap().commands,
+        ["kubectl delete -n b service/old --ignore-not-found --timeout=10m"]
+    );
 }
 
 #[test]
@@ -451,7 +454,7 @@ fn commands_quote_names_for_the_shell() {
     let old = read("apiVersion: v1\nkind: Service\nmetadata: {name: 'a; b', namespace: '$(c)'}\n");
     let plan = plan(&old, &[], &Sources::default());
     assert_eq!(plan.consequences[0].id, Kind::ServiceGone);
-    assert_eq!(plan.steps.last().unwrap().commands, ["kubectl delete -n '$(c)' 'service/a; b'"]);
+    assert!(plan.steps.last().unwrap().commands[0].starts_with("kubectl delete -n '$(c)' 'service/a; b' --"));
 }
 
 #[test]
@@ -515,13 +518,13 @@ fn the_rows_of_the_official_chart_are_copied_into_another_release() {
     };
     let plain = commands(&old("old-rqlite", "-fk"));
     for expected in [
-        "kubectl exec -n default old-rqlite-0 -c rqlite -- sh -c 'wget ",
+        "kubectl exec -n default old-rqlite-0 -c rqlite -- sh -c 'host=127.0.0.1 && wget ",
         "kubectl apply -f NEW\nkubectl rollout status -n default statefulset/rqdb",
-        "kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; cat >/tmp/copy && echo .restore ",
+        "cat old-rqlite.sqlite; } | kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; ",
     ] {
         assert!(plain.contains(expected), "{plain}");
     }
     assert!(commands(&old("old-rqlite", "-http-cert=/config/client-tls/tls.crt")).contains(" -s https -i "));
     // The new release would replace the old one.
-    assert!(!commands(&old("rqdb", "-fk")).contains("kubectl apply"));
+    assert!(!commands(&old("rqdb", "-fk")).contains("kubectl apply -f"));
 }

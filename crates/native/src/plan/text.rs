@@ -1,24 +1,28 @@
-//! Writes a plan as text: for a terminal, and as Markdown for a pull request.
+//! Writes a plan as text: for a terminal, as Markdown for a pull request, and as a script.
 
-use rqchart_core::plan::{Fate, FieldChange, ObjectChange, Plan, Restart};
+use rqchart_core::plan::{Consequence, Fate, FieldChange, ObjectChange, Plan, Restart};
+
+#[doc(no_inline)]
+pub use rqchart_core::plan::script;
 
 const NO_DIFFERENCES: &str = "\nNothing is different.\n";
+const NO_OBJECTS: &str = "\nThe cluster has the new manifests already.\n";
 
 /// Returns the plan as plain text.
 pub fn plain(plan: &Plan) -> String {
     let mut text = format!("Verdict: {}\n", plan.verdict.in_words());
-    if plan.objects.is_empty() {
+    if plan.objects.is_empty() && plan.consequences.is_empty() {
         return text + NO_DIFFERENCES;
     }
     if !plan.consequences.is_empty() {
         text.push_str("\nWhat happens\n");
     }
-    for consequence in &plan.consequences {
+    for consequence in consequences(plan) {
         let object = consequence.object.as_ref().map_or_else(String::new, |object| format!("{object}: "));
         let (id, message) = (consequence.id, &consequence.message);
         text.push_str(&format!("  {} [{id}] {object}{message}\n", consequence.verdict.in_words()));
     }
-    text.push_str("\nObjects\n");
+    text.push_str(if plan.objects.is_empty() { NO_OBJECTS } else { "\nObjects\n" });
     for object in &plan.objects {
         text.push_str(&format!("  {} {}\n", sign(object.change), object_title(object)));
         for field in &object.fields {
@@ -31,7 +35,9 @@ pub fn plain(plan: &Plan) -> String {
     for restart in &plan.restarts {
         text.push_str(&format!("  {}{}\n", restart.pod, availability(restart)));
     }
-    text.push_str("\nSteps\n");
+    if !plan.steps.is_empty() {
+        text.push_str("\nSteps\n");
+    }
     for (index, step) in plan.steps.iter().enumerate() {
         text.push_str(&format!("  {}. {}\n", index + 1, step.text));
         for command in &step.commands {
@@ -44,32 +50,27 @@ pub fn plain(plan: &Plan) -> String {
 /// Returns the plan as Markdown.
 pub fn markdown(plan: &Plan) -> String {
     let mut text = format!("### Plan: {}\n", plan.verdict.in_words());
-    if plan.objects.is_empty() {
+    if plan.objects.is_empty() && plan.consequences.is_empty() {
         return text + NO_DIFFERENCES;
     }
     if !plan.consequences.is_empty() {
         text.push_str("\n| verdict | consequence | object | explanation |\n| --- | --- | --- | --- |\n");
     }
-    for consequence in &plan.consequences {
+    for consequence in consequences(plan) {
         let object = consequence.object.as_deref().map_or_else(String::new, inline_code);
         let (verdict, message) = (consequence.verdict.in_words(), escaped(&consequence.message));
         text.push_str(&format!("| {verdict} | `{}` | {object} | {message} |\n", consequence.id));
     }
-    text.push_str(&format!("\n<details><summary>Objects: {}</summary>\n\n```diff\n", count_changes(plan)));
-    for object in &plan.objects {
-        text.push_str(&code_line(&format!("{} {}", diff_sign(object.change), object_title(object))));
-        for field in &object.fields {
-            text.push_str(&code_line(&format!("!     {}", field_change(field))));
-        }
-    }
-    text.push_str("```\n\n</details>\n");
+    text.push_str(&markdown_objects(plan));
     if !plan.restarts.is_empty() {
         text.push_str(&format!("\n**Restarts**{}:\n\n", restart_order(plan)));
         for restart in &plan.restarts {
             text.push_str(&format!("1. {}{}\n", inline_code(&restart.pod), availability(restart)));
         }
     }
-    text.push_str("\n**Steps**\n");
+    if !plan.steps.is_empty() {
+        text.push_str("\n**Steps**\n");
+    }
     for (index, step) in plan.steps.iter().enumerate() {
         text.push_str(&format!("\n{}. {}\n", index + 1, escaped(&step.text)));
         if !step.commands.is_empty() {
@@ -78,6 +79,26 @@ pub fn markdown(plan: &Plan) -> String {
         }
     }
     text
+}
+
+/// Returns the consequences with lost protection first: nothing fails for it, so it is easy to overlook.
+fn consequences(plan: &Plan) -> impl Iterator<Item = &Consequence> {
+    let (lost, others): (Vec<_>, Vec<_>) = plan.consequences.iter().partition(|it| it.id.is_lost_protection());
+    lost.into_iter().chain(others)
+}
+
+fn markdown_objects(plan: &Plan) -> String {
+    if plan.objects.is_empty() {
+        return NO_OBJECTS.to_owned();
+    }
+    let mut text = format!("\n<details><summary>Objects: {}</summary>\n\n```diff\n", count_changes(plan));
+    for object in &plan.objects {
+        text.push_str(&code_line(&format!("{} {}", diff_sign(object.change), object_title(object))));
+        for field in &object.fields {
+            text.push_str(&code_line(&format!("!     {}", field_change(field))));
+        }
+    }
+    text + "```\n\n</details>\n"
 }
 
 fn sign(change: Fate) -> &'static str {

@@ -1,0 +1,58 @@
+//! The steps that check the manifests and the cluster before anything changes.
+
+use super::action::{Condition, DryRun};
+use super::change::Fate;
+use super::consequence::ConsequenceKind;
+use super::draft::{Draft, Method, Phase};
+use super::state::Set;
+use crate::quorum::majority;
+
+pub(super) fn check_manifests(draft: &mut Draft<'_>) {
+    if draft.objects.is_empty() {
+        return;
+    }
+    let dry_run = if draft.objects.iter().any(|object| object.change == Fate::Added && object.holds_objects()) {
+        DryRun::Parse
+    } else if draft.method == Method::Apply && !draft.objects.iter().any(|object| object.change == Fate::Replaced) {
+        DryRun::Apply
+    } else {
+        DryRun::Create
+    };
+    let accepted = Condition::Accepted { manifests: draft.new_manifests(), dry_run };
+    draft.step(Phase::Manifests, "Check that Kubernetes accepts the new manifests", vec![accepted.check()]);
+    if let Some(release) = draft.helm().cloned() {
+        let text = "Check that Helm's release is an exported chart. An upgrade would delete the other parts of an umbrella chart";
+        draft.step(Phase::Manifests, text, vec![Condition::Exported { release }.check()]);
+    }
+}
+
+/// Checks that the cluster is as the plan assumes: its size, and that its pods are Ready.
+pub(super) fn check_pods(draft: &mut Draft<'_>) {
+    if draft.has(ConsequenceKind::Recovery) {
+        return; // it is for a cluster whose pods aren't Ready
+    }
+    let restarts_all = draft.method == Method::StopPods || draft.backup.source.is_some();
+    let (mut actions, mut text) = (Vec::new(), "Check that all pods are Ready");
+    for (old, new) in draft.common_sets() {
+        if draft.change_of(old).is_none() && !(restarts_all && old.is_rqlite()) {
+            continue;
+        }
+        actions.extend(old.replicas.filter(|_| old.replicas != new.replicas).map(|count| old.check_replicas(count)));
+        let needed = old.with_replicas(needed_pods(old, new));
+        if let Some(broken) = draft.broken_pods(old) {
+            text = "Check that the other pods are Ready";
+            actions.extend(needed.check_pods(broken).filter(|_| !broken.is_empty()));
+        } else {
+            actions.extend(needed.check_pods(&[]));
+        }
+    }
+    if !actions.is_empty() {
+        draft.step(Phase::Check, text, actions);
+    }
+}
+
+/// How many pods must be Ready. Those that a scale-in deletes needn't be, unless the quorum needs them meanwhile.
+fn needed_pods(old: &Set, new: &Set) -> Option<u32> {
+    let from = old.replicas?;
+    Some(new.replicas.map_or(from, |to| from.min(to.max(majority(old.voting())))))
+}

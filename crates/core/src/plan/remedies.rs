@@ -1,0 +1,151 @@
+//! The consequences and steps for the concerns of the caller.
+
+use serde_json::json;
+
+use super::action::{Action, Condition};
+use super::concern::{Concern, Remedy};
+use super::consequence::ConsequenceKind;
+use super::draft::{Draft, Method, Phase};
+use super::joining::pods_before_apply;
+use super::refused::replaces_disks;
+use super::state::{DATABASE, Set};
+use crate::quorum::tolerated_losses;
+
+/// Kinds whose change can't reach the pods of the database, so no restart would show a mistake.
+const BESIDE_PODS: [&str; 9] = [
+    "CronJob",
+    "Deployment",
+    "HTTPRoute",
+    "HorizontalPodAutoscaler",
+    "Ingress",
+    "PodDisruptionBudget",
+    "PodMonitor",
+    "PrometheusRule",
+    "TLSRoute",
+];
+
+const CHECK_CLIENTS: &str = "Check the log of the pods that have the change, and that your clients work";
+
+pub(super) fn add(draft: &mut Draft<'_>) {
+    let is_open = |concern: &&Concern| !concern.explained_by.iter().any(|kind| draft.has(*kind));
+    let concerns: Vec<_> = draft.context.concerns.iter().filter(is_open).collect();
+    for concern in &concerns {
+        draft.add_about(concern.kind, Some(concern.object.clone()), concern.message.clone());
+        match &concern.remedy {
+            Remedy::Stop(action) => draft.stop(action),
+            Remedy::Confirm(text) => draft.confirm(Phase::Guard, text),
+            _ => {}
+        }
+    }
+    if draft.makes_new_cluster() {
+        return; // the old cluster doesn't change
+    }
+    for (old, new) in draft.common_sets() {
+        repair(draft, old, new);
+        for concern in concerns.iter().filter(|concern| concern.is_about(old)) {
+            match &concern.remedy {
+                Remedy::EnlargeClaims { claims, size } => enlarge_claims(draft, old, claims, size),
+                Remedy::RemovePartition => {
+                    let text = format!("Remove the partition of {}, which holds back its update", old.name);
+                    draft.step(Phase::Release, text, vec![new.remove_partition(), new.wait_until_ready()]);
+                }
+                _ => {}
+            }
+        }
+    }
+    let unknown: Vec<_> = concerns.iter().filter(|concern| concern.remedy == Remedy::OnePodFirst).collect();
+    if !unknown.is_empty() {
+        let is_beside_pods = |object: &str| object.split_once('/').is_some_and(|(kind, _)| BESIDE_PODS.contains(&kind));
+        one_pod_first(draft, unknown.iter().any(|concern| !is_beside_pods(&concern.object)));
+    }
+    if concerns.iter().any(|concern| concern.remedy == Remedy::RestartPods) {
+        restart_pods(draft);
+    }
+}
+
+fn enlarge_claims(draft: &mut Draft<'_>, set: &Set, claims: &[String], size: &str) {
+    let objects = claims.iter().map(|claim| set.claim_object(claim.clone())).collect();
+    let patch = json!({ "spec": { "resources": { "requests": { "storage": size } } } });
+    let text = format!("Enlarge the claims to the {size} of their template");
+    draft.step(Phase::Prepare, text, vec![Action::Patch { objects, patch }]);
+}
+
+/// Replaces pods that aren't Ready. Kubernetes would wait for them, whatever the new manifests say.
+fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
+    let Some(broken) = draft.broken_pods(old).filter(|_| !draft.has(ConsequenceKind::Recovery)) else { return };
+    let last = old.pod(old.replicas.unwrap_or(1).saturating_sub(1));
+    let gets_new_disks = draft.change_of(old).is_some_and(|change| replaces_disks(change, old, new));
+    let keeps_disks = old.has_claims() && new.has_claims();
+    let has_quorum = !draft.has(ConsequenceKind::NoQuorum);
+    // An update starts at the last pod. If another one is down, too, the others may have too few copies of the data.
+    let may_lose_data = old.voting() > 0 && !keeps_disks && !(has_quorum && broken == [last]);
+    if draft.objects.is_empty() || may_lose_data || gets_new_disks && !has_quorum {
+        return draft.stop(&format!("repair the pods of {} (docs/operations.md)", old.name));
+    }
+    if draft.has(ConsequenceKind::PodsNotReady) || !has_quorum {
+        draft.confirm(Phase::Guard, "Make sure that this change repairs the pods that aren't Ready");
+    }
+    if broken.is_empty() || draft.method == Method::StopPods {
+        return;
+    }
+    // Without a partition, Kubernetes gives the old template to a pod that is deleted before its turn.
+    let mut actions = Vec::from_iter(new.updates_all_pods().then(|| new.set_partition(0)));
+    if gets_new_disks && tolerated_losses(old.voting()) > 0 {
+        let claims = broken.iter().map(|pod| old.claim_object(format!("{DATABASE}-{pod}"))).collect();
+        actions.push(Action::DeleteClaims { claims });
+    }
+    actions.push(Action::Delete { objects: broken.iter().map(|pod| old.pod_object(pod.clone())).collect() });
+    actions.push(new.wait_until_ready());
+    actions.extend(new.updates_all_pods().then(|| new.remove_partition()));
+    let text = format!("Delete {}. The new manifests reach a pod that isn't Ready only that way", broken.join(", "));
+    draft.step(Phase::Repair, text, actions);
+}
+
+/// The careful steps for a change with an unknown effect.
+fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool) {
+    let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else {
+        return draft.confirm(Phase::Guard, "Check the changes whose effect rqchart can't tell");
+    };
+    // Only a leader gives a backup.
+    if !draft.has(ConsequenceKind::NoQuorum) && !draft.has(ConsequenceKind::Recovery) {
+        draft.back_up(old);
+    }
+    let runs = draft.method < Method::StopPods && draft.broken_pods(old).is_none() && !new.has_more_claims(old);
+    let last = pods_before_apply(draft, old, new).and_then(|pods| pods.checked_sub(1)).filter(|_| runs && reaches_pods);
+    let Some(last) = last else { return draft.confirm(Phase::Verify, CHECK_CLIENTS) };
+    let pod = new.pod(last);
+    let stable = Condition::Stable { pod: new.pod_object(pod.clone()), container: new.container.clone() }.wait();
+    let text = format!("Change {pod} alone, and watch that it stays Ready");
+    if draft.changes_pods(old) && new.updates_all_pods() && last > 0 {
+        let updated = Condition::field(new.object(), ".status.updatedReplicas", &(new.replicas.unwrap_or(0) - last));
+        // Kubernetes needs longer for the first pod than the partition needs to arrive.
+        let hold = new.set_partition(last);
+        draft.step(Phase::FirstPod, text, vec![hold, updated.wait(), new.wait_until_ready(), stable]);
+        draft.confirm(Phase::FirstPod, CHECK_CLIENTS);
+        draft.step(Phase::Release, "Let Kubernetes update the other pods", vec![new.remove_partition()]);
+    } else if !draft.changes_pods(old) && tolerated_losses(new.voting()) > 0 {
+        let text = format!("Restart {pod}, and watch that it stays Ready: some mistakes show only when a pod starts");
+        let actions = new.check_pods(&[]).filter(|_| new.replicas <= old.replicas).into_iter();
+        draft.step(Phase::Verify, text, actions.chain([new.replace_pod(pod), stable]).collect());
+        draft.confirm(Phase::Verify, CHECK_CLIENTS);
+    } else {
+        if draft.changes_pods(old) {
+            draft.step(Phase::Verify, format!("Watch that {pod} stays Ready"), vec![stable]);
+        }
+        draft.confirm(Phase::Verify, CHECK_CLIENTS);
+    }
+}
+
+/// Restarts the pods that don't restart by themselves.
+fn restart_pods(draft: &mut Draft<'_>) {
+    for (old, new) in draft.common_sets() {
+        if !new.is_rqlite() || draft.changes_pods(old) || draft.method == Method::StopPods || new.replicas == Some(0) {
+            continue;
+        }
+        if !new.has_claims() && new.voting() > 0 && tolerated_losses(new.voting()) == 0 {
+            let text = "a restart deletes the data of these pods. Change `revision` together with this";
+            return draft.stop(text);
+        }
+        draft.step(Phase::Restart, "Restart the pods one after the other", vec![new.replace_pods()]);
+    }
+}

@@ -1,0 +1,117 @@
+//! Commands for Kubernetes objects.
+
+use serde_json::Value;
+
+use super::{Shell, quoted};
+use crate::plan::target::{ObjectRef, Pods};
+
+pub(super) const READY: &str = "--for=condition=Ready";
+pub(super) const NO_WAIT: &str = "--ignore-not-found --wait=false";
+
+/// The flag for an object's namespace, with a space after it.
+pub(super) fn namespace_flag(object: &ObjectRef) -> String {
+    object.namespace.as_ref().map_or_else(String::new, |namespace| format!("-n {} ", quoted(namespace)))
+}
+
+/// The arguments that name objects of one namespace: `-n db pod/a pod/b`.
+pub(super) fn names(objects: &[ObjectRef]) -> String {
+    let name = |object: &ObjectRef| {
+        let kind = if object.kind == "PersistentVolumeClaim" { "pvc".to_owned() } else { object.kind.to_lowercase() };
+        quoted(&format!("{kind}/{}", object.name))
+    };
+    objects.first().map(namespace_flag).unwrap_or_default() + &objects.iter().map(name).collect::<Vec<_>>().join(" ")
+}
+
+/// A command for objects of one namespace.
+pub(super) fn on(verb: &str, objects: &[ObjectRef], arguments: &str) -> String {
+    format!("kubectl {verb} {} {arguments}", names(objects))
+}
+
+pub(super) fn on_one(verb: &str, object: &ObjectRef, arguments: &str) -> String {
+    on(verb, std::slice::from_ref(object), arguments)
+}
+
+pub(super) fn merge_patch(patch: &Value) -> String {
+    format!("--type=merge -p {}", quoted(&patch.to_string()))
+}
+
+/// `value` is a shell word.
+pub(super) fn wait_for_field(object: &ObjectRef, path: &str, value: &str, timeout: &str) -> String {
+    on_one("wait", object, &format!("--for=jsonpath={}={value} {timeout}", quoted(&format!("{{{path}}}"))))
+}
+
+pub(super) fn wait_for_set(pods: &Pods, timeout: &str) -> String {
+    with_count(pods, |count| wait_for_field(&pods.set, ".status.readyReplicas", count, timeout))
+}
+
+pub(super) fn has_storage_class(name: &str) -> String {
+    let classes = r#"'{range .items[*]}{.spec.storageClassName}{"\n"}{end}'"#;
+    let class = quoted(&format!("storageclass/{name}"));
+    format!("kubectl get {class} || kubectl get pv -o jsonpath={classes} | grep -Fx -e {}", quoted(name))
+}
+
+pub(super) fn forget_replicas(set: &ObjectRef) -> String {
+    let editor = r#"KUBE_EDITOR="sed -i.old '/^  replicas:/d'""#;
+    format!("{editor} kubectl apply edit-last-applied {}", names(std::slice::from_ref(set)))
+}
+
+pub(super) fn patch_claims(pods: &Pods, claim: &str, patch: &Value) -> String {
+    for_each_pod(pods, true, |_| format!("kubectl patch {} {}", claim_i(pods, claim), merge_patch(patch)))
+}
+
+/// A command that needs the number of pods, which it gets as a shell word. An autoscaler's number comes from the cluster.
+fn with_count(pods: &Pods, command: impl Fn(&str) -> String) -> String {
+    match pods.count {
+        Some(count) => command(&count.to_string()),
+        None => {
+            format!("n=$({}) && {}", on_one("get", &pods.set, "-o jsonpath='{.spec.replicas}'"), command(r#""$n""#))
+        }
+    }
+}
+
+/// Runs a command for each pod, until it fails. `$i` is the ordinal.
+fn for_each_pod(pods: &Pods, upwards: bool, command: impl Fn(&str) -> String) -> String {
+    let last = pods.count.map_or_else(|| "$((n - 1))".to_owned(), |count| (i64::from(count) - 1).to_string());
+    let ordinals = if upwards { format!("0 1 {last}") } else { format!("{last} -1 0") };
+    with_count(pods, |count| format!("(for i in $(seq {ordinals}); do {} || exit; done)", command(count)))
+}
+
+/// The arguments that name the object of the pod `$i`.
+fn object_i(pods: &Pods, kind: &str, prefix: &str) -> String {
+    let name = format!("{prefix}{}-", pods.set.name);
+    format!(r#"{}"$i""#, names(&[pods.set.neighbor(kind, name)]))
+}
+
+fn claim_i(pods: &Pods, claim: &str) -> String {
+    object_i(pods, "PersistentVolumeClaim", &format!("{claim}-"))
+}
+
+impl Shell<'_> {
+    /// `pod` are the arguments that name it.
+    pub(super) fn replace_pod(self, pod: &str) -> String {
+        let (flags, timeout) = (self.delete_flags(), self.timeout());
+        // Right after the deletion there is no such pod, which `kubectl wait` takes for an error.
+        let exists = format!("for _ in $(seq 60); do kubectl get {pod} >/dev/null 2>&1 && break; sleep 1; done");
+        format!("kubectl delete {pod} {flags} && {exists} && kubectl wait {pod} {READY} {timeout}")
+    }
+
+    pub(super) fn replace_pods(self, pods: &Pods, upwards: bool, claim: Option<&str>) -> String {
+        let delete_claim = claim.map(|claim| format!("kubectl delete {} {NO_WAIT} && ", claim_i(pods, claim)));
+        let (delete_claim, replace) = (delete_claim.unwrap_or_default(), self.replace_pod(&object_i(pods, "Pod", "")));
+        for_each_pod(pods, upwards, |count| {
+            let all_ready = wait_for_field(&pods.set, ".status.readyReplicas", count, self.timeout());
+            format!("{all_ready} && {delete_claim}{replace}")
+        })
+    }
+
+    /// A liveness probe needs half a minute to restart a container.
+    pub(super) fn stays_up(self, pod: &ObjectRef, container: &str) -> String {
+        let seconds = match self {
+            Self::Alone => "60",
+            Self::Script(_) => "$((TIMEOUT < 600 ? TIMEOUT / 10 : 60))",
+        };
+        let restarts = format!(".status.containerStatuses[?(@.name=={})].restartCount", Value::from(container));
+        let is_ready = on_one("wait", pod, &format!("{READY} --timeout=5s"));
+        format!("sleep {seconds} && {is_ready} && {}", wait_for_field(pod, &restarts, "0", "--timeout=5s"))
+    }
+}

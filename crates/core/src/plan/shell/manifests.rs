@@ -1,0 +1,96 @@
+//! Commands that render, try and apply manifests, with kubectl or Helm.
+
+use super::{Shell, quoted};
+use crate::plan::action::DryRun;
+use crate::plan::step::Source;
+use crate::plan::target::{HelmRelease, Manifests};
+
+/// The start of a command whose arguments `rqchart export helm` takes, too.
+const FROM_VALUES: &str = "rqchart template";
+/// The start of a command whose arguments `helm upgrade` takes, too.
+const FROM_HELM_CHART: &str = "helm template";
+
+/// Helm 4 needs this flag after a step has changed a field, and Helm 3 doesn't have it.
+const FORCE: &str = "$(helm upgrade --help | grep -o -m 1 -e --force-conflicts)";
+
+/// Whether a source can render its manifests with other values. An exported chart has no values.
+pub(in crate::plan) fn accepts_settings(source: &Source) -> bool {
+    matches!(source, Source::Rendered(command) if !command.starts_with(FROM_HELM_CHART))
+}
+
+/// Whether a source is a chart for Helm, or can be exported as one.
+pub(in crate::plan) fn helm_can_apply(source: &Source) -> bool {
+    matches!(source, Source::Rendered(command) if command.starts_with(FROM_VALUES) || command.starts_with(FROM_HELM_CHART))
+}
+
+/// The command that prints the manifests, unless they are files.
+pub(super) fn render(manifests: &Manifests) -> Option<String> {
+    let Source::Rendered(command) = &manifests.source else { return None };
+    Some(match manifests.settings.as_slice() {
+        [] => command.clone(),
+        settings => format!("{command} --set {}", settings.join(",")),
+    })
+}
+
+/// The command that exports the manifests as a chart, if they come from values. `folder` is a shell word.
+pub(super) fn export(manifests: &Manifests, folder: &str) -> Option<String> {
+    Some(format!("rqchart export helm{} -d {folder}", render(manifests)?.strip_prefix(FROM_VALUES)?))
+}
+
+/// An upgrade deletes whatever the new chart lacks, such as the other parts of an umbrella chart.
+pub(super) fn is_exported(HelmRelease { name, namespace }: &HelmRelease) -> String {
+    format!("helm get metadata {} -n {} | grep -x 'CHART: rqlite'", quoted(name), quoted(namespace))
+}
+
+impl Shell<'_> {
+    /// The place of manifests that the script has rendered, as a shell word.
+    pub(super) fn rendered(self, manifests: &Manifests, ending: &str) -> Option<String> {
+        let Self::Script(rendered) = self else { return None };
+        let number = rendered.iter().position(|known| *known == manifests)? + 1;
+        Some(format!(r#""$work/manifests-{number}{ending}""#))
+    }
+
+    /// Gives manifests to kubectl. It fails without any, so a failed rendering is noticed.
+    pub(super) fn with_manifests(self, verb: &str, manifests: &Manifests) -> String {
+        match (self.rendered(manifests, ".yaml"), render(manifests), &manifests.source) {
+            (Some(file), ..) => format!("kubectl {verb} -f {file}"),
+            (None, Some(command), _) => format!("{command} | kubectl {verb} -f -"),
+            (None, None, Source::Files(files)) => format!("kubectl {verb} {files}"),
+            (None, None, _) if matches!(self, Self::Alone) => format!("kubectl {verb} -f NEW"),
+            (None, None, _) => format!(r#"kubectl {verb} -f "$NEW""#),
+        }
+    }
+
+    pub(super) fn dry_run(self, manifests: &Manifests, dry_run: DryRun) -> String {
+        let parse = self.with_manifests("create --dry-run=client", manifests);
+        match dry_run {
+            DryRun::Apply => self.with_manifests("apply --dry-run=server", manifests),
+            DryRun::Parse => parse,
+            // The server validates an object before it finds that it "already exists", or that its port is "already allocated".
+            DryRun::Create => {
+                let create = self.with_manifests("create --dry-run=server", manifests);
+                format!(
+                    "{parse} && {create} 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ {{ print; bad = 1 }} END {{ exit bad }}'"
+                )
+            }
+        }
+    }
+
+    pub(super) fn helm_upgrade(self, manifests: &Manifests, release: &HelmRelease) -> String {
+        let (name, namespace) = (quoted(&release.name), quoted(&release.namespace));
+        let upgrade = |chart: &str| format!("helm upgrade {name} {chart} -n {namespace} {FORCE}");
+        match (export(manifests, r#""$chart""#), self.rendered(manifests, "")) {
+            (Some(_), Some(chart)) => upgrade(&chart),
+            (Some(export), None) => {
+                format!(
+                    r#"(chart=$(mktemp -d) && trap 'rm -r "$chart"' EXIT && {export} && {})"#,
+                    upgrade(r#""$chart""#)
+                )
+            }
+            (None, _) => {
+                let command = render(manifests).unwrap_or_default();
+                format!("{} {FORCE}", command.replacen(FROM_HELM_CHART, "helm upgrade", 1))
+            }
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! Commands that talk to rqlited, through rqlite's shell in a pod.
+//!
+//! That shell exits with 0 after errors, too. So each command looks for the words of success in its output.
+
+use super::kubectl::namespace_flag;
+use super::{Shell, quoted};
+use crate::plan::target::{Endpoint, ObjectRef};
+
+/// The variable with the name and password of a user.
+pub(in crate::plan) const LOGIN: &str = "RQLITE_LOGIN";
+
+/// Prints `rows:NAME:COUNT` for each table, with the name in hexadecimal, and one such line without a name. `dbstat` counts the
+/// rows of all tables in one statement, so no name is put into SQL. Of a table `WITHOUT ROWID` it counts those in the leaves.
+const COUNT_ROWS: &str = "\"SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) \
+                          WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'\"";
+
+/// A command that fails unless its input has this text. It passes on that line, and errors.
+fn expect(text: &str) -> String {
+    format!(r#"awk "/ERR/; /{text}/ {{ print; ok = 1 }} END {{ exit ok != 1 }}""#)
+}
+
+/// A command that reads the row counts of several copies. It fails with a message unless `is_good` holds for each table `t`:
+/// `n[t]` copies have it, with `c[t,1]`, `c[t,2]`, … rows.
+fn compare(is_good: &str, message: &str) -> String {
+    let read = "{ c[$2,++n[$2]] = $3 }";
+    format!(
+        r#"awk -F: '{read} END {{ for (t in n) if (!({is_good})) NR = 0; if (!NR) {{ print "{message}"; exit 1 }} }}'"#
+    )
+}
+
+pub(super) fn remove_members(cluster: &Endpoint, members: &[String]) -> String {
+    // The leader may have been among the deleted pods. Removing an unknown member succeeds, so it can be tried again.
+    let remove = r#"echo ".remove $id" | shell 15 member "$(leader)" 2>&1"#;
+    let is_done = "case $out in *ERR*) ;; *Connected*) continue 2 ;; esac";
+    let tries = format!(r#"for _ in $(seq 30); do out=$({remove}) && {is_done}; sleep 1; done; echo "$out"; exit 1"#);
+    let members: Vec<_> = members.iter().map(|member| quoted(member)).collect();
+    format!("{} {}", exec(cluster, "", &format!("for id; do {tries}; done")), members.join(" "))
+}
+
+impl Shell<'_> {
+    /// The name of a backup's file, as a shell word.
+    fn file(self, set: &ObjectRef, ending: &str) -> String {
+        let plain = |name: &str| name.replace(|c: char| !c.is_ascii_alphanumeric(), "-").trim_matches('-').to_owned();
+        let (namespace, name) = (plain(set.namespace.as_deref().unwrap_or("rqlite")), plain(&set.name));
+        match self {
+            Self::Alone => format!("{name}.sqlite{ending}"),
+            Self::Script(_) => format!(r#""{namespace}-{name}-$started.sqlite{ending}""#),
+        }
+    }
+
+    pub(super) fn back_up(self, cluster: &Endpoint, allows_writes: bool) -> Vec<String> {
+        let [file, part, rows] = ["", ".part", ".rows"].map(|ending| self.file(&cluster.set, ending));
+        let download = if cluster.authenticates || cluster.tls {
+            // The shell prints its own messages to stdout.
+            let check = expect("backup file written");
+            in_pod(cluster, None, &format!("{{ echo .backup /dev/fd/3 | {} | {check} >&2; }} 3>&1", shell(cluster)))
+        } else {
+            in_pod(cluster, None, r#"wget -Y off -q -O - "http://$host:4001/db/backup""#)
+        };
+        let is_good = if allows_writes {
+            "n[t] == 3 && (c[t,3] - c[t,1]) * (c[t,2] - c[t,3]) >= 0"
+        } else {
+            "n[t] == 3 && c[t,1] == c[t,2] && c[t,2] == c[t,3]"
+        };
+        let compare =
+            compare(is_good, "the backup has other tables or row counts than the cluster: are clients writing?");
+        let count = count_rows(cluster);
+        vec![
+            format!(r#"(if [ -e {file} ]; then echo {file} exists: move it away; exit 1; fi) && {count} >{rows}"#),
+            format!("{download} >{part}"),
+            format!("{count} >>{rows}"),
+            format!(
+                "test -s {part} && sqlite3 {part} 'pragma integrity_check' | grep -x ok && {} | cat {rows} - | {compare} && \
+                 test ! -e {file} && mv {part} {file} && rm {rows}",
+                count_file(&part)
+            ),
+        ]
+    }
+
+    pub(super) fn backup_fits(self, backup: &ObjectRef, bytes: u32) -> String {
+        format!(r#"test "$(wc -c <{})" -le {bytes}"#, self.file(backup, ""))
+    }
+
+    pub(super) fn no_newer_rows(self, cluster: &Endpoint, backup: &ObjectRef) -> String {
+        let file = self.file(backup, "");
+        // The counts of the backup get another first field.
+        let counts = format!("{{ {} | sed s/rows/backup/; {}; }}", count_file(&file), count_rows(cluster));
+        let fail = r#"print "the cluster has rows that the backup lacks: are clients writing?"; exit 1"#;
+        format!(
+            r#"test -s {file} && {counts} | awk -F: '$1 == "backup" {{ c[$2] = $3; next }} $3 > c[$2] + 0 {{ {fail} }}'"#
+        )
+    }
+
+    pub(super) fn load(self, cluster: &Endpoint, backup: &ObjectRef, is_single_node: bool) -> Vec<String> {
+        let file = self.file(backup, "");
+        let command = if is_single_node { ".boot" } else { ".restore" };
+        // A connection that breaks looks like the end of the file, so the size comes first.
+        let receive =
+            r#"read -r size && trap "rm -f /tmp/copy" EXIT && cat >/tmp/copy && [ "$(wc -c </tmp/copy)" -eq "$size" ]"#;
+        let load = format!("{receive} && echo {command} /tmp/copy | {} | {}", shell(cluster), expect("successfully"));
+        let compare =
+            compare("n[t] == 2 && c[t,1] == c[t,2]", "the cluster has other tables or row counts than the backup");
+        vec![
+            format!("test -s {file} && {}", in_pod(cluster, Some(format!("wc -c <{file}; cat {file}")), &load)),
+            format!("{{ {}; {}; }} | {compare}", count_file(&file), count_rows(cluster)),
+        ]
+    }
+}
+
+fn count_file(file: &str) -> String {
+    format!("sqlite3 {file} {COUNT_ROWS}")
+}
+
+/// Prints the row counts of the leader, or the error.
+fn count_rows(cluster: &Endpoint) -> String {
+    let counts = r#"awk '/ERR/ { print | "cat >&2" } match($0, /rows:[0-9A-F]*:[0-9]+/) { print substr($0, RSTART, RLENGTH); ok = 1 } END { exit !ok }'"#;
+    format!("{} | {counts}", in_pod(cluster, Some(format!("echo {COUNT_ROWS}")), &shell(cluster)))
+}
+
+/// Runs a command in a pod, with the leader in `$host` and the user in `$login`. `input` is a local command that prints its input.
+///
+/// The leader has no time limit. Other members pass a request on, and stop after 30 seconds.
+fn in_pod(cluster: &Endpoint, input: Option<String>, command: &str) -> String {
+    // As an argument of kubectl, the password would be in the audit log of the API server.
+    let login = cluster.authenticates.then(|| format!(r#"printf '%s\n' "${{{LOGIN}:-NAME:PASSWORD}}""#));
+    let read = if cluster.authenticates { "read -r login && " } else { "" };
+    let host = if cluster.has_scripts { "$(leader)" } else { "127.0.0.1" };
+    let command = format!("{read}host={host} && {command}");
+    match login.into_iter().chain(input).collect::<Vec<_>>().join("; ") {
+        input if input.is_empty() => exec(cluster, "", &command),
+        input => format!("{{ {input}; }} | {}", exec(cluster, "-i ", &command)),
+    }
+}
+
+/// Runs a command that can use the functions of the chart's scripts, if the pod has them.
+fn exec(cluster: &Endpoint, flag: &str, command: &str) -> String {
+    let (namespace, pod, container) = (namespace_flag(&cluster.set), quoted(&cluster.pod), quoted(&cluster.container));
+    let script = if cluster.has_scripts {
+        // env.sh finds the other scripts by the name of the running one.
+        format!("{} /etc/rqlite/x", quoted(&format!(". /etc/rqlite/env.sh; {command}")))
+    } else {
+        quoted(command)
+    };
+    format!("kubectl exec {flag}{namespace}{pod} -c {container} -- sh -c {script}")
+}
+
+/// Starts rqlite's shell for [`in_pod`]. Pods can have a proxy for backups, which must not get this request.
+fn shell(cluster: &Endpoint) -> String {
+    let tls = match (cluster.tls, cluster.has_scripts) {
+        (false, _) => "",
+        (true, true) => " -s https -c $tls/ca.crt -d $tls/tls.crt -k $tls/tls.key",
+        (true, false) => " -s https -i", // the CA's place is unknown, and the pod talks to itself
+    };
+    let user = if cluster.authenticates { r#" -u "$login""# } else { "" };
+    format!(r#"NO_PROXY=* rqlite -H "$host" -t 24h{tls}{user}"#)
+}

@@ -1,0 +1,115 @@
+#!/bin/sh
+# Runs the steps of `rqchart plan`, and stops at the first failure. Run it again to go on from the step that failed.
+#
+# Usage: sh SCRIPT [--yes] [--skip STEP]...
+#   --yes        answers all questions with yes
+#   --skip STEP  leaves out the step with this number
+#   TIMEOUT      the limit of each wait in seconds (default: 600)
+#
+# Backups and the progress are written to the current folder.
+# Exit codes: 0 done, 1 a step failed, 2 could not start, 3 a person must go on.
+# shellcheck disable=SC2016,SC2317,SC2329 # pods expand some variables, and a plan may not need each function
+set -u
+umask 077 # backups and manifests contain secrets
+: "${TIMEOUT:=600}"
+yes='' skipped=' ' current='' started=''
+
+say() {
+  printf '%s\n' "$*" >&2
+}
+
+# quit CODE MESSAGE
+quit() {
+  say "$2"
+  exit "$1"
+}
+
+while [ "$#" -gt 0 ]; do
+  case $1 in
+  --yes) yes=yes ;;
+  --skip)
+    [ "$#" -gt 1 ] || quit 2 '--skip needs the number of a step.'
+    skipped="$skipped$2 "
+    shift
+    ;;
+  *) quit 2 "Unknown argument $1. Usage: sh SCRIPT [--yes] [--skip STEP]..." ;;
+  esac
+  shift
+done
+case $TIMEOUT in 0* | *[!0-9]*) quit 2 'TIMEOUT must be a number of seconds, such as 600.' ;; esac
+
+need_programs() {
+  for program; do
+    command -v "$program" >/dev/null || quit 2 "$program is not on PATH. Nothing was changed."
+  done
+}
+
+need_answers() {
+  [ -n "$yes" ] || (: </dev/tty) 2>/dev/null || quit 2 'The script has questions: run it in a terminal, or with --yes.'
+}
+
+ask() {
+  [ -z "$yes" ] || return 0
+  need_answers
+  printf '%s [y/N] ' "$1" >&2
+  read -r answer </dev/tty || answer=''
+  case $answer in y | Y | yes) ;; *) quit 3 'Stopped. Run the script again to go on.' ;; esac
+}
+
+# open_progress ID: sets work (the folder with the progress of this script in this cluster), first (the first step to run)
+# and started (the time of the first run).
+open_progress() {
+  server=$(kubectl config view --minify -o jsonpath='{.clusters[0].cluster.server}' 2>/dev/null)
+  work=rqchart-plan-$(echo "$1 $server" | cksum | cut -d ' ' -f 1)
+  mkdir -p "$work" || exit 2
+  if [ -s "$work/step" ]; then
+    read -r first started <"$work/step"
+    say "The run of $started stopped at step $first. This one goes on there. To start over, delete $work."
+    ask 'Has nobody else changed the release since, and are the clients that you stopped still stopped?'
+  else
+    first=1 started=$(date -u +%Y%m%dT%H%M%SZ)
+  fi
+}
+
+# step NUMBER TEXT: announces a step, or fails if it doesn't run.
+step() {
+  [ "$1" -ge "$first" ] || return 1
+  case $skipped in *" $1 "*) say "Step $1 is skipped." && return 1 ;; esac
+  current=$1
+  say ''
+  say "Step $1. $2"
+  # Until something changes, a second run starts over, with new checks and a new backup.
+  [ "$1" -lt "$first_change" ] || { echo "$1 $started" >"$work/next" && mv "$work/next" "$work/step"; } || exit 2
+}
+
+# explain_pods NAMESPACE STATEFULSET: says why pods aren't Ready.
+explain_pods() {
+  pods='{range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}'
+  why='{.status.conditions[?(@.status=="False")].message} {..waiting.reason} {..waiting.message} {..terminated.reason}'
+  kubectl get pods -n "$1" -o jsonpath="$pods" --request-timeout=20s | while read -r pod ready; do
+    [ "${pod%-*}" = "$2" ] || continue
+    [ "$ready" != True ] || continue
+    say "$pod is not Ready: $(kubectl get pod -n "$1" "$pod" -o jsonpath="$why" --request-timeout=20s)"
+    kubectl logs -n "$1" "$pod" --all-containers --tail=5 --request-timeout=20s >&2
+  done
+}
+
+fail() {
+  say ''
+  explain
+  rm -f ./*-"$started".sqlite.rows ./*-"$started".sqlite.part
+  for file in ./*-"$started".sqlite; do
+    [ ! -f "$file" ] || say "The checked backup is $file."
+  done
+  [ -s "$work/step" ] && quit 1 "Step $current failed. Mend the cause and run this script again, which goes on there."
+  rm -rf "$work"/manifests-*
+  quit 1 "${current:+Step $current failed. }Nothing was changed."
+}
+
+# finish CODE MESSAGE
+finish() {
+  rm -rf "$work/step" "$work"/manifests-*
+  [ "$1" != 0 ] || : >"$work/finished"
+  say ''
+  quit "$1" "$2"
+}

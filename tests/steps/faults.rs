@@ -1,0 +1,89 @@
+//! Scripts that fail for real causes. They are planned from files, which know nothing of the cluster.
+
+use libtest_mimic::Failed;
+
+use crate::Test;
+use crate::release::Release;
+use crate::script::expect;
+
+const WITH_USERS: &str = "{replicas: 1, storage: {ephemeral: true}, \
+                          auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: c}}";
+const ALONE: &str = "{replicas: 1, storage: {ephemeral: true}}";
+
+/// The name, the old and the new values, and the test of each fault.
+pub(crate) const FAULTS: &[((&str, &str, &str), Test)] = &[
+    (("wrong-password", WITH_USERS, WITH_USERS), wrong_password),
+    (("rows-after-the-backup", ALONE, ALONE), rows_after_the_backup),
+    (("claims-cannot-grow", "{}", "{storage: {size: 20Gi}}"), claims_cannot_grow),
+    (("misspelt-class", "{}", "{storage: {storageClassName: standrad}}"), misspelt_class),
+    (("values-break", "{}", "{formation: parallel}"), values_break),
+    (("pod-does-not-start", "{}", "{resources: {requests: {memory: 8Mi}, limits: {memory: 8Mi}}}"), pod_does_not_start),
+];
+
+fn write_script(release: &Release, flags: &str) -> Result<(), Failed> {
+    release.write("plan.sh", &release.plan_as(&format!("old.yaml new.yaml {flags}"), "script")?)
+}
+
+/// Checks that the cluster has the old manifests, its claims as they were, and its rows.
+fn check_unchanged(release: &Release) -> Result<(), Failed> {
+    let plan = release.plan_as("--from-cluster old.yaml", "text")?;
+    if plan.contains("Nothing is different") { release.check("old.yaml", "10s") } else { Err(plan.into()) }
+}
+
+fn wrong_password(release: &Release) -> Result<(), Failed> {
+    write_script(release, "--set revision=a")?;
+    expect(release, "RQLITE_LOGIN=", 2, &["Set RQLITE_LOGIN"])?;
+    expect(release, "RQLITE_LOGIN=ada:wrong", 1, &["401", "Nothing was changed"])?;
+    release.check_rows("old.yaml")?;
+    expect(release, "", 0, &["booted successfully"])?;
+    release.check("new.yaml", "10s")
+}
+
+/// The apply fails, a client writes, and the script is run again: it must not replace the data by the older backup.
+fn rows_after_the_backup(release: &Release) -> Result<(), Failed> {
+    write_script(release, "--set revision=a")?;
+    let refuse = "#!/bin/sh\nPATH=${PATH#*:}\n[ \"$1 $2\" != 'apply -f' ] && exec kubectl \"$@\"\n";
+    release.write("kubectl", refuse)?;
+    release.shell("mkdir faulty && chmod +x kubectl && mv kubectl faulty")?;
+    expect(release, "PATH=$PWD/faulty:$PATH", 1, &["The checked backup is"])?;
+    release.sql("old.yaml", "INSERT INTO t VALUES (7, NULL)")?;
+    expect(release, "", 1, &["the cluster has rows that the backup lacks"])?;
+    check_unchanged(release)
+}
+
+/// The default class of the cluster must not allow expansion.
+fn claims_cannot_grow(release: &Release) -> Result<(), Failed> {
+    write_script(release, "")?;
+    expect(release, "", 1, &["Enlarge the existing claims", "forbidden"])?;
+    check_unchanged(release)
+}
+
+fn misspelt_class(release: &Release) -> Result<(), Failed> {
+    write_script(release, "")?;
+    expect(release, "", 1, &["\"standrad\" not found", "Nothing was changed"])?;
+    check_unchanged(release)?;
+    // Without that check it costs one disk, and the plan back replaces that one first.
+    expect(release, "TIMEOUT=30 FLAGS='--skip 2'", 1, &["rqdb-2 is not Ready"])?;
+    go_back(release)
+}
+
+fn values_break(release: &Release) -> Result<(), Failed> {
+    write_script(release, "")?;
+    release.write("new.yaml", "formation: paralel")?;
+    expect(release, "", 1, &["paralel", "Nothing was changed"])?;
+    check_unchanged(release)
+}
+
+fn pod_does_not_start(release: &Release) -> Result<(), Failed> {
+    write_script(release, "")?;
+    expect(release, "TIMEOUT=30", 1, &["rqdb-2 is not Ready", "The checked backup is"])?;
+    release.check_rows("old.yaml")?;
+    go_back(release)
+}
+
+/// Follows the plan from the broken cluster to the old values.
+fn go_back(release: &Release) -> Result<(), Failed> {
+    release.write("plan.sh", &release.plan_as("--from-cluster old.yaml", "script")?)?;
+    expect(release, "", 0, &["Done."])?;
+    check_unchanged(release)
+}
