@@ -166,7 +166,7 @@ fn the_state_of_manifests_matches_the_topology() {
 }
 
 /// Old values, new values, and the verdict and consequences of the plan.
-pub(crate) pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
+pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     ("{}", "replicas: 5", "safe: scale-out"),
     (
         "backup: {automatic: {s3: {bucket: b, path: p}}}",
@@ -408,7 +408,9 @@ fn the_pod_that_stops_an_update_is_deleted_after_the_correction() {
     let plan = plan(&with_stopped_update(), &read("{}"), &Sources::default());
     let commands: Vec<_> = plan.steps.iter().flat_map(|step| &step.commands).map(String::as_str).collect();
     let position = |start: &str| commands.iter().position(|command| command.starts_with(start));
-    assert!(position("kubectl apply -f NEW").is_some_and(|at| Some(at) < position("kubectl delete -n default pod/shop-2 ")));
+    assert!(
+        position("kubectl apply -f NEW").is_some_and(|at| Some(at) < position("kubectl delete -n default pod/shop-2 "))
+    );
     // The broken pod must not fail the first check.
     assert!(position("kubectl wait -n default pod/shop-0 pod/shop-1 --for").is_some(), "{commands:#?}");
 }

@@ -25,7 +25,14 @@ const STEPS: &[(&str, &str, &[&str])] = &[
     (
         "replicas: 5",
         "storage: {storageClassName: fast}",
-        &["storageclass/fast", "--replicas=3", "shop-4 shop-3", "for i in $(seq 2 -1 0)", "readyReplicas}'=3", "kubectl delete -n default pvc/data-shop-"],
+        &[
+            "storageclass/fast",
+            "--replicas=3",
+            "shop-4 shop-3",
+            "for i in $(seq 2 -1 0)",
+            "readyReplicas}'=3",
+            "kubectl delete -n default pvc/data-shop-",
+        ],
     ),
     (
         "image: {tag: 8.43.4}\nupdateStrategy: {type: OnDelete}",
@@ -92,7 +99,15 @@ const STEPS: &[(&str, &str, &[&str])] = &[
     (
         "replicas: 5",
         "replicas: 1",
-        &["--replicas=3", "x shop-4 shop-3", "--replicas=2", "x shop-2", "x shop-1", "--replicas=1", "kubectl apply -f"],
+        &[
+            "--replicas=3",
+            "x shop-4 shop-3",
+            "--replicas=2",
+            "x shop-2",
+            "x shop-1",
+            "--replicas=1",
+            "kubectl apply -f",
+        ],
     ),
     ("replicas: 5", "{}", &["kubectl apply -f", "{.status.replicas}'=3", "x shop-4 shop-3"]),
     // The manifests are tried before the StatefulSet is deleted, and a paused tool is resumed.
@@ -106,7 +121,14 @@ const STEPS: &[(&str, &str, &[&str])] = &[
     (
         "{}",
         "dnsConfig: {options: [{name: ndots, value: '1'}]}",
-        &["Back up", "kubectl apply -f", r#"{"partition":2}"#, "restartCount", "your clients", r#"{"rollingUpdate":null}"#],
+        &[
+            "Back up",
+            "kubectl apply -f",
+            r#"{"partition":2}"#,
+            "restartCount",
+            "your clients",
+            r#"{"rollingUpdate":null}"#,
+        ],
     ),
 ];
 
@@ -126,7 +148,8 @@ fn steps_have_the_right_order() {
 
 /// Returns the plans of all changes that the tests know.
 fn plans() -> Vec<Plan> {
-    let changes = CONSEQUENCES.iter().map(|(old, new, _)| (old, new)).chain(STEPS.iter().map(|(old, new, _)| (old, new)));
+    let changes =
+        CONSEQUENCES.iter().map(|(old, new, _)| (old, new)).chain(STEPS.iter().map(|(old, new, _)| (old, new)));
     let source = |file: &str| Source::Rendered(format!("rqchart template shop -f {file}"));
     let sources = Sources { old: source("old.yaml"), new: source("new.yaml") };
     changes.map(|(old, new)| plan(&read(old), &read(new), &sources)).collect()
@@ -140,7 +163,8 @@ fn each_command_fails_if_kubectl_does() {
         fs::write(&file, format!("#!/bin/sh\nexit {code}\n")).unwrap();
         fs::set_permissions(file, fs::Permissions::from_mode(0o755)).unwrap();
     }
-    let commands: BTreeSet<_> = plans().into_iter().flat_map(|plan| plan.steps).flat_map(|step| step.commands).collect();
+    let commands: BTreeSet<_> =
+        plans().into_iter().flat_map(|plan| plan.steps).flat_map(|step| step.commands).collect();
     assert!(commands.len() > 50);
     for command in commands {
         // The line after it shows that the command didn't end the shell into which it was pasted.
