@@ -88,7 +88,9 @@ fn trial(group: &'static str, (name, old, new): (&'static str, &'static str, &'s
         }
         test(&release).map_err(|failure| {
             let pods = release.shell("kubectl get pods,statefulsets -n $NAMESPACE").unwrap_or_default();
-            format!("{}\n{pods}", failure.message().unwrap_or_default()).into()
+            let message = format!("{}\n{pods}", failure.message().unwrap_or_default());
+            eprintln!("{group}::{name}: {message}"); // at once, because a run takes long
+            message.into()
         })
     })
 }

@@ -432,7 +432,7 @@ export const TEXT = {
     standing: ({ voters, up, majority, writes }: Standing): string =>
       `${up} of ${voters} voters are up, ${majority} are needed: writes ${writes ? "continue" : "stop"}`,
     steps: "Steps, in a safe order",
-    copySteps: "Copy the commands",
+    script: "Download the steps as a script",
     markdown: "Copy for a pull request",
     failed: "No plan:",
   },

@@ -1,7 +1,7 @@
 // The plan in the tab Changes: what applying the values does to a running cluster.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expectCount, expectFocus, importValues, RQCHART, show, skipWithoutProgram, test, useBrowser } from "./page.mjs";
@@ -24,9 +24,13 @@ test("the plan is that of the command-line program, and can start from pasted ma
   writeFileSync(oldFile, render());
   writeFileSync(valuesFile, values);
   const { stdout } = spawnSync(RQCHART, ["plan", oldFile, valuesFile, "--output", "markdown"], { encoding: "utf8" });
-  // The command that applies the manifests names other files.
-  const withoutCommands = (text) => text.split("\n").filter((line) => !line.includes("kubectl apply"));
+  // The commands that render the manifests name other files, and the script's ID depends on them.
+  const withoutCommands = (text) => text.split("\n").filter((line) => !/rqchart template|^open_progress /u.test(line));
   assert.deepEqual(withoutCommands(markdown), withoutCommands(stdout));
+  const downloaded = page.waitForEvent("download");
+  await plan(page).getByRole("button", { name: "Download the steps as a script" }).click();
+  const script = spawnSync(RQCHART, ["plan", oldFile, valuesFile, "--output", "script"], { encoding: "utf8" }).stdout;
+  assert.deepEqual(withoutCommands(readFileSync(await (await downloaded).path(), "utf8")), withoutCommands(script));
   assert.ok(markdown.includes("rqchart template rqlite --namespace default --values values.yaml | kubectl apply"));
   await expectCount(plan(page).locator("tbody tr"), 3);
 

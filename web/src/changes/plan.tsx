@@ -1,10 +1,11 @@
 // What applying the values does to a running cluster, and the steps for it.
 import { ask } from "../engine/client.ts";
-import type { Input, ObjectChange, Plan, Planned, PlanStep, Restart } from "../engine/types.ts";
+import type { Input, ObjectChange, Planned, PlanStep, Restart } from "../engine/types.ts";
 import { manifestsOf } from "../state/answers.ts";
 import type { Draft } from "../state/draft.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
+import { download } from "../ui/download.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import "../ui/views.css";
 import "./plan.css";
@@ -41,14 +42,13 @@ export function PlanView({ planned, failure }: Planning) {
         </p>
       )}
       {planned === null && failure === null && <p class="about">{TEXT.plan.working}</p>}
-      {planned !== null && <Outcome plan={planned.plan} markdown={planned.markdown} />}
+      {planned !== null && <Outcome {...planned} />}
     </section>
   );
 }
 
-function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, markdown }: { plan: Plan; markdown: string }) {
-  if (objects.length === 0) return <p class="about">{TEXT.plan.same}</p>;
-  const commands = steps.flatMap((step) => [`# ${step.text}`, ...step.commands]).join("\n");
+function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, markdown, script }: Planned) {
+  if (objects.length === 0 && consequences.length === 0) return <p class="about">{TEXT.plan.same}</p>;
   return (
     <>
       <div class={`outcome ${LOOKS[verdict]}`} role="status">
@@ -61,12 +61,12 @@ function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, ma
           ))}
         </ul>
       </div>
-      <ChangedObjects objects={objects} />
+      {objects.length > 0 && <ChangedObjects objects={objects} />}
       {restarts.length > 0 && <Restarts restarts={restarts} />}
-      <Steps steps={steps} />
+      {steps.length > 0 && <Steps steps={steps} />}
       <p class="downloads">
-        <button type="button" onClick={() => copy(commands)}>
-          {TEXT.plan.copySteps}
+        <button type="button" onClick={() => download("plan.sh", script, "text/x-shellscript")}>
+          {TEXT.plan.script}
         </button>
         <button type="button" onClick={() => copy(markdown)}>
           {TEXT.plan.markdown}

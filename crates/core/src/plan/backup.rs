@@ -42,8 +42,8 @@ fn load(draft: &mut Draft<'_>, source: &Set, target: &Set) {
     let is_single_node = target.replicas == Some(1) && draft.new.sets.iter().filter(|set| set.is_rqlite()).count() == 1;
     if !is_single_node {
         let text = format!(
-            "Check that the backup has at most {MAX_LOADED_MB} MB. Only a release with one replica can load a larger one, so \
-             scale in first and out afterwards"
+            "Check that the backup has at most {MAX_LOADED_MB} MB. Only a release with one replica can load a larger one: \
+             set replicas to 1, and add the others afterwards"
         );
         let fits = Condition::BackupFits { backup: backup.clone(), bytes: MAX_LOADED_MB * 1_000_000 };
         draft.step(Phase::Backup, text, vec![fits.check()]);

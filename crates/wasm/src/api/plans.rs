@@ -24,6 +24,8 @@ pub(super) struct Planned {
     plan: Plan,
     /// The plan as Markdown, for a pull request.
     markdown: String,
+    /// The steps as one shell script.
+    script: String,
 }
 
 /// Parses manifests. The error has one line for each mistake.
@@ -82,6 +84,8 @@ pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {
         return Err(missing.to_string());
     }
     let sources = Sources { old: Source::Unknown, new: Source::Rendered(request.command.clone()) };
-    let plan = plan::plan(&old, &new, &sources);
-    Ok(Planned { markdown: plan::text::markdown(&plan), plan })
+    let mut plan = plan::plan(&old, &new, &sources);
+    // The page shows them in the order of the program's text.
+    plan.consequences.sort_by_key(|consequence| !consequence.id.is_lost_protection());
+    Ok(Planned { markdown: plan::text::markdown(&plan), script: plan::text::script(&plan), plan })
 }
