@@ -78,7 +78,11 @@ fn pod_does_not_start(release: &Release) -> Result<(), Failed> {
     write_script(release, "")?;
     expect(release, "TIMEOUT=30", 1, &["rqdb-2 is not Ready", "The checked backup is"])?;
     release.check_rows("old.yaml")?;
-    go_back(release)
+    release.shell("cp plan.sh first.sh")?;
+    go_back(release)?;
+    // Its progress says that the manifests are applied, which is no longer true.
+    release.shell("cp first.sh plan.sh")?;
+    expect(release, "", 2, &["Somebody has changed a StatefulSet"]).map(drop)
 }
 
 /// Follows the plan from the broken cluster to the old values.

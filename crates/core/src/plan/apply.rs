@@ -61,6 +61,13 @@ fn apply(draft: &mut Draft<'_>) {
              is back, nothing replaces a lost pod"
         }
     };
+    let mut text = text.to_owned();
+    for (set, last) in &draft.held {
+        text.push_str(&format!(". A partition keeps it from the pods below {}", set.pod(*last)));
+        // Before, so that no pod is missed; and after, because the manifests can replace it.
+        actions.extend((draft.method == Method::Apply).then(|| set.set_partition(*last)));
+        start.push(set.set_partition(*last));
+    }
     if let Some(apply) = draft.apply() {
         draft.step(Phase::Apply, text, [actions, vec![apply], start].concat());
     } else {

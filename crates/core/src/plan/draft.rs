@@ -93,6 +93,8 @@ pub(super) struct Draft<'a> {
     pub(super) context: &'a Context,
     pub(super) method: Method,
     pub(super) backup: Backup<'a>,
+    /// StatefulSets that get a partition together with the new manifests, so that one pod changes first.
+    pub(super) held: Vec<(&'a Set, u32)>,
     steps: Vec<(Phase, Step)>,
     consequences: Vec<Consequence>,
 }
@@ -105,8 +107,8 @@ impl<'a> Draft<'a> {
         sources: &'a Sources,
         context: &'a Context,
     ) -> Self {
-        let (method, backup) = (Method::Apply, Backup::default());
-        Self { old, new, objects, sources, context, method, backup, steps: Vec::new(), consequences: Vec::new() }
+        let (method, backup, held) = (Method::Apply, Backup::default(), Vec::new());
+        Self { old, new, objects, sources, context, method, backup, held, steps: Vec::new(), consequences: Vec::new() }
     }
 
     /// Adds a consequence for the whole release.

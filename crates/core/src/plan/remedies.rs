@@ -8,7 +8,7 @@ use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
 use super::joining::pods_before_apply;
 use super::refused::replaces_disks;
-use super::state::{DATABASE, Set};
+use super::state::{DATABASE, Set, Strategy};
 use crate::quorum::tolerated_losses;
 
 /// Kinds whose change can't reach the pods of the database, so no restart would show a mistake.
@@ -45,7 +45,7 @@ pub(super) fn add(draft: &mut Draft<'_>) {
         for concern in concerns.iter().filter(|concern| concern.is_about(old)) {
             match &concern.remedy {
                 Remedy::EnlargeClaims { claims, size } => enlarge_claims(draft, old, claims, size),
-                Remedy::RemovePartition => {
+                Remedy::RemovePartition if draft.method == Method::Apply => {
                     let text = format!("Remove the partition of {}, which holds back its update", old.name);
                     draft.step(Phase::Release, text, vec![new.remove_partition(), new.wait_until_ready()]);
                 }
@@ -110,30 +110,40 @@ fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool) {
     if !draft.has(ConsequenceKind::NoQuorum) && !draft.has(ConsequenceKind::Recovery) {
         draft.back_up(old);
     }
-    let runs = draft.method < Method::StopPods && draft.broken_pods(old).is_none() && !new.has_more_claims(old);
-    let last = pods_before_apply(draft, old, new).and_then(|pods| pods.checked_sub(1)).filter(|_| runs && reaches_pods);
-    let Some(last) = last else { return draft.confirm(Phase::Verify, CHECK_CLIENTS) };
-    let pod = new.pod(last);
-    let stable = Condition::Stable { pod: new.pod_object(pod.clone()), container: new.container.clone() }.wait();
-    let text = format!("Change {pod} alone, and watch that it stays Ready");
-    if draft.changes_pods(old) && new.updates_all_pods() && last > 0 {
-        let updated = Condition::field(new.object(), ".status.updatedReplicas", &(new.replicas.unwrap_or(0) - last));
-        // Kubernetes needs longer for the first pod than the partition needs to arrive.
-        let hold = new.set_partition(last);
-        draft.step(Phase::FirstPod, text, vec![hold, updated.wait(), new.wait_until_ready(), stable]);
-        draft.confirm(Phase::FirstPod, CHECK_CLIENTS);
-        draft.step(Phase::Release, "Let Kubernetes update the other pods", vec![new.remove_partition()]);
-    } else if !draft.changes_pods(old) && tolerated_losses(new.voting()) > 0 {
-        let text = format!("Restart {pod}, and watch that it stays Ready: some mistakes show only when a pod starts");
-        let actions = new.check_pods(&[]).filter(|_| new.replicas <= old.replicas).into_iter();
-        draft.step(Phase::Verify, text, actions.chain([new.replace_pod(pod), stable]).collect());
-        draft.confirm(Phase::Verify, CHECK_CLIENTS);
-    } else {
-        if draft.changes_pods(old) {
-            draft.step(Phase::Verify, format!("Watch that {pod} stays Ready"), vec![stable]);
+    let keeps_running = draft.method < Method::StopPods && draft.broken_pods(old).is_none();
+    let mut updated = draft.common_sets();
+    updated.retain(|(old, new)| new.is_rqlite() && draft.changes_pods(old));
+    for (old, new) in &updated {
+        let Some(last) = last_pod(draft, old, new) else { continue };
+        let pod = new.pod(last);
+        if keeps_running && last > 0 && new.updates_all_pods() && !new.has_more_claims(old) {
+            draft.held.push((new, last));
+            let text = format!("Wait for {pod}, which gets the change alone, and watch that it stays Ready");
+            draft.step(Phase::FirstPod, text, vec![new.wait_until_ready(), stays_up(new, pod)]);
+            draft.step(
+                Phase::Release,
+                format!("Let Kubernetes update the other pods of {}", new.name),
+                vec![new.remove_partition()],
+            );
+        } else if !matches!(new.strategy, Strategy::Rolling { partition } if partition > last) {
+            draft.step(Phase::Verify, format!("Watch that {pod} stays Ready"), vec![stays_up(new, pod)]);
         }
-        draft.confirm(Phase::Verify, CHECK_CLIENTS);
     }
+    let can_restart = keeps_running && reaches_pods && updated.is_empty() && tolerated_losses(new.voting()) > 0;
+    if let Some(pod) = last_pod(draft, old, new).filter(|_| can_restart).map(|last| new.pod(last)) {
+        let text = format!("Restart {pod}, and watch that it stays Ready: some mistakes show only when a pod starts");
+        draft.step(Phase::Verify, text, vec![new.replace_pod(pod.clone()), new.wait_for_pods(), stays_up(new, pod)]);
+    }
+    draft.confirm(if draft.held.is_empty() { Phase::Verify } else { Phase::FirstPod }, CHECK_CLIENTS);
+}
+
+/// The highest ordinal that exists before and after the change.
+fn last_pod(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<u32> {
+    pods_before_apply(draft, old, new)?.checked_sub(1)
+}
+
+fn stays_up(set: &Set, pod: String) -> Action {
+    Condition::Stable { pod: set.pod_object(pod), container: set.container.clone() }.wait()
 }
 
 /// Restarts the pods that don't restart by themselves.

@@ -1,5 +1,7 @@
 //! All steps of a plan as one script. `script.sh` has its functions.
 
+use std::collections::BTreeSet;
+
 use sha2::{Digest as _, Sha256};
 
 use super::{LOGIN, Shell, manifests, quoted};
@@ -40,7 +42,7 @@ pub fn script(plan: &Plan) -> String {
     let changes = |step: &Step| step.actions.iter().any(Action::changes_cluster);
     let first_change = runnable.iter().position(changes).unwrap_or(end) + 1;
     let start = [format!("first_change={first_change}"), format!("open_progress {id:016x}")];
-    let lines = [explain(&actions), requirements(&actions), start.to_vec(), body].concat();
+    let lines = [each_set(&actions), requirements(&actions), keep_backups(runnable), start.to_vec(), body].concat();
     format!("{}\n{}\n", include_str!("script.sh"), lines.join("\n"))
 }
 
@@ -81,8 +83,8 @@ fn manifests_of(action: &Action) -> Option<&Manifests> {
     }
 }
 
-/// The function that says what is wrong with the pods that the script waits for.
-fn explain(actions: &[&Action]) -> Vec<String> {
+/// The function that calls another one with the namespace and name of each StatefulSet that the script waits for.
+fn each_set(actions: &[&Action]) -> Vec<String> {
     let pod_owner = |pod: &ObjectRef| Some((pod.namespace.clone(), pod.name.rsplit_once('-')?.0.to_owned()));
     let set = |set: &ObjectRef| Some((set.namespace.clone(), set.name.clone()));
     let sets = actions.iter().filter_map(|action| match action {
@@ -95,15 +97,21 @@ fn explain(actions: &[&Action]) -> Vec<String> {
         Action::ReplacePod { pod } => pod_owner(pod),
         _ => None,
     });
-    let mut lines: Vec<_> = sets
-        .map(|(namespace, name)| format!("  explain_pods {} {}", quoted(&namespace.unwrap_or_default()), quoted(&name)))
-        .collect();
-    lines.sort();
-    lines.dedup();
-    if lines.is_empty() {
-        lines.push("  :".to_owned());
-    }
-    [vec!["explain() {".to_owned()], lines, vec!["}".to_owned(), String::new()]].concat()
+    let call = |(namespace, name): (Option<String>, String)| {
+        format!(r#"  "$1" {} {} || return"#, quoted(&namespace.unwrap_or_default()), quoted(&name))
+    };
+    let calls = Vec::from_iter(sets.map(call).collect::<BTreeSet<_>>());
+    [vec!["each_set() {".to_owned()], calls, ["  return 0", "}", ""].map(str::to_owned).to_vec()].concat()
+}
+
+/// The lines that refuse to skip a backup which replaces the data later.
+fn keep_backups(steps: &[Step]) -> Vec<String> {
+    let is_final = |action: &Action| matches!(action, Action::BackUp { allows_writes: false, .. });
+    let numbers = (1..).zip(steps).filter(|(_, step)| step.actions.iter().any(is_final));
+    let refuse = |(number, _): (u32, _)| {
+        format!(r#"case $skipped in *" {number} "*) quit 2 'Without step {number}, all data would be lost.' ;; esac"#)
+    };
+    numbers.map(refuse).collect()
 }
 
 /// The lines that stop the script before it starts, if it would lack something later.

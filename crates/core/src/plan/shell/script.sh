@@ -65,9 +65,27 @@ open_progress() {
   if [ -s "$work/step" ]; then
     read -r first started <"$work/step"
     say "The run of $started stopped at step $first. This one goes on there. To start over, delete $work."
+    if [ -e "$work/state" ] && now=$(each_set state_of) && [ "$now" != "$(cat "$work/state")" ]; then
+      quit 2 "Somebody has changed a StatefulSet since, so earlier steps may be undone. If they aren't, delete $work/state."
+    fi
     ask 'Has nobody else changed the release since, and are the clients that you stopped still stopped?'
   else
     first=1 started=$(date -u +%Y%m%dT%H%M%SZ)
+  fi
+  rm -f "$work/state"
+  trap note_state EXIT
+  trap 'exit 1' HUP INT TERM
+}
+
+# state_of NAMESPACE STATEFULSET: prints a line that changes with its spec.
+state_of() {
+  kubectl get statefulset -n "$1" "$2" --ignore-not-found -o jsonpath='{.metadata.uid} {.metadata.generation}{"\n"}' \
+    --request-timeout=20s
+}
+
+note_state() {
+  if [ -s "$work/step" ] && now=$(each_set state_of 2>/dev/null); then
+    echo "$now" >"$work/state"
   fi
 }
 
@@ -92,11 +110,12 @@ explain_pods() {
     say "$pod is not Ready: $(kubectl get pod -n "$1" "$pod" -o jsonpath="$why" --request-timeout=20s)"
     kubectl logs -n "$1" "$pod" --all-containers --tail=5 --request-timeout=20s >&2
   done
+  return 0
 }
 
 fail() {
   say ''
-  explain
+  each_set explain_pods
   rm -f ./*-"$started".sqlite.rows ./*-"$started".sqlite.part
   for file in ./*-"$started".sqlite; do
     [ ! -f "$file" ] || say "The checked backup is $file."
