@@ -1,6 +1,6 @@
-//! `cargo xtask soak` and `cargo xtask fuzz`: tests that run for as long as a developer wants.
+//! `cargo xtask soak`, `cargo xtask changes` and `cargo xtask fuzz`: tests that run for as long as a developer wants.
 
-use crate::command::{command, output, run_command, target_dir};
+use crate::command::{command, output, run, run_command, target_dir};
 
 /// The flags with which rustc counts coverage for libFuzzer. They need no nightly compiler.
 const COVERAGE: &str = "-Cpasses=sancov-module -Cllvm-args=-sanitizer-coverage-level=3 \
@@ -20,6 +20,11 @@ pub(crate) fn soak(options: &[&str]) -> Result<(), String> {
         };
     }
     run_command(line, &mut cargo)
+}
+
+/// Makes generated changes on a real cluster. The test program checks the options.
+pub(crate) fn changes(options: &[&str]) -> Result<(), String> {
+    run(&format!("cargo test --workspace --test changes -- {}", options.join(" ")))
 }
 
 /// Fuzzes the named targets, or all. Each run continues with the inputs that earlier ones have found.

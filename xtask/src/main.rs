@@ -31,6 +31,8 @@ cargo xtask dist TARGET...      write the release archives for these platforms, 
 cargo xtask dist finish         write the rest of a release: SBOM, container image, krew manifest, checksums
 cargo xtask bench               measure the program, the library and the page, and print the figures beside their budgets
 cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
+cargo xtask changes             plan and make generated changes on the cluster of $KUBECONFIG; see tests/README.md first
+    --seed N --count N          which changes, and how many; --workers N makes that many at a time
 cargo xtask fuzz --seconds N    fuzz each parser for that long, or those that are named after it
 ";
 
@@ -53,6 +55,7 @@ fn main() -> ExitCode {
         ["dist", targets @ ..] if targets.iter().all(|target| !target.starts_with('-')) => dist::pack(targets),
         ["bench"] => bench::run_bench(),
         ["soak", options @ ..] => long_run::soak(options),
+        ["changes", options @ ..] => long_run::changes(options),
         ["fuzz", "--seconds", seconds, targets @ ..] => long_run::fuzz(seconds, targets),
         _ => Err(HELP.to_owned()),
     };

@@ -17,10 +17,10 @@ const STREAM_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The process. When it ends, all streams end.
 #[derive(Debug)]
-pub(super) struct Proxy(Child);
+pub struct Proxy(Child);
 
 impl Proxy {
-    pub(super) fn start() -> Outcome<(Self, Api)> {
+    pub fn start() -> Outcome<(Self, Api)> {
         let child = Command::new("kubectl")
             .args(["proxy", "--port=0"])
             .stdin(Stdio::null())
@@ -48,12 +48,12 @@ impl Drop for Proxy {
 
 /// The address of the proxy. Copies can be used by threads.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Api {
+pub struct Api {
     address: SocketAddr,
 }
 
 impl Api {
-    pub(super) fn get(self, path: &str) -> Outcome<Value> {
+    pub fn get(self, path: &str) -> Outcome<Value> {
         let response = Client::PLAIN.send(self.address, &Request::get(path, TIMEOUT))?;
         if response.status != 200 {
             return Err(Failure::new(format!("{path}: {} {}", response.status, response.body)));

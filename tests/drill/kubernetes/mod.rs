@@ -6,12 +6,12 @@
 //!
 //! The cluster needs a default storage class, rqlite's image, and pod addresses that are reachable from here.
 
-mod api;
+pub mod api;
 mod kubectl;
 mod logs;
 mod node;
 mod pods;
-mod program;
+pub mod program;
 mod scheduling;
 
 use std::collections::BTreeSet;

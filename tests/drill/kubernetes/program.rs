@@ -10,7 +10,7 @@ use crate::drill::cluster::{Failure, Outcome};
 const TIMED_OUT: i32 = 124;
 
 /// Runs a program and returns its standard output. The program must read `input` before it writes much, because pipes are small.
-pub(super) fn run(command: &[&str], input: &str, limit: Duration) -> Outcome<String> {
+pub fn run(command: &[&str], input: &str, limit: Duration) -> Outcome<String> {
     let line = || command.join(" ");
     let mut child = Command::new("timeout")
         .args(["--kill-after=2", &limit.as_secs().to_string()])

@@ -1,0 +1,109 @@
+//! What must hold after a change.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use rqchart_tests::drill::kubernetes::program;
+use rqchart_tests::drill::{Failure, Outcome};
+use serde_json::Value;
+
+use crate::client::Client;
+use crate::namespace::{Namespace, text};
+use crate::writer::Writer;
+
+/// The limit for updating all pods. Only a change that fails waits that long.
+pub const ROLLOUT: Duration = Duration::from_secs(360);
+/// The limit for an election, or for a node to catch up.
+pub const SETTLING: Duration = Duration::from_secs(60);
+
+/// Repeats a check until it passes. Returns its last failure when the time is up.
+pub fn eventually(limit: Duration, mut check: impl FnMut() -> Outcome) -> Outcome {
+    let start = Instant::now();
+    loop {
+        match check() {
+            Err(_) if start.elapsed() < limit => sleep(Duration::from_millis(1500)),
+            result => return result,
+        }
+    }
+}
+
+fn require(holds: bool, otherwise: impl FnOnce() -> String) -> Outcome {
+    if holds { Ok(()) } else { Err(Failure::new(otherwise())) }
+}
+
+/// Checks that each StatefulSet has its pods, that they are updated down to its partition, and that all pods are Ready.
+pub fn pods_are_ready(namespace: &Namespace) -> Outcome {
+    for set in namespace.list("statefulsets")? {
+        let number = |pointer| set.pointer(pointer).and_then(Value::as_u64).unwrap_or_default();
+        let (wanted, partition) = (number("/spec/replicas"), number("/spec/updateStrategy/rollingUpdate/partition"));
+        let (pods, ready) = (number("/status/replicas"), number("/status/readyReplicas"));
+        let updated = number("/status/updatedReplicas");
+        let is_current = number("/status/observedGeneration") == number("/metadata/generation");
+        require(is_current && pods == wanted && ready == wanted && updated + partition >= wanted, || {
+            format!("{} needs {wanted} pods, and has {pods}: {ready} Ready, {updated} updated", set["metadata"]["name"])
+        })?;
+    }
+    let pods = namespace.list("pods")?;
+    pods.iter().filter(|pod| text(pod, "/metadata/ownerReferences/0/kind") != "Job").try_for_each(|pod| {
+        let mut conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
+        let is_ready = conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True");
+        let stays = pod["metadata"]["deletionTimestamp"].is_null();
+        require(is_ready && stays, || format!("{} isn't Ready", pod["metadata"]["name"]))
+    })
+}
+
+/// Checks that the Service takes several writes in a row, and that it and every node return the same rows, with all acknowledged ones.
+pub fn database_is_whole(client: &Client<'_>, writer: &mut Writer) -> Outcome {
+    let service = client.service()?;
+    eventually(SETTLING, || (0..4).try_for_each(|_| writer.write(client, service)))
+        .map_err(|failure| failure.context("writing through the Service"))?;
+    eventually(SETTLING, || {
+        let rows = client.rows(service).map_err(|failure| failure.context("reading through the Service"))?;
+        has_all(&ids(&rows), writer)?;
+        nodes(client.namespace)?.iter().try_for_each(|pod| {
+            let name = text(pod, "/metadata/name");
+            let own = client.own_rows(pod).map_err(|failure| failure.context(name))?;
+            require(own == rows, || {
+                format!("{name} has {} rows that differ from the leader's {}", own.len(), rows.len())
+            })
+        })
+    })
+}
+
+/// Checks that some running node has all acknowledged rows.
+pub fn rows_are_on_a_node(clients: &[&Client<'_>], writer: &Writer) -> Outcome {
+    let pods = nodes(clients[0].namespace)?;
+    let mut answers = pods.iter().flat_map(|pod| clients.iter().filter_map(|client| client.own_rows(pod).ok()));
+    require(answers.any(|rows| has_all(&ids(&rows), writer).is_ok()), || "no node has all acknowledged rows".to_owned())
+}
+
+/// Whether a SQLite file in a folder or below it has all acknowledged rows.
+pub fn rows_are_in_a_backup(folder: &Path, table: &str, writer: &Writer) -> bool {
+    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).any(|path| {
+        if path.is_dir() {
+            return rows_are_in_a_backup(&path, table, writer);
+        }
+        let query = ["sqlite3", "-readonly", &path.to_string_lossy(), &format!("SELECT id FROM {table}")];
+        let output = program::run(&query, "", SETTLING).unwrap_or_default();
+        has_all(&output.lines().filter_map(|id| id.parse().ok()).collect(), writer).is_ok()
+    })
+}
+
+/// Returns the pods that run rqlite.
+fn nodes(namespace: &Namespace) -> Outcome<Vec<Value>> {
+    let mut pods = namespace.list("pods")?;
+    pods.retain(|pod| pod["metadata"]["labels"]["statefulset.kubernetes.io/pod-name"].is_string());
+    Ok(pods)
+}
+
+fn ids(rows: &[Value]) -> BTreeSet<u64> {
+    rows.iter().filter_map(|row| row[0].as_u64()).collect()
+}
+
+fn has_all(ids: &BTreeSet<u64>, writer: &Writer) -> Outcome {
+    let missing = writer.acknowledged.difference(ids).count();
+    require(missing == 0, || format!("{missing} of {} acknowledged rows are missing", writer.acknowledged.len()))
+}

@@ -1,0 +1,84 @@
+//! A client of the database, configured for one state of a release.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use rqchart_tests::drill::credentials::{CLIENT_SERVICE, Credentials};
+use rqchart_tests::drill::http::{self, RQLITE_PORT, Request};
+use rqchart_tests::drill::tls::Tls;
+use rqchart_tests::drill::{Failure, Outcome};
+use serde_json::{Value, json};
+
+use crate::namespace::{Namespace, text};
+use crate::program::Rendered;
+
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+pub struct Client<'a> {
+    pub namespace: &'a Namespace,
+    /// The table's name. Each release has another one, so a request fails if its address has passed to another release.
+    pub table: String,
+    http: http::Client,
+    service: String,
+    port: u16,
+}
+
+impl<'a> Client<'a> {
+    pub fn new(namespace: &'a Namespace, state: &Rendered) -> Outcome<Self> {
+        let values = &state.values;
+        let mut http = http::Client::PLAIN;
+        if values["tls"]["client"]["secretName"].is_string() {
+            http = http::Client::with_tls(Tls::mutual(namespace.credentials.identity(), CLIENT_SERVICE)?);
+        }
+        if values["auth"]["users"].is_array() || values["auth"]["existingSecret"].is_string() {
+            let user = Credentials::user();
+            let (name, password) = user.split_once(':').unwrap();
+            http = http.as_user(name, password);
+        }
+        let service = state.manifests.iter().find(|it| it.kind == "Service" && it.name.ends_with("-client"));
+        let service = service.ok_or_else(|| Failure::new("there is no client Service"))?;
+        let port = serde_json::from_value(service.object["spec"]["ports"][0]["port"].clone()).unwrap_or(RQLITE_PORT);
+        Ok(Self { namespace, table: namespace.name.replace('-', "_"), http, service: service.name.clone(), port })
+    }
+
+    /// Looks up the address of the client Service.
+    pub fn service(&self) -> Outcome<SocketAddr> {
+        let services = self.namespace.list("services")?;
+        let service = services.iter().find(|service| text(service, "/metadata/name") == self.service);
+        let address = service.and_then(|service| text(service, "/spec/clusterIP").parse().ok());
+        Ok(SocketAddr::new(address.ok_or_else(|| Failure::new(format!("{} has no address", self.service)))?, self.port))
+    }
+
+    /// Runs a statement that writes. `Ok` means that it was acknowledged.
+    pub fn execute(&self, to: SocketAddr, statement: &str) -> Outcome {
+        self.send(to, "/db/execute?timeout=3s", statement).map(drop)
+    }
+
+    /// Returns all rows as the leader has them.
+    pub fn rows(&self, to: SocketAddr) -> Outcome<Vec<Value>> {
+        self.select(to, "strong")
+    }
+
+    /// Returns all rows of a pod's own database.
+    pub fn own_rows(&self, pod: &Value) -> Outcome<Vec<Value>> {
+        let address = text(pod, "/status/podIP").parse().map_err(|_| Failure::new("it has no address"))?;
+        self.select(SocketAddr::new(address, RQLITE_PORT), "none")
+    }
+
+    fn select(&self, to: SocketAddr, level: &str) -> Outcome<Vec<Value>> {
+        let statement = format!("SELECT * FROM {} ORDER BY id", self.table);
+        let result = self.send(to, &format!("/db/query?level={level}"), &statement)?;
+        Ok(result["values"].as_array().cloned().unwrap_or_default())
+    }
+
+    fn send(&self, to: SocketAddr, path: &str, statement: &str) -> Outcome<Value> {
+        let response = self.http.send(to, &Request::post(path, &json!([statement]).to_string(), TIMEOUT))?;
+        let mut answer: Value = serde_json::from_str(&response.body).unwrap_or_default();
+        // Errors also come with the status 200.
+        let result = &answer["results"][0];
+        if response.status != 200 || !result.is_object() || !result["error"].is_null() || !answer["error"].is_null() {
+            return Err(Failure::new(format!("{} {}", response.status, response.body.trim())));
+        }
+        Ok(answer["results"][0].take())
+    }
+}

@@ -1,0 +1,155 @@
+//! Generates changes of a release from a seed and a number.
+//!
+//! Changes come in pairs. An odd number goes from a base to a generated state, and the next number goes back.
+
+pub mod edits;
+pub mod excluded;
+pub mod settings;
+
+use std::fmt;
+use std::sync::LazyLock;
+
+use rqchart::{Chart, Manifest, Renderer, objects};
+use rqchart_core::release::{KubeVersion, Release};
+use rqchart_tests::simulated::acts::Random;
+use serde_json::{Value, json};
+
+use edits::Edit;
+
+/// The name of every release.
+pub const RELEASE: &str = "rqdb";
+
+/// Values of all bases. They let several releases run on a small node, where probes take most of the CPU.
+const COMMON: &str =
+    "{resources: {requests: {cpu: 10m}}, readinessProbe: {periodSeconds: 5}, livenessProbe: {periodSeconds: 60},
+    lifecycle: {preStop: {sleep: {seconds: 1}}}, terminationGracePeriodSeconds: 20}";
+
+/// The releases that changes start from: a name and values.
+const BASES: [(&str, &str); 7] = [
+    ("default", "{}"),
+    ("parallel", "{formation: parallel, image: {tag: 10.2.6}, services: {perPod: {enabled: true}}}"),
+    ("ephemeral", "{storage: {ephemeral: true}}"),
+    ("single", "{replicas: 1, backup: {automatic: {file: {dir: /rqlite/file/backups, name: db.gz}}}}"),
+    ("readers", "{readers: {replicas: 1, resources: {requests: {cpu: 10m}}}}"),
+    (
+        "scheduled",
+        "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *'}}, networkPolicy: {egress: {allowAll: false}}}",
+    ),
+    (
+        "secured",
+        "{auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: a, memberPassword: b},
+          tls: {node: {secretName: tls-one}}}",
+    ),
+];
+
+/// A state of a release.
+#[derive(Debug, Clone, PartialEq)]
+pub struct State {
+    pub values: Value,
+    /// An edit of the manifests that the values render.
+    pub edit: Option<Edit>,
+}
+
+/// Two changes: from `base` to `changed`, and back.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Pair {
+    /// The number of the first change. It is odd.
+    pub number: u32,
+    pub base_name: &'static str,
+    pub base: State,
+    pub changed: State,
+    /// The JSON pointers of the settings that differ, each with its new value.
+    pub settings: Vec<(String, Value)>,
+}
+
+impl Pair {
+    /// Returns the pair that contains the change with this number. Numbers start at 1.
+    pub fn generate(seed: u32, number: u32) -> Self {
+        let index = (number - 1) / 2;
+        let mut random = Random(u64::from(seed) << 32 | u64::from(index));
+        let (base_name, text) = BASES[index as usize % BASES.len()];
+        let mut values = yaml(COMMON);
+        values.as_object_mut().unwrap().extend(yaml(text).as_object().unwrap().clone());
+        let base = State { values, edit: None };
+        let manifests = render(&base.values).unwrap_or_else(|| panic!("the base {base_name} has errors"));
+        let mut pair = Self { number: index * 2 + 1, base_name, changed: base.clone(), base, settings: Vec::new() };
+        match random.below(10) {
+            0 => pair.add_edit(&manifests, || edits::random(&mut random, &manifests)),
+            1 | 2 => pair.add_edit(&manifests, || edits::listed(&mut random)),
+            _ => pair.add_settings(manifests, &mut random),
+        }
+        pair
+    }
+
+    /// Takes the first edit that changes the manifests and isn't excluded.
+    fn add_edit(&mut self, manifests: &[Manifest], mut next: impl FnMut() -> Edit) {
+        let old = objects_of(manifests);
+        while self.changed.edit.is_none() {
+            let (edit, mut new) = (next(), manifests.to_vec());
+            edit.apply(&mut new);
+            if objects_of(&new) != old && excluded::object(&new).is_none() {
+                self.changed.edit = Some(edit);
+            }
+        }
+    }
+
+    /// Changes one to three settings. Each of them changes the manifests.
+    fn add_settings(&mut self, mut manifests: Vec<Manifest>, random: &mut Random) {
+        let count = *random.choose(&[1, 1, 2, 2, 3]);
+        while self.settings.len() < count {
+            let (pointer, value) = settings::random(random);
+            if self.settings.iter().any(|(other, _)| other.starts_with(&pointer) || pointer.starts_with(other)) {
+                continue;
+            }
+            let mut values = self.changed.values.clone();
+            *pointer.split('/').skip(1).fold(&mut values, |place, key| &mut place[key]) = value.clone();
+            let Some(new) = render(&values) else { continue };
+            if objects_of(&new) != objects_of(&manifests) && excluded::object(&new).is_none() {
+                (self.changed.values, manifests) = (values, new);
+                self.settings.push((pointer, value));
+            }
+        }
+    }
+}
+
+impl fmt::Display for Pair {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:", self.base_name)?;
+        for (pointer, value) in &self.settings {
+            write!(f, " {}={value}", pointer[1..].replace('/', "."))?;
+        }
+        self.changed.edit.iter().try_for_each(|edit| write!(f, " {edit}"))
+    }
+}
+
+/// Renders values. Returns `None` if `lint` finds errors.
+pub fn render(values: &Value) -> Option<Vec<Manifest>> {
+    static RENDERER: LazyLock<Renderer> = LazyLock::new(|| Renderer::new(Chart::embedded()).unwrap());
+    let release = Release::new(RELEASE, "default", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
+    let rendering = RENDERER.lint(values, &release).unwrap();
+    let is_valid = !rendering.diagnostics.iter().any(rqchart_core::diagnostic::Diagnostic::is_error);
+    is_valid.then(|| objects::parse(&rendering.documents).unwrap())
+}
+
+/// Returns the objects as a Kubernetes `List`.
+pub fn objects_of(manifests: &[Manifest]) -> Value {
+    let items: Vec<_> = manifests.iter().map(|manifest| &manifest.object).collect();
+    json!({ "apiVersion": "v1", "kind": "List", "items": items })
+}
+
+/// Returns all values in a document, each with its JSON pointer.
+fn fields(document: &Value) -> Vec<(String, &Value)> {
+    let (mut found, mut next) = (vec![(String::new(), document)], 0);
+    while let Some((at, value)) = found.get(next).cloned() {
+        let entries = value.as_object().into_iter().flatten();
+        found.extend(entries.map(|(key, value)| (rqchart_core::diagnostic::pointer(&at, key), value)));
+        let items = value.as_array().into_iter().flatten().enumerate();
+        found.extend(items.map(|(index, value)| (format!("{at}/{index}"), value)));
+        next += 1;
+    }
+    found
+}
+
+fn yaml(text: &str) -> Value {
+    serde_yaml::from_str(text).unwrap_or_else(|error| panic!("{text}: {error}"))
+}

@@ -1,0 +1,49 @@
+//! Tests the generator of `cargo xtask changes`, without a cluster.
+
+mod generator;
+
+use generator::{Pair, excluded, objects_of, render, settings};
+use serde_json::json;
+
+#[test]
+fn a_seed_and_a_number_give_one_pair() {
+    assert_eq!(Pair::generate(1, 7), Pair::generate(1, 8));
+    assert_ne!(Pair::generate(1, 7), Pair::generate(2, 7));
+}
+
+#[test]
+fn each_pair_changes_valid_manifests() {
+    let pairs: Vec<_> = (1..=24).map(|index| Pair::generate(1, index * 2)).collect();
+    for pair in &pairs {
+        let (old, mut new) = (render(&pair.base.values).unwrap(), render(&pair.changed.values).unwrap());
+        pair.changed.edit.iter().for_each(|edit| edit.apply(&mut new));
+        assert_ne!(objects_of(&old), objects_of(&new), "{pair}");
+        assert_eq!((excluded::object(&old), excluded::object(&new)), (None, None), "{pair}");
+    }
+    for count in 0..=3 {
+        assert!(pairs.iter().any(|pair| pair.settings.len() == count), "no pair changes {count} settings");
+    }
+}
+
+#[test]
+fn no_value_names_a_host_to_contact() {
+    // Browsers compare the origin, and people follow the link.
+    let harmless = ["/rqlite/http/allowOrigin", "/metrics/alerts/runbookUrl"];
+    let with_urls = settings::ALL.iter().filter(|(_, values)| json!(values).to_string().contains("://"));
+    assert_eq!(with_urls.map(|(pointer, _)| pointer).collect::<Vec<_>>(), harmless);
+}
+
+#[test]
+fn manifests_that_reach_beyond_their_namespace_are_excluded() {
+    let cases = [
+        (json!({ "services": { "client": { "type": "NodePort" } } }), "/spec/type"),
+        (json!({ "image": { "tag": "10.2.5" } }), "/image"),
+        (json!({ "image": { "pullPolicy": "Always" } }), "/imagePullPolicy"),
+        (json!({ "extraVolumes": [{ "name": "a", "hostPath": { "path": "/a" } }] }), "/hostPath"),
+        (json!({ "storage": { "localVolumes": {}, "storageClassName": "local" } }), "PersistentVolume/"),
+    ];
+    for (values, expected) in cases {
+        let found = excluded::object(&render(&values).unwrap()).unwrap_or_default();
+        assert!(found.contains(expected), "{values}: {found}");
+    }
+}

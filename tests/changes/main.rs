@@ -1,0 +1,95 @@
+//! Plans and makes generated changes on a real cluster: `cargo xtask changes`. See `../README.md`.
+
+mod attempt;
+mod checks;
+mod client;
+mod generator;
+mod namespace;
+mod program;
+mod report;
+mod worker;
+mod writer;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::Mutex;
+use std::{env, fs, thread};
+
+use rqchart_tests::drill::kubernetes::api::Proxy;
+use rqchart_tests::drill::{Failure, Outcome, kubernetes};
+use rqchart_tests::{programs, skip};
+
+use generator::Pair;
+use program::Program;
+use report::Report;
+use worker::Run;
+
+const USAGE: &str =
+    "usage: cargo xtask changes [--seed N] [--count N] [--workers N] [--only N,N...] [--list] [--unchanged]";
+
+struct Options {
+    seed: u32,
+    numbers: Vec<u32>,
+    workers: u32,
+    /// Only print the changes.
+    list: bool,
+    /// Treat every verdict as safe. That shows that the checks can fail.
+    unchanged: bool,
+}
+
+fn main() -> ExitCode {
+    match options().ok_or_else(|| Failure::new(USAGE)).and_then(|options| run(&options)) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(failure) => {
+            eprintln!("{failure}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn options() -> Option<Options> {
+    let mut options = Options { seed: 1, numbers: (1..=300).collect(), workers: 4, list: false, unchanged: false };
+    let positive = |text: &str| text.parse().ok().filter(|number| *number > 0);
+    let mut arguments = env::args().skip(1);
+    while let Some(option) = arguments.next() {
+        match option.as_str() {
+            "--seed" => options.seed = arguments.next()?.parse().ok()?,
+            "--count" => options.numbers = (1..=positive(&arguments.next()?)?).collect(),
+            "--only" => options.numbers = arguments.next()?.split(',').map(positive).collect::<Option<_>>()?,
+            "--workers" => options.workers = positive(&arguments.next()?)?,
+            "--list" => options.list = true,
+            "--unchanged" => options.unchanged = true,
+            _ => return None,
+        }
+    }
+    Some(options)
+}
+
+fn run(options: &Options) -> Outcome {
+    let firsts: BTreeSet<_> = options.numbers.iter().map(|number| number - (number - 1) % 2).collect();
+    let pairs = firsts.into_iter().map(|number| Pair::generate(options.seed, number));
+    if options.list {
+        pairs.for_each(|pair| println!("{:4} {pair}", pair.number));
+        return Ok(());
+    }
+    let without_sqlite = || programs::on_path("sqlite3").is_none().then(|| "sqlite3 is not on PATH".to_owned());
+    if let Some(reason) = kubernetes::missing_cluster().or_else(without_sqlite) {
+        skip::skip(&reason);
+        return Ok(());
+    }
+    let name = format!("seed-{}-{}", options.seed, std::process::id());
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("changes").join(name);
+    fs::create_dir_all(&folder)?;
+    let (_proxy, api) = Proxy::start()?;
+    let run = Run {
+        api,
+        program: Program::find(&folder)?,
+        queue: Mutex::new(pairs.collect()),
+        report: Report::create(&folder.join("results.txt"))?,
+        unchanged: options.unchanged,
+        folder,
+    };
+    thread::scope(|scope| (0..options.workers).for_each(|_| _ = scope.spawn(|| run.work())));
+    run.report.finish()
+}

@@ -1,0 +1,73 @@
+//! Runs `rqchart` and its scripts as a user does.
+
+use std::ffi::OsString;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::{env, iter};
+
+use rqchart::{Manifest, objects};
+use rqchart_tests::drill::credentials::Credentials;
+use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::programs;
+
+use crate::generator::{RELEASE, State, excluded, objects_of};
+
+/// The limit for each wait of a script, in seconds.
+const WAIT: &str = "90";
+/// The limit for a whole command, in seconds.
+const LIMIT: &str = "900";
+
+pub struct Program {
+    /// The variable PATH, with the program in its first folder.
+    path: OsString,
+}
+
+/// A state of a release, as files.
+pub struct Rendered {
+    pub manifests: Vec<Manifest>,
+    pub values: serde_json::Value,
+    /// The file with the manifests.
+    pub file: PathBuf,
+    /// The file for `rqchart plan`: values, or manifests if they were edited.
+    pub source: PathBuf,
+}
+
+impl Program {
+    /// Copies `$RQCHART`, or the program of this workspace, so that a later build doesn't change the run.
+    pub fn find(folder: &Path) -> Outcome<Self> {
+        let built = || programs::rqchart_folder().join("rqchart");
+        fs::copy(env::var_os("RQCHART").map_or_else(built, PathBuf::from), folder.join("rqchart"))?;
+        let others = env::var_os("PATH").unwrap_or_default();
+        let path = env::join_paths(iter::once(folder.to_owned()).chain(env::split_paths(&others)));
+        Ok(Self { path: path.map_err(Failure::new)? })
+    }
+
+    /// Runs a command in a folder, and returns its exit code. Its output goes to the file `output`, its errors to `output.log`.
+    pub fn run(&self, folder: &Path, command: &[&str], output: &str) -> Outcome<i32> {
+        let mut timeout = Command::new("timeout");
+        timeout.arg(LIMIT).args(command).current_dir(folder).stdin(Stdio::null());
+        timeout.env("PATH", &self.path).env("TIMEOUT", WAIT).env("RQLITE_LOGIN", Credentials::user());
+        timeout.stdout(File::create(folder.join(output))?).stderr(File::create(folder.join(format!("{output}.log")))?);
+        Ok(timeout.status()?.code().unwrap_or(-1))
+    }
+
+    /// Renders a state into files whose names start with `name`.
+    pub fn render(&self, folder: &Path, name: &str, state: &State, namespace: &str) -> Outcome<Rendered> {
+        let (values, output) = (format!("{name}-values.json"), format!("{name}-rendered.yaml"));
+        fs::write(folder.join(&values), state.values.to_string())?;
+        if self.run(folder, &["rqchart", "template", RELEASE, "-n", namespace, "-f", &values], &output)? != 0 {
+            return Err(Failure::new(format!("{values} doesn't render")));
+        }
+        let manifests = objects::parse_text(&output, &fs::read_to_string(folder.join(&output))?);
+        let mut manifests = manifests.map_err(|findings| Failure::new(&findings[0].message))?;
+        state.edit.iter().for_each(|edit| edit.apply(&mut manifests));
+        if let Some(field) = excluded::object(&manifests) {
+            return Err(Failure::new(format!("{field} must not be applied")));
+        }
+        let file = folder.join(format!("{name}.json"));
+        fs::write(&file, format!("{:#}", objects_of(&manifests)))?;
+        let source = if state.edit.is_some() { file.clone() } else { folder.join(values) };
+        Ok(Rendered { manifests, values: state.values.clone(), file, source })
+    }
+}
