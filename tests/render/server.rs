@@ -98,11 +98,7 @@ impl Server {
             }
         }
         let errors = match self.api.kubectl("apply --dry-run=server -o json -f -", &text) {
-            Ok(made) => {
-                let made = objects::parse_text("kubectl", &made).unwrap();
-                let different = plan(&made, &given, &Sources::default()).objects;
-                return if different.is_empty() { Ok(()) } else { Err(format!("{}: {different:?}", case.name)) };
-            }
+            Ok(made) => return self.compare(made, &given).map_err(|error| format!("{}: {error}", case.name)),
             Err(errors) => errors,
         };
         // kubectl prints a line for each refused object.
@@ -110,6 +106,27 @@ impl Server {
             errors.lines().partition(|line| NETWORK.iter().any(|own| line.contains(own)));
         skipped.extend(network.iter().map(|line| format!("{}: {line}", case.name)));
         if refused.is_empty() { Ok(()) } else { Err(format!("{}: {}", case.name, refused.join("\n"))) }
+    }
+
+    /// Plans from the result of `kubectl apply` to the same objects, and from the results of the two ways in which Helm installs.
+    ///
+    /// # Errors
+    /// When a plan finds a difference.
+    fn compare(&self, applied: String, given: &[Manifest]) -> Result<(), String> {
+        let mut marked = given.to_vec();
+        for manifest in &mut marked {
+            manifest.object["metadata"]["annotations"]["meta.helm.sh/release-name"] = "a".into();
+        }
+        let flags = "--dry-run=server --validate=false --show-managed-fields -o json -f -";
+        let install = |verb: &str| self.api.kubectl(&format!("{verb} {flags}"), &list(&marked));
+        for (tool, made) in [("kubectl", applied), ("Helm 3", install("create")?), ("Helm 4", install("apply --server-side")?)] {
+            let made = objects::parse_text(tool, &made).unwrap();
+            let different = plan(&made, given, &Sources::default()).objects;
+            if !different.is_empty() {
+                return Err(format!("with {tool}: {different:?}"));
+            }
+        }
+        Ok(())
     }
 }
 

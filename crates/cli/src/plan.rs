@@ -3,4 +3,5 @@
 mod folder;
 pub(crate) mod kubectl;
 pub(crate) mod live;
+pub(crate) mod observed;
 pub(crate) mod side;

@@ -4,16 +4,19 @@
 //!
 //! This module knows Kubernetes objects: `live` removes what an API server has added, `compare` finds the changed fields,
 //! `immutable` knows which changes Kubernetes refuses, `hazards` which ones break the pods, `backups` which ones
-//! overwrite a backup, [`state()`] reads what matters for the
+//! overwrite a backup, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
 //! cluster, and `releases` plans the change of each release. The consequences for a cluster are decided by [`rqchart_core::plan`].
 
+mod applied;
 mod backups;
 mod compare;
+mod defaults;
 mod hazards;
 mod helm;
 mod immutable;
 mod live;
 mod missing;
+mod observed;
 mod releases;
 mod rollout;
 mod running;
@@ -73,14 +76,14 @@ pub fn plan_for(
     let stopped = rollout::stopped_updates(old, old_namespace.or(new_namespace));
     let helm = helm::releases(old, old_namespace.or(new_namespace));
     let new = live::normalize_new(new, new_namespace.or(old_namespace));
-    let old = live::normalize_old(old, &new, old_namespace.or(new_namespace));
+    let (read, old) = (old, live::normalize_old(old, &new, old_namespace.or(new_namespace)));
     let mut changes = compare::changed_objects(&old, &new, version);
     for changed in &mut changes {
         changed.change.stopped_at = stopped.get(&changed.manifest.identity(None)).cloned();
     }
     hazards::mark(&old, &new, &mut changes);
     backups::mark(&old, &new, &mut changes);
-    let concerns = Vec::new();
+    let concerns = observed::concerns(read, old_namespace.or(new_namespace), &old, &new);
     releases::plan(&old, &new, changes, concerns, &helm, sources)
 }
 

@@ -8,9 +8,9 @@ use rqchart_core::release::KubeVersion;
 
 use crate::failure::Failure;
 use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
-use crate::plan::kubectl;
 use crate::plan::live::{self, Forbidden, LiveObjects};
 use crate::plan::side::{Applied, Objects, ReleaseChoice, Side};
+use crate::plan::{kubectl, observed};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -168,6 +168,9 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
     }
     let Objects { manifests: new, applied, release: (name, namespace), .. } = new;
     let (old, old_source) = if let Some(old) = old {
+        if let Some(warning) = observed::check_saved(&old.manifests) {
+            report::warning(&warning);
+        }
         let source = old.applied.source(&[]);
         (old.manifests, source)
     } else {
@@ -181,10 +184,17 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
 
 /// Asks the cluster for a release's objects. Returns `None` with `--strict` if some of them can't be read.
 fn load_live(args: &PlanArgs, release: &live::Release, new: &[Manifest]) -> Result<Option<Vec<Manifest>>, Failure> {
-    let read = || live::objects(release, new, args.first_install);
-    let LiveObjects { mut objects, forbidden } = report::while_working("Asking the cluster", read)?;
+    let read = || -> Result<_, Failure> {
+        let mut live = live::objects(release, new, args.first_install)?;
+        let warnings = observed::add(&mut live, &release.namespace, new);
+        Ok((live, warnings))
+    };
+    let (LiveObjects { mut objects, forbidden }, warnings) = report::while_working("Asking the cluster", read)?;
     for Forbidden { kind, reason } in &forbidden {
         report::warning(&format!("the plan leaves out {kind} objects: {reason}"));
+    }
+    for warning in &warnings {
+        report::warning(warning);
     }
     if args.findings.strict && !forbidden.is_empty() {
         return Ok(None);

@@ -29,8 +29,16 @@ pub(crate) enum Answer {
 
 /// Runs `kubectl get` with these arguments, and returns the objects as JSON.
 pub(crate) fn get(arguments: &[&str]) -> Result<Answer, Failure> {
-    let Output { succeeded, stdout, stderr } =
-        run(&[&["get"], arguments, &["-o", "json", "--ignore-not-found"]].concat())?;
+    answer(arguments, &["--ignore-not-found", "--show-managed-fields"])
+}
+
+/// Returns all objects of a kind without namespaces. Unlike [`get`], it returns an empty list if there are none.
+pub(crate) fn list(resource: &str) -> Result<Answer, Failure> {
+    answer(&[resource], &["--show-managed-fields"])
+}
+
+fn answer(arguments: &[&str], flags: &[&str]) -> Result<Answer, Failure> {
+    let Output { succeeded, stdout, stderr } = run(&[&["get"], arguments, &["-o", "json"], flags].concat())?;
     if succeeded {
         return Ok(Answer::Objects(stdout));
     }

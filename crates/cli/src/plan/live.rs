@@ -186,7 +186,7 @@ fn first_claims(object: &Manifest) -> Vec<String> {
     names.map(|name| format!("{name}-{}-0", object.name)).collect()
 }
 
-fn parse(text: &str) -> Result<Vec<Manifest>, Failure> {
+pub(super) fn parse(text: &str) -> Result<Vec<Manifest>, Failure> {
     manifests::parse_text("kubectl get", text).map_err(|findings| Failure::findings(&findings))
 }
 

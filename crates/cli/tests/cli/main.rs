@@ -20,6 +20,7 @@ mod limits;
 mod lint;
 mod output_dir;
 mod plan;
+mod plan_observed;
 mod released_charts;
 mod shared_backups;
 mod simulate;

@@ -423,7 +423,7 @@ fn names_from_manifests_are_escaped_for_shell_terminal_and_markdown() {
 }
 
 /// Writes a stand-in for kubectl that answers from a file and records its arguments.
-fn with_kubectl(workdir: &Workdir, script: &str) -> String {
+pub(crate) fn with_kubectl(workdir: &Workdir, script: &str) -> String {
     workdir.write("bin/kubectl", format!("#!/bin/sh\necho \"$@\" >>asked\n{script}\n"));
     workdir.run("chmod +x bin/kubectl").success();
     "PATH=$PWD/bin:$PATH; ".to_owned()
@@ -449,10 +449,10 @@ fn defaults_that_the_cluster_adds_are_no_difference() {
     exit 3
     ");
     assert_snapshot!(workdir.read("asked").lines().take(4).collect::<Vec<_>>().join("\n"), @"
-    get networkpolicies,poddisruptionbudgets,serviceaccounts,secrets,configmaps,persistentvolumes,persistentvolumeclaims,services,deployments,horizontalpodautoscalers,statefulsets,cronjobs,ingresses -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found
-    get networkpolicies,poddisruptionbudgets,serviceaccounts,secrets,configmaps,persistentvolumes,persistentvolumeclaims,services,deployments,horizontalpodautoscalers,statefulsets,ingresses -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found
-    get Certificate.v1.cert-manager.io -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found
-    get HTTPRoute.v1.gateway.networking.k8s.io -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found
+    get networkpolicies,poddisruptionbudgets,serviceaccounts,secrets,configmaps,persistentvolumes,persistentvolumeclaims,services,deployments,horizontalpodautoscalers,statefulsets,cronjobs,ingresses -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found --show-managed-fields
+    get networkpolicies,poddisruptionbudgets,serviceaccounts,secrets,configmaps,persistentvolumes,persistentvolumeclaims,services,deployments,horizontalpodautoscalers,statefulsets,ingresses -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found --show-managed-fields
+    get Certificate.v1.cert-manager.io -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found --show-managed-fields
+    get HTTPRoute.v1.gateway.networking.k8s.io -n db -l app.kubernetes.io/instance=rqdb -o json --ignore-not-found --show-managed-fields
     ");
 }
 

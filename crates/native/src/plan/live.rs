@@ -8,11 +8,10 @@ use std::collections::{HashMap, HashSet};
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use serde_json::{Map, Value, json};
 
+use super::applied::{LAST_APPLIED, last_applied, was_applied};
 use crate::Manifest;
 use crate::objects::{by_identity, list, text};
 
-/// The annotation in which `kubectl apply` keeps the object that it last applied.
-const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// Annotations that kubectl and controllers write.
 const GENERATED_ANNOTATIONS: &[&str] = &[
     LAST_APPLIED,
@@ -28,10 +27,23 @@ const HELM_RELEASE: &str = "/metadata/annotations/meta.helm.sh~1release-name";
 
 /// Returns the old objects in a form that can be compared with the new ones. `namespace` is that of objects without one.
 ///
-/// Live objects lose all fields that neither the new object nor the last `kubectl apply` sets. So a field that another tool
-/// has set is not seen if the new object leaves it out.
+/// Live objects lose all fields that neither the new object nor the last apply sets. So a field that somebody has patched
+/// is not seen if the new object leaves it out.
 pub(super) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Option<&str>) -> Vec<Manifest> {
+    let releases: HashSet<_> =
+        new.iter().chain(old.iter().filter(|it| it.kind == "StatefulSet")).filter_map(Manifest::release).collect();
     let new = by_identity(new);
+    // Objects that only show the state of the cluster. They are not removed if the new objects lack them.
+    let is_observation = |manifest: &Manifest| match manifest.kind.as_str() {
+        "Pod" | "StorageClass" => true,
+        "PersistentVolume" => manifest.release().is_none_or(|release| !releases.contains(release)),
+        // A claim whose template or StatefulSet is gone.
+        "PersistentVolumeClaim" => split_ordinal(&manifest.name).is_some() && !was_applied(manifest),
+        _ => false,
+    };
+    let is_compared = |manifest: &&Manifest| {
+        !(is_live(manifest) && is_observation(manifest)) || new.contains_key(&manifest.identity(namespace))
+    };
     let normalized = |manifest: &Manifest| {
         let counterpart = new.get(&manifest.identity(namespace)).copied();
         let object = if is_live(manifest) {
@@ -41,7 +53,7 @@ pub(super) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Optio
         };
         with_object(manifest, object, namespace)
     };
-    without_generated(old).map(normalized).collect()
+    without_generated(old).filter(is_compared).map(normalized).collect()
 }
 
 /// Returns the new objects in a form that can be compared with the old ones. `namespace` is that of objects without one.
@@ -74,7 +86,7 @@ fn with_object(manifest: &Manifest, mut object: Value, namespace: Option<&str>) 
 }
 
 /// Returns whether an object comes from an API server: only the server sets a UID and a resource version.
-fn is_live(manifest: &Manifest) -> bool {
+pub(super) fn is_live(manifest: &Manifest) -> bool {
     let mut fields = ["/metadata/uid", "/metadata/resourceVersion"].iter();
     fields.any(|field| manifest.text(field).is_some_and(|value| !value.is_empty()))
 }
@@ -86,11 +98,16 @@ fn without_generated(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
     let prefixes: HashSet<String> =
         objects.iter().filter(|object| object.kind == "StatefulSet").flat_map(claim_prefixes).collect();
     let is_claim_of_set = move |manifest: &Manifest| {
-        let prefix =
-            manifest.name.rsplit_once('-').filter(|(_, ordinal)| ordinal.bytes().all(|byte| byte.is_ascii_digit()));
+        let prefix = split_ordinal(&manifest.name);
         manifest.kind == "PersistentVolumeClaim" && prefix.is_some_and(|(prefix, _)| prefixes.contains(prefix))
     };
     objects.iter().filter(move |manifest| !(is_live(manifest) && (has_owner(manifest) || is_claim_of_set(manifest))))
+}
+
+/// Splits the name of a StatefulSet's pod or claim: `data-rqdb-2` into `data-rqdb` and 2.
+pub(super) fn split_ordinal(name: &str) -> Option<(&str, u32)> {
+    let (prefix, ordinal) = name.rsplit_once('-')?;
+    Some((prefix, ordinal.parse().ok()?))
 }
 
 /// Returns the names of a StatefulSet's claims without the ordinal, such as `data-rqdb`.
@@ -99,14 +116,12 @@ fn claim_prefixes(set: &Manifest) -> Vec<String> {
     list(&set.object, "/spec/volumeClaimTemplates").filter_map(prefix).collect()
 }
 
-/// Returns a live object with only those fields that the new object or the last `kubectl apply` sets.
+/// Returns a live object with only those fields that the new object or the last apply sets.
 fn without_defaults(manifest: &Manifest, new: Option<&Manifest>) -> Value {
-    let last_applied = manifest.text(&format!("/metadata/annotations/{}", LAST_APPLIED.replace('/', "~1")));
-    let last_applied: Option<Value> = last_applied.and_then(|text| serde_json::from_str(text).ok());
     let mut object = without_server_metadata(manifest.object.clone());
     if let Some(new) = new {
         let references: Vec<Value> =
-            std::iter::once(new.object.clone()).chain(last_applied).map(with_data_keys).collect();
+            std::iter::once(new.object.clone()).chain(last_applied(manifest, new)).map(with_data_keys).collect();
         object = retain_fields(object, &references.iter().collect::<Vec<_>>());
         let by_helm = manifest.text(HELM_RELEASE).and_then(|_| object.pointer_mut(MANAGED_BY));
         if let Some((label, new)) = by_helm.zip(new.object.pointer(MANAGED_BY)) {

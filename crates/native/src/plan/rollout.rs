@@ -1,7 +1,8 @@
-//! Updates of StatefulSets that have stopped, by the status that an API server shows.
+//! Updates of StatefulSets that have stopped or are held back, by what an API server shows.
 
 use std::collections::HashMap;
 
+use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
 use serde_json::Value;
 
 use crate::Manifest;
@@ -20,16 +21,41 @@ pub(super) fn stopped_updates<'a>(
 ///
 /// That is final with the policy `OrderedReady`, the default: the controller changes no pod before all of them are Ready, also
 /// not the broken one.
-fn stopped_at(set: &Manifest) -> Option<String> {
+pub(super) fn stopped_at(set: &Manifest) -> Option<String> {
     let number = |pointer: &str| set.object.pointer(pointer).and_then(Value::as_u64);
     let replicas = number("/spec/replicas").unwrap_or(1);
     // A server leaves out numbers that are 0.
     let (ready, updated) =
         (number("/status/readyReplicas").unwrap_or(0), number("/status/updatedReplicas").unwrap_or(0));
-    let is_ordered = set.text("/spec/podManagementPolicy").unwrap_or("OrderedReady") == "OrderedReady";
-    let is_rolling = set.text("/spec/updateStrategy/type").unwrap_or("RollingUpdate") == "RollingUpdate";
     let (current, next) = (set.text("/status/currentRevision")?, set.text("/status/updateRevision")?);
     let has_stopped =
-        is_ordered && is_rolling && current != next && ready < replicas && (1..=replicas).contains(&updated);
+        is_ordered(set) && is_rolling(set) && current != next && ready < replicas && (1..=replicas).contains(&updated);
     has_stopped.then(|| format!("{}-{}", set.name, replicas - updated))
+}
+
+pub(super) fn is_ordered(set: &Manifest) -> bool {
+    set.text("/spec/podManagementPolicy").unwrap_or("OrderedReady") == "OrderedReady"
+}
+
+fn is_rolling(set: &Manifest) -> bool {
+    set.text("/spec/updateStrategy/type").unwrap_or("RollingUpdate") == "RollingUpdate"
+}
+
+/// Returns a concern if a StatefulSet has a partition that applying the new one leaves in place.
+///
+/// `old` is `live` with only the fields that the new object or the last apply sets.
+pub(super) fn partition_left(live: &Manifest, old: &Manifest, new: &Manifest) -> Option<Concern> {
+    const PARTITION: &str = "/spec/updateStrategy/rollingUpdate/partition";
+    let partition = live.object.pointer(PARTITION)?.as_u64().filter(|partition| *partition > 0)?;
+    if old.object.pointer(PARTITION).is_some() {
+        return None;
+    }
+    let effect = if is_rolling(new) {
+        format!("Applying them leaves it in place, so pods below {}-{partition} get no update", live.name)
+    } else {
+        "Kubernetes refuses updateStrategy.type OnDelete while it is there".to_owned()
+    };
+    let message = format!("the partition {partition} was set in the cluster, and not by the manifests. {effect}");
+    let object = format!("StatefulSet/{}", live.name);
+    Some(Concern::new(ConsequenceKind::PartitionLeft, object, message, Remedy::RemovePartition))
 }

@@ -47,7 +47,7 @@ pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
     releases
 }
 
-/// Returns the command that prints the objects of a release, for a plan against the manifests `new`. Secrets are only among
+/// Returns the command that prints the objects and pods of a release, for a plan against the manifests `new`. Secrets are only among
 /// them if the new manifests contain some.
 pub fn get_command(release: &str, namespace: &str, new: &[Manifest]) -> String {
     let is_wanted = |name: &str| name != "Secret" || new.iter().any(|manifest| manifest.kind == name);
@@ -56,5 +56,6 @@ pub fn get_command(release: &str, namespace: &str, new: &[Manifest]) -> String {
         .map(|kind| kind.name.to_lowercase())
         .collect();
     let kinds = kinds.join(",");
-    format!("kubectl get --namespace {namespace} --selector app.kubernetes.io/instance={release} --output yaml {kinds}")
+    let selection = format!("--namespace {namespace} --selector app.kubernetes.io/instance={release}");
+    format!("kubectl get {selection} --show-managed-fields --output yaml {kinds},pod")
 }

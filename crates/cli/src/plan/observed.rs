@@ -1,0 +1,140 @@
+//! Reads the objects that show the state of a release: its pods and claims, and the storage classes.
+//!
+//! A plan can do without each of them, so a failure is only a warning.
+
+use std::collections::HashSet;
+
+use rqchart::Manifest;
+use serde_json::Value;
+
+use super::kubectl::{self, Answer, FORBIDDEN};
+use super::live::{LiveObjects, parse};
+use crate::failure::Failure;
+
+/// The class with the empty name, which stands for no class in every cluster. It shows the plan that the classes were read,
+/// also if there are none.
+const NO_CLASS: &str = "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: '', uid: none}}";
+
+/// The most claims of one template that are read by their names.
+const MAX_CLAIMS: u64 = 100;
+
+/// Adds the objects to those of a release. Returns a warning for each kind that can't be read.
+pub(crate) fn add(live: &mut LiveObjects, namespace: &str, new: &[Manifest]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let mut read = |live: &mut LiveObjects, kind: &str, loss: &str, get: &dyn Fn() -> Result<Vec<Manifest>, String>| {
+        if live.forbidden.iter().any(|forbidden| forbidden.kind == kind) {
+            return; // there is a warning already
+        }
+        match get() {
+            Ok(found) => {
+                let known = names(&live.objects, kind);
+                live.objects.extend(found.into_iter().filter(|it| it.kind == kind && !known.contains(&it.name)));
+            }
+            Err(reason) => warnings.push(format!("the plan can't {loss}: {reason}")),
+        }
+    };
+    let sets: Vec<_> = live.objects.iter().filter(|object| object.kind == "StatefulSet").cloned().collect();
+    let get_pods = || {
+        let pods = sets.iter().filter_map(selector).map(|selector| get(&["pods", "-n", namespace, "-l", &selector]));
+        Ok(pods.collect::<Result<Vec<_>, String>>()?.concat())
+    };
+    read(live, "Pod", "say which pods aren't Ready", &get_pods);
+    // Claims that were made by hand may lack the release's label.
+    let claims = unread_claims(&sets, &names(&live.objects, "PersistentVolumeClaim"));
+    if !claims.is_empty() {
+        let arguments: Vec<_> = claims.iter().map(String::as_str).chain(["-n", namespace]).collect();
+        read(live, "PersistentVolumeClaim", "check all claims", &|| get(&arguments));
+    }
+    let wanted: Vec<_> =
+        new.iter().flat_map(claims_of).map(|claim| claim["spec"]["storageClassName"].as_str()).collect();
+    if !wanted.is_empty() {
+        read(live, "StorageClass", "check storage classes", &classes);
+        let classes: Vec<_> = live.objects.iter().filter(|object| object.kind == "StorageClass").collect();
+        // A claim can also bind a volume whose class is only a name.
+        if !classes.is_empty() && wanted.iter().any(|name| !classes.iter().any(|class| serves(class, *name))) {
+            read(live, "PersistentVolume", "see all volumes", &|| get(&["persistentvolumes"]));
+        }
+    }
+    warnings
+}
+
+fn classes() -> Result<Vec<Manifest>, String> {
+    let text = text(kubectl::list("storageclasses"))?;
+    if text.trim().is_empty() { Ok(Vec::new()) } else { Ok([objects(&text)?, objects(NO_CLASS)?].concat()) }
+}
+
+fn get(arguments: &[&str]) -> Result<Vec<Manifest>, String> {
+    objects(&text(kubectl::get(arguments))?)
+}
+
+fn objects(text: &str) -> Result<Vec<Manifest>, String> {
+    parse(text).map_err(|_| "kubectl's answer doesn't consist of objects".to_owned())
+}
+
+/// Returns the objects of an answer, or the first line of its errors.
+fn text(answer: Result<Answer, Failure>) -> Result<String, String> {
+    let errors = match answer {
+        Ok(Answer::Objects(text)) => return Ok(text),
+        Ok(Answer::UnknownKind(errors) | Answer::Forbidden(errors)) => errors,
+        Err(failure) => failure.to_string(),
+    };
+    let mut refusals = errors.lines().filter_map(|line| line.strip_prefix(FORBIDDEN));
+    Err(refusals.next().or(errors.lines().next()).unwrap_or_default().to_owned())
+}
+
+fn names(objects: &[Manifest], kind: &str) -> HashSet<String> {
+    objects.iter().filter(|object| object.kind == kind).map(|object| object.name.clone()).collect()
+}
+
+/// Returns the labels of a StatefulSet's pods, as kubectl takes them.
+fn selector(set: &Manifest) -> Option<String> {
+    let labels = set.object.pointer("/spec/selector/matchLabels")?.as_object()?;
+    let terms: Vec<_> = labels.iter().filter_map(|(key, value)| Some(format!("{key}={}", value.as_str()?))).collect();
+    (!terms.is_empty()).then(|| terms.join(","))
+}
+
+/// Returns the claims of the StatefulSets' pods that aren't among `known`, as kubectl takes them.
+fn unread_claims(sets: &[Manifest], known: &HashSet<String>) -> Vec<String> {
+    let mut claims = Vec::new();
+    for set in sets {
+        let pods = set.object["spec"]["replicas"].as_u64().unwrap_or(1).min(MAX_CLAIMS);
+        for template in claims_of(set).iter().filter_map(|template| template["metadata"]["name"].as_str()) {
+            let names = (0..pods).map(|ordinal| format!("{template}-{}-{ordinal}", set.name));
+            claims.extend(
+                names.filter(|name| !known.contains(name)).map(|name| format!("persistentvolumeclaims/{name}")),
+            );
+        }
+    }
+    claims
+}
+
+/// Returns the claim templates of a StatefulSet, or a claim itself.
+fn claims_of(object: &Manifest) -> &[Value] {
+    match object.kind.as_str() {
+        "PersistentVolumeClaim" => std::slice::from_ref(&object.object),
+        "StatefulSet" => object.object["spec"]["volumeClaimTemplates"].as_array().map_or(&[], Vec::as_slice),
+        _ => &[],
+    }
+}
+
+/// Returns whether claims that name this class, or none, get a class.
+fn serves(class: &Manifest, name: Option<&str>) -> bool {
+    let is_default =
+        || class.text("/metadata/annotations/storageclass.kubernetes.io~1is-default-class") == Some("true");
+    name.map_or_else(is_default, |name| name == class.name)
+}
+
+/// Returns a warning if saved objects of a cluster don't show which of their fields were applied.
+pub(crate) fn check_saved(old: &[Manifest]) -> Option<String> {
+    let is_unclear = |set: &&Manifest| {
+        let metadata = &set.object["metadata"];
+        let last_applied = &metadata["annotations"]["kubectl.kubernetes.io/last-applied-configuration"];
+        let has_run = metadata["uid"].is_string() && set.object["status"]["replicas"].is_number();
+        has_run && last_applied.is_null() && metadata["managedFields"].is_null()
+    };
+    let Manifest { template, name, .. } = old.iter().filter(|object| object.kind == "StatefulSet").find(is_unclear)?;
+    Some(format!(
+        "the plan can't see which fields NEW removes, because StatefulSet/{name} in {template} has no managedFields. Save it \
+         with kubectl get --show-managed-fields"
+    ))
+}

@@ -1,0 +1,143 @@
+//! Judges the state of the cluster, as far as the old objects show it: pods, claims, storage classes and partitions.
+//!
+//! In: the old objects as they were read, with their status, and both sides as they are compared. Out: concerns. Only objects
+//! from an API server count, so rendered manifests give none.
+
+mod claims;
+mod classes;
+mod pods;
+
+use std::collections::{BTreeMap, HashMap};
+
+use rqchart_core::plan::{Concern, Set, SetRole};
+use serde_json::Value;
+
+use super::live::{is_live, split_ordinal};
+use super::{rollout, state};
+use crate::Manifest;
+use crate::objects::by_identity;
+
+/// Pods or claims with the same name before their ordinal, by that ordinal.
+type Series<'a> = BTreeMap<u32, &'a Manifest>;
+
+/// The old objects that come from an API server.
+struct Cluster<'a> {
+    objects: Vec<&'a Manifest>,
+    /// The pods and claims that have a status, by kind, namespace, and name without the ordinal.
+    series: HashMap<(&'a str, Option<&'a str>, String), Series<'a>>,
+}
+
+/// A StatefulSet of this chart that runs in the cluster, and is among the new objects.
+struct RunningSet<'a> {
+    /// The object as the server has it.
+    live: &'a Manifest,
+    old: &'a Set,
+    new: &'a Set,
+    new_object: &'a Manifest,
+}
+
+/// Returns the concerns, each with the new object that it is about.
+///
+/// `read` are the old objects before they were normalized, and `namespace` is that of those without one.
+pub(super) fn concerns<'a>(
+    read: &[Manifest],
+    namespace: Option<&str>,
+    old: &[Manifest],
+    new: &'a [Manifest],
+) -> Vec<(&'a Manifest, Concern)> {
+    let cluster = Cluster::new(read, namespace);
+    if cluster.objects.is_empty() {
+        return Vec::new();
+    }
+    let live: HashMap<_, _> = cluster.objects.iter().map(|object| (object.identity(namespace), *object)).collect();
+    let (old_objects, old_state) = (by_identity(old), state::read(old));
+    let old_sets: HashMap<_, _> = sets(old).map(|set| set.identity(None)).zip(&old_state.sets).collect();
+    let mut concerns = Vec::new();
+    for (new_object, new) in sets(new).zip(&state::read(new).sets) {
+        let identity = new_object.identity(None);
+        let (Some(live), Some(old)) = (live.get(&identity), old_sets.get(&identity)) else { continue };
+        if old.role == SetRole::Other {
+            continue;
+        }
+        let set = RunningSet { live, old, new, new_object };
+        let partition = old_objects.get(&identity).and_then(|old| rollout::partition_left(live, old, new_object));
+        let found = pods::concerns(&set, &cluster).into_iter().chain(claims::concerns(&set, &cluster)).chain(partition);
+        concerns.extend(found.map(|concern| (new_object, concern)));
+    }
+    concerns.extend(classes::concerns(&cluster, &live, new));
+    concerns
+}
+
+fn sets(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
+    objects.iter().filter(|object| object.kind == "StatefulSet")
+}
+
+impl<'a> Cluster<'a> {
+    fn new(objects: &'a [Manifest], namespace: Option<&'a str>) -> Self {
+        let objects: Vec<_> = objects.iter().filter(|object| is_live(object)).collect();
+        let mut series = HashMap::<_, Series<'_>>::new();
+        for object in objects.iter().filter(|object| object.object["status"].is_object()) {
+            if let Some((prefix, ordinal)) = split_ordinal(&object.name) {
+                let key = (object.kind.as_str(), object.namespace.as_deref().or(namespace), prefix.to_owned());
+                series.entry(key).or_default().insert(ordinal, *object);
+            }
+        }
+        Self { objects, series }
+    }
+
+    /// Returns the pods of a StatefulSet, if any were read.
+    fn pods(&self, set: &'a Manifest) -> Option<&Series<'a>> {
+        self.series.get(&("Pod", set.namespace.as_deref(), set.name.clone()))
+    }
+
+    /// Returns the claims that a StatefulSet has made from a template, with their ordinals.
+    fn claims(&self, set: &'a Manifest, template: &Value) -> Vec<(u32, &'a Manifest)> {
+        let prefix = format!("{}-{}", template["metadata"]["name"].as_str().unwrap_or_default(), set.name);
+        let claims = self.series.get(&("PersistentVolumeClaim", set.namespace.as_deref(), prefix));
+        claims.into_iter().flatten().map(|(ordinal, claim)| (*ordinal, *claim)).collect()
+    }
+}
+
+impl RunningSet<'_> {
+    /// Returns the number of pods after the change. An autoscaler keeps the present one.
+    fn new_replicas(&self) -> u32 {
+        self.new.replicas.unwrap_or_else(|| replicas(self.live))
+    }
+}
+
+/// Returns the number of pods that a StatefulSet asks for.
+fn replicas(set: &Manifest) -> u32 {
+    number(set, "/spec/replicas").unwrap_or(1)
+}
+
+fn number(object: &Manifest, pointer: &str) -> Option<u32> {
+    object.object.pointer(pointer)?.as_u64()?.try_into().ok()
+}
+
+fn reference(object: &Manifest) -> String {
+    format!("{}/{}", object.kind, object.name)
+}
+
+/// Returns one text for objects and their states, in which objects with the same state are listed together: `a, b (missing); c (…)`.
+fn listed<'n>(states: impl IntoIterator<Item = (&'n str, &'n str)>) -> String {
+    let (mut groups, mut positions) = (Vec::<(Vec<&str>, &str)>::new(), HashMap::new());
+    for (name, state) in states {
+        let at = *positions.entry(state).or_insert_with(|| {
+            groups.push((Vec::new(), state));
+            groups.len() - 1
+        });
+        groups[at].0.push(name);
+    }
+    groups.iter().map(|(names, state)| format!("{} ({state})", names.join(", "))).collect::<Vec<_>>().join("; ")
+}
+
+/// Returns the beginning of a text from the cluster, as one line.
+fn shortened(text: &str) -> String {
+    const MAX_CHARACTERS: usize = 160;
+    let mut characters = text.trim().chars().map(|it| if it.is_control() { ' ' } else { it });
+    let start: String = characters.by_ref().take(MAX_CHARACTERS).collect();
+    if characters.next().is_some() { format!("{start}…") } else { start }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,145 @@
+//! Storage classes that can't do what the change needs: make new volumes, or enlarge existing ones.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
+
+use super::claims::{class, is_smaller, templates, templates_by_name};
+use super::{Cluster, reference, replicas, shortened};
+use crate::Manifest;
+use crate::objects::{Identity, text};
+
+/// The classes that the cluster has after the change.
+struct Classes<'a> {
+    by_name: HashMap<&'a str, &'a Manifest>,
+    /// Their names, for messages.
+    names: String,
+    default: Option<&'a str>,
+    /// The classes of PersistentVolumes; empty for those without one. A claim can bind them without a StorageClass.
+    of_volumes: HashSet<&'a str>,
+}
+
+/// What the claims of an object need from their classes. `None` stands for the default class.
+#[derive(Default)]
+struct Needs<'a> {
+    new_volumes: BTreeSet<Option<&'a str>>,
+    expansion: BTreeSet<Option<&'a str>>,
+}
+
+/// `live` has the objects of the cluster by their identity.
+pub(super) fn concerns<'a: 'c, 'c>(
+    cluster: &Cluster<'c>,
+    live: &HashMap<Identity<'c>, &'c Manifest>,
+    new: &'a [Manifest],
+) -> Vec<(&'a Manifest, Concern)> {
+    let Some(classes) = Classes::read(cluster, new) else { return Vec::new() };
+    let mut concerns = Vec::new();
+    for object in new {
+        let old = live.get(&object.identity(None)).copied();
+        let needs = match object.kind.as_str() {
+            "StatefulSet" => needs_of_set(cluster, old, object),
+            "PersistentVolumeClaim" => needs_of_claim(old, object),
+            _ => continue,
+        };
+        let missing = needs.new_volumes.into_iter().filter_map(|class| classes.missing(class));
+        let fixed = needs.expansion.into_iter().filter_map(|class| classes.without_expansion(class));
+        for (message, advice) in missing.chain(fixed) {
+            let remedy = Remedy::Stop(advice.to_owned());
+            concerns
+                .push((object, Concern::new(ConsequenceKind::StorageClassUnfit, reference(object), message, remedy)));
+        }
+    }
+    concerns
+}
+
+fn needs_of_set<'a>(cluster: &Cluster<'a>, old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a> {
+    let old_templates = old.map(templates_by_name).unwrap_or_default();
+    let old_pods = old.map_or(0, replicas);
+    let pods = if new.object["spec"]["replicas"].is_null() { old_pods.max(1) } else { replicas(new) };
+    let mut needs = Needs::default();
+    for template in templates(new) {
+        let old = old_templates.get(&text(template, "/metadata/name")).copied();
+        let mut claims = cluster.claims(new, template);
+        claims.retain(|(ordinal, _)| *ordinal < pods);
+        let lacks_claims = u32::try_from(claims.len()).is_ok_and(|count| count < pods);
+        let adds_claims = lacks_claims && (old.is_none() || pods > old_pods);
+        // Going back to the class that the claims have needs no new volume.
+        let has_class = !lacks_claims && claims.iter().all(|(_, claim)| class(&claim.object) == class(template));
+        if adds_claims || old.is_some_and(|old| class(old) != class(template)) && !has_class {
+            needs.new_volumes.insert(class(template));
+        }
+        let smaller = claims.iter().map(|(_, claim)| &claim.object).filter(|claim| is_smaller(claim, template));
+        needs.expansion.extend(smaller.map(|claim| Some(class(claim).unwrap_or_default())));
+        // Claims that weren't read are taken to be like their template.
+        needs
+            .expansion
+            .extend(old.filter(|old| claims.is_empty() && old_pods > 0 && is_smaller(old, template)).map(class));
+    }
+    needs
+}
+
+fn needs_of_claim<'a>(old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a> {
+    let (old, new) = (old.map(|old| &old.object), &new.object);
+    let mut needs = Needs::default();
+    let is_new = old.is_none_or(|old| class(new).is_some() && class(new) != class(old));
+    if is_new && text(new, "/spec/volumeName").is_none() {
+        needs.new_volumes.insert(class(new));
+    }
+    needs.expansion.extend(old.filter(|old| is_smaller(old, new)).map(|old| Some(class(old).unwrap_or_default())));
+    needs
+}
+
+impl<'a> Classes<'a> {
+    /// Returns `None` unless the classes of the cluster were read. A search by label finds only those of the release itself.
+    fn read(cluster: &Cluster<'a>, new: &'a [Manifest]) -> Option<Self> {
+        let releases: HashSet<_> = new.iter().filter_map(Manifest::release).collect();
+        let is_foreign = |class: &Manifest| class.release().is_none_or(|release| !releases.contains(release));
+        cluster.objects.iter().find(|object| object.kind == "StorageClass" && is_foreign(object))?;
+        let all = |kind: &'static str| cluster.objects.iter().copied().chain(new).filter(move |it| it.kind == kind);
+        let by_name: HashMap<_, _> = all("StorageClass").map(|class| (class.name.as_str(), class)).collect();
+        let default = by_name.iter().filter(|(_, class)| is_default(class)).map(|(name, _)| *name).min();
+        let of_volumes = all("PersistentVolume").map(|volume| class(&volume.object).unwrap_or_default()).collect();
+        let names: BTreeSet<_> = by_name.keys().copied().filter(|name| !name.is_empty()).collect();
+        let names = if names.is_empty() { "none".to_owned() } else { shortened(&Vec::from_iter(names).join(", ")) };
+        Some(Self { by_name, names, default, of_volumes })
+    }
+
+    /// Returns the message and the advice if new claims of a class get no volumes.
+    fn missing(&self, class: Option<&str>) -> Option<(String, &'static str)> {
+        let (problem, advice) = match class {
+            // An empty name asks for a volume that was made by hand.
+            Some("") => return None,
+            Some(name) if self.by_name.contains_key(name) || self.of_volumes.contains(name) => return None,
+            None if self.default.is_some() || self.of_volumes.contains("") => return None,
+            Some(name) => (
+                format!("there is no StorageClass {}, and the plan sees no volume of that class", shortened(name)),
+                "correct storageClassName, or create the class",
+            ),
+            None => (
+                "no StorageClass is named, and the cluster has no default".to_owned(),
+                "set storageClassName, or make a class the default",
+            ),
+        };
+        Some((format!("{problem}. New claims would stay Pending. Classes in the cluster: {}", self.names), advice))
+    }
+
+    /// Returns the message and the advice if the claims of a class can't grow.
+    fn without_expansion(&self, class: Option<&str>) -> Option<(String, &'static str)> {
+        let name = class.or(self.default).unwrap_or_default();
+        let why = match self.by_name.get(name).filter(|_| !name.is_empty()) {
+            Some(class) if class.object["allowVolumeExpansion"] == true => return None,
+            Some(_) => format!("their StorageClass {} doesn't have allowVolumeExpansion: true", shortened(name)),
+            None if name.is_empty() => "they have no StorageClass".to_owned(),
+            None => format!("their StorageClass {} doesn't exist", shortened(name)),
+        };
+        let advice = "keep the size that the claims have, or first give them a class that can expand volumes";
+        Some((format!("claims must grow, but {why}. Kubernetes refuses to enlarge them"), advice))
+    }
+}
+
+fn is_default(class: &Manifest) -> bool {
+    let annotations = &class.object["metadata"]["annotations"];
+    ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"]
+        .iter()
+        .any(|key| annotations[key] == "true")
+}

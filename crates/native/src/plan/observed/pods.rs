@@ -1,0 +1,170 @@
+//! Pods that aren't Ready, and the quorum that may be lost with them.
+
+use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, SetRole};
+use rqchart_core::quorum::majority;
+use serde_json::Value;
+
+use super::{Cluster, RunningSet, Series, listed, number, reference, replicas, shortened};
+use crate::Manifest;
+use crate::objects::{list, text};
+use crate::plan::rollout::{is_ordered, stopped_at};
+use crate::values::secrets::contains_secret;
+
+/// A recovery is meant for a cluster whose pods aren't Ready.
+const RECOVERY: &[ConsequenceKind] = &[ConsequenceKind::Recovery, ConsequenceKind::RecoveryWhileStopped];
+/// The same, and the rule that replaces the pod at which an update has stopped.
+const RECOVERY_OR_STOPPED: &[ConsequenceKind] =
+    &[ConsequenceKind::Recovery, ConsequenceKind::RecoveryWhileStopped, ConsequenceKind::UpdateStopped];
+
+/// The most pods of one StatefulSet that are looked at. A file can claim billions.
+const MAX_PODS: u32 = 1000;
+
+/// A pod that isn't Ready, or is missing.
+struct Unready {
+    ordinal: u32,
+    name: String,
+    reason: String,
+}
+
+pub(super) fn concerns<'a>(set: &RunningSet<'a>, cluster: &Cluster<'a>) -> Vec<Concern> {
+    // A server always writes this number, also if it is 0.
+    let has_status = number(set.live, "/status/replicas").is_some();
+    if !has_status || set.new_replicas() == 0 {
+        return Vec::new();
+    }
+    match cluster.pods(set.new_object) {
+        Some(pods) => from_pods(set, pods),
+        None => from_status(set).into_iter().collect(),
+    }
+}
+
+fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
+    let first = number(set.live, "/spec/ordinals/start").unwrap_or(0);
+    let unready = (0..replicas(set.live).min(MAX_PODS)).filter_map(|ordinal| {
+        let suffix = first.saturating_add(ordinal);
+        let reason = pods.get(&suffix).map_or(Some("missing".to_owned()), |pod| reason(pod, &set.old.container))?;
+        Some(Unready { ordinal, name: format!("{}-{suffix}", set.live.name), reason })
+    });
+    let unready: Vec<_> = unready.collect();
+    let stopped = stopped_at(set.live);
+    let is_stopped = |pod: &&Unready| stopped.as_ref() == Some(&pod.name);
+    let stays = |pod: &&Unready| pod.ordinal < set.new_replicas();
+    let concern = |kind, message, pods: &[&Unready]| {
+        let remedy = Remedy::RepairPods(pods.iter().copied().filter(stays).map(|pod| pod.name.clone()).collect());
+        let explained_by = if pods.iter().all(is_stopped) { RECOVERY_OR_STOPPED } else { RECOVERY };
+        Concern::new(kind, reference(set.live), message, remedy).unless(explained_by)
+    };
+    let names = |pods: &[&Unready]| listed(pods.iter().map(|pod| (pod.name.as_str(), pod.reason.as_str())));
+    let voters = voters(set);
+    let is_ready = |ordinal: &u32| unready.binary_search_by_key(ordinal, |pod| pod.ordinal).is_err();
+    let ready = (0..voters.min(MAX_PODS)).filter(is_ready).fold(0, |count, _| count + 1);
+    if let Some(message) = no_quorum(set, ready) {
+        let pods: Vec<_> = unready.iter().collect();
+        return vec![concern(ConsequenceKind::NoQuorum, format!("{message}. Not Ready: {}", names(&pods)), &pods)];
+    }
+    // In an ordered formation, a pod is also Ready while it waits for a later voter.
+    let may_wait = is_ordered(set.live) && voters > 0 && !is_ready(&(voters - 1));
+    let note =
+        if may_wait { ". With formation: ordered, the pods before it can be Ready without a leader" } else { "" };
+    let (stopped, others): (Vec<_>, Vec<_>) = unready.iter().filter(stays).partition(is_stopped);
+    let report = |pods: Vec<&Unready>| {
+        let note = if pods.iter().any(|pod| pod.ordinal + 1 == voters) { note } else { "" };
+        concern(ConsequenceKind::PodsNotReady, format!("not Ready: {}{note}", names(&pods)), &pods)
+    };
+    [others, stopped].into_iter().filter(|pods| !pods.is_empty()).map(report).collect()
+}
+
+/// Judges by the StatefulSet's numbers, which don't say which pods are Ready.
+fn from_status(set: &RunningSet<'_>) -> Option<Concern> {
+    let (pods, ready) = (replicas(set.live), number(set.live, "/status/readyReplicas").unwrap_or(0));
+    let unready = pods.checked_sub(ready).filter(|count| *count > 0)?;
+    let (kind, message) = match no_quorum(set, ready) {
+        Some(message) => (ConsequenceKind::NoQuorum, message),
+        None => (ConsequenceKind::PodsNotReady, format!("only {ready} of {pods} pods are Ready")),
+    };
+    let why = if number(set.live, "/status/replicas") == Some(0) {
+        "No pod exists; the events of the StatefulSet say why"
+    } else {
+        "The plan hasn't seen the pods, so it can't say why"
+    };
+    let is_stopped = unready == 1 && stopped_at(set.live).is_some();
+    let concern = Concern::new(kind, reference(set.live), format!("{message}. {why}"), Remedy::RepairPods(Vec::new()));
+    Some(concern.unless(if is_stopped { RECOVERY_OR_STOPPED } else { RECOVERY }))
+}
+
+/// Returns how many of the pods in the cluster vote.
+fn voters(set: &RunningSet<'_>) -> u32 {
+    match set.old.role {
+        SetRole::Voters { max_voters } => replicas(set.live).min(max_voters),
+        SetRole::Readers | SetRole::Other => 0,
+    }
+}
+
+/// Returns a message if so many Ready voters are no quorum.
+fn no_quorum(set: &RunningSet<'_>, ready: u32) -> Option<String> {
+    let voters = voters(set);
+    let needed = majority(voters);
+    let recovery = set.old.recovery.as_ref().map_or_else(String::new, |recovery| {
+        format!(". membership.recovery is set, and takes effect when {}-{} starts", set.live.name, recovery.survivor)
+    });
+    (voters > 0 && ready < needed)
+        .then(|| format!("{ready} of {voters} voters are Ready, but a quorum needs {needed}{recovery}"))
+}
+
+/// Returns why a pod isn't Ready, or `None` if it is. `rqlite` is the name of the container that runs rqlited.
+fn reason(pod: &Manifest, rqlite: &str) -> Option<String> {
+    let condition = |name: &str| list(&pod.object, "/status/conditions").find(|condition| condition["type"] == name);
+    if pod.text("/metadata/deletionTimestamp").is_some() {
+        return Some("being deleted".to_owned());
+    }
+    if condition("Ready").is_some_and(|ready| ready["status"] == "True") {
+        return None;
+    }
+    let scheduling = condition("PodScheduled").filter(|scheduled| scheduled["status"] == "False");
+    let mut containers =
+        list(&pod.object, "/status/initContainerStatuses").chain(list(&pod.object, "/status/containerStatuses"));
+    let reason = explained(&pod.object["status"])
+        .or_else(|| explained(scheduling?))
+        .or_else(|| containers.find_map(|container| container_reason(container, rqlite)))
+        .or_else(|| explained(condition("Ready")?));
+    Some(reason.unwrap_or_else(|| shortened(pod.text("/status/phase").unwrap_or("no reason given"))))
+}
+
+/// Returns why a container keeps its pod from being Ready, if it does.
+fn container_reason(status: &Value, rqlite: &str) -> Option<String> {
+    let (name, state) = (text(status, "/name")?, &status["state"]);
+    let waits_for = text(state, "/waiting/reason");
+    if status["ready"] == true || waits_for == Some("PodInitializing") {
+        return None;
+    }
+    let mut reason = match waits_for {
+        // Its message only repeats the names.
+        Some(reason @ "CrashLoopBackOff") => reason.to_owned(),
+        Some(_) => explained(&state["waiting"])?,
+        None if state["terminated"].is_object() => format!("ended with {}", ending(&state["terminated"])?),
+        None if name != rqlite => "runs, but isn't ready".to_owned(),
+        None if status["started"] == false => "runs, but doesn't answer yet".to_owned(),
+        None => "runs, but knows no leader or hasn't caught up".to_owned(),
+    };
+    if let Some(last) = ending(&status["lastState"]["terminated"]).filter(|_| state["terminated"].is_null()) {
+        reason = format!("{reason}, last ended with {last}");
+    }
+    Some(if name == rqlite { reason } else { format!("container {}: {reason}", shortened(name)) })
+}
+
+/// Returns how a container has ended. Its message is left out: that can be the end of its log, with secrets.
+fn ending(terminated: &Value) -> Option<String> {
+    match text(terminated, "/reason") {
+        None | Some("Error" | "Completed") => Some(format!("exit code {}", terminated["exitCode"].as_i64()?)),
+        Some(reason) => Some(shortened(reason)),
+    }
+}
+
+/// Returns the reason of a status or a condition, with its message.
+fn explained(status: &Value) -> Option<String> {
+    let reason = shortened(text(status, "/reason")?);
+    Some(match text(status, "/message").filter(|message| !contains_secret(message)) {
+        Some(message) => format!("{reason}: {}", shortened(message)),
+        None => reason,
+    })
+}
