@@ -119,7 +119,9 @@ impl Server {
         }
         let flags = "--dry-run=server --validate=false --show-managed-fields -o json -f -";
         let install = |verb: &str| self.api.kubectl(&format!("{verb} {flags}"), &list(&marked));
-        for (tool, made) in [("kubectl", applied), ("Helm 3", install("create")?), ("Helm 4", install("apply --server-side")?)] {
+        for (tool, made) in
+            [("kubectl", applied), ("Helm 3", install("create")?), ("Helm 4", install("apply --server-side")?)]
+        {
             let made = objects::parse_text(tool, &made).unwrap();
             let different = plan(&made, given, &Sources::default()).objects;
             if !different.is_empty() {
