@@ -14,6 +14,7 @@ mod monitoring;
 mod official_chart;
 mod plan;
 mod plan_edited;
+mod plan_everyday;
 mod plan_joining;
 mod plan_played;
 mod plan_steps;
