@@ -151,14 +151,17 @@ fn changes(setting: &Setting) -> Vec<(bool, bool)> {
     if alone.iter().any(|(template, fixed)| *template || *fixed) {
         return alone;
     }
-    let combined = with_others().into_iter().filter(|(pointer, ..)| *pointer == setting.pointer);
-    let combined = combined.map(|(pointer, before, value)| {
+    let others = in_golden_cases(&setting.pointer).into_iter().chain(with_other_settings(&setting.pointer));
+    alone.into_iter().chain(others.filter_map(|(with, without)| differ(&with, &without))).collect()
+}
+
+/// Returns values with the other settings that a setting needs: after it has changed, and before.
+pub(crate) fn with_other_settings(setting: &str) -> impl Iterator<Item = (Value, Value)> {
+    with_others().into_iter().filter(move |(pointer, ..)| *pointer == setting).map(|(pointer, before, value)| {
         let mut after = before.clone();
         set(&mut after, pointer, &value);
         (after, before)
-    });
-    let others = in_golden_cases(&setting.pointer).into_iter().chain(combined);
-    alone.into_iter().chain(others.filter_map(|(with, without)| differ(&with, &without))).collect()
+    })
 }
 
 /// Returns settings that need others: the pointer, values with all of them, and another value of the setting.

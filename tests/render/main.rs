@@ -13,6 +13,7 @@ mod hostile;
 mod monitoring;
 mod official_chart;
 mod plan;
+mod plan_accounted;
 mod plan_edited;
 mod plan_everyday;
 mod plan_joining;

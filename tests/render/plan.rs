@@ -1,6 +1,6 @@
 //! Tests the plans between rendered manifests: verdicts, consequences and steps.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use rqchart::plan::{plan, state, text};
 use rqchart::{Manifest, objects};
@@ -9,7 +9,7 @@ use rqchart_core::schema;
 use serde_json::Value;
 
 use crate::effects::{self, Setting};
-use crate::{golden, plan_edited, release, render};
+use crate::{golden, plan_accounted, plan_edited, release, render};
 
 /// Returns the manifests of valid values.
 fn objects(values: &Value) -> Option<Vec<Manifest>> {
@@ -22,28 +22,6 @@ fn objects(values: &Value) -> Option<Vec<Manifest>> {
 fn between(old: &Value, new: &Value) -> Option<Plan> {
     Some(plan(&objects(old)?, &objects(new)?, &Sources::default()))
 }
-
-/// Settings with effect `none` whose change still has a consequence that needs steps.
-const WITH_CONSEQUENCE: &[(&str, &[Kind])] = &[
-    ("/backup/scheduled/volume/accessModes", &[Kind::VolumeReplaced]),
-    ("/backup/scheduled/volume/storageClassName", &[Kind::VolumeReplaced]),
-    ("/maxVoters", &[Kind::RoleChange]),
-    ("/membership/recovery/attempt", &[Kind::Recovery]),
-    ("/membership/recovery/survivor", &[Kind::Recovery]),
-    ("/readers/service/clusterIP", &[Kind::ObjectReplaced]),
-    ("/readers/service/enabled", &[Kind::ServiceGone]),
-    ("/readers/service/loadBalancerClass", &[Kind::ObjectReplaced]),
-    ("/readers/service/name", &[Kind::ServiceGone]),
-    ("/readers/service/port", &[Kind::PortChange]),
-    ("/replicas", &[Kind::ScaleInLosesQuorum]),
-    ("/services/client/clusterIP", &[Kind::ObjectReplaced]),
-    ("/services/client/enabled", &[Kind::ServiceGone]),
-    ("/services/client/loadBalancerClass", &[Kind::ObjectReplaced]),
-    ("/services/client/name", &[Kind::ServiceGone]),
-    ("/services/client/port", &[Kind::PortChange]),
-    ("/services/perPod/loadBalancerClass", &[Kind::ObjectReplaced]),
-    ("/storage/localVolumes/pathPrefix", &[Kind::VolumeReplaced]),
-];
 
 /// Settings with effect `data` whose change loses nothing, because voters have all rows of the readers.
 const WITHOUT_LOSS: &[&str] = &["/readers/storage/retention/whenDeleted", "/readers/storage/retention/whenScaled"];
@@ -60,12 +38,13 @@ fn plans(setting: &Setting) -> Vec<Plan> {
         return alone;
     }
     let golden = effects::in_golden_cases(&setting.pointer);
-    golden.iter().filter_map(|(with, without)| between(without, with)).collect()
+    let pairs = golden.into_iter().chain(effects::with_other_settings(&setting.pointer));
+    pairs.filter_map(|(with, without)| between(&without, &with)).collect()
 }
 
 #[test]
 fn plans_agree_with_the_effect_of_each_setting() {
-    let (mut wrong, mut more) = (Vec::new(), BTreeMap::new());
+    let (mut wrong, mut entries) = (Vec::new(), Vec::new());
     for setting in effects::settings() {
         let plans = plans(&setting);
         let any = |is: &dyn Fn(&Plan) -> bool| plans.iter().any(is);
@@ -76,6 +55,7 @@ fn plans_agree_with_the_effect_of_each_setting() {
         let restarts = |plan: &Plan| !plan.restarts.is_empty() || has_restart(plan);
         let Setting { pointer, effect, .. } = setting;
         if plans.iter().all(|plan| plan.objects.is_empty()) {
+            entries.push(format!("{pointer}: no change"));
             continue; // invalid or without an effect alone
         }
         let is_right = match effect.as_str() {
@@ -87,20 +67,17 @@ fn plans_agree_with_the_effect_of_each_setting() {
         if !is_right {
             wrong.push(format!("{pointer} has effect {effect}, but its plans differ"));
         }
-        let ids = plans.iter().flat_map(|plan| &plan.consequences).filter(|found| found.verdict > Verdict::Safe);
-        let ids: BTreeSet<_> = ids.map(|found| found.id.name()).collect();
-        if ids.contains("unsupported-change") {
-            wrong.push(format!("{pointer} is a setting, but its change is called unsupported"));
+        let ids = plan_accounted::warnings(&plans);
+        if ids.contains("unsupported-change") || ids.contains("new-error") {
+            wrong.push(format!("{pointer} is a setting, but its change is called {ids}"));
         }
-        if effect == "none" && !ids.is_empty() {
-            more.insert(pointer, ids);
-        }
+        entries.push(format!("{pointer}: {ids}"));
     }
     assert_eq!(wrong, [""; 0]);
-    let known = WITH_CONSEQUENCE
-        .iter()
-        .map(|(pointer, ids)| ((*pointer).to_owned(), ids.iter().map(|id| id.name()).collect::<BTreeSet<_>>()));
-    assert_eq!(more, known.collect());
+    let listed: BTreeSet<_> = include_str!("settings.txt").lines().filter(|line| !line.starts_with('#')).collect();
+    let missing: Vec<_> = entries.iter().map(String::as_str).filter(|entry| !listed.contains(entry)).collect();
+    assert!(missing.is_empty(), "if these are right, write them into settings.txt:\n{}\n", missing.join("\n"));
+    assert_eq!(entries.len(), listed.len(), "settings.txt has a line too many");
 }
 
 #[test]
@@ -220,7 +197,7 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     (
         "image: {tag: 9.4.5, digest: 'sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef'}",
         "image: {digest: 'sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef'}",
-        "safe: rolling-restart",
+        "needs steps: digest-unchanged rolling-restart",
     ),
     ("{}", "storage: {size: 20Gi}", "needs steps: volume-expansion"),
     ("{}", "storage: {size: 5Gi}", "needs steps: volume-change"),
@@ -254,12 +231,20 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     ),
     ("tls: {client: {secretName: a}}", "tls: {client: {secretName: b}}", "needs steps: ca-change write-pause"),
     ("tls: {node: {issuer: {name: a}}}", "tls: {node: {issuer: {name: b}}}", "needs steps: ca-change write-pause"),
-    ("replicas: 1\ntls: {node: {issuer: {name: a}}}", "replicas: 1\ntls: {node: {issuer: {name: b}}}", "safe: "),
+    (
+        "replicas: 1\ntls: {node: {issuer: {name: a}}}",
+        "replicas: 1\ntls: {node: {issuer: {name: b}}}",
+        "needs steps: unknown-effect",
+    ),
     ("{}", "auth: {existingSecret: a}", "needs steps: auth-change rolling-restart"),
     ("{}", "services: {client: {clusterIP: 10.0.0.9}}", "needs steps: object-replaced"),
     ("{}", "services: {client: {name: other}}", "needs steps: service-gone objects-removed"),
-    ("{}", "networkPolicy: {enabled: false}", "safe: objects-removed"),
-    ("backup: {scheduled: {schedule: '@daily'}}", "{}", "safe: scripts-change volume-left objects-removed"),
+    ("{}", "networkPolicy: {enabled: false}", "needs steps: protection-removed objects-removed"),
+    (
+        "backup: {scheduled: {schedule: '@daily'}}",
+        "{}",
+        "needs steps: fewer-backups scripts-change volume-left objects-removed",
+    ),
     (
         "backup: {scheduled: {schedule: '@daily'}}",
         "backup: {scheduled: {schedule: '@daily', volume: {storageClassName: a}}}",
@@ -288,7 +273,11 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
         "replicas: 5\ntls: {client: {secretName: a}}",
         "needs steps: join-with-change client-tls-change scale-out rolling-restart",
     ),
-    ("auth: {existingSecret: a}", "replicas: 5", "needs steps: join-with-change auth-change scale-out rolling-restart"),
+    (
+        "auth: {existingSecret: a}",
+        "replicas: 5",
+        "needs steps: protection-removed join-with-change auth-change scale-out rolling-restart",
+    ),
     ("{}", "replicas: 5\nauth: {existingSecret: a}", "needs steps: auth-change scale-out rolling-restart"),
     (
         "storage: {ephemeral: true}\nimage: {tag: 9.4.5}",
@@ -327,7 +316,7 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     (
         "rqlite: {extensions: [{builtin: sqlean}, {configMap: {name: a, key: b.so}}]}",
         "rqlite: {extensions: [{configMap: {name: a, key: b.so}}, {builtin: sqlean}]}",
-        "safe: rolling-restart",
+        "needs steps: unknown-effect rolling-restart",
     ),
     (
         "extraArgs: [-extensions-path=/opt/extensions/a/lib.so]",
@@ -335,8 +324,12 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
         "dangerous: rows-diverge extension-added rolling-restart",
     ),
     ("{}", "{podSecurityContext: {runAsUser: 5000}}", "needs steps: user-change rolling-restart"),
-    ("{}", "{podSecurityContext: {runAsUser: 5000, fsGroup: 5000}}", "safe: rolling-restart"),
-    ("{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}", "safe: rolling-restart"),
+    ("{}", "{podSecurityContext: {runAsUser: 5000, fsGroup: 5000}}", "needs steps: unknown-effect rolling-restart"),
+    (
+        "{}",
+        "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}",
+        "needs steps: unknown-effect rolling-restart",
+    ),
     (
         "{auth: {users: [{username: a, password: b, permissions: [all]}], memberPassword: c, probePassword: d}}",
         "{auth: {users: [{username: a, password: b, permissions: [all]}], memberPassword: c, probePassword: e}}",
@@ -432,15 +425,18 @@ fn each_kind_of_consequence_has_a_test() {
             between(&foreign, &objects(&serde_json::json!({ "fullnameOverride": "other" })).unwrap()),
             "dangerous: unknown-cluster",
         ),
-        (between(&cluster, &stopped), "safe: write-pause"),
+        (between(&cluster, &stopped), "dangerous: new-error write-pause"),
         (between(&with_stopped_update(), &cluster), "needs steps: downgrade update-stopped rolling-restart"),
     ];
     for (found, expected) in &whole {
         assert_eq!(found, expected);
     }
     let tested = CONSEQUENCES.iter().map(|(_, _, summary)| *summary).chain(whole.map(|(_, expected)| expected));
-    let tested = tested.chain(plan_edited::summaries());
+    let accounted = plan_accounted::ids();
+    let tested: Vec<&str> = tested.chain(plan_edited::summaries()).collect();
+    let tested = tested.into_iter().chain(accounted.iter().map(String::as_str));
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
     let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
-    assert_eq!(untested, [""; 0]);
+    // These need the status of a cluster. The unit tests of the module `observed` have them.
+    assert_eq!(untested, ["pods-not-ready", "no-quorum", "claims-differ", "storage-class-unfit", "partition-left"]);
 }

@@ -8,23 +8,25 @@ use crate::plan::summary;
 
 const UNSUPPORTED: &str = "dangerous: unsupported-change";
 const RESTARTS_UNSUPPORTED: &str = "dangerous: unsupported-change rolling-restart";
+const RESTARTS_UNKNOWN: &str = "needs steps: unknown-effect rolling-restart";
+const RESTARTS_UNKNOWN_TOO: &str = "dangerous: unsupported-change unknown-effect rolling-restart";
 const MOUNT: &str = "mountPath: \"/rqlite/file\"";
 
 /// A text in the default manifests, its replacement in which `&` stands for it, and the plan.
 const EDITS: &[(&str, &str, &str)] = &[
     ("  replicas: 3", "&\n  ordinals: {start: 3}", UNSUPPORTED),
     ("  replicas: 3", "&\n  ordinals: {start: 0}", "safe: "),
-    ("enableServiceLinks: false", "hostNetwork: true", RESTARTS_UNSUPPORTED),
-    (MOUNT, "mountPath: /data", RESTARTS_UNSUPPORTED),
+    ("enableServiceLinks: false", "&\n      hostNetwork: true", RESTARTS_UNSUPPORTED),
+    (MOUNT, "mountPath: /data", RESTARTS_UNKNOWN_TOO),
     (MOUNT, "&\n              subPath: db", RESTARTS_UNSUPPORTED),
     (MOUNT, "&\n              readOnly: true", RESTARTS_UNSUPPORTED),
-    (MOUNT, "&\n            - {name: tmp, mountPath: /rqlite/file/data}", RESTARTS_UNSUPPORTED),
-    (MOUNT, "&\n            - {name: tmp, mountPath: /rqlite/files}", "safe: rolling-restart"),
+    (MOUNT, "&\n            - {name: tmp, mountPath: /rqlite/file/data}", RESTARTS_UNKNOWN_TOO),
+    (MOUNT, "&\n            - {name: tmp, mountPath: /rqlite/files}", RESTARTS_UNKNOWN),
     ("[sh, \"/etc/rqlite/start.sh\"]", "[rqlited]", RESTARTS_UNSUPPORTED),
-    ("[sh, \"/etc/rqlite/start.sh\"]", "[tini, sh, /etc/rqlite/start.sh]", "safe: rolling-restart"),
+    ("[sh, \"/etc/rqlite/start.sh\"]", "[tini, sh, /etc/rqlite/start.sh]", RESTARTS_UNKNOWN),
     ("          args:", "&\n            - -node-id=a", RESTARTS_UNSUPPORTED),
     ("publishNotReadyAddresses: true", "", UNSUPPORTED),
-    ("readOnlyRootFilesystem: true", "runAsUser: 7", "needs steps: user-change rolling-restart"),
+    ("readOnlyRootFilesystem: true", "&\n            runAsUser: 7", "needs steps: user-change rolling-restart"),
 ];
 
 const HELM_RELEASE: &str =
@@ -82,9 +84,12 @@ fn several_voters_that_restart_at_once_are_reported() {
 fn an_autoscaler_of_voters_is_dangerous() {
     let old = render("a", "");
     let scaler = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: a}, spec: {scaleTargetRef: {kind: StatefulSet, name: a}}}";
-    assert_eq!(summary(&between(&old, &format!("{old}---\n{scaler}"))), UNSUPPORTED);
+    assert_eq!(summary(&between(&old, &format!("{old}---\n{scaler}"))), format!("{UNSUPPORTED} new-warning"));
     assert_eq!(
-        summary(&between(&old, &format!("{old}---\n{}", scaler.replace("StatefulSet", "Deployment")))),
+        summary(&between(
+            &old,
+            &format!("{old}---\n{}", scaler.replace("StatefulSet, name: a", "Deployment, name: b"))
+        )),
         "safe: "
     );
 }
@@ -130,7 +135,8 @@ fn changes_that_the_plan_cannot_judge_are_not_safe() {
 
 #[test]
 fn clusters_with_the_same_label_are_planned_separately() {
-    let (first, second) = (render("a", ""), render("a-b", "").replace("instance: a-b", "instance: a"));
+    let label = |name| format!("\n    app.kubernetes.io/instance: {name}\n");
+    let (first, second) = (render("a", ""), render("a-b", "").replace(&label("a-b"), &label("a")));
     for changed in [second.replace("rqlite:10.2.7", "rqlite:8.0.0"), second.replace("100m", "200m"), String::new()] {
         let together = between(&format!("{first}{second}"), &format!("{first}{changed}"));
         assert_eq!(summary(&together), summary(&between(&second, &changed)));

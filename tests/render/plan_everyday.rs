@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 use crate::plan_edited::{between, render};
 
 /// The changes in `everyday.yaml` that aren't safe.
-const NOT_SAFE: &[&str] = &["larger volumes"];
+const NOT_SAFE: &[&str] =
+    &["a lower memory limit", "larger volumes", "a priority class", "a user gets another password"];
 
 #[test]
 fn nine_of_ten_everyday_changes_are_safe() {

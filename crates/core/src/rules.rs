@@ -35,7 +35,7 @@ mod security;
 mod services;
 mod storage;
 
-pub use rqlited::{is_reserved_argument, is_tuning_argument};
+pub use rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
 
 use std::collections::BTreeSet;
 

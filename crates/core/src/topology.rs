@@ -56,7 +56,7 @@ pub use container::{Mount, PodVolume, VolumeMount};
 pub use exporter::{Exporter, SideCar};
 pub(crate) use hooks::PAUSE_SECONDS;
 pub use members::{Cluster, Member, Role};
-pub use metadata::Metadata;
+pub use metadata::{Metadata, checksum};
 pub use monitoring::{Alerts, Dashboard, Monitoring, PodMonitor};
 pub use names::{Component, Names};
 pub(crate) use paths::{contains_parent, may_leave_folder};

@@ -18,7 +18,7 @@ use serde_json::Value;
 pub use crate::compat::stream;
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
-pub(crate) use references::needed_objects;
+pub(crate) use references::{needed_objects, used_objects};
 
 /// A Kubernetes object, with its source.
 #[derive(Debug, Clone, PartialEq)]

@@ -4,23 +4,27 @@
 //!
 //! This module knows Kubernetes objects: `live` removes what an API server has added, `compare` finds the changed fields,
 //! `immutable` knows which changes Kubernetes refuses, `hazards` which ones break the pods, `backups` which ones
-//! overwrite a backup, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
+//! overwrite a backup, `scope` which objects can reach a cluster, `effects` accounts for each of their differences, `lint`
+//! finds new mistakes, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
 //! cluster, and `releases` plans the change of each release. The consequences for a cluster are decided by [`rqchart_core::plan`].
 
 mod applied;
 mod backups;
 mod compare;
 mod defaults;
+mod effects;
 mod hazards;
 mod helm;
 mod immutable;
+mod lint;
 mod live;
 mod missing;
 mod observed;
 mod releases;
 mod rollout;
 mod running;
-mod state;
+mod scope;
+pub(crate) mod state;
 pub mod text;
 
 use rqchart_core::release::KubeVersion;
@@ -83,7 +87,10 @@ pub fn plan_for(
     }
     hazards::mark(&old, &new, &mut changes);
     backups::mark(&old, &new, &mut changes);
-    let concerns = observed::concerns(read, old_namespace.or(new_namespace), &old, &new);
+    let mut concerns = observed::concerns(read, old_namespace.or(new_namespace), &old, &new);
+    let scope = scope::Scope::new(&old, &new, &changes);
+    concerns.extend(lint::concerns(read, &new, &changes, &scope));
+    concerns.extend(effects::concerns(&changes, &scope));
     releases::plan(&old, &new, changes, concerns, &helm, sources)
 }
 

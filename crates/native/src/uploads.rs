@@ -83,7 +83,7 @@ pub(crate) fn automatic(manifests: &[Manifest]) -> Vec<AutomaticUpload<'_>> {
 }
 
 /// Returns the text of a file in a ConfigMap or Secret.
-fn file_text(object: &Manifest, file: &str) -> Option<String> {
+pub(crate) fn file_text(object: &Manifest, file: &str) -> Option<String> {
     let text = |field: &str| object.object[field][file].as_str();
     match (text("stringData"), text("data")) {
         (None, Some(encoded)) if object.kind == "Secret" => {

@@ -151,9 +151,38 @@ pub(super) fn repeated_flags(topology: &Topology, findings: &mut Vec<Diagnostic>
     }
 }
 
+/// Finds the arguments in a finished manifest with which rqlited doesn't start. The findings have no path.
+#[doc(hidden)] // for the checks of finished manifests
+pub fn check_command_line(words: &[&str], version: Option<Version>) -> Vec<Diagnostic> {
+    let (mut arguments, mut findings) = (Vec::new(), Vec::new());
+    let mut words = words.iter();
+    while let Some(word) = words.next() {
+        if !word.starts_with('-') || word.starts_with("---") || flag_name(word).is_empty() {
+            // Kubernetes replaces $(NAME) by the value of a variable.
+            if !word.starts_with("$(") {
+                let message = "rqlited doesn't start, because one of its arguments is not a flag";
+                findings.push(Diagnostic::error(Code::InvalidValue, "", message));
+            }
+            break;
+        }
+        let takes_next = !word.contains('=') && Flag::find(flag_name(word)).is_some_and(|flag| flag.kind != Kind::Bool);
+        let value = if takes_next { words.next() } else { None };
+        let text = value.map_or_else(|| (*word).to_owned(), |value| format!("{word}={value}"));
+        arguments.push(Argument { text, setting: String::new() });
+    }
+    check_names(&arguments, version, &mut findings);
+    check_values(arguments.iter().filter(|argument| !argument.text.contains("$(")), &mut findings);
+    check_timeouts(&arguments, &mut findings);
+    findings
+}
+
 pub(super) fn known_flags(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let version = topology.rqlite_version.filter(|version| *version >= MIN_VERSION);
-    for argument in topology.voters.arguments.iter().filter(|argument| !RESERVED_FLAGS.contains(&argument.flag())) {
+    check_names(&topology.voters.arguments, topology.rqlite_version, findings);
+}
+
+fn check_names(arguments: &[Argument], version: Option<Version>, findings: &mut Vec<Diagnostic>) {
+    let version = version.filter(|version| *version >= MIN_VERSION);
+    for argument in arguments.iter().filter(|argument| !RESERVED_FLAGS.contains(&argument.flag())) {
         let name = argument.flag();
         let finding = |message| Diagnostic::error(Code::UnknownFlag, argument.setting.clone(), message);
         let Some(flag) = Flag::find(name) else {
@@ -190,7 +219,11 @@ pub(super) fn known_flags(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 
 /// Finds values that Go's package `flag` can't parse. rqlited then exits.
 pub(super) fn flag_values(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for argument in extra_arguments(topology).filter(|argument| !is_rejected(argument)) {
+    check_values(extra_arguments(topology).filter(|argument| !is_rejected(argument)), findings);
+}
+
+fn check_values<'a>(arguments: impl Iterator<Item = &'a Argument>, findings: &mut Vec<Diagnostic>) {
+    for argument in arguments {
         let Some(Flag { name, kind, .. }) = Flag::find(argument.flag()) else { continue };
         let finding = |message| Diagnostic::error(Code::InvalidValue, argument.setting.clone(), message);
         findings.push(match argument.value() {
@@ -206,10 +239,13 @@ pub(super) fn flag_values(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 
 /// Checks what Raft requires of its timeouts.
 pub(super) fn raft_timeouts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    check_timeouts(&topology.voters.arguments, findings);
+}
+
+fn check_timeouts(arguments: &[Argument], findings: &mut Vec<Diagnostic>) {
     const HEARTBEAT: &str = "raft-heartbeat-timeout";
     const ELECTION: &str = "raft-election-timeout";
     const LEASE: &str = "raft-leader-lease-timeout";
-    let arguments = &topology.voters.arguments;
     let mut reject = |flags: &[&str], reason: String| {
         let argument = flags.iter().find_map(|flag| arguments.iter().find(|argument| argument.flag() == *flag));
         if let Some(argument) = argument {

@@ -19,8 +19,17 @@ const REFERENCES: &[(&str, &str, &str)] = &[
 
 /// Returns kind and name of each object that a pod template refers to, unless it is optional.
 pub(crate) fn needed_objects(pod: &Value) -> Vec<(&'static str, &str)> {
+    references(pod, false)
+}
+
+/// Returns kind and name of each object that a pod template refers to, also the optional ones.
+pub(crate) fn used_objects(pod: &Value) -> Vec<(&'static str, &str)> {
+    references(pod, true)
+}
+
+fn references(pod: &Value, with_optional: bool) -> Vec<(&'static str, &str)> {
     let mut references = Vec::new();
-    collect_references("", &pod["spec"], &mut references);
+    collect_references("", &pod["spec"], with_optional, &mut references);
     let account = text(pod, "/spec/serviceAccountName").filter(|name| *name != "default");
     references.extend(account.map(|name| ("ServiceAccount", name)));
     references.extend(text(pod, "/spec/subdomain").map(|name| ("Service", name)));
@@ -28,15 +37,15 @@ pub(crate) fn needed_objects(pod: &Value) -> Vec<(&'static str, &str)> {
 }
 
 /// Collects the kinds and names of all objects that a part of a pod refers to. `key` is the field that contains it.
-fn collect_references<'v>(key: &str, value: &'v Value, found: &mut Vec<(&'static str, &'v str)>) {
+fn collect_references<'v>(key: &str, value: &'v Value, with_optional: bool, found: &mut Vec<(&'static str, &'v str)>) {
     match value {
-        Value::Array(list) => list.iter().for_each(|entry| collect_references(key, entry, found)),
+        Value::Array(list) => list.iter().for_each(|entry| collect_references(key, entry, with_optional, found)),
         Value::Object(fields) => {
-            if fields.get("optional") != Some(&Value::Bool(true)) {
+            if with_optional || fields.get("optional") != Some(&Value::Bool(true)) {
                 let known = REFERENCES.iter().filter(|(field, ..)| *field == key);
                 found.extend(known.filter_map(|(_, name, kind)| Some((*kind, fields.get(*name)?.as_str()?))));
             }
-            fields.iter().for_each(|(key, value)| collect_references(key, value, found));
+            fields.iter().for_each(|(key, value)| collect_references(key, value, with_optional, found));
         }
         _ => {}
     }

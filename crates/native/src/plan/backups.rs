@@ -28,7 +28,7 @@ pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_
             _ => None,
         };
     }
-    for Changed { manifest, change } in changes {
+    for Changed { manifest, change, .. } in changes {
         change.hazards.extend(hazards.get(&manifest.identity(None)));
     }
 }

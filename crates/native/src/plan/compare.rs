@@ -2,6 +2,8 @@
 
 mod display;
 
+use std::collections::HashMap;
+
 use rqchart_core::plan::{Fate, FieldChange, ObjectChange};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::Quantity;
@@ -12,7 +14,8 @@ use super::immutable;
 use crate::Manifest;
 use crate::objects::by_identity;
 use crate::values::secrets;
-use display::{abridged, changed_lines, changed_part, field_path, full_text};
+pub(super) use display::field_path;
+use display::{abridged, changed_lines, changed_part, full_text};
 
 /// Fields that can identify the entries of a list. The first is used that all entries have, each with another value.
 const ENTRY_KEYS: &[&str] =
@@ -31,43 +34,78 @@ const OMITTED_IF_EMPTY: &[&str] = &[
     "containers.tty",
 ];
 
+/// Label selectors. An empty one selects everything, and a missing one doesn't.
+const SELECTORS: &[&str] = &["podSelector", "namespaceSelector", "labelSelector"];
+
+/// The key of the [`Difference`] that stands for the order of a list's entries.
+pub(super) const ORDER: &str = "(order)";
+
 /// An object that differs: the new manifest, or the old one of an object that is removed.
 pub(super) struct Changed<'a> {
     pub(super) manifest: &'a Manifest,
     pub(super) change: ObjectChange,
+    /// The whole object with its real values, which `change` only shows.
+    pub(super) difference: Difference<'a>,
+}
+
+/// A value that differs. An empty value counts as missing.
+#[derive(Default)]
+pub(super) struct Difference<'a> {
+    /// The last part of its path.
+    pub(super) key: String,
+    pub(super) old: Option<&'a Value>,
+    pub(super) new: Option<&'a Value>,
+    /// The fields or entries in it that differ. Empty if it differs as a whole.
+    pub(super) parts: Vec<Self>,
+}
+
+impl<'a> Difference<'a> {
+    pub(super) fn new(key: String, old: Option<&'a Value>, new: Option<&'a Value>) -> Self {
+        Self { key, old, new, parts: Vec::new() }
+    }
+
+    /// Returns the fields or entries of a value that is added or removed as a whole.
+    pub(super) fn split(&self) -> Vec<Self> {
+        let parts: Vec<(String, &Value)> = match self.old.xor(self.new) {
+            Some(Value::Object(map)) => map.iter().map(|(key, value)| (key.clone(), value)).collect(),
+            Some(Value::Array(list)) => {
+                let entries = ENTRY_KEYS.iter().find_map(|key| Entries::by_key(key, list));
+                let entries = entries.unwrap_or_else(|| Entries::by_position(list));
+                entries.keys.iter().map(|key| (entry_part(key), entries.values[key])).collect()
+            }
+            _ => Vec::new(),
+        };
+        let parts = parts.into_iter().filter(|(key, value)| !is_empty(std::slice::from_ref(key), value));
+        parts.map(|(key, value)| Self::new(key, self.old.map(|_| value), self.new.map(|_| value))).collect()
+    }
 }
 
 /// Returns the objects that differ, in the order of the new ones. Removed objects come last.
 pub(super) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], version: KubeVersion) -> Vec<Changed<'a>> {
     let (existing, kept) = (by_identity(old), by_identity(new));
-    let changed = |manifest: &'a Manifest, fate| {
+    let changed = |manifest: &'a Manifest, fate, difference| {
         let change = ObjectChange::new(&manifest.kind, manifest.namespace.as_deref(), &manifest.name, fate);
-        Changed { manifest, change }
+        Changed { manifest, change, difference }
     };
     let mut changes: Vec<_> = new
         .iter()
-        .filter_map(|manifest| {
-            let Some(old) = existing.get(&manifest.identity(None)) else {
-                return Some(changed(manifest, Fate::Added));
+        .filter_map(|new| {
+            let Some(old) = existing.get(&new.identity(None)) else {
+                return Some(changed(new, Fate::Added, Difference { new: Some(&new.object), ..Difference::default() }));
             };
-            let fields = changed_fields(old, manifest, version);
+            let mut comparison = Comparison { old, new, version, changes: Vec::new() };
+            let difference = comparison.compare(&mut Vec::new(), Some(&old.object), Some(&new.object))?;
+            let fields = comparison.changes;
             let fate = if fields.iter().any(|field| field.refused) { Fate::Replaced } else { Fate::Changed };
-            (!fields.is_empty()).then(|| {
-                let mut changed = changed(manifest, fate);
-                changed.change.fields = fields;
-                changed
-            })
+            let mut changed = changed(new, fate, difference);
+            changed.change.fields = fields;
+            Some(changed)
         })
         .collect();
-    let removed = old.iter().filter(|manifest| !kept.contains_key(&manifest.identity(None)));
-    changes.extend(removed.map(|manifest| changed(manifest, Fate::Removed)));
+    for old in old.iter().filter(|manifest| !kept.contains_key(&manifest.identity(None))) {
+        changes.push(changed(old, Fate::Removed, Difference { old: Some(&old.object), ..Difference::default() }));
+    }
     changes
-}
-
-fn changed_fields(old: &Manifest, new: &Manifest, version: KubeVersion) -> Vec<FieldChange> {
-    let mut comparison = Comparison { old, new, version, changes: Vec::new() };
-    comparison.compare(&mut Vec::new(), Some(&old.object), Some(&new.object));
-    comparison.changes
 }
 
 struct Comparison<'a> {
@@ -81,58 +119,71 @@ struct Comparison<'a> {
 /// The path of a field: keys, and entries of lists in brackets, such as `["spec", "containers", "[rqlite]"]`.
 type Path = Vec<String>;
 
-impl Comparison<'_> {
-    fn compare(&mut self, path: &mut Path, old: Option<&Value>, new: Option<&Value>) {
-        // Before the test for empty values: a mapping may differ from an empty one by empty fields only.
-        if let (Some(Value::Object(old)), Some(Value::Object(new))) = (old, new) {
-            self.compare_maps(path, old, new);
-            return;
-        }
-        let is_set = |value: &&Value| !is_empty(path, value);
-        match (old.filter(is_set), new.filter(is_set)) {
-            (None, None) => {}
+impl<'a> Comparison<'a> {
+    fn compare(&mut self, path: &mut Path, old: Option<&'a Value>, new: Option<&'a Value>) -> Option<Difference<'a>> {
+        let count = self.changes.len();
+        // A mapping may differ from an empty one by empty fields only.
+        let are_maps = old.zip(new).is_some_and(|(old, new)| old.is_object() && new.is_object());
+        let is_set = |value: &&Value| are_maps || !is_empty(path, value);
+        let (old, new) = (old.filter(is_set), new.filter(is_set));
+        let parts = match (old, new) {
+            (None, None) => return None,
+            (Some(Value::Object(old)), Some(Value::Object(new))) => self.compare_maps(path, Some(old), Some(new)),
             // A mapping near the root that is added or removed is listed field by field, because Kubernetes may refuse some.
-            (Some(Value::Object(old)), None) if path.len() < 3 => self.compare_maps(path, old, &Map::new()),
-            (None, Some(Value::Object(new))) if path.len() < 3 => self.compare_maps(path, &Map::new(), new),
+            (Some(Value::Object(old)), None) if path.len() < 3 => self.compare_maps(path, Some(old), None),
+            (None, Some(Value::Object(new))) if path.len() < 3 => self.compare_maps(path, None, Some(new)),
             (Some(Value::Array(old)), Some(Value::Array(new))) => self.compare_lists(path, old, new),
-            (Some(old), Some(new)) if is_equal(path, old, new) => {}
-            (old, new) => self.add_change(path, old, new),
-        }
+            (Some(old), Some(new)) if is_equal(path, old, new) => return None,
+            (old, new) => {
+                self.add_change(path, old, new);
+                Vec::new()
+            }
+        };
+        (self.changes.len() > count).then(|| Difference { key: String::new(), old, new, parts })
     }
 
-    fn compare_maps(&mut self, path: &mut Path, old: &Map<String, Value>, new: &Map<String, Value>) {
-        for key in old.keys().chain(new.keys().filter(|key| !old.contains_key(*key))) {
-            path.push(key.clone());
-            self.compare(path, old.get(key), new.get(key));
-            path.pop();
-        }
+    fn compare_part(
+        &mut self,
+        path: &mut Path,
+        key: String,
+        (old, new): (Option<&'a Value>, Option<&'a Value>),
+    ) -> Option<Difference<'a>> {
+        path.push(key);
+        let difference = self.compare(path, old, new);
+        let key = path.pop()?;
+        Some(Difference { key, ..difference? })
     }
 
-    fn compare_lists(&mut self, path: &mut Path, old: &[Value], new: &[Value]) {
+    fn compare_maps(
+        &mut self,
+        path: &mut Path,
+        old: Option<&'a Map<String, Value>>,
+        new: Option<&'a Map<String, Value>>,
+    ) -> Vec<Difference<'a>> {
+        let values = |key: &str| (old.and_then(|map| map.get(key)), new.and_then(|map| map.get(key)));
+        let added = new.into_iter().flat_map(Map::keys).filter(|key| values(key).0.is_none());
+        let keys = old.into_iter().flat_map(Map::keys).chain(added);
+        keys.filter_map(|key| self.compare_part(path, key.clone(), values(key))).collect()
+    }
+
+    fn compare_lists(&mut self, path: &mut Path, old: &'a [Value], new: &'a [Value]) -> Vec<Difference<'a>> {
         if old.iter().chain(new).all(|value| !value.is_object() && !value.is_array()) {
             self.compare_scalar_lists(path, old, new);
-            return;
+            return Vec::new();
         }
-        let by_key = ENTRY_KEYS.iter().find_map(|key| Some((entries_by_key(key, old)?, entries_by_key(key, new)?)));
-        let Some((old, new)) = by_key else {
-            for at in 0..old.len().max(new.len()) {
-                path.push(format!("[{at}]"));
-                self.compare(path, old.get(at), new.get(at));
-                path.pop();
+        let by_key = ENTRY_KEYS.iter().find_map(|key| Some((Entries::by_key(key, old)?, Entries::by_key(key, new)?)));
+        let (old, new) = by_key.unwrap_or_else(|| (Entries::by_position(old), Entries::by_position(new)));
+        let values = |key: &str| (old.values.get(key).copied(), new.values.get(key).copied());
+        let keys = old.keys.iter().chain(new.keys.iter().filter(|key| !old.values.contains_key(*key)));
+        let mut parts: Vec<_> = keys.filter_map(|key| self.compare_part(path, entry_part(key), values(key))).collect();
+        let (old, new) = (old.keys_in(&new), new.keys_in(&old));
+        if old != new {
+            if parts.is_empty() {
+                self.add_order_change(path, &old, &new);
             }
-            return;
-        };
-        let count = self.changes.len();
-        for key in old.keys().chain(new.keys().filter(|key| !old.contains_key(*key))) {
-            path.push(format!("[{}]", abridged(key)));
-            self.compare(path, old.get(key), new.get(key));
-            path.pop();
+            parts.push(Difference::new(ORDER.to_owned(), None, None));
         }
-        let keys = |entries: &Map<_, _>| entries.keys().cloned().map(Value::String).collect::<Vec<_>>();
-        let (old, new) = (keys(&old), keys(&new));
-        if count == self.changes.len() && old != new {
-            self.add_order_change(path, &old, &new);
-        }
+        parts
     }
 
     /// Compares lists of strings and numbers. A removed and an added entry are shown as one change if they set the same thing,
@@ -172,7 +223,7 @@ impl Comparison<'_> {
         let shown = |list: &[Value]| {
             (!is_hidden).then(|| list.iter().map(|value| abridged(&full_text(value))).collect::<Vec<_>>().join(", "))
         };
-        self.push(&format!("{} (order)", field_path(path)), (shown(old).as_deref(), shown(new).as_deref()), refused);
+        self.push(&format!("{} {ORDER}", field_path(path)), (shown(old).as_deref(), shown(new).as_deref()), refused);
     }
 
     /// Adds a change of one field. Values that may be secrets are not shown.
@@ -224,16 +275,37 @@ fn assigned_name(value: &Value) -> Option<&str> {
     if text.contains('\n') { Some("\n") } else { text.split_once('=').map(|(name, _)| name) }
 }
 
-/// Returns the entries of a list by the value of a field, or `None` if an entry lacks the field or two have the same value.
-fn entries_by_key(key: &str, list: &[Value]) -> Option<Map<String, Value>> {
-    let mut entries = Map::new();
-    for value in list {
-        let name = value.pointer(key).filter(|name| !name.is_object()).map(full_text)?;
-        if entries.insert(name, value.clone()).is_some() {
-            return None;
-        }
+/// The entries of a list, by what identifies them.
+struct Entries<'v> {
+    /// In the order of the list.
+    keys: Vec<String>,
+    values: HashMap<String, &'v Value>,
+}
+
+impl<'v> Entries<'v> {
+    /// Identifies entries by the value of a field. Returns `None` if an entry lacks the field or two have the same value.
+    fn by_key(key: &str, list: &'v [Value]) -> Option<Self> {
+        let keys = list.iter().map(|value| value.pointer(key).filter(|name| !name.is_object()).map(full_text));
+        Some(Self::new(keys.collect::<Option<_>>()?, list)).filter(|entries| entries.values.len() == list.len())
     }
-    Some(entries)
+
+    fn by_position(list: &'v [Value]) -> Self {
+        Self::new((0..list.len()).map(|at| at.to_string()).collect(), list)
+    }
+
+    fn new(keys: Vec<String>, list: &'v [Value]) -> Self {
+        Self { values: keys.iter().cloned().zip(list).collect(), keys }
+    }
+
+    /// Returns the keys that another list has, too.
+    fn keys_in(&self, other: &Self) -> Vec<Value> {
+        self.keys.iter().filter(|key| other.values.contains_key(*key)).cloned().map(Value::String).collect()
+    }
+}
+
+/// Returns the part of a path for an entry of a list.
+fn entry_part(key: &str) -> String {
+    format!("[{}]", abridged(key))
 }
 
 /// Returns whether an API server would leave the value out.
@@ -248,7 +320,10 @@ fn is_empty(path: &[String], value: &Value) -> bool {
         Value::Bool(false) => is_omitted(),
         Value::String(text) => text.is_empty() && is_omitted(),
         Value::Array(list) => list.is_empty(),
-        Value::Object(map) => map.is_empty(),
+        // An empty entry of a list can mean much: as a rule of a NetworkPolicy, it allows everything.
+        Value::Object(map) => {
+            map.is_empty() && !path.last().is_some_and(|key| key.starts_with('[') || SELECTORS.contains(&key.as_str()))
+        }
         Value::Bool(true) | Value::Number(_) => false,
     }
 }

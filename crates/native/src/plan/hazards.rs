@@ -34,7 +34,7 @@ pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_
             unpublished.insert(if publishes(after, old_set) { *id } else { service });
         }
     }
-    for Changed { manifest, change } in changes {
+    for Changed { manifest, change, .. } in changes {
         let id = manifest.identity(None);
         if change.change == Fate::Removed {
             change.hazards.extend(used.contains(&id).then_some(Hazard::StillUsed));

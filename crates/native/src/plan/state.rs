@@ -130,7 +130,7 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
 }
 
 /// Returns the container that runs the start script, or else the one that mounts the database, or the first one.
-pub(super) fn rqlite_container(set: &Value) -> &Value {
+pub(crate) fn rqlite_container(set: &Value) -> &Value {
     let containers = || list(set, "/spec/template/spec/containers");
     let has_database = |container: &&Value| list(container, "/volumeMounts").any(|mount| mount["name"] == "data");
     let ours = containers().find(|container| runs_start_script(container));
@@ -138,7 +138,7 @@ pub(super) fn rqlite_container(set: &Value) -> &Value {
 }
 
 /// Returns whether a container runs the chart's start script, directly or through a shell.
-pub(super) fn runs_start_script(container: &Value) -> bool {
+pub(crate) fn runs_start_script(container: &Value) -> bool {
     let mut words = list(container, "/command").chain(list(container, "/args")).filter_map(Value::as_str);
     words.any(|word| word.contains("/etc/rqlite/start.sh"))
 }
@@ -172,7 +172,7 @@ fn pruned_set(deployment: &Manifest) -> Option<String> {
 }
 
 /// Returns the rqlite version in an image's tag.
-fn image_version(image: &str) -> Option<Version> {
+pub(crate) fn image_version(image: &str) -> Option<Version> {
     let name = image.split('@').next()?;
     let (_, tag) = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'))?;
     Version::from_tag(tag)

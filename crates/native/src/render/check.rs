@@ -5,16 +5,18 @@
 
 mod checker;
 mod finished;
+mod flags;
 mod index;
 mod issuers;
 mod object;
 mod outside;
 mod pods;
+mod policies;
 mod references;
 mod renamed;
 mod selectors;
 mod uploader;
-mod workloads;
+pub(crate) mod workloads;
 
 use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::topology::Topology;
@@ -23,6 +25,7 @@ use crate::objects::Manifest;
 use checker::Checker;
 use outside::{ExternalNames, Outside};
 
+pub(crate) use finished::check_objects;
 pub use finished::{Finished, check_files};
 
 /// Checks the objects of a release. `topology` is what they were rendered from.

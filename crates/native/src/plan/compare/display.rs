@@ -9,7 +9,7 @@ use crate::values::secrets;
 const MAX_SHOWN: usize = 100;
 
 /// Returns a path as people write it: `spec.template.spec.containers[rqlite].image`.
-pub(super) fn field_path(path: &[String]) -> String {
+pub(in crate::plan) fn field_path(path: &[String]) -> String {
     let mut text = String::new();
     for part in path {
         if part.starts_with('[') {

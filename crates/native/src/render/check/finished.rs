@@ -94,6 +94,16 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
     result
 }
 
+/// Checks the finished objects of one namespace. Returns each finding with the index of its object.
+pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, Diagnostic)> {
+    for (index, manifest) in manifests.iter_mut().enumerate() {
+        manifest.path = index.to_string();
+    }
+    let mut result = Finished { findings: issuers::check(&manifests), ..Finished::default() };
+    result.add(&manifests, &ApiVersions::default());
+    result.findings.into_iter().map(|finding| (finding.path.parse().expect("it was written above"), finding)).collect()
+}
+
 impl Finished {
     /// Checks the objects of one namespace. They can only refer to each other.
     fn add(&mut self, manifests: &[Manifest], api_versions: &ApiVersions) {
@@ -111,6 +121,10 @@ impl Finished {
             }
             checker.check_manifest(manifest);
             checker.check_old_names(manifest);
+            if manifest.kind == "StatefulSet" {
+                checker.check_flags(manifest);
+                checker.check_policies(manifest);
+            }
             checker.findings.extend(schema::lint_object(&manifest.kind, &manifest.object).into_iter().map(|finding| {
                 let field = finding.dotted_path();
                 let message = format!("{} {}: {field}: {}", manifest.kind, manifest.name, finding.message);

@@ -3,11 +3,8 @@
 use rqchart_core::diagnostic::Code;
 
 use super::checker::Checker;
-use super::workloads::{containers, has_labels, map, matches, pod_labels};
+use super::workloads::{ADDED_TO_PODS, containers, has_labels, map, matches, pod_labels};
 use crate::objects::{Manifest, list, text};
-
-/// Labels that the StatefulSet controller adds to each pod. They are not in the pod template.
-const ADDED_TO_PODS: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
 impl<'a> Checker<'a> {
     pub(super) fn check_service(&mut self, manifest: &Manifest) {

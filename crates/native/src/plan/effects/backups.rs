@@ -1,0 +1,106 @@
+//! Judges changes of automatic and scheduled backups.
+
+mod schedule;
+
+use rqchart_core::plan::ConsequenceKind::FewerBackups;
+use serde_json::Value;
+
+use super::sets::{helper, runs, variable};
+use super::{Effect, Field, flags, harmless_if};
+use crate::Manifest;
+use crate::objects::{list, text};
+use crate::plan::state::{flag, rqlite_container};
+use crate::render::check::workloads::containers;
+use crate::uploads::file_text;
+use schedule::{DAY, longest_gap};
+
+fn fewer(message: impl Into<String>) -> Effect {
+    Effect::Loss(FewerBackups, message.into())
+}
+
+/// Uploads that begin need credentials and a bucket, which the plan can't see.
+pub(super) fn uploads_end(field: &Field<'_>) -> Effect {
+    if field.new.is_none() { fewer("automatic backups end") } else { Effect::Unknown }
+}
+
+/// The file and the credentials of an upload or a restore may go together with their flag.
+pub(super) fn no_longer_needed(field: &Field<'_>) -> Effect {
+    let is_needed = |name: &str, other: &str| {
+        !field.key.contains(other) && flag(rqlite_container(&field.manifest.object), name).is_some()
+    };
+    harmless_if(field.new.is_none() && !is_needed("auto-backup", "RESTORE") && !is_needed("auto-restore", "BACKUP"))
+}
+
+/// Only a shorter interval is harmless in rqlited's file for uploads.
+pub(super) fn uploads(field: &Field<'_>) -> Effect {
+    let read = |manifest: &Manifest| {
+        let mut config: Value = serde_json::from_str(&file_text(manifest, field.key)?).ok()?;
+        let interval = config.as_object_mut()?.remove("interval")?;
+        Some((flags::millis(interval.as_str()?)?, config))
+    };
+    let Some(((from, old), (to, new))) = field.old_manifest().and_then(read).zip(read(field.manifest)) else {
+        return Effect::Unknown;
+    };
+    if to > from {
+        fewer("automatic backups are made less often")
+    } else if old["timestamp"] == true && new["timestamp"] != true {
+        fewer("each upload overwrites the one before, so only one backup is kept")
+    } else {
+        harmless_if(old == new && to >= from.min(60_000))
+    }
+}
+
+fn copier(job: &Manifest) -> Option<&Value> {
+    containers(job.pod_template()?).find(|container| runs(container, "backup.sh"))
+}
+
+/// A job deletes the oldest copies that it finds, so it is harmless only with a new claim.
+pub(super) fn new_job(field: &Field<'_>) -> Effect {
+    let volumes = field.manifest.pod_template().into_iter().flat_map(|pod| list(pod, "/spec/volumes"));
+    let mut claims = volumes.filter_map(|volume| text(volume, "/persistentVolumeClaim/claimName"));
+    let is_new = |name| {
+        field.old_object("PersistentVolumeClaim", name).is_none()
+            && field.new_object("PersistentVolumeClaim", name).is_some()
+    };
+    harmless_if(helper(field, "backup.sh").is_some() && claims.all(is_new))
+}
+
+pub(super) fn job_ends(field: &Field<'_>) -> Effect {
+    if copier(field.manifest).is_some() { fewer("scheduled backups end") } else { Effect::Unknown }
+}
+
+pub(super) fn suspended(field: &Field<'_>) -> Effect {
+    match copier(field.manifest) {
+        Some(_) if field.values()[1] == true => fewer("scheduled backups are suspended"),
+        copier => harmless_if(copier.is_some()),
+    }
+}
+
+pub(super) fn schedule(field: &Field<'_>) -> Effect {
+    // The longest time without a backup, and how far back the kept ones reach.
+    let read = |job: &Manifest| {
+        let gap = longest_gap(job.text("/spec/schedule")?)?;
+        Some((gap, gap.saturating_mul(variable(copier(job)?, "KEEP")?.parse().ok()?)))
+    };
+    match field.old_manifest().and_then(read).zip(read(field.manifest)) {
+        Some(((old, _), (new, _))) if new > old => fewer("scheduled backups are made less often"),
+        Some(((_, old), (_, new))) if new < old.min(DAY) => {
+            fewer("jobs run more often and delete the older backups, so those that are kept cover less than a day")
+        }
+        known => harmless_if(known.is_some()),
+    }
+}
+
+pub(super) fn keeps_more(field: &Field<'_>) -> Effect {
+    match [field.old_text(), field.new_text()].map(|count| count?.parse::<u32>().ok()) {
+        [Some(old), Some(new)] if new < old => {
+            fewer(format!("the next job deletes all but {new} backups; so far {old} are kept"))
+        }
+        [old, new] => harmless_if(old.and(new).is_some()),
+    }
+}
+
+pub(super) fn later_deadline(field: &Field<'_>) -> Effect {
+    let [old, new] = field.values().map(|seconds| seconds.as_u64().unwrap_or(u64::MAX));
+    harmless_if(new >= old)
+}

@@ -1,0 +1,93 @@
+//! Judges the ConfigMap of the pods' scripts.
+
+use rqchart_core::plan::ConsequenceKind::{Recovery, RecoveryWhileStopped, ScriptsChange};
+use rqchart_core::topology::checksum;
+
+use super::{Effect, Field, harmless_if, rule};
+use crate::chart::embedded_files;
+use crate::render::check::workloads::{Labels, map};
+use crate::render::cluster_env::ClusterEnv;
+use crate::render::rendered_release::RenderedRelease;
+
+/// The names and checksums of the scripts of each released version.
+const RELEASED: &[&[(&str, &str)]] = &[
+    // Commit 1b64549
+    &[
+        ("alive.sh", "c4bfebc3a9d93e76ef9291ed17487210c4bdf1affa88c08f4dc14603df45ba6c"),
+        ("ask.sh", "40ddba4b868788c95e5b482da3e475576120a02941474154e2017bca09f5ced7"),
+        ("backup.sh", "a27087fdeaab3b7d9b9939428498ff780c0901d62385f1b5a387e2a68ea886cb"),
+        ("env.sh", "d0810cfc6740356914936c3fa2d9c6a32ed16594c8720f18483f216ec3e19b4a"),
+        ("prune.sh", "9468535c3089d341e1f71382a9d6c653b0e6da3cc5073ebbf65f864717fb4b69"),
+        ("ready.sh", "e11f12d7ba6cf205e247ac69d373c331c05cb4b01f2ff0dcc02bdfdb9f80773a"),
+        ("start.sh", "c70bbf08aa84cd9b5c78d8b07059e0f9d9f00e6aa852a862185e284de790f0ae"),
+    ],
+    // Commit 06189c1
+    &[
+        ("alive.sh", "ab420dd4ad779985960e6362956c705751a2d5a377e185185ce65fc24b011f32"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "34feba2bd1c8c3c3b0205e4eaa75d4013c066769853450fceeb4e5cd487b39c9"),
+        ("env.sh", "63e2ee2eee07f4c155a203c56ae2f182ff83878925f8623915e26c50b5ab5e7d"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "48e40aa7be917b910d916dcca4806759063099bfab61c691c8bcc3e1da302896"),
+        ("space.sh", "9df0a6162abeef733f576c6bb6dc633bed1964c05e8077abb2403292facd9359"),
+        ("start.sh", "f9fdc3bc7dec7c4182315f260420ee9371088771847105f33434b83f2c71e6dc"),
+        ("upload.sh", "d0f3889c7ff7b2c5f6210d2578b654690fb433908ee6d8380568135208cdaffe"),
+    ],
+];
+
+/// Scripts that a release has only if something runs them.
+const OPTIONAL: &[&str] = &["backup.sh", "prune.sh", "upload.sh"];
+
+/// The highest `MAX_VOTERS` that the settings allow.
+const MAX_VOTERS: u32 = 31;
+
+/// A script is known if all new scripts together are those of one version. Scripts call each other, so a mixture isn't.
+pub(super) fn script(field: &Field<'_>) -> Effect {
+    let files = map(&field.manifest.object, "/data");
+    let own = embedded_files().filter_map(|(path, text)| Some((path.strip_prefix("scripts/")?, text)));
+    let is_known = are_scripts(files, &own.collect::<Vec<_>>(), |text, known| text == known)
+        || RELEASED.iter().any(|version| are_scripts(files, version, |text, known| checksum([text]) == known));
+    if is_known { rule![ScriptsChange] } else { Effect::Unknown }
+}
+
+fn are_scripts(files: &Labels, version: &[(&str, &str)], is_same: fn(&str, &str) -> bool) -> bool {
+    let is_there = |(name, known): &(&str, &str)| match files.get(*name) {
+        Some(text) => text.as_str().is_some_and(|text| is_same(text, known)),
+        None => OPTIONAL.contains(name),
+    };
+    files.keys().all(|name| name == "cluster.env" || version.iter().any(|(known, _)| known == name))
+        && version.iter().all(is_there)
+}
+
+/// Each line of `cluster.env` must describe the new StatefulSets. The rules read their changes from there.
+pub(super) fn cluster_env(field: &Field<'_>) -> Effect {
+    let Some((old, release)) = field.old_text().and_then(ClusterEnv::parse).zip(RenderedRelease::find(field.manifest))
+    else {
+        return Effect::Unknown;
+    };
+    let new = &release.env;
+    let Some(voters) = field.new_object("StatefulSet", &release.voters()) else { return Effect::Unknown };
+    let replicas = voters.object["spec"]["replicas"].as_u64().and_then(|count| count.try_into().ok()).unwrap_or(1_u32);
+    let voting = replicas.min(new.max_voters);
+    let has_readers = new.readers.as_ref().zip(release.readers()).is_none_or(|(pool, name)| {
+        field.new_object("StatefulSet", &name).is_some_and(|set| {
+            set.text("/spec/serviceName") == Some(&release.affixes.added_to(pool.headless))
+                && set.object["spec"].get("replicas").is_none_or(|count| *count == pool.count)
+        })
+    });
+    // The scripts run the file, so any other line is a command.
+    let is_consistent = field.new_text() == Some(&new.to_string())
+        && (new.set, new.headless) == (old.set, old.headless)
+        && (new.seeds, new.voters) == (voting.min(3), voting)
+        && (1..=MAX_VOTERS).contains(&new.max_voters)
+        && new.replicas == (replicas > voting).then_some(replicas)
+        && has_readers
+        && (new.readers.is_some()
+            || old
+                .readers
+                .is_none_or(|pool| field.new_object("StatefulSet", &release.affixes.added_to(pool.set)).is_none()));
+    if is_consistent && new.recovery.is_some() && new.recovery != old.recovery {
+        return rule![Recovery, RecoveryWhileStopped];
+    }
+    harmless_if(is_consistent)
+}

@@ -1,0 +1,143 @@
+//! Judges StatefulSets, and the objects that scale and protect them.
+
+use rqchart_core::plan::ConsequenceKind::{
+    BecomesEphemeral, DataLost, DisksStartEmpty, JoinWithChange, MembersStay, RetentionDeletes, RetentionKeeps,
+    ScaleIn, ScaleInLosesQuorum, ScaleInWithRestart, ScaleOut, UnsupportedChange, WritePause,
+};
+use rqchart_core::quorum::tolerated_losses;
+use serde_json::Value;
+
+use super::table::matches;
+use super::{Effect, Field, harmless_if, pods, rule, unprotected};
+use crate::Manifest;
+use crate::objects::{list, text};
+use crate::plan::state::rqlite_container;
+use crate::render::check::workloads::containers;
+
+fn is_readers(field: &Field<'_>, set: &Manifest) -> bool {
+    let mut voters = [&field.scope.old, &field.scope.new].into_iter().filter_map(|side| side.voters(set));
+    voters.any(|voters| voters.name != set.name)
+}
+
+pub(super) fn replicas(field: &Field<'_>) -> Effect {
+    // An autoscaler begins or ends to decide.
+    if field.is_whole() && is_readers(field, field.manifest) {
+        return Effect::Harmless;
+    }
+    match field.new.map(Value::as_u64) {
+        Some(Some(0)) => rule![WritePause, DataLost, ScaleIn],
+        Some(None) => Effect::Unknown,
+        _ => rule![ScaleOut, ScaleIn, ScaleInLosesQuorum, ScaleInWithRestart, MembersStay, UnsupportedChange],
+    }
+}
+
+/// The rules say which pods restart with either type.
+pub(super) fn update_type(field: &Field<'_>) -> Effect {
+    harmless_if(field.new_text().is_none_or(|it| matches("RollingUpdate|OnDelete", it)))
+}
+
+/// Pods that start in order also wait this long for each other when they all start again.
+pub(super) fn short_wait(field: &Field<'_>) -> Effect {
+    let [old, new] = field.values().map(|seconds| seconds.as_u64().unwrap_or(0));
+    harmless_if(new <= old.max(30))
+}
+
+pub(super) fn retention(field: &Field<'_>) -> Effect {
+    match field.values().map(|policy| policy == "Delete") {
+        _ if is_readers(field, field.manifest) => Effect::Harmless,
+        [false, true] => rule![RetentionDeletes],
+        [true, false] => rule![RetentionKeeps],
+        _ => Effect::Harmless,
+    }
+}
+
+pub(super) fn first_ordinal(field: &Field<'_>) -> Effect {
+    if field.values().iter().all(|it| it.is_null() || **it == 0) { Effect::Harmless } else { rule![UnsupportedChange] }
+}
+
+/// The volume of the database, if it is stored in the pods.
+pub(super) fn data_volume(field: &Field<'_>) -> Effect {
+    let [old, new] = field.values();
+    if field.is_whole() {
+        rule![BecomesEphemeral, DisksStartEmpty, DataLost, JoinWithChange]
+    } else {
+        harmless_if(pods::is_larger_folder(old, new))
+    }
+}
+
+pub(super) fn scales_readers(field: &Field<'_>) -> Effect {
+    let name = field.manifest.text("/spec/scaleTargetRef/name").unwrap_or_default();
+    let set = field.new_object("StatefulSet", name).or_else(|| field.old_object("StatefulSet", name));
+    if set.is_some_and(|set| is_readers(field, set)) { Effect::Harmless } else { rule![UnsupportedChange] }
+}
+
+/// A budget must let a drain evict a pod if the quorum can lose one, and never more than it can lose.
+pub(super) fn budget(field: &Field<'_>) -> Effect {
+    let spec = &field.manifest.object["spec"];
+    let [set] = field.scope.new.selected(field.manifest, &spec["selector"])[..] else { return Effect::Unknown };
+    let (voting, replicas) = (field.scope.new.voting(set), set.object["spec"]["replicas"].as_u64());
+    let away = match (spec["maxUnavailable"].as_u64(), spec["minAvailable"].as_u64().zip(replicas)) {
+        (Some(away), None) => away,
+        (None, Some((needed, replicas))) => replicas.saturating_sub(needed),
+        _ => return Effect::Unknown,
+    };
+    let tolerated = u64::from(tolerated_losses(voting));
+    if voting > 1 && away > tolerated {
+        return unprotected(format!(
+            "a drain may evict {away} of {voting} voters at once, but the quorum can lose only {tolerated}"
+        ));
+    }
+    harmless_if(away > 0 || voting == 2)
+}
+
+pub(super) fn no_budget(field: &Field<'_>) -> Effect {
+    let sets = field.scope.new.selected(field.manifest, &field.manifest.object["spec"]["selector"]);
+    if sets.iter().any(|set| field.scope.new.voting(set) > 1) {
+        unprotected("without this disruption budget, a drain can evict all voters at once")
+    } else {
+        Effect::Harmless
+    }
+}
+
+/// Returns whether a container runs one of the chart's scripts.
+pub(super) fn runs(container: &Value, script: &str) -> bool {
+    container["command"] == serde_json::json!(["sh", format!("/etc/rqlite/{script}")])
+}
+
+pub(super) fn variable<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
+    text(list(container, "/env").filter(|variable| variable["name"] == name).last()?, "/value")
+}
+
+/// Returns the only container of a workload and the voters that it works for, if it runs a script with the voters' image.
+pub(super) fn helper<'a>(field: &Field<'a>, script: &str) -> Option<(&'a Value, &'a Manifest)> {
+    let pod = field.manifest.pod_template()?;
+    let [container] = containers(pod).collect::<Vec<_>>()[..] else { return None };
+    let voters = field.new_object("StatefulSet", variable(container, "NAME")?)?;
+    let scripts = |pod: &'a Value| list(pod, "/spec/volumes").find(|volume| volume["name"] == "scripts");
+    let is_own = runs(container, script)
+        && container["image"] == rqlite_container(&voters.object)["image"]
+        && scripts(pod) == scripts(voters.pod_template()?);
+    is_own.then_some((container, voters))
+}
+
+/// The pruner removes members from an ordinal on, so it must know the number of pods.
+pub(super) fn pruner(field: &Field<'_>) -> Effect {
+    if field.new_object("Deployment", &field.manifest.name).is_none() {
+        return harmless_if(
+            field.manifest.pod_template().is_some_and(|pod| containers(pod).all(|it| runs(it, "prune.sh"))),
+        );
+    }
+    harmless_if(helper(field, "prune.sh").is_some_and(|(container, voters)| {
+        variable(container, "REPLICAS") == Some(&voters.object["spec"]["replicas"].to_string())
+    }))
+}
+
+/// A new claim or volume is empty, unless it has the name or the folder of one that exists.
+pub(super) fn new_volume(field: &Field<'_>) -> Effect {
+    let manifest = field.manifest;
+    let is_taken = field.scope.is_claim_of_nodes(manifest.namespace.as_deref(), &manifest.name)
+        || manifest.text("/spec/hostPath/path").is_some_and(|path| field.scope.host_paths.contains(path));
+    harmless_if(
+        !is_taken && manifest.object["spec"]["claimRef"].is_null() && field.scope.old.users(manifest).is_empty(),
+    )
+}
