@@ -191,7 +191,19 @@ fn with_others() -> Vec<(&'static str, Value, Value)> {
     let issuer = json!({ "name": "ca", "duration": "720h", "renewBefore": "240h" });
     let issued = json!({ "tls": { "node": { "issuer": issuer } } });
     let probe = |path: &str| json!({ "httpGet": { "path": path, "port": "http" } });
+    let scaled = json!({ "readers": { "autoscaling": { "minReplicas": 2, "maxReplicas": 4, "targetCPUUtilizationPercentage": 70 } } });
+    let alerts = json!({
+        "metrics": { "exporter": { "enabled": true }, "alerts": { "enabled": true } },
+        "backup": { "automatic": { "s3": { "bucket": "b", "path": "p" } } },
+    });
+    let per_pod = json!({ "services": { "perPod": { "enabled": true } } });
     vec![
+        ("/clusterDomain", issued.clone(), json!("other.local")),
+        ("/metrics/alerts/thresholds/backupAge", alerts.clone(), json!("48h")),
+        ("/metrics/alerts/thresholds/restarts", alerts, json!(5)),
+        ("/readers/autoscaling/minReplicas", scaled, json!(3)),
+        ("/services/perPod/port", per_pod.clone(), json!(80)),
+        ("/services/perPod/type", per_pod, json!("NodePort")),
         ("/auth/backupPassword", users.clone(), json!("other")),
         ("/auth/memberPassword", users.clone(), json!("other")),
         ("/auth/probePassword", users, json!("other")),

@@ -55,8 +55,8 @@ fn plans_agree_with_the_effect_of_each_setting() {
         let restarts = |plan: &Plan| !plan.restarts.is_empty() || has_restart(plan);
         let Setting { pointer, effect, .. } = setting;
         if plans.iter().all(|plan| plan.objects.is_empty()) {
-            entries.push(format!("{pointer}: no change"));
-            continue; // invalid or without an effect alone
+            wrong.push(format!("{pointer} has no example that changes anything: add one to with_others"));
+            continue;
         }
         let is_right = match effect.as_str() {
             "none" => !any(&restarts) && !any(&replaces),

@@ -158,6 +158,10 @@ fn the_scripts_of_one_version_are_known_and_a_mixture_is_not() {
     for commit in ["1b64549", "06189c1"] {
         let mut released = with_scripts_of(commit);
         assert_eq!(warnings([&between(&released, &own), &between(&own, &released)]), "safe", "{commit}");
+        // Both versions had no hook yet.
+        let mut without_hook = released.clone();
+        edit(&mut without_hook, &("StatefulSet/a".to_owned(), "RQLITED/lifecycle".to_owned(), Value::Null));
+        assert_eq!(warnings([&between(&without_hook, &own)]), "safe", "{commit}");
         edit(&mut released, &("ConfigMap/a-scripts".to_owned(), "/data/start.sh".to_owned(), start.clone()));
         assert_eq!(warnings([&between(&own, &released)]), "unknown-effect", "{commit}");
     }

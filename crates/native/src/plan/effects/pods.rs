@@ -81,6 +81,11 @@ pub(super) fn chart_probe(field: &Field<'_>) -> Effect {
     rule![AuthChange, ClientTlsChange, ImmutableField]
 }
 
+/// The chart's pause before rqlited stops, in which Services stop sending requests to the pod.
+pub(super) fn short_pause(field: &Field<'_>) -> Effect {
+    harmless_if(field.old.is_none() && field.new == Some(&json!({ "exec": { "command": ["sleep", "3"] } })))
+}
+
 /// `Always` needs the registry at each start, and `Never` needs the image on each node.
 pub(super) fn pulls_if_missing(field: &Field<'_>) -> Effect {
     harmless_if(field.new_text() == Some("IfNotPresent"))

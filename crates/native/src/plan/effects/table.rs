@@ -99,6 +99,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("*", "rqlited|container imagePullPolicy", By(pods::pulls_if_missing)),
     ("*", "rqlited|container resources", By(pods::more_resources)),
     ("*", "rqlited|container terminationMessagePolicy", HARMLESS),
+    ("*", "rqlited lifecycle preStop", By(pods::short_pause)),
     ("*", "rqlited startupProbe|livenessProbe|readinessProbe", By(pods::chart_probe)),
     ("*", "rqlited|container startupProbe|livenessProbe|readinessProbe failureThreshold|timeoutSeconds", By(pods::grows)),
     ("*", "rqlited|container volumeMounts|ports (order)", HARMLESS),
