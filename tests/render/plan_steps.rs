@@ -112,6 +112,12 @@ const STEPS: &[(&str, &str, &[&str])] = &[
     ("replicas: 5", "{}", &["kubectl apply -f", "{.status.replicas}'=3", "x shop-4 shop-3"]),
     // The manifests are tried before the StatefulSet is deleted, and a paused tool is resumed.
     ("{}", "formation: parallel", &["create --dry-run=server", "pause it", "--cascade=orphan", "resume it"]),
+    // Kubernetes refuses a partition while the strategy is OnDelete.
+    (
+        "updateStrategy: {type: OnDelete}",
+        "nodeSelector: {disk: ssd}",
+        &["below shop-2\n       kubectl apply -f NEW", r#"{"partition":2}"#],
+    ),
     // One of two pods can't start empty while the other has data.
     (
         "replicas: 2\nstorage: {ephemeral: true}",

@@ -25,6 +25,7 @@ fn a_plan_lists_consequences_and_steps() {
 
     What happens
       needs steps [volume-expansion] StatefulSet/rqdb: the volumes data grow from 10Gi to 20Gi. No pod restarts for that
+      needs steps [unknown-effect] StatefulSet/rqdb: rqchart can't tell the effect of changing spec.template.spec.containers[rqlite].resources
       safe [rolling-restart] StatefulSet/rqdb: rqdb-2 to rqdb-0 restart one after the other. When the leader restarts, writes fail for about two seconds
 
     Objects
@@ -38,17 +39,32 @@ fn a_plan_lists_consequences_and_steps() {
       rqdb-0: 2 of 3 voters up, writes continue
 
     Steps
-      1. Check that all pods are Ready
-           kubectl get -n default statefulset/rqdb
-      2. If Argo CD or Flux manages the release, pause it until the last step is done, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME
-      3. Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true
-           for i in $(seq 0 2); do kubectl patch -n default pvc/data-rqdb-$i -p '{"spec":{"resources":{"requests":{"storage":"20Gi"}}}}' || break; done
-      4. Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet is back, nothing replaces a lost pod
-           kubectl delete -n default statefulset/rqdb --cascade=orphan
+      1. Check that Kubernetes accepts the new manifests
+           rqchart template rqdb -n default -f larger.yaml --set resources.requests.cpu=1 | kubectl create --dry-run=client -f - && rqchart template rqdb -n default -f larger.yaml --set resources.requests.cpu=1 | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'
+      2. Check that all pods are Ready
+           kubectl wait -n default pod/rqdb-0 pod/rqdb-1 pod/rqdb-2 --for=condition=Ready --timeout=30s
+      3. Back up the data, and compare its tables and row counts with the cluster's
+           (if [ -e rqdb.sqlite ]; then echo rqdb.sqlite exists: move it away; exit 1; fi) && { echo "SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'"; } | kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; host=$(leader) && NO_PROXY=* rqlite -H "$host" -t 24h' /etc/rqlite/x | awk '/ERR/ { print | "cat >&2" } match($0, /rows:[0-9A-F]*:[0-9]+/) { print substr($0, RSTART, RLENGTH); ok = 1 } END { exit !ok }' >rqdb.sqlite.rows
+           kubectl exec -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; host=$(leader) && wget -Y off -q -O - "http://$host:4001/db/backup"' /etc/rqlite/x >rqdb.sqlite.part
+           { echo "SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'"; } | kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; host=$(leader) && NO_PROXY=* rqlite -H "$host" -t 24h' /etc/rqlite/x | awk '/ERR/ { print | "cat >&2" } match($0, /rows:[0-9A-F]*:[0-9]+/) { print substr($0, RSTART, RLENGTH); ok = 1 } END { exit !ok }' >>rqdb.sqlite.rows
+           test -s rqdb.sqlite.part && sqlite3 rqdb.sqlite.part 'pragma integrity_check' | grep -x ok && sqlite3 rqdb.sqlite.part "SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'" | cat rqdb.sqlite.rows - | awk -F: '{ c[$2,++n[$2]] = $3 } END { for (t in n) if (!(n[t] == 3 && (c[t,3] - c[t,1]) * (c[t,2] - c[t,3]) >= 0)) NR = 0; if (!NR) { print "the backup has other tables or row counts than the cluster: are clients writing?"; exit 1 } }' && test ! -e rqdb.sqlite && mv rqdb.sqlite.part rqdb.sqlite && rm rqdb.sqlite.rows
+      4. If Argo CD or Flux manages the release, pause it, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME
+      5. Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true
+           (for i in $(seq 0 1 2); do kubectl patch -n default pvc/data-rqdb-"$i" --type=merge -p '{"spec":{"resources":{"requests":{"storage":"20Gi"}}}}' || exit; done)
+      6. Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet is back, nothing replaces a lost pod. A partition keeps it from the pods below rqdb-2
+           kubectl delete -n default statefulset/rqdb --cascade=orphan --ignore-not-found --timeout=10m
            rqchart template rqdb -n default -f larger.yaml --set resources.requests.cpu=1 | kubectl apply -f -
-      5. Wait until all pods are Ready
-           kubectl wait --timeout=1h -n default statefulset/rqdb --for=jsonpath='{.status.updatedReplicas}'=3
-           kubectl rollout status -n default statefulset/rqdb
+           kubectl patch -n default statefulset/rqdb --type=merge -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":2}}}}'
+      7. Wait for rqdb-2, which gets the change alone, and watch that it stays Ready
+           kubectl rollout status -n default statefulset/rqdb --timeout=10m
+           sleep 60 && kubectl wait -n default pod/rqdb-2 --for=condition=Ready --timeout=5s && kubectl wait -n default pod/rqdb-2 --for=jsonpath='{.status.containerStatuses[?(@.name=="rqlite")].restartCount}'=0 --timeout=5s
+      8. Check the log of the pods that have the change, and that your clients work
+      9. Let Kubernetes update the other pods of rqdb
+           kubectl patch -n default statefulset/rqdb --type=merge -p '{"spec":{"updateStrategy":{"rollingUpdate":null}}}'
+      10. Wait until all pods are Ready
+           kubectl wait -n default statefulset/rqdb --for=jsonpath='{.status.updatedReplicas}'=3 --timeout=10m
+           kubectl rollout status -n default statefulset/rqdb --timeout=10m
+      11. If you paused Argo CD or Flux, commit the change, and then resume it: argocd app set NAME --sync-policy automated, or flux resume kustomization NAME
     exit 3
     "#);
 }
@@ -83,6 +99,7 @@ fn steps_contain_no_secrets_of_flags() {
     let session = workdir.session(&[&format!("rqchart plan values.yaml users.yaml -r rqdb {flags}")]);
     assert_snapshot!(lines(&session, &["Verdict", "       rqchart template"]), @r#"
     Verdict: needs steps
+           rqchart template rqdb -n default -f users.yaml --set auth.probePassword="${SECRET1:?}" --set revision=b --set-string auth.memberPassword="${SECRET2:?}" | kubectl apply --dry-run=server -f -
            rqchart template rqdb -n default -f users.yaml --set auth.probePassword="${SECRET1:?}" --set revision=b --set-string auth.memberPassword="${SECRET2:?}" | kubectl apply -f -
     "#);
     assert_eq!(session.matches("hunter2").count(), 2, "what was typed: {session}");
@@ -111,7 +128,7 @@ fn old_and_new_can_be_values_manifests_a_package_or_a_folder() {
         "rqchart plan values.yaml manifests.yaml --chart chart",
         "rqchart plan manifests.yaml folder -n other",
     ]);
-    assert_snapshot!(lines(&session, &["$", "Verdict", "exit", "       rqchart", "       kubectl apply"]), @"
+    assert_snapshot!(lines(&session, &["$", "Verdict", "exit", "       rqchart", "       kubectl apply"]), @r#"
     $ rqchart plan manifests.yaml list.json
     Verdict: safe
     $ rqchart plan folder manifests.yaml
@@ -124,10 +141,12 @@ fn old_and_new_can_be_values_manifests_a_package_or_a_folder() {
     Verdict: safe
     $ rqchart plan manifests.yaml values.yaml,larger.yaml
     Verdict: needs steps
+           rqchart template rqdb -n db -f values.yaml -f larger.yaml | kubectl create --dry-run=client -f - && rqchart template rqdb -n db -f values.yaml -f larger.yaml | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'
            rqchart template rqdb -n db -f values.yaml -f larger.yaml | kubectl apply -f -
     exit 3
     $ rqchart plan manifests.yaml -f larger.yaml
     Verdict: needs steps
+           rqchart template rqdb -n db -f larger.yaml | kubectl create --dry-run=client -f - && rqchart template rqdb -n db -f larger.yaml | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'
            rqchart template rqdb -n db -f larger.yaml | kubectl apply -f -
     exit 3
     $ rqchart plan manifests.yaml - < larger.yaml
@@ -138,16 +157,18 @@ fn old_and_new_can_be_values_manifests_a_package_or_a_folder() {
     Verdict: safe
     $ rqchart plan values.yaml --preset three-zones
     Verdict: needs steps
+           rqchart template rqlite -n default --preset three-zones | kubectl create --dry-run=client -f - && rqchart template rqlite -n default --preset three-zones | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'
            rqchart template rqlite -n default --preset three-zones | kubectl apply -f -
     exit 3
     $ rqchart plan packages/rqlite-0.1.0.tgz packages/rqlite-0.1.0.tgz --set 'podAnnotations.a=it is'
     Verdict: safe
+           rqchart template rqlite -n default --chart packages/rqlite-0.1.0.tgz --set 'podAnnotations.a=it is' | kubectl apply --dry-run=server -f -
            rqchart template rqlite -n default --chart packages/rqlite-0.1.0.tgz --set 'podAnnotations.a=it is' | kubectl apply -f -
     $ rqchart plan values.yaml manifests.yaml --chart chart
     Verdict: safe
     $ rqchart plan manifests.yaml folder -n other
     Verdict: safe
-    ");
+    "#);
 }
 
 #[test]
@@ -254,32 +275,40 @@ fn a_plan_can_be_markdown_or_json() {
 
     **Steps**
 
-    1. Check that all pods are Ready
+    1. Check that Kubernetes accepts the new manifests
 
        ```sh
-       kubectl get -n default statefulset/rqdb
+       rqchart template rqdb -n default -f larger.yaml | kubectl create --dry-run=client -f - && rqchart template rqdb -n default -f larger.yaml | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'
        ```
 
-    2. If Argo CD or Flux manages the release, pause it until the last step is done, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME
-
-    3. Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true
+    2. Check that all pods are Ready
 
        ```sh
-       for i in $(seq 0 2); do kubectl patch -n default pvc/data-rqdb-$i -p '{"spec":{"resources":{"requests":{"storage":"20Gi"}}}}' || break; done
+       kubectl wait -n default pod/rqdb-0 pod/rqdb-1 pod/rqdb-2 --for=condition=Ready --timeout=30s
        ```
 
-    4. Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet is back, nothing replaces a lost pod
+    3. If Argo CD or Flux manages the release, pause it, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME
+
+    4. Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true
 
        ```sh
-       kubectl delete -n default statefulset/rqdb --cascade=orphan
+       (for i in $(seq 0 1 2); do kubectl patch -n default pvc/data-rqdb-"$i" --type=merge -p '{"spec":{"resources":{"requests":{"storage":"20Gi"}}}}' || exit; done)
+       ```
+
+    5. Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet is back, nothing replaces a lost pod
+
+       ```sh
+       kubectl delete -n default statefulset/rqdb --cascade=orphan --ignore-not-found --timeout=10m
        rqchart template rqdb -n default -f larger.yaml | kubectl apply -f -
        ```
 
-    5. Wait until all pods are Ready
+    6. Wait until all pods are Ready
 
        ```sh
-       kubectl rollout status -n default statefulset/rqdb
+       kubectl rollout status -n default statefulset/rqdb --timeout=10m
        ```
+
+    7. If you paused Argo CD or Flux, commit the change, and then resume it: argocd app set NAME --sync-policy automated, or flux resume kustomization NAME
     exit 3
     $ rqchart plan values.yaml larger.yaml -r rqdb -o json
     {
@@ -311,33 +340,138 @@ fn a_plan_can_be_markdown_or_json() {
       "restarts": [],
       "steps": [
         {
-          "text": "Check that all pods are Ready",
+          "text": "Check that Kubernetes accepts the new manifests",
           "commands": [
-            "kubectl get -n default statefulset/rqdb"
+            "rqchart template rqdb -n default -f larger.yaml | kubectl create --dry-run=client -f - && rqchart template rqdb -n default -f larger.yaml | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'"
+          ],
+          "actions": [
+            {
+              "action": "check",
+              "condition": {
+                "is": "accepted",
+                "manifests": {
+                  "isOld": false
+                },
+                "dryRun": "create"
+              }
+            }
           ]
         },
         {
-          "text": "If Argo CD or Flux manages the release, pause it until the last step is done, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME",
-          "commands": []
+          "text": "Check that all pods are Ready",
+          "commands": [
+            "kubectl wait -n default pod/rqdb-0 pod/rqdb-1 pod/rqdb-2 --for=condition=Ready --timeout=30s"
+          ],
+          "actions": [
+            {
+              "action": "check",
+              "condition": {
+                "is": "pods-ready",
+                "pods": [
+                  {
+                    "kind": "Pod",
+                    "namespace": "default",
+                    "name": "rqdb-0"
+                  },
+                  {
+                    "kind": "Pod",
+                    "namespace": "default",
+                    "name": "rqdb-1"
+                  },
+                  {
+                    "kind": "Pod",
+                    "namespace": "default",
+                    "name": "rqdb-2"
+                  }
+                ]
+              }
+            }
+          ]
+        },
+        {
+          "text": "If Argo CD or Flux manages the release, pause it, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME",
+          "commands": [],
+          "actions": [
+            {
+              "action": "confirm"
+            }
+          ]
         },
         {
           "text": "Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true",
           "commands": [
-            "for i in $(seq 0 2); do kubectl patch -n default pvc/data-rqdb-$i -p '{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"20Gi\"}}}}' || break; done"
+            "(for i in $(seq 0 1 2); do kubectl patch -n default pvc/data-rqdb-\"$i\" --type=merge -p '{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"20Gi\"}}}}' || exit; done)"
+          ],
+          "actions": [
+            {
+              "action": "patch-claims",
+              "pods": {
+                "set": {
+                  "kind": "StatefulSet",
+                  "namespace": "default",
+                  "name": "rqdb"
+                },
+                "count": 3
+              },
+              "claim": "data",
+              "patch": {
+                "spec": {
+                  "resources": {
+                    "requests": {
+                      "storage": "20Gi"
+                    }
+                  }
+                }
+              }
+            }
           ]
         },
         {
           "text": "Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet is back, nothing replaces a lost pod",
           "commands": [
-            "kubectl delete -n default statefulset/rqdb --cascade=orphan",
+            "kubectl delete -n default statefulset/rqdb --cascade=orphan --ignore-not-found --timeout=10m",
             "rqchart template rqdb -n default -f larger.yaml | kubectl apply -f -"
+          ],
+          "actions": [
+            {
+              "action": "orphan-pods",
+              "set": {
+                "kind": "StatefulSet",
+                "namespace": "default",
+                "name": "rqdb"
+              }
+            },
+            {
+              "action": "apply",
+              "manifests": {
+                "isOld": false
+              }
+            }
           ]
         },
         {
           "text": "Wait until all pods are Ready",
           "commands": [
-            "kubectl rollout status -n default statefulset/rqdb"
+            "kubectl rollout status -n default statefulset/rqdb --timeout=10m"
+          ],
+          "actions": [
+            {
+              "action": "wait",
+              "condition": {
+                "is": "rolled-out",
+                "set": {
+                  "kind": "StatefulSet",
+                  "namespace": "default",
+                  "name": "rqdb"
+                }
+              }
+            }
           ]
+        },
+        {
+          "text": "If you paused Argo CD or Flux, commit the change, and then resume it: argocd app set NAME --sync-policy automated, or flux resume kustomization NAME",
+          "commands": [],
+          "actions": []
         }
       ]
     }
@@ -369,7 +503,7 @@ fn names_from_manifests_are_escaped_for_shell_terminal_and_markdown() {
     assert_snapshot!(workdir.session(&[
         "rqchart plan hostile.yaml none.yaml",
         "rqchart plan hostile.yaml none.yaml -o markdown",
-    ]), @r"
+    ]), @r#"
     $ rqchart plan hostile.yaml none.yaml
     Verdict: needs steps
 
@@ -381,11 +515,13 @@ fn names_from_manifests_are_escaped_for_shell_terminal_and_markdown() {
       - Service/a; touch b�[2J`x` <b>| in $(id)
 
     Steps
-      1. Switch the clients of a; touch b�[2J`x` <b>|.$(id) to another address before the Service is deleted
+      1. Check that Kubernetes accepts the new manifests
+           kubectl apply --dry-run=server -f none.yaml
       2. Apply the new manifests
            kubectl apply -f none.yaml
-      3. Delete the objects that are no longer rendered
-           kubectl delete -n '$(id)' 'service/a; touch b�[2J`x` <b>|'
+      3. Switch the clients of a; touch b�[2J`x` <b>|.$(id) to another address before the Service is deleted
+      4. Delete the objects that are no longer rendered
+           kubectl delete -n '$(id)' 'service/a; touch b�[2J`x` <b>|' --ignore-not-found --timeout=10m
     exit 3
     $ rqchart plan hostile.yaml none.yaml -o markdown
     ### Plan: needs steps
@@ -405,7 +541,11 @@ fn names_from_manifests_are_escaped_for_shell_terminal_and_markdown() {
 
     **Steps**
 
-    1. Switch the clients of a; touch b�\[2J\`x\` &lt;b&gt;\|.$(id) to another address before the Service is deleted
+    1. Check that Kubernetes accepts the new manifests
+
+       ```sh
+       kubectl apply --dry-run=server -f none.yaml
+       ```
 
     2. Apply the new manifests
 
@@ -413,13 +553,15 @@ fn names_from_manifests_are_escaped_for_shell_terminal_and_markdown() {
        kubectl apply -f none.yaml
        ```
 
-    3. Delete the objects that are no longer rendered
+    3. Switch the clients of a; touch b�\[2J\`x\` &lt;b&gt;\|.$(id) to another address before the Service is deleted
+
+    4. Delete the objects that are no longer rendered
 
        ```sh
-       kubectl delete -n '$(id)' 'service/a; touch b�[2J`x` <b>|'
+       kubectl delete -n '$(id)' 'service/a; touch b�[2J`x` <b>|' --ignore-not-found --timeout=10m
        ```
     exit 3
-    ");
+    "#);
 }
 
 /// Writes a stand-in for kubectl that answers from a file and records its arguments.
@@ -624,7 +766,7 @@ fn a_release_of_helm_is_upgraded_with_helm() {
     workdir.write("live.yaml", list.replace(r#""metadata": {"#, marked));
     workdir.run("rqchart export helm rqdb -n db -d exported --set minReadySeconds=5").success();
     let apply = |sides: &str| {
-        let plan = workdir.run(&format!("rqchart plan {sides} -r rqdb -n db --fail-on never")).success().to_owned();
+        let plan = workdir.run(&format!("rqchart plan {sides} -r rqdb -n db --fail-on never")).stdout().to_owned();
         let (_, step) = plan.split_once("Apply the new manifests").unwrap();
         step.lines().take(2).collect::<Vec<_>>().join("\n")
     };

@@ -17,7 +17,7 @@ pub(super) fn add_steps(draft: &mut Draft<'_>) {
         checks::check_manifests(draft);
         checks::check_pods(draft);
         upgrade::add_steps(draft);
-        if !draft.objects.is_empty() {
+        if draft.needs_apply() {
             apply(draft);
         }
         wait_for_pods(draft);
@@ -65,7 +65,8 @@ fn apply(draft: &mut Draft<'_>) {
     for (set, last) in &draft.held {
         text.push_str(&format!(". A partition keeps it from the pods below {}", set.pod(*last)));
         // Before, so that no pod is missed; and after, because the manifests can replace it.
-        actions.extend((draft.method == Method::Apply).then(|| set.set_partition(*last)));
+        let takes_partition = draft.old.find(set).is_some_and(|old| old.strategy != Strategy::OnDelete);
+        actions.extend((draft.method == Method::Apply && takes_partition).then(|| set.set_partition(*last)));
         start.push(set.set_partition(*last));
     }
     if let Some(apply) = draft.apply() {

@@ -8,7 +8,7 @@ use super::state::Set;
 use crate::quorum::majority;
 
 pub(super) fn check_manifests(draft: &mut Draft<'_>) {
-    if draft.objects.is_empty() {
+    if !draft.needs_apply() {
         return;
     }
     let dry_run = if draft.objects.iter().any(|object| object.change == Fate::Added && object.holds_objects()) {

@@ -186,6 +186,11 @@ impl<'a> Draft<'a> {
         self.context.helm.as_ref().filter(|_| !self.makes_new_cluster())
     }
 
+    /// Whether there is something to apply. Helm also deletes objects that way.
+    pub(super) fn needs_apply(&self) -> bool {
+        self.objects.iter().any(|object| object.change != Fate::Removed || self.helm().is_some())
+    }
+
     pub(super) fn new_manifests(&self) -> Manifests {
         Manifests { is_old: false, settings: Vec::new(), source: self.sources.new.clone() }
     }
