@@ -56,7 +56,7 @@ pub use state::read as state;
 /// assert_eq!((plan.verdict, plan.consequences[0].id), (PlanVerdict::NeedsSteps, ConsequenceKind::VolumeExpansion));
 /// assert!(plan.restarts.is_empty());
 ///
-/// let new = render("resources: {requests: {cpu: 1}}", &Target::default())?.objects();
+/// let new = render("resources: {limits: {memory: 2Gi}}", &Target::default())?.objects();
 /// let plan = plan::plan(&old, &new, &Sources::default());
 /// let pods: Vec<_> = plan.restarts.iter().map(|restart| restart.pod.as_str()).collect();
 /// assert_eq!(pods, ["rqlite-2", "rqlite-1", "rqlite-0"]);

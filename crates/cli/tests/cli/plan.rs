@@ -251,6 +251,7 @@ fn wrong_arguments_and_invalid_inputs_are_errors() {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "it is one snapshot")]
 fn a_plan_can_be_markdown_or_json() {
     let workdir = plan_inputs();
     assert_snapshot!(workdir.session(&[

@@ -20,8 +20,9 @@ fn object(kind: &str, name: &str, mut rest: Value) -> Value {
 
 /// Writes a stand-in for a cluster with a release of which so many pods are Ready. `first` comes before its answers.
 fn with_release(workdir: &Workdir, ready: usize, first: &str) -> String {
-    let mut list: Value = workdir.run("rqchart template rqdb -n db -o json").success().parse().unwrap();
-    for object in list["items"].as_array_mut().unwrap() {
+    let mut list: Value =
+        workdir.run("rqchart template rqdb -n db -o json").success().parse().expect("the program prints a list");
+    for object in list["items"].as_array_mut().expect("the program prints a list") {
         object["metadata"]["uid"] = "1".into();
         object["status"] = json!({ "replicas": 3, "readyReplicas": ready });
     }

@@ -33,11 +33,15 @@ pub(super) fn check_pods(draft: &mut Draft<'_>) {
     }
     let restarts_all = draft.method == Method::StopPods || draft.backup.source.is_some();
     let (mut actions, mut text) = (Vec::new(), "Check that all pods are Ready");
+    let mut sizes = String::new();
     for (old, new) in draft.common_sets() {
         if draft.change_of(old).is_none() && !(restarts_all && old.is_rqlite()) {
             continue;
         }
-        actions.extend(old.replicas.filter(|_| old.replicas != new.replicas).map(|count| old.check_replicas(count)));
+        if let Some(count) = old.replicas.filter(|_| old.replicas != new.replicas) {
+            sizes.push_str(&format!(", and that {} still has {count} replicas", old.name));
+            actions.push(old.check_replicas(count));
+        }
         let needed = old.with_replicas(needed_pods(old, new));
         if let Some(broken) = draft.broken_pods(old) {
             text = "Check that the other pods are Ready";
@@ -47,7 +51,7 @@ pub(super) fn check_pods(draft: &mut Draft<'_>) {
         }
     }
     if !actions.is_empty() {
-        draft.step(Phase::Check, text, actions);
+        draft.step(Phase::Check, format!("{text}{sizes}"), actions);
     }
 }
 

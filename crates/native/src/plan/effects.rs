@@ -146,9 +146,8 @@ impl Account<'_> {
                 }
                 judge(&field)
             }
-            Lookup::Below => Effect::Parts,
-            Lookup::Missing if !field.is_whole() => Effect::Parts,
-            Lookup::Missing => Effect::Unknown,
+            Lookup::Missing if field.is_whole() => Effect::Unknown,
+            Lookup::Below | Lookup::Missing => Effect::Parts,
         };
         match effect {
             Effect::Harmless => {}

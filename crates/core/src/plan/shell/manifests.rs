@@ -76,6 +76,16 @@ impl Shell<'_> {
         }
     }
 
+    /// The command that succeeds if these manifests are applied. Helm adds labels, which kubectl would take for a difference.
+    pub(super) fn is_applied(self, manifests: &Manifests, helm: Option<&HelmRelease>) -> String {
+        let Some(release) = helm else { return format!("{} >/dev/null 2>&1", self.with_manifests("diff", manifests)) };
+        let (name, namespace) = (quoted(&release.name), quoted(&release.namespace));
+        let chart = self.rendered(manifests, "").filter(|chart| export(manifests, chart).is_some());
+        let new =
+            chart.map(|chart| format!("helm template {name} {chart} -n {namespace}")).or_else(|| render(manifests));
+        format!(r#"[ "$(helm get manifest {name} -n {namespace})" = "$({})" ]"#, new.unwrap_or_default())
+    }
+
     pub(super) fn helm_upgrade(self, manifests: &Manifests, release: &HelmRelease) -> String {
         let (name, namespace) = (quoted(&release.name), quoted(&release.namespace));
         let upgrade = |chart: &str| format!("helm upgrade {name} {chart} -n {namespace} {FORCE}");

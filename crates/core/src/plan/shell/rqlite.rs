@@ -66,7 +66,7 @@ impl Shell<'_> {
             compare(is_good, "the backup has other tables or row counts than the cluster: are clients writing?");
         let count = count_rows(cluster);
         vec![
-            format!(r#"(if [ -e {file} ]; then echo {file} exists: move it away; exit 1; fi) && {count} >{rows}"#),
+            format!("(if [ -e {file} ]; then echo {file} exists: move it away; exit 1; fi) && {count} >{rows}"),
             format!("{download} >{part}"),
             format!("{count} >>{rows}"),
             format!(

@@ -156,11 +156,13 @@ fn render(shell: Shell<'_>, rendered: &[&Manifests], actions: &[&Action]) -> Vec
 
 /// The lines that end a run after a complete one. They compare with the cluster, because the change may have been undone since.
 fn check_finished(shell: Shell<'_>, actions: &[&Action]) -> Vec<String> {
-    let applied = actions.iter().filter_map(|action| match action {
-        Action::Apply { manifests, .. } if !manifests.is_old && manifests.settings.is_empty() => Some(manifests),
+    let is_applied = |action: &&Action| match action {
+        Action::Apply { manifests, helm } if !manifests.is_old && manifests.settings.is_empty() => {
+            Some(shell.is_applied(manifests, helm.as_ref()))
+        }
         _ => None,
-    });
-    let diffs: Vec<_> = applied.map(|it| format!("{} >/dev/null 2>&1", shell.with_manifests("diff", it))).collect();
+    };
+    let diffs: Vec<_> = actions.iter().filter_map(is_applied).collect();
     if diffs.is_empty() {
         return Vec::new();
     }
