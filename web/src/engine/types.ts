@@ -77,7 +77,7 @@ export interface Commands {
 }
 
 /** The kind of a consequence. Its name is stable. */
-export type ConsequenceKind = "first-install" | "rolling-restart" | "write-pause" | "partition-holds" | "scale-out" | "scale-in" | "readers-gone" | "version-change" | "scripts-change" | "retention-keeps" | "volume-left" | "objects-removed" | "restart-by-hand" | "update-stopped" | "immutable-field" | "selector-change" | "volume-expansion" | "volume-attributes" | "volume-change" | "disks-start-empty" | "claims-deleted" | "retention-deletes" | "scale-in-with-restart" | "members-stay" | "role-change" | "recovery" | "major-upgrade" | "no-way-back" | "downgrade" | "unknown-version" | "scale-with-upgrade" | "join-with-change" | "node-tls-change" | "ca-change" | "client-tls-change" | "auth-change" | "object-replaced" | "service-gone" | "port-change" | "autoscaler-takes-over" | "unknown-cluster" | "scale-in-loses-quorum" | "upgrade-skips" | "unsupported-version" | "downgrade-impossible" | "becomes-ephemeral" | "data-lost" | "recovery-while-stopped" | "addresses-change" | "data-left-behind" | "cluster-removed" | "volume-replaced" | "still-used" | "user-change" | "unsupported-change" | "unrendered-change" | "contents-deleted" | "rows-diverge" | "extension-added" | "backup-overwritten" | "cdc-permission";
+export type ConsequenceKind = "first-install" | "rolling-restart" | "write-pause" | "partition-holds" | "scale-out" | "scale-in" | "readers-gone" | "version-change" | "scripts-change" | "retention-keeps" | "volume-left" | "objects-removed" | "restart-by-hand" | "update-stopped" | "immutable-field" | "selector-change" | "volume-expansion" | "volume-attributes" | "volume-change" | "disks-start-empty" | "claims-deleted" | "retention-deletes" | "scale-in-with-restart" | "members-stay" | "role-change" | "recovery" | "major-upgrade" | "no-way-back" | "downgrade" | "unknown-version" | "scale-with-upgrade" | "join-with-change" | "node-tls-change" | "ca-change" | "client-tls-change" | "auth-change" | "object-replaced" | "service-gone" | "port-change" | "autoscaler-takes-over" | "unknown-cluster" | "scale-in-loses-quorum" | "upgrade-skips" | "unsupported-version" | "downgrade-impossible" | "becomes-ephemeral" | "data-lost" | "recovery-while-stopped" | "addresses-change" | "data-left-behind" | "cluster-removed" | "volume-replaced" | "still-used" | "user-change" | "unsupported-change" | "unrendered-change" | "contents-deleted" | "rows-diverge" | "extension-added" | "backup-overwritten" | "cdc-permission" | "unknown-effect" | "new-warning" | "new-error" | "fewer-backups" | "protection-removed" | "exposed" | "restart-needed" | "digest-unchanged" | "pods-not-ready" | "no-quorum" | "claims-differ" | "storage-class-unfit" | "partition-left";
 
 /** Two texts of values, for one release. */
 export interface DiffRequest {
@@ -126,6 +126,9 @@ export interface DocumentOrigins {
   /** For each line the indices of its settings in the list of all settings. The setting with the fewest lines comes first. */
   lines: number[][];
 }
+
+/** How manifests are tried without changing anything. */
+export type DryRun = "apply" | "create" | "parse";
 
 /** A setting to write into the text or to remove from it. */
 export interface EditRequest {
@@ -237,6 +240,14 @@ export interface Group {
   title: string;
 }
 
+/** A release that Helm has installed. */
+export interface HelmRelease {
+  /** Its name. */
+  name: string;
+  /** Its namespace. */
+  namespace: string;
+}
+
 /** A group of changed lines, with a few unchanged ones around them. */
 export interface Hunk {
   /** The number of its first line in the old text, from 1. */
@@ -322,6 +333,16 @@ export interface ObjectChange {
 /** What happens to an object. */
 export type ObjectFate = "added" | "changed" | "replaced" | "removed";
 
+/** An object in the cluster. */
+export interface ObjectRef {
+  /** Its kind: `StatefulSet`. */
+  kind: string;
+  /** Its namespace; absent for the namespace of kubectl's context, and for objects without one. */
+  namespace?: string | null;
+  /** Its name. */
+  name: string;
+}
+
 /** A built-in scenario. */
 export interface Offered {
   name: string;
@@ -382,7 +403,7 @@ export interface Picture {
 export interface Plan {
   /** The most severe verdict of the consequences. */
   verdict: PlanVerdict;
-  /** The consequences, the most severe ones first. */
+  /** The consequences, the most severe ones first. Lost protection comes before others with its verdict. */
   consequences: PlanConsequence[];
   /** The objects that differ, in the order of the new manifests. Objects that are no longer rendered come last. */
   objects: ObjectChange[];
@@ -391,6 +412,162 @@ export interface Plan {
   /** What to do, in an order in which no data is lost. Empty if nothing differs. */
   steps: PlanStep[];
 }
+
+/**
+ * One action of a step. Each says when it has succeeded; the next one must not start before that.
+ * 
+ * The actions of a step can be run again from the first one, after any of them has failed or was interrupted.
+ */
+export type PlanAction = {
+  action: "confirm";
+} | {
+  action: "stop";
+} | {
+  action: "check";
+  /** What must hold. */
+  condition: PlanCondition;
+} | {
+  action: "wait";
+  /** What must hold. */
+  condition: PlanCondition;
+} | {
+  action: "apply";
+  /** The manifests. */
+  manifests: PlanManifests;
+  /** The Helm release to upgrade, if Helm owns the objects. */
+  helm?: HelmRelease | null;
+} | {
+  action: "scale";
+  /** The StatefulSet. */
+  set: ObjectRef;
+  /** The new number. */
+  replicas: number;
+} | {
+  action: "set-image";
+  /** The StatefulSet. */
+  set: ObjectRef;
+  /** The name of the container. */
+  container: string;
+  /** The new image. */
+  image: string;
+} | {
+  action: "patch";
+  /** The objects. */
+  objects: ObjectRef[];
+  /** A JSON merge patch. */
+  patch: Json;
+} | {
+  action: "patch-claims";
+  /** The pods. */
+  pods: PlanPods;
+  /** The name of the claim template. */
+  claim: string;
+  /** A JSON merge patch. */
+  patch: Json;
+} | {
+  action: "forget-replicas";
+  /** The StatefulSet. */
+  set: ObjectRef;
+} | {
+  action: "delete";
+  /** The objects. */
+  objects: ObjectRef[];
+} | {
+  action: "delete-claims";
+  /** The claims. */
+  claims: ObjectRef[];
+} | {
+  action: "orphan-pods";
+  /** The StatefulSet. */
+  set: ObjectRef;
+} | {
+  action: "replace-pod";
+  /** The pod. */
+  pod: ObjectRef;
+} | {
+  action: "replace-pods";
+  /** The pods. */
+  pods: PlanPods;
+  /** Whether the lowest ordinal comes first, and not the highest. */
+  upwards: boolean;
+  /** The claim template whose claim is deleted with each pod. */
+  claim?: string | null;
+} | {
+  action: "remove-members";
+  /** The cluster. */
+  cluster: PlanEndpoint;
+  /** The names of the members' pods. */
+  members: string[];
+} | {
+  action: "back-up";
+  /** The cluster. */
+  cluster: PlanEndpoint;
+  /** Whether clients may be writing. Then each row count may lie between those before and after the download. */
+  allowsWrites: boolean;
+} | {
+  action: "load";
+  /** The cluster. */
+  cluster: PlanEndpoint;
+  /** The StatefulSet that was backed up. */
+  backup: ObjectRef;
+  /** Whether the cluster has one node, which can take a backup of any size. */
+  isSingleNode: boolean;
+};
+
+/** Something that holds in the cluster, or of a backup. */
+export type PlanCondition = {
+  is: "accepted";
+  /** The manifests. */
+  manifests: PlanManifests;
+  /** The kind of dry run. */
+  dryRun: DryRun;
+} | {
+  is: "exported";
+  /** The release. */
+  release: HelmRelease;
+} | {
+  is: "storage-class";
+  /** The name of the class. */
+  name: string;
+} | {
+  is: "field";
+  /** The object. */
+  object: ObjectRef;
+  /** The field, as a JSONPath: `.status.replicas`. */
+  path: string;
+  /** The value, as text. */
+  value: string;
+} | {
+  is: "pods-ready";
+  /** The pods. */
+  pods: ObjectRef[];
+} | {
+  is: "set-ready";
+  /** The pods. */
+  pods: PlanPods;
+} | {
+  is: "rolled-out";
+  /** The StatefulSet. */
+  set: ObjectRef;
+} | {
+  is: "stable";
+  /** The pod. */
+  pod: ObjectRef;
+  /** The name of the container. */
+  container: string;
+} | {
+  is: "backup-fits";
+  /** The StatefulSet that was backed up. */
+  backup: ObjectRef;
+  /** The limit. */
+  bytes: number;
+} | {
+  is: "no-newer-rows";
+  /** The cluster. */
+  cluster: PlanEndpoint;
+  /** The StatefulSet that was backed up. */
+  backup: ObjectRef;
+};
 
 /** One consequence of a change. */
 export interface PlanConsequence {
@@ -402,6 +579,38 @@ export interface PlanConsequence {
   object?: string | null;
   /** What happens, and why. */
   message: string;
+}
+
+/** How to reach an rqlite cluster. */
+export interface PlanEndpoint {
+  /** The StatefulSet of the voters. */
+  set: ObjectRef;
+  /** The name of a pod that is running. */
+  pod: string;
+  /** The name of the container that runs rqlited. */
+  container: string;
+  /** Whether the container has the scripts, certificates and users of this chart. */
+  hasScripts: boolean;
+  /** Whether clients use HTTPS. */
+  tls: boolean;
+  /** Whether clients must log in. */
+  authenticates: boolean;
+}
+
+/** The manifests of one state. */
+export interface PlanManifests {
+  /** Whether they are those of the old state, and not of the new one. */
+  isOld: boolean;
+  /** Settings that get other values, each as for `--set`. */
+  settings?: string[];
+}
+
+/** The first pods of a StatefulSet. */
+export interface PlanPods {
+  /** The StatefulSet. */
+  set: ObjectRef;
+  /** How many; absent for all that it has when the action runs. */
+  count?: number | null;
 }
 
 /** The manifests before and after a change. */
@@ -416,8 +625,10 @@ export interface PlanRequest {
 export interface PlanStep {
   /** What to do, and why. */
   text: string;
-  /** The shell commands for it, in order. Empty if the step can't be done with a command. */
+  /** The actions as shell commands, in order. Empty if the step can't be done with a command. */
   commands: string[];
+  /** What the step does, in order. Empty for a reminder at the end. */
+  actions: PlanAction[];
 }
 
 /** What happens when the new manifests are applied unchanged. */
@@ -428,6 +639,8 @@ export interface Planned {
   plan: Plan;
   /** The plan as Markdown, for a pull request. */
   markdown: string;
+  /** The steps as one shell script. */
+  script: string;
 }
 
 /** A scenario to play. */

@@ -516,12 +516,8 @@ fn names_from_manifests_are_escaped_for_shell_terminal_and_markdown() {
       - Service/a; touch b�[2J`x` <b>| in $(id)
 
     Steps
-      1. Check that Kubernetes accepts the new manifests
-           kubectl apply --dry-run=server -f none.yaml
-      2. Apply the new manifests
-           kubectl apply -f none.yaml
-      3. Switch the clients of a; touch b�[2J`x` <b>|.$(id) to another address before the Service is deleted
-      4. Delete the objects that are no longer rendered
+      1. Switch the clients of a; touch b�[2J`x` <b>|.$(id) to another address before the Service is deleted
+      2. Delete the objects that are no longer rendered
            kubectl delete -n '$(id)' 'service/a; touch b�[2J`x` <b>|' --ignore-not-found --timeout=10m
     exit 3
     $ rqchart plan hostile.yaml none.yaml -o markdown
@@ -542,21 +538,9 @@ fn names_from_manifests_are_escaped_for_shell_terminal_and_markdown() {
 
     **Steps**
 
-    1. Check that Kubernetes accepts the new manifests
+    1. Switch the clients of a; touch b�\[2J\`x\` &lt;b&gt;\|.$(id) to another address before the Service is deleted
 
-       ```sh
-       kubectl apply --dry-run=server -f none.yaml
-       ```
-
-    2. Apply the new manifests
-
-       ```sh
-       kubectl apply -f none.yaml
-       ```
-
-    3. Switch the clients of a; touch b�\[2J\`x\` &lt;b&gt;\|.$(id) to another address before the Service is deleted
-
-    4. Delete the objects that are no longer rendered
+    2. Delete the objects that are no longer rendered
 
        ```sh
        kubectl delete -n '$(id)' 'service/a; touch b�[2J`x` <b>|' --ignore-not-found --timeout=10m
