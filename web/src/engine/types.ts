@@ -553,8 +553,6 @@ export type PlanCondition = {
   is: "stable";
   /** The pod. */
   pod: ObjectRef;
-  /** The name of the container. */
-  container: string;
 } | {
   is: "backup-fits";
   /** The StatefulSet that was backed up. */

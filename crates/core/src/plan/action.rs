@@ -199,13 +199,11 @@ pub enum Condition {
         /// The StatefulSet.
         set: ObjectRef,
     },
-    /// A new pod has been running for a minute: it is still Ready, and its container hasn't restarted.
+    /// A new pod has been running for a minute: it is still Ready, and none of its containers has restarted.
     #[non_exhaustive]
     Stable {
         /// The pod.
         pod: ObjectRef,
-        /// The name of the container.
-        container: String,
     },
     /// A backup has at most so many bytes.
     #[non_exhaustive]

@@ -90,7 +90,7 @@ fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     }
     // Without a partition, Kubernetes gives the old template to a pod that is deleted before its turn.
     let mut actions = Vec::from_iter(new.updates_all_pods().then(|| new.set_partition(0)));
-    if gets_new_disks && tolerated_losses(old.voting()) > 0 {
+    if gets_new_disks && broken.len() <= tolerated_losses(old.voting()) as usize {
         let claims = broken.iter().map(|pod| old.claim_object(format!("{DATABASE}-{pod}"))).collect();
         actions.push(Action::DeleteClaims { claims });
     }
@@ -143,7 +143,7 @@ fn last_pod(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<u32> {
 }
 
 fn stays_up(set: &Set, pod: String) -> Action {
-    Condition::Stable { pod: set.pod_object(pod), container: set.container.clone() }.wait()
+    Condition::Stable { pod: set.pod_object(pod) }.wait()
 }
 
 /// Restarts the pods that don't restart by themselves.

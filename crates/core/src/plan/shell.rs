@@ -66,7 +66,7 @@ impl Shell<'_> {
             Condition::PodsReady { pods } => kubectl::on("wait", pods, &format!("{} {timeout}", kubectl::READY)),
             Condition::SetReady { pods } => kubectl::wait_for_set(pods, timeout),
             Condition::RolledOut { set } => kubectl::on_one("rollout status", set, timeout),
-            Condition::Stable { pod, container } => self.stays_up(pod, container),
+            Condition::Stable { pod } => self.stays_up(pod),
             Condition::BackupFits { backup, bytes } => self.backup_fits(backup, *bytes),
             Condition::NoNewerRows { cluster, backup } => self.no_newer_rows(cluster, backup),
         }

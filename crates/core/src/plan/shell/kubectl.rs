@@ -105,13 +105,13 @@ impl Shell<'_> {
     }
 
     /// A liveness probe needs half a minute to restart a container.
-    pub(super) fn stays_up(self, pod: &ObjectRef, container: &str) -> String {
+    pub(super) fn stays_up(self, pod: &ObjectRef) -> String {
         let seconds = match self {
             Self::Alone => "60",
             Self::Script(_) => "$((TIMEOUT < 600 ? TIMEOUT / 10 : 60))",
         };
-        let restarts = format!(".status.containerStatuses[?(@.name=={})].restartCount", Value::from(container));
+        let restarts = on_one("get", pod, "-o jsonpath='restarts: {..restartCount}'");
         let is_ready = on_one("wait", pod, &format!("{READY} --timeout=5s"));
-        format!("sleep {seconds} && {is_ready} && {}", wait_for_field(pod, &restarts, "0", "--timeout=5s"))
+        format!("sleep {seconds} && {is_ready} && {restarts} | grep -x 'restarts: [0 ]*0'")
     }
 }

@@ -56,7 +56,11 @@ fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
     };
     let names = |pods: &[&Unready]| listed(pods.iter().map(|pod| (pod.name.as_str(), pod.reason.as_str())));
     let voters = voters(set);
-    let is_ready = |ordinal: &u32| unready.binary_search_by_key(ordinal, |pod| pod.ordinal).is_err();
+    // A pod that only has a broken sidecar still votes.
+    let is_ready = |ordinal: &u32| {
+        unready.binary_search_by_key(ordinal, |pod| pod.ordinal).is_err()
+            || pods.get(&first.saturating_add(*ordinal)).is_some_and(|pod| has_ready_container(pod, &set.old.container))
+    };
     let ready = (0..voters.min(MAX_PODS)).filter(is_ready).fold(0, |count, _| count + 1);
     if let Some(message) = no_quorum(set, ready) {
         let pods: Vec<_> = unready.iter().collect();
@@ -72,6 +76,15 @@ fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
         concern(ConsequenceKind::PodsNotReady, format!("not Ready: {}{note}", names(&pods)), &pods)
     };
     [others, stopped].into_iter().filter(|pods| !pods.is_empty()).map(report).collect()
+}
+
+fn has_ready_container(pod: &Manifest, name: &str) -> bool {
+    // The statuses of containers stay as they were when a node stops answering. Then only the condition `Ready` changes.
+    let is_false =
+        |kind: &str| list(&pod.object, "/status/conditions").any(|it| it["type"] == kind && it["status"] == "False");
+    pod.text("/metadata/deletionTimestamp").is_none()
+        && is_false("ContainersReady")
+        && list(&pod.object, "/status/containerStatuses").any(|it| it["name"] == name && it["ready"] == true)
 }
 
 /// Judges by the StatefulSet's numbers, which don't say which pods are Ready.

@@ -97,6 +97,23 @@ fn a_healthy_release_is_safe_and_its_observations_are_not_removed() {
 }
 
 #[test]
+fn pods_with_a_broken_sidecar_count_for_the_quorum() {
+    for (containers_ready, expected) in [("False", Kind::PodsNotReady), ("True", Kind::NoQuorum)] {
+        let mut live = Live::healthy("");
+        for pod in ["rqlite-1", "rqlite-2"] {
+            live.object("Pod", pod)["status"] = json!({
+                "conditions": [{ "type": "Ready", "status": "False" }, { "type": "ContainersReady", "status": containers_ready }],
+                "containerStatuses": [{ "name": "rqlite", "ready": true }],
+            });
+        }
+        assert_eq!(live.concern("").kind, expected);
+        // Two of three disks must never go together.
+        let steps = live.plan("storage: {size: 5Gi}").steps;
+        assert!(!steps.iter().flat_map(|step| &step.commands).any(|it| it.contains("pvc/data-rqlite-1")), "{steps:#?}");
+    }
+}
+
+#[test]
 fn a_pod_that_is_not_ready_is_named_with_its_reason() {
     let container = |mut status: Value| {
         status["name"] = status["name"].as_str().unwrap_or("rqlite").into();
