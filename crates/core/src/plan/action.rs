@@ -199,7 +199,7 @@ pub enum Condition {
         /// The StatefulSet.
         set: ObjectRef,
     },
-    /// A new pod has been running for a minute: it is still Ready, and none of its containers has restarted.
+    /// None of a pod's containers restarts for a minute, and then it is Ready.
     #[non_exhaustive]
     Stable {
         /// The pod.

@@ -110,8 +110,9 @@ impl Shell<'_> {
             Self::Alone => "60",
             Self::Script(_) => "$((TIMEOUT < 600 ? TIMEOUT / 10 : 60))",
         };
-        let restarts = on_one("get", pod, "-o jsonpath='restarts: {..restartCount}'");
+        let restarts = on_one("get", pod, "-o jsonpath='{..restartCount}'");
         let is_ready = on_one("wait", pod, &format!("{READY} --timeout=5s"));
-        format!("sleep {seconds} && {is_ready} && {restarts} | grep -x 'restarts: [0 ]*0'")
+        // A container that crashes is Ready for a moment after each restart, so the counts are compared last.
+        format!(r#"restarts=$({restarts}) && sleep {seconds} && {is_ready} && [ "$({restarts})" = "$restarts" ]"#)
     }
 }
