@@ -94,7 +94,7 @@ impl Release {
             self.shell(&format!("kubectl wait -n $NAMESPACE sts/{name} --timeout={limit} {condition}"))?;
         }
         self.shell("sleep 5")?; // a leader without a majority notices that after a moment
-        let written = self.sql(values, "INSERT INTO t VALUES (4, NULL)")?;
+        let written = self.sql(values, "INSERT INTO t VALUES (NULL, NULL)")?;
         if !written.contains("1 row affected") {
             return Err(format!("rows can't be written: {written}").into());
         }
