@@ -25,7 +25,6 @@ fn a_plan_lists_consequences_and_steps() {
 
     What happens
       needs steps [volume-expansion] StatefulSet/rqdb: the volumes data grow from 10Gi to 20Gi. No pod restarts for that
-      needs steps [unknown-effect] StatefulSet/rqdb: rqchart can't tell the effect of changing spec.template.spec.containers[rqlite].resources
       safe [rolling-restart] StatefulSet/rqdb: rqdb-2 to rqdb-0 restart one after the other. When the leader restarts, writes fail for about two seconds
 
     Objects
@@ -43,28 +42,16 @@ fn a_plan_lists_consequences_and_steps() {
            rqchart template rqdb -n default -f larger.yaml --set resources.requests.cpu=1 | kubectl create --dry-run=client -f - && rqchart template rqdb -n default -f larger.yaml --set resources.requests.cpu=1 | kubectl create --dry-run=server -f - 2>&1 | awk '/^Error|^error|is invalid/ && !/already/ { print; bad = 1 } END { exit bad }'
       2. Check that all pods are Ready
            kubectl wait -n default pod/rqdb-0 pod/rqdb-1 pod/rqdb-2 --for=condition=Ready --timeout=30s
-      3. Back up the data, and compare its tables and row counts with the cluster's
-           (if [ -e rqdb.sqlite ]; then echo rqdb.sqlite exists: move it away; exit 1; fi) && { echo "SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'"; } | kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; host=$(leader) && NO_PROXY=* rqlite -H "$host" -t 24h' /etc/rqlite/x | awk '/ERR/ { print | "cat >&2" } match($0, /rows:[0-9A-F]*:[0-9]+/) { print substr($0, RSTART, RLENGTH); ok = 1 } END { exit !ok }' >rqdb.sqlite.rows
-           kubectl exec -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; host=$(leader) && wget -Y off -q -O - "http://$host:4001/db/backup"' /etc/rqlite/x >rqdb.sqlite.part
-           { echo "SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'"; } | kubectl exec -i -n default rqdb-0 -c rqlite -- sh -c '. /etc/rqlite/env.sh; host=$(leader) && NO_PROXY=* rqlite -H "$host" -t 24h' /etc/rqlite/x | awk '/ERR/ { print | "cat >&2" } match($0, /rows:[0-9A-F]*:[0-9]+/) { print substr($0, RSTART, RLENGTH); ok = 1 } END { exit !ok }' >>rqdb.sqlite.rows
-           test -s rqdb.sqlite.part && sqlite3 rqdb.sqlite.part 'pragma integrity_check' | grep -x ok && sqlite3 rqdb.sqlite.part "SELECT 'rows:'||hex(name)||':'||sum(ncell) n FROM dbstat JOIN sqlite_master USING(name) WHERE type='table' AND pagetype='leaf' GROUP BY name UNION ALL SELECT 'rows::0'" | cat rqdb.sqlite.rows - | awk -F: '{ c[$2,++n[$2]] = $3 } END { for (t in n) if (!(n[t] == 3 && (c[t,3] - c[t,1]) * (c[t,2] - c[t,3]) >= 0)) NR = 0; if (!NR) { print "the backup has other tables or row counts than the cluster: are clients writing?"; exit 1 } }' && test ! -e rqdb.sqlite && mv rqdb.sqlite.part rqdb.sqlite && rm rqdb.sqlite.rows
-      4. If Argo CD or Flux manages the release, pause it, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME
-      5. Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true
+      3. If Argo CD or Flux manages the release, pause it, or it interferes: argocd app set NAME --sync-policy none, or flux suspend kustomization NAME
+      4. Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true
            (for i in $(seq 0 1 2); do kubectl patch -n default pvc/data-rqdb-"$i" --type=merge -p '{"spec":{"resources":{"requests":{"storage":"20Gi"}}}}' || exit; done)
-      6. Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet is back, nothing replaces a lost pod. A partition keeps it from the pods below rqdb-2
+      5. Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet is back, nothing replaces a lost pod
            kubectl delete -n default statefulset/rqdb --cascade=orphan --ignore-not-found --timeout=10m
            rqchart template rqdb -n default -f larger.yaml --set resources.requests.cpu=1 | kubectl apply -f -
-           kubectl patch -n default statefulset/rqdb --type=merge -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":2}}}}'
-      7. Wait for rqdb-2, which gets the change alone, and watch that it stays Ready
-           kubectl rollout status -n default statefulset/rqdb --timeout=10m
-           sleep 60 && kubectl wait -n default pod/rqdb-2 --for=condition=Ready --timeout=5s && kubectl wait -n default pod/rqdb-2 --for=jsonpath='{.status.containerStatuses[?(@.name=="rqlite")].restartCount}'=0 --timeout=5s
-      8. Check the log of the pods that have the change, and that your clients work
-      9. Let Kubernetes update the other pods of rqdb
-           kubectl patch -n default statefulset/rqdb --type=merge -p '{"spec":{"updateStrategy":{"rollingUpdate":null}}}'
-      10. Wait until all pods are Ready
+      6. Wait until all pods are Ready
            kubectl wait -n default statefulset/rqdb --for=jsonpath='{.status.updatedReplicas}'=3 --timeout=10m
            kubectl rollout status -n default statefulset/rqdb --timeout=10m
-      11. If you paused Argo CD or Flux, commit the change, and then resume it: argocd app set NAME --sync-policy automated, or flux resume kustomization NAME
+      7. If you paused Argo CD or Flux, commit the change, and then resume it: argocd app set NAME --sync-policy automated, or flux resume kustomization NAME
     exit 3
     "#);
 }

@@ -19,7 +19,7 @@ use crate::plan::state::image_version;
 use crate::render::check::workloads::map;
 
 /// Requests up to these fit on the usual nodes. A higher one is harmless if it at most doubles.
-const MODEST_REQUESTS: [(&str, &str); 3] = [("cpu", "500m"), ("memory", "1Gi"), ("ephemeral-storage", "1Gi")];
+const MODEST_REQUESTS: [(&str, &str); 3] = [("cpu", "1"), ("memory", "1Gi"), ("ephemeral-storage", "1Gi")];
 
 /// Returns the entries of a list as texts, to look them up.
 pub(super) fn entries(value: &Value) -> HashSet<String> {
