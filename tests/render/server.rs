@@ -119,9 +119,18 @@ impl Server {
         }
         let flags = "--dry-run=server --validate=false --show-managed-fields -o json -f -";
         let install = |verb: &str| self.api.kubectl(&format!("{verb} {flags}"), &list(&marked));
-        for (tool, made) in
-            [("kubectl", applied), ("Helm 3", install("create")?), ("Helm 4", install("apply --server-side")?)]
-        {
+        // A server-side apply refuses some objects that other ways accept, such as two `hostAliases` with one address.
+        let is_stricter =
+            |line: &str| ["duplicate entries for key", "control characters"].iter().any(|it| line.contains(it));
+        let server_side = match install("apply --server-side") {
+            Err(errors)
+                if errors.lines().filter(|line| line.starts_with("Error")).all(is_stricter) && is_stricter(&errors) =>
+            {
+                None
+            }
+            made => Some(("Helm 4", made?)),
+        };
+        for (tool, made) in [("kubectl", applied), ("Helm 3", install("create")?)].into_iter().chain(server_side) {
             let made = objects::parse_text(tool, &made).unwrap();
             let different = plan(&made, given, &Sources::default()).objects;
             if !different.is_empty() {
