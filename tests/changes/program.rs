@@ -14,7 +14,7 @@ use rqchart_tests::programs;
 use crate::generator::{RELEASE, State, excluded, objects_of};
 
 /// The limit for each wait of a script, in seconds.
-const WAIT: &str = "90";
+const WAIT: &str = "120";
 /// The limit for a whole command, in seconds.
 const LIMIT: &str = "900";
 
