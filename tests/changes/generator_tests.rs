@@ -15,8 +15,7 @@ fn a_seed_and_a_number_give_one_pair() {
 fn each_pair_changes_valid_manifests() {
     let pairs: Vec<_> = (1..=24).map(|index| Pair::generate(1, index * 2)).collect();
     for pair in &pairs {
-        let (old, mut new) = (render(&pair.base.values).unwrap(), render(&pair.changed.values).unwrap());
-        pair.changed.edit.iter().for_each(|edit| edit.apply(&mut new));
+        let (old, new) = (pair.base.manifests(), pair.changed.manifests());
         assert_ne!(objects_of(&old), objects_of(&new), "{pair}");
         assert_eq!((excluded::object(&old), excluded::object(&new)), (None, None), "{pair}");
     }

@@ -16,6 +16,7 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 use std::{env, fs, thread};
 
+use rqchart_core::plan::{Source, Sources, Verdict};
 use rqchart_tests::drill::kubernetes::api::Proxy;
 use rqchart_tests::drill::{Failure, Outcome, kubernetes};
 use rqchart_tests::{programs, skip};
@@ -26,12 +27,14 @@ use report::Report;
 use worker::Run;
 
 const USAGE: &str =
-    "usage: cargo xtask changes [--seed N] [--count N] [--workers N] [--only N,N...] [--list] [--unchanged]";
+    "usage: cargo xtask changes [--seed N] [--count N] [--workers N] [--only N,N...] [--safe] [--list] [--unchanged]";
 
 struct Options {
     seed: u32,
     numbers: Vec<u32>,
     workers: u32,
+    /// Leave out pairs whose first change isn't safe. Safe changes are the minority, and take the least time.
+    safe: bool,
     /// Only print the changes.
     list: bool,
     /// Treat every verdict as safe. That shows that the checks can fail.
@@ -49,7 +52,8 @@ fn main() -> ExitCode {
 }
 
 fn options() -> Option<Options> {
-    let mut options = Options { seed: 1, numbers: (1..=300).collect(), workers: 4, list: false, unchanged: false };
+    let mut options =
+        Options { seed: 1, numbers: (1..=300).collect(), workers: 4, safe: false, list: false, unchanged: false };
     let positive = |text: &str| text.parse().ok().filter(|number| *number > 0);
     let mut arguments = env::args().skip(1);
     while let Some(option) = arguments.next() {
@@ -58,6 +62,7 @@ fn options() -> Option<Options> {
             "--count" => options.numbers = (1..=positive(&arguments.next()?)?).collect(),
             "--only" => options.numbers = arguments.next()?.split(',').map(positive).collect::<Option<_>>()?,
             "--workers" => options.workers = positive(&arguments.next()?)?,
+            "--safe" => options.safe = true,
             "--list" => options.list = true,
             "--unchanged" => options.unchanged = true,
             _ => return None,
@@ -69,6 +74,7 @@ fn options() -> Option<Options> {
 fn run(options: &Options) -> Outcome {
     let firsts: BTreeSet<_> = options.numbers.iter().map(|number| number - (number - 1) % 2).collect();
     let pairs = firsts.into_iter().map(|number| Pair::generate(options.seed, number));
+    let pairs = pairs.filter(|pair| !options.safe || is_safe(pair));
     if options.list {
         pairs.for_each(|pair| println!("{:4} {pair}", pair.number));
         return Ok(());
@@ -92,4 +98,10 @@ fn run(options: &Options) -> Outcome {
     };
     thread::scope(|scope| (0..options.workers).for_each(|_| _ = scope.spawn(|| run.work())));
     run.report.finish()
+}
+
+/// Whether the first change of a pair is safe, for a plan that doesn't look at a cluster.
+fn is_safe(pair: &Pair) -> bool {
+    let sources = Sources { old: Source::Unknown, new: Source::Unknown };
+    rqchart::plan::plan(&pair.base.manifests(), &pair.changed.manifests(), &sources).verdict == Verdict::Safe
 }

@@ -50,6 +50,15 @@ pub struct State {
     pub edit: Option<Edit>,
 }
 
+impl State {
+    /// Returns the edited manifests, for the namespace `default`.
+    pub fn manifests(&self) -> Vec<Manifest> {
+        let mut manifests = render(&self.values).unwrap_or_else(|| panic!("{} has errors", self.values));
+        self.edit.iter().for_each(|edit| edit.apply(&mut manifests));
+        manifests
+    }
+}
+
 /// Two changes: from `base` to `changed`, and back.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Pair {
@@ -71,7 +80,7 @@ impl Pair {
         let mut values = yaml(COMMON);
         values.as_object_mut().unwrap().extend(yaml(text).as_object().unwrap().clone());
         let base = State { values, edit: None };
-        let manifests = render(&base.values).unwrap_or_else(|| panic!("the base {base_name} has errors"));
+        let manifests = base.manifests();
         let mut pair = Self { number: index * 2 + 1, base_name, changed: base.clone(), base, settings: Vec::new() };
         match random.below(10) {
             0 => pair.add_edit(&manifests, || edits::random(&mut random, &manifests)),
