@@ -51,6 +51,8 @@ changes:
   - {is: unknown-effect, says: (order), old: {extraEnv: [{name: A, value: a}, {name: B, value: $(A)}]}, new: {extraEnv: [{name: B, value: $(A)}, {name: A, value: a}]}}
   - {is: new-warning unknown-effect, edit: [[StatefulSet/a, RQLITED/env, [{name: PASSWORD, value: [hunter2]}]]]}
   - {is: unknown-effect, says: dnsPolicy, edit: [[StatefulSet/a, POD/dnsPolicy, Default]]}
+  - {is: unknown-effect, edit: [[StatefulSet/a, /spec/persistentVolumeClaimRetentionPolicy/whenScaled, Retainx]]}
+  - {is: unknown-effect, edit: [[Service/a-client, /spec/sessionAffinity, Sticky]]}
   - {is: unknown-effect, new: {extraInitContainers: [{name: tidy, image: busybox, volumeMounts: [{name: data, mountPath: /d}]}]}}
   - {is: unknown-effect, new: {extraContainers: [{name: metrics, image: busybox}]}}
   - {is: unknown-effect, new: {extraVolumes: [{name: more, secret: {secretName: missing}}]}}

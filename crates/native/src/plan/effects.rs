@@ -139,6 +139,9 @@ impl Account<'_> {
         let field = Field { key, old: *old, new: *new, manifest, hazards: &self.changed.change.hazards, scope };
         let effect = match table::find(&manifest.kind, place, &field) {
             Lookup::Entry(Judge::Always(effect)) => effect.clone(),
+            Lookup::Entry(Judge::OneOf(words)) => {
+                harmless_if(new.is_none() || field.new_text().is_some_and(|word| table::matches(words, word)))
+            }
             Lookup::Entry(Judge::By(judge)) => judge(&field),
             Lookup::Entry(Judge::AtStart(judge)) => {
                 if scope.keeps_pods_that_use(manifest) {

@@ -7,7 +7,6 @@ use rqchart_core::plan::ConsequenceKind::{
 use rqchart_core::quorum::tolerated_losses;
 use serde_json::Value;
 
-use super::table::matches;
 use super::{Effect, Field, harmless_if, pods, rule, unprotected};
 use crate::Manifest;
 use crate::objects::{list, text};
@@ -31,11 +30,6 @@ pub(super) fn replicas(field: &Field<'_>) -> Effect {
     }
 }
 
-/// The rules say which pods restart with either type.
-pub(super) fn update_type(field: &Field<'_>) -> Effect {
-    harmless_if(field.new_text().is_none_or(|it| matches("RollingUpdate|OnDelete", it)))
-}
-
 /// Pods that start in order also wait this long for each other when they all start again.
 pub(super) fn short_wait(field: &Field<'_>) -> Effect {
     let [old, new] = field.values().map(|seconds| seconds.as_u64().unwrap_or(0));
@@ -44,6 +38,7 @@ pub(super) fn short_wait(field: &Field<'_>) -> Effect {
 
 pub(super) fn retention(field: &Field<'_>) -> Effect {
     match field.values().map(|policy| policy == "Delete") {
+        _ if field.new.is_some_and(|policy| policy != "Retain" && policy != "Delete") => Effect::Unknown,
         _ if is_readers(field, field.manifest) => Effect::Harmless,
         [false, true] => rule![RetentionDeletes],
         [true, false] => rule![RetentionKeeps],

@@ -8,12 +8,14 @@ use rqchart_core::plan::ConsequenceKind::{
 };
 
 use super::{Effect, Field, backups, files, flags, metadata, network, pods, policies, readers, rule, scripts, sets};
-use Judge::{Always, AtStart, By};
+use Judge::{Always, AtStart, By, OneOf};
 
 /// How an entry finds the effect of a change.
 pub(super) enum Judge {
     /// The values don't matter.
     Always(Effect),
+    /// The change is harmless if the field is removed, or gets one of these words. Kubernetes refuses others.
+    OneOf(&'static str),
     /// A function decides by the old and the new value.
     By(fn(&Field<'_>) -> Effect),
     /// The same, for a field that pods get only when they start.
@@ -51,7 +53,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("StatefulSet", ADDED, By(readers::like_voters)),
     ("StatefulSet", REMOVED, Always(rule![ReadersGone])),
     ("StatefulSet", "spec replicas", By(sets::replicas)),
-    ("StatefulSet", "spec updateStrategy type", By(sets::update_type)),
+    ("StatefulSet", "spec updateStrategy type", OneOf("RollingUpdate|OnDelete")),
     ("StatefulSet", "spec updateStrategy rollingUpdate partition", HARMLESS),
     ("StatefulSet", "spec revisionHistoryLimit", HARMLESS),
     ("StatefulSet", "spec minReadySeconds", By(sets::short_wait)),
@@ -69,7 +71,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("PodDisruptionBudget", ADDED, By(sets::budget)),
     ("PodDisruptionBudget", REMOVED, By(sets::no_budget)),
     ("PodDisruptionBudget", "spec maxUnavailable|minAvailable", By(sets::budget)),
-    ("PodDisruptionBudget", "spec unhealthyPodEvictionPolicy", HARMLESS),
+    ("PodDisruptionBudget", "spec unhealthyPodEvictionPolicy", OneOf("IfHealthyBudget|AlwaysAllow")),
     ("PodDisruptionBudget", "spec selector", Always(rule![SelectorChange])),
     ("Deployment", ADDED, By(sets::pruner)),
     ("Deployment", REMOVED, By(sets::pruner)),
@@ -98,7 +100,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("*", "container image", By(pods::other_image)),
     ("*", "rqlited|container imagePullPolicy", By(pods::pulls_if_missing)),
     ("*", "rqlited|container resources", By(pods::more_resources)),
-    ("*", "rqlited|container terminationMessagePolicy", HARMLESS),
+    ("*", "rqlited|container terminationMessagePolicy", OneOf("File|FallbackToLogsOnError")),
     ("*", "rqlited lifecycle preStop", By(pods::short_pause)),
     ("*", "rqlited startupProbe|livenessProbe|readinessProbe", By(pods::chart_probe)),
     ("*", "rqlited|container startupProbe|livenessProbe|readinessProbe failureThreshold|timeoutSeconds", By(pods::grows)),
@@ -168,7 +170,9 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("Service", "spec type", By(network::service_type)),
     ("Service", "spec externalIPs", By(network::external_addresses)),
     ("Service", "spec loadBalancerSourceRanges", By(network::source_ranges)),
-    ("Service", "spec sessionAffinity|sessionAffinityConfig|trafficDistribution", HARMLESS),
+    ("Service", "spec sessionAffinity", OneOf("None|ClientIP")),
+    ("Service", "spec sessionAffinityConfig", HARMLESS),
+    ("Service", "spec trafficDistribution", OneOf("PreferClose|PreferSameZone|PreferSameNode")),
     ("Service", "spec ports (order)", HARMLESS),
     ("Service", "spec ports * port", Always(rule![PortChange])),
     ("Service", "spec clusterIP|loadBalancerClass", Always(rule![ObjectReplaced])),
