@@ -155,7 +155,6 @@ impl Account<'_> {
         match effect {
             Effect::Harmless => {}
             Effect::Rule(kinds) => self.add_open(kinds),
-            Effect::Unknown => self.add_unknown(),
             Effect::Loss(kind, message) => {
                 if self.losses.iter().all(|(_, known)| *known != message) {
                     self.losses.push((kind, message));
@@ -169,7 +168,7 @@ impl Account<'_> {
             Effect::Parts if field.is_whole() && old.or(*new).is_some_and(|it| it.is_object() || it.is_array()) => {
                 self.judge_parts(&difference.split(), place);
             }
-            Effect::Parts => self.add_unknown(),
+            Effect::Unknown | Effect::Parts => self.add_unknown(),
         }
     }
 
