@@ -12,7 +12,7 @@
 set -u
 umask 077 # backups and manifests contain secrets
 : "${TIMEOUT:=600}"
-yes='' skipped=' ' current='' started=''
+yes='' skipped=' ' current='' started='' first_change=1
 
 say() {
   printf '%s\n' "$*" >&2
