@@ -70,6 +70,7 @@ pub mod diff;
 mod error;
 pub mod export;
 mod findings;
+mod image;
 pub mod import;
 #[cfg(feature = "package")]
 pub mod link;

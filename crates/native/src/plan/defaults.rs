@@ -4,6 +4,7 @@ use rqchart_core::kinds;
 use serde_json::{Map, Value};
 
 use crate::Manifest;
+use crate::image::Image;
 
 /// Fields with a fixed default: the end of the parent's name, the field, and the value as JSON. The parent of a list's entries is
 /// the list. The values are those of `pkg/apis/*/v*/defaults.go` in Kubernetes.
@@ -140,7 +141,6 @@ fn derived_default(name: &str, map: &Map<String, Value>) -> Option<&'static str>
 }
 
 fn pull_policy(image: &str) -> &'static str {
-    let name = image.split('@').next().unwrap_or(image);
-    let tag = name.rsplit_once(':').map(|(_, tag)| tag).filter(|tag| !tag.contains('/'));
-    if tag == Some("latest") || tag.is_none() && name == image { "Always" } else { "IfNotPresent" }
+    let Image { tag, digest, .. } = Image::parse(image);
+    if tag == Some("latest") || tag.is_none() && digest.is_none() { "Always" } else { "IfNotPresent" }
 }

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic};
-use rqchart_core::rqlited::Version;
 use rqchart_core::settings::Quantity;
 use rqchart_core::topology::flag_name;
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::Manifest;
+use crate::image::Image;
 use crate::objects::{list, text};
 use crate::render::rendered_release::{Affixes, RenderedRelease};
 
@@ -117,7 +117,7 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         deletes_when_scaled: deletes_claims("whenScaled"),
         container: text(container, "/name").unwrap_or_default().to_owned(),
         image: image.to_owned(),
-        version: image_version(image),
+        version: Image::parse(image).version(),
         grace: arg("raft-reap-node-timeout").map(str::to_owned),
         reader_grace: arg("raft-reap-read-only-node-timeout").map(str::to_owned),
         prunes: surroundings.pruned.contains(&name),
@@ -169,11 +169,4 @@ fn pruned_set(deployment: &Manifest) -> Option<String> {
     let container = list(&deployment.object, "/spec/template/spec/containers").find(runs_script)?;
     let set = text(list(container, "/env").find(|env| env["name"] == "NAME")?, "/value")?;
     Some(Affixes::find(&deployment.name, &format!("{set}-prune")).added_to(set))
-}
-
-/// Returns the rqlite version in an image's tag.
-pub(crate) fn image_version(image: &str) -> Option<Version> {
-    let name = image.split('@').next()?;
-    let (_, tag) = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'))?;
-    Version::from_tag(tag)
 }

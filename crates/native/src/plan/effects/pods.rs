@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 
 use super::table::matches;
 use super::{Effect, Field, harmless_if, rule};
+use crate::image::Image;
 use crate::objects::{list, text};
-use crate::plan::state::image_version;
 use crate::render::check::workloads::map;
 
 /// Requests up to these fit on the usual nodes. A higher one is harmless if it at most doubles.
@@ -111,27 +111,6 @@ pub(super) fn has_enough_resources(old: &Value, new: &Value) -> bool {
     old["claims"] == new["claims"] && names.filter(|name| !is_same(name)).all(|name| is_enough(name) == Some(true))
 }
 
-/// The parts of `repository:tag@digest`.
-#[derive(Clone, Copy)]
-struct Image<'a> {
-    repository: &'a str,
-    tag: &'a str,
-    digest: Option<&'a str>,
-}
-
-impl<'a> Image<'a> {
-    fn parse(image: &'a str) -> Self {
-        let (name, digest) = image.split_once('@').map_or((image, None), |(name, digest)| (name, Some(digest)));
-        let (repository, tag) = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).unwrap_or((name, ""));
-        Self { repository, tag, digest }
-    }
-
-    /// Returns what follows the version in the tag, such as `alpine`.
-    fn variant(self) -> Option<&'a str> {
-        self.tag.split_once(['-', '_']).map(|(_, variant)| variant)
-    }
-}
-
 /// The rules compare the versions of the voters. They don't know whether another repository or build has the same rqlite.
 pub(super) fn rqlite_image(field: &Field<'_>) -> Effect {
     if field.scope.new.voters(field.manifest).is_some_and(|voters| voters.name != field.manifest.name) {
@@ -142,8 +121,10 @@ pub(super) fn rqlite_image(field: &Field<'_>) -> Effect {
     if old.repository != new.repository {
         Effect::Unknown
     } else if old.digest.is_some() && old.digest == new.digest {
-        let message =
-            format!("the tag changes to {}, but the digest stays. The pods run the same image as before", new.tag);
+        let message = format!(
+            "the tag changes to {}, but the digest stays. The pods run the same image as before",
+            new.tag.unwrap_or_default()
+        );
         Effect::Loss(DigestUnchanged, message)
     } else if old.variant() == new.variant() {
         rule![VersionChange, MajorUpgrade, Downgrade, UpgradeSkips, UnknownVersion]
@@ -159,10 +140,9 @@ fn follows_voters(field: &Field<'_>) -> bool {
 
 /// The image of the voters, or a later patch version from the same repository.
 pub(super) fn other_image(field: &Field<'_>) -> Effect {
-    let [old, new] = [field.old_text(), field.new_text()].map(Option::unwrap_or_default);
-    let versions = image_version(old).zip(image_version(new));
+    let [old, new] = [field.old_text(), field.new_text()].map(|image| Image::parse(image.unwrap_or_default()));
+    let versions = old.version().zip(new.version());
     let is_patch = versions.is_some_and(|(old, new)| (old.major, old.minor) == (new.major, new.minor) && new > old);
-    let (old, new) = (Image::parse(old), Image::parse(new));
     let is_same_source = (old.repository, old.variant()) == (new.repository, new.variant());
     harmless_if(
         follows_voters(field) || is_patch && is_same_source && (new.digest.is_none() || new.digest != old.digest),
