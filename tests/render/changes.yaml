@@ -158,8 +158,12 @@ changes:
   - {is: unknown-effect, new: *clients}
   - {is: unknown-effect, old: {networkPolicy: {enabled: false}}}
   - {is: new-warning unknown-effect, says: matches no pods, edit: [[Service/a-client, /spec/selector/tier, db]]}
-  - {is: unknown-effect, edit: [[Service/a-client, /spec/selector, null]]}
-  - {is: unknown-effect, edit: [[Service/a-client, /spec/ports/0/targetPort, raft]]}
+  - {is: new-warning unknown-effect, says: has no selector, edit: [[Service/a-client, /spec/selector, null]]}
+  - {is: new-warning unknown-effect, says: HTTP port, edit: [[Service/a-client, /spec/ports/0/targetPort, raft]]}
+  - {is: new-warning unknown-effect, says: HTTP port, edit: [[Service/a-client, /spec/ports/0/targetPort, 4002]]}
+  - {is: new-warning unknown-effect, says: HTTP port, edit: [[Service/a-client, /spec/ports/0/protocol, UDP]]}
+  - {is: new-warning unknown-effect, says: HTTP port, edit: [[StatefulSet/a, RQLITED/ports/0/containerPort, 4003]]}
+  - {is: port-change, edit: [[Service/a-client, /spec/ports/0/port, 80]]}
   - {is: unknown-effect, new: {services: {client: {internalTrafficPolicy: Local}}}}
   - {is: exposed, new: {services: {client: {type: NodePort}}}}
   - {is: exposed, new: {services: {client: {externalIPs: [192.0.2.1]}}}}

@@ -9,6 +9,8 @@ use crate::script::expect;
 const WITH_USERS: &str = "{replicas: 1, storage: {ephemeral: true}, \
                           auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: c}}";
 const ALONE: &str = "{replicas: 1, storage: {ephemeral: true}}";
+/// kube-proxy ignores a Service with this label.
+const WITHOUT_PROXY: &str = "{services: {client: {labels: {service.kubernetes.io/service-proxy-name: other}}}}";
 
 /// The name, the old and the new values, and the test of each fault.
 pub(crate) const FAULTS: &[((&str, &str, &str), Test)] = &[
@@ -18,6 +20,7 @@ pub(crate) const FAULTS: &[((&str, &str, &str), Test)] = &[
     (("misspelt-class", "{}", "{storage: {storageClassName: standrad}}"), misspelt_class),
     (("values-break", "{}", "{formation: parallel}"), values_break),
     (("pod-does-not-start", "{}", "{resources: {requests: {memory: 8Mi}, limits: {memory: 8Mi}}}"), pod_does_not_start),
+    (("service-gives-no-answer", "{}", WITHOUT_PROXY), service_gives_no_answer),
 ];
 
 fn write_script(release: &Release, flags: &str) -> Result<(), Failed> {
@@ -83,6 +86,14 @@ fn pod_does_not_start(release: &Release) -> Result<(), Failed> {
     // Its progress says that the manifests are applied, which is no longer true.
     release.shell("cp first.sh plan.sh")?;
     expect(release, "", 2, &["Somebody has changed a StatefulSet"]).map(drop)
+}
+
+fn service_gives_no_answer(release: &Release) -> Result<(), Failed> {
+    write_script(release, "")?;
+    expect(release, "TIMEOUT=100", 1, &["rqdb-client gives no answer"])?;
+    release.write("plan.sh", &release.plan_as("--from-cluster old.yaml", "script")?)?;
+    expect(release, "TIMEOUT=100", 0, &["Check that Service/rqdb-client answers", "Done."])?;
+    check_unchanged(release)
 }
 
 /// Follows the plan from the broken cluster to the old values.

@@ -41,7 +41,7 @@ impl fmt::Display for Topic {
 pub fn search(query: &str) -> Vec<(Topic, &'static str)> {
     let query: Vec<_> = words(query).collect();
     let mut found: Vec<_> = all().into_iter().filter_map(|entry| Some((entry.score(&query)?, entry))).collect();
-    // Then settings that most people need, and those of all pods before those of a part of them.
+    // Then settings, first those that most people need, and those of all pods before those of a part of them.
     let depth = |entry: &Entry| entry.topic.to_string().split('.').count();
     found.sort_by_key(|(score, entry)| (Reverse(*score), entry.level, depth(entry)));
     found.into_iter().map(|(_, entry)| (entry.topic, first_sentence(entry.text))).collect()
@@ -53,7 +53,7 @@ struct Entry {
     other_names: Vec<&'static str>,
     text: &'static str,
     more_text: &'static str,
-    /// The index in [`LEVELS`].
+    /// The index in [`LEVELS`]. Topics without a level have a higher number.
     level: usize,
 }
 
@@ -63,7 +63,7 @@ const LEVELS: [&str; 3] = ["essential", "advanced", "expert"];
 fn all() -> Vec<Entry> {
     let mut entries = Vec::new();
     add_settings(&Reference::built_in().root(), "", &mut entries);
-    let entry = |topic, text, more_text| Entry { topic, other_names: Vec::new(), text, more_text, level: 0 };
+    let entry = |topic, text, more_text| Entry { topic, other_names: Vec::new(), text, more_text, level: usize::MAX };
     entries.extend(Code::ALL.iter().map(|code| entry(Topic::Finding(*code), code.cause(), code.fix())));
     entries.extend(ConsequenceKind::ALL.iter().map(|kind| entry(Topic::Consequence(*kind), kind.meaning(), "")));
     entries

@@ -24,7 +24,7 @@ mod releases;
 mod rollout;
 mod running;
 mod scope;
-pub(crate) mod state;
+mod state;
 pub mod text;
 
 use rqchart_core::release::KubeVersion;

@@ -205,6 +205,14 @@ pub enum Condition {
         /// The pod.
         pod: ObjectRef,
     },
+    /// A pod of a cluster gets ten HTTP answers in a row, with any status, through the first port of a Service.
+    #[non_exhaustive]
+    Answers {
+        /// The cluster.
+        cluster: Endpoint,
+        /// The Service.
+        service: ObjectRef,
+    },
     /// A backup has at most so many bytes.
     #[non_exhaustive]
     BackupFits {

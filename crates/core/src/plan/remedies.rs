@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::action::{Action, Condition};
+use super::change::{Fate, ObjectChange};
 use super::concern::{Concern, Remedy};
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
@@ -134,7 +135,18 @@ fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool) {
         let text = format!("Restart {pod}, and watch that it stays Ready: some mistakes show only when a pod starts");
         draft.step(Phase::Verify, text, vec![new.replace_pod(pod.clone()), new.wait_for_pods(), stays_up(new, pod)]);
     }
+    check_services(draft, new);
     draft.confirm(if draft.held.is_empty() { Phase::Verify } else { Phase::FirstPod }, CHECK_CLIENTS);
+}
+
+/// Sends requests through each Service for clients that has changed.
+fn check_services(draft: &mut Draft<'_>, voters: &Set) {
+    let is_for_clients = |object: &&ObjectChange| object.kind == "Service" && object.name.contains("-client");
+    for object in draft.objects.iter().filter(is_for_clients).filter(|object| object.change != Fate::Removed) {
+        let service = voters.object().neighbor("Service", object.name.clone());
+        let answers = Condition::Answers { cluster: voters.endpoint(), service };
+        draft.step(Phase::Verify, format!("Check that {} answers", object.reference()), vec![answers.wait()]);
+    }
 }
 
 /// The highest ordinal that exists before and after the change.

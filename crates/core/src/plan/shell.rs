@@ -67,6 +67,7 @@ impl Shell<'_> {
             Condition::SetReady { pods } => kubectl::wait_for_set(pods, timeout),
             Condition::RolledOut { set } => kubectl::on_one("rollout status", set, timeout),
             Condition::Stable { pod } => self.stays_up(pod),
+            Condition::Answers { cluster, service } => rqlite::answers(cluster, service),
             Condition::BackupFits { backup, bytes } => self.backup_fits(backup, *bytes),
             Condition::NoNewerRows { cluster, backup } => self.no_newer_rows(cluster, backup),
         }

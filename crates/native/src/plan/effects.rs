@@ -19,8 +19,8 @@ use serde_json::Value;
 
 use super::compare::{Changed, Difference, field_path};
 use super::scope::Scope;
-use super::state::rqlite_container;
 use crate::Manifest;
+use crate::objects::rqlite_container;
 use table::{Judge, Lookup};
 
 /// How many fields a message names.

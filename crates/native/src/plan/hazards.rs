@@ -12,9 +12,9 @@ use rqchart_core::topology::{Probe, flag_name, lies_in};
 use serde_json::Value;
 
 use super::compare::Changed;
-use super::state::{flag, rqlite_container, runs_start_script};
+use super::state::flag;
 use crate::Manifest;
-use crate::objects::{Identity, by_identity, list, needed_objects, text};
+use crate::objects::{Identity, by_identity, list, needed_objects, rqlite_container, runs_start_script, text};
 
 /// The folder of the database in the pods, as in `env.sh`.
 const DATABASE: &str = "/rqlite/file/data";

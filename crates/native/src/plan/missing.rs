@@ -5,9 +5,8 @@ use std::fmt;
 
 use rqchart_core::plan::quoted;
 
-use super::state::runs_start_script;
 use crate::Manifest;
-use crate::objects::{list, release_namespace, text};
+use crate::objects::{list, release_namespace, runs_start_script, text};
 use crate::render::rendered_release::RenderedRelease;
 
 /// An object without which a plan would be wrong.

@@ -5,9 +5,8 @@ use std::collections::{HashMap, HashSet};
 use serde_json::Value;
 
 use super::compare::{Changed, Difference};
-use super::state::rqlite_container;
 use crate::Manifest;
-use crate::objects::{list, text, used_objects};
+use crate::objects::{list, rqlite_container, text, used_objects};
 use crate::render::check::workloads::{ADDED_TO_PODS, Workloads, has_labels, map, pod_labels};
 use crate::render::rendered_release::RenderedRelease;
 

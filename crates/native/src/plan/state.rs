@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::Manifest;
 use crate::image::Image;
-use crate::objects::{list, text};
+use crate::objects::{list, rqlite_container, text};
 use crate::render::rendered_release::{Affixes, RenderedRelease};
 
 /// Reads the state of a release from its objects, wherever they come from.
@@ -127,20 +127,6 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         clients: traffic("http"),
         nodes: traffic("node"),
     }
-}
-
-/// Returns the container that runs the start script, or else the one that mounts the database, or the first one.
-pub(crate) fn rqlite_container(set: &Value) -> &Value {
-    let containers = || list(set, "/spec/template/spec/containers");
-    let has_database = |container: &&Value| list(container, "/volumeMounts").any(|mount| mount["name"] == "data");
-    let ours = containers().find(|container| runs_start_script(container));
-    ours.or_else(|| containers().find(has_database)).or_else(|| containers().next()).unwrap_or(&Value::Null)
-}
-
-/// Returns whether a container runs the chart's start script, directly or through a shell.
-pub(crate) fn runs_start_script(container: &Value) -> bool {
-    let mut words = list(container, "/command").chain(list(container, "/args")).filter_map(Value::as_str);
-    words.any(|word| word.contains("/etc/rqlite/start.sh"))
 }
 
 /// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.

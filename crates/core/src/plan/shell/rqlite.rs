@@ -2,7 +2,7 @@
 //!
 //! That shell exits with 0 after errors, too. So each command looks for the words of success in its output.
 
-use super::kubectl::namespace_flag;
+use super::kubectl::{namespace_flag, on_one};
 use super::{Shell, quoted};
 use crate::plan::target::{Endpoint, ObjectRef};
 
@@ -35,6 +35,17 @@ pub(super) fn remove_members(cluster: &Endpoint, members: &[String]) -> String {
     let tries = format!(r#"for _ in $(seq 30); do out=$({remove}) && {is_done}; sleep 1; done; echo "$out"; exit 1"#);
     let members: Vec<_> = members.iter().map(|member| quoted(member)).collect();
     format!("{} {}", exec(cluster, "", &format!("for id; do {tries}; done")), members.join(" "))
+}
+
+/// Any status counts, so this needs no user. A server with TLS answers a plain request, too, with the status 400.
+pub(super) fn answers(cluster: &Endpoint, service: &ObjectRef) -> String {
+    let port = on_one("get", service, "-o jsonpath='{.spec.ports[0].port}'");
+    let ask = r#"within 2 wget -S -O /dev/null "http://$1:$2/" 2>&1 | grep -q HTTP/1"#;
+    let count = format!("if {ask}; then n=$((n + 1)); else n=0; sleep 1; fi");
+    let tries = format!(
+        r#"n=0; for _ in $(seq 25); do {count}; [ $n -lt 10 ] || exit 0; done; echo "$1 gives no answer"; exit 1"#
+    );
+    format!(r#"port=$({port}) && {} {} "$port""#, exec(cluster, "", &tries), quoted(&service.name))
 }
 
 impl Shell<'_> {

@@ -6,8 +6,7 @@ use serde_json::Value;
 use super::pods::{entries, has_enough_resources};
 use super::table::matches;
 use super::{Effect, Field, metadata, rule};
-use crate::objects::{list, text};
-use crate::plan::state::rqlite_container;
+use crate::objects::{list, rqlite_container, text};
 use crate::render::check::workloads::map;
 
 pub(super) fn like_voters(field: &Field<'_>) -> Effect {

@@ -9,8 +9,7 @@ use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, pods, rule, unprotected};
 use crate::Manifest;
-use crate::objects::{list, text};
-use crate::plan::state::rqlite_container;
+use crate::objects::{list, rqlite_container, text};
 use crate::render::check::workloads::containers;
 
 fn is_readers(field: &Field<'_>, set: &Manifest) -> bool {

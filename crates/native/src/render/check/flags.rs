@@ -6,8 +6,7 @@ use serde_json::Value;
 
 use super::checker::Checker;
 use crate::image::Image;
-use crate::objects::{Manifest, list, text};
-use crate::plan::state::rqlite_container;
+use crate::objects::{Manifest, list, rqlite_container, text};
 
 impl Checker<'_> {
     /// Checks the arguments that the start script passes on to rqlited.

@@ -1,16 +1,22 @@
 //! Checks of objects that select pods by labels: Services, disruption budgets, network policies.
 
 use rqchart_core::diagnostic::Code;
+use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
+use serde_json::Value;
 
 use super::checker::Checker;
 use super::workloads::{ADDED_TO_PODS, containers, has_labels, map, matches, pod_labels};
-use crate::objects::{Manifest, list, text};
+use crate::objects::{Manifest, list, runs_start_script, text};
 
 impl<'a> Checker<'a> {
     pub(super) fn check_service(&mut self, manifest: &Manifest) {
         let mut selector = map(&manifest.object, "/spec/selector").clone();
         if selector.is_empty() {
-            return; // somebody else manages its endpoints
+            // Somebody else manages the endpoints of other Services.
+            if manifest.text("/metadata/labels/app.kubernetes.io~1name") == Some("rqlite") && is_for_clients(manifest) {
+                self.error_unless_extra(Code::SelectorMismatch, manifest, "it has no selector, so it gets no pods");
+            }
+            return;
         }
         selector.retain(|key, _| !ADDED_TO_PODS.contains(&key.as_str()));
         let selected = self.workloads.candidates(&selector).iter().find(|it| has_labels(pod_labels(it), &selector));
@@ -23,6 +29,11 @@ impl<'a> Checker<'a> {
             if let Some(target) = text(port, "/targetPort").filter(|target| !ports.contains(target)) {
                 let message = format!("its pods have no port {target:?}");
                 self.error_unless_extra(Code::DanglingReference, manifest, &message);
+            } else if misses_http(manifest, port, pod) {
+                let message =
+                    format!("its port {} doesn't lead to rqlite's HTTP port ({HTTP_PORT}, TCP)", port["port"]);
+                self.error_unless_extra(Code::DanglingReference, manifest, &message);
+                self.add_hint("write targetPort: http");
             }
         }
     }
@@ -56,4 +67,22 @@ impl<'a> Checker<'a> {
             }
         }
     }
+}
+
+fn is_for_clients(service: &Manifest) -> bool {
+    service.name.contains("-client") && service.text("/spec/type") != Some("ExternalName")
+}
+
+/// Returns whether a Service's port is meant for clients of rqlite, but leads elsewhere. A sidecar may be a proxy for them.
+fn misses_http(service: &Manifest, port: &Value, pod: &Value) -> bool {
+    let (rqlite, others): (Vec<_>, Vec<_>) = containers(pod).partition(|container| runs_start_script(container));
+    let is_only_port = is_for_clients(service) && list(&service.object, "/spec/ports").count() == 1;
+    if rqlite.is_empty() || !(port["name"] == "http" || port["port"] == HTTP_PORT || is_only_port) {
+        return false;
+    }
+    let target = port.get("targetPort").unwrap_or(&port["port"]);
+    let named = rqlite.iter().flat_map(|container| list(container, "/ports")).find(|port| port["name"] == *target);
+    let number = named.map_or(target, |port| &port["containerPort"]);
+    let may_be_proxy = named.is_none() && *number != RAFT_PORT && !others.is_empty();
+    text(port, "/protocol").is_some_and(|protocol| protocol != "TCP") || *number != HTTP_PORT && !may_be_proxy
 }
