@@ -50,7 +50,8 @@ pub(crate) fn drills(options: &[&str]) -> Result<(), String> {
     if !on_kubernetes {
         print_failure(setup::install_for_drills());
     }
-    let tests = if on_kubernetes { "--test kubernetes --test steps" } else { "--test drills --test simulator" };
+    let tests =
+        if on_kubernetes { "--test kubernetes --test steps --test live" } else { "--test drills --test simulator" };
     // The harness of these tests takes one filter at most.
     for filter in if filters.is_empty() { &[""][..] } else { &filters } {
         session.cargo_test(&format!("{CARGO_TEST} {tests} -- {ignored}{filter}"), &[]);

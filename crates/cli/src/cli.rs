@@ -6,6 +6,8 @@ use crate::commands::{
     argocd, create, explain, export, function, import, lint, manual, package, plan, post_render, schema, serve, show,
     simulate, template, users,
 };
+#[cfg(feature = "live")]
+use crate::commands::{backup, recover, restore, shell, status};
 use crate::failure::Failure;
 use crate::verdict::Verdict;
 
@@ -34,6 +36,21 @@ enum Command {
     Plan(plan::PlanArgs),
     /// Simulate failures and operations on the cluster that the values describe
     Simulate(simulate::SimulateArgs),
+    /// Show whether a running cluster is healthy, who leads, and what is wrong
+    #[cfg(feature = "live")]
+    Status(status::StatusArgs),
+    /// Save a checked copy of a running database, or use the scheduled copies
+    #[cfg(feature = "live")]
+    Backup(backup::BackupArgs),
+    /// Replace the data of a running cluster by a copy
+    #[cfg(feature = "live")]
+    Restore(restore::RestoreArgs),
+    /// Repair a cluster that has lost its quorum, or a node whose rows differ
+    #[cfg(feature = "live")]
+    Recover(recover::RecoverArgs),
+    /// Open rqlite's shell in a running cluster
+    #[cfg(feature = "live")]
+    Shell(shell::ShellArgs),
     /// Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
     Explain(explain::ExplainArgs),
     /// Print the JSON Schema of values
@@ -73,6 +90,16 @@ impl Cli {
             Command::Lint(args) => lint::run(&args),
             Command::Plan(args) => plan::run(&args),
             Command::Simulate(args) => simulate::run(&args),
+            #[cfg(feature = "live")]
+            Command::Status(args) => status::run(&args),
+            #[cfg(feature = "live")]
+            Command::Backup(args) => backup::run(&args),
+            #[cfg(feature = "live")]
+            Command::Restore(args) => restore::run(&args),
+            #[cfg(feature = "live")]
+            Command::Recover(args) => recover::run(&args),
+            #[cfg(feature = "live")]
+            Command::Shell(args) => shell::run(&args),
             Command::Explain(args) => explain::run(&args),
             Command::Schema(args) => schema::run(&args),
             Command::Show(args) => show::run(&args),

@@ -1,6 +1,8 @@
 //! One module for each subcommand.
 
 pub(crate) mod argocd;
+#[cfg(feature = "live")]
+pub(crate) mod backup;
 pub(crate) mod create;
 pub(crate) mod explain;
 pub(crate) mod export;
@@ -11,9 +13,17 @@ pub(crate) mod manual;
 pub(crate) mod package;
 pub(crate) mod plan;
 pub(crate) mod post_render;
+#[cfg(feature = "live")]
+pub(crate) mod recover;
+#[cfg(feature = "live")]
+pub(crate) mod restore;
 pub(crate) mod schema;
 pub(crate) mod serve;
+#[cfg(feature = "live")]
+pub(crate) mod shell;
 pub(crate) mod show;
 pub(crate) mod simulate;
+#[cfg(feature = "live")]
+pub(crate) mod status;
 pub(crate) mod template;
 pub(crate) mod users;

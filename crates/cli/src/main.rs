@@ -3,7 +3,7 @@
 //! A module uses only those in the lines below its own:
 //!
 //! 1. [`cli`] parses the command line and chooses one of the [`commands`].
-//! 2. [`fleet`] handles many releases; [`plan`] reads the two sides of a change.
+//! 2. [`fleet`] handles many releases; [`plan`] reads the two sides of a change; `live` works with a running release.
 //! 3. [`render`] turns flags into manifests and findings.
 //! 4. [`input`] reads; [`output`] writes results.
 //! 5. [`report`] prints findings; [`flags`] has the flags that commands share.
@@ -17,6 +17,8 @@ mod failure;
 mod flags;
 mod fleet;
 mod input;
+#[cfg(feature = "live")]
+mod live;
 mod output;
 mod plan;
 mod render;

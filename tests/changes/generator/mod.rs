@@ -111,7 +111,13 @@ impl Pair {
                 continue;
             }
             let mut values = self.changed.values.clone();
-            *pointer.split('/').skip(1).fold(&mut values, |place, key| &mut place[key]) = value.clone();
+            // The base may have a list where the pointer has a key.
+            let mut keys = pointer.split('/').skip(1);
+            let Some(place) = keys.try_fold(&mut values, |place, key| (!place.is_array()).then(|| &mut place[key]))
+            else {
+                continue;
+            };
+            *place = value.clone();
             let Some(new) = render(&values) else { continue };
             if objects_of(&new) != objects_of(&manifests) && excluded::object(&new).is_none() {
                 (self.changed.values, manifests) = (values, new);

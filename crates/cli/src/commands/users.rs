@@ -15,8 +15,8 @@ use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::input::{files, random};
-use crate::output;
 use crate::verdict::Verdict;
+use crate::{output, report};
 
 /// The Secret also has the users of the pods themselves: rqchart-probe, rqchart-member and rqchart-backup.
 #[derive(Debug, Args)]
@@ -86,6 +86,12 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     }
     let secret = rqchart::users::secret(&args.secret, args.namespace.as_deref(), &auth);
     write(args, &rqchart::yaml_document(&secret))?;
+    let namespace = args.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
+    let template = r#"'{{index .data "users.json" | base64decode}}'"#;
+    report::note(&format!(
+        "this shows the passwords: kubectl get secret {}{namespace} -o go-template={template}",
+        args.secret
+    ));
     Ok(Verdict::Fine)
 }
 

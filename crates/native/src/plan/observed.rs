@@ -17,6 +17,8 @@ use super::{rollout, state};
 use crate::Manifest;
 use crate::objects::by_identity;
 
+pub use pods::unready_reason;
+
 /// Pods or claims with the same name before their ordinal, by that ordinal.
 type Series<'a> = BTreeMap<u32, &'a Manifest>;
 

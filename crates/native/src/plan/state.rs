@@ -130,7 +130,7 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
 }
 
 /// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
-pub(super) fn flag<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
+pub fn flag<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
     let argument = list(container, "/args").filter_map(Value::as_str).filter(|arg| flag_name(arg) == name).last()?;
     Some(argument.split_once('=').map_or("true", |(_, value)| value))
 }

@@ -42,7 +42,8 @@ fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
     let first = number(set.live, "/spec/ordinals/start").unwrap_or(0);
     let unready = (0..replicas(set.live).min(MAX_PODS)).filter_map(|ordinal| {
         let suffix = first.saturating_add(ordinal);
-        let reason = pods.get(&suffix).map_or(Some("missing".to_owned()), |pod| reason(pod, &set.old.container))?;
+        let reason =
+            pods.get(&suffix).map_or(Some("missing".to_owned()), |pod| unready_reason(pod, &set.old.container))?;
         Some(Unready { ordinal, name: format!("{}-{suffix}", set.live.name), reason })
     });
     let unready: Vec<_> = unready.collect();
@@ -125,7 +126,7 @@ fn no_quorum(set: &RunningSet<'_>, ready: u32) -> Option<String> {
 }
 
 /// Returns why a pod isn't Ready, or `None` if it is. `rqlite` is the name of the container that runs rqlited.
-fn reason(pod: &Manifest, rqlite: &str) -> Option<String> {
+pub fn unready_reason(pod: &Manifest, rqlite: &str) -> Option<String> {
     let condition = |name: &str| list(&pod.object, "/status/conditions").find(|condition| condition["type"] == name);
     if pod.text("/metadata/deletionTimestamp").is_some() {
         return Some("being deleted".to_owned());

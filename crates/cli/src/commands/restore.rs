@@ -1,0 +1,68 @@
+//! `rqchart restore`: replaces the data of a running cluster by a copy.
+
+use std::path::PathBuf;
+
+use clap::{ArgGroup, Args};
+use rqchart_live::Source;
+
+use crate::failure::Failure;
+use crate::live::{self, ClusterArgs, text};
+use crate::verdict::Verdict;
+use crate::{output, report};
+
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("source").required(true))]
+#[command(after_help = "Stop the clients first. If the command is interrupted, run it again.")]
+pub(crate) struct RestoreArgs {
+    /// SQLite file to restore; it may be compressed with gzip
+    #[arg(long, value_name = "FILE", group = "source")]
+    from: Option<PathBuf>,
+    /// Copy of backup.scheduled to restore: a name from rqchart backup --list, or latest
+    #[arg(long, value_name = "COPY", group = "source")]
+    from_copy: Option<String>,
+    /// New file for the present data [default: one with the time, in the current folder]
+    #[arg(long, value_name = "FILE")]
+    save_as: Option<PathBuf>,
+    /// Don't ask
+    #[arg(short, long)]
+    yes: bool,
+    #[command(flatten)]
+    cluster: ClusterArgs,
+}
+
+pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
+    let source = match (&args.from, args.from_copy.as_deref()) {
+        (Some(file), _) => Source::File(file),
+        (None, Some("latest") | None) => Source::LatestScheduled,
+        (None, Some(name)) => Source::Scheduled(name),
+    };
+    args.cluster.run_on_release(async |release| {
+        let restore = release.prepare_restore(source).await?;
+        let default = || live::name_for_saved(&release, &format!("{}-before-restore", release.name()));
+        let save_as = args.save_as.clone().unwrap_or_else(default);
+        let mut lines = vec![
+            format!("{} is good: {}.", restore.name, text::content(&restore.content)),
+            format!(
+                "It replaces ALL data of {} in {} ({}). That data is saved in {} first.",
+                release.name(),
+                release.namespace(),
+                text::size(restore.replaced_bytes),
+                save_as.display()
+            ),
+            "Rows that clients write meanwhile are lost, so stop them now.".to_owned(),
+        ];
+        if restore.scales_in {
+            lines.push("The copy is too large for the Raft log, so the cluster is scaled to one pod and back. Pause Argo CD or Flux.".to_owned());
+        }
+        if restore.content.tables.is_empty() {
+            report::warning("the copy has no table");
+        }
+        output::print(&report::printable_lines(&lines.join("\n")))?;
+        live::confirm(args.yes).await?;
+        let saved = release.restore(&restore, &save_as).await?;
+        live::end_bar();
+        let done = format!("Restored: each node has the rows of the copy. The earlier data is in {}: {}.", save_as.display(), text::content(&saved));
+        output::print(&report::printable_lines(&done))?;
+        Ok(Verdict::Fine)
+    })
+}

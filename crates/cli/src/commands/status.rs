@@ -1,0 +1,121 @@
+//! `rqchart status`: whether a running cluster is healthy, and what is wrong.
+
+use std::io::{self, IsTerminal as _};
+use std::time::Duration;
+
+use clap::{Args, ValueEnum};
+use rqchart_live::{Cluster, Comparison, Release, Status};
+use serde::Serialize;
+
+use crate::failure::Failure;
+use crate::live::{ClusterArgs, status_text, text};
+use crate::verdict::Verdict;
+use crate::{output, report};
+
+const PAUSE: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Args)]
+#[command(after_help = "Exit codes: 0 healthy, 1 not healthy or rows differ, 2 could not run or compare.")]
+pub(crate) struct StatusArgs {
+    /// Also compare the rows of all nodes; that downloads a copy of each
+    #[arg(long)]
+    rows: bool,
+    /// Show the status again every two seconds, until Ctrl-C
+    #[arg(short, long, conflicts_with = "rows")]
+    watch: bool,
+    /// Show the releases of all namespaces
+    #[arg(short = 'A', long, conflicts_with_all = ["release", "namespace"])]
+    all_namespaces: bool,
+    /// Output format
+    #[arg(short, long, value_enum, default_value_t = Format::Text)]
+    output: Format,
+    #[command(flatten)]
+    cluster: ClusterArgs,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// For reading
+    Text,
+    /// For programs: an object, or with -A a list
+    Json,
+}
+
+/// What is printed about one release.
+#[derive(Serialize)]
+struct Report {
+    #[serde(flatten)]
+    status: Status,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rows: Option<Comparison>,
+}
+
+pub(crate) fn run(args: &StatusArgs) -> Result<Verdict, Failure> {
+    args.cluster.run(async |cluster| {
+        if !args.watch {
+            return show(args, &cluster, "").await;
+        }
+        let clear = if io::stdout().is_terminal() && args.output == Format::Text { "\x1b[H\x1b[J" } else { "" };
+        show(args, &cluster, clear).await?;
+        loop {
+            tokio::time::sleep(PAUSE).await;
+            // The API server may be away for a moment.
+            if let Err(failure) = show(args, &cluster, clear).await {
+                report::failure(&failure);
+            }
+        }
+    })
+}
+
+/// Prints the status once. `before` is printed right before it.
+async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verdict, Failure> {
+    let releases = match &args.cluster.release {
+        _ if args.all_namespaces => cluster.releases().await?,
+        name => vec![cluster.release(name.as_deref()).await?],
+    };
+    let (mut reports, mut failures) = (Vec::new(), Vec::new());
+    for release in &releases {
+        if let Err(error) = examine(args, release, &mut reports).await {
+            let name = if args.all_namespaces {
+                format!("{} in {}: ", release.name(), release.namespace())
+            } else {
+                String::new()
+            };
+            failures.extend(format!("{name}{error}").lines().map(str::to_owned));
+        }
+    }
+    let screen = |Report { status, rows }: &Report| {
+        status_text::screen(status)
+            + &rows.as_ref().map(|rows| format!("\n{}", text::comparison(rows))).unwrap_or_default()
+    };
+    let text = match args.output {
+        Format::Text if releases.is_empty() => "No namespace has a release.\n".to_owned(),
+        Format::Text => reports.iter().map(screen).collect::<Vec<_>>().join("\n"),
+        Format::Json if args.all_namespaces => report::json::indented(&reports),
+        Format::Json => reports.iter().map(report::json::indented).collect(),
+    };
+    output::print(&format!("{before}{text}"))?;
+    let comparisons = || reports.iter().filter_map(|report| report.rows.as_ref());
+    if !failures.is_empty() {
+        Err(Failure::list(&failures))
+    } else if reports.iter().any(|report| !report.status.is_healthy)
+        || comparisons().any(|rows| !rows.different.is_empty())
+    {
+        Ok(Verdict::Findings)
+    } else if comparisons().any(|rows| !rows.not_compared.is_empty()) {
+        Err(Failure::new("not all nodes could be compared"))
+    } else {
+        Ok(Verdict::Fine)
+    }
+}
+
+/// Adds the report of a release, also if its rows can't be compared.
+async fn examine(args: &StatusArgs, release: &Release, reports: &mut Vec<Report>) -> Result<(), rqchart_live::Error> {
+    let status = release.status().await?;
+    if args.rows && status.leader.is_none() {
+        report::note("the rows weren't compared, because that needs one leader");
+    }
+    let rows = if args.rows && status.leader.is_some() { Some(release.compare_rows().await) } else { None }.transpose();
+    reports.push(Report { status, rows: rows.clone().unwrap_or_default() });
+    rows.map(drop)
+}

@@ -1,0 +1,145 @@
+//! What the commands for a running release share: their flags, the connection, progress, and the question before a change.
+
+pub(crate) mod status_text;
+pub(crate) mod text;
+
+use std::io::{self, IsTerminal as _, Write as _};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use clap::Args;
+use rqchart_core::diagnostic::printable;
+use rqchart_live::{Cluster, Login, Options, Progress, Release, Timestamp};
+use tokio::io::{AsyncBufReadExt as _, BufReader};
+
+use crate::failure::Failure;
+use crate::report;
+use crate::verdict::Verdict;
+
+/// The variable with the password for `--user`.
+const PASSWORD: &str = "RQLITE_PASSWORD";
+
+/// A release in a cluster.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Cluster")]
+pub(crate) struct ClusterArgs {
+    /// Name of the release [default: the only one in the namespace]
+    #[arg(value_name = "RELEASE")]
+    pub(crate) release: Option<String>,
+    /// Namespace of the release [default: that of the context]
+    #[arg(short, long)]
+    namespace: Option<String>,
+    /// Context of the kubeconfig [default: the current one]
+    #[arg(long, value_name = "NAME")]
+    context: Option<String>,
+    /// File to read instead of $KUBECONFIG or ~/.kube/config
+    #[arg(long, value_name = "FILE")]
+    kubeconfig: Option<PathBuf>,
+    /// User of rqlite; the password is asked for, or is in $RQLITE_PASSWORD [default: users of the release's Secret]
+    #[arg(long, value_name = "NAME")]
+    user: Option<String>,
+    /// Limit for each wait, in seconds
+    #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
+    timeout: u32,
+}
+
+impl ClusterArgs {
+    /// Connects, and does some work. Ctrl-C ends it, and removes its temporary files.
+    pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
+        let mut options = Options::default();
+        options.kubeconfig.clone_from(&self.kubeconfig);
+        options.context.clone_from(&self.context);
+        options.namespace.clone_from(&self.namespace);
+        options.login = self.user.as_deref().map(login).transpose()?;
+        options.timeout = Duration::from_secs(self.timeout.into());
+        options.progress = show;
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let runtime = runtime.map_err(|error| Failure::new(format!("cannot start: {error}")))?;
+        let result = runtime.block_on(async {
+            tokio::select! {
+                result = async { work(Cluster::connect(options).await?).await } => result,
+                Ok(()) = tokio::signal::ctrl_c() => Err(Failure::new("interrupted")),
+            }
+        });
+        runtime.shutdown_background(); // a thread may be waiting for input
+        end_bar();
+        result
+    }
+
+    /// Does some work with the release.
+    pub(crate) fn run_on_release(
+        &self,
+        work: impl AsyncFnOnce(Release) -> Result<Verdict, Failure>,
+    ) -> Result<Verdict, Failure> {
+        self.run(async |cluster| work(cluster.release(self.release.as_deref()).await?).await)
+    }
+}
+
+fn login(name: &str) -> Result<Login, Failure> {
+    if name.contains(':') {
+        return Err(Failure::new(format!(
+            "--user takes only a name. Put the password into ${PASSWORD}, or type it when asked"
+        )));
+    }
+    let password =
+        std::env::var(PASSWORD).or_else(|_| rpassword::prompt_password(format!("Password of {}: ", printable(name))));
+    let password =
+        password.map_err(|_| Failure::new(format!("there is no terminal to ask for the password: set ${PASSWORD}")))?;
+    Ok(Login::new(name, &password))
+}
+
+/// The megabytes that the progress bar shows, or 0 if there is none.
+static SHOWN: AtomicU64 = AtomicU64::new(0);
+
+fn show(progress: Progress<'_>) {
+    match progress {
+        Progress::Step(text) => {
+            end_bar();
+            _ = writeln!(io::stderr().lock(), "{}", printable(text));
+        }
+        Progress::Copied { bytes, total, .. } => {
+            let [done, all] = [bytes, total].map(|bytes| bytes / 1_000_000);
+            if done > 0 && SHOWN.swap(done, Ordering::Relaxed) != done {
+                report::Progress::new("MB").show(done, all);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Clears the line of the progress bar.
+pub(crate) fn end_bar() {
+    if SHOWN.swap(0, Ordering::Relaxed) > 0 {
+        report::Progress::new("MB").end();
+    }
+}
+
+/// Asks whether to go on, unless `--yes` has answered that.
+pub(crate) async fn confirm(yes: bool) -> Result<(), Failure> {
+    if yes {
+        return Ok(());
+    }
+    if !io::stdin().is_terminal() {
+        return Err(Failure::new("nothing was changed, because there is no terminal to ask. Add --yes to go on"));
+    }
+    _ = write!(io::stderr().lock(), "Type yes to go on: ");
+    match BufReader::new(tokio::io::stdin()).lines().next_line().await {
+        Ok(Some(answer)) if answer.trim() == "yes" => Ok(()),
+        _ => Err(Failure::new("nothing was changed")),
+    }
+}
+
+/// Returns a name in the current folder for data that is saved before a change, which no file has yet.
+pub(crate) fn name_for_saved(release: &Release, subject: &str) -> PathBuf {
+    let start = format!("{}-{subject}-{}", release.namespace(), Timestamp::now().strftime("%Y%m%dT%H%M%SZ"));
+    let names =
+        (1..).map(|number| if number == 1 { format!("{start}.sqlite") } else { format!("{start}-{number}.sqlite") });
+    names.map(PathBuf::from).find(|name| !name.exists()).expect("there are many names")
+}
+
+impl From<rqchart_live::Error> for Failure {
+    fn from(error: rqchart_live::Error) -> Self {
+        Self::list(&error.to_string().lines().map(str::to_owned).collect::<Vec<_>>())
+    }
+}

@@ -1,0 +1,93 @@
+//! Tables, sizes and results of comparisons, for reading. Text from a cluster can't control the terminal.
+
+use rqchart_core::diagnostic::printable;
+use rqchart_live::{Comparison, Content, TableDifference};
+
+/// Returns rows with aligned columns.
+pub(crate) fn table<const N: usize>(head: [&str; N], rows: impl Iterator<Item = [String; N]>) -> String {
+    let rows: Vec<_> =
+        [head.map(str::to_owned)].into_iter().chain(rows.map(|row| row.map(|cell| printable(&cell)))).collect();
+    let widths: [usize; N] =
+        std::array::from_fn(|column| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0));
+    let line = |row: &[String; N]| {
+        let cells: String = row.iter().zip(widths).map(|(cell, width)| format!("{cell:width$}  ")).collect();
+        format!("{}\n", cells.trim_end())
+    };
+    rows.iter().map(line).collect()
+}
+
+/// Returns a size with a decimal unit: `1.5 MB`.
+pub(crate) fn size(bytes: u64) -> String {
+    let units = [(1_000_000_000_000, "TB"), (1_000_000_000, "GB"), (1_000_000, "MB"), (1000, "kB")];
+    match units.into_iter().find(|(factor, _)| bytes >= *factor) {
+        Some((factor, unit)) if bytes < 10 * factor => {
+            format!("{}.{} {unit}", bytes / factor, bytes % factor * 10 / factor)
+        }
+        Some((factor, unit)) => format!("{} {unit}", bytes / factor),
+        None => count(bytes, "byte"),
+    }
+}
+
+/// Returns a number with its noun: `1 row`, `2 rows`.
+pub(crate) fn count(number: u64, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+pub(crate) fn content(content: &Content) -> String {
+    format!(
+        "{}, {}, {}",
+        size(content.bytes),
+        count(content.tables.len() as u64, "table"),
+        count(content.rows(), "row")
+    )
+}
+
+pub(crate) fn comparison(rows: &Comparison) -> String {
+    let equal = rows.equal.join(", ");
+    let mut lines = Vec::new();
+    match rows.equal.len() {
+        1 if rows.different.is_empty() && rows.not_compared.is_empty() => {
+            lines.push(format!("{equal} is the only node."))
+        }
+        2.. => lines.push(format!("{equal} have the same rows.")),
+        _ => {}
+    }
+    for difference in &rows.different {
+        lines.push(format!("error[rows-differ]: {} differs from {equal}", difference.pod));
+        lines.extend(difference.tables.iter().map(|table| format!("  table {:?}: {}", table.name, how(table))));
+        let undecided = "no majority of the voters agrees: see docs/status.md#compare-the-rows";
+        lines.push(format!("  next: {}", difference.repair.as_deref().unwrap_or(undecided)));
+    }
+    lines.extend(
+        rows.not_compared.iter().map(|it| format!("error[not-compared]: {} wasn't compared: {}", it.pod, it.reason)),
+    );
+    lines.iter().map(|line| printable(line) + "\n").collect()
+}
+
+fn how(table: &TableDifference) -> String {
+    match (table.rows, table.expected_rows) {
+        (None, _) => "is missing".to_owned(),
+        (_, None) => "exists only there".to_owned(),
+        (Some(rows), Some(expected)) if rows == expected => format!("{} with other values", count(rows, "row")),
+        (Some(rows), Some(expected)) => format!("{} instead of {expected}", count(rows, "row")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sizes_have_at_least_two_digits() {
+        assert_eq!(
+            [1, 999, 1000, 1_560_000, 250_000_000].map(size),
+            ["1 byte", "999 bytes", "1.0 kB", "1.5 MB", "250 MB"]
+        );
+    }
+
+    #[test]
+    fn cells_stay_in_their_row() {
+        let text = table(["A", "B"], [["x\n\x1b[2J".to_owned(), "y".to_owned()]].into_iter());
+        assert!(text.lines().count() == 2 && !text.contains('\x1b'), "{text:?}");
+    }
+}

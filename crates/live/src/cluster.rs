@@ -1,0 +1,128 @@
+//! Connects to Kubernetes as kubectl does, and finds the releases there.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use futures_util::future::try_join_all;
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::ConfigMap;
+use kube::Config;
+use kube::config::{KubeConfigOptions, Kubeconfig};
+use rqchart::Manifest;
+use rqchart_core::plan::SetRole;
+use rqchart_core::settings::DnsLabel;
+
+use crate::error::{Error, Result};
+use crate::kubernetes::{Api, items};
+use crate::options::Options;
+use crate::release::Release;
+
+/// A Kubernetes cluster.
+pub struct Cluster {
+    api: Api,
+    namespace: String,
+    options: Options,
+}
+
+impl fmt::Debug for Cluster {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Cluster").field("namespace", &self.namespace).finish_non_exhaustive()
+    }
+}
+
+impl Cluster {
+    /// Reads the kubeconfig, or in a pod its service account. Sends no request yet.
+    ///
+    /// # Errors
+    /// If there is no usable configuration.
+    pub async fn connect(options: Options) -> Result<Self> {
+        let config = config(&options).await?;
+        let namespace = options.namespace.clone().unwrap_or_else(|| config.default_namespace.clone());
+        if DnsLabel::new(namespace.as_str()).is_none() {
+            return Err(Error::refused(format!("{namespace:?} can't be the name of a namespace")));
+        }
+        let client = kube::Client::try_from(config).map_err(|error| Error::cannot("use the kubeconfig", &error))?;
+        Ok(Self { api: Api::new(client, None), namespace, options })
+    }
+
+    /// Returns a release of the namespace by its name or that of its voters. Without a name, there must be only one.
+    ///
+    /// # Errors
+    /// If there is no such release, or several. The message lists those that exist.
+    pub async fn release(&self, name: Option<&str>) -> Result<Release> {
+        let all = self.find(Some(&self.namespace)).await?;
+        let is_meant =
+            |release: &&Release| name.is_none_or(|name| name == release.name() || name == release.voters().name);
+        let namespace = &self.namespace;
+        let problem = match (all.iter().filter(is_meant).collect::<Vec<_>>().as_slice(), name) {
+            ([release], _) => return Ok((*release).clone()),
+            ([], None) => format!("the namespace {namespace} has no release of rqchart"),
+            ([], Some(name)) => format!("the namespace {namespace} has no release {name}"),
+            _ => format!("the namespace {namespace} has several releases"),
+        };
+        // The user may not be allowed to look into other namespaces.
+        let others = if all.is_empty() { self.releases().await.unwrap_or_default() } else { all };
+        let choices = others.iter().map(|release| format!("\n  {} -n {}", release.name(), release.namespace()));
+        let hint = if others.is_empty() { "" } else { ". Name one of these:" };
+        Err(Error::refused(format!("{problem}{hint}{}", choices.collect::<String>())))
+    }
+
+    /// Returns the releases of all namespaces.
+    ///
+    /// # Errors
+    /// If StatefulSets and ConfigMaps can't be read.
+    pub async fn releases(&self) -> Result<Vec<Release>> {
+        self.find(None).await
+    }
+
+    /// Other tools overwrite labels, so a release is recognized by the ConfigMap of its scripts.
+    async fn find(&self, namespace: Option<&str>) -> Result<Vec<Release>> {
+        let sets = self.api.in_namespace(namespace).list::<StatefulSet>("").await?;
+        let names: BTreeSet<_> = sets.iter().filter_map(scripts).collect();
+        let read = |name @ (namespace, config_map)| {
+            let api = self.api.in_namespace(Some(namespace));
+            let mut objects: Vec<_> = sets.iter().filter(|set| scripts(set) == Some(name)).cloned().collect();
+            async move {
+                let label = objects[0].release().map(str::to_owned);
+                objects.extend(api.get::<ConfigMap>(config_map).await?);
+                let mut sets = rqchart::plan::state(&objects).sets;
+                sets.retain(|set| set.role != SetRole::Other);
+                sets.sort_by_key(|set| set.role == SetRole::Readers);
+                let has_voters = sets.first().is_some_and(|set| set.role != SetRole::Readers);
+                Ok::<_, Error>(has_voters.then(|| Release::new(api, label, sets, config_map, self.options.clone())))
+            }
+        };
+        let mut releases: Vec<_> = try_join_all(names.into_iter().map(read)).await?.into_iter().flatten().collect();
+        let labels: Vec<_> = releases.iter().map(|it| (it.namespace().to_owned(), it.name().to_owned())).collect();
+        for (release, label) in releases.iter_mut().zip(&labels) {
+            if labels.iter().filter(|other| *other == label).count() > 1 {
+                release.use_name_of_voters();
+            }
+        }
+        Ok(releases)
+    }
+}
+
+async fn config(options: &Options) -> Result<Config> {
+    let choice = KubeConfigOptions { context: options.context.clone(), ..KubeConfigOptions::default() };
+    let config = match options.kubeconfig.as_ref().map_or_else(Kubeconfig::read, Kubeconfig::read_from) {
+        Ok(file) => Config::from_custom_kubeconfig(file, &choice).await,
+        Err(error) => {
+            let is_default = options.kubeconfig.is_none() && options.context.is_none();
+            Config::incluster().ok().filter(|_| is_default).ok_or(error)
+        }
+    };
+    // The causes of a syntax error can quote the file, with its keys.
+    config.map_err(|error| Error::failed(format!("cannot use the kubeconfig: {}", first_line(&error.to_string()))))
+}
+
+fn first_line(text: &str) -> &str {
+    text.lines().next().unwrap_or_default()
+}
+
+/// Returns the namespace and the name of the ConfigMap that a StatefulSet mounts as the chart's scripts.
+fn scripts(set: &Manifest) -> Option<(&str, &str)> {
+    let volume =
+        items(&set.object["spec"]["template"]["spec"]["volumes"]).find(|volume| volume["name"] == "scripts")?;
+    Some((set.namespace.as_deref()?, volume["configMap"]["name"].as_str()?))
+}

@@ -1,0 +1,173 @@
+//! Checks a SQLite file, and sums up its rows.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path;
+
+use rusqlite::types::ValueRef;
+use rusqlite::{Connection, OpenFlags};
+use sha2::{Digest as _, Sha256};
+
+use crate::error::{Error, Result};
+
+const MAGIC: &[u8] = b"SQLite format 3\0";
+const HEADER_BYTES: usize = 100;
+/// The name that differences in the definitions of tables, indexes, views and triggers have.
+const SCHEMA: &str = "sqlite_schema";
+/// Each node analyzes its tables by itself, so these statistics differ.
+const NO_STATISTICS: &str = "name NOT GLOB 'sqlite_stat[0-9]'";
+
+/// The content of a SQLite file that is intact.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Content {
+    /// The size of the file.
+    pub bytes: u64,
+    /// The tables by their names, without SQLite's own ones.
+    pub tables: BTreeMap<String, Table>,
+    /// SQLite's own tables that all nodes share.
+    internal: BTreeMap<String, Table>,
+}
+
+/// The rows of a table.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Table {
+    /// How many there are.
+    pub rows: u64,
+    /// The sum of their hashes. A VACUUM can change their order.
+    checksum: u128,
+}
+
+impl Content {
+    /// Returns the number of rows in all tables.
+    pub fn rows(&self) -> u64 {
+        self.tables.values().map(|table| table.rows).sum()
+    }
+
+    /// Reads a file without changing it. `name` is what messages call it.
+    pub(crate) async fn read(path: &Path, name: &str) -> Result<Self> {
+        let path = path.to_owned();
+        let content = tokio::task::spawn_blocking(move || read(&path)).await.expect("it returns its errors");
+        content.map_err(|reason| Error::refused(format!("{name} {reason}")))
+    }
+
+    pub(crate) fn table(&self, name: &str) -> Option<&Table> {
+        self.tables.get(name).or_else(|| self.internal.get(name))
+    }
+
+    /// Returns the names of the tables that differ, or that only one side has.
+    pub(crate) fn differences(&self, other: &Self) -> Vec<String> {
+        let names = [self, other].into_iter().flat_map(|side| side.tables.keys().chain(side.internal.keys()));
+        BTreeSet::from_iter(names).into_iter().filter(|name| self.table(name) != other.table(name)).cloned().collect()
+    }
+}
+
+/// An error completes a sentence that begins with the file's name.
+fn read(path: &Path) -> Result<Content, String> {
+    let unreadable = |error: std::io::Error| format!("can't be read: {error}");
+    let file = File::open(path).map_err(unreadable)?;
+    let (bytes, mut header) = (file.metadata().map_err(unreadable)?.len(), Vec::new());
+    file.take(HEADER_BYTES as u64).read_to_end(&mut header).map_err(unreadable)?;
+    check_header(&header, bytes)?;
+    let damaged = |error: rusqlite::Error| format!("is damaged: {error}");
+    let database = open(&std::path::absolute(path).map_err(unreadable)?).map_err(damaged)?;
+    match database.query_row("PRAGMA integrity_check(1)", [], |row| row.get::<_, String>(0)) {
+        Ok(result) if result == "ok" => {}
+        Ok(result) => return Err(format!("is damaged: {}", result.replace('\n', " "))),
+        // An index needs an extension. All rows are still read below.
+        Err(error) if ["no such ", "unknown function"].iter().any(|text| error.to_string().contains(text)) => {}
+        Err(error) => return Err(damaged(error)),
+    }
+    let (internal, tables) =
+        sum_up(&database).map_err(damaged)?.into_iter().partition(|(name, _)| name.starts_with("sqlite_"));
+    Ok(Content { bytes, tables, internal })
+}
+
+/// SQLite takes an empty file for an empty database, and has only a general message for the other cases.
+fn check_header(header: &[u8], bytes: u64) -> Result<(), String> {
+    if bytes == 0 {
+        return Err("is empty".to_owned());
+    }
+    if !header.starts_with(MAGIC) && !MAGIC.starts_with(header) {
+        let is_sql = [&b"PRAGMA"[..], b"BEGIN", b"CREATE"].iter().any(|start| header.starts_with(start));
+        let hint = if is_sql { ", but SQL. Make one with: sqlite3 NEW.sqlite < FILE" } else { "" };
+        return Err(format!("is no SQLite database{hint}"));
+    }
+    if header.len() < HEADER_BYTES {
+        return Err(format!("is cut off: it has only {bytes} bytes"));
+    }
+    let number = |range: std::ops::Range<usize>| header[range].iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
+    let page = if number(16..18) == 1 { 1 << 16 } else { number(16..18) };
+    // The number of pages is valid if it was written with the last change.
+    let expected = if number(24..28) == number(92..96) { number(28..32) * page } else { 0 };
+    if bytes < expected {
+        return Err(format!("is cut off: it has {bytes} of {expected} bytes"));
+    }
+    if !bytes.is_multiple_of(page) {
+        return Err("is cut off, or has text at its end: its size is no multiple of its page size".to_owned());
+    }
+    Ok(())
+}
+
+/// With `immutable`, SQLite creates no files beside a database that is in WAL mode.
+fn open(path: &Path) -> rusqlite::Result<Connection> {
+    let escaped: String = path.as_os_str().as_encoded_bytes().iter().map(|byte| format!("%{byte:02X}")).collect();
+    let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI;
+    let database = Connection::open_with_flags(format!("file:{escaped}?immutable=1"), flags)?;
+    database.pragma_update(None, "cell_size_check", true)?;
+    Ok(database)
+}
+
+fn sum_up(database: &Connection) -> rusqlite::Result<BTreeMap<String, Table>> {
+    let names = |query: &str, parameters: &[&String]| -> rusqlite::Result<Vec<String>> {
+        database.prepare(query)?.query_map(rusqlite::params_from_iter(parameters), |row| row.get(0))?.collect()
+    };
+    let definitions = format!("SELECT type, name, tbl_name, sql FROM {SCHEMA} WHERE {NO_STATISTICS}");
+    let mut tables = BTreeMap::from([(SCHEMA.to_owned(), sum(database, &definitions)?)]);
+    // Virtual tables have no pages. Their rows are in ordinary tables.
+    for name in
+        names(&format!("SELECT name FROM {SCHEMA} WHERE type = 'table' AND rootpage > 0 AND {NO_STATISTICS}"), &[])?
+    {
+        // Columns that are computed when they are read may need an extension.
+        let columns = names("SELECT name FROM pragma_table_xinfo(?) WHERE hidden != 2", &[&name])?;
+        let columns: Vec<_> = columns.iter().map(|column| quoted(column)).collect();
+        let table = sum(database, &format!("SELECT {} FROM {} NOT INDEXED", columns.join(", "), quoted(&name)))?;
+        tables.insert(name, table);
+    }
+    Ok(tables)
+}
+
+fn sum(database: &Connection, query: &str) -> rusqlite::Result<Table> {
+    let mut statement = database.prepare(query)?;
+    let (columns, mut table) = (statement.column_count(), Table::default());
+    let mut rows = statement.query([])?;
+    while let Some(row) = rows.next()? {
+        let mut hash = Sha256::new();
+        let mut add = |kind: u8, bytes: &[u8]| {
+            hash.update([kind]);
+            hash.update(bytes.len().to_le_bytes());
+            hash.update(bytes);
+        };
+        for column in 0..columns {
+            match row.get_ref(column)? {
+                ValueRef::Null => add(0, &[]),
+                ValueRef::Integer(number) => add(1, &number.to_le_bytes()),
+                ValueRef::Real(number) => add(2, &number.to_le_bytes()),
+                ValueRef::Text(bytes) => add(3, bytes),
+                ValueRef::Blob(bytes) => add(4, bytes),
+            }
+        }
+        let hash = u128::from_le_bytes(*hash.finalize().first_chunk().expect("it has 32 bytes"));
+        table = Table { rows: table.rows + 1, checksum: table.checksum.wrapping_add(hash) };
+    }
+    Ok(table)
+}
+
+fn quoted(name: &str) -> String {
+    format!("\"{}\"", name.replace('"', "\"\""))
+}
+
+#[cfg(test)]
+mod tests;

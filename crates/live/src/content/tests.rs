@@ -1,0 +1,84 @@
+use std::fs;
+
+use super::*;
+
+const ROWS: &str = "CREATE TABLE t (a, b); CREATE INDEX i ON t (a);
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 500) INSERT INTO t SELECT i, zeroblob(100) FROM n;";
+
+fn database(sql: &str) -> Vec<u8> {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("db");
+    Connection::open(&path).unwrap().execute_batch(&format!("PRAGMA journal_mode = WAL; {sql}")).unwrap();
+    fs::read(path).unwrap()
+}
+
+fn content(bytes: &[u8]) -> Result<Content, String> {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("a?b#c %41.sqlite");
+    fs::write(&path, bytes).unwrap();
+    let content = read(&path);
+    assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "it has left a file");
+    content
+}
+
+fn differences(one: &str, other: &str) -> Vec<String> {
+    let [one, other] = [one, other].map(|sql| content(&database(&format!("{ROWS} {sql}"))).unwrap());
+    one.differences(&other)
+}
+
+#[test]
+fn bad_files_are_refused_with_their_cause() {
+    let good = database(ROWS);
+    let mut overwritten = good.clone();
+    overwritten[5 * 4096..6 * 4096].fill(0xff);
+    for (bytes, cause) in [
+        (&b""[..], "is empty"),
+        (b"<html>", "is no SQLite database"),
+        (b"PRAGMA foreign_keys=OFF;", "but SQL"),
+        (&good[..10], "is cut off"),
+        (&good[..8192], "is cut off: it has 8192 of"),
+        (&[&good[..], b"backup failed"].concat(), "has text at its end"),
+        (&overwritten, "is damaged"),
+    ] {
+        let error = content(bytes).unwrap_err();
+        assert!(error.contains(cause), "{cause}: {error}");
+    }
+    assert_eq!(content(&good).unwrap().rows(), 500);
+}
+
+#[test]
+fn each_change_of_a_row_is_a_difference() {
+    for change in [
+        "DELETE FROM t WHERE a = 7",
+        "UPDATE t SET b = NULL WHERE a = 7",
+        "UPDATE t SET a = '7' WHERE a = 7",
+        "UPDATE t SET a = 7.0 WHERE a = 7",
+        "INSERT INTO t SELECT * FROM t WHERE a = 7",
+    ] {
+        assert_eq!(differences("", change), ["t"], "{change}");
+    }
+    assert_eq!(differences("INSERT INTO t VALUES ('ab', 'c')", "INSERT INTO t VALUES ('a', 'bc')"), ["t"]);
+    assert_eq!(differences("", "DROP INDEX i"), ["sqlite_schema"]);
+}
+
+#[test]
+fn the_upkeep_of_one_node_is_no_difference() {
+    assert_eq!(differences("DELETE FROM t WHERE a < 99", "DELETE FROM t WHERE a < 99; VACUUM; ANALYZE"), [""; 0]);
+}
+
+#[test]
+fn names_stay_text_and_all_kinds_of_tables_are_read() {
+    let sql = r#"CREATE TABLE "a""; DROP TABLE t; --" ("x""y" PRIMARY KEY, z AS (1)) WITHOUT ROWID;
+        INSERT INTO "a""; DROP TABLE t; --" VALUES (1);
+        CREATE VIRTUAL TABLE words USING fts5(text); INSERT INTO words VALUES ('a');"#;
+    let content = content(&database(sql)).unwrap();
+    assert_eq!((content.tables[r#"a"; DROP TABLE t; --"#].rows, content.tables["words_content"].rows), (1, 1));
+}
+
+#[test]
+fn a_database_that_needs_an_extension_is_read() {
+    let sql = "CREATE TABLE t (a, b AS (abs(a))); CREATE INDEX i ON t (abs(a)); INSERT INTO t VALUES (1);
+        CREATE VIRTUAL TABLE v USING fts5(a);
+        PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(replace(sql, 'abs', 'other'), 'fts5', 'vec0')";
+    assert_eq!(content(&database(sql)).unwrap().tables["t"].rows, 1);
+}

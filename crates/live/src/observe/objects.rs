@@ -1,0 +1,106 @@
+//! Reads the facts about a StatefulSet, its pods and their claims from the objects.
+
+use std::collections::BTreeSet;
+
+use rqchart::Manifest;
+use rqchart::plan::{flag, unready_reason};
+use rqchart_core::plan::{Set, SetRole};
+use rqchart_core::settings::Quantity;
+use serde::Deserialize as _;
+use serde_json::Value;
+
+use crate::kubernetes::{items, named};
+use crate::observation::{Claim, Observation, Phase, RECOVERING, REPLICAS_BEFORE_RESTORE, SeenPod, SeenSet};
+
+/// The most pods of one StatefulSet that are looked for.
+const MAX_PODS: u32 = 1000;
+/// The claim template for the database.
+const DATA: &str = "data";
+
+pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods: &[Manifest], claims: &[Manifest]) {
+    let (spec, annotations) = (&set.object["spec"], &set.object["metadata"]["annotations"]);
+    let replicas = spec["replicas"].as_u64().and_then(|count| count.try_into().ok()).unwrap_or(1);
+    let strategy = &spec["updateStrategy"];
+    seen.sets.push(SeenSet {
+        name: set.name.clone(),
+        replicas,
+        updates_all: strategy["type"] != "OnDelete"
+            && strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) == 0,
+        replicas_before_restore: annotations[REPLICAS_BEFORE_RESTORE].as_str().and_then(|count| count.parse().ok()),
+        recovering: annotations[RECOVERING].as_str().map(str::to_owned),
+    });
+    let template = items(&spec["volumeClaimTemplates"]).find(|template| template["metadata"]["name"] == DATA);
+    let ordinal = |name: &str| name.strip_prefix(&set.name)?.strip_prefix('-')?.parse::<u32>().ok();
+    let ordinals: BTreeSet<_> =
+        (0..replicas.min(MAX_PODS)).chain(pods.iter().filter_map(|pod| ordinal(&pod.name))).collect();
+    for ordinal in &ordinals {
+        let name = format!("{}-{ordinal}", set.name);
+        let pod = pods.iter().find(|pod| pod.name == name);
+        let claim = claims.iter().find(|claim| claim.name == format!("{DATA}-{name}")).zip(template);
+        let missing = || SeenPod { unready: Some("missing".to_owned()), is_updated: true, ..SeenPod::default() };
+        seen.pods.push(SeenPod {
+            set: set.name.clone(),
+            may_vote: matches!(facts.role, SetRole::Voters { max_voters } if *ordinal < max_voters),
+            is_wanted: *ordinal < replicas,
+            has_volume: if template.is_some() {
+                claim.is_some_and(|(claim, _)| is_bound(claim))
+            } else {
+                pod.is_some()
+            },
+            claim: claim.map(|(claim, template)| read_claim(claim, template)),
+            name,
+            ..pod.map_or_else(missing, |pod| read_pod(pod, set, &facts.container))
+        });
+    }
+    let owners = claims.iter().filter(|claim| is_bound(claim)).filter_map(|claim| claim.name.strip_prefix("data-"));
+    let kept = owners.filter(|pod| ordinal(pod).is_some_and(|ordinal| !ordinals.contains(&ordinal)));
+    seen.kept_claims.extend(kept.map(str::to_owned));
+}
+
+fn read_pod(pod: &Manifest, set: &Manifest, container: &str) -> SeenPod {
+    let (labels, spec) = (&pod.object["metadata"]["labels"], &pod.object["spec"]);
+    let status = named(&pod.object["status"]["containerStatuses"], container);
+    let phase = match status["state"]["waiting"]["reason"].as_str() {
+        _ if status["state"]["running"].is_object() => Phase::Running,
+        _ if pod.object["metadata"]["deletionTimestamp"].is_string() => Phase::Stopping,
+        _ if status["state"]["terminated"].is_object() => Phase::Failing,
+        None | Some("ContainerCreating" | "PodInitializing") => Phase::Pending,
+        Some(_) => Phase::Failing,
+    };
+    let rqlite = named(&spec["containers"], container);
+    let text = |value: &Value| value.as_str().map(str::to_owned);
+    SeenPod {
+        phase,
+        unready: unready_reason(pod, container),
+        is_updated: labels["controller-revision-hash"] == set.object["status"]["updateRevision"],
+        uid: text(&pod.object["metadata"]["uid"]).unwrap_or_default(),
+        restarts: status["restartCount"].as_u64().unwrap_or_default(),
+        node: text(&spec["nodeName"]),
+        zone: text(&labels["topology.kubernetes.io/zone"]),
+        memory_limit: quantity(&rqlite["resources"]["limits"]["memory"])
+            .and_then(|it| (it.millis() / 1000).try_into().ok()),
+        checks_foreign_keys: flag(rqlite, "fk") == Some("true"),
+        ..SeenPod::default()
+    }
+}
+
+fn read_claim(claim: &Manifest, template: &Value) -> Claim {
+    let request = |claim: &Value| quantity(&claim["spec"]["resources"]["requests"]["storage"]);
+    let size = quantity(&claim.object["status"]["capacity"]["storage"]).or_else(|| request(&claim.object));
+    let sizes = size.zip(request(template)).filter(|(size, wanted)| size.millis() < wanted.millis());
+    let metadata = &claim.object["metadata"];
+    Claim {
+        name: claim.name.clone(),
+        too_small: sizes.map(|(size, wanted)| (size.to_string(), wanted.to_string())),
+        is_provisioned: metadata["annotations"]["volume.kubernetes.io/storage-provisioner"].is_string(),
+        is_deleted: metadata["deletionTimestamp"].is_string(),
+    }
+}
+
+fn is_bound(claim: &Manifest) -> bool {
+    claim.text("/status/phase") == Some("Bound")
+}
+
+fn quantity(value: &Value) -> Option<Quantity> {
+    Quantity::deserialize(value).ok()
+}

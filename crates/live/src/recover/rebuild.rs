@@ -1,0 +1,52 @@
+//! Replaces the disk of one pod.
+
+use std::path::Path;
+
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
+
+use super::decide;
+use crate::error::{Error, ErrorKind, Result};
+use crate::release::Release;
+
+impl Release {
+    pub(super) async fn rebuild(&self, name: &str, save_as: &Path) -> Result<()> {
+        if self.look().await?.seen.pod(name).is_some_and(|pod| pod.has_data()) {
+            self.step(&format!("Saving the data of {name} in {}", save_as.display()));
+            self.save_pod(name, save_as).await?;
+        }
+        let seen = self.look().await?.seen;
+        decide::check_rebuild(&seen, name)?;
+        let old = seen.pod(name).expect("it was checked");
+        self.step(&format!("Deleting {name} and its disk"));
+        // The claim stays until its pod is gone.
+        if let Some(claim) = &old.claim {
+            self.api.delete::<PersistentVolumeClaim>(&claim.name).await?;
+        }
+        self.note_repair(Some(name)).await?;
+        self.replace_pod(name).await
+    }
+
+    async fn save_pod(&self, name: &str, file: &Path) -> Result<()> {
+        let saved = self.retry_for(super::SETTLING, || async {
+            let look = self.look().await?;
+            let node = look.node(name)?;
+            self.save(node, &node.state().await?, false, file).await
+        });
+        saved.await.map(drop).map_err(|error| match error.kind() {
+            ErrorKind::Forbidden => error,
+            _ => error.and(&format!("To go on without a copy, delete the claim and the pod of {name} yourself")),
+        })
+    }
+
+    /// Deletes a pod, and waits until it is gone.
+    async fn replace_pod(&self, name: &str) -> Result<()> {
+        let old = &self.api.get::<Pod>(name).await?.and_then(|pod| pod.text("/metadata/uid").map(str::to_owned));
+        self.api.delete::<Pod>(name).await?;
+        self.retry(|| async {
+            let seen = self.look().await?.seen;
+            let is_new = seen.pod(name).is_some_and(|pod| Some(&pod.uid) != old.as_ref());
+            if is_new { Ok(()) } else { Err(Error::failed(format!("{name} hasn't stopped"))) }
+        })
+        .await
+    }
+}

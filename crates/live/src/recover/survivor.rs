@@ -1,0 +1,57 @@
+//! Makes one pod the only member, with the data of the survivor.
+//!
+//! Containers are restarted and no pod is deleted, so this also works with `storage.ephemeral`.
+
+use std::time::Duration;
+
+use crate::error::{Error, Result};
+use crate::release::Release;
+
+const SCRIPT: &str = include_str!("survivor.sh");
+const SHORT: Duration = Duration::from_secs(30);
+
+impl Release {
+    pub(super) async fn survive(&self, survivor: &str, leader: &str) -> Result<()> {
+        if survivor != leader {
+            self.step(&format!("Copying the data of {survivor} to {leader}"));
+            let late = |_| Error::failed(format!("copying the data of {survivor} took too long"));
+            tokio::time::timeout(self.options.timeout, self.copy_data(survivor, leader)).await.map_err(late)??;
+        }
+        self.step(&format!("Restarting {leader} as the only member"));
+        let task = if survivor == leader { "lead" } else { "lead-with-copy" };
+        self.api.run(self.container_of(leader), SCRIPT, &[task], SHORT).await?;
+        self.retry(|| async {
+            let seen = self.look().await?.seen;
+            let trouble = || {
+                Error::failed(format!(
+                    "{leader} doesn't lead: {}",
+                    seen.pod(leader).map_or("missing", |pod| pod.trouble())
+                ))
+            };
+            seen.leader().map(drop).ok_or_else(trouble)
+        })
+        .await
+    }
+
+    /// Restarts the pods with data that aren't members, so that they join. Their liveness probe would do that a minute later.
+    pub(super) async fn restart_outsiders(&self) -> Result<()> {
+        let seen = self.look().await?.seen;
+        let Some((_, leader)) = seen.leader() else { return Ok(()) };
+        for pod in seen.pods.iter().filter(|pod| pod.has_data() && leader.member(&pod.name).is_none()) {
+            self.step(&format!("Restarting {}, so that it joins", pod.name));
+            // It may be restarting by itself.
+            _ = self.api.run(self.container_of(&pod.name), SCRIPT, &["restart"], SHORT).await;
+        }
+        Ok(())
+    }
+
+    async fn copy_data(&self, from: &str, to: &str) -> Result<()> {
+        let (from, to) = (self.container_of(from), self.container_of(to));
+        let measured = self.api.run(from, SCRIPT, &["measure"], self.options.timeout).await?;
+        let arguments: Vec<_> = ["receive"].into_iter().chain(measured.split_whitespace()).collect();
+        let (mut writer, mut reader) = tokio::io::duplex(1 << 20);
+        let mut nothing = tokio::io::sink();
+        let send = self.api.pipe(from, SCRIPT, &["send"], None, &mut writer);
+        tokio::try_join!(send, self.api.pipe(to, SCRIPT, &arguments, Some(&mut reader), &mut nothing)).map(drop)
+    }
+}

@@ -1,0 +1,169 @@
+//! Replaces the data of a running cluster by a copy.
+
+mod single;
+mod source;
+
+use std::path::Path;
+use std::time::Duration;
+
+use crate::content::Content;
+use crate::error::{Error, Result};
+use crate::observation::Observation;
+use crate::observe::Look;
+use crate::release::Release;
+use source::Checked;
+
+pub use source::Source;
+
+/// A copy that passes through the Raft log is in each node's memory several times, and must arrive within the time limit
+/// for a write. Larger ones are loaded into one node.
+const MAX_THROUGH_LOG: u64 = 16 << 20;
+/// It may be this part of the smallest memory limit at most.
+const MEMORY_FACTOR: u64 = 32;
+/// A node has the copy as its database and as a snapshot, and for a while as a temporary file.
+const DISK_FACTOR: u64 = 3;
+
+/// A checked copy, and what restoring it does. Nothing has changed yet.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Restore {
+    /// What messages call the copy.
+    pub name: String,
+    /// What it contains.
+    pub content: Content,
+    /// The size of the database that it replaces.
+    pub replaced_bytes: u64,
+    /// Whether the cluster is scaled to one pod meanwhile, because the copy is too large for the Raft log.
+    pub scales_in: bool,
+    file: Checked,
+}
+
+impl Release {
+    /// Checks a copy, and whether the cluster can take it. Changes nothing.
+    ///
+    /// # Errors
+    /// If the copy is empty, cut off, damaged or no SQLite file, if the cluster has no leader or too little disk space, or if
+    /// its users lack a permission.
+    pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
+        let (name, file, content) = self.check_source(source).await?;
+        // An interrupted restore can leave the cluster in an election.
+        let (look, _) = self
+            .retry_for(Duration::from_secs(15), || async {
+                let found = self.look_with_disks().await?;
+                found.0.leader()?;
+                Ok(found)
+            })
+            .await?;
+        let (leader, state) = look.leader()?;
+        let scales_in = needs_scale_in(&look.seen, content.bytes);
+        for permission in ["backup", "load"].into_iter().chain(scales_in.then_some("remove")) {
+            leader.access.login(permission)?;
+        }
+        check_disks(&look.seen, content.bytes)?;
+        Ok(Restore { name, content, replaced_bytes: state.database_bytes, scales_in, file })
+    }
+
+    /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the copy. Returns what was saved.
+    ///
+    /// If this is interrupted, the cluster has either its old data or the copy, and a second run finishes the work.
+    ///
+    /// # Errors
+    /// If a step fails, or a node ends up with other rows than the copy, as it does if clients write.
+    pub async fn restore(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
+        self.step(&format!("Saving the present data in {}", save_as.display()));
+        let saved = self.back_up(save_as).await?;
+        let result = async {
+            // An interrupted run may have loaded it already.
+            let is_loaded = saved.differences(&restore.content).is_empty();
+            let loaded = if is_loaded { Ok(()) } else { self.load(restore).await };
+            let scaled_back = self.scale_back().await;
+            loaded.and(scaled_back)?;
+            self.step("Waiting for all pods");
+            self.check_nodes(&self.wait_for_all_pods().await?, restore).await
+        };
+        result.await.map_err(|error| error.and(&format!("The earlier data is in {}", save_as.display())))?;
+        Ok(saved)
+    }
+
+    async fn load(&self, restore: &Restore) -> Result<()> {
+        let look = if restore.scales_in { self.leave_one_member().await? } else { self.look().await? };
+        let (leader, state) = look.leader()?;
+        self.step(&format!("Loading {} into {}", restore.name, leader.pod));
+        let is_alone = state.members.len() == 1 && look.seen.pods.len() == 1;
+        if !is_alone && needs_scale_in(&look.seen, restore.content.bytes) {
+            return Err(Error::failed(
+                "somebody has scaled the cluster out meanwhile: pause Argo CD or Flux, and try again",
+            ));
+        }
+        let path = if is_alone { "/boot" } else { "/db/load?redirect" };
+        leader.load(path, restore.file.path(), self.options.timeout, self.options.progress).await
+    }
+
+    async fn check_nodes(&self, look: &Look, restore: &Restore) -> Result<()> {
+        let index = look.leader()?.1.database_index;
+        let mut wrong = Vec::new();
+        for (pod, _) in look.seen.in_contact() {
+            self.step(&format!("Comparing {} with the copy", pod.name));
+            let node = look.node(&pod.name)?;
+            let content = self.retry(|| async {
+                let state = node.state().await?;
+                if state.database_index.max(state.snapshot_index) < index {
+                    return Err(Error::failed(format!("{} hasn't caught up", pod.name)));
+                }
+                let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", &error))?;
+                self.save(node, &state, false, &folder.path().join("copy")).await
+            });
+            let tables = content.await?.differences(&restore.content);
+            wrong.extend((!tables.is_empty()).then(|| format!("{} in {tables:?}", pod.name)));
+        }
+        if wrong.is_empty() {
+            return Ok(());
+        }
+        let rows = look.seen.commands.rqchart("status", "--rows");
+        let message = format!("the copy was loaded, but these pods differ from it: {}", wrong.join("; "));
+        Err(Error::failed(message)
+            .and(&format!("If clients are writing, that is expected. This compares the pods with each other: {rows}")))
+    }
+}
+
+fn needs_scale_in(seen: &Observation, bytes: u64) -> bool {
+    let memory = seen.pods.iter().filter_map(|pod| pod.memory_limit).min().unwrap_or(u64::MAX);
+    let has_others = seen.pods.len() > 1 || seen.leader().is_some_and(|(_, leader)| leader.members.len() > 1);
+    has_others && bytes > MAX_THROUGH_LOG.min(memory / MEMORY_FACTOR)
+}
+
+fn check_disks(seen: &Observation, bytes: u64) -> Result<()> {
+    let needed = bytes.saturating_mul(DISK_FACTOR);
+    let small =
+        seen.pods.iter().filter_map(|pod| Some((&pod.name, pod.disk?.free_bytes))).find(|(_, free)| *free < needed);
+    small.map_or(Ok(()), |(pod, free)| {
+        let (free, needed) = (free / 1_000_000, needed.div_ceil(1_000_000));
+        Err(Error::refused(format!(
+            "{pod} has {free} MB of free disk space, but this copy needs {needed} MB: enlarge the volumes"
+        )))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::observation::Disk;
+    use crate::observation::examples::healthy;
+
+    #[test]
+    fn only_small_copies_pass_through_the_log() {
+        assert!(!needs_scale_in(&healthy(3, 0), 16 << 20) && needs_scale_in(&healthy(3, 0), 17 << 20));
+        assert!(needs_scale_in(&healthy(3, 1).with(&[3], |pod| pod.memory_limit = Some(128 << 20)), 5 << 20));
+        assert!(!needs_scale_in(&healthy(1, 0), 1 << 30) && needs_scale_in(&healthy(1, 1), 1 << 30));
+        // The other pod was removed by an interrupted restore, and would join during the upload.
+        assert!(needs_scale_in(&healthy(2, 0).with_state(&[0], |state| state.members.truncate(1)), 1 << 30));
+    }
+
+    #[test]
+    fn a_copy_must_fit_on_each_disk() {
+        let seen =
+            healthy(3, 0).with(&[2], |pod| pod.disk = Some(Disk { total_bytes: 1 << 30, free_bytes: 300_000_000 }));
+        assert!(check_disks(&seen, 100_000_000).is_ok());
+        assert!(check_disks(&seen, 100_000_001).unwrap_err().to_string().starts_with("a-2 has 300 MB"));
+    }
+}

@@ -1,0 +1,189 @@
+//! The copies of `backup.scheduled`: makes one now, lists them, and downloads one.
+//!
+//! Only a pod can reach the volume or has the keys of the bucket. So a Job is made from the CronJob's template, which also meets
+//! the same policies.
+
+use std::path::Path;
+
+use k8s_openapi::api::batch::v1::{CronJob, Job};
+use k8s_openapi::api::core::v1::Pod;
+use rqchart::Manifest;
+use rqchart::plan::unready_reason;
+use serde::Serialize;
+use serde_json::{Value, json};
+use tokio::io::AsyncWriteExt as _;
+
+use crate::error::{Error, Result};
+use crate::kubernetes::{items, named};
+use crate::release::Release;
+
+const COPIES: &str = include_str!("scheduled/copies.sh");
+/// A Job that this program has left behind ends after so many seconds.
+const HELPER_SECONDS: u64 = 3 * 3600;
+
+/// A copy that `backup.scheduled` has made.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[non_exhaustive]
+pub struct ScheduledCopy {
+    /// The name of its file, which ends with its time.
+    pub name: String,
+    /// The size of that file. In a bucket it is compressed.
+    pub bytes: u64,
+}
+
+impl Release {
+    /// Runs the job of `backup.scheduled` now, waits for its end, and returns its log.
+    ///
+    /// # Errors
+    /// If the release has no such job, another one runs, or it fails. The message has the log.
+    pub async fn run_backup_job(&self) -> Result<String> {
+        let cron_job = self.required_cron_job().await?;
+        let uid = &cron_job.object["metadata"]["uid"];
+        let is_running =
+            |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && ending(job).is_none();
+        if let Some(job) = self.api.list::<Job>("").await?.iter().find(is_running) {
+            return Err(Error::refused(format!(
+                "Job/{} is making a copy. Two jobs would delete each other's files",
+                job.name
+            )));
+        }
+        let mut job = new_job(&cron_job, "now");
+        // As with `kubectl create job --from`, the CronJob counts it as one of its own.
+        job["metadata"]["annotations"]["cronjob.kubernetes.io/instantiate"] = json!("manual");
+        job["metadata"]["ownerReferences"] = json!([{ "apiVersion": "batch/v1", "kind": "CronJob", "name": cron_job.name, "uid": uid, "controller": true }]);
+        let name = self.api.create::<Job>(&job).await?.name;
+        self.step(&format!("Waiting for Job/{name}"));
+        let ended = self.retry(|| async {
+            let job =
+                self.api.get::<Job>(&name).await?.ok_or_else(|| Error::refused(format!("Job/{name} was deleted")))?;
+            match ending(&job) {
+                Some(ending) => Ok(ending),
+                None => Err(Error::failed(format!("Job/{name} goes on: {}", self.explain_job(&name).await?))),
+            }
+        });
+        let (has_succeeded, log) = (ended.await?, self.job_log(&name).await?);
+        if has_succeeded { Ok(log) } else { Err(Error::failed(format!("Job/{name} has failed")).and(log.trim_end())) }
+    }
+
+    /// Lists the copies of `backup.scheduled`, the oldest first. That starts a pod for a moment.
+    ///
+    /// # Errors
+    /// If the release has no such backups, or the pod can't read them.
+    pub async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
+        self.with_helper(async |at| self.list_copies(at).await).await
+    }
+
+    /// Downloads a copy by its name, or the newest one. Returns the name.
+    pub(crate) async fn download_copy(&self, name: Option<&str>, path: &Path) -> Result<String> {
+        self.with_helper(async |at| {
+            let copies = self.list_copies(at).await?;
+            let Some(copy) = copies.iter().rfind(|copy| name.is_none_or(|name| name == copy.name)) else {
+                let list = self.commands().rqchart("backup", "--list");
+                return Err(Error::refused(format!("there is no such copy. This lists them: {list}")));
+            };
+            self.step(&format!("Downloading {}", copy.name));
+            let unwritable = |error| Error::file("write", path, &error);
+            let mut file = tokio::fs::File::create(path).await.map_err(unwritable)?;
+            let arguments = ["read", &copy.name];
+            let late = |_| Error::failed(format!("the download of {} took too long", copy.name));
+            tokio::time::timeout(self.options.timeout, self.api.pipe(at, COPIES, &arguments, None, &mut file))
+                .await
+                .map_err(late)??;
+            file.flush().await.map_err(unwritable)?;
+            Ok(copy.name.clone())
+        })
+        .await
+    }
+
+    /// Returns the CronJob that mounts the release's scripts.
+    pub(crate) async fn cron_job(&self) -> Result<Option<Manifest>> {
+        let volumes = |job: &Manifest| job.object["spec"]["jobTemplate"]["spec"]["template"]["spec"]["volumes"].clone();
+        let is_own = |job: &Manifest| named(&volumes(job), "scripts")["configMap"]["name"] == self.scripts;
+        Ok(self.api.list::<CronJob>("").await?.into_iter().find(is_own))
+    }
+
+    async fn required_cron_job(&self) -> Result<Manifest> {
+        let missing =
+            || Error::refused(format!("{} has no scheduled backups: set backup.scheduled.schedule", self.name()));
+        self.cron_job().await?.ok_or_else(missing)
+    }
+
+    async fn list_copies(&self, at: (&str, &str)) -> Result<Vec<ScheduledCopy>> {
+        let lines = self.api.run(at, COPIES, &["list"], self.options.timeout).await?;
+        let copy = |line: &str| {
+            let (bytes, name) = line.split_once(';')?;
+            Some(ScheduledCopy { name: name.to_owned(), bytes: bytes.trim().parse().ok()? })
+        };
+        let mut copies: Vec<_> = lines.lines().filter_map(copy).collect();
+        copies.sort();
+        Ok(copies)
+    }
+
+    /// Does some work with the names of a pod and a container that can reach the copies.
+    async fn with_helper<T>(&self, work: impl AsyncFnOnce((&str, &str)) -> Result<T>) -> Result<T> {
+        let (job, container) = helper_job(&self.required_cron_job().await?);
+        let name = self.api.create::<Job>(&job).await?.name;
+        self.step(&format!("Waiting for the pod of Job/{name}, which reads the copies"));
+        let running = self.retry(|| async {
+            match self.pods_of(&name).await?.pop().filter(|pod| pod.text("/status/phase") == Some("Running")) {
+                Some(pod) => Ok(pod.name),
+                None => Err(Error::failed(format!("Job/{name} hasn't started: {}", self.explain_job(&name).await?))),
+            }
+        });
+        let result = async { work((&running.await?, &container)).await }.await;
+        let deleted = self.api.delete::<Job>(&name).await;
+        result.and_then(|result| deleted.map(|()| result))
+    }
+
+    /// Returns the pods of a Job, the oldest first.
+    async fn pods_of(&self, job: &str) -> Result<Vec<Manifest>> {
+        let mut pods = self.api.list::<Pod>(&format!("job-name={job}")).await?;
+        pods.sort_by_key(|pod| pod.text("/metadata/creationTimestamp").map(str::to_owned));
+        Ok(pods)
+    }
+
+    async fn explain_job(&self, job: &str) -> Result<String> {
+        let reason = |pod: Manifest| unready_reason(&pod, "").unwrap_or_else(|| format!("{} runs", pod.name));
+        let no_pod = || format!("it has no pod. See: {}", self.commands().kubectl(&format!("describe job {job}")));
+        Ok(self.pods_of(job).await?.pop().map_or_else(no_pod, reason))
+    }
+
+    /// Returns the logs of the containers of a Job's last pod that have ended.
+    async fn job_log(&self, job: &str) -> Result<String> {
+        let (Some(pod), mut log) = (self.pods_of(job).await?.pop(), String::new()) else { return Ok(String::new()) };
+        let statuses = ["initContainerStatuses", "containerStatuses"].map(|key| &pod.object["status"][key]);
+        for status in statuses.into_iter().flat_map(items).filter(|status| status["state"]["terminated"].is_object()) {
+            log.push_str(&self.api.log(&pod.name, status["name"].as_str().unwrap_or_default()).await?);
+        }
+        Ok(log)
+    }
+}
+
+/// Returns whether a Job has succeeded, if it has ended.
+fn ending(job: &Manifest) -> Option<bool> {
+    let has =
+        |kind: &str| items(&job.object["status"]["conditions"]).any(|it| it["type"] == kind && it["status"] == "True");
+    (has("Complete") || has("Failed")).then(|| has("Complete"))
+}
+
+fn new_job(cron_job: &Manifest, purpose: &str) -> Value {
+    let mut job = cron_job.object["spec"]["jobTemplate"].clone();
+    (job["apiVersion"], job["kind"]) = (json!("batch/v1"), json!("Job"));
+    job["metadata"]["generateName"] = json!(format!("{}-{purpose}-", cron_job.name));
+    job
+}
+
+/// Returns a Job whose only container waits, and its name. It is the one that stores the copies.
+fn helper_job(cron_job: &Manifest) -> (Value, String) {
+    let mut job = new_job(cron_job, "read");
+    let spec = &mut job["spec"];
+    (spec["backoffLimit"], spec["ttlSecondsAfterFinished"]) = (json!(0), json!(0));
+    spec["activeDeadlineSeconds"] = json!(HELPER_SECONDS);
+    let pod = &mut spec["template"]["spec"];
+    let mut container = pod["containers"][0].take();
+    (container["command"], container["args"]) = (json!(["sleep", HELPER_SECONDS.to_string()]), Value::Null);
+    let name = container["name"].as_str().unwrap_or_default().to_owned();
+    (pod["containers"], pod["initContainers"]) = (json!([container]), Value::Null);
+    pod["terminationGracePeriodSeconds"] = json!(1);
+    (job, name)
+}

@@ -1,0 +1,94 @@
+//! Opens rqlite's shell in a pod.
+
+use std::time::Duration;
+
+use futures_util::SinkExt as _;
+use kube::api::{AttachParams, TerminalSize};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
+
+use crate::error::{Error, Result};
+use crate::options::Login;
+use crate::release::Release;
+
+/// Keeps a login from the input in a file, and prints its name. A terminal would echo the password.
+const KEEP_LOGIN: &str = r#"file=$(mktemp) && head -n 1 >"$file" && echo "$file""#;
+/// Its argument is the file with the login, if there is one.
+const SHELL: &str = r#". /etc/rqlite/env.sh
+if [ -n "$1" ]; then file=$1; set -- -u "$(cat "$file")"; rm "$file"; else shift; fi
+[ ! -d "$tls" ] || set -- "$@" -s https -c "$tls/ca.crt" -d "$tls/tls.crt" -k "$tls/tls.key"
+HOME=/tmp NO_PROXY='*' exec rqlite -H "$here" "$@" 2>&1"#;
+
+/// rqlite's shell in a pod, ready to be started.
+#[derive(Debug)]
+pub struct Shell<'a> {
+    release: &'a Release,
+    pod: String,
+    /// The pod's file with the login. Empty without users.
+    login_file: String,
+}
+
+impl Release {
+    /// Chooses the leader's pod for a shell, or without a leader any that answers. The user is that of the options, or the one
+    /// of the Secret with the most permissions.
+    ///
+    /// # Errors
+    /// If no pod answers.
+    pub async fn prepare_shell(&self) -> Result<Shell<'_>> {
+        let look = self.look().await?;
+        let (pod, _) =
+            look.seen.leader().or(look.seen.states().next()).ok_or_else(|| Error::failed("no pod answers"))?;
+        let login_file = match look.node(&pod.name)?.access.personal_login() {
+            Some(login) => self.keep_login(self.container_of(&pod.name), login).await?,
+            None => String::new(),
+        };
+        Ok(Shell { release: self, pod: pod.name.clone(), login_file })
+    }
+
+    async fn keep_login(&self, at: (&str, &str), login: &Login) -> Result<String> {
+        self.step(&format!("Logging in as {}", login.name));
+        let (line, mut file) = (format!("{}:{}\n", login.name, login.password), Vec::new());
+        let mut input = line.as_bytes();
+        let keep = self.api.pipe(at, KEEP_LOGIN, &[], Some(&mut input), &mut file);
+        tokio::time::timeout(Duration::from_secs(30), keep)
+            .await
+            .map_err(|_| Error::failed(format!("{} doesn't answer", at.0)))??;
+        Ok(String::from_utf8_lossy(&file).into_owned())
+    }
+}
+
+impl Shell<'_> {
+    /// Runs it until it or its input ends. `terminal` has the columns and rows, if the input is a terminal in raw mode.
+    ///
+    /// # Errors
+    /// If the connection breaks. The shell reports errors of statements only in its output.
+    pub async fn run(
+        self,
+        input: impl AsyncRead + Unpin,
+        mut output: impl AsyncWrite + Unpin,
+        terminal: Option<(u16, u16)>,
+    ) -> Result<()> {
+        let at = self.release.container_of(&self.pod);
+        let params = AttachParams::default().container(at.1).stdin(true).stderr(false).tty(terminal.is_some());
+        let mut process = self.release.api.start(at.0, SHELL, &[self.login_file.trim()], &params).await?;
+        let (mut stdin, mut stdout) = process.stdin().zip(process.stdout()).expect("they were asked for");
+        if let Some(((width, height), mut size)) = terminal.zip(process.terminal_size()) {
+            _ = size.send(TerminalSize { width, height }).await; // a shell that has ended needs none
+        }
+        let write = async {
+            // Older API servers can't pass on the end of the input.
+            tokio::io::copy(&mut input.chain(&b"\n.exit\n"[..]), &mut stdin).await?;
+            std::future::pending().await
+        };
+        let copied =
+            tokio::select! { result = tokio::io::copy(&mut stdout, &mut output) => result, result = write => result };
+        copied.map_err(|error| Error::cannot("run the shell", &error))?;
+        match process.take_status().expect("it is taken once").await {
+            Some(status) if status.status.as_deref() == Some("Success") => Ok(()),
+            status => Err(Error::failed(format!(
+                "the shell in {} broke off: {}",
+                at.0,
+                status.and_then(|it| it.message).unwrap_or_default()
+            ))),
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! The state of a release: whether it is healthy, its pods, and its problems.
+
+mod problems;
+mod upkeep;
+
+use k8s_openapi::jiff::Timestamp;
+use serde::Serialize;
+
+use crate::error::Result;
+use crate::observation::{Backups, Certificate, Disk, Observation, SeenPod};
+use crate::release::Release;
+
+pub use problems::{Problem, ProblemKind};
+
+/// The state of a release.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Status {
+    /// The name of the release.
+    pub release: String,
+    /// Its namespace.
+    pub namespace: String,
+    /// When the pods were asked.
+    pub time: Timestamp,
+    /// Whether it has a leader, and no problem is an error.
+    pub is_healthy: bool,
+    /// The pod that leads, if there is exactly one.
+    pub leader: Option<String>,
+    /// How many voters the leader knows.
+    pub voters: Option<usize>,
+    /// How many more of them may fail before writes stop.
+    pub may_fail: Option<usize>,
+    /// The size of the leader's database, without its WAL.
+    pub database_bytes: Option<u64>,
+    /// The pods that should exist, and those that still do.
+    pub pods: Vec<PodStatus>,
+    /// The backups. `None` if they can't be read.
+    pub backups: Option<Backups>,
+    /// The certificates, the first to expire first.
+    pub certificates: Vec<Certificate>,
+    /// What is wrong, errors first.
+    pub problems: Vec<Problem>,
+}
+
+/// The state of a pod. Fields are `None` if they are unknown.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PodStatus {
+    /// Its name.
+    pub name: String,
+    /// Its role in the cluster.
+    pub role: Role,
+    /// Whether it is Ready and follows the leader. For Kubernetes, a pod can also be Ready without one.
+    pub is_ready: bool,
+    /// How many committed log entries it hasn't applied.
+    pub lag: Option<u64>,
+    /// The version of rqlite that runs.
+    pub version: Option<String>,
+    /// Its disk.
+    pub disk: Option<Disk>,
+    /// How often its container has restarted.
+    pub restarts: u64,
+    /// Its Kubernetes node.
+    pub node: Option<String>,
+    /// The zone of that node.
+    pub zone: Option<String>,
+}
+
+/// The role of a pod in the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Role {
+    /// It leads.
+    Leader,
+    /// It votes.
+    Voter,
+    /// It is a member without a vote.
+    Reader,
+    /// It has no data, and waits until it can join.
+    Empty,
+    /// It has data, but the leader doesn't list it.
+    Removed,
+    /// It doesn't answer.
+    Down,
+}
+
+impl Release {
+    /// Asks Kubernetes and each pod for their state. A pod that gives no answer for 3 seconds counts as down.
+    ///
+    /// # Errors
+    /// If the state can't be read, such as without the rights for that. A broken cluster is no error.
+    pub async fn status(&self) -> Result<Status> {
+        let (look, backups) = tokio::join!(self.look_with_disks(), self.scheduled_backups());
+        let (mut look, disk_error) = look?;
+        let certificates = self.certificates(&look.pods).await;
+        self.add_zones(&mut look.seen).await;
+        let mut unknown = Vec::from_iter(disk_error.map(|error| ("the disks", error)));
+        let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
+        let certificates = certificates.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
+        let seen = look.seen;
+        if let Some(backups) = &mut backups {
+            backups.uploads = seen.states().any(|(_, state)| state.uploads);
+            backups.last_upload = seen.states().filter_map(|(_, state)| state.last_upload).max();
+        }
+        let mut problems = problems::find(&seen, backups.as_ref(), &certificates);
+        problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
+        let leader = seen.leader();
+        Ok(Status {
+            release: self.name().to_owned(),
+            namespace: self.namespace().to_owned(),
+            time: seen.time,
+            is_healthy: leader.is_some() && !problems.iter().any(|problem| problem.is_error),
+            leader: leader.map(|(pod, _)| pod.name.clone()),
+            voters: leader.map(|(_, state)| state.voters().count()),
+            may_fail: seen.margin(),
+            database_bytes: leader.map(|(_, state)| state.database_bytes),
+            pods: seen.pods.iter().map(|pod| pod_status(&seen, pod)).collect(),
+            backups,
+            certificates,
+            problems,
+        })
+    }
+}
+
+fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {
+    let role = match &pod.state {
+        None => Role::Down,
+        Some(state) if state.is_leader => Role::Leader,
+        Some(state) if !state.has_data() => Role::Empty,
+        Some(state) => match seen.leader().map_or(state, |(_, leader)| leader).member(&pod.name) {
+            Some(member) if member.votes => Role::Voter,
+            Some(_) => Role::Reader,
+            None => Role::Removed,
+        },
+    };
+    PodStatus {
+        name: pod.name.clone(),
+        role,
+        is_ready: pod.unready.is_none() && seen.is_in_contact(&pod.name),
+        lag: seen.lag(pod),
+        version: pod.state.as_ref().map(|state| state.version.clone()),
+        disk: pod.disk,
+        restarts: pod.restarts,
+        node: pod.node.clone(),
+        zone: pod.zone.clone(),
+    }
+}

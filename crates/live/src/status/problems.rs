@@ -1,0 +1,288 @@
+//! Decides what is wrong with a release, and what to do next.
+
+use std::collections::BTreeSet;
+
+use k8s_openapi::jiff::SignedDuration;
+use rqchart_core::rqlited::{BUGS, Remedy, Version};
+use serde::Serialize;
+
+use crate::error::Error;
+use crate::observation::{Backups, Certificate, Observation, Phase, SeenPod};
+use crate::outage::{self, Outage};
+
+/// From this share of its disk on, a node may have no room for its next snapshot.
+const FULL_PERCENT: u64 = 90;
+/// Pods are asked at slightly different times, so a small lag is normal while clients write.
+const MAX_LAG: u64 = 1000;
+const CERTIFICATE_NOTICE: SignedDuration = SignedDuration::from_hours(7 * 24);
+
+/// Something that is wrong with a release.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Problem {
+    /// Its kind.
+    pub id: ProblemKind,
+    /// Whether the release is unhealthy because of it. Otherwise it is a warning.
+    pub is_error: bool,
+    /// What is wrong, and why.
+    pub message: String,
+    /// The next command, or what else to do.
+    pub next: String,
+}
+
+/// The kind of a [`Problem`]. docs/status.md explains them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "docs/status.md has the table")]
+pub enum ProblemKind {
+    Stopped,
+    NoLeader,
+    QuorumLost,
+    ScaledInTooFast,
+    DisksLost,
+    VolumesMoved,
+    TwoClusters,
+    PodPending,
+    PodFailing,
+    PodNotReady,
+    MemberWithoutPod,
+    UpdateStopped,
+    DiskNearlyFull,
+    CertificateExpired,
+    UnfinishedRestore,
+    UnfinishedRecovery,
+    UpdateHeld,
+    Lagging,
+    ClaimsTooSmall,
+    OneNode,
+    KnownBugs,
+    BackupFailed,
+    BackupSuspended,
+    CertificateExpires,
+    NotChecked,
+}
+
+impl Problem {
+    fn error(id: ProblemKind, message: String, next: String) -> Self {
+        Self { id, is_error: true, message, next }
+    }
+
+    fn warning(id: ProblemKind, message: String, next: String) -> Self {
+        Self { id, is_error: false, message, next }
+    }
+
+    pub(super) fn not_checked(subject: &str, error: &Error) -> Self {
+        let error = error.to_string();
+        let (reason, next) = error.split_once('\n').unwrap_or((&error, "try again"));
+        Self::warning(ProblemKind::NotChecked, format!("{subject} weren't checked: {reason}"), next.to_owned())
+    }
+}
+
+/// Returns all problems. Errors come first, and causes before their effects.
+pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: &[Certificate]) -> Vec<Problem> {
+    let mut problems = unfinished_work(seen);
+    problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
+    problems.extend(leadership(seen));
+    problems.extend(updates(seen));
+    problems.extend(seen.pods.iter().filter_map(|pod| absence(seen, pod)));
+    problems.extend(members_without_pods(seen));
+    problems.extend(seen.pods.iter().flat_map(|pod| [full_disk(seen, pod), lag(seen, pod)]).flatten());
+    problems.extend(small_claims(seen));
+    problems.extend(backups.and_then(|backups| missing_backups(seen, backups)));
+    problems.extend([one_node(seen), known_bugs(seen)].into_iter().flatten());
+    problems.sort_by_key(|problem| !problem.is_error);
+    problems
+}
+
+fn unfinished_work(seen: &Observation) -> Vec<Problem> {
+    let restore = seen.sets.iter().find(|set| set.replicas_before_restore.is_some()).map(|set| {
+        let message =
+            format!("a restore has scaled {} in, and hasn't finished. Unless it still runs, start it again", set.name);
+        Problem::error(ProblemKind::UnfinishedRestore, message, seen.commands.rqchart("restore", "--from FILE"))
+    });
+    let recovery = seen.sets.iter().find_map(|set| set.recovering.as_ref()).map(|pod| {
+        let message = format!("the repair of {pod} hasn't finished. Unless it still runs, start it again");
+        Problem::error(ProblemKind::UnfinishedRecovery, message, seen.commands.rqchart("recover", ""))
+    });
+    restore.into_iter().chain(recovery).collect()
+}
+
+fn leadership(seen: &Observation) -> Option<Problem> {
+    let (commands, voters) = (&seen.commands, seen.sets.first()?);
+    let leaders: Vec<_> = seen.leaders().map(|(pod, _)| pod.name.as_str()).collect();
+    if leaders.len() > 1 {
+        let message = format!("{} both lead. If that lasts, they are separate clusters", leaders.join(" and "));
+        let next = "stop the clients that write, and follow docs/operations.md#rqlitetwoleaders";
+        return Some(Problem::error(ProblemKind::TwoClusters, message, next.to_owned()));
+    }
+    if leaders.len() == 1 {
+        return None;
+    }
+    let scale = |replicas: &str| commands.kubectl(&format!("scale statefulset/{} --replicas={replicas}", voters.name));
+    let log = commands.kubectl(&format!("logs {}-0", voters.name));
+    let (id, message, next) = match outage::explain(seen) {
+        Outage::Stopped => (ProblemKind::Stopped, format!("{} has 0 replicas", voters.name), scale("NUMBER")),
+        Outage::Forming => (ProblemKind::NoLeader, "no pod has data: they are starting a new cluster".to_owned(), log),
+        Outage::NoElection => {
+            let message = "a majority of the voters runs, but has elected no leader. If that lasts, they can't reach each other \
+                           on port 4002: check network policies, DNS and tls.node";
+            (ProblemKind::NoLeader, message.to_owned(), log)
+        }
+        Outage::Down(pods) => {
+            let message = format!("too few voters answer for a quorum. It returns with {}", pods.join(", "));
+            (ProblemKind::QuorumLost, message, commands.kubectl(&format!("describe pod {}", pods.join(" "))))
+        }
+        Outage::ScaledIn(before) => {
+            let message = format!("a scale-in has left {} of {before} voters, which is no quorum", voters.replicas);
+            (ProblemKind::ScaledInTooFast, message, scale(&before.to_string()))
+        }
+        Outage::LostDisks(pods) => {
+            let message = format!("the data of {} is lost, and the other voters are no quorum", pods.join(", "));
+            (ProblemKind::DisksLost, message, commands.rqchart("recover", ""))
+        }
+        Outage::Moved(address) => {
+            let message =
+                format!("the volumes come from another namespace or release: they know a member at {address}");
+            (ProblemKind::VolumesMoved, message, commands.rqchart("recover", ""))
+        }
+    };
+    Some(Problem::error(id, message, next))
+}
+
+fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {
+    seen.sets.iter().filter_map(|set| {
+        let pods = || seen.pods.iter().filter(|pod| pod.set == set.name && pod.is_wanted);
+        let old = pods().filter(|pod| !pod.is_updated).count();
+        let is_stuck = |pod: &&SeenPod| {
+            let is_unschedulable = pod.phase == Phase::Pending && pod.node.is_none();
+            pod.is_updated
+                && pod.unready.is_some()
+                && (pod.phase == Phase::Failing || is_unschedulable || pod.phase == Phase::Running && pod.restarts > 0)
+        };
+        if let Some(pod) = pods().find(is_stuck).filter(|_| old > 0) {
+            let message = format!("the update of {} has stopped at {}: {}", set.name, pod.name, pod.trouble());
+            let next = format!("correct the values, and follow: {}", plan(seen));
+            return Some(Problem::error(ProblemKind::UpdateStopped, message, next));
+        }
+        (old > 0 && !set.updates_all).then(|| {
+            let message =
+                format!("{old} pods of {} have an older template: a partition or OnDelete holds them back", set.name);
+            let next = "lower updateStrategy.partition, or with OnDelete delete these pods one after the other";
+            Problem::warning(ProblemKind::UpdateHeld, message, next.to_owned())
+        })
+    })
+}
+
+fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    // Without a leader, a pod that answers has no problem of its own.
+    let is_fine = if seen.leader().is_some() {
+        pod.unready.is_none() && seen.is_in_contact(&pod.name)
+    } else {
+        pod.state.is_some()
+    };
+    if is_fine || !pod.is_wanted {
+        return None;
+    }
+    let (name, trouble) = (&pod.name, pod.trouble());
+    let (id, message, next) = match pod.phase {
+        Phase::Missing => {
+            let message =
+                format!("{name} doesn't exist. Kubernetes may be waiting for an earlier pod, or can't create it");
+            (ProblemKind::PodPending, message, format!("describe statefulset {}", pod.set))
+        }
+        Phase::Pending => {
+            (ProblemKind::PodPending, format!("{name} hasn't started: {trouble}"), format!("describe pod {name}"))
+        }
+        Phase::Failing if pod.restarts == 0 => {
+            (ProblemKind::PodFailing, format!("{name} can't start: {trouble}"), format!("describe pod {name}"))
+        }
+        Phase::Failing => (ProblemKind::PodFailing, format!("{name} keeps ending: {trouble}"), format!("logs {name}")),
+        Phase::Running | Phase::Stopping => (ProblemKind::PodNotReady, format!("{name} isn't ready: {trouble}"), format!("logs {name}")),
+    };
+    Some(Problem::error(id, message, seen.commands.kubectl(&next)))
+}
+
+fn members_without_pods(seen: &Observation) -> impl Iterator<Item = Problem> {
+    let members = seen.leader().into_iter().flat_map(|(_, leader)| &leader.members);
+    members.filter(|member| seen.pod(&member.id).is_none()).map(|member| {
+        let effect = if member.votes { ", and still counts for the quorum" } else { "" };
+        let message = format!("the member {} has no pod{effect}", member.id);
+        let next = "wait for membership.grace, or see docs/operations.md#remove-a-member-by-hand".to_owned();
+        Problem { id: ProblemKind::MemberWithoutPod, is_error: member.votes, message, next }
+    })
+}
+
+fn full_disk(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let used = pod.disk?.used_percent();
+    let message = format!("the disk of {} is {used}% full. A node stops when its disk is full", pod.name);
+    let next = format!("{} --set storage.size=SIZE", plan(seen));
+    (used >= FULL_PERCENT).then(|| Problem::error(ProblemKind::DiskNearlyFull, message, next))
+}
+
+fn lag(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let lag = seen.lag(pod).filter(|lag| *lag > MAX_LAG)?;
+    let next = "if that doesn't shrink, see docs/operations.md#rqlitefollowerlagging".to_owned();
+    Some(Problem::warning(ProblemKind::Lagging, format!("{} is {lag} log entries behind", pod.name), next))
+}
+
+fn small_claims(seen: &Observation) -> Option<Problem> {
+    let claims = seen.pods.iter().filter_map(|pod| pod.claim.as_ref());
+    let sizes = claims.filter_map(|claim| {
+        claim.too_small.as_ref().map(|(size, wanted)| format!("{} has {size} of {wanted}", claim.name))
+    });
+    let sizes: Vec<_> = sizes.collect();
+    let message = format!("claims are smaller than their template: {}", sizes.join(", "));
+    (!sizes.is_empty()).then(|| Problem::warning(ProblemKind::ClaimsTooSmall, message, plan(seen)))
+}
+
+fn one_node(seen: &Observation) -> Option<Problem> {
+    let nodes: Vec<_> = seen.pods.iter().filter(|pod| pod.may_vote).map(|pod| pod.node.as_ref()).collect();
+    let node = (*nodes.first()?).filter(|first| nodes.len() > 1 && nodes.iter().all(|node| *node == Some(first)))?;
+    let message = format!("all voters run on the node {node}, so they fail together");
+    Some(Problem::warning(ProblemKind::OneNode, message, "rqchart explain antiAffinity".to_owned()))
+}
+
+fn known_bugs(seen: &Observation) -> Option<Problem> {
+    let versions: BTreeSet<_> = seen.states().filter_map(|(_, state)| Version::from_tag(&state.version)).collect();
+    let count =
+        |version| BUGS.iter().filter(|bug| bug.affects(version) && matches!(bug.remedy, Remedy::User(_))).count();
+    let (count, version) = versions.into_iter().map(|version| (count(version), version)).max()?;
+    let message =
+        format!("rqlite {version} has known bugs that can affect data; the chart can't prevent {count} of them");
+    let next = "see which of them concern you: docs/rqlite-bugs.md".to_owned();
+    (count > 0).then(|| Problem::warning(ProblemKind::KnownBugs, message, next))
+}
+
+fn missing_backups(seen: &Observation, backups: &Backups) -> Option<Problem> {
+    let job = backups.cron_job.as_ref()?;
+    if backups.is_suspended {
+        let next = "set backup.scheduled.suspend to false".to_owned();
+        return Some(Problem::warning(ProblemKind::BackupSuspended, format!("CronJob/{job} is suspended"), next));
+    }
+    let (message, next) =
+        (format!("the last job of CronJob/{job} has failed"), seen.commands.rqchart("backup", "--job"));
+    backups.has_failed.then(|| Problem::warning(ProblemKind::BackupFailed, message, next))
+}
+
+fn expiring(seen: &Observation, Certificate { expires, secret, key }: &Certificate) -> Option<Problem> {
+    let (left, day) = (expires.duration_since(seen.time), expires.strftime("%F %R UTC"));
+    let next = "renew it: docs/certificates.md".to_owned();
+    if left.is_negative() {
+        return Some(Problem::error(
+            ProblemKind::CertificateExpired,
+            format!("{key} of Secret/{secret} expired on {day}"),
+            next,
+        ));
+    }
+    let message = format!("{key} of Secret/{secret} expires on {day}");
+    (left < CERTIFICATE_NOTICE).then(|| Problem::warning(ProblemKind::CertificateExpires, message, next))
+}
+
+fn plan(seen: &Observation) -> String {
+    format!("rqchart plan --from-cluster VALUES -r {} {}", seen.commands.release, seen.commands.flags)
+}
+
+#[cfg(test)]
+mod tests;

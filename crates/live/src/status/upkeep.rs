@@ -1,0 +1,61 @@
+//! Reads what only `status` shows: scheduled backups, certificates and zones. It can do without each of them.
+
+use std::collections::BTreeSet;
+
+use futures_util::future::join_all;
+use k8s_openapi::api::core::v1::Node;
+use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
+
+use crate::error::Result;
+use crate::kubernetes::items;
+use crate::observation::{Backups, Certificate, Observation};
+use crate::release::Release;
+use crate::rqlite::expiry;
+
+const CERTIFICATE_FLAGS: [&str; 4] = ["http-cert", "http-ca-cert", "node-cert", "node-ca-cert"];
+
+impl Release {
+    pub(super) async fn scheduled_backups(&self) -> Result<Backups> {
+        let Some(job) = self.cron_job().await? else { return Ok(Backups::default()) };
+        let time = |pointer| job.text(pointer)?.parse::<Timestamp>().ok();
+        let last_copy = time("/status/lastSuccessfulTime");
+        Ok(Backups {
+            cron_job: Some(job.name.clone()),
+            last_copy,
+            has_failed: time("/status/lastScheduleTime") > last_copy
+                && items(&job.object["status"]["active"]).count() == 0,
+            is_suspended: job.object["spec"]["suspend"] == true,
+            ..Backups::default()
+        })
+    }
+
+    pub(super) async fn certificates(&self, pods: &[Manifest]) -> Result<Vec<Certificate>> {
+        let secrets = self.secrets(&Vec::from_iter(pods), CERTIFICATE_FLAGS).await?;
+        let mut certificates = BTreeSet::new();
+        for (files, flag) in pods.iter().flat_map(|pod| CERTIFICATE_FLAGS.map(|flag| (self.files(pod), flag))) {
+            let (Some((secret, key)), Ok(Some(pem))) = (files.source(flag), files.read(flag, &secrets)) else {
+                continue;
+            };
+            // A chain needs all of its certificates. A file of CAs has the old one beside the new one for a while.
+            let expires = if flag.contains("-ca-") { expiry(&pem).max() } else { expiry(&pem).min() };
+            certificates.extend(expires.map(|expires| Certificate {
+                expires,
+                secret: secret.to_owned(),
+                key: key.to_owned(),
+            }));
+        }
+        Ok(certificates.into_iter().collect())
+    }
+
+    /// Newer versions of Kubernetes copy the zone to the pod. Otherwise it comes from the node, if the user may read that.
+    pub(super) async fn add_zones(&self, seen: &mut Observation) {
+        let api = &self.api.in_namespace(None);
+        join_all(seen.pods.iter_mut().filter(|pod| pod.zone.is_none()).map(|pod| async move {
+            let node = api.get::<Node>(pod.node.as_ref()?).await.ok()??;
+            pod.zone = node.text("/metadata/labels/topology.kubernetes.io~1zone").map(str::to_owned);
+            Some(())
+        }))
+        .await;
+    }
+}

@@ -1,0 +1,60 @@
+//! Runs `status`, `backup`, `restore`, `recover` and `shell` on a real cluster: `cargo xtask drills --kubernetes live::`.
+//!
+//! Each test runs with default values (`open`), and with users and mutual TLS (`secured`). See `../README.md`.
+
+mod data;
+mod recovery;
+mod release;
+mod status;
+
+use std::process::ExitCode;
+
+use libtest_mimic::Arguments;
+use rqchart_tests::drill::{Outcome, kubernetes};
+use rqchart_tests::programs;
+use rqchart_tests::skip::{self, When};
+
+use release::Release;
+
+type Test = fn(&Release) -> Outcome;
+
+/// The name, the values and the function of each test.
+const TESTS: &[(&str, &str, Test)] = &[
+    ("healthy", "{}", status::healthy),
+    ("broken", "{}", status::broken),
+    ("rows", "{}", status::rows_under_load),
+    ("rights", "{backup: {scheduled: {schedule: '0 0 1 1 *'}}}", status::rights),
+    ("restore", "{}", data::back_up_and_restore),
+    ("large", "{readers: {replicas: 1}}", data::restore_large_copy),
+    ("killed-restore", "{}", data::kill_restore),
+    ("scheduled", "{backup: {scheduled: {schedule: '0 0 1 1 *'}}}", data::scheduled_copies),
+    ("by-hand", "{}", data::with_kubectl_alone),
+    ("lost-disks", "{}", recovery::lost_disks),
+    ("moved", "{}", recovery::volumes_of_another_namespace),
+    ("reader-left", "{readers: {replicas: 1}}", recovery::only_a_reader_is_left),
+    ("diverged", "{}", recovery::diverged_node),
+];
+
+fn main() -> ExitCode {
+    let mut arguments = Arguments::from_args();
+    arguments.test_threads.get_or_insert(2);
+    let missing = kubernetes::missing_cluster().or_else(|| programs::find("SQLITE3", "sqlite3").err());
+    let variants = ["open", "secured"].into_iter().flat_map(|access| TESTS.iter().map(move |test| (access, *test)));
+    let trials = variants.map(|(access, (name, values, test))| {
+        skip::trial(
+            "commands on Kubernetes",
+            format!("live::{access}::{name}"),
+            When::Always,
+            missing.clone(),
+            move || {
+                let release = Release::new(&format!("live-{access}-{name}"), values, access == "secured")?;
+                release.install().and_then(|()| test(&release)).map_err(|failure| {
+                    let message = format!("{failure}\n{}", release.run("kubectl get pods,pvc; rqchart status").1);
+                    eprintln!("{access}::{name}: {message}"); // at once, because a run takes long
+                    message.into()
+                })
+            },
+        )
+    });
+    libtest_mimic::run(&arguments, trials.collect()).exit_code()
+}
