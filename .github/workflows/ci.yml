@@ -79,9 +79,10 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
       - name: cargo check with the version of Cargo.toml
         run: |
-          version=$(sed -n 's/^appVersion: //p' chart/Chart.yaml)
+          version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
           rustup toolchain install "$version" --profile minimal
-          cargo "+$version" check --locked -p rqchart-core -p rqchart -p rqchart-cli -p rqchart-wasm
+          # The feature `live` needs a newer one.
+          cargo "+$version" check --locked --no-default-features -p rqchart-core -p rqchart -p rqchart-cli -p rqchart-wasm
 
   compatibility:
     name: Programs for earlier versions of the libraries

@@ -30,6 +30,9 @@ fn shellcheck_finds_nothing() -> Completion {
     let mut check = Command::new(shellcheck);
     check.args(["-x", "-s", "sh", "-P"]).arg(pod.path("scripts")).current_dir(pod.path("scripts"));
     check.args(scripts().into_iter().map(|(name, _)| name));
+    // The program runs these in pods.
+    let live = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/live/src");
+    check.args(["recover/survivor.sh", "scheduled/copies.sh"].map(|script| format!("{live}/{script}")));
     assert_no_output("shellcheck", &check.output().unwrap());
     Completion::Completed
 }

@@ -8,6 +8,7 @@ mod helm;
 mod krm_function;
 mod kubernetes_fields;
 mod kustomize;
+mod live;
 mod packages;
 mod pipelines;
 mod post_renderer;

@@ -19,7 +19,9 @@ pub enum ErrorKind {
     Forbidden,
     /// The operation doesn't fit its input or the state of the cluster. Nothing was changed.
     Refused,
-    /// Something went wrong, or took too long.
+    /// A pod gives no answer.
+    NoAnswer,
+    /// Something else went wrong, or took too long.
     Failed,
 }
 
@@ -41,6 +43,15 @@ impl Error {
 
     pub(crate) fn failed(message: impl Into<String>) -> Self {
         Self { kind: ErrorKind::Failed, message: message.into() }
+    }
+
+    pub(crate) fn no_answer(pod: &str) -> Self {
+        Self { kind: ErrorKind::NoAnswer, message: format!("{pod} doesn't answer") }
+    }
+
+    /// Whether the same request may succeed later.
+    pub(crate) fn may_pass(&self) -> bool {
+        matches!(self.kind, ErrorKind::NoAnswer | ErrorKind::Failed)
     }
 
     /// An error of a library, with its causes. `action` follows "cannot".

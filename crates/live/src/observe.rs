@@ -10,8 +10,8 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::plan::unready_reason;
 use rqchart_core::plan::Set;
-use tokio::time::timeout;
 
 use crate::error::{Error, ErrorKind, Result};
 use crate::observation::{Disk, Observation, Phase, SeenPod};
@@ -32,7 +32,7 @@ pub(crate) struct Look {
 impl Look {
     /// Returns the node of a pod that has answered.
     pub(crate) fn node(&self, pod: &str) -> Result<&Node> {
-        self.nodes.get(pod).ok_or_else(|| Error::failed(format!("{pod} doesn't answer")))
+        self.nodes.get(pod).ok_or_else(|| Error::no_answer(pod))
     }
 
     pub(crate) fn leader(&self) -> Result<(&Node, &NodeState)> {
@@ -89,8 +89,11 @@ impl Release {
                     pod.state = Some(state);
                 }
                 Err(error) => {
-                    pod.silence = Some(error.to_string());
-                    refusals.extend(Some(error).filter(|error| error.kind() == ErrorKind::Forbidden));
+                    let is_silent = error.kind() == ErrorKind::NoAnswer;
+                    pod.silence = Some(if is_silent { "rqlited doesn't answer".to_owned() } else { error.to_string() });
+                    // A Ready pod answers its probes, so the fault is on the way to it.
+                    let is_unreachable = pod.unready.is_none() && !is_silent;
+                    refusals.extend(Some(error).filter(|error| is_unreachable || error.kind() == ErrorKind::Forbidden));
                 }
             }
             match disk {
@@ -98,7 +101,7 @@ impl Release {
                 Err(error) => disk_error = disk_error.or(Some(error).filter(|it| it.kind() == ErrorKind::Forbidden)),
             }
         }
-        // That says nothing about the cluster.
+        // Otherwise this would look like a lost quorum.
         match refusals.into_iter().next().filter(|_| nodes.is_empty()) {
             Some(refusal) => Err(refusal),
             None => Ok((Look { seen, pods, nodes }, disk_error)),
@@ -134,8 +137,9 @@ impl Release {
     async fn ask(&self, pod: &Manifest, secrets: &BTreeMap<String, Manifest>) -> Result<(Node, NodeState)> {
         let access = Access::new(&self.files(pod), secrets, self.options.login.as_ref())?;
         let node = Node { api: self.api.clone(), pod: pod.name.clone(), access };
-        let late = |_| Error::failed(format!("{} gave no answer for {} s", pod.name, PATIENCE.as_secs()));
-        let state = timeout(PATIENCE, node.state()).await.map_err(late)??;
+        // The API server waits long for a machine that is gone. Kubernetes soon calls its pods not Ready.
+        let is_ready = unready_reason(pod, &self.voters().container).is_none();
+        let state = node.state_within(if is_ready { 4 * PATIENCE } else { PATIENCE }, PATIENCE).await?;
         Ok((node, state))
     }
 

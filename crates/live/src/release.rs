@@ -6,7 +6,7 @@ use std::time::Duration;
 use rqchart_core::plan::{Set, quoted};
 use tokio::time::{Instant, sleep};
 
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, Result};
 use crate::kubernetes::Api;
 use crate::options::{Options, Progress};
 
@@ -83,7 +83,7 @@ impl Release {
         self.retry_for(self.options.timeout, attempt).await
     }
 
-    /// Errors of the kind [`ErrorKind::Failed`] are the only ones that can pass by themselves.
+    /// The same with a shorter limit. A refusal ends it at once.
     pub(crate) async fn retry_for<T, F>(&self, limit: Duration, attempt: impl Fn() -> F) -> Result<T>
     where
         F: Future<Output = Result<T>>,
@@ -91,7 +91,7 @@ impl Release {
         let (start, limit) = (Instant::now(), limit.min(self.options.timeout));
         loop {
             match attempt().await {
-                Err(error) if error.kind() != ErrorKind::Failed => return Err(error),
+                Err(error) if !error.may_pass() => return Err(error),
                 Err(_) if start.elapsed() < limit => sleep(PAUSE).await,
                 Err(error) => return Err(Error::failed(format!("after {} s: {error}", start.elapsed().as_secs()))),
                 Ok(result) => return Ok(result),

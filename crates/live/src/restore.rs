@@ -73,9 +73,7 @@ impl Release {
         self.step(&format!("Saving the present data in {}", save_as.display()));
         let saved = self.back_up(save_as).await?;
         let result = async {
-            // An interrupted run may have loaded it already.
-            let is_loaded = saved.differences(&restore.content).is_empty();
-            let loaded = if is_loaded { Ok(()) } else { self.load(restore).await };
+            let loaded = self.load(restore).await;
             let scaled_back = self.scale_back().await;
             loaded.and(scaled_back)?;
             self.step("Waiting for all pods");

@@ -19,8 +19,8 @@ use hyper::{Method, Request, StatusCode, header};
 use hyper_util::rt::TokioIo;
 use rqchart_core::topology::HTTP_PORT;
 use serde_json::json;
-use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt as _};
-use tokio::time::timeout;
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt as _, DuplexStream};
+use tokio::time::{Instant, timeout};
 use tokio_util::io::ReaderStream;
 
 use crate::error::{Error, Result};
@@ -62,7 +62,20 @@ pub(crate) struct Download<'a> {
 
 impl Node {
     pub(crate) async fn connect(&self) -> Result<Connection<'_>> {
-        let stream = self.api.forward(&self.pod, HTTP_PORT).await?;
+        self.start(self.api.forward(&self.pod, HTTP_PORT).await?).await
+    }
+
+    /// Returns the state, unless the API server or then the node takes longer than its limit.
+    ///
+    /// A slow way to the pod also delays its answer, so that limit grows with the time that the API server has taken.
+    pub(crate) async fn state_within(&self, for_server: Duration, for_node: Duration) -> Result<NodeState> {
+        let begin = Instant::now();
+        let stream = timeout(for_server, self.api.forward(&self.pod, HTTP_PORT)).await.map_err(|_| self.silent())??;
+        let ask = async { self.start(stream).await?.state().await };
+        timeout(for_node + 5 * begin.elapsed(), ask).await.map_err(|_| self.silent())?
+    }
+
+    async fn start(&self, stream: DuplexStream) -> Result<Connection<'_>> {
         let sender = match &self.access.tls {
             Some(tls) => match timeout(SILENCE, tls.connect(stream)).await {
                 Ok(stream) => start_http(stream.map_err(|error| self.tls_error(&error))?).await,
@@ -111,7 +124,7 @@ impl Node {
     }
 
     fn silent(&self) -> Error {
-        Error::failed(format!("{} doesn't answer", self.pod))
+        Error::no_answer(&self.pod)
     }
 
     fn broken(&self, error: &dyn std::error::Error) -> Error {

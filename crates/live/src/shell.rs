@@ -49,9 +49,7 @@ impl Release {
         let (line, mut file) = (format!("{}:{}\n", login.name, login.password), Vec::new());
         let mut input = line.as_bytes();
         let keep = self.api.pipe(at, KEEP_LOGIN, &[], Some(&mut input), &mut file);
-        tokio::time::timeout(Duration::from_secs(30), keep)
-            .await
-            .map_err(|_| Error::failed(format!("{} doesn't answer", at.0)))??;
+        tokio::time::timeout(Duration::from_secs(30), keep).await.map_err(|_| Error::no_answer(at.0))??;
         Ok(String::from_utf8_lossy(&file).into_owned())
     }
 }

@@ -47,7 +47,9 @@ pub(super) fn recovery(seen: &Observation, choice: Option<&str>) -> Result<Recov
         }
         Outage::Down(pods) => return Err(silent(seen, &pods)),
         Outage::ScaledIn(_) => {
-            return Err(Error::refused(format!("the deleted pods still have their data, so scale out again: {status}")));
+            return Err(Error::refused(format!(
+                "the deleted pods still have their data, so scale out again: {status}"
+            )));
         }
         Outage::Stopped => return Err(Error::refused(format!("no pod runs: {status}"))),
         Outage::Forming => {

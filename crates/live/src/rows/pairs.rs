@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep};
 
 use super::TableDifference;
 use crate::content::Content;
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, Result};
 use crate::rqlite::{Connection, Download, Node, NodeState};
 
 /// How long the nodes are asked for a pair with the same index.
@@ -76,7 +76,7 @@ impl<'a> Copies<'a> {
                     ))
                 }
                 // A node refuses a snapshot while it is busy with the last one.
-                Err(error) if error.kind() == ErrorKind::Failed => error,
+                Err(error) if error.may_pass() => error,
                 Err(error) => return Err(error),
             };
             if start.elapsed() > LIMIT {

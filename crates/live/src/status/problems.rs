@@ -199,7 +199,9 @@ fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
             (ProblemKind::PodFailing, format!("{name} can't start: {trouble}"), format!("describe pod {name}"))
         }
         Phase::Failing => (ProblemKind::PodFailing, format!("{name} keeps ending: {trouble}"), format!("logs {name}")),
-        Phase::Running | Phase::Stopping => (ProblemKind::PodNotReady, format!("{name} isn't ready: {trouble}"), format!("logs {name}")),
+        Phase::Running | Phase::Stopping => {
+            (ProblemKind::PodNotReady, format!("{name} isn't ready: {trouble}"), format!("logs {name}"))
+        }
     };
     Some(Problem::error(id, message, seen.commands.kubectl(&next)))
 }

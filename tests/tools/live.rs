@@ -1,0 +1,63 @@
+//! The commands for a running cluster, as far as they need only an API server. `tests/live` has those that need pods.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+
+use rqchart::{Target, render};
+use rqchart_tests::api_server::ApiServer;
+use rqchart_tests::programs::rqchart_folder;
+use rqchart_tests::skip::or_skip;
+use serde_json::{Value, json};
+
+#[test]
+fn releases_are_found_with_the_habits_of_kubectl_on_an_api_server() {
+    let Some(server) = or_skip(ApiServer::start()) else { return };
+    let folder = tempfile::tempdir().unwrap();
+    let expect = |arguments: &str, code: i32, texts: &[&str]| {
+        let mut command = server.client(rqchart_folder().join("rqchart"));
+        let output = command.args(arguments.split(' ')).current_dir(folder.path()).output().unwrap();
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        let is_expected = output.status.code() == Some(code) && texts.iter().all(|part| text.contains(part));
+        assert!(is_expected, "{arguments}: {}\n{text}", output.status);
+    };
+    // Without pods, this also works on a real cluster.
+    let install = |name: &str, values: &str| {
+        let manifests = render(values, &Target::new(name, "found")).unwrap().to_string();
+        server.kubectl("create -f -", &manifests.replace("\n  replicas: 3\n", "\n  replicas: 0\n")).unwrap();
+    };
+    server.kubectl("create namespace found", "").unwrap();
+    install("shop", "{nameOverride: other}");
+    expect("status -n found", 1, &["shop in found is NOT healthy", "[stopped]"]);
+    expect("status -n kube-public", 2, &["kube-public has no release", "shop -n found"]);
+    expect("status shoq -n found", 2, &["has no release shoq", "shop -n found"]);
+    expect("status -n ../found", 2, &["can't be the name of a namespace"]);
+    expect("status -A -o json", 1, &[r#""release": "shop""#, r#""isHealthy": false"#]);
+    expect("backup -n found --job", 2, &["set backup.scheduled.schedule"]);
+    expect("recover -n found --yes", 2, &["no pod runs"]);
+    expect("shell -n found --user ada:hunter2", 2, &["--user takes only a name"]);
+    fs::write(folder.path().join("empty"), "").unwrap();
+    expect("restore -n found --from empty --yes", 2, &["empty is empty"]);
+    install("blog", "");
+    expect("status -n found", 2, &["several releases", "blog -n found", "shop -n found"]);
+
+    // Another context has the namespace, and a plugin that prints the token of a user without rights.
+    server.kubectl("create serviceaccount person -n found", "").unwrap();
+    let status = json!({ "token": server.kubectl("create token person -n found", "").unwrap() });
+    let version = "client.authentication.k8s.io/v1";
+    let credential = json!({ "apiVersion": version, "kind": "ExecCredential", "status": status });
+    let plugin = folder.path().join("plugin");
+    fs::write(&plugin, format!("#!/bin/sh\necho '{credential}'\n")).unwrap();
+    fs::set_permissions(&plugin, fs::Permissions::from_mode(0o700)).unwrap();
+    let mut config: Value =
+        server.kubectl("config view --raw --flatten --minify -o json", "").unwrap().parse().unwrap();
+    let exec = json!({ "apiVersion": version, "command": plugin, "interactiveMode": "Never" });
+    config["users"].as_array_mut().unwrap().push(json!({ "name": "person", "user": { "exec": exec } }));
+    let context = json!({ "cluster": config["clusters"][0]["name"], "user": "person", "namespace": "found" });
+    config["contexts"].as_array_mut().unwrap().push(json!({ "name": "limited", "context": context }));
+    fs::write(folder.path().join("config"), config.to_string()).unwrap();
+    let rule = r#"Add this rule to a Role in found: {apiGroups: ["apps"], resources: [statefulsets], verbs: [list]}"#;
+    expect("status --kubeconfig config --context limited", 2, &["found:person", rule]);
+    expect("status blog -n found --kubeconfig config", 1, &["--replicas=NUMBER -n found --kubeconfig config"]);
+    expect("status --kubeconfig config --context none", 2, &["cannot use the kubeconfig"]);
+    server.kubectl("delete namespace found --wait=false", "").unwrap();
+}
