@@ -2,12 +2,15 @@
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
+use std::process::Command;
 
 use rqchart::{Target, render};
 use rqchart_tests::api_server::ApiServer;
-use rqchart_tests::programs::rqchart_folder;
+use rqchart_tests::programs::{self, rqchart_folder};
 use rqchart_tests::skip::or_skip;
 use serde_json::{Value, json};
+
+use crate::documented::stdout;
 
 #[test]
 fn releases_are_found_with_the_habits_of_kubectl_on_an_api_server() {
@@ -60,4 +63,26 @@ fn releases_are_found_with_the_habits_of_kubectl_on_an_api_server() {
     expect("status blog -n found --kubeconfig config", 1, &["--replicas=NUMBER -n found --kubeconfig config"]);
     expect("status --kubeconfig config --context none", 2, &["cannot use the kubeconfig"]);
     server.kubectl("delete namespace found --wait=false", "").unwrap();
+}
+
+/// A folder stands for the bucket.
+#[test]
+fn copies_in_a_bucket_are_listed_and_read_with_rclone() {
+    let Some(rclone) = or_skip(programs::find("RCLONE", "rclone")) else { return };
+    let bucket = tempfile::tempdir().unwrap();
+    let own = "rqdb.db-20260102T020000Z.sqlite.gz";
+    for name in [own, "rqdb.other-20260102T020000Z.sqlite.gz", "rqdb.db-2-20260102T020000Z.sqlite.gz", "notes"] {
+        fs::write(bucket.path().join(name), "rows").unwrap();
+    }
+    let run = |arguments: &[&str]| {
+        let script = concat!(
+            "rclone() { command \"$RCLONE\" \"$@\"; }\n",
+            include_str!("../../crates/live/src/scheduled/copies.sh")
+        );
+        let mut shell = Command::new("sh");
+        shell.args(["-c", script, concat!(env!("CARGO_MANIFEST_DIR"), "/../chart/scripts/x")]).args(arguments);
+        shell.env("RCLONE", &rclone).env("NAME", "rqdb").env("NAMESPACE", "db").env("FOLDER", bucket.path());
+        stdout(&shell.output().unwrap())
+    };
+    assert_eq!([run(&["list"]), run(&["read", own])], [format!("4;{own}\n"), "rows".to_owned()]);
 }

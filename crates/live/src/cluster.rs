@@ -9,11 +9,12 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use kube::Config;
 use kube::config::{KubeConfigOptions, Kubeconfig};
 use rqchart::Manifest;
+use rqchart::plan::scripts_of;
 use rqchart_core::plan::SetRole;
 use rqchart_core::settings::DnsLabel;
 
 use crate::error::{Error, Result};
-use crate::kubernetes::{Api, items};
+use crate::kubernetes::Api;
 use crate::options::Options;
 use crate::release::Release;
 
@@ -122,7 +123,5 @@ fn first_line(text: &str) -> &str {
 
 /// Returns the namespace and the name of the ConfigMap that a StatefulSet mounts as the chart's scripts.
 fn scripts(set: &Manifest) -> Option<(&str, &str)> {
-    let volume =
-        items(&set.object["spec"]["template"]["spec"]["volumes"]).find(|volume| volume["name"] == "scripts")?;
-    Some((set.namespace.as_deref()?, volume["configMap"]["name"].as_str()?))
+    set.namespace.as_deref().zip(scripts_of(set))
 }

@@ -41,8 +41,8 @@ pub use helm::helm_release;
 pub use missing::{MissingObject, MissingSet, missing_objects, missing_sets};
 pub use running::{RunningRelease, get_command, running_releases};
 pub use state::read as state;
-#[doc(hidden)] // for rqchart-live
-pub use {observed::unready_reason, state::flag};
+#[doc(hidden)] // for rqchart-live and the program
+pub use {observed::unready_reason, running::scripts_of, state::flag};
 
 /// Plans the change from the old objects of a release to the new ones.
 ///

@@ -72,6 +72,7 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     if !problems.is_empty() {
         return Err(Failure::list(&problems));
     }
+    let has_random = permissions.keys().any(|name| name != "*" && !passwords.contains_key(name));
     let mut password = |name: &str| passwords.remove(name).map_or_else(random::password, Ok);
     let mut auth = Auth {
         probe_password: Some(password(PROBE_USER)?),
@@ -86,12 +87,12 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     }
     let secret = rqchart::users::secret(&args.secret, args.namespace.as_deref(), &auth);
     write(args, &rqchart::yaml_document(&secret))?;
-    let namespace = args.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
-    let template = r#"'{{index .data "users.json" | base64decode}}'"#;
-    report::note(&format!(
-        "this shows the passwords: kubectl get secret {}{namespace} -o go-template={template}",
-        args.secret
-    ));
+    if has_random {
+        let namespace = args.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
+        let template = r#"'{{index .data "users.json" | base64decode}}'"#;
+        let command = format!("kubectl get secret {}{namespace} -o go-template={template}", args.secret);
+        report::note(&format!("when the Secret is in the cluster, this shows the generated passwords: {command}"));
+    }
     Ok(Verdict::Fine)
 }
 

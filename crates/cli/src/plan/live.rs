@@ -3,6 +3,7 @@
 //! Objects are looked for by the release's label, and by the names of the new objects: other tools overwrite labels. If nothing
 //! is found, the release may have another name or namespace, so the other rqlite releases are looked for, too.
 
+use rqchart::plan::scripts_of;
 use rqchart::{Manifest, objects as manifests};
 use rqchart_core::kinds;
 use rqchart_core::topology::OPTIONAL_APIS;
@@ -170,10 +171,11 @@ impl LiveObjects {
 
 /// Returns the StatefulSets of all rqlite releases: in all namespaces, or in this one if the user may not read the others.
 fn other_releases(namespace: &str) -> Result<Vec<Manifest>, Failure> {
-    let selector = ["statefulsets", "-l", "app.kubernetes.io/name=rqlite"];
+    // Those of the official Helm chart have only the label.
+    let has_label = |set: &Manifest| set.text("/metadata/labels/app.kubernetes.io~1name") == Some("rqlite");
     for place in [&["-A"][..], &["-n", namespace]] {
-        if let Answer::Objects(text) = kubectl::get(&[&selector, place].concat())? {
-            return parse(&text);
+        if let Answer::Objects(text) = kubectl::get(&[&["statefulsets"], place].concat())? {
+            return Ok(parse(&text)?.into_iter().filter(|set| scripts_of(set).is_some() || has_label(set)).collect());
         }
     }
     Ok(Vec::new())

@@ -660,7 +660,9 @@ fn an_unreachable_cluster_is_an_error() {
 /// Writes a stand-in for a cluster that contains the StatefulSet of a release and nothing else. kubectl finds it in all
 /// namespaces only.
 fn with_other_release(workdir: &Workdir) -> String {
-    workdir.run("rqchart template rqdb -n db -s templates/statefulset.yaml -o json > set.json").success();
+    workdir
+        .run("rqchart template rqdb -n db --set nameOverride=other -s templates/statefulset.yaml -o json > set.json")
+        .success();
     with_kubectl(workdir, r#"case "$*" in *" -A "*) cat set.json ;; esac"#)
 }
 

@@ -35,7 +35,8 @@ backup: { scheduled: { schedule: "@daily" } }
 #[test]
 fn missing_passwords_are_random() {
     let workdir = Workdir::new();
-    workdir.run("rqchart users app=all -o a/one.yaml && rqchart users app=all -o two.yaml").success();
+    let run = workdir.run("rqchart users app=all -o a/one.yaml && rqchart users app=all -o two.yaml");
+    assert!(run.failure(0).contains("shows the generated passwords: kubectl get secret rqlite-users -o"), "{run}");
     let passwords = |path: &str| {
         let line = workdir.read(path).lines().find_map(|line| Some(line.split_once("users.json: ")?.1.to_owned()));
         let users: Value = serde_json::from_str(&serde_json::from_str::<String>(&line.unwrap()).unwrap()).unwrap();

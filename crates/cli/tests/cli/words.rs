@@ -80,7 +80,7 @@ fn words_are_searched() {
         "rqchart explain backup s3 bucket",
         "rqchart explain volume-change",
         "rqchart explain workload identity",
-    ]), @"
+    ]), @r#"
     $ rqchart explain memory
     resources.requests.memory                              Memory in bytes.
     resources.limits.memory                                Memory in bytes.
@@ -93,7 +93,6 @@ fn words_are_searched() {
     rqlite.profiles.memory                                 A file for a memory profile, written when rqlited stops.
     readers.autoscaling.targetMemoryUtilizationPercentage  Target for the average memory usage of rqlite, in percent of its request.
     resources                                              CPU and memory of each rqlite container.
-    yaml-limit                                             A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings.
     readers.resources                                      CPU and memory of each reader's rqlite container.
     resources.limits                                       What the container may use at most.
     readers.resources.limits                               What the container may use at most.
@@ -102,6 +101,7 @@ fn words_are_searched() {
     backup.scheduled.resources                             CPU, memory and local disk of the job.
     metrics.exporter.resources.limits                      What the container may use at most.
     backup.scheduled.resources.limits                      What the container may use at most.
+    yaml-limit                                             A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings.
     $ rqchart explain backup s3 bucket
     backup.automatic.s3.bucket          The bucket.
     backup.scheduled.s3.bucket          The bucket.
@@ -128,7 +128,7 @@ fn words_are_searched() {
     backup.automatic.s3.credentialsSecret   A Secret with the access keys.
     backup.automatic.gcs.credentialsSecret  A Secret with the key file of a service account.
     backup.scheduled.s3.credentialsSecret   A Secret with the access keys.
-    ");
+    "#);
 }
 
 #[test]
@@ -279,6 +279,11 @@ fn help_and_version_go_to_standard_output() {
       lint         Check values or finished manifests, and print errors and warnings
       plan         Show what a change does to a running cluster, and the safe steps
       simulate     Simulate failures and operations on the cluster that the values describe
+      status       Show whether a running cluster is healthy, who leads, and what is wrong
+      backup       Save a checked copy of a running database, or use the scheduled copies
+      restore      Replace the data of a running cluster by a copy
+      recover      Repair a cluster that has lost its quorum, or a node whose rows differ
+      shell        Open rqlite's shell in a running cluster
       explain      Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
       schema       Print the JSON Schema of values
       show         Print a part of the chart
@@ -344,7 +349,7 @@ fn invalid_arguments_are_refused() {
         "rqchart template --sett replicas=3",
         "rqchart template --set",
         "rqchart template -o xml",
-    ]), @"
+    ]), @r#"
     $ rqchart | head -1
     ! Packages rqlite for Kubernetes: renders and checks manifests, plans changes, simulates failures
     ! 
@@ -355,6 +360,11 @@ fn invalid_arguments_are_refused() {
     !   lint         Check values or finished manifests, and print errors and warnings
     !   plan         Show what a change does to a running cluster, and the safe steps
     !   simulate     Simulate failures and operations on the cluster that the values describe
+    !   status       Show whether a running cluster is healthy, who leads, and what is wrong
+    !   backup       Save a checked copy of a running database, or use the scheduled copies
+    !   restore      Replace the data of a running cluster by a copy
+    !   recover      Repair a cluster that has lost its quorum, or a node whose rows differ
+    !   shell        Open rqlite's shell in a running cluster
     !   explain      Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
     !   schema       Print the JSON Schema of values
     !   show         Print a part of the chart
@@ -412,7 +422,7 @@ fn invalid_arguments_are_refused() {
     ! 
     ! For more information, try '--help'.
     exit 2
-    ");
+    "#);
 }
 
 #[test]

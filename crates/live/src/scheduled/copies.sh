@@ -4,7 +4,7 @@ set -eu
 time='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z'
 if [ -n "${FOLDER-}" ]; then
   # The start of upload.sh sets up rclone.
-  eval "$(sed '/^fail()/,$d' /etc/rqlite/upload.sh)"
+  eval "$(sed '/^fail()/,$d' "${0%/*}/upload.sh")"
   case $1 in
   list) rclone lsf --files-only --format sp --include "/$NAME.$NAMESPACE-$time.sqlite.gz" "$FOLDER/" ;;
   read) rclone cat "$FOLDER/$2" ;;

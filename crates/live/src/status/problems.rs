@@ -131,7 +131,10 @@ fn leadership(seen: &Observation) -> Option<Problem> {
             (ProblemKind::NoLeader, message.to_owned(), log)
         }
         Outage::Down(pods) => {
-            let message = format!("too few voters answer for a quorum. It returns with {}", pods.join(", "));
+            let message = format!(
+                "too few voters answer for a quorum. It returns when these start with their data: {}",
+                pods.join(", ")
+            );
             (ProblemKind::QuorumLost, message, commands.kubectl(&format!("describe pod {}", pods.join(" "))))
         }
         Outage::ScaledIn(before) => {

@@ -3,7 +3,7 @@
 use rqchart_core::kinds;
 
 use crate::Manifest;
-use crate::objects::release_namespace;
+use crate::objects::{list, release_namespace, rqlite_container, runs_start_script, text};
 
 /// A release that runs in a cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,6 +45,13 @@ pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
         }
     }
     releases
+}
+
+/// Returns the name of the ConfigMap with the chart's scripts, if a StatefulSet runs them. That marks a release, whatever its
+/// labels are.
+pub fn scripts_of(set: &Manifest) -> Option<&str> {
+    let volume = list(&set.object, "/spec/template/spec/volumes").find(|volume| volume["name"] == "scripts")?;
+    text(volume, "/configMap/name").filter(|_| runs_start_script(rqlite_container(&set.object)))
 }
 
 /// Returns the command that prints the objects and pods of a release, for a plan against the manifests `new`. Secrets are only among
