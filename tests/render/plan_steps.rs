@@ -20,6 +20,16 @@ const STEPS: &[(&str, &str, &[&str])] = &[
         "replicas: 5\ntls: {client: {secretName: a}}",
         &["kubectl scale -n default statefulset/shop --replicas=5", "kubectl apply"],
     ),
+    (
+        "storage: {ephemeral: true}",
+        "storage: {ephemeral: true}\nmembership: {recovery: {survivor: 0, attempt: a}}",
+        &["Don't go on: deleting the survivor's pod would delete its data"],
+    ),
+    (
+        "{}",
+        "revision: a\nmembership: {recovery: {survivor: 0, attempt: a}}",
+        &["Don't go on: apply membership.recovery without"],
+    ),
     // With the same labels, Services would select the pods of both releases.
     ("{}", "fullnameOverride: other", &["as a release with another name, and load the backup"]),
     (

@@ -36,7 +36,7 @@ pub(crate) struct ClusterArgs {
     /// File to read instead of $KUBECONFIG or ~/.kube/config
     #[arg(long, value_name = "FILE")]
     kubeconfig: Option<PathBuf>,
-    /// User of rqlite; the password is asked for, or is in $RQLITE_PASSWORD [default: users of the release's Secret]
+    /// User of rqlite; the password is asked for, or is in `RQLITE_PASSWORD` [default: users of the release's Secret]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
     /// Limit for each wait, in seconds

@@ -60,7 +60,12 @@ impl Content {
     /// Returns the names of the tables that differ, or that only one side has.
     pub(crate) fn differences(&self, other: &Self) -> Vec<String> {
         let names = [self, other].into_iter().flat_map(|side| side.tables.keys().chain(side.internal.keys()));
-        BTreeSet::from_iter(names).into_iter().filter(|name| self.table(name) != other.table(name)).cloned().collect()
+        names
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .filter(|name| self.table(name) != other.table(name))
+            .cloned()
+            .collect()
     }
 }
 
@@ -170,4 +175,5 @@ fn quoted(name: &str) -> String {
 }
 
 #[cfg(test)]
+#[expect(clippy::disallowed_methods, reason = "these tests write files")]
 mod tests;

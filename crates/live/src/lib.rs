@@ -28,7 +28,6 @@
 //!
 //! Decisions are pure functions of an observation: `outage`, `status/problems` and `recover/decide`.
 
-#![expect(clippy::disallowed_methods, reason = "this is the crate that talks to a cluster")]
 #![warn(missing_debug_implementations)]
 
 mod backup;
@@ -64,3 +63,14 @@ pub use rows::{Comparison, Difference, NotCompared, TableDifference};
 pub use scheduled::ScheduledCopy;
 pub use shell::Shell;
 pub use status::{PodStatus, Problem, ProblemKind, Role, Status};
+
+/// Fails to compile unless each operation can run in a task of its own.
+#[cfg(test)]
+fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, recovery: &Recovery) {
+    fn check(_: impl Send) {}
+    let file = std::path::Path::new("");
+    check((Cluster::connect(Options::default()), cluster.release(None), release.status(), release.compare_rows()));
+    check((release.back_up(file), release.run_backup_job(), release.scheduled_copies(), release.prepare_shell()));
+    check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
+    check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
+}

@@ -88,8 +88,8 @@ impl Release {
         for pod in look.seen.pods.iter().filter(|pod| pod.is_wanted && pod.name != leader.pod) {
             self.step(&format!("Comparing the rows of {}", pod.name));
             let added = if look.seen.is_in_contact(&pod.name) {
-                let compare = async |other: &str| copies.compare(look.node(&pod.name)?, look.node(other)?).await;
-                groups.add(&pod.name, compare).await.map_err(|error| error.to_string())
+                let differences = copies.compare_with_each(look, &pod.name, groups.samples()).await;
+                differences.map(|differences| groups.add(&pod.name, differences)).map_err(|error| error.to_string())
             } else {
                 Err(pod.trouble().to_owned())
             };

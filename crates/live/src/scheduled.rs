@@ -70,12 +70,13 @@ impl Release {
     /// # Errors
     /// If the release has no such backups, or the pod can't read them.
     pub async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
-        self.with_helper(async |at| self.list_copies(at).await).await
+        self.with_helper(|pod, container| async move { self.list_copies((&pod, &container)).await }).await
     }
 
     /// Downloads a copy by its name, or the newest one. Returns the name.
     pub(crate) async fn download_copy(&self, name: Option<&str>, path: &Path) -> Result<String> {
-        self.with_helper(async |at| {
+        self.with_helper(|pod, container| async move {
+            let at = (pod.as_str(), container.as_str());
             let copies = self.list_copies(at).await?;
             let Some(copy) = copies.iter().rfind(|copy| name.is_none_or(|name| name == copy.name)) else {
                 let list = self.commands().rqchart("backup", "--list");
@@ -120,7 +121,7 @@ impl Release {
     }
 
     /// Does some work with the names of a pod and a container that can reach the copies.
-    async fn with_helper<T>(&self, work: impl AsyncFnOnce((&str, &str)) -> Result<T>) -> Result<T> {
+    async fn with_helper<T, F: Future<Output = Result<T>>>(&self, work: impl FnOnce(String, String) -> F) -> Result<T> {
         let (job, container) = helper_job(&self.required_cron_job().await?);
         let name = self.api.create::<Job>(&job).await?.name;
         self.step(&format!("Waiting for the pod of Job/{name}, which reads the copies"));
@@ -130,7 +131,7 @@ impl Release {
                 None => Err(Error::failed(format!("Job/{name} hasn't started: {}", self.explain_job(&name).await?))),
             }
         });
-        let result = async { work((&running.await?, &container)).await }.await;
+        let result = async { work(running.await?, container).await }.await;
         let deleted = self.api.delete::<Job>(&name).await;
         result.and_then(|result| deleted.map(|()| result))
     }

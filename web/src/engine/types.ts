@@ -554,6 +554,12 @@ export type PlanCondition = {
   /** The pod. */
   pod: ObjectRef;
 } | {
+  is: "answers";
+  /** The cluster. */
+  cluster: PlanEndpoint;
+  /** The Service. */
+  service: ObjectRef;
+} | {
   is: "backup-fits";
   /** The StatefulSet that was backed up. */
   backup: ObjectRef;

@@ -47,7 +47,7 @@ pub(crate) fn comparison(rows: &Comparison) -> String {
     let mut lines = Vec::new();
     match rows.equal.len() {
         1 if rows.different.is_empty() && rows.not_compared.is_empty() => {
-            lines.push(format!("{equal} is the only node."))
+            lines.push(format!("{equal} is the only node."));
         }
         2.. => lines.push(format!("{equal} have the same rows.")),
         _ => {}

@@ -193,6 +193,12 @@ pub(super) fn recovery(draft: &mut Draft<'_>) {
                  are lost then. While another pod knows a leader, nothing happens"
             );
             draft.add_for_set(ConsequenceKind::Recovery, old, message);
+            if !old.has_claims() {
+                draft.stop("deleting the survivor's pod would delete its data. Use rqchart recover, remove membership.recovery");
+            } else if draft.changes_pods(old) {
+                // An update would stop a second voter, so the survivor would find no leader also in a healthy cluster.
+                draft.stop("apply membership.recovery without other changes of the pods");
+            }
             let text = format!("Restart {survivor}, which becomes the only member if there is no leader");
             draft.step(Phase::Repair, text, vec![new.replace_pod(survivor), new.wait_for_pods()]);
             continue;

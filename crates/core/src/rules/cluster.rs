@@ -62,7 +62,7 @@ pub(super) fn recovery(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     findings.push(if survivor >= voters {
         let message = format!("the survivor must be a voter: a pod from 0 to {}", voters - 1);
         Diagnostic::error(Code::OutOfRange, "/membership/recovery/survivor", message)
-            .with_hint("if only the disk of a non-voter is left, recover by hand")
+            .with_hint("if only the disk of a non-voter is left, use rqchart recover")
     } else {
         let pod = &topology.voters.members[survivor as usize].pod;
         let message = format!("when {pod} starts, it removes all other members, and data that only they have is lost");

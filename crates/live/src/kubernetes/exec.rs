@@ -24,7 +24,7 @@ impl Api {
     ) -> Result<AttachedProcess> {
         // env.sh finds the other scripts by the name of the running one.
         let command = ["sh", "-c", script, "/etc/rqlite/x"].into_iter().chain(arguments.iter().copied());
-        self.call(Right::stream("pods/exec"), self.pods().exec(pod, Vec::from_iter(command), params)).await
+        self.call(Right::stream("pods/exec"), self.pods().exec(pod, command.collect::<Vec<_>>(), params)).await
     }
 
     /// Runs a script without input, and returns its output.

@@ -46,7 +46,9 @@ pub(crate) fn healthy(voters: u32, readers: u32) -> Observation {
 
 impl Observation {
     pub(crate) fn with(mut self, pods: &[usize], change: impl Fn(&mut SeenPod)) -> Self {
-        pods.iter().for_each(|pod| change(&mut self.pods[*pod]));
+        for pod in pods {
+            change(&mut self.pods[*pod]);
+        }
         self
     }
 

@@ -6,11 +6,12 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 
 use super::decide;
 use crate::error::{Error, ErrorKind, Result};
+use crate::observation::SeenPod;
 use crate::release::Release;
 
 impl Release {
     pub(super) async fn rebuild(&self, name: &str, save_as: &Path) -> Result<()> {
-        if self.look().await?.seen.pod(name).is_some_and(|pod| pod.has_data()) {
+        if self.look().await?.seen.pod(name).is_some_and(SeenPod::has_data) {
             self.step(&format!("Saving the data of {name} in {}", save_as.display()));
             self.save_pod(name, save_as).await?;
         }

@@ -44,7 +44,7 @@ impl Checked {
 impl Release {
     /// Returns the copy's name, its file and its content.
     pub(super) async fn check_source(&self, source: Source<'_>) -> Result<(String, Checked, Content)> {
-        let download = async |name| {
+        let download = |name| async move {
             let path = temporary()?.into_temp_path();
             Ok::<_, Error>((self.download_copy(name, &path).await?, Checked::Temporary(path)))
         };
@@ -107,6 +107,7 @@ fn temporary() -> Result<tempfile::NamedTempFile> {
 }
 
 #[cfg(test)]
+#[expect(clippy::disallowed_methods, reason = "these tests write files")]
 mod tests {
     use std::fs;
     use std::io::Write as _;

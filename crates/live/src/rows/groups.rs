@@ -1,7 +1,6 @@
 //! Sorts pods into groups with equal content.
 
 use super::TableDifference;
-use crate::error::Result;
 
 /// Pods with equal content.
 struct Group {
@@ -17,23 +16,17 @@ impl Groups {
         Self(vec![Group { pods: vec![first.to_owned()], differences: Vec::new() }])
     }
 
-    /// `compare` returns how the pod differs from another one.
-    pub(super) async fn add(
-        &mut self,
-        pod: &str,
-        mut compare: impl AsyncFnMut(&str) -> Result<Vec<TableDifference>>,
-    ) -> Result<()> {
-        let mut differences = Vec::new();
-        for group in &mut self.0 {
-            let tables = compare(&group.pods[0]).await?;
-            if tables.is_empty() {
-                group.pods.push(pod.to_owned());
-                return Ok(());
-            }
-            differences.push(tables);
+    /// Returns one pod of each group.
+    pub(super) fn samples(&self) -> Vec<String> {
+        self.0.iter().map(|group| group.pods[0].clone()).collect()
+    }
+
+    /// `differences` says how the pod differs from each sample, up to the first that is equal.
+    pub(super) fn add(&mut self, pod: &str, differences: Vec<Vec<TableDifference>>) {
+        match differences.iter().position(Vec::is_empty) {
+            Some(group) => self.0[group].pods.push(pod.to_owned()),
+            None => self.0.push(Group { pods: vec![pod.to_owned()], differences }),
         }
-        self.0.push(Group { pods: vec![pod.to_owned()], differences });
-        Ok(())
     }
 
     /// Returns the group with the most voters, and how each other pod differs from it.
@@ -61,8 +54,6 @@ impl Groups {
 
 #[cfg(test)]
 mod tests {
-    use futures_util::FutureExt as _;
-
     use super::*;
 
     /// Each pod has its ordinal as its name, and a number of rows. The first three vote.
@@ -70,12 +61,12 @@ mod tests {
         let rows_of = |pod: &str| Some(rows[pod.parse::<usize>().unwrap()]);
         let mut groups = Groups::new("0");
         for pod in (1..rows.len()).map(|pod| pod.to_string()) {
-            let compare = async |other: &str| {
+            let compare = |other: &String| {
                 let table =
                     TableDifference { name: "t".to_owned(), rows: rows_of(&pod), expected_rows: rows_of(other) };
-                Ok(Vec::from_iter(Some(table).filter(|table| table.rows != table.expected_rows)))
+                Vec::from_iter(Some(table).filter(|table| table.rows != table.expected_rows))
             };
-            groups.add(&pod, compare).now_or_never().unwrap().unwrap();
+            groups.add(&pod, groups.samples().iter().map(compare).collect());
         }
         let (equal, others) = groups.finish(|pod| pod < "3");
         let other = |(pod, tables): &(String, Vec<TableDifference>)| {

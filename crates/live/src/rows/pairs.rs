@@ -12,6 +12,7 @@ use tokio::time::{Instant, sleep};
 use super::TableDifference;
 use crate::content::Content;
 use crate::error::{Error, Result};
+use crate::observe::Look;
 use crate::rqlite::{Connection, Download, Node, NodeState};
 
 /// How long the nodes are asked for a pair with the same index.
@@ -31,8 +32,24 @@ impl<'a> Copies<'a> {
         Self { leader, folder, known: BTreeMap::new() }
     }
 
-    /// Returns how a node differs from another one.
-    pub(super) async fn compare(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
+    /// Returns how a pod differs from each of some others, up to the first that is equal.
+    pub(super) async fn compare_with_each(
+        &mut self,
+        look: &Look,
+        pod: &str,
+        others: Vec<String>,
+    ) -> Result<Vec<Vec<TableDifference>>> {
+        let mut differences = Vec::new();
+        for other in others {
+            differences.push(self.compare(look.node(pod)?, look.node(&other)?).await?);
+            if differences.last().is_some_and(Vec::is_empty) {
+                break;
+            }
+        }
+        Ok(differences)
+    }
+
+    async fn compare(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
         let first = self.compare_once(node, other).await?;
         if first.is_empty() {
             return Ok(first);
@@ -63,7 +80,7 @@ impl<'a> Copies<'a> {
                 let (one, other) = tokio::try_join!(Prepared::new(one), Prepared::new(other))?;
                 tokio::try_join!(one.begin(delay(offset)), other.begin(delay(-offset)))
             };
-            let failure = match pair.await {
+            let failure = match Box::pin(pair).await {
                 Ok(((Some(index), one), (Some(same), other))) if index == same => return Ok((index, [one, other])),
                 Ok(((first, _), (second, _))) => {
                     if let Some((first, second)) = first.zip(second) {
