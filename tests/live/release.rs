@@ -85,11 +85,11 @@ impl Release {
         self.wait_for("rqchart status", 0, &["is healthy"])
     }
 
-    /// Deletes the disks of some pods at once.
+    /// Deletes the disks of some pods. They get no time to stop, or the first could be repaired while the last still votes.
     pub fn lose_disks(&self, ordinals: &[u32]) -> Outcome {
         let claims: String = ordinals.iter().map(|ordinal| format!(" data-rqdb-{ordinal}")).collect();
         let pods: String = ordinals.iter().map(|ordinal| format!(" rqdb-{ordinal}")).collect();
-        self.ok(&format!("kubectl delete pvc{claims} --wait=false; kubectl delete pod{pods}")).map(drop)
+        self.ok(&format!("kubectl delete pvc{claims} --wait=false; kubectl delete pod{pods} --now")).map(drop)
     }
 
     /// Returns the address of the client Service.

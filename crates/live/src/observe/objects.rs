@@ -43,7 +43,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
             may_vote: matches!(facts.role, SetRole::Voters { max_voters } if *ordinal < max_voters),
             is_wanted: *ordinal < replicas,
             has_volume: if template.is_some() {
-                claim.is_some_and(|(claim, _)| is_bound(claim))
+                claim.is_some_and(|(claim, _)| may_have_data(claim))
             } else {
                 pod.is_some()
             },
@@ -52,7 +52,8 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
             ..pod.map_or_else(missing, |pod| read_pod(pod, set, &facts.container))
         });
     }
-    let owners = claims.iter().filter(|claim| is_bound(claim)).filter_map(|claim| claim.name.strip_prefix("data-"));
+    let owners =
+        claims.iter().filter(|claim| may_have_data(claim)).filter_map(|claim| claim.name.strip_prefix("data-"));
     let kept = owners.filter(|pod| ordinal(pod).is_some_and(|ordinal| !ordinals.contains(&ordinal)));
     seen.kept_claims.extend(kept.map(str::to_owned));
 }
@@ -97,10 +98,30 @@ fn read_claim(claim: &Manifest, template: &Value) -> Claim {
     }
 }
 
-fn is_bound(claim: &Manifest) -> bool {
-    claim.text("/status/phase") == Some("Bound")
+/// A claim that is being restored from a snapshot or a volume may not be bound before its pod starts.
+fn may_have_data(claim: &Manifest) -> bool {
+    let sources = ["volumeName", "dataSource", "dataSourceRef", "selector"];
+    claim.text("/status/phase") != Some("Lost") && sources.iter().any(|field| !claim.object["spec"][field].is_null())
 }
 
 fn quantity(value: &Value) -> Option<Quantity> {
     Quantity::deserialize(value).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_new_or_lost_claim_is_known_to_have_no_data() {
+        for (fields, expected) in [
+            ("spec: {volumeName: a}, status: {phase: Bound}", true),
+            ("spec: {dataSource: {kind: VolumeSnapshot, name: a}}, status: {phase: Pending}", true),
+            ("spec: {}, status: {phase: Pending}", false),
+            ("spec: {volumeName: a}, status: {phase: Lost}", false),
+        ] {
+            let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: a}}, {fields}}}");
+            assert_eq!(may_have_data(&rqchart::objects::parse_text("claim", &text).unwrap()[0]), expected, "{fields}");
+        }
+    }
 }
