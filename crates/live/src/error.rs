@@ -17,7 +17,7 @@ pub struct Error {
 pub enum ErrorKind {
     /// Kubernetes or rqlited doesn't allow a request.
     Forbidden,
-    /// The operation doesn't fit its input or the state of the cluster. Nothing was changed.
+    /// The operation doesn't fit its input or the state of the cluster, so trying again won't help.
     Refused,
     /// A pod gives no answer.
     NoAnswer,

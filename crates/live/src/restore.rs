@@ -22,6 +22,8 @@ const MAX_THROUGH_LOG: u64 = 16 << 20;
 const MEMORY_FACTOR: u64 = 32;
 /// A node has the copy as its database and as a snapshot, and for a while as a temporary file.
 const DISK_FACTOR: u64 = 3;
+/// How long a load is tried again. That is enough for an election, or for another snapshot to end.
+const LOAD_RETRIES: Duration = Duration::from_secs(30);
 
 /// A checked copy, and what restoring it does. Nothing has changed yet.
 #[derive(Debug)]
@@ -73,9 +75,16 @@ impl Release {
         self.step(&format!("Saving the present data in {}", save_as.display()));
         let saved = self.back_up(save_as).await?;
         let result = async {
-            let loaded = self.load(restore).await;
-            let scaled_back = self.scale_back().await;
-            loaded.and(scaled_back)?;
+            if restore.scales_in
+                && let Err(error) = self.leave_one_member().await
+            {
+                return self.scale_back().await.and(Err(error));
+            }
+            // A node that failed half way may have the copy without a snapshot of it. Pods that joined it would get the old rows.
+            let unfinished =
+                |error: Error| error.and("Run this again, and don't scale the cluster out before it has succeeded");
+            self.retry_for(LOAD_RETRIES, || self.load(restore)).await.map_err(unfinished)?;
+            self.scale_back().await?;
             self.step("Waiting for all pods");
             self.check_nodes(&self.wait_for_all_pods().await?, restore).await
         };
@@ -84,12 +93,12 @@ impl Release {
     }
 
     async fn load(&self, restore: &Restore) -> Result<()> {
-        let look = if restore.scales_in { self.leave_one_member().await? } else { self.look().await? };
+        let look = self.look().await?;
         let (leader, state) = look.leader()?;
         self.step(&format!("Loading {} into {}", restore.name, leader.pod));
         let is_alone = state.members.len() == 1 && look.seen.pods.len() == 1;
         if !is_alone && needs_scale_in(&look.seen, restore.content.bytes) {
-            return Err(Error::failed(
+            return Err(Error::refused(
                 "somebody has scaled the cluster out meanwhile: pause Argo CD or Flux, and try again",
             ));
         }

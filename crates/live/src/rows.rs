@@ -95,7 +95,8 @@ impl Release {
             };
             not_compared.extend(added.err().map(|reason| NotCompared { pod: pod.name.clone(), reason }));
         }
-        let (equal, others) = groups.finish(|pod| state.member(pod).is_some_and(|member| member.votes));
+        let (mut equal, others) = groups.finish(|pod| state.member(pod).is_some_and(|member| member.votes));
+        equal.sort();
         let is_decided = state.voters().filter(|voter| equal.contains(&voter.id)).count() >= state.majority();
         let difference = |(pod, tables): (String, _)| {
             let repair = is_decided.then(|| look.seen.commands.rqchart("recover", &format!("--rebuild {pod}")));

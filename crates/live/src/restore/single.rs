@@ -7,12 +7,11 @@ use serde_json::json;
 
 use crate::error::{Error, Result};
 use crate::observation::{Observation, REPLICAS_BEFORE_RESTORE};
-use crate::observe::Look;
 use crate::release::Release;
 
 impl Release {
     /// Removes all other members, and scales their pods away. The StatefulSets remember their sizes.
-    pub(super) async fn leave_one_member(&self) -> Result<Look> {
+    pub(super) async fn leave_one_member(&self) -> Result<()> {
         let first = &format!("{}-0", self.voters().name);
         self.step(&format!("Making {first} the only member"));
         // This shows a missing right before any member is removed.
@@ -44,7 +43,7 @@ impl Release {
                 leader.remove(&member.id).await?;
                 return Err(Error::failed(format!("{} has joined again", member.id)));
             }
-            look.seen.pods.get(1).map(|pod| Error::failed(format!("{} hasn't stopped", pod.name))).map_or(Ok(look), Err)
+            look.seen.pods.get(1).map(|pod| Error::failed(format!("{} hasn't stopped", pod.name))).map_or(Ok(()), Err)
         })
         .await
     }
