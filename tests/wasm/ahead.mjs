@@ -61,13 +61,21 @@ compare("errors have positions", mistaken.findings.map(({ code, line, column }) 
 const examples = readdirSync(at("chart/examples")).map((name) => [name, readFileSync(at(`chart/examples/${name}`), "utf8")]);
 const command = "rqchart template rqdb --values new.yaml";
 const yaml = (text) => call("manifests", { release, text }).stream;
-const withTexts = ({ steps, ...plan }) => ({ ...plan, steps: steps.map((step) => step.text) });
+// The page has the consequences in the order of the program's text, and not of its JSON.
+const withTexts = ({ steps, consequences, ...plan }) => ({
+  ...plan,
+  consequences: consequences.map((consequence) => JSON.stringify(consequence)).toSorted(),
+  steps: steps.map((step) => step.text),
+});
 examples.forEach(([name, text], index) => {
   const [next, other] = examples[(index + 1) % examples.length];
   const [from, to] = [yaml(text), yaml(other)];
   const { plan, markdown } = call("plan", { old: from, new: to, command });
   const program = run("plan", file("old.yaml", from), file("new.yaml", to));
   compare(`${name} to ${next}`, withTexts(plan), withTexts(program));
+  const printed = spawnSync(rqchart, ["plan", join(folder, "old.yaml"), join(folder, "new.yaml")], { encoding: "utf8" }).stdout;
+  const order = [...printed.matchAll(/^ +(?:safe|needs steps|dangerous) \[([a-z-]+)\]/gm)].map(([, id]) => id);
+  compare(`${name} to ${next}: the order`, plan.consequences.map(({ id }) => id), order);
   const hasCommand = ({ steps }, text) => steps.some((step) => step.commands.some((line) => line.includes(text)));
   compare(`${name} to ${next}: the command`, hasCommand(plan, command), hasCommand(program, join(folder, "new.yaml")));
   compare(`${name} to ${next}: in words`, markdown.includes(plan.steps[0].text), true);
