@@ -1,6 +1,7 @@
 //! Everything that one look at a release has shown, as plain data.
 
 use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
 use serde::Serialize;
 
 use crate::release::Commands;
@@ -10,6 +11,11 @@ use crate::rqlite::NodeState;
 pub(crate) const REPLICAS_BEFORE_RESTORE: &str = "rqchart/replicas-before-restore";
 /// The annotation of the voters' StatefulSet while `recover` works. Its value is the pod that is being repaired.
 pub(crate) const RECOVERING: &str = "rqchart/recovering";
+
+/// Returns the number of replicas that a StatefulSet remembers for the end of a restore.
+pub(crate) fn replicas_before_restore(set: &Manifest) -> Option<u32> {
+    set.object["metadata"]["annotations"][REPLICAS_BEFORE_RESTORE].as_str()?.parse().ok()
+}
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Observation {

@@ -98,8 +98,10 @@ impl Release {
 
     /// Returns the CronJob that mounts the release's scripts.
     pub(crate) async fn cron_job(&self) -> Result<Option<Manifest>> {
-        let volumes = |job: &Manifest| job.object["spec"]["jobTemplate"]["spec"]["template"]["spec"]["volumes"].clone();
-        let is_own = |job: &Manifest| named(&volumes(job), "scripts")["configMap"]["name"] == self.scripts;
+        let is_own = |job: &Manifest| {
+            let volumes = &job.object["spec"]["jobTemplate"]["spec"]["template"]["spec"]["volumes"];
+            named(volumes, "scripts")["configMap"]["name"] == self.scripts
+        };
         Ok(self.api.list::<CronJob>("").await?.into_iter().find(is_own))
     }
 

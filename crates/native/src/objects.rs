@@ -113,6 +113,12 @@ impl Manifest {
         self.text("/metadata/labels/app.kubernetes.io~1instance")
     }
 
+    /// Returns whether it has the name label that this chart and the official one set by default.
+    #[doc(hidden)] // for the program
+    pub fn has_rqlite_label(&self) -> bool {
+        self.text("/metadata/labels/app.kubernetes.io~1name") == Some("rqlite")
+    }
+
     /// Returns the string at a JSON pointer.
     pub fn text(&self, pointer: &str) -> Option<&str> {
         text(&self.object, pointer)

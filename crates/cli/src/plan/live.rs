@@ -172,10 +172,10 @@ impl LiveObjects {
 /// Returns the StatefulSets of all rqlite releases: in all namespaces, or in this one if the user may not read the others.
 fn other_releases(namespace: &str) -> Result<Vec<Manifest>, Failure> {
     // Those of the official Helm chart have only the label.
-    let has_label = |set: &Manifest| set.text("/metadata/labels/app.kubernetes.io~1name") == Some("rqlite");
+    let is_rqlite = |set: &Manifest| scripts_of(set).is_some() || set.has_rqlite_label();
     for place in [&["-A"][..], &["-n", namespace]] {
         if let Answer::Objects(text) = kubectl::get(&[&["statefulsets"], place].concat())? {
-            return Ok(parse(&text)?.into_iter().filter(|set| scripts_of(set).is_some() || has_label(set)).collect());
+            return Ok(parse(&text)?.into_iter().filter(is_rqlite).collect());
         }
     }
     Ok(Vec::new())

@@ -10,7 +10,7 @@ use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::kubernetes::{items, named};
-use crate::observation::{Claim, Observation, Phase, RECOVERING, REPLICAS_BEFORE_RESTORE, SeenPod, SeenSet};
+use crate::observation::{Claim, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore};
 
 /// The most pods of one StatefulSet that are looked for.
 const MAX_PODS: u32 = 1000;
@@ -26,7 +26,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
         replicas,
         updates_all: strategy["type"] != "OnDelete"
             && strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) == 0,
-        replicas_before_restore: annotations[REPLICAS_BEFORE_RESTORE].as_str().and_then(|count| count.parse().ok()),
+        replicas_before_restore: replicas_before_restore(set),
         recovering: annotations[RECOVERING].as_str().map(str::to_owned),
     });
     let template = items(&spec["volumeClaimTemplates"]).find(|template| template["metadata"]["name"] == DATA);

@@ -6,7 +6,7 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use serde_json::json;
 
 use crate::error::{Error, Result};
-use crate::observation::{Observation, REPLICAS_BEFORE_RESTORE};
+use crate::observation::{Observation, REPLICAS_BEFORE_RESTORE, replicas_before_restore};
 use crate::release::Release;
 
 impl Release {
@@ -53,10 +53,7 @@ impl Release {
         // The voters come last, so that their annotation stays until all is done.
         for set in self.sets.iter().rev() {
             let found = self.retry(|| self.api.get::<StatefulSet>(&set.name)).await?;
-            let before = found.and_then(|set| {
-                set.object["metadata"]["annotations"][REPLICAS_BEFORE_RESTORE].as_str()?.parse::<u32>().ok()
-            });
-            let Some(replicas) = before else { continue };
+            let Some(replicas) = found.as_ref().and_then(replicas_before_restore) else { continue };
             self.step(&format!("Scaling {} back to {replicas}", set.name));
             let patch = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: null } }, "spec": { "replicas": replicas } });
             self.retry(|| self.api.patch::<StatefulSet>(&set.name, patch.clone())).await?;

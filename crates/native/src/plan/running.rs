@@ -34,9 +34,7 @@ pub struct RunningRelease {
 /// ```
 pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
     let mut releases = Vec::new();
-    for object in
-        objects.iter().filter(|object| object.text("/metadata/labels/app.kubernetes.io~1name") == Some("rqlite"))
-    {
+    for object in objects.iter().filter(|object| object.has_rqlite_label()) {
         let Some(name) = object.release() else { continue };
         let namespace = object.namespace.as_deref().or_else(|| release_namespace(objects));
         let release = RunningRelease { name: name.to_owned(), namespace: namespace.map(str::to_owned) };

@@ -13,7 +13,7 @@ impl<'a> Checker<'a> {
         let mut selector = map(&manifest.object, "/spec/selector").clone();
         if selector.is_empty() {
             // Somebody else manages the endpoints of other Services.
-            if manifest.text("/metadata/labels/app.kubernetes.io~1name") == Some("rqlite") && is_for_clients(manifest) {
+            if manifest.has_rqlite_label() && is_for_clients(manifest) {
                 self.error_unless_extra(Code::SelectorMismatch, manifest, "it has no selector, so it gets no pods");
             }
             return;
