@@ -5,6 +5,7 @@
 
 mod code;
 mod codes;
+mod correction;
 mod findings;
 
 use std::fmt;
@@ -13,6 +14,7 @@ use serde::Serialize;
 
 pub use code::{Example, Input};
 pub use codes::Code;
+pub use correction::Correction;
 pub use findings::Findings;
 
 /// The most findings that are reported about invalid values. Explaining, locating and masking each takes time.

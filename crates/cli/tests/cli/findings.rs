@@ -220,7 +220,7 @@ fn words_quantities_and_durations_are_checked() {
     v.yaml:1:17: error[invalid-value]: storage.size: "10GB" is not a quantity
      1 | storage: {size: 10GB}
        |                 ^^^^
-      hint: write it like "10Gi"
+      hint: did you mean "10Gi"?
 
     v.yaml:1:17: error[invalid-quantity]: storage.size: the size can't be 0
      1 | storage: {size: "0"}
@@ -325,7 +325,7 @@ fn several_mistakes_are_reported_at_once_from_every_stage_and_layer() {
     ! values.yaml:4:9: error[invalid-value]: storage.size: "10GB" is not a quantity
     !  4 |   size: 10GB
     !    |         ^^^^
-    !   hint: write it like "10Gi"
+    !   hint: did you mean "10Gi"?
     ! values.yaml:5:13: error[ambiguous-scalar]: labels.a: `yes` is text in YAML 1.2 and true in YAML 1.1
     !  5 | labels: {a: yes}
     !    |             ^^^

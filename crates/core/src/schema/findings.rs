@@ -10,6 +10,7 @@ use super::mistakes::{self, Mistake, Problem};
 use super::validator::VALUES;
 use super::{Reference, document};
 use crate::diagnostic::{Code, Diagnostic, closest, dotted};
+use crate::settings::Quantity;
 use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 
 /// Checks values against the schema and returns the findings, in the order of the values.
@@ -210,8 +211,23 @@ fn wrong_form(mistake: &Mistake<'_>) -> Diagnostic {
         _ if value.as_str().is_some_and(|text| text.contains("{{")) => {
             finding.with_hint("values are no templates: write the text itself")
         }
-        _ => with_example(finding, schema),
+        _ => match value.as_str().filter(|_| form == "a quantity").and_then(meant_quantity) {
+            Some(meant) => finding.with_hint(format!("did you mean {meant:?}?")),
+            None => with_example(finding, schema),
+        },
     }
+}
+
+/// Returns the quantity for a size as people write it elsewhere, such as `50GB` or `512 mib`.
+fn meant_quantity(text: &str) -> Option<String> {
+    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.')?);
+    let unit = unit.trim();
+    let is_valid = |text: &String| text.parse::<Quantity>().is_ok();
+    let binary = || {
+        let unit = unit.to_ascii_uppercase();
+        Some(format!("{number}{}i", unit.trim_end_matches('B').trim_end_matches('I'))).filter(is_valid)
+    };
+    Some(format!("{number}{unit}")).filter(is_valid).or_else(binary)
 }
 
 fn example(schema: &Value) -> Option<&Value> {

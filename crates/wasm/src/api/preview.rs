@@ -2,7 +2,7 @@
 
 use rqchart::values::{self, Merged};
 use rqchart::{Document, Rendering, input};
-use rqchart_core::diagnostic::{Diagnostic, Severity};
+use rqchart_core::diagnostic::{Correction, Diagnostic, Severity};
 use rqchart_core::picture::Picture;
 use rqchart_core::summary::Summary;
 use schemars::JsonSchema;
@@ -44,6 +44,9 @@ pub(super) struct Finding {
     /// How to correct it.
     #[serde(skip_serializing_if = "Option::is_none")]
     hint: Option<String>,
+    /// The correction that the hint proposes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    correction: Option<Correction>,
     /// The line in the text, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     line: Option<usize>,
@@ -108,6 +111,7 @@ impl From<Diagnostic> for Finding {
                 Severity::Warning => Level::Warning,
                 Severity::Error => Level::Error,
             },
+            correction: finding.correction(),
             line: at.map(|at| at.line),
             column: at.map(|at| at.column),
             length: at.map(|at| at.length),
