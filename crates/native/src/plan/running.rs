@@ -57,12 +57,17 @@ pub fn scripts_of(set: &Manifest) -> Option<&str> {
 /// Returns a test for the objects in a cluster that have the label of a release, but aren't from its chart, such as the user's
 /// application. A plan must not delete them.
 pub(super) fn strangers(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
-    let running = objects.iter().filter(|set| super::is_live(set) && set.is_from_chart() && scripts_of(set).is_some());
-    let releases: BTreeSet<_> = running.filter_map(Manifest::release).collect();
+    const NAME: &str = "/metadata/labels/app.kubernetes.io~1name";
+    let running = || objects.iter().filter(|set| super::is_live(set) && scripts_of(set).is_some());
+    let releases: BTreeSet<_> = running().filter_map(Manifest::release).collect();
+    // Helm and others overwrite the label that marks the chart's objects. Then only their name label tells them apart.
+    let names: BTreeSet<_> =
+        running().filter(|set| !set.is_from_chart()).map(|set| (set.release(), set.text(NAME))).collect();
     move |object| {
         let is_database =
             object.has_rqlite_label() && ["StatefulSet", "PersistentVolumeClaim"].contains(&&*object.kind);
-        object.release().is_some_and(|name| releases.contains(name)) && !object.is_from_chart() && !is_database
+        let is_own = object.is_from_chart() || is_database || names.contains(&(object.release(), object.text(NAME)));
+        object.release().is_some_and(|name| releases.contains(name)) && !is_own
     }
 }
 

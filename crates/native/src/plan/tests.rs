@@ -544,4 +544,14 @@ fn objects_of_the_application_are_not_deleted_for_their_label() {
     }
     let removed: Vec<_> = plan(&old, &new, &Sources::default()).objects.into_iter().map(|it| it.name).collect();
     assert_eq!(removed, ["left"]);
+
+    // In a release of Helm, all objects have the same manager.
+    for manifest in &mut old {
+        let name = if manifest.name == "app" { "shop" } else { "rqlite" };
+        manifest.object["metadata"]["labels"]["app.kubernetes.io/name"] = name.into();
+        manifest.object["metadata"]["labels"]["app.kubernetes.io/managed-by"] = "Helm".into();
+    }
+    let changes = plan(&old, &new, &Sources::default()).objects;
+    let removed: Vec<_> = changes.iter().filter(|it| it.change == Fate::Removed).map(|it| &it.name).collect();
+    assert_eq!(removed, ["left"]);
 }
