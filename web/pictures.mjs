@@ -17,6 +17,11 @@ const PICTURES = {
     await page.getByLabel("Bucket", { exact: true }).fill("company-backups");
     await page.locator("#settings-panel").evaluate((panel) => panel.scrollTo(0, 0));
   },
+  install: async (page) => {
+    await PICTURES.page(page);
+    await show(page, "Install");
+    await page.getByText("Test the backup").waitFor();
+  },
   simulate: async (page) => {
     await show(page, "Simulate");
     await page.getByRole("combobox", { name: "Scenario" }).selectOption({ label: "Your scenario" });
@@ -41,7 +46,7 @@ const PICTURES = {
     await page.getByRole("button", { name: "Result" }).click();
   },
 };
-const HOW = { page: { isNew: true }, manifests: { colorScheme: "dark" }, phone: { ...PHONE, isNew: true } };
+const HOW = { page: { isNew: true }, install: { isNew: true }, manifests: { colorScheme: "dark" }, phone: { ...PHONE, isNew: true } };
 
 if (skip) throw new Error(skip);
 await begin();

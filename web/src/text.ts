@@ -1,5 +1,5 @@
 // The texts of the page. What settings mean, findings, summaries and commands come from the engine.
-import type { Action, PlanVerdict, Standing, Verdict } from "./engine/types.ts";
+import type { Access, Action, PlanVerdict, Standing, Verdict } from "./engine/types.ts";
 
 /** Returns a number with its noun: `1 error`, `2 errors`. */
 export const plural = (count: number, one: string, several: string): string => `${count} ${count === 1 ? one : several}`;
@@ -36,6 +36,8 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   "majority-lost": "Most disks are lost",
   recovery: "Recovery after most disks are lost",
 };
+
+const REPOSITORY = "https://github.com/rqchart/rqchart";
 
 export const TEXT = {
   title: "rqchart",
@@ -76,8 +78,9 @@ export const TEXT = {
     install: "Install",
   },
   start: {
-    about: "Answer what you know. Each answer has a safe default, and you can change it later.",
+    about: "Four questions set up rqlite, a replicated SQLite database. You can change each answer later.",
     other: "Your settings are none of these. See All settings.",
+    next: "Next: install it",
     more: "Show all settings",
     size: {
       title: "How many pods?",
@@ -106,13 +109,14 @@ export const TEXT = {
     },
     clients: {
       title: "Where do clients run?",
-      inside: { title: "In this Kubernetes cluster", about: "Nothing else can reach the database." },
-      host: { title: "Elsewhere, by host name", about: "Through an Ingress." },
+      inside: { title: "In this Kubernetes cluster", about: "Nothing is exposed to the outside." },
+      laptop: { title: "On my laptop, for development", about: "Through kubectl port-forward. Nothing is exposed." },
+      host: { title: "Elsewhere, by host name", about: "Through an Ingress, with HTTPS." },
+      loadBalancer: { title: "Elsewhere, by IP address", about: "Through a load balancer, with HTTPS." },
       hostName: "Host name",
-      hostCertificates: "Certificates for HTTPS",
+      hostAddresses: "Addresses that may connect: all, unless you add your Ingress controller’s annotation for that",
       addresses: "Addresses that may connect",
-      certificate: "Secret with a certificate for HTTPS",
-      loadBalancer: { title: "Elsewhere, by IP address", about: "Through a load balancer." },
+      certificate: "Secret with the certificate for HTTPS",
     },
   },
   engine: {
@@ -124,7 +128,7 @@ export const TEXT = {
     missing: "This needs the page’s engine, which could not be loaded.",
     crashed: "The engine crashed and was restarted. Your values are unchanged.",
     report: "Report this problem",
-    reportAt: "https://github.com/rqchart/rqchart/issues/new",
+    reportAt: `${REPOSITORY}/issues/new`,
     details: "Error message",
     answerTime: (ms: number): string => `Updated in ${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`,
   },
@@ -213,6 +217,7 @@ export const TEXT = {
     line: (line: number): string => `line ${line}`,
     why: "Why",
     play: "Watch it happen",
+    correct: (text: string): string => `Change to ${text}`,
     samples: (count: number): string => `${plural(count, "sample value", "sample values")} to replace`,
     checking: "Checking…",
   },
@@ -224,7 +229,21 @@ export const TEXT = {
   },
   noResult: "Fix the errors to see the result.",
   outdated: "Fix the errors to update. Showing the last valid result.",
+  overview: {
+    title: "What you get",
+    copies: (count: number, mayLose: number): string => {
+      if (count === 1) return "A SQLite database in one pod. It is down whenever this pod restarts.";
+      const failures = mayLose === 0 ? "Writes stop whenever one of them is down" : `It keeps working if ${mayLose} of them ${mayLose === 1 ? "fails" : "fail"}`;
+      return `A SQLite database, copied to ${count} pods. ${failures}.`;
+    },
+    disk: (size: string | null): string => `Each copy is on a disk${size === null ? "" : ` of ${size}`} that outlives its pod.`,
+    noDisk: "No lasting disks: a deleted pod loses its copy.",
+    access: (users: boolean, tls: boolean): string =>
+      (users ? "Clients log in with a password." : "No password: whoever may connect can read and change all data.") + (tls ? " They use HTTPS." : ""),
+    noBackup: "No backups: a mistaken DELETE can’t be undone.",
+  },
   diagram: {
+    details: "Details: quorum, resources and placement",
     label: "Cluster diagram",
     nodesAreExamples: "Nodes and zones are an example. The scheduler decides where the pods run.",
     unavailable: "The diagram isn’t available yet.",
@@ -322,16 +341,70 @@ export const TEXT = {
     noValues: "Your values are empty, so this compares your cluster with the defaults. Import the values.yaml that it was made with.",
   },
   install: {
-    before: "Before you apply",
-    beforeAbout: "Your cluster uses these, but the manifests don’t contain them.",
-    samples: "Replace these samples with your own values:",
-    create: "Commands that create them",
-    users: { username: "User", password: "Password" },
-    secretsAbout: "Copy the password to where your program finds it. It isn’t stored here, and links don’t contain it.",
-    applySecrets: "Apply the Secrets",
+    isNew: "These steps install a new cluster. Does it run already?",
+    paste: "Paste the running cluster",
+    pasteAgain: (name: string): string =>
+      `The release ${name} runs already, but this page doesn’t store a pasted cluster. Paste it again to get the steps that change it safely.`,
+    installNew: "Install it as a new cluster",
+    errors: (count: number): string => `Fix ${plural(count, "error", "errors")} in your values`,
+    showError: "Show the first error",
+    samples: "Replace the samples with your own values",
+    before: "Create what the cluster needs",
+    purpose: (purpose: string, command: string | null): string => {
+      const how = command === null ? " It must exist before you go on." : command.includes("read -rs") ? " In bash or zsh, this asks for each value:" : "";
+      return `Purpose: ${purpose}.${how}`;
+    },
+    create: (kind: string, name: string): string => `Create the ${kind} ${name}`,
     check: "Check what is missing in your cluster",
-    apply: "Apply",
-    connect: "Connect",
+    users: {
+      title: "Create a user",
+      username: "User",
+      password: "Password",
+      copy: "Copy the password",
+      isEmpty: "Enter a user and a password first.",
+      isNew: "This password is new: it only counts once you download and use this file. This page doesn’t store it.",
+      keep: "Copy the password to where your program finds it. This page doesn’t store it.",
+      create: "Create the Secret with the user",
+      forgotten: (file: string): string => `You downloaded ${file} earlier. The password is in that file: this page doesn’t store it.`,
+      read: "Read the password from the cluster",
+      again: "Make a new password",
+    },
+    getFiles: "Download both files",
+    getValues: "Download your values",
+    aboutFiles: {
+      manifests: "The manifests for kubectl.",
+      values: "Keep it: later changes start from it.",
+      valuesForPlan: "The steps below read it. They need kubectl and the program rqchart.",
+    },
+    states: { missing: "", current: "Downloaded.", outdated: "Changed since the download: download it again." },
+    apply: "Apply the manifests, and wait for the pods",
+    followPlan: "Change the running cluster",
+    connect: {
+      title: "Connect",
+      from: "From",
+      access: {
+        ingress: "elsewhere, by host name",
+        loadBalancer: "elsewhere, by IP address",
+        cluster: "a pod in this Kubernetes cluster",
+        portForward: "my laptop",
+      } satisfies Record<Access, string>,
+      address: "The address is",
+      laterAddress: "The load balancer gets its address after the install. This prints it:",
+      whileForwarded: ", while kubectl port-forward runs.",
+      user: "The examples log in as app. curl asks for the password, and the programs read it from RQLITE_PASSWORD.",
+    },
+    backup: {
+      title: "Test the backup",
+      scheduled: "This makes a backup now. If the job doesn’t complete, its log says why.",
+      automatic: "Write a row and wait for the backup interval. “Last backup” must then show a time.",
+    },
+    links: {
+      about: "The program rqchart applies changes safely, and checks, backs up and restores a cluster.",
+      pages: [
+        { title: "Get the program", url: `${REPOSITORY}/blob/main/docs/install.md` },
+        { title: "Read the docs", url: `${REPOSITORY}#readme` },
+      ],
+    },
     otherTools: "With other tools",
     otherFiles: "Other files",
     download: (file: string): string => `Download ${file}`,
@@ -346,6 +419,7 @@ export const TEXT = {
     downloaded: (name: string): string => `${name} was downloaded.`,
     downloadFailed: "The download failed:",
     hasErrors: "Fix the errors in your values to download the manifests.",
+    isOpening: "The link is still being opened.",
   },
   missingSecrets: {
     title: "This link has no passwords",
@@ -353,6 +427,7 @@ export const TEXT = {
     use: "Use these",
     generate: "Generate",
     later: "Not now",
+    needsText: "Enter or generate a password first.",
   },
   importing: {
     title: "Import values",
@@ -361,6 +436,7 @@ export const TEXT = {
     paste: "Text",
     choose: "Choose a file",
     use: "Use these values",
+    needsText: "Paste a text first.",
     pasted: "pasted text",
     tooLarge: (megabytes: number): string => `The file is too large (limit: ${megabytes} MB). Nothing was changed.`,
     unreadable: (name: string): string => `${name} isn’t a readable text file. Nothing was changed.`,
@@ -381,7 +457,7 @@ export const TEXT = {
       yours: "Your values",
       replicas: (count: number): string => `${count} pods`,
       none: "not tried",
-      outage: (outage: number): string => `down for ${outage < 120_000 ? `${Math.round(outage / 1000)} s` : `${Math.round(outage / 60_000)} min`}`,
+      outage: (outage: number): string => `down for ${outage < 120_000 ? `${Math.round(outage / 1000)}\u00a0s` : `${Math.round(outage / 60_000)}\u00a0min`}`,
       verdict: {
         held: "fine",
         interrupted: "interrupted",
@@ -411,8 +487,9 @@ export const TEXT = {
     } satisfies Record<Verdict, string>,
     heldWithoutWrites: "As expected, writes stopped until somebody decides how to recover",
     heldWithOutage: (outage: number): string => `No data was lost, but writes stopped for ${seconds(outage)}`,
-    numbers: (outage: number, acknowledged: number, lost: number): string =>
-      `Longest time without writes: ${seconds(outage)}. Lost rows: ${lost} of ${acknowledged}.`,
+    /** `outage` is null if writes don't resume. */
+    numbers: (outage: number | null, acknowledged: number, lost: number): string =>
+      `${outage === null ? "Writes don’t resume" : `Longest time without writes: ${seconds(outage)}`}. Lost rows: ${lost} of ${acknowledged}.`,
     notSimulated: (count: number): string => `${plural(count, "pod", "pods")} without a vote ${count === 1 ? "is" : "are"} not simulated.`,
     cutShort: "The simulation stopped early, because there were too many events.",
     play: "Play",

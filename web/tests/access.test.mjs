@@ -1,6 +1,6 @@
 // The page for everybody: keyboard, screen readers, themes and phones.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe } from "node:test";
 import {
   checked, downloadBy, eventually, EXAMPLES, expectCount, expectFits, expectFocus, expectNoBarriers, findings, importValues, openFindings,
@@ -160,6 +160,37 @@ describe("on a phone", () => {
     }, { ...phone(width, height), isNew: true });
   }
 
+  test("no field is wider than its card, and Copy covers no command", async (page) => {
+    const misplaced = () => page.evaluate(() => {
+      const outside = [...document.querySelectorAll(".panel :is(input, select, textarea, button)")].filter((element) => {
+        const card = element.closest(".entry, .field, .question, .checklist > li")?.getBoundingClientRect();
+        const { left, right, width } = element.getBoundingClientRect();
+        const limit = Math.min(card?.right ?? Infinity, element.closest(".panel").getBoundingClientRect().right);
+        return card !== undefined && width > 0 && element.role !== "tab" && (left < card.left - 1 || right > limit + 1);
+      });
+      const covering = [...document.querySelectorAll(".command-head button")].filter((button) => {
+        const [one, text] = [button, button.closest(".command").querySelector("pre")].map((element) => element.getBoundingClientRect());
+        return one.left < text.right && text.left < one.right && one.top < text.bottom && text.top < one.bottom;
+      });
+      return [...outside, ...covering].map((element) => element.ariaLabel ?? element.textContent);
+    });
+    for (const name of ["Yes", "Every night, to S3", "by IP address", "by host name"]) {
+      await page.getByRole("radio", { name }).check();
+      await checked(page);
+      assert.deepEqual(await misplaced(), [], name);
+    }
+    await half(page, "Result").click();
+    await open(page, "Install");
+    assert.deepEqual(await misplaced(), []);
+    await half(page, "Settings").click();
+    await show(page, "All settings");
+    await openAllSettings(page);
+    for (const name of readdirSync(EXAMPLES)) {
+      await importValues(page, readFileSync(`${EXAMPLES}/${name}`, "utf8"));
+      assert.deepEqual(await misplaced(), [], name);
+    }
+  }, { ...phone(320, 640), isNew: true });
+
   test("nothing is wider than the screen", async (page) => {
     const width = () => page.evaluate(() => document.documentElement.scrollWidth);
     assert.equal(await width(), 320);
@@ -236,7 +267,7 @@ describe("the diagram", () => {
     await page.locator(".backup", { hasText: "Daily backup, 3:30" }).waitFor();
     await page.getByText("Show as text").click();
     await page.getByText("Clients use HTTPS, with a user and password").waitFor();
-    await page.getByText("Daily backup, 3:30, to rqlite-backup").waitFor();
+    await page.locator("figcaption").getByText("Daily backup, 3:30, to rqlite-backup").waitFor();
   });
 
   test("shows 300 pods", async (page) => {

@@ -222,8 +222,8 @@ describe("a link", () => {
     await page.goBack();
     await release();
     await allAnswered(page);
-    await expectValues(page, "replicas: 5\n");
     assert.equal(page.url(), own);
+    await expectValues(page, "replicas: 5\n");
   });
 
   test("is shown without storing anything again", async (page) => {

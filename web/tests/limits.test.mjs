@@ -131,7 +131,7 @@ describe("values", () => {
         await expectOnlyText(tab);
       }
     };
-    const common = { Diagram: ".pod", Install: ".install .downloads" };
+    const common = { Diagram: ".pod", Install: ".install .file-button" };
     await importValues(
       page,
       `${html}: ${html}\nstorage: { size: ${html}, storageClassName: ${html} }\npodAnnotations: { a: ${html} }\nimage: { tag: ${html} }\n`,

@@ -36,6 +36,11 @@ export const skipWithoutProgram = skip || (RQCHART === undefined ? "skipped: the
 /** How long anything may take, in milliseconds. Only a failure waits this long, so it leaves much time for a busy machine. */
 const LIMIT = Number(process.env.BROWSER_LIMIT ?? 120_000);
 
+export const DEVICES = {
+  desktop: {},
+  phone: { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true },
+};
+
 let browser;
 let server;
 
@@ -147,14 +152,14 @@ export const drawn = (page) => page.evaluate(() => new Promise((resolve) => requ
 
 /** Waits until the page is there and the engine has checked the values. */
 async function loaded(page) {
-  await page.locator(".start, .form").waitFor();
+  await page.locator(".settings-pane :is(.start, .form, .values)").waitFor();
   await checked(page);
 }
 
-/** Waits until the page can be used, and opens all settings, where new users see the quick start. */
+/** Waits until the page can be used, and opens all settings if another tab is open. */
 export async function ready(page) {
   await loaded(page);
-  if ((await page.locator(".start").count()) > 0) await show(page, "All settings");
+  if ((await page.locator(".form").count()) === 0) await show(page, "All settings");
 }
 
 /** Waits until the engine has checked the last change. */
@@ -170,6 +175,13 @@ export async function openTab(context, url) {
 
 /** Opens a tab of the page. */
 export const show = (page, tab) => page.getByRole("tab", { name: tab, exact: true }).click();
+
+export const expectTab = (page, tab) => page.getByRole("tab", { name: tab, exact: true, selected: true }).waitFor();
+/** Opens a half of the page, where only one is visible. */
+export async function showHalf(page, name) {
+  const button = page.locator(".half-switch button", { hasText: name });
+  if (await button.isVisible()) await button.click();
+}
 
 export const hasFocus = (locator) => locator.evaluate((element) => element === document.activeElement);
 export const expectFocus = (locator) => eventually(async () => assert.ok(await hasFocus(locator), `no focus on ${locator}`));
@@ -225,7 +237,7 @@ export async function expectValues(page, expected) {
 export async function importValues(page, text) {
   await page.getByRole("button", { name: "Import" }).click();
   // Playwright's `fill` inserts the text like typing, which takes minutes for 2,000 lines. Pasting is as fast as this.
-  await page.getByRole("textbox", { name: "Text" }).evaluate((field, value) => {
+  await page.getByRole("textbox", { name: "Text", exact: true }).evaluate((field, value) => {
     field.value = value;
     field.dispatchEvent(new Event("input", { bubbles: true }));
   }, text);

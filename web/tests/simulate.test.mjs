@@ -50,8 +50,7 @@ test("the scorecard has the worst scenarios first, and a warning plays its scena
   await expectNoBarriers(page);
   await screenshot(page, "scorecard");
   await show(page, "Diagram");
-  await openFindings(page);
-  await page.getByRole("button", { name: "Watch it happen" }).click();
+  await (await openFindings(page)).getByRole("button", { name: "Watch it happen" }).click();
   await expectValue(scenario(page), "disk-lost");
 });
 

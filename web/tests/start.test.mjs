@@ -1,4 +1,4 @@
-// The two ways through the page: a developer who wants a new cluster, and an operator who changes a running one.
+// Errands from start to end: a new cluster, a change of a running one, and a link that shows a failure.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -6,15 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe } from "node:test";
 import {
-  checked, downloadBy, expectCount, expectNoBarriers, importValues, linked, RQCHART, screenshot, skipWithoutProgram, stored, test, useBrowser,
+  checked, DEVICES, downloadBy, eventually, expectCount, expectFits, expectNoBarriers, expectTab, expectText, expectValue, expectValues, findings,
+  importValues, linked, open, replicas, RQCHART, screenshot, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
 
-const DEVICES = {
-  "on a desktop": {},
-  "on a phone": { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true },
-};
 const PROTECTED = "auth: { existingSecret: users }\nbackup: { scheduled: { schedule: 0 2 * * *, volume: { size: 1Gi } } }\n";
 const render = (release, values, ...flags) => {
   const file = join(mkdtempSync(join(tmpdir(), "rqchart-page-")), "values.yaml");
@@ -30,36 +27,93 @@ const paste = async (page, text) => {
 /** Returns rendered manifests as `kubectl get` prints them. */
 const asRunning = (manifests) => manifests.toString().replaceAll("\nmetadata:\n", '\nmetadata:\n  creationTimestamp: "2026-01-01T00:00:00Z"\n  resourceVersion: "7"\n');
 
+const answer = (page, name) => page.getByRole("radio", { name }).check();
+const expectSteps = (page, titles) =>
+  eventually(async () => assert.deepEqual(await page.locator(".checklist h2").allTextContents(), titles));
+async function typeRelease(page, name) {
+  const field = page.getByLabel("Release name");
+  if (!(await field.isVisible())) await page.getByRole("button", { name: "More", exact: true }).click();
+  await field.fill("");
+  await field.pressSequentially(name);
+  await checked(page);
+}
+
 for (const [place, device] of Object.entries(DEVICES)) {
-  describe(place, { concurrency: false }, () => {
-    test("a developer gets a cluster with a password and a nightly backup", async (page) => {
-      await page.getByRole("radio", { name: "Yes" }).check();
-      await page.getByRole("radio", { name: "Every night, to S3" }).check();
+  describe(`on a ${place}`, { concurrency: false }, () => {
+    test("a developer gets a cluster with a password, backups in S3 and access from a laptop", async (page) => {
+      await answer(page, "Yes");
+      await answer(page, "Every night, to S3");
       await page.getByText("1 sample value to replace").waitFor();
       await page.getByLabel("Bucket", { exact: true }).fill("company-backups");
+      await answer(page, "On my laptop");
       await checked(page);
       await expectNoBarriers(page);
-      await screenshot(page, `start-${place.split(" ").at(-1)}`);
-      const download = await downloadBy(page, "Download");
-      const { text } = await stored(page, "document");
-      assert.match(text, /bucket: company-backups/);
-      assert.ok((await contentOf(download)).equals(render("rqlite", text)));
-
-      // The next steps are open, with the Secrets that the cluster needs.
-      const password = await page.getByLabel("Password", { exact: true }).inputValue();
-      assert.match(password, /^[0-9a-f]{40}$/);
-      await page.getByLabel("access-key-id").fill("KEY");
-      await page.getByLabel("secret-access-key").fill("s3cret");
+      await screenshot(page, `start-${place}`);
+      await typeRelease(page, "shop");
+      await page.getByRole("button", { name: "Next: install it" }).click();
+      await page.getByRole("button", { name: "Download shop-users.yaml" }).waitFor();
+      await expectSteps(page, [
+        "Create what the cluster needs", "Create a user", "Download both files", "Apply the manifests, and wait for the pods", "Connect",
+        "Test the backup",
+      ]);
       await expectNoBarriers(page);
-      const secrets = (await contentOf(await downloadBy(page, "Download rqlite-secrets.yaml"))).toString();
-      for (const part of ["name: rqlite-users", "name: rqlite-s3", "access-key-id: KEY", password]) assert.ok(secrets.includes(part), part);
-      for (const kind of ["localStorage", "sessionStorage"]) {
-        const kept = await page.evaluate((name) => JSON.stringify(globalThis[name]), kind);
-        assert.ok(!kept.includes(password) && !kept.includes("s3cret"), kind);
-      }
+      await expectFits(page, "Install");
+      await screenshot(page, `checklist-${place}`);
+
+      // The keys for S3 are typed into a terminal, and not here.
+      await expectText(page.getByRole("region", { name: "Create the Secret shop-s3" }), /^for key in access-key-id secret-access-key; do/);
+      await expectCount(page.locator(".install input"), 2);
+      await page.getByRole("button", { name: "Copy the password" }).click();
+      await page.getByText("Copied").waitFor();
+      const password = await page.evaluate(() => navigator.clipboard.readText());
+      assert.match(password, /^[0-9a-f]{40}$/);
+      const secret = (await contentOf(await downloadBy(page, "Download shop-users.yaml"))).toString();
+      assert.ok(secret.includes("name: shop-users") && secret.includes(password));
+
+      const values = (await contentOf(await downloadBy(page, "Download values.yaml"))).toString();
+      for (const part of ["bucket: company-backups", "existingSecret: shop-users", "name: shop-s3", "folder: shop"]) assert.ok(values.includes(part), values);
+      assert.ok((await contentOf(await downloadBy(page, "Download shop.yaml"))).equals(render("shop", values)));
+      await expectCount(page.getByText("Downloaded.", { exact: true }), 3);
+      await expectText(page.locator(".address"), /http:\/\/localhost:4001/);
       await page.getByRole("tab", { name: "Python" }).click();
-      await page.getByText("requests.post").waitFor();
+      await page.getByText('requests.post("http://localhost:4001/db/query"').waitFor();
+      await page.getByText("create job shop-backup-test --from=cronjob/shop-backup").scrollIntoViewIfNeeded();
+      await screenshot(page, `checklist-end-${place}`);
+      const kept = await page.evaluate(() => JSON.stringify([localStorage, sessionStorage, history.state]));
+      assert.ok(!kept.includes(password));
+
+      // After a reload the page doesn't know the password, and says so.
+      await linked(page);
+      await page.reload();
+      await page.getByText("You downloaded shop-users.yaml earlier").waitFor();
+      await expectCount(page.locator(".install input"), 0);
+      await expectText(page.locator(".address"), /localhost/);
+      await page.getByRole("button", { name: "Make a new password" }).click();
+      await page.getByText("This password is new").waitFor();
     }, { ...device, isNew: true, skip: skipWithoutProgram });
+
+    test("two replicas are shared as a link that shows the failing scenario", async (page) => {
+      await replicas(page).fill("2");
+      await page.locator('[data-path="/replicas"]').getByRole("button", { name: "Watch it happen" }).click();
+      await page.locator(".simulate .outcome.error").waitFor();
+      await page.getByRole("button", { name: "Share" }).click();
+      const { search, hash, href } = new URL(await page.getByRole("textbox", { name: "Link" }).inputValue());
+      assert.equal(search, "?view=simulate,disk-lost");
+      const other = await open({ ...device, isReady: false });
+      await other.page.goto(href);
+      await other.page.locator(".simulate .outcome.error").getByText("The cluster has no leader").waitFor();
+      await other.page.getByText("Writes don’t resume.").waitFor();
+      await expectValue(other.page.getByRole("combobox", { name: "Scenario" }), "disk-lost");
+      await other.page.getByText("9 of 20 scenarios end badly").waitFor();
+      await expectNoBarriers(other.page);
+      await screenshot(other.page, `shared-${place}`);
+      assert.deepEqual(other.problems, []);
+      await other.context.close();
+      for (const link of [href, hash.slice(1)]) {
+        const printed = execFileSync(RQCHART, ["template", "--from-link", link], { stdio: ["ignore", "pipe", "ignore"] });
+        assert.ok(printed.equals(render("rqlite", "replicas: 2")), link);
+      }
+    }, { ...device, skip: skipWithoutProgram });
 
     test("a pasted cluster gets larger disks, and keeps its users and backups", async (page) => {
       const running = asRunning(render("prod", PROTECTED, "--namespace", "data"));
@@ -67,12 +121,12 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await page.getByText("settings of your cluster, as the release prod in the namespace data").waitFor();
       await page.getByText("Nothing changes.").waitFor();
       assert.match((await page.locator(".running pre").textContent()) ?? "", /^kubectl get --namespace data --selector app.kubernetes.io\/instance=prod /);
-      if (place === "on a phone") await page.getByRole("button", { name: "Settings" }).click();
+      await showHalf(page, "Settings");
       await page.getByLabel("Disk for each pod").fill("20Gi");
-      if (place === "on a phone") await page.getByRole("button", { name: "Result" }).click();
+      await showHalf(page, "Result");
       await page.getByText("the volumes data grow from 10Gi to 20Gi").waitFor();
       await expectNoBarriers(page);
-      await screenshot(page, `running-${place.split(" ").at(-1)}`);
+      await screenshot(page, `running-${place}`);
       const download = await downloadBy(page, "Download");
       assert.equal(download.suggestedFilename(), "prod.yaml");
       const { text } = await stored(page, "document");
@@ -82,11 +136,66 @@ for (const [place, device] of Object.entries(DEVICES)) {
       // Install has the steps, and no plain kubectl apply.
       await page.locator(".install .plan").getByText("Needs steps", { exact: true }).waitFor();
       await expectCount(page.getByText("kubectl apply -f prod.yaml"), 0);
+      // It offers no new password for the users that the cluster has.
+      await expectSteps(page, ["Download your values", "Change the running cluster", "Connect", "Test the backup"]);
       await expectNoBarriers(page);
-      await screenshot(page, `steps-${place.split(" ").at(-1)}`);
+      await expectFits(page, "Install");
+      await screenshot(page, `steps-${place}`);
+
+      await linked(page);
+      await page.reload();
+      await page.getByText("The release prod runs already").waitFor();
+      await expectCount(page.locator(".install .command"), 0);
+      await page.getByRole("button", { name: "Install it as a new cluster" }).click();
+      await page.getByText("kubectl apply -f prod.yaml").waitFor();
     }, { ...device, isNew: true, skip: skipWithoutProgram });
   });
 }
+
+test("answers that expose the database begin with HTTPS, and Install has their address", async (page) => {
+  await answer(page, "Yes");
+  await answer(page, "by IP address");
+  await expectValue(page.getByLabel("Addresses that may connect 1", { exact: true }), "192.0.2.0/24");
+  await expectValue(page.getByLabel("Secret with the certificate for HTTPS", { exact: true }), "rqlite-tls");
+  await expectText(findings(page).getByRole("status"), /^1 sample value to replace$/);
+  await show(page, "Install");
+  await page.getByText("status.loadBalancer.ingress").waitFor();
+  await answer(page, "by host name");
+  await page.getByLabel("Host name", { exact: true }).fill("db.company.test");
+  await expectText(page.locator(".address"), /https:\/\/db\.company\.test$/);
+  await page.getByText("kubectl create secret tls rqlite-ingress-tls").waitFor();
+  await answer(page, "In this Kubernetes cluster");
+  await expectText(page.locator(".address"), /http:\/\/rqlite-client\.default\.svc:4001$/);
+  await expectValues(page, /^auth:\s+existingSecret: rqlite-users\s*$/);
+}, { isNew: true });
+
+test("the name of an imported Secret doesn't follow the release", async (page) => {
+  await importValues(page, "auth:\n  existingSecret: rqlite-users\n");
+  await typeRelease(page, "shop");
+  await expectValues(page, "auth:\n  existingSecret: rqlite-users\n");
+}, { isNew: true });
+
+test("Install says when a download is out of date, and why one is disabled", async (page) => {
+  await downloadBy(page, "Download");
+  await expectTab(page, "Install");
+  await page.getByText("Downloaded.", { exact: true }).waitFor();
+  await replicas(page).fill("5");
+  await page.getByText("Changed since the download").waitFor();
+  await replicas(page).fill("x");
+  await page.locator(".file-button", { has: page.locator("button:disabled"), hasText: "Fix the errors" }).waitFor();
+  await expectSteps(page, ["Fix 1 error in your values", "Download both files"]);
+});
+
+test("the first view says what the user gets, and which risks remain", async (page) => {
+  const risks = page.locator(".overview .risk");
+  await page.getByText("copied to 3 pods. It keeps working if 1 of them fails.").waitFor();
+  assert.deepEqual((await risks.allTextContents()).map((text) => text.split(":")[0]), ["No password", "No backups"]);
+  assert.ok(!(await page.getByText("Tolerated failures").isVisible()));
+  await importValues(page, PROTECTED);
+  await expectCount(risks, 0);
+  await importValues(page, `${PROTECTED}replicas: 2\nstorage: { ephemeral: true }\n`);
+  await expectCount(risks, 2);
+}, { isNew: true });
 
 test("a pasted cluster replaces the user's own values only on request", async (page) => {
   await importValues(page, "replicas: 5\n");

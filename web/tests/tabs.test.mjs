@@ -116,6 +116,7 @@ describe("going back", () => {
 
   test("restores the values with comments and secrets, and going forward restores the changes made there", async (page) => {
     await importValues(page, MINE);
+    await expectValues(page, MINE);
     await linked(page);
     await followLink(page, "#v=1");
     await opened(page);
@@ -147,6 +148,7 @@ describe("going back", () => {
   for (const [way, leave] of Object.entries(waysToLeave)) {
     test(`from a link that is ${way} restores the user's values, and undo those of the link`, async (page, { url }) => {
       await importValues(page, MINE);
+      await expectValues(page, MINE);
       await linked(page);
       const own = page.url();
       await followLink(page, SEVEN);
@@ -170,17 +172,17 @@ describe("going back", () => {
       const { replaceState } = history;
       globalThis.written = [];
       history.replaceState = (...to) => {
-        if (to[2] !== undefined) globalThis.written.push(to[2]); // without an address, only the entry's state changes
+        globalThis.written.push(new URL(to[2]).hash);
         replaceState.apply(history, to);
       };
     }, SEVEN);
     await release();
     await expectCount(page.locator(".field.changed"), 1);
     await page.waitForFunction(() => globalThis.written.length > 0);
-    assert.deepEqual(await page.evaluate(() => globalThis.written), [SEVEN]);
+    assert.deepEqual(new Set(await page.evaluate(() => globalThis.written)), new Set([SEVEN]));
     await page.goBack();
     await expectCount(page.locator(".field.changed"), 0);
-    await expectValues(page, "");
+    await expectCount(page.locator(".pod"), 3);
     await page.waitForURL((url) => url.hash === "");
     await page.goForward();
     await expectValues(page, "replicas: 7\n");
@@ -200,6 +202,7 @@ describe("going back", () => {
     await followLink(page, SEVEN);
     await expectCount(page.locator(".field.changed"), 1);
     await importValues(page, MINE);
+    await expectValues(page, MINE);
     await linked(page);
     const own = page.url();
     await removeLink(page);
@@ -233,7 +236,7 @@ describe("going back", () => {
     await linked(page);
     const own = page.url();
     await page.goto("about:blank");
-    await page.goto(`${url}#v=1`);
+    await page.goto(`${url}?view=values#v=1`);
     await opened(page);
     await expectValues(page, "");
     await page.goBack();

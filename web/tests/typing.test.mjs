@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
-  checked, drawn, dropFile, expectFocus, expectText, expectValue, expectValues, fieldOf, holdAnswers, holdRequests, importValues,
-  openFindings, ready, replicas, searchField, show, test, useBrowser,
+  allAnswered, checked, drawn, dropFile, expectCount, expectFocus, expectText, expectValue, expectValues, fieldOf, findings, holdAnswers,
+  holdRequests, importValues, openFindings, ready, replicas, searchField, show, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -63,6 +63,55 @@ describe("a focused field", () => {
     await searchField(page).focus();
     await page.locator('input[aria-label="Pod annotations: a"]').waitFor();
   });
+});
+
+describe("a size", () => {
+  const size = (page) => fieldOf(page, "/storage/size");
+
+  test("shows no error and moves nothing while its unit is missing", async (page) => {
+    await size(page).click();
+    const layout = () => page.locator(".field, .findings, .drawing").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
+    const before = await layout();
+    for (const key of "50Gi") {
+      await page.keyboard.type(key);
+      await allAnswered(page);
+      await checked(page);
+      assert.equal(await findings(page).textContent(), "No problems found", key);
+      assert.deepEqual(await layout(), before, key);
+    }
+    await page.getByText("a disk of 50Gi").waitFor();
+  });
+
+  test("without a unit is reported when the user is done, and is never left out of a download", async (page) => {
+    await size(page).fill("50");
+    await size(page).press("Enter");
+    await page.locator(".at-field", { hasText: "50 is less than 1 KiB" }).waitFor();
+    await size(page).fill("20Gi");
+    await expectCount(page.locator(".at-field"), 0);
+    await size(page).fill("60");
+    // As on a touch screen, the focus stays in the field.
+    await page.getByRole("button", { name: "Download", exact: true }).dispatchEvent("click");
+    await page.getByText("Fix the errors first").waitFor();
+  });
+
+  test("in gigabytes is corrected by a button", async (page) => {
+    await size(page).fill("50GB");
+    await page.getByRole("button", { name: "Change to 50Gi" }).click();
+    await expectValue(size(page), "50Gi");
+    await expectFocus(size(page));
+    await page.getByRole("button", { name: "Undo" }).click();
+    await expectValue(size(page), "50GB");
+  });
+});
+
+test("a misspelt key is corrected by a button, unless that would overwrite a value", async (page) => {
+  const button = page.getByRole("button", { name: "Change to replicas" });
+  await importValues(page, "replica: 5 # why\n");
+  await button.click();
+  await expectValues(page, "replicas: 5 # why\n");
+  await importValues(page, "replica: 5\nreplicas: 7\n");
+  await findings(page).getByText("did you mean").waitFor();
+  await expectCount(button, 0);
 });
 
 describe("the buttons of a number", () => {

@@ -1,5 +1,6 @@
 //! How clients reach a release: its addresses, and commands to copy.
 
+use rqchart_core::plan::quoted;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -16,12 +17,44 @@ pub struct Snippet {
     pub text: String,
 }
 
+/// Where clients run, and how they reach the release from there.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum Access {
+    /// Outside of the Kubernetes cluster, through an Ingress.
+    Ingress,
+    /// Outside of the Kubernetes cluster, through a load balancer.
+    LoadBalancer,
+    /// In the Kubernetes cluster.
+    Cluster,
+    /// On a machine with kubectl, through a forwarded port.
+    PortForward,
+}
+
+/// One way to reach a release.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Route {
+    /// Which way it is.
+    pub access: Access,
+    /// The address. `None` for a load balancer, which gets its address later.
+    pub address: Option<String>,
+    /// Commands and programs that connect this way.
+    pub snippets: Vec<Snippet>,
+}
+
+const LOCALHOST: &str = "localhost:4001";
+
 /// What the snippets depend on.
+#[derive(Clone, Copy)]
 struct Client<'a> {
     /// The Service for clients.
     service: &'a str,
     namespace: &'a str,
     port: u64,
+    is_load_balancer: bool,
+    /// Whether rqlited itself ends TLS. Clients then need its CA.
     https: bool,
     is_mutual: bool,
     has_users: bool,
@@ -44,15 +77,65 @@ struct Client<'a> {
 /// ```
 pub fn snippets(manifests: &[Manifest]) -> Vec<Snippet> {
     let Some(client) = Client::find(manifests) else { return Vec::new() };
-    let mut snippets = vec![
-        Snippet { title: "From your machine", text: client.port_forward() },
-        Snippet { title: "Python", text: client.python() },
-    ];
-    if !client.is_mutual {
-        snippets.push(Snippet { title: "JavaScript", text: client.javascript() });
-        snippets.push(Snippet { title: "Go", text: client.go() });
+    let forward = Snippet { title: "From your machine", text: client.port_forward() };
+    [forward].into_iter().chain(client.programs(&client.address())).collect()
+}
+
+/// Returns the ways to reach the cluster in the manifests, those from outside first. Routes of the Gateway API aren't
+/// included, because only the Gateway knows their protocol and port.
+pub fn routes(manifests: &[Manifest]) -> Vec<Route> {
+    let Some(client) = Client::find(manifests) else { return Vec::new() };
+    let curl = |text| vec![Snippet { title: "curl", text }];
+    let mut routes = Vec::new();
+    if let Some(address) = ingress_address(manifests, client.service) {
+        // Clients see the certificate of the Ingress, not that of rqlited.
+        let client = Client { https: false, is_mutual: false, ..client };
+        let snippets = [curl(client.curl(&address, "")), client.programs(&address)].concat();
+        routes.push(Route { access: Access::Ingress, address: Some(address), snippets });
     }
-    snippets
+    if client.is_load_balancer {
+        routes.push(Route { access: Access::LoadBalancer, address: None, snippets: curl(client.load_balancer()) });
+    }
+    let address = client.address();
+    routes.push(Route { access: Access::Cluster, snippets: client.programs(&address), address: Some(address) });
+    let address = format!("{}://{LOCALHOST}", client.scheme());
+    // The certificate isn't valid for localhost, and only curl has a simple option for that.
+    let programs = if client.https { Vec::new() } else { client.programs(&address) };
+    let snippets = [curl(client.port_forward()), programs].concat();
+    routes.push(Route { access: Access::PortForward, address: Some(address), snippets });
+    routes
+}
+
+/// Returns the address of the first host without a wildcard that leads to a Service.
+fn ingress_address(manifests: &[Manifest], service: &str) -> Option<String> {
+    manifests.iter().filter(|manifest| manifest.kind == "Ingress").find_map(|Manifest { object, .. }| {
+        let host = list(object, "/spec/rules")
+            .filter(|rule| list(rule, "/http/paths").any(|path| path["backend"]["service"]["name"] == service))
+            .filter_map(|rule| text(rule, "/host"))
+            .find(|host| host.chars().all(|c| c.is_ascii_alphanumeric() || ".-".contains(c)))?;
+        let wildcard = host.split_once('.').map(|(_, domain)| format!("*.{domain}"));
+        let is_covered = |name: &str| name == host || Some(name) == wildcard.as_deref();
+        let has_tls = list(object, "/spec/tls").any(|tls| {
+            let mut names = list(tls, "/hosts").filter_map(|name| name.as_str()).peekable();
+            names.peek().is_none() || names.any(is_covered)
+        });
+        Some(format!("{}://{host}", if has_tls { "https" } else { "http" }))
+    })
+}
+
+/// Returns commands that make a scheduled backup now and show its log. `None` if the manifests have no such backup.
+pub fn backup_test(manifests: &[Manifest]) -> Option<String> {
+    const COMPONENT: &str = "/metadata/labels/app.kubernetes.io~1component";
+    let is_backup = |job: &&Manifest| job.pod_template().is_some_and(|pod| text(pod, COMPONENT) == Some("backup"));
+    let cron_job = manifests.iter().filter(|manifest| manifest.kind == "CronJob").find(is_backup)?;
+    let kubectl = format!("kubectl --namespace {}", quoted(cron_job.namespace.as_deref().unwrap_or("default")));
+    let (name, job) = (quoted(&cron_job.name), quoted(&format!("{}-test", cron_job.name)));
+    Some(format!(
+        "{kubectl} create job {job} --from=cronjob/{name}\n\
+         {kubectl} wait job/{job} --for=condition=Complete --timeout=5m\n\
+         {kubectl} logs job/{job} --all-containers\n\
+         {kubectl} delete job/{job}\n"
+    ))
 }
 
 /// Returns the address for clients in the Kubernetes cluster, if there is a Service for them.
@@ -85,41 +168,73 @@ impl<'a> Client<'a> {
             service: &service.name,
             namespace: release_namespace(manifests).unwrap_or("default"),
             port: list(&service.object, "/spec/ports").next()?["port"].as_u64()?,
+            is_load_balancer: service.text("/spec/type") == Some("LoadBalancer"),
             https: arguments().any(|argument| argument.starts_with("-http-cert")),
             is_mutual: arguments().any(|argument| argument.starts_with("-http-verify-client")),
             has_users: list(pod, "/spec/volumes").any(|volume| text(volume, "/name") == Some("auth")),
         })
     }
 
+    fn scheme(&self) -> &'static str {
+        if self.https { "https" } else { "http" }
+    }
+
     /// Returns the address for clients in the Kubernetes cluster.
     fn address(&self) -> String {
         let Self { service, namespace, port, .. } = self;
-        let scheme = if self.https { "https" } else { "http" };
-        format!("{scheme}://{service}.{namespace}.svc:{port}")
+        format!("{}://{service}.{namespace}.svc:{port}", self.scheme())
+    }
+
+    /// Returns a query with curl. `options` begins with a space, or is empty.
+    fn curl(&self, address: &str, options: &str) -> String {
+        let user = if self.has_users { " --user app" } else { "" }; // curl asks for the password
+        let certificate = if self.is_mutual { " --cert tls.crt --key tls.key" } else { "" };
+        let url = if address.contains('$') {
+            format!("\"{address}/db/query?pretty\"")
+        } else {
+            format!("'{address}/db/query?pretty'")
+        };
+        format!("curl --get{user}{options}{certificate} {url} --data-urlencode 'q=SELECT 1'\n")
+    }
+
+    /// Returns a query with curl through another host and port than those of the Service.
+    fn curl_through(&self, host: &str) -> String {
+        if self.https {
+            // The certificate is valid for the Service's name only.
+            self.curl(&self.address(), &format!(" --cacert ca.crt --connect-to ::{host}"))
+        } else {
+            self.curl(&format!("http://{host}"), "")
+        }
     }
 
     fn port_forward(&self) -> String {
         let Self { service, namespace, port, .. } = self;
-        let mut curl = "curl --get".to_owned();
-        if self.has_users {
-            curl.push_str(" --user app"); // curl asks for the password
-        }
-        if self.https {
-            // The certificate is valid for the Service's name only.
-            curl.push_str(" --cacert ca.crt --connect-to ::localhost:4001");
-        }
-        if self.is_mutual {
-            curl.push_str(" --cert tls.crt --key tls.key");
-        }
-        let address = if self.https { self.address() } else { "http://localhost:4001".to_owned() };
         format!(
-            "kubectl port-forward --namespace {namespace} service/{service} 4001:{port}\n\
-             # in another terminal:\n\
-             {curl} '{address}/db/query?pretty' --data-urlencode 'q=SELECT 1'\n"
+            "kubectl port-forward --namespace {namespace} service/{service} 4001:{port}\n# in another terminal:\n{}",
+            self.curl_through(LOCALHOST),
         )
     }
 
-    fn python(&self) -> String {
+    fn load_balancer(&self) -> String {
+        const INGRESS: &str = ".status.loadBalancer.ingress[0]";
+        let Self { service, namespace, port, .. } = self;
+        format!(
+            "address=$(kubectl get --namespace {namespace} service/{service} -o jsonpath='{{{INGRESS}.ip}}{{{INGRESS}.hostname}}')\n\
+             echo \"$address\"\n{}",
+            self.curl_through(&format!("$address:{port}")),
+        )
+    }
+
+    fn programs(&self, address: &str) -> Vec<Snippet> {
+        let mut programs = vec![Snippet { title: "Python", text: self.python(address) }];
+        if !self.is_mutual {
+            programs.push(Snippet { title: "JavaScript", text: self.javascript(address) });
+            programs.push(Snippet { title: "Go", text: self.go(address) });
+        }
+        programs
+    }
+
+    fn python(&self, address: &str) -> String {
         let mut arguments = String::new();
         if self.has_users {
             arguments.push_str(", auth=(\"app\", os.environ[\"RQLITE_PASSWORD\"])");
@@ -133,31 +248,28 @@ impl<'a> Client<'a> {
         let import = if self.has_users { "import os\nimport requests" } else { "import requests" };
         format!(
             "{import}\n\n\
-             answer = requests.post(\"{}/db/query\", json=[[\"SELECT ?\", 1]]{arguments})\n\
+             answer = requests.post(\"{address}/db/query\", json=[[\"SELECT ?\", 1]]{arguments})\n\
              print(answer.json()[\"results\"][0][\"values\"])\n",
-            self.address(),
         )
     }
 
-    fn javascript(&self) -> String {
+    fn javascript(&self, address: &str) -> String {
         let mut headers = "\n    \"Content-Type\": \"application/json\",".to_owned();
         if self.has_users {
             headers.push_str("\n    Authorization: `Basic ${btoa(`app:${process.env.RQLITE_PASSWORD}`)}`,");
         }
         let certificate = if self.https { "// Start Node.js with NODE_EXTRA_CA_CERTS=ca.crt\n" } else { "" };
         format!(
-            "{certificate}const answer = await fetch(\"{}/db/query\", {{\n  \
+            "{certificate}const answer = await fetch(\"{address}/db/query\", {{\n  \
                method: \"POST\",\n  \
                headers: {{{headers}\n  }},\n  \
                body: JSON.stringify([[\"SELECT ?\", 1]]),\n\
              }});\n\
              console.log((await answer.json()).results[0].values);\n",
-            self.address(),
         )
     }
 
-    fn go(&self) -> String {
-        let address = self.address();
+    fn go(&self, address: &str) -> String {
         let certificate = if self.https { "// start the program with SSL_CERT_FILE=ca.crt\n" } else { "" };
         let address = match (self.has_users, address.split_once("://")) {
             (true, Some((scheme, rest))) => {
@@ -182,11 +294,55 @@ mod tests {
     use super::*;
     use crate::{Chart, Renderer, objects};
 
-    fn texts(values: &Value) -> Vec<String> {
+    fn render(values: &Value) -> Vec<Manifest> {
         let release = Release::new("rqdb", "db", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
         let rendering = Renderer::new(Chart::embedded()).unwrap().render(values, &release).unwrap();
-        let manifests = objects::parse(&rendering.documents).unwrap();
-        snippets(&manifests).into_iter().map(|snippet| snippet.text).collect()
+        objects::parse(&rendering.documents).unwrap()
+    }
+
+    fn texts(values: &Value) -> Vec<String> {
+        snippets(&render(values)).into_iter().map(|snippet| snippet.text).collect()
+    }
+
+    #[test]
+    fn each_route_has_its_own_address_in_every_snippet() {
+        let routes =
+            routes(&render(&json!({ "ingress": { "hosts": [{ "host": "*.a.test" }, { "host": "db.a.test" }] } })));
+        let addresses: Vec<_> = routes.iter().map(|route| route.address.as_deref().unwrap()).collect();
+        assert_eq!(addresses, ["http://db.a.test", "http://rqdb-client.db.svc:4001", "http://localhost:4001"]);
+        for (route, address) in routes.iter().zip(addresses) {
+            assert!(
+                route.snippets.len() >= 3 && route.snippets.iter().all(|one| one.text.contains(address)),
+                "{route:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn an_ingress_has_https_only_with_a_certificate_for_its_host() {
+        for (hosts, scheme) in
+            [(&[][..], "https"), (&["db.a.test"], "https"), (&["*.a.test"], "https"), (&["b.test"], "http")]
+        {
+            let tls = json!([{ "secretName": "cert", "hosts": hosts }]);
+            let values = json!({ "ingress": { "hosts": [{ "host": "db.a.test" }, { "host": "b.test" }], "tls": tls } });
+            assert_eq!(routes(&render(&values))[0].address, Some(format!("{scheme}://db.a.test")), "{hosts:?}");
+        }
+    }
+
+    #[test]
+    fn the_address_of_a_load_balancer_is_read_from_the_cluster() {
+        let mut values = json!({ "services": { "client": { "type": "LoadBalancer" } } });
+        let command = |values: &Value| routes(&render(values)).remove(0).snippets.remove(0).text;
+        assert!(command(&values).contains("\"http://$address:4001/db/query?pretty\""), "{}", command(&values));
+        values["tls"] = json!({ "client": { "secretName": "cert" } });
+        assert!(command(&values).contains("--connect-to ::$address:4001 'https://rqdb-client.db.svc:4001/"));
+    }
+
+    #[test]
+    fn only_a_scheduled_backup_has_a_job_to_try() {
+        assert_eq!(backup_test(&render(&json!({}))), None);
+        let test = backup_test(&render(&json!({ "backup": { "scheduled": { "schedule": "@daily" } } }))).unwrap();
+        assert!(test.starts_with("kubectl --namespace db create job rqdb-backup-test --from=cronjob/rqdb-backup\n"));
     }
 
     #[test]

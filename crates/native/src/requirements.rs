@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use rqchart_core::plan::quoted;
 use rqchart_core::topology::OPTIONAL_APIS;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -23,7 +24,7 @@ pub struct Requirement {
     pub purpose: String,
     /// The keys that a Secret or ConfigMap must have, as far as they are known.
     pub keys: Vec<String>,
-    /// A command that creates it, where one can: a Secret needs files with the names of its keys.
+    /// A command that creates it, where one can. For a Secret it reads files with the names of its keys, or asks for each value.
     pub command: Option<String>,
 }
 
@@ -45,8 +46,8 @@ pub struct Requirement {
 /// ```
 pub fn find(manifests: &[Manifest]) -> Vec<Requirement> {
     let mut search = Search { manifests, issued: issued_secrets(manifests), found: Vec::new() };
-    let namespace = release_namespace(manifests).filter(|name| *name != "default");
-    search.add("Namespace", namespace, "all objects of the release", &[]);
+    let namespace = release_namespace(manifests);
+    search.add("Namespace", namespace.filter(|name| *name != "default"), "all objects of the release", &[]);
     for manifest in manifests {
         search.read(manifest);
     }
@@ -58,31 +59,42 @@ pub fn find(manifests: &[Manifest]) -> Vec<Requirement> {
 
 impl Requirement {
     fn create_command(&self, namespace: Option<&str>) -> Option<String> {
-        let Self { kind, name, keys, .. } = self;
-        let flags = namespace.map_or_else(String::new, |namespace| format!(" --namespace {namespace}"));
-        let keys: Vec<_> = keys.iter().map(String::as_str).collect();
-        let kind = match (kind.as_str(), &*keys) {
-            ("Namespace", _) => return Some(format!("kubectl create namespace {name}")),
+        // Names may come from a link of a stranger, and Kubernetes hasn't checked them yet.
+        let name = quoted(&self.name);
+        let flags = namespace.map_or_else(String::new, |namespace| format!(" --namespace {}", quoted(namespace)));
+        let secret = |kind: &str, files: &str| format!("kubectl create secret {kind} {name}{flags} {files}");
+        let keys: Vec<_> = self.keys.iter().map(String::as_str).collect();
+        let list =
+            |prefix: &str| keys.iter().map(|key| format!("{prefix}{}", quoted(key))).collect::<Vec<_>>().join(" ");
+        Some(match (self.kind.as_str(), &*keys) {
+            ("Namespace", _) => format!("kubectl create namespace {name}"),
+            ("Secret", keys) if keys.is_empty() || keys.contains(&USERS_FILE) => return None,
             ("Secret", [".dockerconfigjson"]) => {
-                "generic --type=kubernetes.io/dockerconfigjson --from-file=.dockerconfigjson=config.json".to_owned()
+                secret("generic", "--type=kubernetes.io/dockerconfigjson --from-file=.dockerconfigjson=config.json")
             }
-            ("Secret", ["tls.crt", "tls.key"]) => "tls --cert=tls.crt --key=tls.key".to_owned(),
-            ("Secret", [first, ..]) if first.contains('.') && *first != USERS_FILE => {
-                let files: Vec<_> = keys.iter().map(|key| format!("--from-file={key}")).collect();
-                format!("generic {}", files.join(" "))
-            }
+            ("Secret", ["tls.crt", "tls.key"]) => secret("tls", "--cert=tls.crt --key=tls.key"),
+            ("Secret", keys) if keys.iter().any(|key| key.contains('.')) => secret("generic", &list("--from-file=")),
+            // `read -s` is in bash and zsh. Their `printf` is built in, so no process has a value as its argument.
+            ("Secret", _) => format!(
+                "for key in {}; do\n  \
+                   printf '%s: ' \"$key\" >&2; read -rs value; echo >&2; printf '%s=%s\\n' \"$key\" \"$value\"\n\
+                 done | {}",
+                list(""),
+                secret("generic", "--from-env-file=/dev/stdin"),
+            ),
             _ => return None,
-        };
-        let (kind, files) = kind.split_once(' ')?;
-        Some(format!("kubectl create secret {kind} {name}{flags} {files}"))
+        })
     }
 }
 
 /// Returns the command that lists those requirements that are missing in the cluster. `None` if no command can.
 pub fn check_command(manifests: &[Manifest], requirements: &[Requirement]) -> Option<String> {
     let is_object = |one: &&Requirement| one.kind != BUCKET && one.kind != API;
-    let names: Vec<_> =
-        requirements.iter().filter(is_object).map(|one| format!("{}/{}", one.kind.to_lowercase(), one.name)).collect();
+    let names: Vec<_> = requirements
+        .iter()
+        .filter(is_object)
+        .map(|one| quoted(&format!("{}/{}", one.kind.to_lowercase(), one.name)))
+        .collect();
     let namespace = release_namespace(manifests).map_or_else(String::new, |name| format!(" --namespace {name}"));
     (!names.is_empty()).then(|| format!("kubectl get{namespace} {}", names.join(" ")))
 }
@@ -286,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_take_secrets_from_files_and_never_as_arguments() {
+    fn commands_take_secrets_from_files_or_the_terminal_and_never_as_arguments() {
         let requirement = |kind: &str, keys: &[&str]| Requirement {
             kind: kind.to_owned(),
             name: "a".to_owned(),
@@ -304,7 +316,17 @@ mod tests {
             command("Secret", &["tls.crt", "tls.key"]).unwrap(),
             "kubectl create secret tls a --namespace db --cert=tls.crt --key=tls.key"
         );
-        assert_eq!(command("Secret", &["access-key-id"]), None);
+        assert_eq!(command("Secret", &["users.json", "probe-password"]), None);
+        let asking = command("Secret", &["access-key-id", "a; b"]).unwrap();
+        assert!(asking.starts_with("for key in access-key-id 'a; b'; do\n"), "{asking}");
+        assert!(asking.ends_with("| kubectl create secret generic a --namespace db --from-env-file=/dev/stdin"));
+    }
+
+    #[test]
+    fn commands_name_the_namespace_default_too_because_the_context_may_have_another() {
+        let rendered = crate::render("tls: { client: { secretName: cert } }", &crate::Target::new("rqdb", "default"));
+        let found = find(&rendered.unwrap().objects());
+        assert!(found[0].command.as_ref().unwrap().contains(" cert --namespace default "), "{found:?}");
     }
 
     #[test]

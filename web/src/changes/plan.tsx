@@ -33,10 +33,10 @@ export function usePlan(from: string, isManifests: boolean): Planning {
   return { planned, failure };
 }
 
-export function PlanView({ planned, failure }: Planning) {
+export function PlanView({ planned, failure, title = TEXT.plan.title }: Planning & { title?: string }) {
   return (
     <section class="plan">
-      <h2>{TEXT.plan.title}</h2>
+      <h2>{title}</h2>
       {failure !== null && (
         <p class="banner error" role="alert">
           {TEXT.plan.failed} {failure}

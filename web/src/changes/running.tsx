@@ -3,10 +3,10 @@ import { signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Derived } from "../engine/types.ts";
 import { manifestsOf } from "../state/answers.ts";
-import { comparesWithCluster, pastedManifests } from "../state/comparison.ts";
+import { comparesWithCluster, pastedManifests, releaseId, runningRelease } from "../state/comparison.ts";
 import { type Draft, draft, release, setDraft, setRelease } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
-import { resultTab, visibleHalf } from "../state/views.ts";
+import { showResult } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";
@@ -22,12 +22,16 @@ function take({ text, name, namespace, partial }: Derived): void {
   notify(TEXT.running.taken(name, namespace, partial));
 }
 
+/** Shows where to paste a running cluster. */
+export function showRunningCluster(): void {
+  comparesWithCluster.value = true;
+  showResult("changes");
+}
+
 /** Compares the draft with pasted objects, and takes over their release. Their values fill an empty draft. */
 export async function openRunning(old: string): Promise<void> {
   pastedManifests.value = old;
-  comparesWithCluster.value = true;
-  resultTab.value = "changes";
-  visibleHalf.value = "result";
+  showRunningCluster();
   offered.value = null;
   try {
     const { name, namespace, derived } = await ask("running", { old, new: "", release: release.peek() });
@@ -39,6 +43,7 @@ export async function openRunning(old: string): Promise<void> {
       setRelease({ name, namespace }, "");
       notify(TEXT.running.found(name, namespace));
     }
+    runningRelease.value = releaseId.peek();
   } catch {
     // The tab shows why the text can't be read.
   }

@@ -6,7 +6,8 @@ import { TEXT } from "../text.ts";
 import { Cluster, useLayout } from "./cluster.tsx";
 import { DiagramTable, downloadDiagram } from "./export.tsx";
 import type { Layout } from "./layout.ts";
-import { currentPod, describePod } from "./pods.tsx";
+import { Overview } from "./overview.tsx";
+import { currentPod, describePod, isPodPointedAt } from "./pods.tsx";
 import { Summary } from "./summary.tsx";
 import "./diagram.css";
 
@@ -15,7 +16,7 @@ export function Diagram() {
   return (
     <div class="diagram">
       {isOutdated.value && <p class="banner warning">{TEXT.outdated}</p>}
-      <Summary />
+      <Overview />
       {data === null ? <p class="empty">{TEXT.diagram.unavailable}</p> : <Drawing data={data} />}
     </div>
   );
@@ -30,13 +31,18 @@ function Drawing({ data }: { data: Picture }) {
       <Cluster layout={layout} svg={svg} />
       <figcaption>
         <CurrentPod layout={layout} />
-        <p class="about">
-          {TEXT.diagram.nodesAreExamples} {TEXT.diagram.spreadText(spread[data.spread.host], spread[data.spread.zone])} {TEXT.diagram.legend}
-        </p>
+        <p class="about">{TEXT.diagram.nodesAreExamples}</p>
+        <details>
+          <summary>{TEXT.diagram.details}</summary>
+          <Summary />
+          <p class="about">
+            {TEXT.diagram.spreadText(spread[data.spread.host], spread[data.spread.zone])} {TEXT.diagram.legend}
+          </p>
+        </details>
+        <AsText data={data} />
         <button type="button" onClick={() => svg.current !== null && downloadDiagram(svg.current)}>
           {TEXT.diagram.download}
         </button>
-        <AsText data={data} />
       </figcaption>
     </figure>
   );
@@ -48,7 +54,7 @@ function CurrentPod({ layout }: { layout: Layout }) {
   if (box === undefined) return null;
   return (
     <p class="current-pod" role="status">
-      {describePod(box.pod)}
+      {isPodPointedAt.value && describePod(box.pod)}
     </p>
   );
 }

@@ -1,5 +1,5 @@
 // The pods of the diagram. Arrow keys move from pod to pod.
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 import type { Pod } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
@@ -7,10 +7,11 @@ import { memo } from "../ui/memo.ts";
 import type { Layout, PodBox } from "./layout.ts";
 import { CYLINDER, fit, frame, star } from "./shapes.ts";
 
-/** The index of the pod that the keyboard or the pointer is at. */
-const currentIndex = signal(0);
+/** The index of the pod that the keyboard or the pointer was at last. */
+const currentIndex = signal<number | null>(null);
+export const isPodPointedAt = computed(() => currentIndex.value !== null);
 /** Returns the pod that the keyboard or the pointer is at: the last one if there are fewer pods now. */
-export const currentPod = ({ pods }: Layout): PodBox | undefined => pods[Math.min(currentIndex.value, pods.length - 1)];
+export const currentPod = ({ pods }: Layout): PodBox | undefined => pods[Math.min(currentIndex.value ?? 0, pods.length - 1)];
 
 /** The state of a pod during a simulation. */
 export interface PodStatus {
@@ -55,7 +56,7 @@ function nextPod(pods: readonly PodBox[], from: number, [right, down]: Direction
 function moveByKey(event: KeyboardEvent, { pods }: Layout): boolean {
   const last = pods.length - 1;
   const arrow = ARROWS[event.key];
-  const next = arrow ? nextPod(pods, Math.min(currentIndex.peek(), last), arrow) : { Home: 0, End: last }[event.key];
+  const next = arrow ? nextPod(pods, Math.min(currentIndex.peek() ?? 0, last), arrow) : { Home: 0, End: last }[event.key];
   if (next === undefined) return false;
   event.preventDefault();
   currentIndex.value = next;
@@ -89,7 +90,7 @@ export function Pods({ layout, selection }: PodsProps) {
       onPointerOver={enter}
       onKeyDown={(event) => {
         if (event.key === "Enter" || event.key === " ") select(event);
-        else if (moveByKey(event, layout)) shapes()[currentIndex.peek()]?.focus();
+        else if (moveByKey(event, layout)) shapes()[currentIndex.peek() ?? 0]?.focus();
       }}
     >
       {layout.pods.map((box) => (

@@ -26,6 +26,9 @@ export interface About {
   preview: Preview;
 }
 
+/** Where clients run, and how they reach the release from there. */
+export type Access = "ingress" | "loadBalancer" | "cluster" | "portForward";
+
 /** What can happen in a scenario. */
 export type Action = "kill" | "restart" | "crash" | "freeze" | "cutOff" | "powerCut" | "loseDisk" | "drain" | "restore" | "scale" | "upgrade" | "slowDns" | "quiet" | "recover";
 
@@ -78,6 +81,13 @@ export interface Commands {
 
 /** The kind of a consequence. Its name is stable. */
 export type ConsequenceKind = "first-install" | "rolling-restart" | "write-pause" | "partition-holds" | "scale-out" | "scale-in" | "readers-gone" | "version-change" | "scripts-change" | "retention-keeps" | "volume-left" | "objects-removed" | "restart-by-hand" | "update-stopped" | "immutable-field" | "selector-change" | "volume-expansion" | "volume-attributes" | "volume-change" | "disks-start-empty" | "claims-deleted" | "retention-deletes" | "scale-in-with-restart" | "members-stay" | "role-change" | "recovery" | "major-upgrade" | "no-way-back" | "downgrade" | "unknown-version" | "scale-with-upgrade" | "join-with-change" | "node-tls-change" | "ca-change" | "client-tls-change" | "auth-change" | "object-replaced" | "service-gone" | "port-change" | "autoscaler-takes-over" | "unknown-cluster" | "scale-in-loses-quorum" | "upgrade-skips" | "unsupported-version" | "downgrade-impossible" | "becomes-ephemeral" | "data-lost" | "recovery-while-stopped" | "addresses-change" | "data-left-behind" | "cluster-removed" | "volume-replaced" | "still-used" | "user-change" | "unsupported-change" | "unrendered-change" | "contents-deleted" | "rows-diverge" | "extension-added" | "backup-overwritten" | "cdc-permission" | "unknown-effect" | "new-warning" | "new-error" | "fewer-backups" | "protection-removed" | "exposed" | "restart-needed" | "digest-unchanged" | "pods-not-ready" | "no-quorum" | "claims-differ" | "storage-class-unfit" | "partition-left";
+
+/** What the user probably meant at a finding's path. */
+export type Correction = {
+  key: string;
+} | {
+  value: Json;
+};
 
 /** Values that were derived from the objects of a cluster. */
 export interface Derived {
@@ -235,6 +245,8 @@ export interface Finding {
   message: string;
   /** How to correct it. */
   hint?: string | null;
+  /** The correction that the hint proposes. */
+  correction?: Correction | null;
   /** The line in the text, from 1. */
   line?: number | null;
   /** The column in characters, from 1. */
@@ -281,6 +293,8 @@ export interface InstallRequest {
   manifests: string;
   /** The name of the file with the manifests. */
   file: string;
+  /** The objects of the release, if it runs already. What they use exists, so it is no requirement. */
+  running?: string;
 }
 
 /** What to do before and after the manifests are applied. */
@@ -293,6 +307,10 @@ export interface Installation {
   apply: string;
   /** How to connect afterwards. */
   connect: Snippet[];
+  /** The same for each way of access. */
+  routes: Route[];
+  /** The commands that try the scheduled backup. Null if there is none. */
+  backupTest: string | null;
 }
 
 export type Level = "warning" | "error";
@@ -765,7 +783,7 @@ export interface Requirement {
   purpose: string;
   /** The keys that a Secret or ConfigMap must have, as far as they are known. */
   keys: string[];
-  /** A command that creates it, where one can: a Secret needs files with the names of its keys. */
+  /** A command that creates it, where one can. For a Secret it reads files with the names of its keys, or asks for each value. */
   command: string | null;
 }
 
@@ -777,6 +795,16 @@ export interface Restart {
   votes: boolean;
   /** The state of the quorum while the pod is down; absent if it is unknown who votes. */
   standing?: Standing | null;
+}
+
+/** One way to reach a release. */
+export interface Route {
+  /** Which way it is. */
+  access: Access;
+  /** The address. `None` for a load balancer, which gets its address later. */
+  address: string | null;
+  /** Commands and programs that connect this way. */
+  snippets: Snippet[];
 }
 
 /** A running release. */

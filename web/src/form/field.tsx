@@ -9,11 +9,12 @@ import { edit } from "../state/edits.ts";
 import { dotted, isWithin, keysOf, parentOf, pointer, valueAt } from "../state/json.ts";
 import { latestOrigins } from "../state/origins.ts";
 import { findings, values } from "../state/results.ts";
-import { isSample } from "../state/samples.ts";
+import { samples } from "../state/samples.ts";
 import { highlightedSetting, needsOrigins, resultTab, showLine, showLinesOf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Prose, splitFirstSentence } from "../ui/prose.tsx";
+import { FindingAction } from "./finding-action.tsx";
 import { formatValue, type Setting } from "./schema.ts";
 import { ValueEditor } from "./value.tsx";
 import type { Change } from "./value-props.ts";
@@ -53,6 +54,7 @@ function FindingItem({ finding, path }: { finding: Finding; path: string }) {
       {finding.path !== path && <code>{dotted(finding.path.slice(path.length))} </code>}
       <Prose text={finding.message} />
       {finding.hint && <span class="hint"> — <Prose text={finding.hint} /></span>}
+      <FindingAction finding={finding} />
     </li>
   );
 }
@@ -108,6 +110,7 @@ export function Field({ setting, title }: FieldProps) {
   const value = useComputed(() => valueAt(values.value, path));
   const hasFindings = useComputed(() => findings.value.some((finding) => isWithin(finding.path, path)));
   const hasErrors = useComputed(() => findings.value.some((finding) => finding.severity === "error" && isWithin(finding.path, path)));
+  const hasSample = useComputed(() => samples.value.some((sample) => isWithin(sample, path)));
   const change: Change = (below, to, from) => edit({ path: path + below, value: to, from });
   const isChanged = value.value !== undefined;
   const reset = (): void => {
@@ -136,7 +139,7 @@ export function Field({ setting, title }: FieldProps) {
         isInvalid={hasErrors.value}
         openText={(valueId) => void openText(valueId.slice("set".length))}
       />
-      {isSample(value.value) && <p class="sample">{TEXT.form.sample}</p>}
+      {hasSample.value && <p class="sample">{TEXT.form.sample}</p>}
       <FindingsAt path={path} withChildren id={`${id}.found`} />
       {title === undefined && <Help setting={setting} id={`${id}.about`} />}
     </div>

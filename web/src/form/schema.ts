@@ -26,6 +26,8 @@ export interface ValueType {
   /** The type of a list's entries or a map's values. */
   item: ValueType | undefined;
   takesNumbers: boolean;
+  /** Whether it is a quantity or a duration, such as `50Gi` or `90s`. */
+  hasUnit: boolean;
   minimum: number;
   maximum: number;
 }
@@ -128,6 +130,7 @@ class SchemaReader {
       isOpen: schema["additionalProperties"] === true,
       item: undefined,
       takesNumbers: types.includes("integer") || types.includes("number"),
+      hasUnit: schema["x-form"] === "a quantity" || schema["x-form"] === "a duration",
       minimum: numberOr(schema["minimum"], -Infinity),
       maximum: numberOr(schema["maximum"], Infinity),
     };

@@ -13,26 +13,33 @@ function parseTyped(text: string, type: ValueType): Json {
   return isNumber ? Number(text) : text;
 }
 
+/** Whether a unit will probably follow, as after the `50` of `50Gi`. A number of CPUs needs none. */
+const lacksUnit = ({ type, id }: ValueProps, text: string): boolean => type.hasUnit && !id.endsWith("/cpu") && /^\d(.*[\d.])?$/.test(text);
+
 /**
- * Returns the text to show and functions that change it. Emptying the field removes the value. The field then stays empty while the user
- * types, even if another value, such as a default, takes effect.
+ * Returns the text to show and functions that change it. Two texts are only in the field, until the user is done with it:
+ *
+ * - An empty one. The value is removed, but the field stays empty, even if another value, such as a default, takes effect.
+ * - A number that lacks its unit. The value stays as it is, so no error appears while the user types.
  */
-function useFieldText({ type, change }: ValueProps, valueText: string, onReplaced: () => void) {
-  const [isEmptied, setEmptied] = useState(false);
+function useFieldText(props: ValueProps, valueText: string, onReplaced: () => void) {
+  const [typed, setTyped] = useState<string | null>(null);
   const lastText = useRef(valueText);
-  const showValue = (): void => setEmptied(false);
+  const showValue = (): void => setTyped(null);
   // A layout effect, because a later one could undo what is typed meanwhile.
   useLayoutEffect(showValue, [fieldResets.value]);
   useLayoutEffect(() => {
-    if (valueText !== lastText.current && !isEmptied) onReplaced();
+    if (valueText !== lastText.current && typed === null) onReplaced();
     lastText.current = valueText;
   }, [valueText]);
-  const setText = (to: string): void => {
+  const setValue = (to: string): void => {
     lastText.current = to;
-    setEmptied(to === "");
-    change("", to === "" ? undefined : parseTyped(to, type));
+    setTyped(to === "" ? "" : null);
+    props.change("", to === "" ? undefined : parseTyped(to, props.type));
   };
-  return { text: isEmptied ? "" : valueText, setText, showValue };
+  const setText = (to: string): void => (lacksUnit(props, to) ? setTyped(to) : setValue(to));
+  const finish = (): void => (typed ? setValue(typed) : showValue());
+  return { text: typed ?? valueText, setText, showValue, finish };
 }
 
 /** Returns the next higher or lower number, or null if the schema doesn't allow it. */
@@ -55,7 +62,7 @@ export function TextField(props: ValueProps) {
   const valueText = value === undefined || value === null ? "" : formatValue(value);
   const [isRevealed, setRevealed] = useState(false);
   // A revealed password is hidden when another one takes its place, for example after list entries were moved.
-  const { text, setText, showValue } = useFieldText(props, valueText, () => setRevealed(false));
+  const { text, setText, showValue, finish } = useFieldText(props, valueText, () => setRevealed(false));
   const [, redraw] = useState(0);
   const hasLines = useRef(false);
   // A focused field with several lines keeps them until it loses the focus: replacing the element would lose the focus.
@@ -68,7 +75,7 @@ export function TextField(props: ValueProps) {
     spellcheck: false,
     autocomplete: "off",
     onBlur: () => {
-      showValue();
+      finish();
       redraw((count) => count + 1);
     },
   };
@@ -128,6 +135,7 @@ export function TextField(props: ValueProps) {
         readOnly={hasLines.current}
         inputMode={type.kind === "integer" ? "numeric" : undefined}
         class={type.kind}
+        onKeyDown={(event) => event.key === "Enter" && finish()}
         onInput={(event) => setText(event.currentTarget.value)}
       />
       {stepButton(1)}

@@ -1,28 +1,48 @@
-// The files that users download.
+// The files that users download, and whether they still match the values.
+import { computed, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
-import type { Input, Manifests } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { manifestsOf } from "../state/answers.ts";
-import { draft } from "../state/draft.ts";
+import { type Draft, draft, isOpeningLink } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
+import { errors, whenChecked } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { download } from "../ui/download.ts";
+import type { FileState } from "./step.tsx";
 
-export const FORMATS = ["yaml", "tgz", "zip"] as const;
-type Format = (typeof FORMATS)[number];
-const DOWNLOADS: Record<Format, (input: Input, manifests: Manifests) => Promise<void>> = {
-  yaml: async ({ release }, { stream }) => download(`${release.name}.yaml`, stream, "application/yaml"),
-  tgz: async ({ text }) => download(about.peek()?.archive ?? "chart.tgz", await ask("pack", { text }), "application/gzip"),
-  zip: async ({ release }, { files }) => download(`${release.name}.zip`, await ask("zip", { files }), "application/zip"),
+const YAML = "application/yaml";
+const DOWNLOADS = {
+  values: async ({ text }: Draft) => download("values.yaml", text, YAML),
+  yaml: async (of: Draft) => download(`${of.release.name}.yaml`, (await manifestsOf(of)).stream, YAML),
+  tgz: async (of: Draft) => {
+    await manifestsOf(of); // fails if the values are invalid
+    download(about.peek()?.archive ?? "chart.tgz", await ask("pack", { text: of.text }), "application/gzip");
+  },
+  zip: async (of: Draft) => download(`${of.release.name}.zip`, await ask("zip", { files: (await manifestsOf(of)).files }), "application/zip"),
 };
+type Format = keyof typeof DOWNLOADS;
+
+/** Why the manifests can't be downloaded now. */
+export const obstacle = computed(() => (isOpeningLink.value ? TEXT.install.isOpening : errors.value.length > 0 ? TEXT.install.hasErrors : null));
+
+/** The draft that each format was downloaded for last. */
+const downloaded = signal<Partial<Record<Format, Draft>>>({});
+
+export function stateOf(format: Format): FileState {
+  const [last, now] = [downloaded.value[format], draft.value];
+  if (last === undefined) return "missing";
+  const isSameRelease = format === "values" || JSON.stringify(last.release) === JSON.stringify(now.release);
+  return last.text === now.text && isSameRelease ? "current" : "outdated";
+}
 
 /** Returns whether it succeeded. */
 export async function downloadAs(format: Format): Promise<boolean> {
-  const input = draft.peek();
+  await whenChecked();
+  const now = draft.peek();
   try {
-    // Rendering first shows that the values are valid, also for a chart package.
-    await DOWNLOADS[format](input, await manifestsOf(input));
+    await DOWNLOADS[format](now);
+    downloaded.value = { ...downloaded.peek(), [format]: now };
     return true;
   } catch (error) {
     notify(`${TEXT.install.downloadFailed} ${messageOf(error) ?? ""}`);

@@ -6,9 +6,10 @@ import { dialog } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
+import { urlOf } from "./address.ts";
 import { Dialog } from "./dialog.tsx";
 import { importFile, importText } from "./import.ts";
-import { sharedLink, shareError, urlOf } from "./link.ts";
+import { sharedLink, shareError } from "./link.ts";
 import { MissingSecrets } from "./missing-secrets.tsx";
 import "./dialogs.css";
 
@@ -84,6 +85,7 @@ function Import() {
         type="button"
         class="main"
         disabled={pastedText.value === ""}
+        title={pastedText.value === "" ? TEXT.importing.needsText : undefined}
         onClick={() => {
           if (importText(pastedText.value, TEXT.importing.pasted)) pastedText.value = "";
         }}

@@ -7,9 +7,12 @@ import { engineState } from "../engine/status.ts";
 import { imported } from "../state/comparison.ts";
 import { type Draft, draft, EMPTY, isOpeningLink, link as draftLink, setLink } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
-import { dialog, showScenario, targetScenario } from "../state/views.ts";
+import { targetScenario } from "../state/scenario.ts";
+import { dialog } from "../state/views.ts";
 import { openLinked, restoreOwn, restoreVisit } from "../state/visits.ts";
 import { TEXT } from "../text.ts";
+import { currentLink, followHistory, writeLink } from "./address.ts";
+import { SCENARIO_PART } from "./place.ts";
 
 interface SharedLink {
   link: string;
@@ -32,41 +35,29 @@ export const scenarioPart = signal("");
 /** The draft that is open while the address has a link that isn't open yet or can't be opened. The link stays until this changes. */
 let draftBesideLink: Draft | null = null;
 
-/**
- * The `history.state` of an address that has this tab's own scenario. After a reload the address can be older than the stored
- * scenario, because it follows changes with a delay.
- */
-export const OWN_SCENARIO = "own scenario";
-
-/** What separates the values and the scenario in a link. */
-const SCENARIO = ",p=";
 /** The address follows changes after a pause of this many milliseconds. */
 const DELAY = 300;
 /** Browsers and chat programs cut off longer links. */
 const MAX_LENGTH = 30_000;
 
-/** Returns the link in the address. Chat programs and mail clients write `%3D` and `%2C` into links; no link contains a `%` itself. */
-const currentHash = (): string => location.hash.replace(/^#/, "").replace(/%3d/gi, "=").replace(/%2c/gi, ",");
-export const urlOf = (link: string): string => `${location.origin}${location.pathname}#${link}`;
-/** The link that the page has opened or written last. Browsers change the address before they send `hashchange`. */
-let knownHash = "";
+/** The link that the page has opened or written last. Browsers change the address before they send `popstate`. */
+let knownHash = currentLink();
 
 /** Opens the link that the page was loaded with, and from then on keeps the draft and the address in step. */
 export function followAddress(): void {
-  let isStarted = false;
-  effect(() => {
-    if (engineState.value !== "ready" || isStarted) return;
-    isStarted = true;
-    void openAddress(currentHash()).finally(followDraft);
-  });
-  addEventListener("hashchange", () => {
-    const hash = currentHash();
-    // Back in an earlier address, the tab may have the scenario of a later one.
-    history.replaceState(null, "");
+  followHistory(() => {
+    const hash = currentLink();
+    if (hash === knownHash) return;
     void openAddress(hash).then(() => {
       // The user's own draft is open again, so the address needs its link.
       if (hash === "") updateAddress(draft.peek(), scenarioPart.peek());
     });
+  });
+  let isStarted = false;
+  effect(() => {
+    if (engineState.value !== "ready" || isStarted) return;
+    isStarted = true;
+    void openAddress(currentLink()).finally(followDraft);
   });
 }
 
@@ -78,7 +69,7 @@ async function openAddress(hash: string): Promise<void> {
     await openHash(hash);
   } finally {
     // The user may have left the address meanwhile.
-    if (currentHash() === hash) isOpeningLink.value = false;
+    if (currentLink() === hash) isOpeningLink.value = false;
   }
 }
 
@@ -88,10 +79,10 @@ async function openHash(hash: string): Promise<void> {
     if (restoreOwn()) notify(TEXT.share.returned, draft.peek());
     return;
   }
-  const [values = "", scenario] = hash.split(SCENARIO);
+  const [values = "", scenario] = hash.split(SCENARIO_PART);
   if (scenario !== undefined) {
-    scenarioPart.value = SCENARIO + scenario;
-    showScenario(hash);
+    scenarioPart.value = SCENARIO_PART + scenario;
+    targetScenario.value = hash;
   }
   // The draft already has this link. Opening it again would lose the comments and secrets.
   if (values === draftLink) return;
@@ -99,7 +90,7 @@ async function openHash(hash: string): Promise<void> {
   try {
     await openLink(hash, values);
   } catch (error) {
-    if (currentHash() === hash) linkError.value = messageOf(error);
+    if (currentLink() === hash) linkError.value = messageOf(error);
   }
 }
 
@@ -108,7 +99,7 @@ async function openLink(hash: string, values: string): Promise<void> {
   if (!restoreVisit(values)) {
     const opened = await ask("open", { link: values });
     // The user has left the address meanwhile.
-    if (currentHash() !== hash) return;
+    if (currentLink() !== hash) return;
     openLinked({ release: opened.release, text: opened.text }, values);
     if (opened.omitted.length > 0) {
       missingSecrets.value = opened.omitted;
@@ -127,13 +118,12 @@ function updateAddress(of: Draft, scenario: string): void {
       const isTooLong = link.length > MAX_LENGTH;
       sharedLink.value = { link, omitted, draft: of, scenario };
       shareError.value = isTooLong ? TEXT.share.tooLong : null;
-      if (of === draftBesideLink || of !== draft.peek() || currentHash() !== knownHash) return;
+      if (of === draftBesideLink || of !== draft.peek() || currentLink() !== knownHash) return;
       draftBesideLink = null;
       setLink(isTooLong ? "" : values, of);
       const isDefault = of.text === EMPTY.text && of.release === EMPTY.release && scenario === "";
-      const state: unknown = targetScenario.peek() === null ? OWN_SCENARIO : history.state;
-      history.replaceState(state, "", isTooLong || isDefault ? location.pathname : `#${link}`);
-      knownHash = currentHash();
+      writeLink(isTooLong || isDefault ? "" : link);
+      knownHash = currentLink();
     },
     (error: unknown) => {
       shareError.value = messageOf(error) ?? shareError.value;

@@ -26,6 +26,7 @@ const generate = (): void => {
 };
 
 export function MissingSecrets() {
+  const isEmpty = Object.keys(typed.value).length === 0;
   return (
     <Dialog title={TEXT.missingSecrets.title}>
       <p>{TEXT.missingSecrets.about}</p>
@@ -46,7 +47,7 @@ export function MissingSecrets() {
         </label>
       ))}
       <p class="downloads">
-        <button type="button" class="main" disabled={Object.keys(typed.value).length === 0} onClick={use}>
+        <button type="button" class="main" disabled={isEmpty} title={isEmpty ? TEXT.missingSecrets.needsText : undefined} onClick={use}>
           {TEXT.missingSecrets.use}
         </button>
         <button type="button" onClick={generate}>

@@ -2,12 +2,13 @@
 import { downloadManifests } from "../install/downloads.ts";
 import { isOpeningLink } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
-import { errors, newEntry } from "../state/results.ts";
-import { resultTab, showFinding, visibleHalf } from "../state/views.ts";
+import { errors, newEntry, whenChecked } from "../state/results.ts";
+import { showFinding, showResult } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 
 async function download(): Promise<void> {
+  await whenChecked();
   newEntry.value = null;
   const [error] = errors.peek();
   if (error !== undefined) {
@@ -15,14 +16,13 @@ async function download(): Promise<void> {
     showFinding(error);
     return;
   }
-  if (!(await downloadManifests())) return;
-  resultTab.value = "install";
-  visibleHalf.value = "result";
+  if (await downloadManifests()) showResult("install");
 }
 
 export function DownloadButton() {
+  const isDisabled = isOpeningLink.value;
   return (
-    <button type="button" class="main download" disabled={isOpeningLink.value} onClick={() => void download()}>
+    <button type="button" class="main download" disabled={isDisabled} title={isDisabled ? TEXT.install.isOpening : undefined} onClick={() => void download()}>
       <Icon name="download" /> <span>{TEXT.download.button}</span>
     </button>
   );

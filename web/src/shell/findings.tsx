@@ -1,11 +1,12 @@
 // The list of all findings. Each leads to the place that it is about.
 import { computed, signal } from "@preact/signals";
-import { selectScenario } from "../simulate/scenarios.ts";
+import type { Finding } from "../engine/types.ts";
+import { FindingAction } from "../form/finding-action.tsx";
 import { about } from "../state/about.ts";
 import { dotted } from "../state/json.ts";
 import { checkedDraft, errors, findings, isBusy } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
-import { resultTab, settingsTab, showFinding, visibleHalf } from "../state/views.ts";
+import { settingsTab, showFinding } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 
@@ -14,7 +15,7 @@ const MAX_FINDINGS = 200;
 
 export function Findings() {
   return (
-    <section class="findings" aria-label={TEXT.findings.title} aria-busy={isBusy.value}>
+    <section class="findings" aria-label={TEXT.findings.title} aria-busy={isBusy.value} tabIndex={-1}>
       <List />
     </section>
   );
@@ -22,8 +23,9 @@ export function Findings() {
 
 /** Whether the user has opened or closed the list. */
 const isToggled = signal(false);
+const hasNoField = ({ path, code }: Finding): boolean => path === "" || code === "unknown-key";
 /** In the form, findings are next to their fields. The list is open if some have no field, and beside the text. */
-const isOpen = computed(() => isToggled.value !== (settingsTab.value === "values" || findings.value.some(({ path }) => path === "")));
+const isOpen = computed(() => isToggled.value !== (settingsTab.value === "values" || findings.value.some(hasNoField)));
 
 /** A component of its own, so that it is only drawn again when the findings change. */
 function List() {
@@ -55,7 +57,7 @@ function List() {
                 </span>
                 {finding.hint !== undefined && finding.hint !== null && <span class="hint"> — <Prose text={finding.hint} /></span>}
               </button>
-              <PlayButton hint={finding.hint ?? ""} />
+              <FindingAction finding={finding} />
               {reasons?.[finding.code] !== undefined && (
                 <details>
                   <summary>{TEXT.findings.why}</summary>
@@ -67,22 +69,6 @@ function List() {
         </ul>
       )}
     </details>
-  );
-}
-
-/** Opens the scenario that a hint names for the program. */
-function PlayButton({ hint }: { hint: string }) {
-  const name = /rqchart simulate --scenario ([\w-]+)/.exec(hint)?.[1];
-  if (name === undefined) return null;
-  const open = (): void => {
-    selectScenario(name);
-    resultTab.value = "simulate";
-    visibleHalf.value = "result";
-  };
-  return (
-    <button type="button" onClick={open}>
-      {TEXT.findings.play}
-    </button>
   );
 }
 

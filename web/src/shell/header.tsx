@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { renameRelease } from "../start/names.ts";
 import { about } from "../state/about.ts";
 import { canRedo, canUndo, redo, release, setRelease, undo } from "../state/draft.ts";
 import { findings } from "../state/results.ts";
@@ -99,7 +100,7 @@ function ReleaseFields() {
       <div class="release" id="release" role="group" aria-label={TEXT.release.title} onFocusIn={() => setOpen(true)}>
         <label>
           {TEXT.release.name}
-          <input {...common(name)} onInput={(event) => setRelease({ name: event.currentTarget.value }, "name")} />
+          <input {...common(name)} onInput={(event) => renameRelease(event.currentTarget.value)} />
         </label>
         <label>
           {TEXT.release.namespace}

@@ -1,6 +1,7 @@
 // The page: settings on the left, the result on the right.
 import { computed } from "@preact/signals";
 import type { ComponentChild } from "preact";
+import { useLayoutEffect } from "preact/hooks";
 import { Changes } from "../changes/changes.tsx";
 import { Diagram } from "../diagram/diagram.tsx";
 import { Values } from "../editor/editor.tsx";
@@ -17,7 +18,7 @@ import { about, hasAboutFailed } from "../state/about.ts";
 import { isStored, startsEmpty } from "../state/draft.ts";
 import { notice } from "../state/notice.ts";
 import { checkedDraft, errors, failure, isOutdated, renderedDraft } from "../state/results.ts";
-import { dialog, isWide, resultTab, settingsTab, visibleHalf } from "../state/views.ts";
+import { dialog, isWide, RESULT_TABS, type ResultTab, resultTab, SETTINGS_TABS, settingsTab, showResult, showSettings, visibleHalf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { Tabs } from "../ui/tabs.tsx";
@@ -26,6 +27,8 @@ import { Findings } from "./findings.tsx";
 import { Header } from "./header.tsx";
 
 export function Page() {
+  // On a narrow screen the other half begins at its top. Elsewhere the page doesn't scroll.
+  useLayoutEffect(() => scrollTo(0, 0), [visibleHalf.value]);
   return (
     <>
       <a class="skip" href="#result" onClick={skipToResult}>
@@ -45,7 +48,6 @@ export function Page() {
             key={half}
             aria-pressed={visibleHalf.value === half}
             onClick={() => {
-              if (visibleHalf.peek() !== half) scrollTo(0, 0);
               visibleHalf.value = half;
             }}
           >
@@ -67,8 +69,6 @@ function skipToResult(event: Event): void {
   setTimeout(() => document.getElementById("result")?.focus());
 }
 
-const SETTINGS_TABS = ["start", "form", "values"] as const;
-
 function Settings() {
   // On a wide screen values.yaml is always open.
   const tabs = SETTINGS_TABS.filter((id) => id !== "values" || !isWide.value);
@@ -81,9 +81,7 @@ function Settings() {
           label={TEXT.views.settings}
           tabs={tabs.map((id) => ({ id, text: TEXT.views[id] }))}
           selected={selected}
-          select={(id) => {
-            settingsTab.value = id;
-          }}
+          select={showSettings}
         />
         <div class="panel" role="tabpanel" id="settings-panel" aria-labelledby={`settings-tab-${tabs.indexOf(selected)}`}>
           {selected === "values" ? <Values /> : <FormWhenReady isShort={selected === "start"} />}
@@ -110,12 +108,11 @@ function FormWhenReady({ isShort }: { isShort: boolean }) {
 /** Whether there is a cluster to show. After a reload with errors in the values there was none without. */
 const hasResult = computed(() => !isOutdated.value || renderedDraft.value !== null);
 /** The tabs that show the last cluster without errors. */
-const RENDERED: Partial<Record<(typeof RESULT_TABS)[number], () => ComponentChild>> = {
+const RENDERED: Partial<Record<ResultTab, () => ComponentChild>> = {
   diagram: () => <Diagram />,
   simulate: () => <Simulate />,
   manifests: () => <Manifests />,
 };
-const RESULT_TABS = ["diagram", "simulate", "manifests", "changes", "install"] as const;
 
 function Result() {
   const tab = resultTab.value;
@@ -126,9 +123,7 @@ function Result() {
         label={TEXT.views.result}
         tabs={RESULT_TABS.map((id) => ({ id, text: TEXT.views[id] }))}
         selected={tab}
-        select={(id) => {
-          resultTab.value = id;
-        }}
+        select={showResult}
       />
       <div class="panel" role="tabpanel" id="result-panel" aria-labelledby={`result-tab-${RESULT_TABS.indexOf(tab)}`} tabIndex={0}>
         {hasResult.value ? RENDERED[tab]?.() : tab in RENDERED && <p class="empty">{TEXT.noResult}</p>}

@@ -1,8 +1,8 @@
 // The moment of the run that is shown. It moves while the run plays.
 import { computed, effect, signal } from "@preact/signals";
 import type { State } from "../engine/types.ts";
+import { selectionCount } from "../state/scenario.ts";
 import { isTraceOutdated, trace } from "./run.ts";
-import { selectionCount } from "./scenarios.ts";
 
 /** The end of the timeline, in milliseconds. It leaves time after the last event, in which the user can add a step. */
 export const end = computed(() => Math.max(20_000, (trace.value?.lasts ?? 0) + 5_000));

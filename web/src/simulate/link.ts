@@ -2,10 +2,11 @@
 import { batch, computed, effect } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
-import { OWN_SCENARIO, scenarioPart } from "../share/link.ts";
-import { targetScenario } from "../state/views.ts";
+import { hasOwnScenario } from "../share/address.ts";
+import { scenarioPart } from "../share/link.ts";
+import { scenarioLinkError, selectScenario, targetScenario } from "../state/scenario.ts";
 import { fail, result } from "./run.ts";
-import { EMPTY, keepOwnText, linkError, OWN, ownText, selectedId, selectScenario } from "./scenarios.ts";
+import { EMPTY, keepOwnText, OWN, ownText, selectedId } from "./scenarios.ts";
 
 const isOwnSelected = computed(() => selectedId.value === OWN && ownText.value !== EMPTY);
 /** The text that links include: the user's scenario, if it is selected and valid. */
@@ -14,7 +15,7 @@ const sharedText = computed(() => (isOwnSelected.value && result.value?.scenario
 effect(() => {
   const text = sharedText.value;
   // The address keeps the scenario of a link until it is open, and if it can't be opened.
-  if (targetScenario.value !== null || linkError.value !== null) return;
+  if (targetScenario.value !== null || scenarioLinkError.value !== null) return;
   // Only a run shows whether the scenario is valid. Until the first one has ended, the address stays as it is.
   if (isOwnSelected.value && result.value === null) return;
   if (text === null) scenarioPart.value = "";
@@ -27,7 +28,7 @@ effect(() => {
 
 effect(() => {
   if (targetScenario.value === null) return;
-  const isOwn = history.state === OWN_SCENARIO && ownText.peek() !== EMPTY; // empty if the browser stores nothing
+  const isOwn = hasOwnScenario && ownText.peek() !== EMPTY; // empty if the browser stores nothing
   if (isOwn) targetScenario.value = null;
   else void openScenario(targetScenario.value);
 });
@@ -54,7 +55,7 @@ async function openScenario(link: string): Promise<void> {
     });
   } catch (error) {
     finish(() => {
-      linkError.value = messageOf(error);
+      scenarioLinkError.value = messageOf(error);
     });
   }
 }

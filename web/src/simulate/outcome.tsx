@@ -24,7 +24,8 @@ export function Outcome() {
       <strong>{judgement.text}</strong>
       {run.cause !== null && `: ${run.cause}`}
       <p class="about">
-        {TEXT.simulate.numbers(run.longestOutage, run.acknowledged, run.lost)} {run.leftOut > 0 && TEXT.simulate.notSimulated(run.leftOut)}{" "}
+        {TEXT.simulate.numbers(run.verdict === "stuck" ? null : run.longestOutage, run.acknowledged, run.lost)}{" "}
+        {run.leftOut > 0 && TEXT.simulate.notSimulated(run.leftOut)}{" "}
         {run.cutShort && TEXT.simulate.cutShort}
       </p>
     </div>

@@ -2,6 +2,7 @@
 import { batch, computed, signal } from "@preact/signals";
 import type { Offered } from "../engine/types.ts";
 import { isText } from "../state/draft.ts";
+import { scenarioLinkError, wantedScenario } from "../state/scenario.ts";
 import { load, save, onChange } from "../state/store.ts";
 
 /** The ID of the user's scenario. */
@@ -20,11 +21,10 @@ export const ownText = signal(load("scenario", isText) ?? EMPTY);
 /** The texts that were the user's scenario before, the latest first. */
 export const earlierTexts = signal<readonly string[]>(load("scenarios.earlier", areTexts) ?? []);
 
-const wantedId = signal(load("scenario.chosen", isText) ?? "leader-kill");
 /** The ID of the selected scenario. Small clusters don't have all built-in scenarios: then the first one takes its place. */
 export const selectedId = computed(() => {
   const ids = [OWN, ...earlierTexts.value.map((_, index) => earlierId(index)), ...builtIn.value.map(({ name }) => name)];
-  return ids.includes(wantedId.value) ? wantedId.value : (builtIn.value[0]?.name ?? wantedId.value);
+  return ids.includes(wantedScenario.value) ? wantedScenario.value : (builtIn.value[0]?.name ?? wantedScenario.value);
 });
 /** The text of the selected scenario; null until the built-in scenarios are loaded. */
 export const selectedText = computed(() => {
@@ -34,23 +34,8 @@ export const selectedText = computed(() => {
   return builtIn.value.find((scenario) => scenario.name === id)?.text ?? null;
 });
 
-onChange(wantedId, (id) => save("scenario.chosen", id));
 onChange(ownText, (text) => save("scenario", text));
 onChange(earlierTexts, (texts) => save("scenarios.earlier", texts));
-
-/** Why the scenario of a link can't be opened, until the user selects or changes a scenario. */
-export const linkError = signal<string | null>(null);
-
-/** Increases whenever a scenario is selected. */
-export const selectionCount = signal(0);
-
-export function selectScenario(id: string): void {
-  batch(() => {
-    linkError.value = null;
-    wantedId.value = id;
-    selectionCount.value += 1;
-  });
-}
 
 /** Keeps the user's scenario among the earlier ones, because another text is about to replace it. */
 export function keepOwnText(): void {
@@ -60,9 +45,9 @@ export function keepOwnText(): void {
 /** Replaces the selected scenario by a changed text. A changed built-in scenario becomes the user's own. */
 export function changeScenario(text: string): void {
   batch(() => {
-    linkError.value = null;
+    scenarioLinkError.value = null;
     if (selectedId.value !== OWN) keepOwnText();
     ownText.value = text;
-    wantedId.value = OWN;
+    wantedScenario.value = OWN;
   });
 }

@@ -2,11 +2,12 @@
 import { ask } from "../engine/client.ts";
 import type { Score, ScoreRow } from "../engine/types.ts";
 import type { Draft } from "../state/draft.ts";
+import { selectScenario } from "../state/scenario.ts";
 import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { judge } from "./judge.ts";
 import { SEED, trace } from "./run.ts";
-import { selectedId, selectScenario } from "./scenarios.ts";
+import { selectedId } from "./scenarios.ts";
 
 const REPLICAS: [number, number] = [3, 5];
 const { card } = TEXT.simulate;

@@ -5,13 +5,14 @@ import { messageOf } from "../engine/errors.ts";
 import type { Step } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
 import { isOutdated } from "../state/results.ts";
+import { scenarioLinkError, selectScenario } from "../state/scenario.ts";
 import { seconds, TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { currentEvent, pause, seek } from "./clock.ts";
 import "./link.ts";
 import { Outcome, ScenarioFinding } from "./outcome.tsx";
 import { failure, isOpen, isTraceOutdated, result, trace } from "./run.ts";
-import { builtIn, changeScenario, earlierId, earlierTexts, linkError, OWN, selectedId, selectedText, selectScenario } from "./scenarios.ts";
+import { builtIn, changeScenario, earlierId, earlierTexts, OWN, selectedId, selectedText } from "./scenarios.ts";
 import { Scorecard } from "./scorecard.tsx";
 import { Stage } from "./stage.tsx";
 import { removeStep } from "./steps.ts";
@@ -30,7 +31,7 @@ export function Simulate() {
   return (
     <div class="simulate">
       {isOutdated.value && <p class="banner warning">{TEXT.simulate.outdated}</p>}
-      {[failure.value, linkError.value].map(
+      {[failure.value, scenarioLinkError.value].map(
         (message) =>
           message !== null && (
             <p class="banner error" role="alert" key={message}>

@@ -3,10 +3,11 @@ import { computed } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { unlessSuperseded } from "../engine/errors.ts";
 import type { Action, Json, Step } from "../engine/types.ts";
+import { selectionCount } from "../state/scenario.ts";
 import { TEXT } from "../text.ts";
 import { now, pause } from "./clock.ts";
 import { fail, failure, result, simulate, whenRunEnds } from "./run.ts";
-import { changeScenario, EMPTY, OWN, selectedId, selectedText, selectionCount } from "./scenarios.ts";
+import { changeScenario, EMPTY, OWN, selectedId, selectedText } from "./scenarios.ts";
 
 /** When an added step happens: at the shown moment, but not before the scenario begins. */
 export const stepTime = computed(() => Math.max(0, now.value));

@@ -1,8 +1,10 @@
 // The questions of the quick start. Each answer is a few settings, so the form and values.yaml always show the same.
 import type { Json, Release } from "../engine/types.ts";
+import { isForLaptop } from "../state/access.ts";
 import { type Edit, valueAt } from "../state/json.ts";
-import { SAMPLE_BUCKET, SAMPLE_HOST } from "../state/samples.ts";
+import { SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST } from "../state/samples.ts";
 import { TEXT } from "../text.ts";
+import { mayExist, NAMED } from "./names.ts";
 
 type Change = Pick<Edit, "path" | "value">;
 
@@ -13,6 +15,8 @@ export interface Answer {
   isGiven: (values: Json) => boolean;
   /** Returns the changes that give this answer. */
   changes: (values: Json, release: Release) => Change[];
+  /** Stores the part of the answer that is no setting. */
+  remember?: () => void;
   /** The titles of settings that it needs, by path. */
   settings?: Readonly<Record<string, string>>;
 }
@@ -50,9 +54,26 @@ const hasBucket = (values: Json): boolean => isSet(values, "/backup/scheduled/s3
 const hasAutomaticBackup = (values: Json): boolean => ["s3", "gcs", "file"].some((place) => isSet(values, `/backup/automatic/${place}`));
 const isLoadBalancer = (values: Json): boolean => valueAt(values, "/services/client/type") === "LoadBalancer";
 const SOURCE_RANGES = "/services/client/loadBalancerSourceRanges";
-const withoutLoadBalancer = (values: Json): Change[] =>
-  isLoadBalancer(values) ? ["/services/client/type", SOURCE_RANGES].filter((path) => isSet(values, path)).map(remove) : [];
 const hasHost = (values: Json): boolean => isSet(values, "/ingress/hosts");
+const withoutHost = (values: Json): Change[] => (hasHost(values) ? [remove("/ingress")] : []);
+
+function withoutLoadBalancer(values: Json, { name }: Release): Change[] {
+  if (!isLoadBalancer(values)) return [];
+  // Any other certificate is the user's, and clients may rely on it.
+  const { path, nameFor } = NAMED.certificate;
+  const isProposed = valueAt(values, path) === nameFor(name) && !mayExist(path, nameFor(name));
+  return ["/services/client/type", SOURCE_RANGES, ...(isProposed ? [path] : [])].filter((one) => isSet(values, one)).map(remove);
+}
+
+/** An answer that exposes nothing. */
+const unexposed = (text: { title: string; about: string }, isLaptop: boolean): Answer => ({
+  ...text,
+  isGiven: (values) => !hasHost(values) && !isLoadBalancer(values) && isForLaptop.value === isLaptop,
+  changes: (values, release) => [...withoutHost(values), ...withoutLoadBalancer(values, release)],
+  remember: () => {
+    isForLaptop.value = isLaptop;
+  },
+});
 
 const { size: sizeText, users, backup, clients } = TEXT.start;
 
@@ -71,7 +92,7 @@ export const QUESTIONS: readonly Question[] = [
       {
         ...users.password,
         isGiven: hasUsers,
-        changes: (_, { name }) => [{ path: "/auth/existingSecret", value: `${name}-users` }],
+        changes: (_, { name }) => [{ path: NAMED.users.path, value: NAMED.users.nameFor(name) }],
       },
     ],
   },
@@ -85,7 +106,10 @@ export const QUESTIONS: readonly Question[] = [
         isGiven: (values) => isNightly(values) && hasBucket(values),
         changes: (values, { name }) => [
           ...provide(values, "/backup/scheduled/schedule", NIGHTLY),
-          { path: "/backup/scheduled/s3", value: { bucket: SAMPLE_BUCKET, folder: name, credentialsSecret: { name: `${name}-s3` } } },
+          {
+            path: "/backup/scheduled/s3",
+            value: { bucket: SAMPLE_BUCKET, folder: NAMED.s3Folder.nameFor(name), credentialsSecret: { name: NAMED.s3Keys.nameFor(name) } },
+          },
         ],
         settings: {
           "/backup/scheduled/s3/bucket": backup.settings.bucket,
@@ -106,33 +130,33 @@ export const QUESTIONS: readonly Question[] = [
     title: clients.title,
     paths: ["/ingress", "/services"],
     answers: [
-      {
-        ...clients.inside,
-        isGiven: (values) => !hasHost(values) && !isLoadBalancer(values),
-        changes: (values) => [
-          ...(hasHost(values) ? [remove("/ingress")] : []),
-          ...withoutLoadBalancer(values),
-        ],
-      },
+      unexposed(clients.inside, false),
+      unexposed(clients.laptop, true),
       {
         ...clients.host,
         isGiven: hasHost,
-        changes: (values) => [
-          ...withoutLoadBalancer(values),
+        changes: (values, release) => [
+          ...withoutLoadBalancer(values, release),
           { path: "/ingress/hosts", value: [{ host: SAMPLE_HOST }] },
+          ...provide(values, "/ingress/tls", [{ secretName: NAMED.ingressCertificate.nameFor(release.name) }]),
         ],
-        settings: { "/ingress/hosts/0/host": clients.hostName, "/ingress/tls": clients.hostCertificates },
+        settings: {
+          "/ingress/hosts/0/host": clients.hostName,
+          [NAMED.ingressCertificate.path]: clients.certificate,
+          "/ingress/annotations": clients.hostAddresses,
+        },
       },
       {
         ...clients.loadBalancer,
         isGiven: (values) => isLoadBalancer(values) && !hasHost(values),
-        changes: (values) => [
-          ...(hasHost(values) ? [remove("/ingress")] : []),
+        changes: (values, { name }) => [
+          ...withoutHost(values),
           { path: "/services/client/type", value: "LoadBalancer" },
+          ...provide(values, SOURCE_RANGES, [SAMPLE_ADDRESSES]),
+          ...(isSet(values, "/tls/client/issuer") ? [] : provide(values, NAMED.certificate.path, NAMED.certificate.nameFor(name))),
         ],
-        settings: { [SOURCE_RANGES]: clients.addresses, "/tls/client/secretName": clients.certificate },
+        settings: { [SOURCE_RANGES]: clients.addresses, [NAMED.certificate.path]: clients.certificate },
       },
     ],
   },
 ];
-

@@ -6,7 +6,7 @@ import { release } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
 import { isWithin } from "../state/json.ts";
 import { findings, values } from "../state/results.ts";
-import { settingsTab } from "../state/views.ts";
+import { showResult, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { type Answer, type Question, QUESTIONS } from "./questions.ts";
 import "./start.css";
@@ -18,13 +18,11 @@ export function Start() {
       {QUESTIONS.map((question, index) => (
         <QuestionFields key={question.title} question={question} name={`question-${index}`} />
       ))}
-      <p>
-        <button
-          type="button"
-          onClick={() => {
-            settingsTab.value = "form";
-          }}
-        >
+      <p class="next">
+        <button type="button" class="main" onClick={() => showResult("install")}>
+          {TEXT.start.next}
+        </button>
+        <button type="button" onClick={() => showSettings("form")}>
           {TEXT.start.more}
         </button>
       </p>
@@ -61,4 +59,7 @@ function QuestionFields({ question: { title, paths, answers, settings }, name }:
   );
 }
 
-const give = (answer: Answer): void => editTogether(answer.changes(values.peek(), release.peek()));
+function give(answer: Answer): void {
+  answer.remember?.();
+  editTogether(answer.changes(values.peek(), release.peek()));
+}

@@ -46,6 +46,19 @@ export const isBusy = computed(
   () => pendingEdits.value.length > 0 || (checkedDraft.value !== draft.value && failure.value === null && !hasNoEngine.value),
 );
 
+/** Resolves when everything that the user has typed is in the draft and checked. */
+export function whenChecked(): Promise<void> {
+  // Some touch screens leave the focus in a field when a button is pressed. A field hands over its last text when it loses the focus.
+  if (document.activeElement instanceof HTMLInputElement) document.activeElement.blur();
+  return new Promise((resolve) => {
+    const stop = effect(() => {
+      if (isBusy.value) return;
+      resolve();
+      queueMicrotask(() => stop());
+    });
+  });
+}
+
 /** Identifies a file in answers about different drafts. */
 export const fileKey = (file: { template: string; kind: string; name: string }): string =>
   `${file.template}\n${file.kind}\n${file.name}`;

@@ -1,12 +1,16 @@
 // Which views are open, and how one view leads to a place in another: from a finding to its field, from a field to its lines.
-import { computed, signal } from "@preact/signals";
+import { batch, computed, signal } from "@preact/signals";
 import type { Finding } from "../engine/types.ts";
 import { about } from "./about.ts";
-import { startsEmpty } from "./draft.ts";
+import { selectScenario } from "./scenario.ts";
 
-/** Those who begin see the quick start first. Those who have values or a link see all settings. */
-export const settingsTab = signal<"start" | "form" | "values">(startsEmpty ? "start" : "form");
-export const resultTab = signal<"diagram" | "simulate" | "manifests" | "changes" | "install">("diagram");
+export const SETTINGS_TABS = ["start", "form", "values"] as const;
+export const RESULT_TABS = ["diagram", "simulate", "manifests", "changes", "install"] as const;
+export type SettingsTab = (typeof SETTINGS_TABS)[number];
+export type ResultTab = (typeof RESULT_TABS)[number];
+
+export const settingsTab = signal<SettingsTab>("form");
+export const resultTab = signal<ResultTab>("diagram");
 /** On a narrow screen only one half of the page is visible. */
 export const visibleHalf = signal<"settings" | "result">("settings");
 /** The dialog that is open. */
@@ -31,18 +35,30 @@ type Target = Pick<Finding, "path" | "line" | "column">;
 export const targetSetting = signal<Target | null>(null);
 /** The setting whose lines are highlighted in the manifests. */
 export const highlightedSetting = signal<string | null>(null);
-/** The link whose scenario must be simulated next. */
-export const targetScenario = signal<string | null>(null);
+
+/** Opens a tab of the settings. This is one step in the browser's history. */
+export function showSettings(tab: SettingsTab): void {
+  batch(() => {
+    settingsTab.value = tab;
+    visibleHalf.value = "settings";
+  });
+}
+
+/** Opens a tab of the result. This is one step in the browser's history. */
+export function showResult(tab: ResultTab): void {
+  batch(() => {
+    resultTab.value = tab;
+    visibleHalf.value = "result";
+  });
+}
 
 export function showLine(line: number, column = 1): void {
-  settingsTab.value = "values";
-  visibleHalf.value = "settings";
+  showSettings("values");
   targetLine.value = { line, column };
 }
 
 function showInForm(target: Target): void {
-  settingsTab.value = "form";
-  visibleHalf.value = "settings";
+  showSettings("form");
   targetSetting.value = target;
 }
 export const showSetting = (path: string): void => showInForm({ path });
@@ -64,13 +80,13 @@ export function showFinding(finding: Finding): void {
 /** Shows the lines of the manifests that a setting changes. */
 export function showLinesOf(path: string): void {
   highlightedSetting.value = path;
-  resultTab.value = "manifests";
-  visibleHalf.value = "result";
+  showResult("manifests");
 }
 
-/** Simulates the scenario that a link contains. */
-export function showScenario(link: string): void {
-  targetScenario.value = link;
-  resultTab.value = "simulate";
-  visibleHalf.value = "result";
+/** Simulates a built-in scenario. */
+export function showScenario(name: string): void {
+  batch(() => {
+    selectScenario(name);
+    showResult("simulate");
+  });
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rqchart::connect::{self, Snippet};
+use rqchart::connect::{self, Route, Snippet};
 use rqchart::requirements::{self, Requirement};
 use rqchart::users;
 use rqchart_core::settings::{Auth, Password, Permission, User, Username};
@@ -19,6 +19,9 @@ pub(super) struct InstallRequest {
     manifests: String,
     /// The name of the file with the manifests.
     file: String,
+    /// The objects of the release, if it runs already. What they use exists, so it is no requirement.
+    #[serde(default)]
+    running: String,
 }
 
 /// What to do before and after the manifests are applied.
@@ -32,18 +35,27 @@ pub(super) struct Installation {
     apply: String,
     /// How to connect afterwards.
     connect: Vec<Snippet>,
+    /// The same for each way of access.
+    routes: Vec<Route>,
+    /// The commands that try the scheduled backup. Null if there is none.
+    #[serde(rename = "backupTest")]
+    backup_test: Option<String>,
 }
 
 pub(super) fn installation(request: &InstallRequest) -> Result<Installation, String> {
     let manifests = plans::read("the manifests", &request.manifests)?;
-    let requirements = requirements::find(&manifests);
+    // The plan reports a text that can't be read.
+    let existing = requirements::find(&plans::read("the cluster", &request.running).unwrap_or_default());
+    let mut requirements = requirements::find(&manifests);
+    requirements.retain(|new| !existing.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
     let check = requirements::check_command(&manifests, &requirements);
     let mut apply = format!("kubectl apply -f {}\n", request.file);
     for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
         let namespace = set.namespace.as_deref().unwrap_or("default");
         apply.push_str(&format!("kubectl rollout status --namespace {namespace} statefulset/{}\n", set.name));
     }
-    Ok(Installation { requirements, check, apply, connect: connect::snippets(&manifests) })
+    let (routes, backup_test) = (connect::routes(&manifests), connect::backup_test(&manifests));
+    Ok(Installation { requirements, check, apply, connect: connect::snippets(&manifests), routes, backup_test })
 }
 
 /// Secrets to write as manifests.

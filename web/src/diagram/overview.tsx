@@ -1,0 +1,39 @@
+// What the user gets, in words that need no knowledge of Raft or Kubernetes.
+import type { Picture, Summary } from "../engine/types.ts";
+import { picture, summary } from "../state/results.ts";
+import { TEXT } from "../text.ts";
+
+interface Fact {
+  text: string;
+  /** Whether it is something that production data shouldn't live with. */
+  isRisk: boolean;
+}
+
+function factsOf({ sets, users, tls, backups }: Picture, { voters, mayLose }: Summary): Fact[] {
+  const { overview } = TEXT;
+  const volume = sets[0]?.pods[0]?.volumes[0];
+  const isEphemeral = volume?.ephemeral !== false;
+  return [
+    { text: overview.copies(voters, mayLose), isRisk: mayLose === 0 },
+    { text: isEphemeral ? overview.noDisk : overview.disk(volume.size), isRisk: isEphemeral },
+    { text: overview.access(users, tls), isRisk: !users },
+    ...(backups.length === 0 ? [{ text: overview.noBackup, isRisk: true }] : []),
+    ...backups.map(({ place, schedule }) => ({ text: `${TEXT.diagram.backupPlace(place, TEXT.diagram.backup(schedule))}.`, isRisk: false })),
+  ];
+}
+
+export function Overview() {
+  if (picture.value === null || summary.value === null) return null;
+  return (
+    <section class="overview">
+      <h2>{TEXT.overview.title}</h2>
+      <ul>
+        {factsOf(picture.value, summary.value).map(({ text, isRisk }) => (
+          <li key={text} class={isRisk ? "risk" : ""}>
+            {text}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

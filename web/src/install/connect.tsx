@@ -1,0 +1,45 @@
+// The step that connects to the cluster, in the way that the user has chosen.
+import { useState } from "preact/hooks";
+import type { Access, Route } from "../engine/types.ts";
+import { isForLaptop } from "../state/access.ts";
+import { picture } from "../state/results.ts";
+import { TEXT } from "../text.ts";
+import { Snippet } from "../ui/snippet.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import { Step } from "./step.tsx";
+
+const { connect: TEXTS } = TEXT.install;
+
+export function ConnectStep({ routes }: { routes: readonly Route[] }) {
+  const [selectedAccess, selectAccess] = useState<Access | null>(null);
+  const [selectedTitle, selectTitle] = useState("");
+  // Routes from outside come first.
+  const usual = routes[0]?.access === "cluster" && isForLaptop.value ? "portForward" : routes[0]?.access;
+  const [route] = [selectedAccess, usual].flatMap((wanted) => routes.find(({ access }) => access === wanted) ?? []);
+  const snippet = route?.snippets.find(({ title }) => title === selectedTitle) ?? route?.snippets[0];
+  if (route === undefined || snippet === undefined) return null;
+  const tabs = route.snippets.map(({ title }) => ({ id: title, text: title }));
+  return (
+    <Step title={TEXTS.title}>
+      <label class="labelled-select">
+        {TEXTS.from}
+        <select value={route.access} onChange={(event) => selectAccess(event.currentTarget.value as Access)}>
+          {routes.map(({ access }) => (
+            <option key={access} value={access}>
+              {TEXTS.access[access]}
+            </option>
+          ))}
+        </select>
+      </label>
+      <p class="address">
+        {route.address ? <>{TEXTS.address} <code>{route.address}</code></> : TEXTS.laterAddress}
+        {route.access === "portForward" && TEXTS.whileForwarded}
+      </p>
+      <Tabs name="connect" label={TEXTS.title} tabs={tabs} selected={snippet.title} select={selectTitle} />
+      <div role="tabpanel" id="connect-panel" aria-labelledby={`connect-tab-${route.snippets.indexOf(snippet)}`}>
+        <Snippet label={snippet.title} text={snippet.text} />
+      </div>
+      {picture.value?.users === true && <p class="about">{TEXTS.user}</p>}
+    </Step>
+  );
+}

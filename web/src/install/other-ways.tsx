@@ -1,0 +1,39 @@
+// What few users need: commands for other tools, and other files.
+import type { Command } from "../engine/types.ts";
+import { TEXT } from "../text.ts";
+import { Prose } from "../ui/prose.tsx";
+import { Snippet } from "../ui/snippet.tsx";
+import { downloadAs, obstacle } from "./downloads.ts";
+
+export const OtherTools = ({ commands }: { commands: readonly Command[] }) => (
+  <details class="more">
+    <summary>
+      <h2>{TEXT.install.otherTools}</h2>
+    </summary>
+    {commands.map(({ tool, title, text }) => (
+      <Snippet key={title} label={title} text={text}>
+        <h3>
+          {TEXT.install.tools[tool]} <small>{title}</small>
+        </h3>
+      </Snippet>
+    ))}
+  </details>
+);
+
+export const OtherFiles = () => (
+  <details class="more">
+    <summary>
+      <h2>{TEXT.install.otherFiles}</h2>
+    </summary>
+    <p class="downloads">
+      {(["values", "yaml", "tgz", "zip"] as const).map((format) => (
+        <button type="button" key={format} disabled={format !== "values" && obstacle.value !== null} onClick={() => downloadAs(format)}>
+          {TEXT.install.files[format]}
+        </button>
+      ))}
+    </p>
+    <p class="about">
+      {obstacle.value} <Prose text={TEXT.install.package} />
+    </p>
+  </details>
+);

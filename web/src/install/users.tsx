@@ -1,0 +1,114 @@
+// The step that makes the Secret with users. The password stays in this tab's memory: it is never stored and in no link.
+import { signal } from "@preact/signals";
+import { ask } from "../engine/client.ts";
+import { messageOf } from "../engine/errors.ts";
+import type { Requirement, UsersRequest } from "../engine/types.ts";
+import { isText, release } from "../state/draft.ts";
+import { notify } from "../state/notice.ts";
+import { randomPassword } from "../state/password.ts";
+import { load, NEW_TABS, save } from "../state/store.ts";
+import { TEXT } from "../text.ts";
+import { copy } from "../ui/copy.ts";
+import { download } from "../ui/download.ts";
+import { Icon } from "../ui/icon.tsx";
+import { Snippet } from "../ui/snippet.tsx";
+import { FileButton, Step } from "./step.tsx";
+
+const { users: TEXTS } = TEXT.install;
+
+/** Whether it is a Secret with users. Its name must need no quotes in the commands below. */
+export const hasUsers = ({ kind, name, keys }: Requirement): boolean => kind === "Secret" && keys.includes("users.json") && /^[a-z\d][a-z\d.-]*$/.test(name);
+
+const username = signal("app");
+const password = signal(randomPassword());
+/** The passwords of the pods' own users. They are the same in each download. */
+const others = [randomPassword(), randomPassword(), randomPassword()];
+
+/** The Secrets that this page has made a password for since it was loaded, by ID, each with its last download. */
+const made = signal<ReadonlyMap<string, UsersRequest | null>>(new Map());
+function setMade(id: string, downloaded: UsersRequest | null): void {
+  made.value = new Map(made.peek()).set(id, downloaded);
+}
+
+const MAX_STORED = 50;
+const areTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
+/** Returns the IDs of the Secrets that were downloaded in this browser, also in other tabs and before a reload. */
+const downloadedIds = (): string[] => load("secrets", areTexts) ?? [];
+
+const idOf = (secret: string): string => `${release.value.namespace}/${secret}`;
+
+async function downloadUsers(secret: string): Promise<void> {
+  const [id, { namespace }] = [idOf(secret), release.peek()];
+  const users = { secret, username: username.peek(), password: password.peek(), others };
+  try {
+    download(`${secret}.yaml`, await ask("secrets", { namespace, secrets: {}, users }), "application/yaml");
+    save("secrets", [...new Set([id, ...downloadedIds()])].slice(0, MAX_STORED), [NEW_TABS]);
+    setMade(id, users);
+  } catch (error) {
+    notify(`${TEXT.install.downloadFailed} ${messageOf(error) ?? ""}`);
+  }
+}
+
+export function UsersStep({ secret }: { secret: string }) {
+  const isForgotten = !made.value.has(idOf(secret)) && downloadedIds().includes(idOf(secret));
+  return (
+    <Step title={TEXTS.title}>
+      {isForgotten ? <EarlierPassword secret={secret} /> : <NewPassword secret={secret} />}
+      {/* Unlike apply, create never replaces the passwords of a running cluster. */}
+      <Snippet label={TEXTS.create} text={`kubectl create -f ${secret}.yaml && rm ${secret}.yaml\n`} />
+    </Step>
+  );
+}
+
+function EarlierPassword({ secret }: { secret: string }) {
+  const template = `'{{index .data "users.json" | base64decode}}'`;
+  return (
+    <>
+      <p>
+        {TEXTS.forgotten(`${secret}.yaml`)}{" "}
+        <button type="button" onClick={() => setMade(idOf(secret), null)}>
+          {TEXTS.again}
+        </button>
+      </p>
+      <details class="more">
+        <summary>{TEXTS.read}</summary>
+        <Snippet label={TEXTS.read} text={`kubectl get secret ${secret} --namespace ${release.value.namespace} -o go-template=${template}\n`} />
+      </details>
+    </>
+  );
+}
+
+function NewPassword({ secret }: { secret: string }) {
+  const last = made.value.get(idOf(secret)) ?? null;
+  const isCurrent = last?.username === username.value && last.password === password.value;
+  return (
+    <>
+      <div class="secret-fields">
+        {([[TEXTS.username, username], [TEXTS.password, password]] as const).map(([title, text]) => (
+          <label key={title}>
+            {title}
+            <input
+              type="text"
+              autocomplete="off"
+              spellcheck={false}
+              value={text.value}
+              onInput={(event) => {
+                text.value = event.currentTarget.value;
+              }}
+            />
+          </label>
+        ))}
+        <button type="button" onClick={() => copy(password.peek())}>
+          <Icon name="copy" /> {TEXTS.copy}
+        </button>
+      </div>
+      <FileButton
+        name={`${secret}.yaml`}
+        state={last === null ? "missing" : isCurrent ? "current" : "outdated"}
+        obstacle={username.value === "" || password.value === "" ? TEXTS.isEmpty : null}
+        download={() => downloadUsers(secret)}
+        about={last === null ? TEXTS.isNew : TEXTS.keep}
+      />
+    </>
+  );
+}

@@ -1,0 +1,94 @@
+// The address bar and the browser's history. Each change of the place adds an entry. A change of the values only replaces the link
+// of the present entry.
+//
+// Going back to an earlier tab must not take back the values. So all entries since a link was opened form one visit, and each of
+// them gets the visit's latest link when the user returns to it.
+import { effect } from "@preact/signals";
+import { isText, startsEmpty } from "../state/draft.ts";
+import { isObject } from "../state/json.ts";
+import { targetScenario } from "../state/scenario.ts";
+import { load, save, THIS_TAB } from "../state/store.ts";
+import type { SettingsTab } from "../state/views.ts";
+import { goTo, isPlace, type Place, place, queryFor, readPlace } from "./place.ts";
+
+/** The `history.state` of an entry. */
+interface Entry {
+  readonly visit: string;
+  readonly place: Place;
+  readonly hasOwnScenario: boolean;
+}
+const isEntry = (value: unknown): value is Entry => isObject(value) && isText(value["visit"]) && isPlace(value["place"]);
+
+const MAX_VISITS = 10;
+const arePairs = (value: unknown): value is [string, string][] =>
+  Array.isArray(value) && value.every((pair) => Array.isArray(pair) && isText(pair[1]));
+/** The latest link of each visit. */
+let latestLinks = new Map(load("links", arePairs) ?? []);
+/** Longer links can't be opened, and aren't stored. */
+const MAX_STORED = 260_000;
+
+let visit = "";
+/** The place that the present entry has. */
+let entryPlace = place.peek();
+/**
+ * Whether the scenario in the address is this tab's own. After a reload the address can be older than the stored scenario, because
+ * it follows changes with a delay.
+ */
+export let hasOwnScenario = false;
+
+/** Returns the link in the address. Chat programs and mail clients write `%3D` and `%2C` into links; no link contains a `%` itself. */
+export const currentLink = (): string => location.hash.replace(/^#/, "").replace(/%3d/gi, "=").replace(/%2c/gi, ",");
+/** Returns the address of a link at the present place. */
+export const urlOf = (link: string): string => location.origin + location.pathname + queryFor(link) + (link === "" ? "" : `#${link}`);
+
+function write(how: "pushState" | "replaceState", link: string): void {
+  entryPlace = place.peek();
+  try {
+    history[how]({ visit, place: entryPlace, hasOwnScenario } satisfies Entry, "", urlOf(link));
+  } catch {
+    // A browser may refuse too many changes in a short time. The next one that it accepts has the whole state.
+  }
+  if (latestLinks.get(visit) === link || link.length > MAX_STORED) return;
+  latestLinks.delete(visit);
+  latestLinks = new Map([...latestLinks.set(visit, link)].slice(-MAX_VISITS));
+  save("links", [...latestLinks], [THIS_TAB]);
+}
+
+/** Writes the link of the present values into the address. */
+export function writeLink(link: string): void {
+  hasOwnScenario ||= targetScenario.peek() === null;
+  write("replaceState", link);
+}
+
+/** Goes to the place of the present entry. An entry without a state has an address that the user has opened. */
+function enter(usualSettings: SettingsTab): void {
+  const entry = isEntry(history.state) ? history.state : null;
+  // In an earlier visit, the tab may have the scenario of a later one.
+  if (entry?.visit !== visit) hasOwnScenario = visit === "" && entry?.hasOwnScenario === true;
+  visit = entry?.visit ?? String(Math.random());
+  const link = latestLinks.get(visit) ?? currentLink();
+  entryPlace = entry?.place ?? readPlace(location.search, link, usualSettings);
+  goTo(entryPlace);
+  write("replaceState", link);
+}
+
+const NARROW = matchMedia("(max-width: 55.99rem)");
+const looksSame = (one: Place, other: Place): boolean =>
+  one.settings === other.settings && one.result === other.result && one.scenario === other.scenario && (one.half === other.half || !NARROW.matches);
+
+/** Keeps the place and the history in step. `onEntry` is called when the user has gone to another entry. */
+export function followHistory(onEntry: () => void): void {
+  // Those who begin see the quick start first. Those who have values or a link see all settings.
+  enter(startsEmpty ? "start" : "form");
+  addEventListener("popstate", () => {
+    enter("form");
+    onEntry();
+  });
+  let wasOpeningScenario = false;
+  effect(() => {
+    const now = place.value;
+    // The scenario of a link is selected when it is loaded, but belongs to the link's entry.
+    if (!looksSame(now, entryPlace)) write(wasOpeningScenario && now.result === entryPlace.result ? "replaceState" : "pushState", currentLink());
+    wasOpeningScenario = targetScenario.value !== null;
+  });
+}

@@ -1,0 +1,37 @@
+// The settings that the quick start names after the release. They follow when the user types another release name.
+import { hasPastedManifests, imported } from "../state/comparison.ts";
+import { release, setRelease } from "../state/draft.ts";
+import { edit } from "../state/edits.ts";
+import { keysOf, valueAt } from "../state/json.ts";
+import { values } from "../state/results.ts";
+
+interface NamedSetting {
+  path: string;
+  nameFor: (release: string) => string;
+}
+const named = (path: string, suffix: string): NamedSetting => ({ path, nameFor: (name) => name + suffix });
+
+export const NAMED = {
+  users: named("/auth/existingSecret", "-users"),
+  s3Keys: named("/backup/scheduled/s3/credentialsSecret/name", "-s3"),
+  s3Folder: named("/backup/scheduled/s3/folder", ""),
+  ingressCertificate: named("/ingress/tls/0/secretName", "-ingress-tls"),
+  certificate: named("/tls/client/secretName", "-tls"),
+};
+
+/** Whether a name may stand for something that exists, because it came with a cluster, a file or a link. */
+export const mayExist = (path: string, name: string): boolean =>
+  hasPastedManifests.peek() || imported.peek()?.text.includes(`${keysOf(path).at(-1)}: ${name}`) === true;
+
+/** The last release name that wasn't empty. */
+let lastName = "";
+
+export function renameRelease(name: string): void {
+  lastName = release.peek().name || lastName;
+  setRelease({ name }, "name");
+  if (name === "") return;
+  for (const { path, nameFor } of Object.values(NAMED)) {
+    const old = nameFor(lastName);
+    if (valueAt(values.peek(), path) === old && !mayExist(path, old)) edit({ path, value: nameFor(name), undoStep: "name" });
+  }
+}
