@@ -59,9 +59,9 @@ pub fn volumes_of_another_namespace(release: &Release) -> Outcome {
     }
     other.apply()?;
     other.wait_for("rqchart status", 1, &["[volumes-moved]", &format!(".{}.svc", release.namespace)])?;
-    patch(r#"{"persistentVolumeReclaimPolicy": "Delete"}"#)?;
     // Kubernetes binds each claim, and starts the pods, in its own time.
     other.ok("kubectl wait pvc --all --for=jsonpath={.status.phase}=Bound --timeout=3m")?;
+    patch(r#"{"persistentVolumeReclaimPolicy": "Delete"}"#)?;
     other.wait_for("rqchart recover", 2, &["rqdb-0 ", "No disk is deleted"])?;
     other.ok(RECOVER)?;
     check_repaired(&other)

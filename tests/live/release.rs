@@ -85,11 +85,18 @@ impl Release {
         self.wait_for("rqchart status", 0, &["is healthy"])
     }
 
-    /// Deletes the disks of some pods. They get no time to stop, or the first could be repaired while the last still votes.
+    /// Deletes the disks of some pods. A finalizer keeps each pod until all have stopped, or the first could be
+    /// repaired while the last still votes.
     pub fn lose_disks(&self, ordinals: &[u32]) -> Outcome {
         let claims: String = ordinals.iter().map(|ordinal| format!(" data-rqdb-{ordinal}")).collect();
         let pods: String = ordinals.iter().map(|ordinal| format!(" rqdb-{ordinal}")).collect();
-        self.ok(&format!("kubectl delete pvc{claims} --wait=false; kubectl delete pod{pods} --now")).map(drop)
+        let finalizers =
+            |list: &str| format!(r#"kubectl patch pod{pods} -p '{{"metadata": {{"finalizers": {list}}}}}'"#);
+        self.ok(&finalizers(r#"["example.com/hold"]"#))?;
+        self.ok(&format!("kubectl delete pvc{claims} --wait=false; kubectl delete pod{pods} --now --wait=false"))?;
+        let is_stopped = "--for=jsonpath={.status.containerStatuses[0].state.terminated.reason}";
+        let stopped = self.ok(&format!("kubectl wait pod{pods} '{is_stopped}' --timeout=2m"));
+        self.ok(&finalizers("null")).and(stopped).map(drop)
     }
 
     /// Returns the address of the client Service.

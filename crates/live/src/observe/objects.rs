@@ -85,6 +85,9 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str) -> SeenPod {
     }
 }
 
+/// Annotations of a claim whose volume is provisioned. The scheduler sets the second, and a quick provisioner doesn't wait for the first.
+const PROVISIONED: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.kubernetes.io/selected-node"];
+
 fn read_claim(claim: &Manifest, template: &Value) -> Claim {
     let request = |claim: &Value| quantity(&claim["spec"]["resources"]["requests"]["storage"]);
     let size = quantity(&claim.object["status"]["capacity"]["storage"]).or_else(|| request(&claim.object));
@@ -93,7 +96,7 @@ fn read_claim(claim: &Manifest, template: &Value) -> Claim {
     Claim {
         name: claim.name.clone(),
         too_small: sizes.map(|(size, wanted)| (size.to_string(), wanted.to_string())),
-        is_provisioned: metadata["annotations"]["volume.kubernetes.io/storage-provisioner"].is_string(),
+        is_provisioned: PROVISIONED.iter().any(|key| metadata["annotations"][key].is_string()),
         is_deleted: metadata["deletionTimestamp"].is_string(),
     }
 }
@@ -111,6 +114,16 @@ fn quantity(value: &Value) -> Option<Quantity> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn either_annotation_marks_a_provisioned_volume() {
+        for (key, expected) in [("storage-provisioner", true), ("selected-node", true), ("other", false)] {
+            let metadata = format!("{{name: a, annotations: {{volume.kubernetes.io/{key}: b}}}}");
+            let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {metadata}}}");
+            let claim = &rqchart::objects::parse_text("claim", &text).unwrap()[0];
+            assert_eq!(read_claim(claim, &Value::Null).is_provisioned, expected, "{key}");
+        }
+    }
 
     #[test]
     fn only_a_new_or_lost_claim_is_known_to_have_no_data() {
