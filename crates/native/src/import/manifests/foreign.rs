@@ -34,6 +34,10 @@ pub(super) fn convert(objects: &[Manifest], voters: &Manifest, namespace: &str) 
     let claim = list(spec, "/volumeClaimTemplates").find(is_mounted).unwrap_or(&Value::Null);
     draft.set("replicas", spec["replicas"].as_u64().unwrap_or(1));
     pods::read_common(&mut draft, voters, claim);
+    // An API server fills these in.
+    draft.0 = except(&draft.0, |key| {
+        ["schedulerName", "dnsPolicy"].contains(&key) && crate::plan::is_default(key, &draft.0[key])
+    });
     if list(source.pod(), "/volumes")
         .any(|volume| volume["persistentVolumeClaim"].is_object() || volume["hostPath"].is_object())
     {

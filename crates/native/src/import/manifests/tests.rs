@@ -74,6 +74,7 @@ fn edits_become_patches_or_are_listed() {
 fn a_hand_written_cluster_keeps_its_protection_and_takes_nothing_from_the_old_one() {
     let imported = imported(
         "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: store}\nspec:\n  replicas: 5\n  template: {spec: {nodeSelector: {a: b}, hostNetwork: true, \
+         schedulerName: default-scheduler, \
          containers: [{name: proxy, image: nginx}, {name: db, image: 'rqlite/rqlite:8.43.4', volumeMounts: [{name: files, mountPath: /d}], \
          args: [-fk, -auth, /a.json, -raft-snap, '99', -join, a, -auto-backup=/b.json]}]}}\n  \
          volumeClaimTemplates: [{metadata: {name: files}, spec: {resources: {requests: {storage: 1Gi}}}}]\n\
