@@ -90,8 +90,8 @@ impl Release {
     pub async fn recover(&self, recovery: &Recovery, save_as: &Path) -> Result<Comparison> {
         match &recovery.action {
             Action::Survive { survivor, leader } => {
-                let look = self.look().await?;
-                if decide::recovery(&look.seen, Some(survivor))?.action != recovery.action {
+                // Kubernetes may have begun to start another pod since the proposal. That one must answer first.
+                if self.prepare_recovery(Some(survivor)).await?.action != recovery.action {
                     return Err(Error::refused("the cluster has changed meanwhile: start again"));
                 }
                 self.note_repair(Some(leader)).await?;
