@@ -172,7 +172,7 @@ describe("on a phone", () => {
         const [one, text] = [button, button.closest(".command").querySelector("pre")].map((element) => element.getBoundingClientRect());
         return one.left < text.right && text.left < one.right && one.top < text.bottom && text.top < one.bottom;
       });
-      return [...outside, ...covering].map((element) => element.ariaLabel ?? element.textContent);
+      return [...outside, ...covering].map((element) => element.ariaLabel ?? (element.name || element.textContent));
     });
     for (const name of ["Yes", "Every night, to S3", "by IP address", "by host name"]) {
       await page.getByRole("radio", { name }).check();

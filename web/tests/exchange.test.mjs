@@ -184,6 +184,16 @@ describe("a link", () => {
     await expectValues(page, "replicas: 7\n");
   });
 
+  for (const [commit, link, name, count] of [
+    ["1b64549", "v=1,s=ATMAzP97InJlbGVhc2UiOnsibmFtZSI6InJxZGIifSwidmFsdWVzIjp7InJlcGxpY2FzIjo1fX0", "rqdb", 5],
+    ["06189c1", "v=1,s=q1YqS8wpTS1WsqpWKkotyMlMTgSyzWtrAQ", "rqlite", 7],
+  ]) {
+    test(`of the release ${commit} opens with its values`, async (page) => {
+      await expectValues(page, `replicas: ${count}\n`);
+      await expectValue(page.getByLabel("Release name"), name);
+    }, { hash: `#${link}` });
+  }
+
   test("that is broken is reported", async (page) => {
     await unreadable(page).waitFor();
     await expectValues(page, "");
