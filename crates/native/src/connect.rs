@@ -53,7 +53,7 @@ struct Client<'a> {
     service: &'a str,
     namespace: &'a str,
     port: u64,
-    is_load_balancer: bool,
+    service_type: Option<&'a str>,
     /// Whether rqlited itself ends TLS. Clients then need its CA.
     https: bool,
     is_mutual: bool,
@@ -93,7 +93,7 @@ pub fn routes(manifests: &[Manifest]) -> Vec<Route> {
         let snippets = [curl(client.curl(&address, "")), client.programs(&address)].concat();
         routes.push(Route { access: Access::Ingress, address: Some(address), snippets });
     }
-    if client.is_load_balancer {
+    if client.service_type == Some("LoadBalancer") {
         routes.push(Route { access: Access::LoadBalancer, address: None, snippets: curl(client.load_balancer()) });
     }
     let address = client.address();
@@ -168,7 +168,7 @@ impl<'a> Client<'a> {
             service: &service.name,
             namespace: release_namespace(manifests).unwrap_or("default"),
             port: list(&service.object, "/spec/ports").next()?["port"].as_u64()?,
-            is_load_balancer: service.text("/spec/type") == Some("LoadBalancer"),
+            service_type: service.text("/spec/type"),
             https: arguments().any(|argument| argument.starts_with("-http-cert")),
             is_mutual: arguments().any(|argument| argument.starts_with("-http-verify-client")),
             has_users: list(pod, "/spec/volumes").any(|volume| text(volume, "/name") == Some("auth")),
