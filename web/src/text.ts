@@ -240,6 +240,8 @@ export const TEXT = {
     noDisk: "No lasting disks: a deleted pod loses its copy.",
     access: (users: boolean, tls: boolean): string =>
       (users ? "Clients log in with a password." : "No password: whoever may connect can read and change all data.") + (tls ? " They use HTTPS." : ""),
+    anonymous: "Clients without a password may reach the data: see auth.anonymous.",
+    pausedBackup: "The scheduled backups are paused.",
     noBackup: "No backups: a mistaken DELETE can’t be undone.",
   },
   diagram: {

@@ -195,6 +195,9 @@ test("the first view says what the user gets, and which risks remain", async (pa
   await expectCount(risks, 0);
   await importValues(page, `${PROTECTED}replicas: 2\nstorage: { ephemeral: true }\n`);
   await expectCount(risks, 2);
+  await importValues(page, PROTECTED.replace("users }", "users, anonymous: [all] }").replace("volume:", "suspend: true, volume:"));
+  await risks.getByText("without a password").waitFor();
+  await risks.getByText("paused").waitFor();
 }, { isNew: true });
 
 test("a pasted cluster replaces the user's own values only on request", async (page) => {

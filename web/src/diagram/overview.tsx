@@ -1,6 +1,7 @@
 // What the user gets, in words that need no knowledge of Raft or Kubernetes.
-import type { Picture, Summary } from "../engine/types.ts";
-import { picture, summary } from "../state/results.ts";
+import type { Backup, Picture, Summary } from "../engine/types.ts";
+import { valueAt } from "../state/json.ts";
+import { findings, picture, summary, values } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 
 interface Fact {
@@ -13,12 +14,17 @@ function factsOf({ sets, users, tls, backups }: Picture, { voters, mayLose }: Su
   const { overview } = TEXT;
   const volume = sets[0]?.pods[0]?.volumes[0];
   const isEphemeral = volume?.ephemeral !== false;
+  const isOpen = findings.value.some(({ path }) => path === "/auth/anonymous");
+  const isPaused = valueAt(values.value, "/backup/scheduled/suspend") === true;
+  const backupFact = ({ place, schedule }: Backup): Fact =>
+    isPaused && schedule !== null
+      ? { text: overview.pausedBackup, isRisk: true }
+      : { text: `${TEXT.diagram.backupPlace(place, TEXT.diagram.backup(schedule))}.`, isRisk: false };
   return [
     { text: overview.copies(voters, mayLose), isRisk: mayLose === 0 },
     { text: isEphemeral ? overview.noDisk : overview.disk(volume.size), isRisk: isEphemeral },
-    { text: overview.access(users, tls), isRisk: !users },
-    ...(backups.length === 0 ? [{ text: overview.noBackup, isRisk: true }] : []),
-    ...backups.map(({ place, schedule }) => ({ text: `${TEXT.diagram.backupPlace(place, TEXT.diagram.backup(schedule))}.`, isRisk: false })),
+    { text: users && isOpen ? overview.anonymous : overview.access(users, tls), isRisk: !users || isOpen },
+    ...(backups.length === 0 ? [{ text: overview.noBackup, isRisk: true }] : backups.map(backupFact)),
   ];
 }
 
