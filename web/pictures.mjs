@@ -1,6 +1,6 @@
 // Takes the screenshots in docs/ of the built page. Usage: npm --prefix web run pictures
 import { fileURLToPath } from "node:url";
-import { begin, end, importValues, open, show, skip } from "./tests/page.mjs";
+import { begin, DEVICES, end, importValues, open, show, skip } from "./tests/page.mjs";
 
 const SCENARIO = `name: mine
 steps:
@@ -8,7 +8,7 @@ steps:
   - { at: 10s, what: powerCut, which: [rqlite-1] }
   - { at: 25s, what: restore, which: [rqlite-1] }
 `;
-const PHONE = { viewport: { width: 375, height: 667 }, deviceScaleFactor: 2, hasTouch: true, isMobile: true };
+const PHONE = { ...DEVICES.phone, deviceScaleFactor: 2 };
 
 const PICTURES = {
   page: async (page) => {

@@ -3,7 +3,7 @@ import { signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Requirement, UsersRequest } from "../engine/types.ts";
-import { isText, release } from "../state/draft.ts";
+import { areTexts, release } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
 import { randomPassword } from "../state/password.ts";
 import { load, NEW_TABS, save } from "../state/store.ts";
@@ -31,7 +31,6 @@ function setMade(id: string, downloaded: UsersRequest | null): void {
 }
 
 const MAX_STORED = 50;
-const areTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
 /** Returns the IDs of the Secrets that were downloaded in this browser, also in other tabs and before a reload. */
 const downloadedIds = (): string[] => load("secrets", areTexts) ?? [];
 

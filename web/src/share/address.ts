@@ -1,8 +1,8 @@
 // The address bar and the browser's history. Each change of the place adds an entry. A change of the values only replaces the link
 // of the present entry.
 //
-// Going back to an earlier tab must not take back the values. So all entries since a link was opened form one visit, and each of
-// them gets the visit's latest link when the user returns to it.
+// Going back to an earlier tab must not take back the values. So all entries since a link was opened form one stay, and each of
+// them gets the stay's latest link when the user returns to it.
 import { effect } from "@preact/signals";
 import { isText, startsEmpty } from "../state/draft.ts";
 import { isObject } from "../state/json.ts";
@@ -13,21 +13,21 @@ import { goTo, isPlace, type Place, place, queryFor, readPlace } from "./place.t
 
 /** The `history.state` of an entry. */
 interface Entry {
-  readonly visit: string;
+  readonly stay: string;
   readonly place: Place;
   readonly hasOwnScenario: boolean;
 }
-const isEntry = (value: unknown): value is Entry => isObject(value) && isText(value["visit"]) && isPlace(value["place"]);
+const isEntry = (value: unknown): value is Entry => isObject(value) && isText(value["stay"]) && isPlace(value["place"]);
 
-const MAX_VISITS = 10;
+const MAX_STAYS = 10;
 const arePairs = (value: unknown): value is [string, string][] =>
   Array.isArray(value) && value.every((pair) => Array.isArray(pair) && isText(pair[1]));
-/** The latest link of each visit. */
+/** The latest link of each stay. */
 let latestLinks = new Map(load("links", arePairs) ?? []);
 /** Longer links can't be opened, and aren't stored. */
 const MAX_STORED = 260_000;
 
-let visit = "";
+let stay = "";
 /** The place that the present entry has. */
 let entryPlace = place.peek();
 /**
@@ -44,13 +44,13 @@ export const urlOf = (link: string): string => location.origin + location.pathna
 function write(how: "pushState" | "replaceState", link: string): void {
   entryPlace = place.peek();
   try {
-    history[how]({ visit, place: entryPlace, hasOwnScenario } satisfies Entry, "", urlOf(link));
+    history[how]({ stay, place: entryPlace, hasOwnScenario } satisfies Entry, "", urlOf(link));
   } catch {
     // A browser may refuse too many changes in a short time. The next one that it accepts has the whole state.
   }
-  if (latestLinks.get(visit) === link || link.length > MAX_STORED) return;
-  latestLinks.delete(visit);
-  latestLinks = new Map([...latestLinks.set(visit, link)].slice(-MAX_VISITS));
+  if (latestLinks.get(stay) === link || link.length > MAX_STORED) return;
+  latestLinks.delete(stay);
+  latestLinks = new Map([...latestLinks.set(stay, link)].slice(-MAX_STAYS));
   save("links", [...latestLinks], [THIS_TAB]);
 }
 
@@ -63,10 +63,10 @@ export function writeLink(link: string): void {
 /** Goes to the place of the present entry. An entry without a state has an address that the user has opened. */
 function enter(usualSettings: SettingsTab): void {
   const entry = isEntry(history.state) ? history.state : null;
-  // In an earlier visit, the tab may have the scenario of a later one.
-  if (entry?.visit !== visit) hasOwnScenario = visit === "" && entry?.hasOwnScenario === true;
-  visit = entry?.visit ?? String(Math.random());
-  const link = latestLinks.get(visit) ?? currentLink();
+  // In an earlier stay, the tab may have the scenario of a later one.
+  if (entry?.stay !== stay) hasOwnScenario = stay === "" && entry?.hasOwnScenario === true;
+  stay = entry?.stay ?? String(Math.random());
+  const link = latestLinks.get(stay) ?? currentLink();
   entryPlace = entry?.place ?? readPlace(location.search, link, usualSettings);
   goTo(entryPlace);
   write("replaceState", link);

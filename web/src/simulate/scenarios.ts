@@ -1,7 +1,7 @@
 // The scenarios to select from: the built-in ones and the user's own.
 import { batch, computed, signal } from "@preact/signals";
 import type { Offered } from "../engine/types.ts";
-import { isText } from "../state/draft.ts";
+import { areTexts, isText } from "../state/draft.ts";
 import { scenarioLinkError, wantedScenario } from "../state/scenario.ts";
 import { load, save, onChange } from "../state/store.ts";
 
@@ -13,7 +13,6 @@ export const earlierId = (index: number): string => ` ${index}`;
 export const EMPTY = "name: mine\nsteps: []\n";
 
 const MAX_EARLIER = 9;
-const areTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
 
 export const builtIn = signal<readonly Offered[]>([]);
 /** The text of the user's scenario. */

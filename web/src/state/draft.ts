@@ -13,12 +13,13 @@ export interface Draft {
 export const EMPTY: Draft = { release: { name: "rqlite", namespace: "default" }, text: "" };
 
 export const isText = (value: unknown): value is string => typeof value === "string";
+export const areTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
 const isOptionalText = (value: Json | undefined): boolean => value === undefined || isText(value);
 
 export function isDraft(value: unknown): value is Draft {
   if (!isObject(value) || !isText(value["text"]) || !isObject(value["release"])) return false;
   const { name, namespace, kubeVersion, apiVersions } = value["release"];
-  const areVersionsValid = apiVersions === undefined || (Array.isArray(apiVersions) && apiVersions.every(isText));
+  const areVersionsValid = apiVersions === undefined || areTexts(apiVersions);
   return isText(name) && isText(namespace) && isOptionalText(kubeVersion) && areVersionsValid;
 }
 
