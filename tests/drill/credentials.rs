@@ -89,7 +89,7 @@ impl Credentials {
     pub fn make(namespace: &str) -> Outcome<Self> {
         let (issuer, authority) = make_authority().map_err(Failure::new)?;
         let usages = [ExtendedKeyUsagePurpose::ClientAuth];
-        let identity = make_identity(&issuer, &authority, &BTreeSet::new(), &usages).map_err(Failure::new)?;
+        let identity = make_identity(&issuer, &authority, &BTreeSet::new(), &usages, false).map_err(Failure::new)?;
         let client = Client::with_tls(Tls::mutual(&identity, CLIENT_SERVICE)?).as_user(DRILL.name, DRILL.password);
         Ok(Self { issuer, authority, namespace: namespace.to_owned(), identity, client })
     }
@@ -111,11 +111,14 @@ impl Credentials {
                 "backup-password": BACKUP.password,
             }),
         );
-        [Ok(users)].into_iter().chain(certificates.iter().map(|certificate| self.issue(certificate))).collect()
+        [Ok(users)].into_iter().chain(certificates.iter().map(|certificate| self.issue(certificate, false))).collect()
     }
 
     /// Returns the Secret that cert-manager would make for a Certificate, with exactly its names and usages.
-    fn issue(&self, certificate: &Value) -> Outcome<Value> {
+    ///
+    /// # Errors
+    /// As for [`Credentials::secrets`].
+    pub fn issue(&self, certificate: &Value, is_expired: bool) -> Outcome<Value> {
         let spec = CertificateSpec::deserialize(&certificate["spec"])?;
         // The release is rendered for the namespace `default`, but may be applied to another one. Pods use both names.
         let elsewhere = format!(".{}", self.namespace);
@@ -126,7 +129,8 @@ impl Credentials {
             other => Err(Failure::new(format!("certificates for {other:?} are not supported here"))),
         };
         let usages = spec.usages.iter().map(usage).collect::<Outcome<Vec<_>>>()?;
-        let identity = make_identity(&self.issuer, &self.authority, &names.collect(), &usages).map_err(Failure::new)?;
+        let identity = make_identity(&self.issuer, &self.authority, &names.collect(), &usages, is_expired)
+            .map_err(Failure::new)?;
         let Identity { certificate, key, authority } = identity;
         Ok(secret(&spec.secret_name, &json!({"tls.crt": certificate, "tls.key": key, "ca.crt": authority})))
     }
@@ -182,11 +186,15 @@ fn make_identity(
     authority: &str,
     names: &BTreeSet<String>,
     usages: &[ExtendedKeyUsagePurpose],
+    is_expired: bool,
 ) -> Result<Identity, rcgen::Error> {
     let mut params = CertificateParams::new(names.iter().cloned().collect::<Vec<_>>())?;
     params.distinguished_name = DistinguishedName::new();
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = usages.to_vec();
+    if is_expired {
+        params.not_after = rcgen::date_time_ymd(2020, 1, 2);
+    }
     let key = KeyPair::generate()?;
     let certificate = params.signed_by(&key, issuer)?;
     Ok(Identity { certificate: certificate.pem(), key: key.serialize_pem(), authority: authority.to_owned() })

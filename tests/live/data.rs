@@ -1,8 +1,10 @@
 //! `backup` and `restore`, and the same work with kubectl alone.
 
+use std::fs;
 use std::time::Instant;
 
 use rqchart_tests::drill::Outcome;
+use serde_json::json;
 
 use crate::release::{Release, documented, setting};
 
@@ -26,7 +28,13 @@ pub fn back_up_and_restore(release: &Release) -> Outcome {
         &["Comparing rqdb-2", "Restored"],
     )?;
     release.expect_rows(&[1000])?;
-    release.ok("sqlite3 before.sqlite 'SELECT count(*) FROM t' | grep -x 10").map(drop)
+    release.ok("sqlite3 before.sqlite 'SELECT count(*) FROM t' | grep -x 10")?;
+    // Argo CD can give a release such a label.
+    release.ok("kubectl label statefulset rqdb app.kubernetes.io/instance=apps_rqdb --overwrite")?;
+    let restore = |name: &str| format!("rqchart restore --from copy.sqlite --save-as {name}.sqlite --yes >{name} 2>&1");
+    let both = format!("{} & {} || :; wait; cat first second", restore("first"), restore("second"));
+    release.expect(&both, 0, &["another run is changing rqdb", "Restored"])?;
+    release.expect_rows(&[1000])
 }
 
 /// Makes a file whose table `t` has so many rows of 10 kB.
@@ -85,9 +93,35 @@ pub fn scheduled_copies(release: &Release) -> Outcome {
     release.execute("DELETE FROM t")?;
     release.ok("rqchart restore --from-copy latest --yes")?;
     release.expect_rows(&[500])?;
-    release.ok("rqchart restore --yes --from-copy $(rqchart backup --list | grep -m 1 -o 'rqdb-.*sqlite')")?;
+    release.ok("rqchart restore --yes --from-copy $(rqchart backup --list | grep -m 1 -o '^rqdb[^ ]*')")?;
     release.expect_rows(&[1000])?;
     release.ok("! kubectl get jobs | grep rqdb-backup-read").map(drop)
+}
+
+/// The same with a bucket, which rclone serves in a pod.
+pub fn copies_in_a_bucket(release: &Release) -> Outcome {
+    let image = release.ok("kubectl get cronjob -o jsonpath='{..containers[0].image}'")?;
+    let security = json!({
+        "runAsNonRoot": true, "runAsUser": 1000, "allowPrivilegeEscalation": false,
+        "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
+    });
+    let serve = "mkdir -p /store/copies && exec rclone serve s3 /store --addr :9000 --auth-key id,key";
+    let container = json!({
+        "name": "store", "image": image, "command": ["sh", "-c", serve], "securityContext": security,
+        "volumeMounts": [{ "name": "store", "mountPath": "/store" }], "readinessProbe": { "tcpSocket": { "port": 9000 } },
+    });
+    let spec = json!({ "containers": [container], "volumes": [{ "name": "store", "emptyDir": {} }] });
+    let metadata = json!({ "name": "store", "labels": { "app": "store" } });
+    let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
+    fs::write(release.path("store.json"), pod.to_string())?;
+    release.ok("kubectl create -f store.json; kubectl expose pod store --port 9000
+         kubectl create secret generic keys --from-literal access-key-id=id --from-literal secret-access-key=key
+         kubectl wait pod store --for=condition=Ready --timeout=3m")?;
+    scheduled_copies(release)?;
+    // The log of a job that fails shows while Kubernetes tries again.
+    release.ok(r#"kubectl patch secret keys -p '{"stringData": {"secret-access-key": "wrong"}}'"#)?;
+    release.expect("rqchart backup --job --timeout 30", 2, &["SignatureDoesNotMatch"])?;
+    release.expect("rqchart restore --from-copy latest --yes", 2, &["SignatureDoesNotMatch"]).map(drop)
 }
 
 /// Runs the commands of docs/operations.md as they are printed.

@@ -20,16 +20,25 @@ use release::Release;
 
 type Test = fn(&Release) -> Outcome;
 
+const SMALL_DISK: &str = "{storage: {ephemeral: true}, patches: [{kind: StatefulSet, merge: {spec: {template: {spec: {
+    volumes: [{name: data, emptyDir: {medium: Memory, sizeLimit: 20Mi}}]}}}}}]}";
+const BUCKET: &str = "{backup: {scheduled: {schedule: '0 0 1 1 *', s3: {
+    bucket: copies, endpoint: 'http://store:9000', forcePathStyle: true, credentialsSecret: {name: keys}}}}}";
+
 /// The name, the values and the function of each test.
 const TESTS: &[(&str, &str, Test)] = &[
     ("healthy", "{}", status::healthy),
     ("broken", "{}", status::broken),
+    ("no-pod", "{replicas: 5, membership: {grace: null}}", status::member_without_pod),
+    ("full-disk", SMALL_DISK, status::full_disk),
+    ("two-clusters", "{}", status::two_clusters),
     ("rows", "{}", status::rows_under_load),
     ("rights", "{backup: {scheduled: {schedule: '0 0 1 1 *'}}}", status::rights),
     ("restore", "{}", data::back_up_and_restore),
     ("large", "{readers: {replicas: 1}}", data::restore_large_copy),
     ("killed-restore", "{}", data::kill_restore),
     ("scheduled", "{backup: {scheduled: {schedule: '0 0 1 1 *'}}}", data::scheduled_copies),
+    ("bucket", BUCKET, data::copies_in_a_bucket),
     ("by-hand", "{}", data::with_kubectl_alone),
     ("lost-disks", "{}", recovery::lost_disks),
     ("moved", "{}", recovery::volumes_of_another_namespace),
@@ -50,7 +59,8 @@ fn main() -> ExitCode {
     arguments.test_threads.get_or_insert(2);
     let missing = kubernetes::missing_cluster().or_else(|| programs::find("SQLITE3", "sqlite3").err());
     let variants = ["open", "secured"].into_iter().flat_map(|access| TESTS.iter().map(move |test| (access, *test)));
-    let trials = variants.map(|(access, (name, values, test))| {
+    let with_tls: (_, _, Test) = ("expired", "{}", status::expired_certificate);
+    let trials = variants.chain([("secured", with_tls)]).map(|(access, (name, values, test))| {
         skip::trial(
             "commands on Kubernetes",
             format!("live::{access}::{name}"),

@@ -47,16 +47,20 @@ impl Release {
             let side = json!({ "secretName": "tls", "mutual": true });
             (values["auth"], values["tls"]) =
                 (json!({ "existingSecret": AUTH_SECRET }), json!({ "client": side, "node": side }));
-            let mut names =
-                ["rqdb", "rqdb-readers"].map(|set| format!("*.{set}-headless.default.svc.cluster.local")).to_vec();
-            names.push(CLIENT_SERVICE.to_owned());
-            let spec = json!({ "secretName": "tls", "dnsNames": names, "issuerRef": {}, "privateKey": {} });
-            let secrets = json!({ "apiVersion": "v1", "kind": "List", "items": credentials.secrets(&[json!({ "spec": spec })])? });
+            let secrets =
+                json!({ "apiVersion": "v1", "kind": "List", "items": credentials.secrets(&[certificate()])? });
             fs::write(release.path("secrets.json"), secrets.to_string())?;
             release.ok("kubectl create -f secrets.json")?;
         }
         fs::write(release.path("values.yaml"), values.to_string())?;
         Ok(release)
+    }
+
+    /// Replaces the certificate in the Secret.
+    pub fn issue_certificate(&self, is_expired: bool) -> Outcome {
+        let secret = self.credentials.as_ref().expect("it is secured").issue(&certificate(), is_expired)?;
+        fs::write(self.path("secret.json"), secret.to_string())?;
+        self.ok("kubectl replace -f secret.json").map(drop)
     }
 
     pub fn is_secured(&self) -> bool {
@@ -198,6 +202,13 @@ impl Drop for Release {
     fn drop(&mut self) {
         self.run("kubectl delete namespace $NAMESPACE --wait=false"); // the test's own result matters more
     }
+}
+
+/// Returns the Certificate for all pods.
+fn certificate() -> Value {
+    let mut names = ["rqdb", "rqdb-readers"].map(|set| format!("*.{set}-headless.default.svc.cluster.local")).to_vec();
+    names.push(CLIENT_SERVICE.to_owned());
+    json!({ "spec": { "secretName": "tls", "dnsNames": names, "issuerRef": {}, "privateKey": {} } })
 }
 
 fn eventually<T>(attempt: impl Fn() -> Outcome<T>) -> Outcome<T> {

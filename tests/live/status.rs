@@ -62,6 +62,48 @@ pub fn broken(release: &Release) -> Outcome {
     release.ok("test ! -e none.sqlite").map(drop)
 }
 
+pub fn member_without_pod(release: &Release) -> Outcome {
+    release.ok("kubectl scale statefulset rqdb --replicas=3")?;
+    let texts = ["[member-without-pod]: the member rqdb-3", "the member rqdb-4", "0 of 5 voters may fail"];
+    release.wait_for(STATUS, 1, &texts)?;
+    release.ok(r"printf '.remove rqdb-4\n.remove rqdb-3\n' | rqchart shell")?;
+    release.wait_for(STATUS, 0, &["1 of 3 voters may fail"])
+}
+
+/// The values give each pod a disk of 20 MiB in memory.
+pub fn full_disk(release: &Release) -> Outcome {
+    release.ok("kubectl exec rqdb-1 -c rqlite -- sh -c '. /etc/rqlite/env.sh; head -c 19000000 /dev/zero >$data/filler' /etc/rqlite/x")?;
+    let screen = release.expect(STATUS, 1, &["[disk-nearly-full]: the disk of rqdb-1", "--set storage.size="])?;
+    assert_eq!(screen.matches("[disk-nearly-full]").count(), 1, "{screen}");
+    Ok(())
+}
+
+/// A pod that is no member any more is recovered by hand, as if it were the only survivor.
+pub fn two_clusters(release: &Release) -> Outcome {
+    fs::write(release.path("survivor.sh"), include_str!("../../crates/live/src/recover/survivor.sh"))?;
+    release.ok("echo .remove rqdb-2 | rqchart shell
+         kubectl exec rqdb-2 -c rqlite -- sh -c \"$(cat survivor.sh)\" /etc/rqlite/x lead")?;
+    release.wait_for(STATUS, 1, &["[two-clusters]", "rqdb-2 both lead"])?;
+    release.expect("rqchart recover --yes --timeout 1", 2, &["lead"])?;
+    release.expect("rqchart backup -o none.sqlite --timeout 1", 2, &["lead"])?;
+    release.ok("test ! -e none.sqlite").map(drop)
+}
+
+/// Pods that start with an expired certificate can't reach each other, and refuse the same certificate from a client.
+pub fn expired_certificate(release: &Release) -> Outcome {
+    const CAUSE: &str = "[certificate-expired]: tls.crt of Secret/tls expired on 2020-01-02";
+    release.issue_certificate(true)?;
+    release.expect(STATUS, 1, &[CAUSE])?;
+    release.ok("kubectl delete pod rqdb-0 rqdb-1 rqdb-2")?;
+    release.ok("kubectl wait pod rqdb-0 --for=create; kubectl wait pod rqdb-0 --for=jsonpath={.status.phase}=Running --timeout=2m")?;
+    let screen = release.expect(STATUS, 1, &["there is no leader", CAUSE])?;
+    assert_eq!(screen.find("error["), screen.find("error[certificate-expired]"), "{screen}");
+    release.issue_certificate(false)?;
+    release.ok("kubectl delete pod -l app.kubernetes.io/instance=rqdb")?;
+    release.wait_until_healthy()?;
+    release.expect_rows(&[1000])
+}
+
 /// `$RQCHART_RUNS` times, while a client inserts, changes and deletes rows.
 pub fn rows_under_load(release: &Release) -> Outcome {
     const STATEMENTS: [&str; 3] = [

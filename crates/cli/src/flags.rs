@@ -1,10 +1,11 @@
-//! The flags that several commands share: values, the release, and how findings count.
+//! The flags that several commands share: values, the release, the cluster, and how findings count.
 
 mod findings;
 
 use std::path::PathBuf;
 
 use clap::Args;
+use rqchart_core::plan::KubeContext;
 
 pub(crate) use findings::FindingArgs;
 
@@ -74,4 +75,26 @@ pub(crate) struct PlaceArgs {
     /// Folder or archive of a chart to render instead of the built-in one
     #[arg(long, value_name = "PATH")]
     pub(crate) chart: Option<PathBuf>,
+}
+
+/// The cluster, as kubectl chooses it.
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "Cluster")]
+pub(crate) struct ContextArgs {
+    /// Context of the kubeconfig [default: the current one]
+    #[arg(long, value_name = "NAME")]
+    pub(crate) context: Option<String>,
+    /// File to read instead of $KUBECONFIG or ~/.kube/config
+    #[arg(long, value_name = "FILE")]
+    pub(crate) kubeconfig: Option<PathBuf>,
+}
+
+impl ContextArgs {
+    /// Returns the cluster for commands that are printed.
+    pub(crate) fn printed(&self) -> KubeContext {
+        let mut context = KubeContext::default();
+        context.name.clone_from(&self.context);
+        context.kubeconfig = self.kubeconfig.as_ref().map(|file| file.display().to_string());
+        context
+    }
 }

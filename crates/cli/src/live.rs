@@ -5,7 +5,6 @@ pub(crate) mod status_text;
 pub(crate) mod text;
 
 use std::io::{self, IsTerminal as _, Write as _};
-use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -15,6 +14,7 @@ use rqchart_live::{Cluster, Login, Options, Progress, Release};
 use tokio::signal;
 
 use crate::failure::Failure;
+use crate::flags::ContextArgs;
 use crate::report;
 use crate::verdict::Verdict;
 
@@ -39,12 +39,8 @@ pub(crate) struct ConnectionArgs {
     /// Namespace of the release [default: that of the context]
     #[arg(short, long)]
     pub(crate) namespace: Option<String>,
-    /// Context of the kubeconfig [default: the current one]
-    #[arg(long, value_name = "NAME")]
-    context: Option<String>,
-    /// File to read instead of $KUBECONFIG or ~/.kube/config
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
+    #[command(flatten)]
+    cluster: ContextArgs,
     /// User of rqlite; the password is asked for, or is in `RQLITE_PASSWORD` [default: users of the release's Secret]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
@@ -66,8 +62,8 @@ impl ConnectionArgs {
         work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>,
     ) -> Result<Verdict, Failure> {
         let mut options = Options::default();
-        options.kubeconfig.clone_from(&self.kubeconfig);
-        options.context.clone_from(&self.context);
+        options.kubeconfig.clone_from(&self.cluster.kubeconfig);
+        options.context.clone_from(&self.cluster.context);
         options.namespace.clone_from(&self.namespace);
         options.login = self.user.as_deref().map(login).transpose()?;
         options.timeout = Duration::from_secs(self.timeout.into());

@@ -48,7 +48,7 @@ pub use change::{Fate, FieldChange, Hazard, ObjectChange};
 pub use concern::{Concern, Context, Remedy};
 pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
 pub use restarts::{Restart, Standing};
-pub use shell::{quoted, script};
+pub use shell::{KubeContext, quoted, script, script_for};
 pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
 pub use step::{Source, Sources, Step};
 pub use target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};

@@ -74,7 +74,7 @@ impl Cluster {
     /// If the release can't be read, another run is changing it, or an interrupted one must be [finished](Self::finish) first.
     pub async fn prepare_apply(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         Obstacle::check_ids(&options.allow)?;
-        self.check_lock(&desired.release).await?;
+        self.lock(&desired.release).check().await?;
         let mut change = self.plan_change(desired, options).await?;
         if change.owner.is_none() {
             self.check(&mut change).await?;
@@ -102,7 +102,7 @@ impl Cluster {
                 json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": self.namespace() } });
             self.api.all::<Namespace>().apply(MANAGER, self.namespace(), &namespace).await?;
         }
-        self.locked(&change.desired.release, self.apply_locked(change)).await
+        self.lock(&change.desired.release).hold(self.apply_locked(change)).await
     }
 
     async fn apply_locked(&self, change: &Change) -> Result<Revision> {

@@ -16,6 +16,7 @@ use rqchart_core::settings::DnsLabel;
 
 use crate::error::{Error, Result};
 use crate::kubernetes::Api;
+use crate::lock::Lock;
 use crate::options::Options;
 use crate::release::{Commands, Release};
 
@@ -63,6 +64,10 @@ impl Cluster {
 
     pub(crate) async fn version(&self) -> Result<KubeVersion> {
         Ok(KubeVersion::parse(&self.api.version().await?).unwrap_or(KubeVersion::DEFAULT))
+    }
+
+    pub(crate) fn lock<'a>(&'a self, release: &'a str) -> Lock<'a> {
+        Lock::new(&self.api, &self.options, release)
     }
 
     pub(crate) fn commands(&self, release: &str) -> Commands {

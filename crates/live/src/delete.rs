@@ -51,7 +51,7 @@ impl Cluster {
     /// # Errors
     /// If another run is changing the release, or an object isn't gone within the time limit.
     pub async fn delete(&self, deletion: &Deletion) -> Result<()> {
-        self.locked(&deletion.release, self.remove(&deletion.release, deletion.with_volumes)).await
+        self.lock(&deletion.release).hold(self.remove(&deletion.release, deletion.with_volumes)).await
     }
 
     pub(crate) async fn remove(&self, release: &str, with_volumes: bool) -> Result<()> {

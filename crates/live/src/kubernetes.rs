@@ -89,9 +89,10 @@ impl Api {
         Ok(self.call(right, self.client.apiserver_version()).await?.git_version)
     }
 
-    /// Returns the end of a container's log.
+    /// Returns a container's log so far, up to a megabyte.
     pub(crate) async fn log(&self, pod: &str, container: &str) -> Result<String> {
-        let params = LogParams { container: Some(container.to_owned()), tail_lines: Some(50), ..LogParams::default() };
+        let params =
+            LogParams { container: Some(container.to_owned()), limit_bytes: Some(1 << 20), ..LogParams::default() };
         let right = Right { group: "", resource: "pods/log", verbs: "get" };
         self.call(right, self.pods().logs(pod, &params)).await
     }

@@ -21,13 +21,14 @@
 //!
 //! 1. `trial` tests values with a throwaway release.
 //! 2. `apply` runs the steps of a plan; `delete` removes a release.
-//! 3. `inventory` and `owner` read its objects; `revision` keeps its history; `lock` keeps other runs out.
+//! 3. `inventory` and `owner` read its objects; `revision` keeps its history.
 //! 4. `cluster` finds releases.
 //! 5. `restore` and `recover` change data; `shell` lets a person do that.
 //! 6. `status`, `rows`, `backup` and `scheduled` only read it.
 //! 7. `outage` tells why a cluster has no leader.
 //! 8. `release` and `observe` ask Kubernetes and all pods, and return an `observation`.
-//! 9. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later.
+//! 9. `lock` keeps other runs out.
+//! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later.
 //!
 //! Decisions are pure functions of an observation: `outage`, `status/problems`, `recover/decide` and `apply/quorum`.
 
@@ -86,7 +87,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     fn check(_: impl Send) {}
     let file = std::path::Path::new("");
     check((Cluster::connect(Options::default()), cluster.release(None), release.status(), release.compare_rows()));
-    check((release.back_up(file), release.run_backup_job(), release.scheduled_copies(), release.prepare_shell()));
+    check((release.back_up(file), release.run_backup_job(|_| {}), release.scheduled_copies(), release.prepare_shell()));
     check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
     check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
 }

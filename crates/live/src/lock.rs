@@ -16,16 +16,25 @@ use rqchart::Manifest;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::cluster::Cluster;
 use crate::error::{Error, ErrorKind, Result};
-use crate::kubernetes::Objects;
+use crate::kubernetes::{Api, Objects};
+use crate::options::Options;
 
 const DURATION: Duration = Duration::from_secs(22);
 /// How long the holder works on without a renewal.
 const DEADLINE: Duration = Duration::from_secs(17);
 const RENEWAL: Duration = Duration::from_secs(2);
 
-struct Lock {
+/// The lock of one release.
+#[derive(Clone, Copy)]
+pub(crate) struct Lock<'a> {
+    api: &'a Api,
+    options: &'a Options,
+    release: &'a str,
+}
+
+/// The Lease while this run has it.
+struct HeldLease {
     leases: Objects,
     name: String,
     holder: String,
@@ -37,21 +46,22 @@ pub(crate) fn lease_name(release: &str) -> String {
     format!("rqchart.{release}")
 }
 
-impl Cluster {
-    /// Does some work while no other run may. The work is dropped as soon as that isn't certain any more.
-    pub(crate) fn locked<T>(
-        &self,
-        release: &str,
-        work: impl Future<Output = Result<T>>,
-    ) -> impl Future<Output = Result<T>> {
-        self.hold_lock(release, Box::pin(work)) // such work is a large future
+impl<'a> Lock<'a> {
+    pub(crate) fn new(api: &'a Api, options: &'a Options, release: &'a str) -> Self {
+        Self { api, options, release }
     }
 
-    async fn hold_lock<T>(&self, release: &str, work: impl Future<Output = Result<T>>) -> Result<T> {
+    /// Does some work while no other run may. The work is dropped as soon as that isn't certain any more.
+    pub(crate) fn hold<T>(self, work: impl Future<Output = Result<T>>) -> impl Future<Output = Result<T>> {
+        self.hold_during(Box::pin(work)) // such work is a large future
+    }
+
+    async fn hold_during<T>(self, work: impl Future<Output = Result<T>>) -> Result<T> {
+        let release = self.release;
         let holder = format!("process {} since {:.3}", std::process::id(), Timestamp::now());
         let renewed = Mutex::new(SystemTime::now());
-        let lock = Lock { leases: self.api.all::<Lease>(), name: lease_name(release), holder, renewed };
-        let abandoned = self.watch_lock(release, DURATION).await?;
+        let lock = HeldLease { leases: self.api.all::<Lease>(), name: lease_name(release), holder, renewed };
+        let abandoned = self.watch(DURATION).await?;
         lock.write(abandoned.as_ref())
             .await
             .map_err(|it| if it.kind() == ErrorKind::Conflict { busy(release) } else { it })?;
@@ -67,13 +77,13 @@ impl Cluster {
     }
 
     /// Fails if a run is seen at work. A state that it has half changed would mislead a plan.
-    pub(crate) async fn check_lock(&self, release: &str) -> Result<()> {
-        self.watch_lock(release, 2 * RENEWAL).await.map(drop)
+    pub(crate) async fn check(self) -> Result<()> {
+        self.watch(2 * RENEWAL).await.map(drop)
     }
 
     /// Returns the Lease if it stays unchanged for so long, and fails if it is renewed.
-    async fn watch_lock(&self, release: &str, limit: Duration) -> Result<Option<Manifest>> {
-        let name = lease_name(release);
+    async fn watch(self, limit: Duration) -> Result<Option<Manifest>> {
+        let name = lease_name(self.release);
         let Some(first) = self.api.get::<Lease>(&name).await? else { return Ok(None) };
         let start = Instant::now();
         if limit == DURATION {
@@ -83,7 +93,7 @@ impl Cluster {
             sleep(RENEWAL / 4).await;
             match self.api.get::<Lease>(&name).await? {
                 None => return Ok(None),
-                Some(lease) if version(&lease) != version(&first) => return Err(busy(release)),
+                Some(lease) if version(&lease) != version(&first) => return Err(busy(self.release)),
                 Some(_) => {}
             }
         }
@@ -91,7 +101,7 @@ impl Cluster {
     }
 }
 
-impl Lock {
+impl HeldLease {
     /// Creates the Lease, or changes it unless somebody else has done so since it was read.
     async fn write(&self, read: Option<&Manifest>) -> Result<()> {
         let sent = SystemTime::now();

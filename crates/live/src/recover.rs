@@ -86,8 +86,12 @@ impl Release {
     /// If this is interrupted, no data is lost, and a second run finishes the work.
     ///
     /// # Errors
-    /// If the cluster has changed since the proposal, or a step fails.
+    /// If another run is changing the release, the cluster has changed since the proposal, or a step fails.
     pub async fn recover(&self, recovery: &Recovery, save_as: &Path) -> Result<Comparison> {
+        self.lock().hold(self.repair(recovery, save_as)).await
+    }
+
+    async fn repair(&self, recovery: &Recovery, save_as: &Path) -> Result<Comparison> {
         match &recovery.action {
             Action::Survive { survivor, leader } => {
                 // Kubernetes may have begun to start another pod since the proposal. That one must answer first.

@@ -4,9 +4,11 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use k8s_openapi::jiff::Timestamp;
-use rqchart_core::plan::{Set, quoted};
+use rqchart_core::plan::{KubeContext, Set};
+use rqchart_core::settings::DnsLabel;
 
 use crate::kubernetes::Api;
+use crate::lock::Lock;
 use crate::options::Options;
 
 /// A release of rqchart that runs in a cluster.
@@ -59,6 +61,12 @@ impl Release {
         (pod, &self.voters().container)
     }
 
+    pub(crate) fn lock(&self) -> Lock<'_> {
+        // Other tools overwrite the label with texts that can't name a Lease, such as `apps_rqdb`.
+        let name = if DnsLabel::new(self.name()).is_some() { self.name() } else { &self.voters().name };
+        Lock::new(&self.api, &self.options, name)
+    }
+
     pub(crate) fn commands(&self) -> Commands {
         Commands::new(&self.name, self.namespace(), &self.options)
     }
@@ -80,14 +88,10 @@ pub(crate) struct Commands {
 
 impl Commands {
     pub(crate) fn new(release: &str, namespace: &str, options: &Options) -> Self {
-        let mut flags = format!("-n {namespace}");
-        if let Some(context) = &options.context {
-            flags.push_str(&format!(" --context {}", quoted(context)));
-        }
-        if let Some(file) = &options.kubeconfig {
-            flags.push_str(&format!(" --kubeconfig {}", quoted(&file.to_string_lossy())));
-        }
-        Self { release: release.to_owned(), flags }
+        let mut context = KubeContext::default();
+        context.name.clone_from(&options.context);
+        context.kubeconfig = options.kubeconfig.as_ref().map(|file| file.display().to_string());
+        Self { release: release.to_owned(), flags: format!("-n {namespace}{}", context.flags()) }
     }
 
     pub(crate) fn kubectl(&self, arguments: &str) -> String {

@@ -71,13 +71,16 @@ impl Release {
     /// If this is interrupted, the cluster has either its old data or the copy, and a second run finishes the work.
     ///
     /// # Errors
-    /// If a step fails, or a node ends up with other rows than the copy, as it does if clients write.
+    /// If another run is changing the release, a step fails, or a node ends up with other rows than the copy, as it does if clients write.
     pub async fn restore(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
-        self.options.step(&format!("Saving the present data in {}", save_as.display()));
-        let saved = self.back_up(save_as).await?;
-        let replaced = self.replace_data(restore).await;
-        replaced.map_err(|error| error.and(&format!("The earlier data is in {}", save_as.display())))?;
-        Ok(saved)
+        let work = async {
+            self.options.step(&format!("Saving the present data in {}", save_as.display()));
+            let saved = self.back_up(save_as).await?;
+            let replaced = self.replace_data(restore).await;
+            replaced.map_err(|error| error.and(&format!("The earlier data is in {}", save_as.display())))?;
+            Ok(saved)
+        };
+        self.lock().hold(work).await
     }
 
     pub(crate) async fn replace_data(&self, restore: &Restore) -> Result<()> {

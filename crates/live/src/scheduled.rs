@@ -3,7 +3,9 @@
 //! Only a pod can reach the volume or has the keys of the bucket. So a Job is made from the CronJob's template, which also meets
 //! the same policies.
 
+use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::Mutex;
 
 use k8s_openapi::api::batch::v1::{CronJob, Job};
 use k8s_openapi::api::core::v1::Pod;
@@ -13,13 +15,16 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt as _;
 
-use crate::error::{Error, Result};
+use crate::error::{Error, ErrorKind, Result};
 use crate::kubernetes::{items, named};
 use crate::release::Release;
 
 const COPIES: &str = include_str!("scheduled/copies.sh");
 /// A Job that this program has left behind ends after so many seconds.
 const HELPER_SECONDS: u64 = 3 * 3600;
+
+/// How many lines of each container's log were shown.
+type ShownLines = Mutex<BTreeMap<String, usize>>;
 
 /// A copy that `backup.scheduled` has made.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -32,11 +37,11 @@ pub struct ScheduledCopy {
 }
 
 impl Release {
-    /// Runs the job of `backup.scheduled` now, waits for its end, and returns its log.
+    /// Runs the job of `backup.scheduled` now, and waits for its end. `show` gets each line of its log as it appears.
     ///
     /// # Errors
-    /// If the release has no such job, another one runs, or it fails. The message has the log.
-    pub async fn run_backup_job(&self) -> Result<String> {
+    /// If the release has no such job, another one runs, or it fails.
+    pub async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
         let uid = &cron_job.object["metadata"]["uid"];
         let is_running =
@@ -53,16 +58,17 @@ impl Release {
         job["metadata"]["ownerReferences"] = json!([{ "apiVersion": "batch/v1", "kind": "CronJob", "name": cron_job.name, "uid": uid, "controller": true }]);
         let name = self.api.create::<Job>(&job).await?.name;
         self.options.step(&format!("Waiting for Job/{name}"));
-        let ended = self.options.retry(|| async {
+        let shown = Mutex::default();
+        let has_succeeded = self.options.retry(|| async {
             let job =
                 self.api.get::<Job>(&name).await?.ok_or_else(|| Error::refused(format!("Job/{name} was deleted")))?;
+            self.show_new_lines(&name, &shown, &show).await?;
             match ending(&job) {
                 Some(ending) => Ok(ending),
                 None => Err(Error::failed(format!("Job/{name} goes on: {}", self.explain_job(&name).await?))),
             }
         });
-        let (has_succeeded, log) = (ended.await?, self.job_log(&name).await?);
-        if has_succeeded { Ok(log) } else { Err(Error::failed(format!("Job/{name} has failed")).and(log.trim_end())) }
+        if has_succeeded.await? { Ok(()) } else { Err(Error::failed(format!("Job/{name} has failed"))) }
     }
 
     /// Lists the copies of `backup.scheduled`, the oldest first. That starts a pod for a moment.
@@ -151,14 +157,28 @@ impl Release {
         Ok(self.pods_of(job).await?.pop().map_or_else(no_pod, reason))
     }
 
-    /// Returns the logs of the containers of a Job's last pod that have ended.
-    async fn job_log(&self, job: &str) -> Result<String> {
-        let (Some(pod), mut log) = (self.pods_of(job).await?.pop(), String::new()) else { return Ok(String::new()) };
-        let statuses = ["initContainerStatuses", "containerStatuses"].map(|key| &pod.object["status"][key]);
-        for status in statuses.into_iter().flat_map(items).filter(|status| status["state"]["terminated"].is_object()) {
-            log.push_str(&self.api.log(&pod.name, status["name"].as_str().unwrap_or_default()).await?);
+    /// Shows the complete lines that a Job's containers have printed since the last call.
+    async fn show_new_lines(&self, job: &str, shown: &ShownLines, show: impl Fn(&str)) -> Result<()> {
+        for pod in self.pods_of(job).await? {
+            let statuses = ["initContainerStatuses", "containerStatuses"].map(|key| &pod.object["status"][key]);
+            for status in statuses.into_iter().flat_map(items).filter(|status| status["state"]["waiting"].is_null()) {
+                let container = status["name"].as_str().unwrap_or_default();
+                let log = match self.api.log(&pod.name, container).await {
+                    Ok(log) => log,
+                    Err(error) if error.kind() == ErrorKind::Forbidden => return Err(error),
+                    Err(_) => continue, // a log can be gone with its node, and the Job's result counts
+                };
+                let has_ended = status["state"]["terminated"].is_object();
+                let lines = log.split_inclusive('\n').filter(|line| has_ended || line.ends_with('\n'));
+                let mut shown = shown.lock().expect("no holder panics");
+                let count = shown.entry(format!("{}/{container}/{}", pod.name, status["restartCount"])).or_default();
+                for line in lines.skip(*count) {
+                    show(line.trim_end());
+                    *count += 1;
+                }
+            }
         }
-        Ok(log)
+        Ok(())
     }
 }
 

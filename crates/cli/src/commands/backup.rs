@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
+use rqchart_core::diagnostic::printable;
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, text};
@@ -15,7 +16,7 @@ pub(crate) struct BackupArgs {
     /// New file for a copy of the leader's database; it appears only if the copy is good
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
-    /// Run the job of backup.scheduled now, and wait for it
+    /// Run the job of backup.scheduled now, and follow its log
     #[arg(long, group = "task")]
     job: bool,
     /// List the copies of backup.scheduled
@@ -46,7 +47,9 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
                 text::table(["TABLE", "ROWS"], rows)
             )
         } else if args.job {
-            release.run_backup_job().await?
+            // The job goes on if nobody reads its log.
+            release.run_backup_job(|line| _ = output::print(&format!("{}\n", printable(line)))).await?;
+            "The job has succeeded.".to_owned()
         } else {
             let copies = release.scheduled_copies().await?;
             text::table(["COPY", "SIZE"], copies.into_iter().map(|copy| [copy.name, text::size(copy.bytes)]))

@@ -9,7 +9,9 @@ use rqchart_core::plan::quoted;
 use serde_json::json;
 
 use crate::failure::Failure;
+use crate::flags::ContextArgs;
 use crate::input::{files, random};
+use crate::plan::kubectl::Kubectl;
 use crate::plan::live;
 use crate::plan::side::Side;
 use crate::verdict::Verdict;
@@ -43,6 +45,8 @@ pub(crate) struct ManifestArgs {
     /// Namespace of the release in the cluster
     #[arg(short, long, default_value = "default", requires = "from_cluster")]
     namespace: String,
+    #[command(flatten)]
+    cluster: ContextArgs,
 }
 
 #[derive(Debug, Args)]
@@ -78,7 +82,7 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
                 )));
             }
         },
-        (None, name) => Ok(read_cluster(name.as_deref().unwrap_or_default(), &args.namespace)?),
+        (None, name) => Ok(read_cluster(name.as_deref().unwrap_or_default(), args)?),
     };
     match objects.and_then(|objects| manifests::convert(&objects, args.release.as_deref())) {
         Ok(imported) => {
@@ -94,11 +98,12 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
     }
 }
 
-fn read_cluster(name: &str, namespace: &str) -> Result<Vec<Manifest>, Failure> {
+fn read_cluster(name: &str, args: &ManifestArgs) -> Result<Vec<Manifest>, Failure> {
     // A hand-written StatefulSet has no label of a release, so it is looked for by its name, too.
     let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name } });
     let set = objects::parse_text("--release", &set.to_string()).map_err(|findings| Failure::findings(&findings))?;
-    let release = live::Release { name: name.to_owned(), namespace: namespace.to_owned(), is_given: true };
+    let (kubectl, namespace) = (Kubectl(&args.cluster), args.namespace.clone());
+    let release = live::Release { kubectl, name: name.to_owned(), namespace, is_given: true };
     let found = report::while_working("Asking the cluster", || live::objects(&release, &set, true))?;
     for forbidden in
         found.forbidden.iter().filter(|forbidden| !["Secret", "PersistentVolume"].contains(&forbidden.kind.as_str()))

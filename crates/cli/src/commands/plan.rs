@@ -3,14 +3,15 @@
 use clap::{Args, ValueEnum};
 use rqchart::Manifest;
 use rqchart::plan::{self, text};
-use rqchart_core::plan::{Plan, Source, Sources, Verdict as PlanVerdict};
+use rqchart_core::plan::{KubeContext, Plan, Source, Sources, Verdict as PlanVerdict, script_for};
 use rqchart_core::release::KubeVersion;
 
 use crate::failure::Failure;
-use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
+use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs};
+use crate::plan::kubectl::Kubectl;
 use crate::plan::live::{self, Forbidden, LiveObjects};
+use crate::plan::observed;
 use crate::plan::side::{Applied, Objects, ReleaseChoice, Side};
-use crate::plan::{kubectl, observed};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -46,6 +47,8 @@ pub(crate) struct PlanArgs {
     pub(crate) place: PlaceArgs,
     #[command(flatten)]
     pub(crate) values: ValueArgs,
+    #[command(flatten)]
+    pub(crate) cluster: ContextArgs,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -98,8 +101,9 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
             report::note(&format!("{} [{}] {}", consequence.verdict.in_words(), consequence.id, consequence.message));
         }
     }
-    output::print(&format_plan(&plan, args.output))?;
-    Ok(match (plan.verdict, args.fail_on) {
+    let verdict = plan.verdict;
+    output::print(&format_plan(plan, args.output, &args.cluster.printed()))?;
+    Ok(match (verdict, args.fail_on) {
         (PlanVerdict::Safe, _) | (_, FailOn::Never) | (PlanVerdict::NeedsSteps, FailOn::Dangerous) => Verdict::Fine,
         (PlanVerdict::NeedsSteps, FailOn::Steps) => Verdict::NeedsSteps,
         (PlanVerdict::Dangerous, FailOn::Steps | FailOn::Dangerous) => Verdict::Dangerous,
@@ -110,7 +114,7 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
 fn kube_version(args: &PlanArgs) -> Result<KubeVersion, Failure> {
     let version = match &args.place.kube_version {
         Some(version) => KubeVersion::parse(version),
-        None if args.from_cluster => kubectl::server_version()?,
+        None if args.from_cluster => Kubectl(&args.cluster).server_version()?,
         None => None,
     };
     Ok(version.unwrap_or(KubeVersion::DEFAULT))
@@ -175,7 +179,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         (old.manifests, source)
     } else {
         let is_given = release.name.is_some() && release.place.namespace.is_some();
-        let release = live::Release { name, namespace, is_given };
+        let release = live::Release { kubectl: Kubectl(&args.cluster), name, namespace, is_given };
         let Some(live) = load_live(args, &release, &new)? else { return Ok(None) };
         (live, Source::Unknown)
     };
@@ -183,10 +187,10 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
 }
 
 /// Asks the cluster for a release's objects. Returns `None` with `--strict` if some of them can't be read.
-fn load_live(args: &PlanArgs, release: &live::Release, new: &[Manifest]) -> Result<Option<Vec<Manifest>>, Failure> {
+fn load_live(args: &PlanArgs, release: &live::Release<'_>, new: &[Manifest]) -> Result<Option<Vec<Manifest>>, Failure> {
     let read = || -> Result<_, Failure> {
         let mut live = live::objects(release, new, args.first_install)?;
-        let warnings = observed::add(&mut live, &release.namespace, new);
+        let warnings = observed::add(&mut live, release, new);
         Ok((live, warnings))
     };
     let (LiveObjects { mut objects, forbidden }, warnings) = report::while_working("Asking the cluster", read)?;
@@ -205,11 +209,14 @@ fn load_live(args: &PlanArgs, release: &live::Release, new: &[Manifest]) -> Resu
     Ok(Some(objects))
 }
 
-fn format_plan(plan: &Plan, format: PlanFormat) -> String {
+fn format_plan(mut plan: Plan, format: PlanFormat, context: &KubeContext) -> String {
+    for step in &mut plan.steps {
+        step.use_context(context);
+    }
     match format {
-        PlanFormat::Text => report::printable_lines(&text::plain(plan)),
-        PlanFormat::Markdown => report::printable_lines(&text::markdown(plan)),
-        PlanFormat::Script => report::printable_lines(&text::script(plan)),
-        PlanFormat::Json => report::json::indented(plan),
+        PlanFormat::Text => report::printable_lines(&text::plain(&plan)),
+        PlanFormat::Markdown => report::printable_lines(&text::markdown(&plan)),
+        PlanFormat::Script => report::printable_lines(&script_for(&plan, context)),
+        PlanFormat::Json => report::json::indented(&plan),
     }
 }

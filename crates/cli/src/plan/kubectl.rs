@@ -11,6 +11,7 @@ use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::flags::ContextArgs;
 
 /// How long kubectl may print nothing.
 const MAX_SILENCE: Duration = Duration::from_secs(30);
@@ -27,36 +28,75 @@ pub(crate) enum Answer {
     Forbidden(String),
 }
 
-/// Runs `kubectl get` with these arguments, and returns the objects as JSON.
-pub(crate) fn get(arguments: &[&str]) -> Result<Answer, Failure> {
-    answer(arguments, &["--ignore-not-found", "--show-managed-fields"])
-}
+/// kubectl for one cluster.
+#[derive(Clone, Copy)]
+pub(crate) struct Kubectl<'a>(pub(crate) &'a ContextArgs);
 
-/// Returns all objects of a kind without namespaces. Unlike [`get`], it returns an empty list if there are none.
-pub(crate) fn list(resource: &str) -> Result<Answer, Failure> {
-    answer(&[resource], &["--show-managed-fields"])
-}
-
-fn answer(arguments: &[&str], flags: &[&str]) -> Result<Answer, Failure> {
-    let Output { succeeded, stdout, stderr } = run(&[&["get"], arguments, &["-o", "json"], flags].concat())?;
-    if succeeded {
-        return Ok(Answer::Objects(stdout));
+impl Kubectl<'_> {
+    /// Runs `kubectl get` with these arguments, and returns the objects as JSON.
+    pub(crate) fn get(self, arguments: &[&str]) -> Result<Answer, Failure> {
+        self.answer(arguments, &["--ignore-not-found", "--show-managed-fields"])
     }
-    if stderr.contains("the server doesn't have a resource type") {
-        Ok(Answer::UnknownKind(stderr))
-    } else if stderr.contains(FORBIDDEN) {
-        Ok(Answer::Forbidden(stderr))
-    } else {
-        Err(failed(arguments, &stderr))
-    }
-}
 
-/// Returns the cluster's version of Kubernetes, if kubectl says it.
-pub(crate) fn server_version() -> Result<Option<KubeVersion>, Failure> {
-    let output = run(&["version", "-o", "json"])?;
-    let versions: Option<Value> = serde_json::from_str(&output.stdout).ok();
-    let version = versions.as_ref().and_then(|versions| versions.pointer("/serverVersion/gitVersion")?.as_str());
-    Ok(version.and_then(KubeVersion::parse))
+    /// Returns all objects of a kind without namespaces. Unlike [`Self::get`], it returns an empty list if there are none.
+    pub(crate) fn list(self, resource: &str) -> Result<Answer, Failure> {
+        self.answer(&[resource], &["--show-managed-fields"])
+    }
+
+    fn answer(self, arguments: &[&str], flags: &[&str]) -> Result<Answer, Failure> {
+        let Output { succeeded, stdout, stderr } = self.run(&[&["get"], arguments, &["-o", "json"], flags].concat())?;
+        if succeeded {
+            return Ok(Answer::Objects(stdout));
+        }
+        if stderr.contains("the server doesn't have a resource type") {
+            Ok(Answer::UnknownKind(stderr))
+        } else if stderr.contains(FORBIDDEN) {
+            Ok(Answer::Forbidden(stderr))
+        } else {
+            Err(failed(arguments, &stderr))
+        }
+    }
+
+    /// Returns the cluster's version of Kubernetes, if kubectl says it.
+    pub(crate) fn server_version(self) -> Result<Option<KubeVersion>, Failure> {
+        let output = self.run(&["version", "-o", "json"])?;
+        let versions: Option<Value> = serde_json::from_str(&output.stdout).ok();
+        let version = versions.as_ref().and_then(|versions| versions.pointer("/serverVersion/gitVersion")?.as_str());
+        Ok(version.and_then(KubeVersion::parse))
+    }
+
+    fn run(self, arguments: &[&str]) -> Result<Output, Failure> {
+        let mut command = Command::new("kubectl");
+        command.args(arguments);
+        if let Some(context) = &self.0.context {
+            command.arg("--context").arg(context);
+        }
+        if let Some(file) = &self.0.kubeconfig {
+            command.arg("--kubeconfig").arg(file);
+        }
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let failed = |error| Failure::io("run", Path::new("kubectl"), &error);
+        let mut child = command.spawn().map_err(failed)?;
+        let (sender, receiver) = mpsc::channel();
+        read_in_background(0, child.stdout.take(), sender.clone());
+        read_in_background(1, child.stderr.take(), sender);
+        let mut texts = [Vec::new(), Vec::new()];
+        loop {
+            match receiver.recv_timeout(MAX_SILENCE) {
+                Ok((stream, bytes)) => texts[stream].extend(bytes),
+                Err(RecvTimeoutError::Disconnected) => break,
+                Err(RecvTimeoutError::Timeout) => {
+                    let _ = child.kill(); // it may have ended just now
+                    let (line, seconds) = (arguments.join(" "), MAX_SILENCE.as_secs());
+                    let message = format!("kubectl {line} printed nothing for {seconds} seconds. Try it by itself");
+                    return Err(Failure::new(message));
+                }
+            }
+        }
+        let succeeded = child.wait().map_err(failed)?.success();
+        let [stdout, stderr] = texts.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+        Ok(Output { succeeded, stdout, stderr })
+    }
 }
 
 /// Returns the failure of `kubectl get` with these arguments.
@@ -68,32 +108,6 @@ struct Output {
     succeeded: bool,
     stdout: String,
     stderr: String,
-}
-
-fn run(arguments: &[&str]) -> Result<Output, Failure> {
-    let mut command = Command::new("kubectl");
-    command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let failed = |error| Failure::io("run", Path::new("kubectl"), &error);
-    let mut child = command.spawn().map_err(failed)?;
-    let (sender, receiver) = mpsc::channel();
-    read_in_background(0, child.stdout.take(), sender.clone());
-    read_in_background(1, child.stderr.take(), sender);
-    let mut texts = [Vec::new(), Vec::new()];
-    loop {
-        match receiver.recv_timeout(MAX_SILENCE) {
-            Ok((stream, bytes)) => texts[stream].extend(bytes),
-            Err(RecvTimeoutError::Disconnected) => break,
-            Err(RecvTimeoutError::Timeout) => {
-                let _ = child.kill(); // it may have ended just now
-                let (line, seconds) = (arguments.join(" "), MAX_SILENCE.as_secs());
-                let message = format!("kubectl {line} printed nothing for {seconds} seconds. Try it by itself");
-                return Err(Failure::new(message));
-            }
-        }
-    }
-    let succeeded = child.wait().map_err(failed)?.success();
-    let [stdout, stderr] = texts.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-    Ok(Output { succeeded, stdout, stderr })
 }
 
 /// Sends what a stream contains. The thread ends with the stream.

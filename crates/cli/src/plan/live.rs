@@ -8,14 +8,15 @@ use rqchart::{Manifest, objects as manifests};
 use rqchart_core::kinds;
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::kubectl::{self, Answer, FORBIDDEN};
+use super::kubectl::{self, Answer, FORBIDDEN, Kubectl};
 use crate::failure::Failure;
 
 /// Kinds that a plan can't do without: they say which pods and disks exist, and which pods vote.
 const REQUIRED: &[&str] = &["StatefulSet", "ConfigMap"];
 
 /// The release to look for.
-pub(crate) struct Release {
+pub(crate) struct Release<'a> {
+    pub(crate) kubectl: Kubectl<'a>,
     pub(crate) name: String,
     pub(crate) namespace: String,
     /// Whether the user gave both. Otherwise the release may have another name, or be in another namespace.
@@ -42,7 +43,7 @@ type Resource = (String, String);
 /// Reads the objects of all kinds that the chart can render or that `new` contains.
 ///
 /// `is_first_install`: the user has confirmed that there is no such release yet.
-pub(crate) fn objects(release: &Release, new: &[Manifest], is_first_install: bool) -> Result<LiveObjects, Failure> {
+pub(crate) fn objects(release: &Release<'_>, new: &[Manifest], is_first_install: bool) -> Result<LiveObjects, Failure> {
     let built_in: Vec<Resource> =
         kinds::all().filter(|kind| kind.in_chart).map(|kind| (kind.resource(), kind.name.to_owned())).collect();
     let mut optional: Vec<Resource> =
@@ -56,7 +57,7 @@ pub(crate) fn objects(release: &Release, new: &[Manifest], is_first_install: boo
     let selector = format!("app.kubernetes.io/instance={}", release.name);
     let mut found = LiveObjects::default();
     for kinds in std::iter::once(built_in.clone()).chain(optional.into_iter().map(|kind| vec![kind])) {
-        found.read(kinds, &["-n", &release.namespace, "-l", &selector])?;
+        found.read(release.kubectl, kinds, &["-n", &release.namespace, "-l", &selector])?;
     }
     if let Some(Forbidden { kind, reason }) = found.forbidden.iter().find(|it| REQUIRED.contains(&it.kind.as_str())) {
         return Err(Failure::new(format!("a plan needs the {kind} objects, but they can't be read: {reason}")));
@@ -71,11 +72,11 @@ pub(crate) fn objects(release: &Release, new: &[Manifest], is_first_install: boo
 
 impl LiveObjects {
     /// Reads several kinds with one call, and calls again without the kinds that are unknown or forbidden.
-    fn read(&mut self, mut kinds: Vec<Resource>, place: &[&str]) -> Result<(), Failure> {
+    fn read(&mut self, kubectl: Kubectl<'_>, mut kinds: Vec<Resource>, place: &[&str]) -> Result<(), Failure> {
         while !kinds.is_empty() {
             let names = kinds.iter().map(|(resource, _)| resource.as_str()).collect::<Vec<_>>().join(",");
             let arguments = [&[names.as_str()], place].concat();
-            let errors = match kubectl::get(&arguments)? {
+            let errors = match kubectl.get(&arguments)? {
                 Answer::Objects(text) => {
                     self.objects.extend(parse(&text)?);
                     break;
@@ -111,7 +112,7 @@ impl LiveObjects {
     }
 
     /// Reads those objects that have the name of a new one, but not the release's label.
-    fn read_by_name(&mut self, new: &[Manifest], built_in: &[Resource], release: &Release) -> Result<(), Failure> {
+    fn read_by_name(&mut self, new: &[Manifest], built_in: &[Resource], release: &Release<'_>) -> Result<(), Failure> {
         let is_known =
             |object: &Manifest| self.objects.iter().any(|it| it.kind == object.kind && it.name == object.name);
         let is_forbidden = |object: &Manifest| self.forbidden.iter().any(|it| it.kind == object.kind);
@@ -126,7 +127,7 @@ impl LiveObjects {
             return Ok(());
         }
         let arguments: Vec<_> = names.iter().map(String::as_str).chain(["-n", &release.namespace]).collect();
-        match kubectl::get(&arguments)? {
+        match release.kubectl.get(&arguments)? {
             Answer::Objects(text) => self.objects.extend(parse(&text)?),
             Answer::UnknownKind(errors) | Answer::Forbidden(errors) => {
                 return Err(kubectl::failed(&arguments, &errors));
@@ -136,8 +137,8 @@ impl LiveObjects {
     }
 
     /// Returns an error unless a release without a StatefulSet is certainly new.
-    fn check_first_install(&self, release: &Release) -> Result<(), Failure> {
-        let Release { name, namespace, is_given } = release;
+    fn check_first_install(&self, release: &Release<'_>) -> Result<(), Failure> {
+        let Release { kubectl, name, namespace, is_given } = release;
         let confirm = "If this is a first install, confirm it with --first-install";
         let is_rest = |object: &&Manifest| matches!(object.kind.as_str(), "PersistentVolumeClaim" | "ConfigMap");
         let rest: Vec<_> = self.objects.iter().filter(is_rest).map(|it| format!("{}/{}", it.kind, it.name)).collect();
@@ -148,7 +149,7 @@ impl LiveObjects {
             );
             return Err(Failure::new(message));
         }
-        let others: Vec<_> = other_releases(namespace)?
+        let others: Vec<_> = other_releases(*kubectl, namespace)?
             .into_iter()
             .filter(|other| !is_given || other.namespace.as_deref() == Some(namespace))
             .map(|other| {
@@ -170,11 +171,11 @@ impl LiveObjects {
 }
 
 /// Returns the StatefulSets of all rqlite releases: in all namespaces, or in this one if the user may not read the others.
-fn other_releases(namespace: &str) -> Result<Vec<Manifest>, Failure> {
+fn other_releases(kubectl: Kubectl<'_>, namespace: &str) -> Result<Vec<Manifest>, Failure> {
     // Those of the official Helm chart have only the label.
     let is_rqlite = |set: &Manifest| scripts_of(set).is_some() || set.has_rqlite_label();
     for place in [&["-A"][..], &["-n", namespace]] {
-        if let Answer::Objects(text) = kubectl::get(&[&["statefulsets"], place].concat())? {
+        if let Answer::Objects(text) = kubectl.get(&[&["statefulsets"], place].concat())? {
             return Ok(parse(&text)?.into_iter().filter(is_rqlite).collect());
         }
     }

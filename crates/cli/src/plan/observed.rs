@@ -7,8 +7,8 @@ use std::collections::HashSet;
 use rqchart::Manifest;
 use serde_json::Value;
 
-use super::kubectl::{self, Answer, FORBIDDEN};
-use super::live::{LiveObjects, parse};
+use super::kubectl::{Answer, FORBIDDEN, Kubectl};
+use super::live::{LiveObjects, Release, parse};
 use crate::failure::Failure;
 
 /// The class with the empty name, which stands for no class in every cluster. It shows the plan that the classes were read,
@@ -19,7 +19,9 @@ const NO_CLASS: &str = "{apiVersion: storage.k8s.io/v1, kind: StorageClass, meta
 const MAX_CLAIMS: u64 = 100;
 
 /// Adds the objects to those of a release. Returns a warning for each kind that can't be read.
-pub(crate) fn add(live: &mut LiveObjects, namespace: &str, new: &[Manifest]) -> Vec<String> {
+pub(crate) fn add(live: &mut LiveObjects, release: &Release<'_>, new: &[Manifest]) -> Vec<String> {
+    let namespace = release.namespace.as_str();
+    let get = |arguments: &[&str]| objects(&text(release.kubectl.get(arguments))?);
     let mut warnings = Vec::new();
     let mut read = |live: &mut LiveObjects, kind: &str, loss: &str, get: &dyn Fn() -> Result<Vec<Manifest>, String>| {
         if live.forbidden.iter().any(|forbidden| forbidden.kind == kind) {
@@ -48,7 +50,7 @@ pub(crate) fn add(live: &mut LiveObjects, namespace: &str, new: &[Manifest]) -> 
     let wanted: Vec<_> =
         new.iter().flat_map(claims_of).map(|claim| claim["spec"]["storageClassName"].as_str()).collect();
     if !wanted.is_empty() {
-        read(live, "StorageClass", "check storage classes", &classes);
+        read(live, "StorageClass", "check storage classes", &|| classes(release.kubectl));
         let classes: Vec<_> = live.objects.iter().filter(|object| object.kind == "StorageClass").collect();
         // A claim can also bind a volume whose class is only a name.
         if !classes.is_empty() && wanted.iter().any(|name| !classes.iter().any(|class| serves(class, *name))) {
@@ -58,13 +60,9 @@ pub(crate) fn add(live: &mut LiveObjects, namespace: &str, new: &[Manifest]) -> 
     warnings
 }
 
-fn classes() -> Result<Vec<Manifest>, String> {
-    let text = text(kubectl::list("storageclasses"))?;
+fn classes(kubectl: Kubectl<'_>) -> Result<Vec<Manifest>, String> {
+    let text = text(kubectl.list("storageclasses"))?;
     if text.trim().is_empty() { Ok(Vec::new()) } else { Ok([objects(&text)?, objects(NO_CLASS)?].concat()) }
-}
-
-fn get(arguments: &[&str]) -> Result<Vec<Manifest>, String> {
-    objects(&text(kubectl::get(arguments))?)
 }
 
 fn objects(text: &str) -> Result<Vec<Manifest>, String> {

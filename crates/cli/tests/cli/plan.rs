@@ -571,6 +571,37 @@ fn defaults_that_the_cluster_adds_are_no_difference() {
 }
 
 #[test]
+fn each_call_and_each_step_names_the_chosen_cluster() {
+    const FLAGS: &str = "--context 'my prod' --kubeconfig conf";
+    let workdir = plan_inputs();
+    let list = workdir.run("rqchart template rqdb -n db -o json").success().to_owned();
+    let marked = r#""metadata": { "uid": "1", "annotations": { "meta.helm.sh/release-name": "rqdb" }, "#;
+    workdir.write("kubectl.json", &list);
+    workdir.write("helm.json", list.replace(r#""metadata": {"#, marked));
+    let path = with_kubectl(&workdir, "case $2 in *statefulsets*) cat $OWNER.json ;; esac");
+    let changes = ["storage.size=20Gi", "replicas=1", "storage.storageClassName=fast", "fullnameOverride=other"];
+    for (owner, change) in ["kubectl", "helm"].into_iter().flat_map(|owner| changes.map(|change| (owner, change))) {
+        let plan = |format: &str| {
+            let sides = format!("--from-cluster values.yaml --set {change} -r rqdb -n db --fail-on never");
+            workdir.run(&format!("{path}OWNER={owner} rqchart plan {sides} {FLAGS} -o {format}")).stdout().to_owned()
+        };
+        let steps = serde_json::from_str::<serde_json::Value>(&plan("json")).unwrap()["steps"].take();
+        let commands: String = steps.as_array().unwrap().iter().map(|step| step["commands"].to_string()).collect();
+        let script = plan("script");
+        let is_text = |line: &&str| ["#", "if step ", "say ", "need_programs "].iter().any(|it| line.starts_with(it));
+        for text in [commands, script.lines().filter(|line| !is_text(line)).collect()] {
+            let count = |part: &str| text.matches(part).count();
+            assert!(count("kubectl ") > 0 && count("kubectl ") == count(&format!("kubectl {FLAGS} ")), "{text}");
+            assert_eq!((count("helm get"), count("helm upgrade")), (0, count("helm upgrade --help")), "{text}");
+            assert_eq!(count("helm --kube-context 'my prod' --kubeconfig conf upgrade"), count("helm upgrade --help"));
+        }
+    }
+    workdir.run(&format!("{path}OWNER=kubectl rqchart import manifests --from-cluster -r rqdb -n db {FLAGS}")).stdout();
+    let asked = workdir.read("asked");
+    assert!(asked.lines().all(|line| line.ends_with(" --context my prod --kubeconfig conf")), "{asked}");
+}
+
+#[test]
 fn saved_output_of_kubectl_get_works_like_from_cluster() {
     let workdir = plan_inputs();
     let list = workdir.run("rqchart template rqdb -n db -o json").success().to_owned();

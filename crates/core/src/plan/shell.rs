@@ -2,14 +2,16 @@
 //!
 //! Each command is one line that works alone. It exits with another code than 0 if it failed, and never ends the shell.
 
+mod context;
 mod kubectl;
 mod manifests;
 mod quote;
 mod rqlite;
 mod script;
 
+pub use context::KubeContext;
 pub use quote::quoted;
-pub use script::script;
+pub use script::{script, script_for};
 
 pub(super) use manifests::{accepts_settings, helm_can_apply};
 pub(super) use rqlite::LOGIN;
@@ -19,14 +21,18 @@ use super::target::Manifests;
 
 /// Where commands run.
 #[derive(Clone, Copy)]
-pub(super) enum Shell<'a> {
-    /// In any shell, each by itself.
-    Alone,
-    /// In the script, which has a time limit, a start time, and these manifests as files.
-    Script(&'a [&'a Manifests]),
+pub(super) struct Shell<'a> {
+    context: &'a KubeContext,
+    /// The manifests that the script has as files. It also has a time limit and a start time. `None` for commands that run alone.
+    script: Option<&'a [&'a Manifests]>,
 }
 
-impl Shell<'_> {
+impl<'a> Shell<'a> {
+    /// Returns a shell for commands that run each by itself.
+    pub(super) fn alone(context: &'a KubeContext) -> Self {
+        Self { context, script: None }
+    }
+
     /// Returns the commands of an action.
     pub(super) fn commands(self, action: &Action) -> Vec<String> {
         let command = match action {
@@ -35,21 +41,21 @@ impl Shell<'_> {
             Action::Wait { condition } => self.condition(condition, self.timeout()),
             Action::Apply { manifests, helm: None } => self.with_manifests("apply", manifests),
             Action::Apply { manifests, helm: Some(release) } => self.helm_upgrade(manifests, release),
-            Action::Scale { set, replicas } => kubectl::on_one("scale", set, &format!("--replicas={replicas}")),
+            Action::Scale { set, replicas } => self.on_one("scale", set, &format!("--replicas={replicas}")),
             Action::SetImage { set, container, image } => {
-                kubectl::on_one("set image", set, &quoted(&format!("{container}={image}")))
+                self.on_one("set image", set, &quoted(&format!("{container}={image}")))
             }
-            Action::Patch { objects, patch } => kubectl::on("patch", objects, &kubectl::merge_patch(patch)),
-            Action::PatchClaims { pods, claim, patch } => kubectl::patch_claims(pods, claim, patch),
-            Action::ForgetReplicas { set } => kubectl::forget_replicas(set),
-            Action::Delete { objects } => kubectl::on("delete", objects, &self.delete_flags()),
-            Action::DeleteClaims { claims } => kubectl::on("delete", claims, kubectl::NO_WAIT),
+            Action::Patch { objects, patch } => self.on("patch", objects, &kubectl::merge_patch(patch)),
+            Action::PatchClaims { pods, claim, patch } => self.patch_claims(pods, claim, patch),
+            Action::ForgetReplicas { set } => self.forget_replicas(set),
+            Action::Delete { objects } => self.on("delete", objects, &self.delete_flags()),
+            Action::DeleteClaims { claims } => self.on("delete", claims, kubectl::NO_WAIT),
             Action::OrphanPods { set } => {
-                kubectl::on_one("delete", set, &format!("--cascade=orphan {}", self.delete_flags()))
+                self.on_one("delete", set, &format!("--cascade=orphan {}", self.delete_flags()))
             }
             Action::ReplacePod { pod } => self.replace_pod(&kubectl::names(std::slice::from_ref(pod))),
             Action::ReplacePods { pods, upwards, claim } => self.replace_pods(pods, *upwards, claim.as_deref()),
-            Action::RemoveMembers { cluster, members } => rqlite::remove_members(cluster, members),
+            Action::RemoveMembers { cluster, members } => self.remove_members(cluster, members),
             Action::BackUp { cluster, allows_writes } => return self.back_up(cluster, *allows_writes),
             Action::Load { cluster, backup, is_single_node } => return self.load(cluster, backup, *is_single_node),
         };
@@ -60,25 +66,32 @@ impl Shell<'_> {
     fn condition(self, condition: &Condition, timeout: &str) -> String {
         match condition {
             Condition::Accepted { manifests, dry_run } => self.dry_run(manifests, *dry_run),
-            Condition::Exported { release } => manifests::is_exported(release),
-            Condition::StorageClass { name } => kubectl::has_storage_class(name),
-            Condition::Field { object, path, value } => kubectl::wait_for_field(object, path, &quoted(value), timeout),
-            Condition::PodsReady { pods } => kubectl::on("wait", pods, &format!("{} {timeout}", kubectl::READY)),
-            Condition::SetReady { pods } => kubectl::wait_for_set(pods, timeout),
-            Condition::RolledOut { set } => kubectl::on_one("rollout status", set, timeout),
+            Condition::Exported { release } => self.is_exported(release),
+            Condition::StorageClass { name } => self.has_storage_class(name),
+            Condition::Field { object, path, value } => self.wait_for_field(object, path, &quoted(value), timeout),
+            Condition::PodsReady { pods } => self.on("wait", pods, &format!("{} {timeout}", kubectl::READY)),
+            Condition::SetReady { pods } => self.wait_for_set(pods, timeout),
+            Condition::RolledOut { set } => self.on_one("rollout status", set, timeout),
             Condition::Stable { pod } => self.stays_up(pod),
-            Condition::Answers { cluster, service } => rqlite::answers(cluster, service),
+            Condition::Answers { cluster, service } => self.answers(cluster, service),
             Condition::BackupFits { backup, bytes } => self.backup_fits(backup, *bytes),
             Condition::NoNewerRows { cluster, backup } => self.no_newer_rows(cluster, backup),
         }
     }
 
+    /// The start of a command for kubectl.
+    fn kubectl(self) -> String {
+        format!("kubectl{}", self.context.flags())
+    }
+
+    /// The start of a command for Helm that needs the cluster.
+    fn helm(self) -> String {
+        format!("helm{}", self.context.helm_flags())
+    }
+
     /// kubectl's flag for the time limit of a wait.
     fn timeout(self) -> &'static str {
-        match self {
-            Self::Alone => "--timeout=10m",
-            Self::Script(_) => r#"--timeout="${TIMEOUT}s""#,
-        }
+        if self.script.is_some() { r#"--timeout="${TIMEOUT}s""# } else { "--timeout=10m" }
     }
 
     fn delete_flags(self) -> String {

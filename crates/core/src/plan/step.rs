@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::action::Action;
-use super::shell::Shell;
+use super::shell::{KubeContext, Shell};
 
 /// One step of a plan.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -22,7 +22,14 @@ pub struct Step {
 
 impl Step {
     pub(super) fn new(text: String, actions: Vec<Action>) -> Self {
-        Self { text, commands: actions.iter().flat_map(|action| Shell::Alone.commands(action)).collect(), actions }
+        let mut step = Self { text, commands: Vec::new(), actions };
+        step.use_context(KubeContext::CURRENT);
+        step
+    }
+
+    /// Writes the commands again, so that each of them names this cluster.
+    pub fn use_context(&mut self, context: &KubeContext) {
+        self.commands = self.actions.iter().flat_map(|action| Shell::alone(context).commands(action)).collect();
     }
 
     /// Creates a step that a person does.

@@ -56,7 +56,7 @@ impl Cluster {
     pub async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
         let unfinished = Unfinished::find(&self.history(&desired.release).await?, desired);
         if unfinished.is_some() {
-            self.check_lock(&desired.release).await?;
+            self.lock(&desired.release).check().await?;
         }
         Ok(unfinished)
     }
@@ -87,7 +87,7 @@ impl Cluster {
             }
             Run::new(self, release, options, revision, None).resume().await
         };
-        self.locked(release, work).await
+        self.lock(release).hold(work).await
     }
 }
 

@@ -22,58 +22,8 @@ pub(super) fn names(objects: &[ObjectRef]) -> String {
     objects.first().map(namespace_flag).unwrap_or_default() + &objects.iter().map(name).collect::<Vec<_>>().join(" ")
 }
 
-/// A command for objects of one namespace.
-pub(super) fn on(verb: &str, objects: &[ObjectRef], arguments: &str) -> String {
-    format!("kubectl {verb} {} {arguments}", names(objects))
-}
-
-pub(super) fn on_one(verb: &str, object: &ObjectRef, arguments: &str) -> String {
-    on(verb, std::slice::from_ref(object), arguments)
-}
-
 pub(super) fn merge_patch(patch: &Value) -> String {
     format!("--type=merge -p {}", quoted(&patch.to_string()))
-}
-
-/// `value` is a shell word.
-pub(super) fn wait_for_field(object: &ObjectRef, path: &str, value: &str, timeout: &str) -> String {
-    on_one("wait", object, &format!("--for=jsonpath={}={value} {timeout}", quoted(&format!("{{{path}}}"))))
-}
-
-pub(super) fn wait_for_set(pods: &Pods, timeout: &str) -> String {
-    with_count(pods, |count| wait_for_field(&pods.set, ".status.readyReplicas", count, timeout))
-}
-
-pub(super) fn has_storage_class(name: &str) -> String {
-    let classes = r#"'{range .items[*]}{.spec.storageClassName}{"\n"}{end}'"#;
-    let class = quoted(&format!("storageclass/{name}"));
-    format!("kubectl get {class} || kubectl get pv -o jsonpath={classes} | grep -Fx -e {}", quoted(name))
-}
-
-pub(super) fn forget_replicas(set: &ObjectRef) -> String {
-    let editor = r#"KUBE_EDITOR="sed -i.old '/^  replicas:/d'""#;
-    format!("{editor} kubectl apply edit-last-applied {}", names(std::slice::from_ref(set)))
-}
-
-pub(super) fn patch_claims(pods: &Pods, claim: &str, patch: &Value) -> String {
-    for_each_pod(pods, true, |_| format!("kubectl patch {} {}", claim_i(pods, claim), merge_patch(patch)))
-}
-
-/// A command that needs the number of pods, which it gets as a shell word. An autoscaler's number comes from the cluster.
-fn with_count(pods: &Pods, command: impl Fn(&str) -> String) -> String {
-    match pods.count {
-        Some(count) => command(&count.to_string()),
-        None => {
-            format!("n=$({}) && {}", on_one("get", &pods.set, "-o jsonpath='{.spec.replicas}'"), command(r#""$n""#))
-        }
-    }
-}
-
-/// Runs a command for each pod, until it fails. `$i` is the ordinal.
-fn for_each_pod(pods: &Pods, upwards: bool, command: impl Fn(&str) -> String) -> String {
-    let last = pods.count.map_or_else(|| "$((n - 1))".to_owned(), |count| (i64::from(count) - 1).to_string());
-    let ordinals = if upwards { format!("0 1 {last}") } else { format!("{last} -1 0") };
-    with_count(pods, |count| format!("(for i in $(seq {ordinals}); do {} || exit; done)", command(count)))
 }
 
 /// The arguments that name the object of the pod `$i`.
@@ -87,31 +37,85 @@ fn claim_i(pods: &Pods, claim: &str) -> String {
 }
 
 impl Shell<'_> {
+    /// A command for objects of one namespace.
+    pub(super) fn on(self, verb: &str, objects: &[ObjectRef], arguments: &str) -> String {
+        format!("{} {verb} {} {arguments}", self.kubectl(), names(objects))
+    }
+
+    pub(super) fn on_one(self, verb: &str, object: &ObjectRef, arguments: &str) -> String {
+        self.on(verb, std::slice::from_ref(object), arguments)
+    }
+
+    /// `value` is a shell word.
+    pub(super) fn wait_for_field(self, object: &ObjectRef, path: &str, value: &str, timeout: &str) -> String {
+        self.on_one("wait", object, &format!("--for=jsonpath={}={value} {timeout}", quoted(&format!("{{{path}}}"))))
+    }
+
+    pub(super) fn wait_for_set(self, pods: &Pods, timeout: &str) -> String {
+        self.with_count(pods, |count| self.wait_for_field(&pods.set, ".status.readyReplicas", count, timeout))
+    }
+
+    pub(super) fn has_storage_class(self, name: &str) -> String {
+        let classes = r#"'{range .items[*]}{.spec.storageClassName}{"\n"}{end}'"#;
+        let (kubectl, class) = (self.kubectl(), quoted(&format!("storageclass/{name}")));
+        format!("{kubectl} get {class} || {kubectl} get pv -o jsonpath={classes} | grep -Fx -e {}", quoted(name))
+    }
+
+    pub(super) fn forget_replicas(self, set: &ObjectRef) -> String {
+        let editor = r#"KUBE_EDITOR="sed -i.old '/^  replicas:/d'""#;
+        format!("{editor} {} apply edit-last-applied {}", self.kubectl(), names(std::slice::from_ref(set)))
+    }
+
+    pub(super) fn patch_claims(self, pods: &Pods, claim: &str, patch: &Value) -> String {
+        self.for_each_pod(pods, true, |_| {
+            format!("{} patch {} {}", self.kubectl(), claim_i(pods, claim), merge_patch(patch))
+        })
+    }
+
+    /// A command that needs the number of pods, which it gets as a shell word. An autoscaler's number comes from the cluster.
+    fn with_count(self, pods: &Pods, command: impl Fn(&str) -> String) -> String {
+        match pods.count {
+            Some(count) => command(&count.to_string()),
+            None => {
+                format!(
+                    "n=$({}) && {}",
+                    self.on_one("get", &pods.set, "-o jsonpath='{.spec.replicas}'"),
+                    command(r#""$n""#)
+                )
+            }
+        }
+    }
+
+    /// Runs a command for each pod, until it fails. `$i` is the ordinal.
+    fn for_each_pod(self, pods: &Pods, upwards: bool, command: impl Fn(&str) -> String) -> String {
+        let last = pods.count.map_or_else(|| "$((n - 1))".to_owned(), |count| (i64::from(count) - 1).to_string());
+        let ordinals = if upwards { format!("0 1 {last}") } else { format!("{last} -1 0") };
+        self.with_count(pods, |count| format!("(for i in $(seq {ordinals}); do {} || exit; done)", command(count)))
+    }
+
     /// `pod` are the arguments that name it.
     pub(super) fn replace_pod(self, pod: &str) -> String {
-        let (flags, timeout) = (self.delete_flags(), self.timeout());
+        let (kubectl, flags, timeout) = (self.kubectl(), self.delete_flags(), self.timeout());
         // Right after the deletion there is no such pod, which `kubectl wait` takes for an error.
-        let exists = format!("for _ in $(seq 60); do kubectl get {pod} >/dev/null 2>&1 && break; sleep 1; done");
-        format!("kubectl delete {pod} {flags} && {exists} && kubectl wait {pod} {READY} {timeout}")
+        let exists = format!("for _ in $(seq 60); do {kubectl} get {pod} >/dev/null 2>&1 && break; sleep 1; done");
+        format!("{kubectl} delete {pod} {flags} && {exists} && {kubectl} wait {pod} {READY} {timeout}")
     }
 
     pub(super) fn replace_pods(self, pods: &Pods, upwards: bool, claim: Option<&str>) -> String {
-        let delete_claim = claim.map(|claim| format!("kubectl delete {} {NO_WAIT} && ", claim_i(pods, claim)));
+        let delete_claim =
+            claim.map(|claim| format!("{} delete {} {NO_WAIT} && ", self.kubectl(), claim_i(pods, claim)));
         let (delete_claim, replace) = (delete_claim.unwrap_or_default(), self.replace_pod(&object_i(pods, "Pod", "")));
-        for_each_pod(pods, upwards, |count| {
-            let all_ready = wait_for_field(&pods.set, ".status.readyReplicas", count, self.timeout());
+        self.for_each_pod(pods, upwards, |count| {
+            let all_ready = self.wait_for_field(&pods.set, ".status.readyReplicas", count, self.timeout());
             format!("{all_ready} && {delete_claim}{replace}")
         })
     }
 
     /// A liveness probe needs half a minute to restart a container.
     pub(super) fn stays_up(self, pod: &ObjectRef) -> String {
-        let seconds = match self {
-            Self::Alone => "60",
-            Self::Script(_) => "$((TIMEOUT < 600 ? TIMEOUT / 10 : 60))",
-        };
-        let restarts = on_one("get", pod, "-o jsonpath='{..restartCount}'");
-        let is_ready = on_one("wait", pod, &format!("{READY} --timeout=5s"));
+        let seconds = if self.script.is_some() { "$((TIMEOUT < 600 ? TIMEOUT / 10 : 60))" } else { "60" };
+        let restarts = self.on_one("get", pod, "-o jsonpath='{..restartCount}'");
+        let is_ready = self.on_one("wait", pod, &format!("{READY} --timeout=5s"));
         // A container that crashes is Ready for a moment after each restart, so the counts are compared last.
         format!(r#"restarts=$({restarts}) && sleep {seconds} && {is_ready} && [ "$({restarts})" = "$restarts" ]"#)
     }

@@ -37,27 +37,27 @@ pub(super) fn export(manifests: &Manifests, folder: &str) -> Option<String> {
     Some(format!("rqchart export helm{} -d {folder}", render(manifests)?.strip_prefix(FROM_VALUES)?))
 }
 
-/// An upgrade deletes whatever the new chart lacks, such as the other parts of an umbrella chart.
-pub(super) fn is_exported(HelmRelease { name, namespace }: &HelmRelease) -> String {
-    format!("helm get metadata {} -n {} | grep -x 'CHART: rqlite'", quoted(name), quoted(namespace))
-}
-
 impl Shell<'_> {
+    /// An upgrade deletes whatever the new chart lacks, such as the other parts of an umbrella chart.
+    pub(super) fn is_exported(self, HelmRelease { name, namespace }: &HelmRelease) -> String {
+        format!("{} get metadata {} -n {} | grep -x 'CHART: rqlite'", self.helm(), quoted(name), quoted(namespace))
+    }
+
     /// The place of manifests that the script has rendered, as a shell word.
     pub(super) fn rendered(self, manifests: &Manifests, ending: &str) -> Option<String> {
-        let Self::Script(rendered) = self else { return None };
-        let number = rendered.iter().position(|known| *known == manifests)? + 1;
+        let number = self.script?.iter().position(|known| *known == manifests)? + 1;
         Some(format!(r#""$work/manifests-{number}{ending}""#))
     }
 
     /// Gives manifests to kubectl. It fails without any, so a failed rendering is noticed.
     pub(super) fn with_manifests(self, verb: &str, manifests: &Manifests) -> String {
+        let kubectl = self.kubectl();
         match (self.rendered(manifests, ".yaml"), render(manifests), &manifests.source) {
-            (Some(file), ..) => format!("kubectl {verb} -f {file}"),
-            (None, Some(command), _) => format!("{command} | kubectl {verb} -f -"),
-            (None, None, Source::Files(files)) => format!("kubectl {verb} {files}"),
-            (None, None, _) if matches!(self, Self::Alone) => format!("kubectl {verb} -f NEW"),
-            (None, None, _) => format!(r#"kubectl {verb} -f "$NEW""#),
+            (Some(file), ..) => format!("{kubectl} {verb} -f {file}"),
+            (None, Some(command), _) => format!("{command} | {kubectl} {verb} -f -"),
+            (None, None, Source::Files(files)) => format!("{kubectl} {verb} {files}"),
+            (None, None, _) if self.script.is_none() => format!("{kubectl} {verb} -f NEW"),
+            (None, None, _) => format!(r#"{kubectl} {verb} -f "$NEW""#),
         }
     }
 
@@ -83,12 +83,13 @@ impl Shell<'_> {
         let chart = self.rendered(manifests, "").filter(|chart| export(manifests, chart).is_some());
         let new =
             chart.map(|chart| format!("helm template {name} {chart} -n {namespace}")).or_else(|| render(manifests));
-        format!(r#"[ "$(helm get manifest {name} -n {namespace})" = "$({})" ]"#, new.unwrap_or_default())
+        format!(r#"[ "$({} get manifest {name} -n {namespace})" = "$({})" ]"#, self.helm(), new.unwrap_or_default())
     }
 
     pub(super) fn helm_upgrade(self, manifests: &Manifests, release: &HelmRelease) -> String {
         let (name, namespace) = (quoted(&release.name), quoted(&release.namespace));
-        let upgrade = |chart: &str| format!("helm upgrade {name} {chart} -n {namespace} {FORCE}");
+        let helm = self.helm();
+        let upgrade = |chart: &str| format!("{helm} upgrade {name} {chart} -n {namespace} {FORCE}");
         match (export(manifests, r#""$chart""#), self.rendered(manifests, "")) {
             (Some(_), Some(chart)) => upgrade(&chart),
             (Some(export), None) => {
@@ -99,7 +100,7 @@ impl Shell<'_> {
             }
             (None, _) => {
                 let command = render(manifests).unwrap_or_default();
-                format!("{} {FORCE}", command.replacen(FROM_HELM_CHART, "helm upgrade", 1))
+                format!("{} {FORCE}", command.replacen(FROM_HELM_CHART, &format!("{helm} upgrade"), 1))
             }
         }
     }

@@ -2,7 +2,7 @@
 //!
 //! That shell exits with 0 after errors, too. So each command looks for the words of success in its output.
 
-use super::kubectl::{namespace_flag, on_one};
+use super::kubectl::namespace_flag;
 use super::{Shell, quoted};
 use crate::plan::target::{Endpoint, ObjectRef};
 
@@ -28,34 +28,35 @@ fn compare(is_good: &str, message: &str) -> String {
     )
 }
 
-pub(super) fn remove_members(cluster: &Endpoint, members: &[String]) -> String {
-    // The leader may have been among the deleted pods. Removing an unknown member succeeds, so it can be tried again.
-    let remove = r#"echo ".remove $id" | shell 15 member "$(leader)" 2>&1"#;
-    let is_done = "case $out in *ERR*) ;; *Connected*) continue 2 ;; esac";
-    let tries = format!(r#"for _ in $(seq 30); do out=$({remove}) && {is_done}; sleep 1; done; echo "$out"; exit 1"#);
-    let members: Vec<_> = members.iter().map(|member| quoted(member)).collect();
-    format!("{} {}", exec(cluster, "", &format!("for id; do {tries}; done")), members.join(" "))
-}
-
-/// Any status counts, so this needs no user. A server with TLS answers a plain request, too, with the status 400.
-pub(super) fn answers(cluster: &Endpoint, service: &ObjectRef) -> String {
-    let port = on_one("get", service, "-o jsonpath='{.spec.ports[0].port}'");
-    let ask = r#"within 2 wget -S -O /dev/null "http://$1:$2/" 2>&1 | grep -q HTTP/1"#;
-    let count = format!("if {ask}; then n=$((n + 1)); else n=0; sleep 1; fi");
-    let tries = format!(
-        r#"n=0; for _ in $(seq 25); do {count}; [ $n -lt 10 ] || exit 0; done; echo "$1 gives no answer"; exit 1"#
-    );
-    format!(r#"port=$({port}) && {} {} "$port""#, exec(cluster, "", &tries), quoted(&service.name))
-}
-
 impl Shell<'_> {
+    pub(super) fn remove_members(self, cluster: &Endpoint, members: &[String]) -> String {
+        // The leader may have been among the deleted pods. Removing an unknown member succeeds, so it can be tried again.
+        let remove = r#"echo ".remove $id" | shell 15 member "$(leader)" 2>&1"#;
+        let is_done = "case $out in *ERR*) ;; *Connected*) continue 2 ;; esac";
+        let tries =
+            format!(r#"for _ in $(seq 30); do out=$({remove}) && {is_done}; sleep 1; done; echo "$out"; exit 1"#);
+        let members: Vec<_> = members.iter().map(|member| quoted(member)).collect();
+        format!("{} {}", self.exec(cluster, "", &format!("for id; do {tries}; done")), members.join(" "))
+    }
+
+    /// Any status counts, so this needs no user. A server with TLS answers a plain request, too, with the status 400.
+    pub(super) fn answers(self, cluster: &Endpoint, service: &ObjectRef) -> String {
+        let port = self.on_one("get", service, "-o jsonpath='{.spec.ports[0].port}'");
+        let ask = r#"within 2 wget -S -O /dev/null "http://$1:$2/" 2>&1 | grep -q HTTP/1"#;
+        let count = format!("if {ask}; then n=$((n + 1)); else n=0; sleep 1; fi");
+        let tries = format!(
+            r#"n=0; for _ in $(seq 25); do {count}; [ $n -lt 10 ] || exit 0; done; echo "$1 gives no answer"; exit 1"#
+        );
+        format!(r#"port=$({port}) && {} {} "$port""#, self.exec(cluster, "", &tries), quoted(&service.name))
+    }
+
     /// The name of a backup's file, as a shell word.
     fn file(self, set: &ObjectRef, ending: &str) -> String {
         let plain = |name: &str| name.replace(|c: char| !c.is_ascii_alphanumeric(), "-").trim_matches('-').to_owned();
         let (namespace, name) = (plain(set.namespace.as_deref().unwrap_or("rqlite")), plain(&set.name));
-        match self {
-            Self::Alone => format!("{name}.sqlite{ending}"),
-            Self::Script(_) => format!(r#""{namespace}-{name}-$started.sqlite{ending}""#),
+        match self.script {
+            None => format!("{name}.sqlite{ending}"),
+            Some(_) => format!(r#""{namespace}-{name}-$started.sqlite{ending}""#),
         }
     }
 
@@ -64,9 +65,13 @@ impl Shell<'_> {
         let download = if cluster.authenticates || cluster.tls {
             // The shell prints its own messages to stdout.
             let check = expect("backup file written");
-            in_pod(cluster, None, &format!("{{ echo .backup /dev/fd/3 | {} | {check} >&2; }} 3>&1", shell(cluster)))
+            self.in_pod(
+                cluster,
+                None,
+                &format!("{{ echo .backup /dev/fd/3 | {} | {check} >&2; }} 3>&1", shell(cluster)),
+            )
         } else {
-            in_pod(cluster, None, r#"wget -Y off -q -O - "http://$host:4001/db/backup""#)
+            self.in_pod(cluster, None, r#"wget -Y off -q -O - "http://$host:4001/db/backup""#)
         };
         let is_good = if allows_writes {
             "n[t] == 3 && (c[t,3] - c[t,1]) * (c[t,2] - c[t,3]) >= 0"
@@ -75,7 +80,7 @@ impl Shell<'_> {
         };
         let compare =
             compare(is_good, "the backup has other tables or row counts than the cluster: are clients writing?");
-        let count = count_rows(cluster);
+        let count = self.count_rows(cluster);
         vec![
             format!("(if [ -e {file} ]; then echo {file} exists: move it away; exit 1; fi) && {count} >{rows}"),
             format!("{download} >{part}"),
@@ -95,7 +100,7 @@ impl Shell<'_> {
     pub(super) fn no_newer_rows(self, cluster: &Endpoint, backup: &ObjectRef) -> String {
         let file = self.file(backup, "");
         // The counts of the backup get another first field.
-        let counts = format!("{{ {} | sed s/rows/backup/; {}; }}", count_file(&file), count_rows(cluster));
+        let counts = format!("{{ {} | sed s/rows/backup/; {}; }}", count_file(&file), self.count_rows(cluster));
         let fail = r#"print "the cluster has rows that the backup lacks: are clients writing?"; exit 1"#;
         format!(
             r#"test -s {file} && {counts} | awk -F: '$1 == "backup" {{ c[$2] = $3; next }} $3 > c[$2] + 0 {{ {fail} }}'"#
@@ -112,9 +117,43 @@ impl Shell<'_> {
         let compare =
             compare("n[t] == 2 && c[t,1] == c[t,2]", "the cluster has other tables or row counts than the backup");
         vec![
-            format!("test -s {file} && {}", in_pod(cluster, Some(format!("wc -c <{file}; cat {file}")), &load)),
-            format!("{{ {}; {}; }} | {compare}", count_file(&file), count_rows(cluster)),
+            format!("test -s {file} && {}", self.in_pod(cluster, Some(format!("wc -c <{file}; cat {file}")), &load)),
+            format!("{{ {}; {}; }} | {compare}", count_file(&file), self.count_rows(cluster)),
         ]
+    }
+
+    /// Prints the row counts of the leader, or the error.
+    fn count_rows(self, cluster: &Endpoint) -> String {
+        let counts = r#"awk '/ERR/ { print | "cat >&2" } match($0, /rows:[0-9A-F]*:[0-9]+/) { print substr($0, RSTART, RLENGTH); ok = 1 } END { exit !ok }'"#;
+        format!("{} | {counts}", self.in_pod(cluster, Some(format!("echo {COUNT_ROWS}")), &shell(cluster)))
+    }
+
+    /// Runs a command in a pod, with the leader in `$host` and the user in `$login`. `input` is a local command that prints its input.
+    ///
+    /// The leader has no time limit. Other members pass a request on, and stop after 30 seconds.
+    fn in_pod(self, cluster: &Endpoint, input: Option<String>, command: &str) -> String {
+        // As an argument of kubectl, the password would be in the audit log of the API server.
+        let login = cluster.authenticates.then(|| format!(r#"printf '%s\n' "${{{LOGIN}:-NAME:PASSWORD}}""#));
+        let read = if cluster.authenticates { "read -r login && " } else { "" };
+        let host = if cluster.has_scripts { "$(leader)" } else { "127.0.0.1" };
+        let command = format!("{read}host={host} && {command}");
+        match login.into_iter().chain(input).collect::<Vec<_>>().join("; ") {
+            input if input.is_empty() => self.exec(cluster, "", &command),
+            input => format!("{{ {input}; }} | {}", self.exec(cluster, "-i ", &command)),
+        }
+    }
+
+    /// Runs a command that can use the functions of the chart's scripts, if the pod has them.
+    fn exec(self, cluster: &Endpoint, flag: &str, command: &str) -> String {
+        let (namespace, pod, container) =
+            (namespace_flag(&cluster.set), quoted(&cluster.pod), quoted(&cluster.container));
+        let script = if cluster.has_scripts {
+            // env.sh finds the other scripts by the name of the running one.
+            format!("{} /etc/rqlite/x", quoted(&format!(". /etc/rqlite/env.sh; {command}")))
+        } else {
+            quoted(command)
+        };
+        format!("{} exec {flag}{namespace}{pod} -c {container} -- sh -c {script}", self.kubectl())
     }
 }
 
@@ -122,40 +161,7 @@ fn count_file(file: &str) -> String {
     format!("sqlite3 {file} {COUNT_ROWS}")
 }
 
-/// Prints the row counts of the leader, or the error.
-fn count_rows(cluster: &Endpoint) -> String {
-    let counts = r#"awk '/ERR/ { print | "cat >&2" } match($0, /rows:[0-9A-F]*:[0-9]+/) { print substr($0, RSTART, RLENGTH); ok = 1 } END { exit !ok }'"#;
-    format!("{} | {counts}", in_pod(cluster, Some(format!("echo {COUNT_ROWS}")), &shell(cluster)))
-}
-
-/// Runs a command in a pod, with the leader in `$host` and the user in `$login`. `input` is a local command that prints its input.
-///
-/// The leader has no time limit. Other members pass a request on, and stop after 30 seconds.
-fn in_pod(cluster: &Endpoint, input: Option<String>, command: &str) -> String {
-    // As an argument of kubectl, the password would be in the audit log of the API server.
-    let login = cluster.authenticates.then(|| format!(r#"printf '%s\n' "${{{LOGIN}:-NAME:PASSWORD}}""#));
-    let read = if cluster.authenticates { "read -r login && " } else { "" };
-    let host = if cluster.has_scripts { "$(leader)" } else { "127.0.0.1" };
-    let command = format!("{read}host={host} && {command}");
-    match login.into_iter().chain(input).collect::<Vec<_>>().join("; ") {
-        input if input.is_empty() => exec(cluster, "", &command),
-        input => format!("{{ {input}; }} | {}", exec(cluster, "-i ", &command)),
-    }
-}
-
-/// Runs a command that can use the functions of the chart's scripts, if the pod has them.
-fn exec(cluster: &Endpoint, flag: &str, command: &str) -> String {
-    let (namespace, pod, container) = (namespace_flag(&cluster.set), quoted(&cluster.pod), quoted(&cluster.container));
-    let script = if cluster.has_scripts {
-        // env.sh finds the other scripts by the name of the running one.
-        format!("{} /etc/rqlite/x", quoted(&format!(". /etc/rqlite/env.sh; {command}")))
-    } else {
-        quoted(command)
-    };
-    format!("kubectl exec {flag}{namespace}{pod} -c {container} -- sh -c {script}")
-}
-
-/// Starts rqlite's shell for [`in_pod`]. Pods can have a proxy for backups, which must not get this request.
+/// Starts rqlite's shell for [`Shell::in_pod`]. Pods can have a proxy for backups, which must not get this request.
 fn shell(cluster: &Endpoint) -> String {
     let tls = match (cluster.tls, cluster.has_scripts) {
         (false, _) => "",

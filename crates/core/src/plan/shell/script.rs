@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use sha2::{Digest as _, Sha256};
 
-use super::{LOGIN, Shell, manifests, quoted};
+use super::{KubeContext, LOGIN, Shell, manifests, quoted};
 use crate::plan::action::{Action, Condition};
 use crate::plan::step::{Source, Step};
 use crate::plan::target::{Manifests, ObjectRef};
@@ -13,6 +13,11 @@ use crate::plan::{Plan, PlanVerdict};
 /// Returns a script for `sh` that runs the steps. It renders all manifests first, and stops at the first failure. A second run goes
 /// on from the step that failed.
 pub fn script(plan: &Plan) -> String {
+    script_for(plan, KubeContext::CURRENT)
+}
+
+/// Returns the [`script()`] for one cluster, whatever the current context is when it runs.
+pub fn script_for(plan: &Plan, context: &KubeContext) -> String {
     let steps = &plan.steps;
     if steps.is_empty() {
         let problems = plan.consequences.iter().map(|it| ["printf '%s\\n' ", &text(&it.message), " >&2\n"].concat());
@@ -24,7 +29,7 @@ pub fn script(plan: &Plan) -> String {
     let actions: Vec<_> = runnable.iter().flat_map(|step| &step.actions).collect();
     let rendered = unique(actions.iter().filter_map(|action| manifests_of(action)));
     let rendered: Vec<_> = rendered.into_iter().filter(|it| matches!(it.source, Source::Rendered(_))).collect();
-    let shell = Shell::Script(&rendered);
+    let shell = Shell { context, script: Some(&rendered) };
     let mut body = [render(shell, &rendered, &actions), check_finished(shell, &actions)].concat();
     body.extend(check_resumed(shell, runnable));
     for (number, step) in (1..).zip(runnable) {
@@ -42,7 +47,9 @@ pub fn script(plan: &Plan) -> String {
     let changes = |step: &Step| step.actions.iter().any(Action::changes_cluster);
     let first_change = runnable.iter().position(changes).unwrap_or(end) + 1;
     let start = [format!("first_change={first_change}"), format!("open_progress {id:016x}")];
-    let lines = [each_set(&actions), requirements(&actions), keep_backups(runnable), start.to_vec(), body].concat();
+    let kube = vec![format!(r#"kube() {{ {} "$@"; }}"#, shell.kubectl())];
+    let lines =
+        [kube, each_set(&actions), requirements(&actions), keep_backups(runnable), start.to_vec(), body].concat();
     format!("{}\n{}\n", include_str!("script.sh"), lines.join("\n"))
 }
 

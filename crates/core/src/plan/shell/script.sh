@@ -59,7 +59,7 @@ ask() {
 # open_progress ID: sets work (the folder with the progress of this script in this cluster), first (the first step to run)
 # and started (the time of the first run).
 open_progress() {
-  server=$(kubectl config view --minify -o jsonpath='{.clusters[0].cluster.server}' 2>/dev/null)
+  server=$(kube config view --minify -o jsonpath='{.clusters[0].cluster.server}' 2>/dev/null)
   work=rqchart-plan-$(echo "$1 $server" | cksum | cut -d ' ' -f 1)
   mkdir -p "$work" || exit 2
   if [ -s "$work/step" ]; then
@@ -79,7 +79,7 @@ open_progress() {
 
 # state_of NAMESPACE STATEFULSET: prints a line that changes with its spec.
 state_of() {
-  kubectl get statefulset -n "$1" "$2" --ignore-not-found -o jsonpath='{.metadata.uid} {.metadata.generation}{"\n"}' \
+  kube get statefulset -n "$1" "$2" --ignore-not-found -o jsonpath='{.metadata.uid} {.metadata.generation}{"\n"}' \
     --request-timeout=20s
 }
 
@@ -104,11 +104,11 @@ step() {
 explain_pods() {
   pods='{range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}'
   why='{.status.conditions[?(@.status=="False")].message} {..waiting.reason} {..waiting.message} {..terminated.reason}'
-  kubectl get pods -n "$1" -o jsonpath="$pods" --request-timeout=20s | while read -r pod ready; do
+  kube get pods -n "$1" -o jsonpath="$pods" --request-timeout=20s | while read -r pod ready; do
     [ "${pod%-*}" = "$2" ] || continue
     [ "$ready" != True ] || continue
-    say "$pod is not Ready: $(kubectl get pod -n "$1" "$pod" -o jsonpath="$why" --request-timeout=20s)"
-    kubectl logs -n "$1" "$pod" --all-containers --tail=5 --request-timeout=20s >&2
+    say "$pod is not Ready: $(kube get pod -n "$1" "$pod" -o jsonpath="$why" --request-timeout=20s)"
+    kube logs -n "$1" "$pod" --all-containers --tail=5 --request-timeout=20s >&2
   done
   return 0
 }

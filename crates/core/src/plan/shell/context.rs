@@ -1,0 +1,31 @@
+//! The flags that make kubectl and Helm reach another cluster than that of the current context.
+
+use super::quoted;
+
+/// Chooses a cluster as kubectl's flags do. The default is the current context.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct KubeContext {
+    /// The context to use instead of the current one.
+    pub name: Option<String>,
+    /// The file to read instead of `$KUBECONFIG` or `~/.kube/config`.
+    pub kubeconfig: Option<String>,
+}
+
+impl KubeContext {
+    pub(in crate::plan) const CURRENT: &Self = &Self { name: None, kubeconfig: None };
+
+    /// Returns the flags for kubectl and rqchart as shell words, each after a space.
+    pub fn flags(&self) -> String {
+        self.flags_with("--context")
+    }
+
+    pub(super) fn helm_flags(&self) -> String {
+        self.flags_with("--kube-context")
+    }
+
+    fn flags_with(&self, context: &str) -> String {
+        let flags = [(context, &self.name), ("--kubeconfig", &self.kubeconfig)];
+        flags.iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", quoted(value.as_ref()?)))).collect()
+    }
+}
