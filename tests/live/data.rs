@@ -105,7 +105,7 @@ pub fn copies_in_a_bucket(release: &Release) -> Outcome {
         "runAsNonRoot": true, "runAsUser": 1000, "allowPrivilegeEscalation": false,
         "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
     });
-    let serve = "mkdir -p /store/copies && exec rclone serve s3 /store --addr :9000 --auth-key id,key";
+    let serve = "mkdir -p /store/copies && exec rclone serve s3 /store --addr :9000 --auth-key test-access,test-secret";
     let container = json!({
         "name": "store", "image": image, "command": ["sh", "-c", serve], "securityContext": security,
         "volumeMounts": [{ "name": "store", "mountPath": "/store" }], "readinessProbe": { "tcpSocket": { "port": 9000 } },
@@ -115,11 +115,11 @@ pub fn copies_in_a_bucket(release: &Release) -> Outcome {
     let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
     fs::write(release.path("store.json"), pod.to_string())?;
     release.ok("kubectl create -f store.json; kubectl expose pod store --port 9000
-         kubectl create secret generic keys --from-literal access-key-id=id --from-literal secret-access-key=key
+         kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret
          kubectl wait pod store --for=condition=Ready --timeout=3m")?;
     scheduled_copies(release)?;
     // The log of a job that fails shows while Kubernetes tries again.
-    release.ok(r#"kubectl patch secret keys -p '{"stringData": {"secret-access-key": "wrong"}}'"#)?;
+    release.ok(r#"kubectl patch secret keys -p '{"stringData": {"secret-access-key": "other-secret"}}'"#)?;
     release.expect("rqchart backup --job --timeout 30", 2, &["SignatureDoesNotMatch"])?;
     release.expect("rqchart restore --from-copy latest --yes", 2, &["SignatureDoesNotMatch"]).map(drop)
 }

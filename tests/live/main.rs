@@ -20,8 +20,12 @@ use release::Release;
 
 type Test = fn(&Release) -> Outcome;
 
+/// What is printed after a failure.
+const REPORT: &str =
+    "kubectl get pods,pvc; kubectl logs -l app.kubernetes.io/instance=rqdb --prefix || :; rqchart status";
+
 const SMALL_DISK: &str = "{storage: {ephemeral: true}, patches: [{kind: StatefulSet, merge: {spec: {template: {spec: {
-    volumes: [{name: data, emptyDir: {medium: Memory, sizeLimit: 20Mi}}]}}}}}]}";
+    volumes: [{name: data, emptyDir: {medium: Memory, sizeLimit: 100Mi}}]}}}}}]}";
 const BUCKET: &str = "{backup: {scheduled: {schedule: '0 0 1 1 *', s3: {
     bucket: copies, endpoint: 'http://store:9000', forcePathStyle: true, credentialsSecret: {name: keys}}}}}";
 
@@ -69,7 +73,7 @@ fn main() -> ExitCode {
             move || {
                 let release = Release::new(&format!("live-{access}-{name}"), values, access == "secured")?;
                 release.install().and_then(|()| test(&release)).map_err(|failure| {
-                    let message = format!("{failure}\n{}", release.run("kubectl get pods,pvc; rqchart status").1);
+                    let message = format!("{failure}\n{}", release.run(REPORT).1);
                     eprintln!("{access}::{name}: {message}"); // at once, because a run takes long
                     message.into()
                 })

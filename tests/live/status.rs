@@ -70,19 +70,31 @@ pub fn member_without_pod(release: &Release) -> Outcome {
     release.wait_for(STATUS, 0, &["1 of 3 voters may fail"])
 }
 
-/// The values give each pod a disk of 20 MiB in memory.
+/// The values give each pod a disk of 100 MiB in memory.
 pub fn full_disk(release: &Release) -> Outcome {
-    release.ok("kubectl exec rqdb-1 -c rqlite -- sh -c '. /etc/rqlite/env.sh; head -c 19000000 /dev/zero >$data/filler' /etc/rqlite/x")?;
+    let fill = |megabytes: u32| {
+        let write = format!("head -c {megabytes}000000 /dev/zero >>/rqlite/file/filler || :");
+        release.ok(&format!("kubectl exec rqdb-1 -c rqlite -- sh -c '{write}'"))
+    };
+    fill(95)?;
     let screen = release.expect(STATUS, 1, &["[disk-nearly-full]: the disk of rqdb-1", "--set storage.size="])?;
     assert_eq!(screen.matches("[disk-nearly-full]").count(), 1, "{screen}");
-    Ok(())
+    // The node ends, and waits for room.
+    fill(10)?;
+    release.execute("UPDATE t SET content = zeroblob(1000)")?;
+    release.ok("kubectl exec rqdb-1 -c rqlite -- kill 1 || :")?;
+    release.wait_for(STATUS, 1, &["rqdb-1 is 100% full", "[pod-not-ready]: rqdb-1"])?;
+    let screen = release.expect(STATUS, 1, &[])?;
+    assert_eq!(screen.find("error["), screen.find("error[disk-nearly-full]"), "{screen}");
+    release.ok("kubectl exec rqdb-1 -c rqlite -- rm /rqlite/file/filler")?;
+    release.wait_for("rqchart status --rows", 0, &["1 of 3 voters may fail", "have the same rows"])
 }
 
-/// A pod that is no member any more is recovered by hand, as if it were the only survivor.
+/// One pod is started without the chart's script, and so founds a cluster of its own.
 pub fn two_clusters(release: &Release) -> Outcome {
-    fs::write(release.path("survivor.sh"), include_str!("../../crates/live/src/recover/survivor.sh"))?;
-    release.ok("echo .remove rqdb-2 | rqchart shell
-         kubectl exec rqdb-2 -c rqlite -- sh -c \"$(cat survivor.sh)\" /etc/rqlite/x lead")?;
+    let flags = "-node-id=rqdb-2 -http-addr=0.0.0.0:4001 -http-adv-addr=rqdb-2:4001 -raft-addr=localhost:4002";
+    let patch = json!({ "data": { "start.sh": format!("exec rqlited {flags} \"$@\" /tmp/alone") } });
+    release.ok(&format!("kubectl patch configmap rqdb-scripts -p '{patch}'; kubectl delete pod rqdb-2"))?;
     release.wait_for(STATUS, 1, &["[two-clusters]", "rqdb-2 both lead"])?;
     release.expect("rqchart recover --yes --timeout 1", 2, &["lead"])?;
     release.expect("rqchart backup -o none.sqlite --timeout 1", 2, &["lead"])?;
@@ -96,8 +108,8 @@ pub fn expired_certificate(release: &Release) -> Outcome {
     release.expect(STATUS, 1, &[CAUSE])?;
     release.ok("kubectl delete pod rqdb-0 rqdb-1 rqdb-2")?;
     release.ok("kubectl wait pod rqdb-0 --for=create; kubectl wait pod rqdb-0 --for=jsonpath={.status.phase}=Running --timeout=2m")?;
-    let screen = release.expect(STATUS, 1, &["there is no leader", CAUSE])?;
-    assert_eq!(screen.find("error["), screen.find("error[certificate-expired]"), "{screen}");
+    let screen = release.expect(STATUS, 1, &["no pod answers", CAUSE])?;
+    assert_eq!(screen.matches("error[").count(), 1, "{screen}");
     release.issue_certificate(false)?;
     release.ok("kubectl delete pod -l app.kubernetes.io/instance=rqdb")?;
     release.wait_until_healthy()?;

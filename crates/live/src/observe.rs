@@ -26,10 +26,19 @@ pub(crate) struct Look {
     pub(crate) seen: Observation,
     /// The pods as Kubernetes has them.
     pub(crate) pods: Vec<Manifest>,
+    /// Why disks weren't measured: that needs another right.
+    pub(crate) disk_error: Option<Error>,
     nodes: BTreeMap<String, Node>,
+    /// Why no pod could be asked, although some may work.
+    refusal: Option<Error>,
 }
 
 impl Look {
+    /// Fails if the fault is on the way to the pods. That would otherwise look like a lost quorum.
+    pub(crate) fn reached(mut self) -> Result<Self> {
+        self.refusal.take().map_or(Ok(self), Err)
+    }
+
     /// Returns the node of a pod that has answered.
     pub(crate) fn node(&self, pod: &str) -> Result<&Node> {
         self.nodes.get(pod).ok_or_else(|| Error::no_answer(pod))
@@ -47,11 +56,11 @@ impl Look {
 
 impl Release {
     pub(crate) async fn look(&self) -> Result<Look> {
-        Ok(self.look_at(false).await?.0)
+        self.look_at(false).await?.reached()
     }
 
-    /// Also measures the disks. That needs another right, so its failure is returned beside the result.
-    pub(crate) async fn look_with_disks(&self) -> Result<(Look, Option<Error>)> {
+    /// Also measures the disks. The caller must check [`Look::reached`].
+    pub(crate) async fn look_with_disks(&self) -> Result<Look> {
         self.look_at(true).await
     }
 
@@ -65,7 +74,7 @@ impl Release {
             .await
     }
 
-    async fn look_at(&self, with_disks: bool) -> Result<(Look, Option<Error>)> {
+    async fn look_at(&self, with_disks: bool) -> Result<Look> {
         let sets = try_join_all(self.sets.iter().map(|set| self.read_set(set)));
         let (sets, claims) = tokio::try_join!(sets, self.api.list::<PersistentVolumeClaim>(""))?;
         let mut seen = Observation { commands: self.commands(), time: Timestamp::now(), ..Observation::default() };
@@ -102,11 +111,8 @@ impl Release {
                 Err(error) => disk_error = disk_error.or(Some(error).filter(|it| it.kind() == ErrorKind::Forbidden)),
             }
         }
-        // Otherwise this would look like a lost quorum.
-        match refusals.into_iter().next().filter(|_| nodes.is_empty()) {
-            Some(refusal) => Err(refusal),
-            None => Ok((Look { seen, pods, nodes }, disk_error)),
-        }
+        let refusal = refusals.into_iter().next().filter(|_| nodes.is_empty());
+        Ok(Look { seen, pods, disk_error, nodes, refusal })
     }
 
     /// Returns a StatefulSet and its pods.

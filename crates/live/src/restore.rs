@@ -49,12 +49,12 @@ impl Release {
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.check_source(source).await?;
         // An interrupted restore can leave the cluster in an election.
-        let (look, _) = self
+        let look = self
             .options
             .retry_for(Duration::from_secs(15), || async {
-                let found = self.look_with_disks().await?;
-                found.0.leader()?;
-                Ok(found)
+                let look = self.look_with_disks().await?.reached()?;
+                look.leader()?;
+                Ok(look)
             })
             .await?;
         let (leader, state) = look.leader()?;

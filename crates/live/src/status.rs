@@ -94,10 +94,14 @@ impl Release {
     /// If the state can't be read, such as without the rights for that. A broken cluster is no error.
     pub async fn status(&self) -> Result<Status> {
         let (look, backups) = tokio::join!(self.look_with_disks(), self.scheduled_backups());
-        let (mut look, disk_error) = look?;
+        let mut look = look?;
         let certificates = self.certificates(&look.pods).await;
+        // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not this program's.
+        if !certificates.iter().flatten().any(|certificate| certificate.expires < look.seen.time) {
+            look = look.reached()?;
+        }
         self.add_zones(&mut look.seen).await;
-        let mut unknown = Vec::from_iter(disk_error.map(|error| ("the disks", error)));
+        let mut unknown = Vec::from_iter(look.disk_error.map(|error| ("the disks", error)));
         let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
         let certificates = certificates.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
         let seen = look.seen;

@@ -1,7 +1,7 @@
 //! The screen of `rqchart status`: the answer, the pods, backups and certificates, and the problems.
 
 use rqchart_core::diagnostic::printable;
-use rqchart_live::{Backups, PodStatus, Status, Timestamp};
+use rqchart_live::{Backups, PodStatus, Role, Status, Timestamp};
 use serde::Serialize;
 
 use super::text::{count, size, table};
@@ -35,7 +35,8 @@ fn answer(status: &Status) -> String {
         (Some(leader), Some((may_fail, voters))) => {
             format!("{leader} leads, and {may_fail} of {voters} voters may fail")
         }
-        _ if status.pods.iter().any(|pod| pod.role == rqchart_live::Role::Leader) => "several pods lead".to_owned(),
+        _ if status.pods.iter().any(|pod| pod.role == Role::Leader) => "several pods lead".to_owned(),
+        _ if status.pods.iter().all(|pod| pod.role == Role::Down) => "no pod answers".to_owned(),
         _ => "there is no leader, so writes fail".to_owned(),
     };
     format!("{} in {} is {health}: {leader}.", status.release, status.namespace)

@@ -84,11 +84,17 @@ impl Problem {
 pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: &[Certificate]) -> Vec<Problem> {
     let mut problems = unfinished_work(seen);
     problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
-    problems.extend(leadership(seen));
-    problems.extend(updates(seen));
-    problems.extend(seen.pods.iter().filter_map(|pod| absence(seen, pod)));
+    problems.extend(seen.pods.iter().filter_map(|pod| full_disk(seen, pod)));
+    // Pods refuse an expired certificate, so their silence says nothing about the quorum.
+    let is_locked_out =
+        seen.states().next().is_none() && problems.iter().any(|it| it.id == ProblemKind::CertificateExpired);
+    if !is_locked_out {
+        problems.extend(leadership(seen));
+        problems.extend(updates(seen));
+        problems.extend(seen.pods.iter().filter_map(|pod| absence(seen, pod)));
+    }
     problems.extend(members_without_pods(seen));
-    problems.extend(seen.pods.iter().flat_map(|pod| [full_disk(seen, pod), lag(seen, pod)]).flatten());
+    problems.extend(seen.pods.iter().filter_map(|pod| lag(seen, pod)));
     problems.extend(small_claims(seen));
     problems.extend(backups.and_then(|backups| missing_backups(seen, backups)));
     problems.extend([one_node(seen), known_bugs(seen)].into_iter().flatten());
@@ -199,7 +205,7 @@ fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
             (ProblemKind::PodPending, format!("{name} hasn't started: {trouble}"), format!("describe pod {name}"))
         }
         Phase::Failing if pod.restarts == 0 => {
-            (ProblemKind::PodFailing, format!("{name} can't start: {trouble}"), format!("describe pod {name}"))
+            (ProblemKind::PodFailing, format!("{name} doesn't run: {trouble}"), format!("describe pod {name}"))
         }
         Phase::Failing => (ProblemKind::PodFailing, format!("{name} keeps ending: {trouble}"), format!("logs {name}")),
         Phase::Running | Phase::Stopping => {
@@ -220,9 +226,9 @@ fn members_without_pods(seen: &Observation) -> impl Iterator<Item = Problem> {
 }
 
 fn full_disk(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let next = format!("{} --set storage.size=SIZE", plan(seen));
     let used = pod.disk?.used_percent();
     let message = format!("the disk of {} is {used}% full. A node stops when its disk is full", pod.name);
-    let next = format!("{} --set storage.size=SIZE", plan(seen));
     (used >= FULL_PERCENT).then(|| Problem::error(ProblemKind::DiskNearlyFull, message, next))
 }
 

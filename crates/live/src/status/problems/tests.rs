@@ -80,3 +80,15 @@ fn certificates_are_reported_a_week_before_they_expire() {
     };
     assert_eq!([8, 6, -1].map(found), [None, Some((CertificateExpires, false)), Some((CertificateExpired, true))]);
 }
+
+#[test]
+fn pods_that_refuse_an_expired_certificate_are_no_lost_quorum() {
+    let expires = Timestamp::from_second(-1).unwrap();
+    let expired = [Certificate { expires, secret: "tls".to_owned(), key: "tls.crt".to_owned() }];
+    let kinds = |down: &[usize]| {
+        let seen = healthy(3, 0).without_leader().with_down(down, Phase::Running, "not Ready");
+        find(&seen, None, &expired).into_iter().filter(|it| it.is_error).map(|it| it.id).collect::<Vec<_>>()
+    };
+    assert_eq!(kinds(&[0, 1, 2]), [CertificateExpired]);
+    assert_eq!(kinds(&[1, 2]), [CertificateExpired, QuorumLost, PodNotReady, PodNotReady]);
+}
