@@ -247,7 +247,6 @@ fn each_alert_fires_when_it_should_and_only_then() {
     let folder = TempDir::new().unwrap();
     let rules = write_rules(folder.path());
     let tests = include_str!("observe/alerts.yaml");
-    fs::write(folder.path().join("tests.yaml"), tests).unwrap();
     // `alerts.yaml` has a case in which each alert fires, and one in which it does not.
     let cases: Value = serde_yaml::from_str(tests).unwrap();
     let all = cases["tests"].as_array().unwrap().iter().flat_map(|test| test["alert_rule_test"].as_array().unwrap());
@@ -263,6 +262,18 @@ fn each_alert_fires_when_it_should_and_only_then() {
             "{name} needs a case in which it fires, and one in which it does not"
         );
     }
-    let Some((passed, text)) = promtool(folder.path(), &["test", "rules", "tests.yaml"]) else { return };
-    assert!(passed, "{text}");
+    // Some cases last for days. Evaluating the rules that they don't ask for would take most of the time.
+    for case in cases["tests"].as_array().unwrap() {
+        let is_asked = |rule: &&Value| {
+            case["alert_rule_test"].as_array().unwrap().iter().any(|test| test["alertname"] == rule["alert"])
+        };
+        let asked: Vec<_> = rules.as_array().unwrap().iter().filter(is_asked).collect();
+        let mut single = cases.clone();
+        single["tests"] = json!([case]);
+        let groups = json!({ "groups": [{ "name": "asked", "rules": asked }] });
+        fs::write(folder.path().join("rules.yaml"), groups.to_string()).unwrap();
+        fs::write(folder.path().join("tests.yaml"), single.to_string()).unwrap();
+        let Some((passed, text)) = promtool(folder.path(), &["test", "rules", "tests.yaml"]) else { return };
+        assert!(passed, "{text}");
+    }
 }

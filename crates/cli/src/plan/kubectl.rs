@@ -1,6 +1,6 @@
 //! Runs `kubectl get`.
 
-use std::io::Read;
+use std::io::{self, Read};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError, Sender};
@@ -74,28 +74,12 @@ impl Kubectl<'_> {
         if let Some(file) = &self.0.kubeconfig {
             command.arg("--kubeconfig").arg(file);
         }
-        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        let failed = |error| Failure::io("run", Path::new("kubectl"), &error);
-        let mut child = command.spawn().map_err(failed)?;
-        let (sender, receiver) = mpsc::channel();
-        read_in_background(0, child.stdout.take(), sender.clone());
-        read_in_background(1, child.stderr.take(), sender);
-        let mut texts = [Vec::new(), Vec::new()];
-        loop {
-            match receiver.recv_timeout(MAX_SILENCE) {
-                Ok((stream, bytes)) => texts[stream].extend(bytes),
-                Err(RecvTimeoutError::Disconnected) => break,
-                Err(RecvTimeoutError::Timeout) => {
-                    let _ = child.kill(); // it may have ended just now
-                    let (line, seconds) = (arguments.join(" "), MAX_SILENCE.as_secs());
-                    let message = format!("kubectl {line} printed nothing for {seconds} seconds. Try it by itself");
-                    return Err(Failure::new(message));
-                }
-            }
-        }
-        let succeeded = child.wait().map_err(failed)?.success();
-        let [stdout, stderr] = texts.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-        Ok(Output { succeeded, stdout, stderr })
+        let output =
+            output_of(&mut command, MAX_SILENCE).map_err(|error| Failure::io("run", Path::new("kubectl"), &error))?;
+        output.ok_or_else(|| {
+            let (line, seconds) = (arguments.join(" "), MAX_SILENCE.as_secs());
+            Failure::new(format!("kubectl {line} printed nothing for {seconds} seconds. Try it by itself"))
+        })
     }
 }
 
@@ -110,6 +94,28 @@ struct Output {
     stderr: String,
 }
 
+/// Runs a program to its end. Kills it and returns `None` if it prints nothing for too long.
+fn output_of(command: &mut Command, max_silence: Duration) -> io::Result<Option<Output>> {
+    let mut child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    let (sender, receiver) = mpsc::channel();
+    read_in_background(0, child.stdout.take(), sender.clone());
+    read_in_background(1, child.stderr.take(), sender);
+    let mut texts = [Vec::new(), Vec::new()];
+    loop {
+        match receiver.recv_timeout(max_silence) {
+            Ok((stream, bytes)) => texts[stream].extend(bytes),
+            Err(RecvTimeoutError::Disconnected) => break,
+            Err(RecvTimeoutError::Timeout) => {
+                let _ = child.kill(); // it may have ended just now
+                return Ok(None);
+            }
+        }
+    }
+    let succeeded = child.wait()?.success();
+    let [stdout, stderr] = texts.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    Ok(Some(Output { succeeded, stdout, stderr }))
+}
+
 /// Sends what a stream contains. The thread ends with the stream.
 fn read_in_background(number: usize, stream: Option<impl Read + Send + 'static>, sender: Sender<(usize, Vec<u8>)>) {
     let Some(mut stream) = stream else { return };
@@ -121,4 +127,14 @@ fn read_in_background(number: usize, stream: Option<impl Read + Send + 'static>,
             }
         }
     });
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_program_that_prints_nothing_is_stopped() {
+        assert!(output_of(Command::new("sleep").arg("100"), Duration::from_millis(10)).unwrap().is_none());
+    }
 }

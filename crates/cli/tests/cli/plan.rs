@@ -785,14 +785,6 @@ fn a_release_of_helm_is_upgraded_with_helm() {
 }
 
 #[test]
-fn a_kubectl_that_prints_nothing_is_stopped() {
-    let workdir = plan_inputs();
-    let path = with_kubectl(&workdir, "exec sleep 100");
-    let run = workdir.run(&format!("{path}rqchart plan --from-cluster values.yaml"));
-    assert!(run.failure(2).ends_with("printed nothing for 30 seconds. Try it by itself\n"), "{run}");
-}
-
-#[test]
 fn manifests_without_an_object_that_the_plan_needs_are_refused() {
     let workdir = plan_inputs();
     workdir.run("rqchart template rqdb -n db > whole.yaml").success();
