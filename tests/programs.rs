@@ -68,6 +68,11 @@ pub fn rqchart_folder() -> &'static Path {
         // `cargo build` would choose other features than the tests have, and compile many crates again.
         build.args(["test", "--quiet", "--workspace", "--no-run", "--test", "cli"]);
         build.args((!cfg!(debug_assertions)).then_some("--release"));
+        // Cargo sets these for a test. ring's build script watches them, so all that depends on it would be compiled again.
+        let is_about_test = |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
+        for (name, _) in env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_about_test)) {
+            build.env_remove(name);
+        }
         assert!(build.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/..")).status().unwrap().success());
         build_folder()
     })

@@ -6,7 +6,7 @@ use rqchart_tests::skip::or_skip;
 use serde_json::Value;
 
 /// The fields that `lint` knows, and the version of Kubernetes that they are from.
-const FIELDS: &str = include_str!("../../crates/core/src/schema/kubernetes.json");
+const FIELDS: &str = include_str!("../../crates/schema/src/kubernetes.json");
 const VERSION: KubeVersion = KubeVersion { major: 1, minor: 37 };
 
 /// For each API group: pointers into our schema, and the server's types.

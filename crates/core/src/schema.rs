@@ -37,7 +37,7 @@ pub use valid_part::ValidPart;
 /// The JSON Schema of the values, as text. `x-rqchart` annotations contain what forms and documentation need to know.
 ///
 /// `cargo xtask codegen` writes it with [`generate`], because the validator is generated from this file.
-pub const TEXT: &str = include_str!("schema/values.schema.json");
+pub const TEXT: &str = rqchart_schema::VALUES.text;
 
 /// Returns the parsed [`TEXT`]. It is parsed only once.
 pub fn document() -> &'static Value {
@@ -73,7 +73,7 @@ pub fn parse(json: &Value) -> Result<Values, Vec<Diagnostic>> {
 /// assert!(schema::parse_if_valid(&serde_json::json!({ "replicas": 0 })).is_none());
 /// ```
 pub fn parse_if_valid(json: &Value) -> Option<Values> {
-    (validator::VALUES.is_valid)(json).then(|| Values::deserialize(&*without_global(json)).ok())?
+    validator::VALUES.is_valid(json).then(|| Values::deserialize(&*without_global(json)).ok())?
 }
 
 /// Removes Helm's `global` values, which this chart ignores.

@@ -77,7 +77,7 @@ impl Cluster {
         self.lock(&desired.release).check().await?;
         let mut change = self.plan_change(desired, options).await?;
         if change.owner.is_none() {
-            self.check(&mut change).await?;
+            Box::pin(self.check(&mut change)).await?; // a large future
         }
         Ok(change)
     }

@@ -55,7 +55,7 @@ fn files() -> Result<Vec<(&'static str, String)>, String> {
     let schema = generate(Dialect::Draft2020);
     let reference = Reference::new(schema.clone());
     Ok(vec![
-        ("crates/core/src/schema/values.schema.json", schema::text(&schema)),
+        ("crates/schema/src/values.schema.json", schema::text(&schema)),
         ("chart/values.schema.json", schema::text(&generate(Dialect::Draft07))),
         ("chart/values.yaml", values::yaml(&reference)),
         with_table("chart/README.md", "settings", &readme::table(&reference))?,

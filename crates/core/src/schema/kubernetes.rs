@@ -1,7 +1,7 @@
 //! Checks the parts of the values that are passed to Kubernetes unchanged, such as containers and volumes.
 //!
 //! In: valid values as JSON. Out: warnings. They aren't errors, because a newer Kubernetes may have fields that are unknown
-//! here. `kubernetes.json` has the schemas, taken from Kubernetes 1.37 and the Prometheus Operator 0.92. They are limited to what
+//! here. `kubernetes.json` of `rqchart-schema` has the schemas, taken from Kubernetes 1.37 and the Prometheus Operator 0.92. They are limited to what
 //! people write into values: deeper fields aren't checked.
 
 use std::sync::OnceLock;
@@ -47,7 +47,7 @@ const POD_PARTS: &[(&str, &str)] = &[
 pub(super) fn document() -> &'static Value {
     static DOCUMENT: OnceLock<Value> = OnceLock::new();
     DOCUMENT
-        .get_or_init(|| serde_json::from_str(include_str!("kubernetes.json")).expect("the validator was made of it"))
+        .get_or_init(|| serde_json::from_str(rqchart_schema::KUBERNETES.text).expect("the validator was made of it"))
 }
 
 /// Warns about fields that Kubernetes would refuse, in containers, volumes, an affinity and similar settings.

@@ -46,7 +46,7 @@ type Problems = BTreeMap<String, Vec<(Problem, &'static Value)>>;
 
 /// Returns the mistakes in the order of the values. Stops when it has more than [`MAX_FINDINGS`].
 pub(super) fn find(validator: Validator, json: &Value) -> Vec<Mistake<'_>> {
-    if (validator.is_valid)(json) {
+    if validator.is_valid(json) {
         return Vec::new();
     }
     let (root, mut problems) = ((validator.schema)(), Problems::new());

@@ -7,34 +7,20 @@ use std::ops::Range;
 use jsonschema::{ErrorIterator, ValidationError};
 use serde_json::Value;
 
-#[jsonschema::validator(path = "src/schema/values.schema.json", methods = { validate = false, evaluate = false })]
-struct ValuesValidator;
-
-#[jsonschema::validator(path = "src/schema/kubernetes.json", methods = { validate = false, evaluate = false })]
-struct KubernetesValidator;
-
 /// A schema and its validator.
 #[derive(Clone, Copy)]
 pub(super) struct Validator {
-    /// Returns the schema. Only findings need it.
+    /// Returns the parsed schema. Only findings need it.
     pub(super) schema: fn() -> &'static Value,
-    pub(super) is_valid: fn(&Value) -> bool,
-    iter_errors: fn(&Value) -> ErrorIterator<'_>,
+    generated: &'static rqchart_schema::Schema,
 }
 
 /// For the values of a release.
-pub(super) const VALUES: Validator = Validator {
-    schema: super::document,
-    is_valid: ValuesValidator::is_valid,
-    iter_errors: ValuesValidator::iter_errors,
-};
+pub(super) const VALUES: Validator = Validator { schema: super::document, generated: &rqchart_schema::VALUES };
 
 /// For parts of Kubernetes objects. Its input has the name of the part's type as the only key.
-pub(super) const KUBERNETES: Validator = Validator {
-    schema: super::kubernetes::document,
-    is_valid: KubernetesValidator::is_valid,
-    iter_errors: KubernetesValidator::iter_errors,
-};
+pub(super) const KUBERNETES: Validator =
+    Validator { schema: super::kubernetes::document, generated: &rqchart_schema::KUBERNETES };
 
 /// How many values of a large document are validated at once.
 const WINDOW: usize = 10_000;
@@ -42,9 +28,13 @@ const WINDOW: usize = 10_000;
 const ENOUGH_ERRORS: usize = 5_000;
 
 impl Validator {
+    pub(super) fn is_valid(self, json: &Value) -> bool {
+        (self.generated.is_valid)(json)
+    }
+
     /// Returns the errors of a document.
     pub(super) fn errors(self, json: &Value) -> ErrorIterator<'_> {
-        (self.iter_errors)(json)
+        (self.generated.iter_errors)(json)
     }
 
     /// Returns the beginning of a large document, if that has more mistakes than are ever reported.
