@@ -13,7 +13,7 @@ const ROUNDS: usize = 5;
 const CASES: [(&str, &str); 7] = [
     ("template, 60 lines of values", "template a -f @/values.yaml"),
     ("lint, the same", "lint a -f @/values.yaml"),
-    ("plan, the same", "plan @/values.yaml @/changed.yaml"),
+    ("plan, the same", "plan @/values.yaml @/changed.yaml --fail-on never"),
     ("lint, manifests of 3 releases", "lint @/manifests.yaml"),
     ("plan, the same", "plan @/manifests.yaml @/manifests.yaml"),
     ("--output-dir, 3 unchanged releases", "template --fleet @/fleet --output-dir @/out"),

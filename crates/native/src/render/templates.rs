@@ -1,7 +1,7 @@
 //! Renders a chart's templates with Tera.
 
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use memchr::{memchr, memchr_iter};
 use tera::Tera;
@@ -41,9 +41,12 @@ impl io::Write for Output {
 pub type TemplateJob = Box<dyn FnOnce() -> Result<Vec<Document>, Error> + Send>;
 
 /// The parsed templates of a chart.
+///
+/// Those of the built-in chart are parsed when they are first needed. They have no syntax errors and don't use each other, and
+/// most releases need only half of them.
 #[derive(Clone)]
 pub(super) struct Templates {
-    engine: Arc<Tera>,
+    engine: Arc<RwLock<Tera>>,
     pub(super) runner: fn(TemplateJob) -> Result<Vec<Document>, Error>,
 }
 
@@ -54,11 +57,27 @@ impl Templates {
         engine.set_escape_fn(filter::refuse_unfiltered);
         engine.register_filter("yaml", filter::yaml);
         engine.register_filter("safe", filter::refuse_safe);
-        engine.add_raw_templates(chart.templates()).map_err(|error| {
-            let for_helm = is_for_helm(chart).then(|| Error::Template { reason: FOR_HELM.to_owned() });
-            for_helm.unwrap_or_else(|| template_error(&error))
-        })?;
-        Ok(Self { engine: Arc::new(engine), runner: |job| job() })
+        if !chart.is_built_in() {
+            engine.add_raw_templates(chart.templates()).map_err(|error| {
+                let for_helm = is_for_helm(chart).then(|| Error::Template { reason: FOR_HELM.to_owned() });
+                for_helm.unwrap_or_else(|| template_error(&error))
+            })?;
+        }
+        Ok(Self { engine: Arc::new(RwLock::new(engine)), runner: |job| job() })
+    }
+
+    fn engine(&self) -> RwLockReadGuard<'_, Tera> {
+        self.engine.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn parse_missing(&self, templates: &[(&str, &str)]) -> Result<(), Error> {
+        let is_missing = |(name, _): &(&str, &str)| !self.engine().contains_template(name);
+        let missing: Vec<_> = templates.iter().copied().filter(is_missing).collect();
+        if missing.is_empty() {
+            return Ok(());
+        }
+        let mut engine = self.engine.write().unwrap_or_else(PoisonError::into_inner);
+        engine.add_raw_templates(missing).map_err(|error| template_error(&error))
     }
 
     /// Renders the templates whose condition is true, in the order in which Helm installs kinds.
@@ -68,7 +87,9 @@ impl Templates {
         let is_rendered = |(name, text): &(&str, &str)| {
             !name.starts_with('_') && Chart::condition(text).is_none_or(|path| is_truthy(&context, path))
         };
-        let names: Vec<_> = chart.templates().filter(is_rendered).map(|(name, _)| name.to_owned()).collect();
+        let rendered: Vec<_> = chart.templates().filter(is_rendered).collect();
+        self.parse_missing(&rendered)?;
+        let names: Vec<_> = rendered.into_iter().map(|(name, _)| name.to_owned()).collect();
         let templates = self.clone();
         (self.runner)(Box::new(move || templates.render_named(&names, &context)))
     }
@@ -77,7 +98,7 @@ impl Templates {
         let (mut documents, mut output) = (Vec::new(), Output(Vec::new()));
         for name in names {
             let start = output.0.len();
-            self.engine.render_to(name, context, &mut output).map_err(|error| match template_error(&error) {
+            self.engine().render_to(name, context, &mut output).map_err(|error| match template_error(&error) {
                 // Most of the engine's errors name the template, but not the one for a missing filter `yaml`.
                 Error::Template { reason } if !reason.contains(name) => {
                     Error::Template { reason: format!("templates/{name}: {reason}") }
