@@ -100,9 +100,9 @@ fn install_takes_the_archive_if_its_checksum_is_right() {
 /// down their arguments.
 fn pull_request() -> TempDir {
     let folder = tempfile::tempdir().unwrap();
-    for program in ["gh", "curl"] {
-        write_program(&folder.path().join("bin").join(program), &format!("echo {program} \"$@\" >> ../requests\n"));
-    }
+    write_program(&folder.path().join("bin/gh"), "echo gh \"$@\" >> ../requests\n");
+    // curl gets the token as its input. If it ended without reading, the writer could die of SIGPIPE.
+    write_program(&folder.path().join("bin/curl"), "cat > /dev/null; echo curl \"$@\" >> ../requests\n");
     shell(
         folder.path(),
         "mkdir -p work/clusters; cd work; git init -q; echo 'replicas: 3' > clusters/shop.yaml; git add .\n\
