@@ -92,9 +92,6 @@ pub(crate) struct ContextArgs {
 impl ContextArgs {
     /// Returns the cluster for commands that are printed.
     pub(crate) fn printed(&self) -> KubeContext {
-        let mut context = KubeContext::default();
-        context.name.clone_from(&self.context);
-        context.kubeconfig = self.kubeconfig.as_ref().map(|file| file.display().to_string());
-        context
+        KubeContext::new(self.context.as_deref(), self.kubeconfig.as_deref())
     }
 }

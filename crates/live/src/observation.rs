@@ -144,6 +144,12 @@ pub struct Certificate {
     pub key: String,
 }
 
+impl Certificate {
+    pub(crate) fn is_expired(&self, now: Timestamp) -> bool {
+        self.expires < now
+    }
+}
+
 impl Observation {
     pub(crate) fn pod(&self, name: &str) -> Option<&SeenPod> {
         self.pods.iter().find(|pod| pod.name == name)

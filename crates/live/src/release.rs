@@ -88,9 +88,7 @@ pub(crate) struct Commands {
 
 impl Commands {
     pub(crate) fn new(release: &str, namespace: &str, options: &Options) -> Self {
-        let mut context = KubeContext::default();
-        context.name.clone_from(&options.context);
-        context.kubeconfig = options.kubeconfig.as_ref().map(|file| file.display().to_string());
+        let context = KubeContext::new(options.context.as_deref(), options.kubeconfig.as_deref());
         Self { release: release.to_owned(), flags: format!("-n {namespace}{}", context.flags()) }
     }
 

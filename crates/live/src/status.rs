@@ -97,7 +97,7 @@ impl Release {
         let mut look = look?;
         let certificates = self.certificates(&look.pods).await;
         // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not this program's.
-        if !certificates.iter().flatten().any(|certificate| certificate.expires < look.seen.time) {
+        if !certificates.iter().flatten().any(|certificate| certificate.is_expired(look.seen.time)) {
             look = look.reached()?;
         }
         self.add_zones(&mut look.seen).await;

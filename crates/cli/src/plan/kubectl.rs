@@ -1,6 +1,6 @@
 //! Runs `kubectl get`.
 
-use std::io::{self, Read};
+use std::io::Read;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError, Sender};
@@ -74,12 +74,7 @@ impl Kubectl<'_> {
         if let Some(file) = &self.0.kubeconfig {
             command.arg("--kubeconfig").arg(file);
         }
-        let output =
-            output_of(&mut command, MAX_SILENCE).map_err(|error| Failure::io("run", Path::new("kubectl"), &error))?;
-        output.ok_or_else(|| {
-            let (line, seconds) = (arguments.join(" "), MAX_SILENCE.as_secs());
-            Failure::new(format!("kubectl {line} printed nothing for {seconds} seconds. Try it by itself"))
-        })
+        output_of(&mut command, arguments, MAX_SILENCE)
     }
 }
 
@@ -94,9 +89,11 @@ struct Output {
     stderr: String,
 }
 
-/// Runs a program to its end. Kills it and returns `None` if it prints nothing for too long.
-fn output_of(command: &mut Command, max_silence: Duration) -> io::Result<Option<Output>> {
-    let mut child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+/// Runs kubectl to its end, and kills it if it prints nothing for too long. `arguments` are for the message.
+fn output_of(command: &mut Command, arguments: &[&str], max_silence: Duration) -> Result<Output, Failure> {
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let failed = |error| Failure::io("run", Path::new("kubectl"), &error);
+    let mut child = command.spawn().map_err(failed)?;
     let (sender, receiver) = mpsc::channel();
     read_in_background(0, child.stdout.take(), sender.clone());
     read_in_background(1, child.stderr.take(), sender);
@@ -107,13 +104,15 @@ fn output_of(command: &mut Command, max_silence: Duration) -> io::Result<Option<
             Err(RecvTimeoutError::Disconnected) => break,
             Err(RecvTimeoutError::Timeout) => {
                 let _ = child.kill(); // it may have ended just now
-                return Ok(None);
+                let (line, seconds) = (arguments.join(" "), max_silence.as_secs());
+                let message = format!("kubectl {line} printed nothing for {seconds} seconds. Try it by itself");
+                return Err(Failure::new(message));
             }
         }
     }
-    let succeeded = child.wait()?.success();
+    let succeeded = child.wait().map_err(failed)?.success();
     let [stdout, stderr] = texts.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-    Ok(Some(Output { succeeded, stdout, stderr }))
+    Ok(Output { succeeded, stdout, stderr })
 }
 
 /// Sends what a stream contains. The thread ends with the stream.
@@ -135,6 +134,8 @@ mod tests {
 
     #[test]
     fn a_program_that_prints_nothing_is_stopped() {
-        assert!(output_of(Command::new("sleep").arg("100"), Duration::from_millis(10)).unwrap().is_none());
+        let failure = output_of(Command::new("sleep").arg("100"), &["get"], Duration::from_secs(2)).err().unwrap();
+        let message = failure.to_string();
+        assert!(message.contains("kubectl get printed nothing for 2 seconds. Try it by itself"), "{message}");
     }
 }

@@ -226,9 +226,9 @@ fn members_without_pods(seen: &Observation) -> impl Iterator<Item = Problem> {
 }
 
 fn full_disk(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
-    let next = format!("{} --set storage.size=SIZE", plan(seen));
     let used = pod.disk?.used_percent();
     let message = format!("the disk of {} is {used}% full. A node stops when its disk is full", pod.name);
+    let next = format!("{} --set storage.size=SIZE", plan(seen));
     (used >= FULL_PERCENT).then(|| Problem::error(ProblemKind::DiskNearlyFull, message, next))
 }
 
@@ -277,10 +277,11 @@ fn missing_backups(seen: &Observation, backups: &Backups) -> Option<Problem> {
     backups.has_failed.then(|| Problem::warning(ProblemKind::BackupFailed, message, next))
 }
 
-fn expiring(seen: &Observation, Certificate { expires, secret, key }: &Certificate) -> Option<Problem> {
+fn expiring(seen: &Observation, certificate: &Certificate) -> Option<Problem> {
+    let Certificate { expires, secret, key } = certificate;
     let (left, day) = (expires.duration_since(seen.time), expires.strftime("%F %R UTC"));
     let next = "renew it: docs/certificates.md".to_owned();
-    if left.is_negative() {
+    if certificate.is_expired(seen.time) {
         return Some(Problem::error(
             ProblemKind::CertificateExpired,
             format!("{key} of Secret/{secret} expired on {day}"),

@@ -1,5 +1,7 @@
 //! The flags that make kubectl and Helm reach another cluster than that of the current context.
 
+use std::path::Path;
+
 use super::quoted;
 
 /// Chooses a cluster as kubectl's flags do. The default is the current context.
@@ -14,6 +16,11 @@ pub struct KubeContext {
 
 impl KubeContext {
     pub(in crate::plan) const CURRENT: &Self = &Self { name: None, kubeconfig: None };
+
+    /// Creates it from the values of `--context` and `--kubeconfig`.
+    pub fn new(name: Option<&str>, kubeconfig: Option<&Path>) -> Self {
+        Self { name: name.map(str::to_owned), kubeconfig: kubeconfig.map(|file| file.display().to_string()) }
+    }
 
     /// Returns the flags for kubectl and rqchart as shell words, each after a space.
     pub fn flags(&self) -> String {
