@@ -83,21 +83,38 @@ fn quick_tier(session: &mut Session) {
 }
 
 fn default_tier(session: &mut Session) {
-    thread::scope(|scope| {
-        // Installing and compiling the page's engine each keep one core busy at most. So they run beside the other work.
-        let installation = scope.spawn(|| print_failure(setup::install()));
+    let (is_compiled, engine) = thread::scope(|scope| {
+        // The engine has a build folder of its own, so it can use a core whenever the other work leaves one free.
+        let engine = scope.spawn(|| {
+            print_failure(setup::install());
+            web::build_engine()
+        });
         lint(session);
-        installation.join().expect("it prints its errors");
-        let engine = scope.spawn(web::build_engine);
-        session.cargo_test(CARGO_TEST, &[]);
-        if session.check("the page's engine is built", || engine.join().expect("it returns its errors")) {
-            page(session);
-        }
+        let is_compiled = session.check("the tests compile", || run(&format!("{CARGO_TEST} --no-run")));
+        (is_compiled, engine.join().expect("it returns its errors"))
     });
-    // Last and alone, because rqlite's elections fail on a machine that is too busy.
-    for drill in DRILLS {
-        if session.cargo_test(&format!("{CARGO_TEST} --test drills -- --exact {drill}"), &[]) == 0 {
-            session.check(drill, || Err("there is no such drill".to_owned()));
+    if !is_compiled {
+        return;
+    }
+    // The page comes first, because the program embeds it and must not be replaced while it is tested.
+    let has_page = session.check("the page's engine is built", || engine) && build_page(session);
+    session.side_by_side(
+        |session| _ = session.cargo_test(CARGO_TEST, &[]),
+        |session| {
+            if has_page {
+                test_page(session);
+            }
+        },
+    );
+    // Last, because rqlite's elections fail on a machine that is too busy.
+    let (first, second) = DRILLS.split_at(DRILLS.len() / 2);
+    session.side_by_side(|session| run_drills(session, first), |session| run_drills(session, second));
+}
+
+fn run_drills(session: &mut Session, names: &[&str]) {
+    for name in names {
+        if session.cargo_test(&format!("{CARGO_TEST} --test drills -- --exact {name}"), &[]) == 0 {
+            session.check(name, || Err("there is no such drill".to_owned()));
         }
     }
 }
@@ -126,24 +143,24 @@ fn lint(session: &mut Session) {
     session.check("the libraries' docs have no warnings", || run_command(line, doc.env("RUSTDOCFLAGS", "-Dwarnings")));
 }
 
-/// Compares the page's engine with the program, builds the page, and tests it in a browser.
-fn page(session: &mut Session) {
+/// Returns whether the page was built.
+fn build_page(session: &mut Session) -> bool {
     if !exists("node") || !exists("npm") {
-        return session.skip("page test", "node or npm is not on PATH");
+        session.skip("page test", "node or npm is not on PATH");
+        return false;
     }
+    session.check("the page is built", web::build_page)
+}
+
+/// Compares the page's engine with the program, and tests the page in a browser.
+fn test_page(session: &mut Session) {
+    session.check("the engine is within its size limit", || run("node tests/wasm/sizes.mjs"));
+    session.check("the page's types fit", || run("npm --prefix web run check"));
     let compare = |test: &str| {
         let rqchart = build(Program::Rqchart)?;
         run(&format!("node tests/wasm/{test}.mjs {}", rqchart.display()))
     };
     session.check("the engine gives the same bytes as the program", || compare("same_bytes"));
     session.check("it simulates and plans as the program does", || compare("ahead"));
-    let is_built = session.check("the page is built", web::build_page);
-    session.check("the engine is within its size limit", || run("node tests/wasm/sizes.mjs"));
-    if !is_built {
-        return;
-    }
-    session.check("the page's types fit", || run("npm --prefix web run check"));
-    // Once more: now there is a page to embed.
-    session.check("the program embeds the page", || build(Program::Rqchart).map(drop));
     session.node_test("npm --prefix web test");
 }

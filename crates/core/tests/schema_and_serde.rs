@@ -1,7 +1,7 @@
 //! Tests that the JSON Schema and the Rust types accept the same values.
 //!
-//! At run time, serde decides whether values are valid, and a walk through the schema finds all mistakes. Editors and Helm
-//! use only the schema. These tests compare both with a complete validator. The test values are generated from the schema,
+//! At run time, a generated validator checks the values before serde reads them. Editors and Helm use only the printed schema.
+//! These tests compare the result with validators for both dialects of that schema. The test values are generated from it,
 //! so they include each new setting.
 
 mod from_schema;

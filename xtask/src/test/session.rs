@@ -6,7 +6,9 @@ use std::env;
 use std::ffi::OsStr;
 use std::fs;
 use std::io::{BufRead as _, BufReader};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::thread;
 use std::time::Instant;
 
 use super::summary::Summary;
@@ -19,11 +21,24 @@ pub(super) struct Session {
     summary: Summary,
     /// The name and the seconds of each step so far.
     times: Vec<(String, u64)>,
+    /// Tests whose harness cannot report a skipped test write the reason into this file, one a line.
+    reasons: PathBuf,
 }
 
 impl Session {
     pub(super) fn new(is_strict: bool) -> Self {
-        Self { is_strict, summary: Summary::default(), times: Vec::new() }
+        Self { is_strict, summary: Summary::default(), times: Vec::new(), reasons: target_dir().join("skipped.txt") }
+    }
+
+    /// Runs two parts at the same time, and counts the results of both.
+    pub(super) fn side_by_side(&mut self, first: impl FnOnce(&mut Self), second: impl FnOnce(&mut Self) + Send) {
+        let mut other = Self { reasons: self.reasons.with_extension("2.txt"), ..Self::new(self.is_strict) };
+        thread::scope(|scope| {
+            scope.spawn(|| second(&mut other));
+            first(self);
+        });
+        self.summary.add(other.summary);
+        self.times.extend(other.times);
     }
 
     /// Runs a check and counts it as one test. Returns whether it passed.
@@ -51,11 +66,9 @@ impl Session {
     /// Runs `cargo test` with more variables. Returns how many tests passed, failed or were skipped.
     pub(super) fn cargo_test(&mut self, line: &str, variables: &[(&str, &OsStr)]) -> usize {
         let before = self.summary.total();
-        // Tests whose harness cannot report a skipped test write the reason here, one a line.
-        let reasons = target_dir().join("skipped.txt");
-        let _ = fs::remove_file(&reasons);
+        let _ = fs::remove_file(&self.reasons);
         let mut cargo = command(line);
-        cargo.env("RQCHART_SKIPPED", &reasons).envs(variables.iter().copied());
+        cargo.env("RQCHART_SKIPPED", &self.reasons).envs(variables.iter().copied());
         if env::var_os("RQCHART_CLUSTER_TESTS").is_none_or(|consent| consent != "1") {
             cargo.env("KUBECONFIG", "/dev/null"); // so that not even `helm template` reads the user's
         }
@@ -64,18 +77,20 @@ impl Session {
                 println!("{line}");
             }
         });
-        for reason in fs::read_to_string(reasons).unwrap_or_default().lines() {
+        for reason in fs::read_to_string(&self.reasons).unwrap_or_default().lines() {
             self.summary.skip_instead_of_pass(reason);
         }
         self.summary.total() - before
     }
 
-    /// Runs a command that prints the results of `node --test`.
+    /// Runs a command that prints the results of `node --test`. They are printed at its end, so that they don't mix with other output.
     pub(super) fn node_test(&mut self, line: &str) {
+        let mut output = String::new();
         self.read_lines(line, &mut command(line), |summary, line| {
-            println!("{line}");
+            output.extend([line, "\n"]);
             summary.read_node(line);
         });
+        print!("{output}");
     }
 
     /// Prints the times and the counts.
@@ -102,7 +117,7 @@ impl Session {
 
     /// Runs a test command and reads its standard output. Counts a failure if the command fails without a failed test,
     /// for example because it doesn't compile.
-    fn read_lines(&mut self, line: &str, command: &mut Command, read: impl Fn(&mut Summary, &str)) {
+    fn read_lines(&mut self, line: &str, command: &mut Command, mut read: impl FnMut(&mut Summary, &str)) {
         eprintln!("$ {line}");
         let (start, failed_before) = (Instant::now(), self.summary.failed);
         let status = command.stdout(Stdio::piped()).spawn().and_then(|mut child| {
@@ -112,8 +127,26 @@ impl Session {
         });
         self.times.push((line.to_owned(), start.elapsed().as_secs()));
         if !status.is_ok_and(|status| status.success()) && self.summary.failed == failed_before {
-            println!("FAILED: {line}: see above");
+            println!("FAILED: {line}: see its output");
             self.summary.count(false);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn results_of_both_sides_are_counted() {
+        let part = |session: &mut Session| {
+            session.check("passes", || Ok(()));
+            session.check("fails", || Err("as it should".to_owned()));
+            session.skip("drill", "no rqlited");
+        };
+        let mut session = Session::new(false);
+        session.side_by_side(part, part);
+        assert_eq!(session.summary.to_string(), "skipped: 2 drills: no rqlited\n2 passed, 2 failed, 2 skipped");
+        assert_eq!(session.times.len(), 4);
     }
 }

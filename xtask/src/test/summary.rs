@@ -48,6 +48,16 @@ impl Summary {
         self.skip("test", reason);
     }
 
+    /// Adds the results of other tests.
+    pub(crate) fn add(&mut self, Self { passed, failed, skipped, left_out }: Self) {
+        self.passed += passed;
+        self.failed += failed;
+        self.left_out += left_out;
+        for (cause, count) in skipped {
+            *self.skipped.entry(cause).or_default() += count;
+        }
+    }
+
     /// Returns how many tests passed, failed or were skipped.
     pub(crate) fn total(&self) -> usize {
         self.passed + self.failed + self.skipped.values().sum::<usize>()
