@@ -93,9 +93,9 @@ jobs:
         with:
           fetch-depth: 0
       - run: cargo install cargo-semver-checks --locked
-      - name: Compare with the first release and with main
+      - name: Compare with the released commits and with main
         run: |
-          for baseline in 1b64549 origin/main; do
+          for baseline in 1b64549 06189c1 origin/main; do
             cargo semver-checks -p rqchart -p rqchart-core --baseline-rev "$baseline" --release-type minor
           done
 
