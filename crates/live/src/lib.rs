@@ -55,6 +55,7 @@ mod revision;
 mod rows;
 mod rqlite;
 mod scheduled;
+mod scheduling;
 mod shell;
 mod status;
 mod trial;
