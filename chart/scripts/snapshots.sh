@@ -3,6 +3,7 @@
 # docs/scripts.md explains the cases.
 mark=$data/clean_snapshot
 snapshots=$data/wsnapshots
+kept=${data%/*}/kept
 
 # is_newest_snapshot: succeeds only if the marked file is known to have the content of the newest snapshot.
 is_newest_snapshot() {
@@ -38,11 +39,23 @@ check_mark() {
   fi
 }
 
+# keep_database: rqlited deletes its WAL, and without a mark its database, before it knows whether it can build them again.
+# If it can't, a single voter has no other copy. So hard links keep both files until it has started.
+keep_database() {
+  [ "$VOTERS" = 1 ] && [ -s "$data/db.sqlite" ] && [ ! -d "$kept" ] || return 0
+  # shellcheck disable=SC2046 # all blocks, free blocks, block size; then the KiB of both files
+  set -- $(stat -f -c '%b %a %S' "$data") $(du -ck "$data"/db.sqlite* | tail -n 1)
+  [ "$#" = 5 ] && [ "$2" -gt $((($4 * 2 + 8192) * 1024 / $3)) ] || return 0 # the new files need room
+  mkdir "$kept" && ln "$data"/db.sqlite* "$kept" 2>/dev/null || :
+}
+
 # watch_restores: ends rqlited if it fails to load a snapshot. Before 10.3.1 it goes on, even if it has replaced the file
 # already, and applies rows twice. It writes a new mark just before that can happen, so only then it is asked.
+# This loop also removes the kept files.
 watch_restores() {
   checked=$(cat "$mark" 2>/dev/null) || :
   while sleep 1 || :; do
+    [ ! -d "$kept" ] || ! ask "$here" 'readyz?sync&timeout=1s' >/dev/null || rm -rf "$kept" || :
     current=$(cat "$mark" 2>/dev/null) || continue
     [ "$current" != "$checked" ] || continue
     sleep 1 || :

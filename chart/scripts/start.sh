@@ -272,6 +272,7 @@ run_rqlited() {
 }
 
 wait_for_space
+keep_database
 check_mark
 list_peers
 prepare_recovery

@@ -39,8 +39,10 @@ const STUBS: [(&str, &str); 7] = [
 ];
 
 /// The other programs that the scripts may use, besides the shell's built-in commands.
-const APPLETS: [&str; 14] =
-    ["busybox", "cat", "date", "find", "grep", "mkdir", "rm", "sed", "sh", "sort", "sync", "tail", "tr", "wc"];
+const APPLETS: [&str; 16] = [
+    "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "rm", "sed", "sh", "sort", "sync", "tail", "tr",
+    "wc",
+];
 
 /// The limit for a script. A run takes much less, even on a busy machine.
 const DEADLINE: Duration = Duration::from_secs(50);

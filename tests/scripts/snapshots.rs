@@ -37,7 +37,8 @@ pub fn tests() -> Vec<Test> {
         an_interrupted_reap,
         a_mark_without_a_checksum,
         rqlited_checks_a_mark_with_an_index,
-        a_failed_restore_ends_rqlited
+        a_failed_restore_ends_rqlited,
+        a_single_voter_keeps_its_database_until_it_has_started
     ]);
     tests
 }
@@ -89,4 +90,25 @@ fn a_failed_restore_ends_rqlited() {
     assert_eq!(run.status.code(), Some(2));
     let requests: Vec<_> = run.log.iter().map(|line| line.contains(VARIABLES)).collect();
     assert_eq!(requests, [false, false, false, true, false, false, false, true], "one request for each new mark");
+}
+
+fn a_single_voter_keeps_its_database_until_it_has_started() {
+    // The last two commands are what rqlited does.
+    let begin =
+        "set -eu; . scripts/env.sh; . scripts/snapshots.sh; keep_database; rm data/db.sqlite*; echo >data/db.sqlite";
+    let begun = |voters, blocks| {
+        let pod = Pod::new("rqdb-0").cluster(voters, 5).with_text("scripts/test.sh", begin).with_text("blocks", blocks);
+        let pod = pod.with_text("data/db.sqlite", "rows").with_text("data/db.sqlite-wal", "newer rows");
+        assert!(pod.run("test.sh", &[]).status.success() && pod.run("test.sh", &[]).status.success());
+        pod
+    };
+    assert!(!begun(3, "9000 9000 4096").has("kept") && !begun(1, "9000 2000 4096").has("kept"));
+    let pod = begun(1, "9000 9000 4096");
+    assert_eq!(["kept/db.sqlite", "kept/db.sqlite-wal"].map(|file| pod.read(file)), ["rows", "newer rows"]);
+    let pod = pod.with_text("scripts/test.sh", ". scripts/env.sh; . scripts/snapshots.sh; watch_restores").rounds(2);
+    pod.run("test.sh", &[]);
+    assert!(pod.has("kept"));
+    let pod = pod.answers("127.0.0.1", "readyz?sync&timeout=1s", "ok").rounds(6);
+    pod.run("test.sh", &[]);
+    assert!(!pod.has("kept"));
 }
