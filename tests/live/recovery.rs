@@ -23,8 +23,10 @@ pub fn lost_disks(release: &Release) -> Outcome {
         let cause = format!("[disks-lost]: the data of rqdb-{}, rqdb-{} is lost", lost[0], lost[1]);
         release.wait_for("rqchart status", 1, &[&cause])?;
         release.expect("rqchart recover", 2, &[&format!("rqdb-{survivor} has the newest log"), "Add --yes"])?;
+        let texts = [&format!("1000 rows. It comes from rqdb-{survivor}"), "The copy lacks any rows that only"];
+        release.expect(&format!("rqchart backup --without-leader -o {survivor}.sqlite"), 0, &texts)?;
         step.map(|step| release.kill_at("recover --yes", step)).transpose()?;
-        release.ok(RECOVER)?;
+        release.ok(&format!("{RECOVER}; rm *-before-recovery-*.sqlite"))?;
         check_repaired(release)?;
     }
     release.expect("echo 'SELECT sum(content) + 7007 FROM t' | rqchart shell", 0, &["7007"]).map(drop)
@@ -86,4 +88,57 @@ pub fn diverged_node(release: &Release) -> Outcome {
         check_repaired(release)?;
     }
     Ok(())
+}
+
+/// A finalizer keeps pod 0 in Terminating, as a dead node does.
+pub fn waiting_pod(release: &Release) -> Outcome {
+    let finalizers = |list: &str| format!(r#"kubectl patch pod rqdb-0 -p '{{"metadata": {{"finalizers": {list}}}}}'"#);
+    release.ok(&finalizers(r#"["example.com/hold"]"#))?;
+    let uid = "kubectl get pod rqdb-1 -o jsonpath={.metadata.uid}";
+    let repair = || {
+        release.ok("kubectl delete pod rqdb-0 --now --wait=false; kubectl delete pod rqdb-1")?;
+        let texts = ["rqdb-0 is stuck in Terminating", "rqdb-1 waits behind rqdb-0", "next: rqchart recover rqdb"];
+        release.wait_for("rqchart status", 1, &texts)?;
+        release.expect(
+            RECOVER,
+            0,
+            &["Starting rqdb-1 ahead of its turn", "not all pods are back", "0 of 3 voters may fail"],
+        )?;
+        release.ok(uid)
+    };
+    let started = repair();
+    release.ok(&finalizers("null"))?;
+    let started = started?;
+    release.wait_until_healthy()?;
+    check_repaired(release)?;
+    // The StatefulSet takes it for one of its own.
+    release.expect(&format!("kubectl rollout status statefulset/rqdb --timeout=1m; {uid}"), 0, &[&started]).map(drop)
+}
+
+/// On a cluster with one node, this checks the refusal.
+pub fn move_the_leader(release: &Release) -> Outcome {
+    let pod = release.ok(r"rqchart status | sed -n 's/ *leader .*//p'")?;
+    let command = format!("{RECOVER} --move {}", pod.trim());
+    if release.ok("kubectl get nodes -o name")?.lines().count() == 1 {
+        return release.expect(&command, 2, &["no other node can run"]).map(drop);
+    }
+    let node = format!("kubectl get pod {} -o jsonpath={{.spec.nodeName}}", pod.trim());
+    let before = release.ok(&node)?;
+    release.expect(&format!("{RECOVER} --lost-node {before}"), 2, &["isn't known to be down"])?;
+    release.expect(&command, 0, &["Handing over the leadership"])?;
+    release.ok(&format!("test $({node}) != {before}; test $(kubectl get pods -o name | wc -l) = 3"))?;
+    check_repaired(release)
+}
+
+/// As in rqlite's issue 2540, the log lacks its first entries, and no snapshot has them. The values make the log short.
+pub fn only_node_does_not_start(release: &Release) -> Outcome {
+    (0..12).try_for_each(|_| release.execute("INSERT INTO t VALUES (NULL, 0)"))?;
+    release.ok("rqchart backup -o snapshot.sqlite")?;
+    release.execute("INSERT INTO t VALUES (NULL, 'only in the WAL')")?;
+    release.ok("kubectl exec rqdb-0 -c rqlite -- sh -c 'rm -r /rqlite/file/data/wsnapshots/*; kill -ABRT 1' || :")?;
+    let advice = "rqchart status | sed -n 's/^  next: //p' | grep -m 1 without-leader >advice";
+    release.wait_for(advice, 0, &[])?;
+    release.expect("eval \"$(cat advice) --yes\"", 0, &["1013 rows", "The copy lacks", "Restored"])?;
+    release.wait_until_healthy()?;
+    release.expect_rows(&[1013])
 }

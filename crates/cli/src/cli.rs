@@ -63,7 +63,7 @@ enum Command {
     /// Replace the data of a running cluster by a copy
     #[cfg(feature = "live")]
     Restore(restore::RestoreArgs),
-    /// Repair a cluster that has lost its quorum, or a node whose rows differ
+    /// Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
     #[cfg(feature = "live")]
     Recover(recover::RecoverArgs),
     /// Open rqlite's shell in a running cluster

@@ -91,8 +91,21 @@ impl Api {
 
     /// Returns a container's log so far, up to a megabyte.
     pub(crate) async fn log(&self, pod: &str, container: &str) -> Result<String> {
-        let params =
-            LogParams { container: Some(container.to_owned()), limit_bytes: Some(1 << 20), ..LogParams::default() };
+        self.read_log(pod, container, None).await
+    }
+
+    /// Returns enough lines to see why rqlited has ended, also before the stacks of all its goroutines.
+    pub(crate) async fn end_of_log(&self, (pod, container): (&str, &str)) -> Result<String> {
+        self.read_log(pod, container, Some(5000)).await
+    }
+
+    async fn read_log(&self, pod: &str, container: &str, tail_lines: Option<i64>) -> Result<String> {
+        let params = LogParams {
+            container: Some(container.to_owned()),
+            limit_bytes: Some(1 << 20),
+            tail_lines,
+            ..LogParams::default()
+        };
         let right = Right { group: "", resource: "pods/log", verbs: "get" };
         self.call(right, self.pods().logs(pod, &params)).await
     }

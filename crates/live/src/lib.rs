@@ -25,12 +25,13 @@
 //! 4. `cluster` finds releases.
 //! 5. `restore` and `recover` change data; `shell` lets a person do that.
 //! 6. `status`, `rows`, `backup` and `scheduled` only read it.
-//! 7. `outage` tells why a cluster has no leader.
+//! 7. `outage` tells why a cluster has no leader, and `placement` where its pods can run; `volume` reads the files of a broken pod.
 //! 8. `release` and `observe` ask Kubernetes and all pods, and return an `observation`.
 //! 9. `lock` keeps other runs out.
-//! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later.
+//! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later;
+//!     `scheduling` has the rules of Kubernetes' scheduler.
 //!
-//! Decisions are pure functions of an observation: `outage`, `status/problems`, `recover/decide` and `apply/quorum`.
+//! Decisions are pure functions of an observation: `outage`, `placement`, `status/problems`, `recover/decide` and `apply/quorum`.
 
 #![warn(missing_debug_implementations)]
 
@@ -48,6 +49,7 @@ mod observe;
 mod options;
 mod outage;
 mod owner;
+mod placement;
 mod recover;
 mod release;
 mod restore;
@@ -59,12 +61,14 @@ mod scheduling;
 mod shell;
 mod status;
 mod trial;
+mod volume;
 mod waiting;
 
 #[doc(no_inline)]
 pub use k8s_openapi::jiff::Timestamp;
 
 pub use apply::{ApplyOptions, Change, Desired, Obstacle, Unfinished};
+pub use backup::NewestCopy;
 pub use cluster::Cluster;
 pub use content::{Content, Table};
 pub use delete::Deletion;
@@ -91,6 +95,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     check((release.back_up(file), release.run_backup_job(|_| {}), release.scheduled_copies(), release.prepare_shell()));
     check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
     check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
+    check((release.prepare_node_loss(&[]), release.prepare_move(""), release.back_up_newest(file)));
 }
 
 #[cfg(test)]

@@ -1,11 +1,17 @@
 //! Everything that one look at a release has shown, as plain data.
 
+mod machine;
+
+use std::collections::BTreeSet;
+
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use serde::Serialize;
 
 use crate::release::Commands;
 use crate::rqlite::NodeState;
+
+pub(crate) use machine::{Health, Machine, Reach};
 
 /// The annotation of a StatefulSet that `restore` has scaled in. Its value is the number of replicas to return to.
 pub(crate) const REPLICAS_BEFORE_RESTORE: &str = "rqchart/replicas-before-restore";
@@ -25,6 +31,9 @@ pub(crate) struct Observation {
     pub(crate) pods: Vec<SeenPod>,
     /// The pods that a scale-in has deleted, and whose claims still have a volume.
     pub(crate) kept_claims: Vec<String>,
+    /// Whether `machines` has all nodes of Kubernetes. Only a close look reads them, and only with the right to.
+    pub(crate) knows_machines: bool,
+    pub(crate) machines: Vec<Machine>,
     pub(crate) commands: Commands,
     pub(crate) time: Timestamp,
 }
@@ -35,6 +44,10 @@ pub(crate) struct SeenSet {
     pub(crate) replicas: u32,
     /// Whether Kubernetes updates all pods by itself.
     pub(crate) updates_all: bool,
+    /// Whether it creates a pod only when all earlier ones are Ready.
+    pub(crate) is_ordered: bool,
+    /// Whether the database is on a claim, and not in the pod.
+    pub(crate) has_claims: bool,
     pub(crate) replicas_before_restore: Option<u32>,
     pub(crate) recovering: Option<String>,
 }
@@ -52,6 +65,20 @@ pub(crate) struct SeenPod {
     pub(crate) phase: Phase,
     /// Why it isn't Ready.
     pub(crate) unready: Option<String>,
+    pub(crate) is_unschedulable: bool,
+    pub(crate) is_terminating: bool,
+    /// Whether it is still there well after its grace period.
+    pub(crate) is_stuck_terminating: bool,
+    /// Whether its containers won't start again, as after an eviction by its kubelet.
+    pub(crate) has_ended: bool,
+    /// Whether the control plane has marked it because its node isn't Ready.
+    pub(crate) has_lost_its_kubelet: bool,
+    /// Whether the API server couldn't forward a port to it.
+    pub(crate) is_unreachable: bool,
+    /// Only a close look finds it.
+    pub(crate) fault: Option<Fault>,
+    /// The machines that the scheduler may choose for a new pod in its place, whatever its volumes.
+    pub(crate) allowed_machines: BTreeSet<String>,
     /// Whether it has the newest template of its StatefulSet.
     pub(crate) is_updated: bool,
     pub(crate) uid: String,
@@ -62,7 +89,11 @@ pub(crate) struct SeenPod {
     pub(crate) checks_foreign_keys: bool,
     /// Whether its disk may have data, as far as Kubernetes knows.
     pub(crate) has_volume: bool,
+    /// The claim for its database.
     pub(crate) claim: Option<Claim>,
+    pub(crate) other_claims: Vec<Claim>,
+    /// The size that Kubernetes has given the volume of its database.
+    pub(crate) volume_bytes: Option<u64>,
     pub(crate) disk: Option<Disk>,
     /// rqlited's answer.
     pub(crate) state: Option<NodeState>,
@@ -84,7 +115,17 @@ pub(crate) enum Phase {
     Stopping,
 }
 
-/// The claim for a pod's database.
+/// Why a pod doesn't run, from its events, its log or its disk.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Fault {
+    /// With the text of the event.
+    NotAttached(String),
+    FullDisk,
+    /// rqlited can't open its Raft log or its snapshots.
+    DamagedData,
+}
+
+/// A claim from a template of a StatefulSet.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Claim {
     pub(crate) name: String,
@@ -93,6 +134,9 @@ pub(crate) struct Claim {
     /// Whether a provisioner has made its volume, and would make another one.
     pub(crate) is_provisioned: bool,
     pub(crate) is_deleted: bool,
+    pub(crate) uid: String,
+    pub(crate) volume: Option<String>,
+    pub(crate) reach: Reach,
 }
 
 /// The file system of a pod's database.
@@ -155,6 +199,15 @@ impl Observation {
         self.pods.iter().find(|pod| pod.name == name)
     }
 
+    pub(crate) fn set_of(&self, pod: &SeenPod) -> &SeenSet {
+        self.sets.iter().find(|set| set.name == pod.set).expect("pods are found by their set")
+    }
+
+    /// Returns the pod of a release that has no other, if rqlited can't open its data.
+    pub(crate) fn only_pod_if_damaged(&self) -> Option<&SeenPod> {
+        self.pods.first().filter(|pod| self.pods.len() == 1 && pod.fault == Some(Fault::DamagedData))
+    }
+
     /// Returns the pods that have answered.
     pub(crate) fn states(&self) -> impl Iterator<Item = (&SeenPod, &NodeState)> {
         self.pods.iter().filter_map(|pod| Some((pod, pod.state.as_ref()?)))
@@ -196,12 +249,26 @@ impl Observation {
 
     /// Returns the first pod that should be a Ready member and isn't, with the reason.
     pub(crate) fn first_absent(&self) -> Option<String> {
+        self.first_absent_among(|_| true)
+    }
+
+    pub(crate) fn first_absent_among(&self, is_needed: impl Fn(&SeenPod) -> bool) -> Option<String> {
         let is_absent = |pod: &&SeenPod| pod.is_wanted && (pod.unready.is_some() || !self.is_in_contact(&pod.name));
-        self.pods.iter().find(is_absent).map(|pod| format!("{} hasn't joined: {}", pod.name, pod.trouble()))
+        let first = self.pods.iter().filter(is_absent).find(|pod| is_needed(pod));
+        first.map(|pod| format!("{} hasn't joined: {}", pod.name, pod.trouble()))
     }
 }
 
 impl SeenPod {
+    pub(crate) fn claims(&self) -> impl Iterator<Item = &Claim> {
+        self.claim.iter().chain(&self.other_claims)
+    }
+
+    /// Whether the claim for its database is deleted, and only waits for the pod to stop.
+    pub(crate) fn is_losing_disk(&self) -> bool {
+        self.claim.as_ref().is_some_and(|claim| claim.is_deleted)
+    }
+
     pub(crate) fn has_data(&self) -> bool {
         self.state.as_ref().is_some_and(NodeState::has_data)
     }
@@ -211,6 +278,9 @@ impl SeenPod {
         match &self.state {
             Some(state) if !state.has_data() => "it has no data, and waits for a leader",
             Some(state) if state.leader.is_none() => "it knows no leader",
+            None if self.has_lost_its_kubelet => "its node is down",
+            None if self.fault == Some(Fault::FullDisk) => "its disk is full",
+            None if matches!(self.fault, Some(Fault::NotAttached(_))) => "its disk isn't attached yet",
             _ => {
                 self.silence.as_deref().or(self.unready.as_deref()).unwrap_or("the leader doesn't list it as a member")
             }

@@ -1,5 +1,7 @@
 //! Asks Kubernetes and all pods for the state of a release.
 
+mod faults;
+mod machines;
 mod objects;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,33 +12,73 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::plan::unready_reason;
 use rqchart_core::plan::Set;
+use tokio::time::Instant;
 
 use crate::error::{Error, ErrorKind, Result};
-use crate::observation::{Disk, Observation, Phase, SeenPod};
+use crate::observation::{Disk, Fault, Observation, Phase, SeenPod};
 use crate::release::Release;
 use crate::rqlite::{Access, Mounted, Node, NodeState};
 
 /// How long a pod may take to answer.
 const PATIENCE: Duration = Duration::from_secs(3);
+/// Below this, `space.sh` doesn't let rqlited run.
+const MIN_FREE_BYTES: u64 = 4 << 20;
+const DISKS: &str = "the disks";
 
 /// An observation, and the means to send more requests.
 pub(crate) struct Look {
     pub(crate) seen: Observation,
     /// The pods as Kubernetes has them.
     pub(crate) pods: Vec<Manifest>,
-    /// Why disks weren't measured: that needs another right.
-    pub(crate) disk_error: Option<Error>,
+    /// The same for the StatefulSets.
+    pub(crate) sets: Vec<Manifest>,
+    /// The parts of a close look that couldn't be read, such as without a right.
+    pub(crate) unread: Vec<(&'static str, Error)>,
     nodes: BTreeMap<String, Node>,
     /// Why no pod could be asked, although some may work.
     refusal: Option<Error>,
 }
 
+/// How much a look reads. Each includes the ones before.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Depth {
+    Pods,
+    /// The machines, and why pods don't run.
+    Causes,
+    AllDisks,
+}
+
+/// The result of asking a pod.
+struct Answer {
+    result: Result<(Node, NodeState)>,
+    /// Whether the API server couldn't forward a port.
+    is_unreachable: bool,
+}
+
+/// What a close look reads while the pods are asked. Lists are in the order of the pods.
+struct Details {
+    disks: Vec<Result<Option<Disk>>>,
+    faults: Vec<Option<Fault>>,
+    nodes: Result<Vec<Manifest>>,
+    volumes: Result<Vec<Manifest>>,
+}
+
 impl Look {
+    /// Returns the StatefulSet of a pod.
+    pub(crate) fn set_of(&self, pod: &SeenPod) -> &Manifest {
+        self.sets.iter().find(|set| set.name == pod.set).expect("pods are found by their set")
+    }
+
     /// Fails if the fault is on the way to the pods. That would otherwise look like a lost quorum.
     pub(crate) fn reached(mut self) -> Result<Self> {
         self.refusal.take().map_or(Ok(self), Err)
+    }
+
+    /// Fails unless the machines and the volumes were read.
+    pub(crate) fn with_places(self) -> Result<Self> {
+        let failure = self.unread.iter().find(|(subject, _)| *subject != DISKS).map(|(_, error)| error.clone());
+        failure.map_or(Ok(self), Err)
     }
 
     /// Returns the node of a pod that has answered.
@@ -52,16 +94,59 @@ impl Look {
         };
         Ok((self.node(&pod.name)?, state))
     }
+
+    fn add_answers(&mut self, answers: Vec<Option<Answer>>) {
+        let mut refusals = Vec::new();
+        for (pod, answer) in self.seen.pods.iter_mut().zip(answers) {
+            let Some(Answer { result, is_unreachable }) = answer else { continue };
+            pod.is_unreachable = is_unreachable;
+            match result {
+                Ok((node, state)) => {
+                    self.nodes.insert(pod.name.clone(), node);
+                    pod.state = Some(state);
+                }
+                Err(error) => {
+                    let is_silent = error.kind() == ErrorKind::NoAnswer;
+                    pod.silence = Some(if is_silent { "rqlited doesn't answer".to_owned() } else { error.to_string() });
+                    // A Ready pod answers its probes, so the fault is on the way to it.
+                    let is_on_the_way = pod.unready.is_none() && !is_silent;
+                    refusals.extend(Some(error).filter(|error| is_on_the_way || error.kind() == ErrorKind::Forbidden));
+                }
+            }
+        }
+        self.refusal = refusals.into_iter().next().filter(|_| self.nodes.is_empty());
+    }
+
+    fn add_details(&mut self, Details { disks, faults, nodes, volumes }: Details) {
+        let of_working_pods = self.seen.pods.iter().zip(&disks).filter(|(pod, _)| pod.state.is_some());
+        let failure = of_working_pods.filter_map(|(_, disk)| disk.as_ref().err()).min_by_key(|error| error.may_pass());
+        self.unread.extend(failure.map(|error| (DISKS, error.clone())));
+        for ((pod, disk), fault) in self.seen.pods.iter_mut().zip(disks).zip(faults) {
+            pod.disk = disk.unwrap_or_default();
+            let is_full = pod.state.is_none() && pod.disk.is_some_and(|disk| disk.free_bytes < MIN_FREE_BYTES);
+            pod.fault = fault.or(is_full.then_some(Fault::FullDisk));
+        }
+        match nodes {
+            Ok(nodes) => {
+                let volumes = volumes.map_err(|error| self.unread.push(("the volumes", error))).unwrap_or_default();
+                machines::add(&mut self.seen, &self.sets, &nodes, &volumes);
+            }
+            Err(error) => {
+                self.unread.push(("the nodes", error));
+                machines::infer(&mut self.seen);
+            }
+        }
+    }
 }
 
 impl Release {
     pub(crate) async fn look(&self) -> Result<Look> {
-        self.look_at(false).await?.reached()
+        self.look_at(Depth::Pods).await?.reached()
     }
 
-    /// Also measures the disks. The caller must check [`Look::reached`].
-    pub(crate) async fn look_with_disks(&self) -> Result<Look> {
-        self.look_at(true).await
+    /// Also reads the machines, and why pods don't run.
+    pub(crate) async fn look_closely(&self) -> Result<Look> {
+        self.look_at(Depth::Causes).await?.reached()
     }
 
     /// Waits until all pods are Ready members.
@@ -74,45 +159,39 @@ impl Release {
             .await
     }
 
-    async fn look_at(&self, with_disks: bool) -> Result<Look> {
+    /// The caller must check [`Look::reached`].
+    pub(crate) async fn look_at(&self, depth: Depth) -> Result<Look> {
+        let begin = Instant::now();
         let sets = try_join_all(self.sets.iter().map(|set| self.read_set(set)));
         let (sets, claims) = tokio::try_join!(sets, self.api.list::<PersistentVolumeClaim>(""))?;
+        let delay = begin.elapsed();
         let mut seen = Observation { commands: self.commands(), time: Timestamp::now(), ..Observation::default() };
         for (facts, (set, pods)) in self.sets.iter().zip(&sets) {
             objects::add_set(&mut seen, facts, set, pods, &claims);
         }
-        let pods: Vec<_> = sets.into_iter().flat_map(|(_, pods)| pods).collect();
-        let is_running = |pod: &&Manifest| seen.pod(&pod.name).is_some_and(|pod| pod.phase == Phase::Running);
-        let running: Vec<_> = pods.iter().filter(is_running).collect();
-        let secrets = self.secrets(&running, Access::flags(self.options.login.as_ref())).await?;
-        let answers = join_all(running.iter().map(|pod| self.ask(pod, &secrets)));
-        let disks = join_all(
-            running.iter().map(|pod| async { if with_disks { self.disk(&pod.name).await } else { Ok(None) } }),
-        );
-        let (answers, disks) = tokio::join!(answers, disks);
-        let (mut nodes, mut refusals, mut disk_error) = (BTreeMap::new(), Vec::new(), None);
-        for ((pod, answer), disk) in running.iter().zip(answers).zip(disks) {
-            let pod: &mut SeenPod = seen.pods.iter_mut().find(|seen| seen.name == pod.name).expect("it is running");
-            match answer {
-                Ok((node, state)) => {
-                    nodes.insert(pod.name.clone(), node);
-                    pod.state = Some(state);
-                }
-                Err(error) => {
-                    let is_silent = error.kind() == ErrorKind::NoAnswer;
-                    pod.silence = Some(if is_silent { "rqlited doesn't answer".to_owned() } else { error.to_string() });
-                    // A Ready pod answers its probes, so the fault is on the way to it.
-                    let is_unreachable = pod.unready.is_none() && !is_silent;
-                    refusals.extend(Some(error).filter(|error| is_unreachable || error.kind() == ErrorKind::Forbidden));
-                }
-            }
-            match disk {
-                Ok(disk) => pod.disk = disk,
-                Err(error) => disk_error = disk_error.or(Some(error).filter(|it| it.kind() == ErrorKind::Forbidden)),
-            }
+        let (sets, pods): (_, Vec<_>) = sets.into_iter().unzip();
+        let pods = pods.concat();
+        let details =
+            Box::pin(async { if depth == Depth::Pods { None } else { Some(self.read_details(&seen, depth).await) } });
+        let (answers, details) = tokio::join!(self.ask_all(&seen, &pods, delay), details);
+        let mut look = Look { seen, pods, sets, unread: Vec::new(), nodes: BTreeMap::new(), refusal: None };
+        look.add_answers(answers?);
+        if let Some(details) = details {
+            look.add_details(details);
         }
-        let refusal = refusals.into_iter().next().filter(|_| nodes.is_empty());
-        Ok(Look { seen, pods, disk_error, nodes, refusal })
+        Ok(look)
+    }
+
+    async fn read_details(&self, seen: &Observation, depth: Depth) -> Details {
+        let disks = join_all(seen.pods.iter().map(|pod| async {
+            // A command in a pod is the most expensive request, and a Ready pod hasn't stopped on a full disk.
+            let is_wanted = depth == Depth::AllDisks || pod.unready.is_some();
+            let runs = pod.phase == Phase::Running && !pod.has_lost_its_kubelet;
+            if runs && is_wanted { self.disk(self.container_of(&pod.name)).await } else { Ok(None) }
+        }));
+        let faults = join_all(seen.pods.iter().map(|pod| self.find_fault(pod)));
+        let (disks, faults, nodes, volumes) = tokio::join!(disks, faults, self.read_nodes(), self.read_volumes(seen));
+        Details { disks, faults, nodes, volumes }
     }
 
     /// Returns a StatefulSet and its pods.
@@ -141,18 +220,40 @@ impl Release {
         Mounted::new(pod, &self.voters().container)
     }
 
-    async fn ask(&self, pod: &Manifest, secrets: &BTreeMap<String, Manifest>) -> Result<(Node, NodeState)> {
-        let access = Access::new(&self.files(pod), secrets, self.options.login.as_ref())?;
-        let node = Node { api: self.api.clone(), pod: pod.name.clone(), access };
-        // The API server waits long for a machine that is gone. Kubernetes soon calls its pods not Ready.
-        let is_ready = unready_reason(pod, &self.voters().container).is_none();
-        let state = node.state_within(if is_ready { 4 * PATIENCE } else { PATIENCE }, PATIENCE).await?;
-        Ok((node, state))
+    /// Asks the pods that run. `delay` is the time that the API server has just taken for a request.
+    async fn ask_all(&self, seen: &Observation, pods: &[Manifest], delay: Duration) -> Result<Vec<Option<Answer>>> {
+        let is_running = |pod: &&Manifest| seen.pod(&pod.name).is_some_and(|pod| pod.phase == Phase::Running);
+        let running: &Vec<_> = &pods.iter().filter(is_running).collect();
+        let secrets = &self.secrets(running, Access::flags(self.options.login.as_ref())).await?;
+        // The API server waits long for a machine that is gone.
+        let ask_within = |limit: Duration| {
+            join_all(seen.pods.iter().map(move |pod| async move {
+                let limit = if pod.has_lost_its_kubelet { limit / 3 } else { limit };
+                Some(self.ask(running.iter().find(|it| it.name == pod.name)?, secrets, limit).await)
+            }))
+        };
+        let answers = ask_within((5 * delay).clamp(PATIENCE, 4 * PATIENCE)).await;
+        // Its way to all machines can also be slow.
+        let is_slow = answers.iter().flatten().all(|answer| answer.is_unreachable)
+            && seen.pods.iter().any(|pod| pod.unready.is_none());
+        Ok(if is_slow { ask_within(3 * PATIENCE).await } else { answers })
     }
 
-    /// Returns `None` for a file system that reports no size.
-    async fn disk(&self, pod: &str) -> Result<Option<Disk>> {
-        let output = self.api.run(self.container_of(pod), "stat -f -c '%b %a %S' /rqlite/file", &[], PATIENCE).await?;
+    async fn ask(&self, pod: &Manifest, secrets: &BTreeMap<String, Manifest>, for_server: Duration) -> Answer {
+        let mut is_unreachable = false;
+        let ask = async {
+            let access = Access::new(&self.files(pod), secrets, self.options.login.as_ref())?;
+            let node = Node { api: self.api.clone(), pod: pod.name.clone(), access };
+            let port = node.forward_within(for_server).await.inspect_err(|_| is_unreachable = true)?;
+            let state = node.state_through(port, PATIENCE).await?;
+            Ok((node, state))
+        };
+        Answer { result: ask.await, is_unreachable }
+    }
+
+    /// Measures the disk in a container of a pod. Returns `None` for a file system that reports no size.
+    pub(crate) async fn disk(&self, at: (&str, &str)) -> Result<Option<Disk>> {
+        let output = self.api.run(at, "stat -f -c '%b %a %S' /rqlite/file", &[], PATIENCE).await?;
         let numbers: Vec<u64> = output.split_whitespace().filter_map(|number| number.parse().ok()).collect();
         let [all, free, size] = numbers[..] else { return Ok(None) };
         Ok((all > 0).then(|| Disk { total_bytes: all.saturating_mul(size), free_bytes: free.saturating_mul(size) }))

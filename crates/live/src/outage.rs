@@ -12,6 +12,8 @@ pub(crate) enum Outage {
     Forming,
     /// A majority has its data and answers. They are electing a leader, or can't reach each other.
     NoElection,
+    /// Pods follow this leader, which doesn't answer. It has just failed, or only the way to it has.
+    SilentLeader(String),
     /// A majority may have its data, but these don't answer.
     Down(Vec<String>),
     /// The same, and a scale-in has deleted some of them. The cluster had so many voters.
@@ -47,6 +49,11 @@ pub(crate) fn explain(seen: &Observation) -> Outage {
     };
     if let Some(address) = old_address(seen, known) {
         return Outage::Moved(address.to_owned());
+    }
+    let mut followed =
+        seen.states().filter_map(|(_, state)| seen.pod(&state.leader.as_ref().filter(|_| state.is_voter())?.id));
+    if let Some(leader) = followed.find(|leader| leader.state.is_none()) {
+        return Outage::SilentLeader(leader.name.clone());
     }
     let absent = known.voters().map(|voter| voter.id.clone()).filter(|id| !seen.pod(id).is_some_and(SeenPod::has_data));
     let (silent, lost): (Vec<_>, Vec<_>) = absent.partition(|id| is_silent(seen, id));

@@ -1,12 +1,16 @@
 //! A release in a cluster. Its operations are in the modules that have their names.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
+use kube::api::DeleteParams;
 use rqchart_core::plan::{KubeContext, Set};
 use rqchart_core::settings::DnsLabel;
 
+use crate::error::Result;
 use crate::kubernetes::Api;
 use crate::lock::Lock;
 use crate::options::Options;
@@ -67,6 +71,14 @@ impl Release {
         Lock::new(&self.api, &self.options, name)
     }
 
+    /// Deletes a pod, and waits until it is gone.
+    pub(crate) async fn replace_pod(&self, name: &str) -> Result<()> {
+        let pods = self.api.all::<Pod>();
+        let Some(old) = pods.get(name).await? else { return Ok(()) };
+        pods.delete_exactly(&old, DeleteParams::background()).await?;
+        self.options.retry(|| pods.check_gone(&old)).await
+    }
+
     pub(crate) fn commands(&self) -> Commands {
         Commands::new(&self.name, self.namespace(), &self.options)
     }
@@ -94,6 +106,12 @@ impl Commands {
 
     pub(crate) fn kubectl(&self, arguments: &str) -> String {
         format!("kubectl {arguments} {}", self.flags)
+    }
+
+    /// Returns the command that gives up some machines.
+    pub(crate) fn give_up<'a>(&self, machines: impl Iterator<Item = &'a str>) -> String {
+        let flags: BTreeSet<_> = machines.map(|machine| format!("--lost-node {machine} ")).collect();
+        self.rqchart("recover", &flags.into_iter().collect::<String>())
     }
 
     pub(crate) fn rqchart(&self, command: &str, arguments: &str) -> String {

@@ -1,5 +1,6 @@
 //! Replaces the data of a running cluster by a copy.
 
+mod damaged;
 mod single;
 mod source;
 
@@ -9,7 +10,7 @@ use std::time::Duration;
 use crate::content::Content;
 use crate::error::{Error, Result};
 use crate::observation::Observation;
-use crate::observe::Look;
+use crate::observe::{Depth, Look};
 use crate::release::Release;
 use source::Checked;
 
@@ -37,6 +38,8 @@ pub struct Restore {
     pub replaced_bytes: u64,
     /// Whether the cluster is scaled to one pod meanwhile, because the copy is too large for the Raft log.
     pub scales_in: bool,
+    /// Whether the only pod starts without data first, because rqlited can't open what it has.
+    pub starts_empty: bool,
     file: Checked,
 }
 
@@ -48,25 +51,33 @@ impl Release {
     /// its users lack a permission.
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.check_source(source).await?;
-        // An interrupted restore can leave the cluster in an election.
-        let look = self
-            .options
-            .retry_for(Duration::from_secs(15), || async {
-                let look = self.look_with_disks().await?.reached()?;
-                look.leader()?;
-                Ok(look)
-            })
-            .await?;
+        let look = self.look_before_restore().await?;
+        if look.seen.only_pod_if_damaged().is_some() {
+            return Ok(Restore { name, content, replaced_bytes: 0, scales_in: false, starts_empty: true, file });
+        }
         let (leader, state) = look.leader()?;
         let scales_in = needs_scale_in(&look.seen, content.bytes);
         for permission in ["backup", "load"].into_iter().chain(scales_in.then_some("remove")) {
             leader.access.login(permission)?;
         }
         check_disks(&look.seen, content.bytes)?;
-        Ok(Restore { name, content, replaced_bytes: state.database_bytes, scales_in, file })
+        Ok(Restore { name, content, replaced_bytes: state.database_bytes, scales_in, starts_empty: false, file })
+    }
+
+    async fn look_before_restore(&self) -> Result<Look> {
+        // An interrupted restore can leave the cluster in an election.
+        let attempt = || async {
+            let look = self.look_at(Depth::AllDisks).await?.reached()?;
+            if look.seen.only_pod_if_damaged().is_none() {
+                look.leader()?;
+            }
+            Ok(look)
+        };
+        self.options.retry_for(Duration::from_secs(15), attempt).await
     }
 
     /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the copy. Returns what was saved.
+    /// That has 0 bytes, and there is no file, if a pod that [starts empty](Restore::starts_empty) had no usable database.
     ///
     /// If this is interrupted, the cluster has either its old data or the copy, and a second run finishes the work.
     ///
@@ -75,9 +86,19 @@ impl Release {
     pub async fn restore(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         let work = async {
             self.options.step(&format!("Saving the present data in {}", save_as.display()));
-            let saved = self.back_up(save_as).await?;
+            let saved = if restore.starts_empty {
+                self.start_empty(restore, save_as).await?
+            } else {
+                self.back_up(save_as).await?
+            };
             let replaced = self.replace_data(restore).await;
-            replaced.map_err(|error| error.and(&format!("The earlier data is in {}", save_as.display())))?;
+            replaced.map_err(|error| {
+                if saved.bytes == 0 {
+                    error
+                } else {
+                    error.and(&format!("The earlier data is in {}", save_as.display()))
+                }
+            })?;
             Ok(saved)
         };
         self.lock().hold(work).await

@@ -86,8 +86,8 @@ impl Release {
         let mut copies = Copies::new(leader, folder.path());
         let (mut groups, mut not_compared) = (Groups::new(&leader.pod), Vec::new());
         for pod in look.seen.pods.iter().filter(|pod| pod.is_wanted && pod.name != leader.pod) {
-            self.options.step(&format!("Comparing the rows of {}", pod.name));
             let added = if look.seen.is_in_contact(&pod.name) {
+                self.options.step(&format!("Comparing the rows of {}", pod.name));
                 let differences = copies.compare_with_each(look, &pod.name, groups.samples()).await;
                 differences.map(|differences| groups.add(&pod.name, differences)).map_err(|error| error.to_string())
             } else {

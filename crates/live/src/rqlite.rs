@@ -24,7 +24,7 @@ use tokio::time::{Instant, timeout};
 use tokio_util::io::ReaderStream;
 
 use crate::error::{Error, Result};
-use crate::kubernetes::Api;
+use crate::kubernetes::{Api, items};
 use crate::options::Progress;
 
 pub(crate) use access::{Access, Mounted};
@@ -66,13 +66,25 @@ impl Node {
     }
 
     /// Returns the state, unless the API server or then the node takes longer than its limit.
-    ///
-    /// A slow way to the pod also delays its answer, so that limit grows with the time that the API server has taken.
     pub(crate) async fn state_within(&self, for_server: Duration, for_node: Duration) -> Result<NodeState> {
+        self.state_through(self.forward_within(for_server).await?, for_node).await
+    }
+
+    /// Returns a forwarded port, and the time that the API server has taken for it.
+    pub(crate) async fn forward_within(&self, limit: Duration) -> Result<(DuplexStream, Duration)> {
         let begin = Instant::now();
-        let stream = timeout(for_server, self.api.forward(&self.pod, HTTP_PORT)).await.map_err(|_| self.silent())??;
+        let stream = timeout(limit, self.api.forward(&self.pod, HTTP_PORT)).await.map_err(|_| self.silent())??;
+        Ok((stream, begin.elapsed()))
+    }
+
+    /// A slow way to the pod also delays its answer, so the limit grows with the time that the API server has taken.
+    pub(crate) async fn state_through(
+        &self,
+        (stream, delay): (DuplexStream, Duration),
+        limit: Duration,
+    ) -> Result<NodeState> {
         let ask = async { self.start(stream).await?.state().await };
-        timeout(for_node + 5 * begin.elapsed(), ask).await.map_err(|_| self.silent())?
+        timeout(limit + 5 * delay, ask).await.map_err(|_| self.silent())?
     }
 
     async fn start(&self, stream: DuplexStream) -> Result<Connection<'_>> {
@@ -94,6 +106,24 @@ impl Node {
     pub(crate) async fn remove(&self, member: &str) -> Result<()> {
         let body = text(json!({ "id": member }).to_string());
         self.connect().await?.ask(Method::DELETE, "/remove", "remove", body, SILENCE).await.map(drop)
+    }
+
+    /// Lets another voter lead.
+    pub(crate) async fn step_down(&self) -> Result<()> {
+        self.connect()
+            .await?
+            .ask(Method::POST, "/leader?wait", "leader-ops", text(String::new()), SILENCE)
+            .await
+            .map(drop)
+    }
+
+    /// Returns the members that answer this node.
+    pub(crate) async fn reachable_members(&self) -> Result<Vec<String>> {
+        let path = "/nodes?nonvoters&ver=2&timeout=1s";
+        let answer = self.connect().await?.ask(Method::GET, path, "status", text(String::new()), SILENCE).await?;
+        let answer: Value = serde_json::from_slice(&answer).map_err(|error| self.broken(&error))?;
+        let reachable = items(&answer["nodes"]).filter(|member| member["reachable"] == true);
+        Ok(reachable.filter_map(|member| member["id"].as_str().map(str::to_owned)).collect())
     }
 
     /// Adds an entry to the log that changes nothing. All nodes then count the same index as their last one.

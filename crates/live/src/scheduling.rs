@@ -1,5 +1,7 @@
 //! Tells on which nodes the scheduler could put a pod. The resources that other pods use aren't counted.
 
+use std::collections::BTreeSet;
+
 use rqchart::Manifest;
 use rqchart_core::settings::Quantity;
 use serde::Deserialize as _;
@@ -11,9 +13,9 @@ pub(crate) const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(crate) const ZONE: &str = "topology.kubernetes.io/zone";
 pub(crate) const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 
-/// Whether a node has a condition, such as `Ready`.
-pub(crate) fn has_condition(node: &Manifest, name: &str) -> bool {
-    items(&node.object["status"]["conditions"]).any(|it| it["type"] == name && it["status"] == "True")
+/// Whether a node or a pod has a condition, such as `Ready`.
+pub(crate) fn has_condition(object: &Manifest, name: &str) -> bool {
+    items(&object.object["status"]["conditions"]).any(|it| it["type"] == name && it["status"] == "True")
 }
 
 /// Returns why a node can't run a pod.
@@ -60,6 +62,32 @@ pub(crate) fn exclusive_keys(template: &Value) -> impl Iterator<Item = &str> {
     terms.filter(is_about_itself).filter_map(|term| term["topologyKey"].as_str())
 }
 
+/// Returns the nodes that may get another pod of a template. `taken` has the node of each pod that it has already.
+pub(crate) fn allowed_nodes<'a>(template: &Value, nodes: &'a [Manifest], taken: &[&Manifest]) -> Vec<&'a Manifest> {
+    let label = |node: &Manifest, key: &str| node.object["metadata"]["labels"][key].as_str().map(str::to_owned);
+    let pods_in =
+        |key: &str, value: &str| taken.iter().filter(|node| label(node, key).as_deref() == Some(value)).count() as u64;
+    let mut allowed: Vec<_> = nodes.iter().filter(|node| misfit(&template["spec"], node).is_none()).collect();
+    for key in exclusive_keys(template) {
+        allowed.retain(|node| label(node, key).is_none_or(|value| pods_in(key, &value) == 0));
+    }
+    let rules = items(&template["spec"]["topologySpreadConstraints"]);
+    for rule in rules.filter(|rule| rule["whenUnsatisfiable"] == "DoNotSchedule") {
+        // By default a zone counts even if all its nodes are down.
+        let (key, mut pod) = (rule["topologyKey"].as_str().unwrap_or_default(), template["spec"].clone());
+        if rule["nodeTaintsPolicy"] != "Honor" {
+            pod["tolerations"] = json!([{ "operator": "Exists" }]);
+        }
+        let domains: BTreeSet<_> =
+            nodes.iter().filter(|node| misfit(&pod, node).is_none()).filter_map(|node| label(node, key)).collect();
+        let fewest = domains.iter().map(|value| pods_in(key, value)).min();
+        let fewest = fewest.filter(|_| rule["minDomains"].as_u64() <= Some(domains.len() as u64)).unwrap_or(0);
+        let limit = fewest + rule["maxSkew"].as_u64().unwrap_or(1);
+        allowed.retain(|node| label(node, key).is_some_and(|value| pods_in(key, &value) < limit));
+    }
+    allowed
+}
+
 /// Whether a node matches a node selector. Null matches all nodes.
 fn selects(selector: &Value, node: &Manifest) -> bool {
     let (terms, labels) = (&selector["nodeSelectorTerms"], &node.object["metadata"]["labels"]);
@@ -100,4 +128,34 @@ fn tolerates(toleration: &Value, taint: &Value) -> bool {
     is_any_or_same("key")
         && is_any_or_same("effect")
         && (!compares || text(toleration, "value") == text(taint, "value"))
+}
+
+#[cfg(test)]
+mod tests {
+    use rqchart::{Target, render};
+
+    use super::*;
+    use crate::kubernetes::{manifest, of_kind};
+
+    #[test]
+    fn a_dead_node_takes_no_pod_but_its_zone_counts() {
+        let nodes = [("w", "a"), ("x", "a"), ("y", "b"), ("z", "c")].map(|(name, zone)| {
+            let taints = if name == "z" { json!([{ "key": "node.kubernetes.io/unreachable", "effect": "NoSchedule" }]) } else { json!([]) };
+            manifest(json!({ "metadata": { "name": name, "labels": { HOSTNAME: name, ZONE: zone } }, "spec": { "taints": taints } }))
+        });
+        let spread = format!(
+            "topologySpreadConstraints: [{{topologyKey: {ZONE}, maxSkew: 1, whenUnsatisfiable: DoNotSchedule}}]"
+        );
+        for (values, expected) in [
+            ("", "wxy"),
+            ("tolerations: [{operator: Exists}]", "wxyz"),
+            ("antiAffinity: {host: hard}", "x"),
+            (&spread, ""),
+        ] {
+            let objects = render(values, &Target::default()).unwrap().objects();
+            let template = &of_kind(&objects, "StatefulSet")[0].object["spec"]["template"];
+            let allowed = allowed_nodes(template, &nodes, &[&nodes[0], &nodes[2]]);
+            assert_eq!(allowed.iter().map(|node| node.name.as_str()).collect::<String>(), expected, "{values}");
+        }
+    }
 }

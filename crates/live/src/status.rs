@@ -8,6 +8,8 @@ use serde::Serialize;
 
 use crate::error::Result;
 use crate::observation::{Backups, Certificate, Disk, Observation, SeenPod};
+use crate::observe::Depth;
+use crate::placement;
 use crate::release::Release;
 
 pub use problems::{Problem, ProblemKind};
@@ -31,6 +33,10 @@ pub struct Status {
     pub voters: Option<usize>,
     /// How many more of them may fail before writes stop.
     pub may_fail: Option<usize>,
+    /// The Kubernetes nodes whose loss would stop writes now. `None` without a leader.
+    pub critical_nodes: Option<Vec<String>>,
+    /// The same for zones. Also `None` if the zone of a voter is unknown.
+    pub critical_zones: Option<Vec<String>>,
     /// The size of the leader's database, without its WAL.
     pub database_bytes: Option<u64>,
     /// The pods that should exist, and those that still do.
@@ -93,15 +99,14 @@ impl Release {
     /// # Errors
     /// If the state can't be read, such as without the rights for that. A broken cluster is no error.
     pub async fn status(&self) -> Result<Status> {
-        let (look, backups) = tokio::join!(self.look_with_disks(), self.scheduled_backups());
+        let (look, backups) = tokio::join!(self.look_at(Depth::AllDisks), self.scheduled_backups());
         let mut look = look?;
         let certificates = self.certificates(&look.pods).await;
         // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not this program's.
         if !certificates.iter().flatten().any(|certificate| certificate.is_expired(look.seen.time)) {
             look = look.reached()?;
         }
-        self.add_zones(&mut look.seen).await;
-        let mut unknown = Vec::from_iter(look.disk_error.map(|error| ("the disks", error)));
+        let mut unknown = look.unread;
         let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
         let certificates = certificates.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
         let seen = look.seen;
@@ -120,6 +125,8 @@ impl Release {
             leader: leader.map(|(pod, _)| pod.name.clone()),
             voters: leader.map(|(_, state)| state.voters().count()),
             may_fail: seen.margin(),
+            critical_nodes: critical(&seen, SeenPod::home),
+            critical_zones: critical(&seen, |pod| pod.zone.as_deref()),
             database_bytes: leader.map(|(_, state)| state.database_bytes),
             pods: seen.pods.iter().map(|pod| pod_status(&seen, pod)).collect(),
             backups,
@@ -127,6 +134,11 @@ impl Release {
             problems,
         })
     }
+}
+
+fn critical(seen: &Observation, place: fn(&SeenPod) -> Option<&str>) -> Option<Vec<String>> {
+    let voters = seen.leader()?.1.voters().filter(|voter| seen.is_in_contact(&voter.id));
+    placement::crowded(&voters.filter_map(|voter| seen.pod(&voter.id)).collect::<Vec<_>>(), seen.margin()?, place)
 }
 
 fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {

@@ -16,6 +16,9 @@ pub(crate) struct BackupArgs {
     /// New file for a copy of the leader's database; it appears only if the copy is good
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
+    /// If there is no leader, save the newest data that a pod or its volume has, and say what may be missing
+    #[arg(long, conflicts_with_all = ["job", "list"])]
+    without_leader: bool,
     /// Run the job of backup.scheduled now, and follow its log
     #[arg(long, group = "task")]
     job: bool,
@@ -34,14 +37,22 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
     }
     args.cluster.run_on_release(async |release| {
         let result = if let Some(file) = &args.output {
-            let content = release.back_up(file).await?;
+            let (content, source, gaps) = if args.without_leader {
+                let copy = release.back_up_newest(file).await?;
+                (copy.content, format!(" It comes from {}.", copy.pod), copy.gaps)
+            } else {
+                (release.back_up(file).await?, String::new(), Vec::new())
+            };
             live::end_bar();
+            for gap in &gaps {
+                report::warning(gap);
+            }
             if content.tables.is_empty() {
                 report::warning("the database has no table");
             }
             let rows = content.tables.iter().map(|(name, table)| [name.clone(), table.rows.to_string()]);
             format!(
-                "{} is good: {}.\n\n{}",
+                "{} is good: {}.{source}\n\n{}",
                 file.display(),
                 text::content(&content),
                 text::table(["TABLE", "ROWS"], rows)

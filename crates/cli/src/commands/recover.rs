@@ -1,4 +1,4 @@
-//! `rqchart recover`: repairs a cluster without a quorum, or one node.
+//! `rqchart recover`: repairs a cluster without a quorum, or one node, and takes pods off Kubernetes nodes.
 
 use std::path::Path;
 
@@ -6,22 +6,28 @@ use clap::Args;
 use rqchart_live::{DiskState, Recovery};
 
 use crate::failure::Failure;
-use crate::live::{self, ClusterArgs, text};
+use crate::live::{self, ClusterArgs, status_text, text};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
-/// Without a quorum, the pod with the newest log becomes the only member, and the others join it. That is for lost disks, and for volumes from another namespace.
+/// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it.
 #[derive(Debug, Args)]
 #[command(
     after_help = "If the command is interrupted, run it again. Exit codes: 0 repaired, 1 rows still differ, 2 refused or failed."
 )]
 pub(crate) struct RecoverArgs {
     /// Pod whose data is kept, among those with the newest log [default: the first of them]
-    #[arg(long, value_name = "POD", conflicts_with = "rebuild")]
+    #[arg(long, value_name = "POD", group = "repair")]
     survivor: Option<String>,
     /// Replace the disk of one pod whose rows differ, or that doesn't start; its data is saved in the current folder
-    #[arg(long, value_name = "POD")]
+    #[arg(long, value_name = "POD", group = "repair")]
     rebuild: Option<String>,
+    /// Give up a Kubernetes node that is off and won't return, with this release's local disks on it; can be repeated
+    #[arg(long, value_name = "NODE", value_delimiter = ',', group = "repair")]
+    lost_node: Vec<String>,
+    /// Move a pod off a node that works; a disk that can't go along is replaced
+    #[arg(long = "move", value_name = "POD", group = "repair")]
+    move_pod: Option<String>,
     /// Don't ask
     #[arg(short, long)]
     yes: bool,
@@ -31,16 +37,28 @@ pub(crate) struct RecoverArgs {
 
 pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
     args.cluster.run_on_release(async |release| {
-        let recovery = match &args.rebuild {
-            Some(pod) => release.prepare_rebuild(pod).await?,
-            None => release.prepare_recovery(args.survivor.as_deref()).await?,
+        let recovery = match (&args.rebuild, &args.move_pod) {
+            (Some(pod), _) => release.prepare_rebuild(pod).await?,
+            (_, Some(pod)) => release.prepare_move(pod).await?,
+            _ if !args.lost_node.is_empty() => release.prepare_node_loss(&args.lost_node).await?,
+            _ => release.prepare_recovery(args.survivor.as_deref()).await?,
         };
         output::print(&report::printable_lines(&proposal(&recovery)))?;
         live::confirm(args.yes).await?;
-        let save_as = release
-            .name_for_saved(Path::new(""), &format!("{}-before-rebuild", args.rebuild.as_deref().unwrap_or_default()));
-        let rows = release.recover(&recovery, &save_as).await?;
-        output::print(&format!("All pods of {} are members again.\n{}", release.name(), text::comparison(&rows)))?;
+        let subject = match &args.rebuild {
+            Some(pod) => format!("{pod}-before-rebuild"),
+            None => format!("{}-before-recovery", release.name()),
+        };
+        let mut rows = release.recover(&recovery, &release.name_for_saved(Path::new(""), &subject)).await?;
+        let status = if rows.not_compared.is_empty() { None } else { Some(release.status().await?) };
+        output::print(&match status.filter(|status| status.pods.iter().any(|pod| !pod.is_ready)) {
+            Some(status) => {
+                rows.not_compared.retain(|it| status.pods.iter().any(|pod| pod.name == it.pod && pod.is_ready));
+                let equal = text::comparison(&rows);
+                format!("{equal}This repair is done, but not all pods are back.\n\n{}", status_text::screen(&status))
+            }
+            None => format!("All pods of {} are members again.\n{}", release.name(), text::comparison(&rows)),
+        })?;
         Ok(if rows.different.is_empty() { Verdict::Fine } else { Verdict::Findings })
     })
 }
@@ -52,5 +70,6 @@ fn proposal(recovery: &Recovery) -> String {
     };
     let table = text::table(["POD", "DATA", "TERM", "LAST INDEX"], recovery.disks.iter().map(row));
     let risks: String = recovery.risks.iter().map(|risk| format!("- {risk}\n")).collect();
-    format!("{table}\n{}\n{risks}", recovery.summary)
+    let notes: String = recovery.notes.iter().map(|note| format!("\n{note}\n")).collect();
+    format!("{table}\n{}\n{risks}{notes}", recovery.summary)
 }

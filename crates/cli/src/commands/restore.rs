@@ -46,13 +46,16 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
                 "It replaces ALL data of {} in {} ({}). That data is saved in {} first.",
                 release.name(),
                 release.namespace(),
-                text::size(restore.replaced_bytes),
+                if restore.starts_empty { "which rqlited can't open".to_owned() } else { text::size(restore.replaced_bytes) },
                 save_as.display()
             ),
             "Rows that clients write meanwhile are lost, so stop them now.".to_owned(),
         ];
         if restore.scales_in {
             lines.push("The copy is too large for the Raft log, so the cluster is scaled to one pod and back. Pause Argo CD or Flux.".to_owned());
+        }
+        if restore.starts_empty {
+            lines.push("The pod's files are moved aside on its volume, and it starts empty before it loads the copy.".to_owned());
         }
         if restore.content.tables.is_empty() {
             report::warning("the copy has no table");
@@ -61,7 +64,10 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         live::confirm(args.yes).await?;
         let saved = release.restore(&restore, &save_as).await?;
         live::end_bar();
-        let done = format!("Restored: each node has the rows of the copy. The earlier data is in {}: {}.", save_as.display(), text::content(&saved));
+        let mut done = "Restored: each node has the rows of the copy.".to_owned();
+        if saved.bytes > 0 {
+            done.push_str(&format!(" The earlier data is in {}: {}.", save_as.display(), text::content(&saved)));
+        }
         output::print(&report::printable_lines(&done))?;
         Ok(Verdict::Fine)
     })

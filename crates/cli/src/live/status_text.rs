@@ -1,7 +1,7 @@
 //! The screen of `rqchart status`: the answer, the pods, backups and certificates, and the problems.
 
 use rqchart_core::diagnostic::printable;
-use rqchart_live::{Backups, PodStatus, Role, Status, Timestamp};
+use rqchart_live::{Backups, PodStatus, ProblemKind, Role, Status, Timestamp};
 use serde::Serialize;
 
 use super::text::{count, size, table};
@@ -20,10 +20,16 @@ pub(crate) fn screen(status: &Status) -> String {
     if !status.problems.is_empty() {
         text.push('\n');
     }
-    for problem in &status.problems {
+    for (index, problem) in status.problems.iter().enumerate() {
         let severity = if problem.is_error { "error" } else { "warning" };
-        let (message, next) = (printable(&problem.message), printable(&problem.next));
-        text.push_str(&format!("{severity}[{}]: {message}\n  next: {next}\n", word(&problem.id)));
+        text.push_str(&format!("{severity}[{}]: {}\n", word(&problem.id), printable(&problem.message)));
+        // Effects have the advice of their cause.
+        if status.problems[..index].iter().all(|earlier| earlier.next != problem.next) {
+            text.push_str(&format!("  next: {}\n", printable(&problem.next)));
+            text.extend(
+                problem.if_lost.iter().map(|command| format!("  or, if it won't return: {}\n", printable(command))),
+            );
+        }
     }
     text
 }
@@ -33,13 +39,30 @@ fn answer(status: &Status) -> String {
     let leader = match (&status.leader, status.may_fail.zip(status.voters)) {
         (Some(leader), Some((_, 1))) => format!("{leader} leads, and is the only voter"),
         (Some(leader), Some((may_fail, voters))) => {
-            format!("{leader} leads, and {may_fail} of {voters} voters may fail")
+            format!(
+                "{leader} leads, and {may_fail} of {voters} voters may fail{}",
+                if may_fail > 0 { margin(status) } else { String::new() }
+            )
         }
         _ if status.pods.iter().any(|pod| pod.role == Role::Leader) => "several pods lead".to_owned(),
         _ if status.pods.iter().all(|pod| pod.role == Role::Down) => "no pod answers".to_owned(),
+        _ if status.problems.iter().any(|problem| problem.id == ProblemKind::LeaderSilent) => {
+            "the leader doesn't answer".to_owned()
+        }
         _ => "there is no leader, so writes fail".to_owned(),
     };
     format!("{} in {} is {health}: {leader}.", status.release, status.namespace)
+}
+
+/// Says whether a whole node or zone may fail, too.
+fn margin(status: &Status) -> String {
+    match (status.critical_nodes.as_deref(), status.critical_zones.as_deref()) {
+        (None, _) => String::new(),
+        (Some([]), None) => ": any pod or node".to_owned(),
+        (Some([]), Some([])) => ": any pod, node or zone".to_owned(),
+        (Some([]), Some(zones)) => format!(": any pod or node, but not the zone {}", zones.join(" or ")),
+        (Some(nodes), _) => format!(": any pod, but not the node {}", nodes.join(" or ")),
+    }
 }
 
 fn row(pod: &PodStatus) -> [String; 9] {

@@ -1,11 +1,12 @@
 //! Requests for the objects of one kind, which may be known only at run time.
 
 use k8s_openapi::Resource;
+use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, GetParams, ListParams, Patch, PatchParams, PostParams, Preconditions};
 use kube::core::Request;
 use rqchart::Manifest;
 use rqchart_core::kinds;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::{Api, Right, items, reference, uid};
 use crate::error::{Error, ErrorKind, Result};
@@ -52,6 +53,15 @@ impl Api {
     pub(crate) async fn like(&self, object: &Manifest) -> Result<Option<Objects>> {
         let api = self.in_namespace(object.namespace.as_deref().or(self.namespace.as_deref()));
         api.kind(object.text("/apiVersion").unwrap_or_default(), &object.kind).await
+    }
+
+    /// Adds an ephemeral container to a pod.
+    pub(crate) async fn add_container(&self, pod: &str, container: Value) -> Result<()> {
+        let patch = Patch::Strategic(json!({ "spec": { "ephemeralContainers": [container] } }));
+        let request =
+            self.all::<Pod>().path().patch_subresource("ephemeralcontainers", pod, &PatchParams::default(), &patch);
+        let right = Right { group: "", resource: "pods/ephemeralcontainers", verbs: "patch" };
+        self.send(right, request).await?.map(drop).ok_or_else(|| Error::failed(format!("{pod} is gone")))
     }
 
     fn objects(&self, api_version: &str, kind: &str, resource: String, is_namespaced: bool) -> Objects {
@@ -128,9 +138,15 @@ impl Objects {
 
     /// Deletes an object, but not a successor with its name.
     pub(crate) async fn delete_exactly(&self, object: &Manifest, params: DeleteParams) -> Result<()> {
-        let same = Preconditions { uid: Some(uid(object).to_owned()), resource_version: None };
-        match self.delete(&object.name, params.preconditions(same)).await {
-            Err(error) if error.kind() == ErrorKind::Conflict => self.check_gone(object).await,
+        self.delete_by_uid(&object.name, uid(object), params).await
+    }
+
+    pub(crate) async fn delete_by_uid(&self, name: &str, wanted: &str, params: DeleteParams) -> Result<()> {
+        let same = Preconditions { uid: Some(wanted.to_owned()), resource_version: None };
+        match self.delete(name, params.preconditions(same)).await {
+            Err(error) if error.kind() == ErrorKind::Conflict => {
+                if self.get(name).await?.is_some_and(|found| uid(&found) == wanted) { Err(error) } else { Ok(()) }
+            }
             result => result,
         }
     }

@@ -34,14 +34,24 @@ pub(crate) fn healthy(voters: u32, readers: u32) -> Observation {
         }),
         ..SeenPod::default()
     };
-    let set =
-        |name: &str, replicas| SeenSet { name: name.to_owned(), replicas, updates_all: true, ..SeenSet::default() };
+    let set = |name: &str, replicas| SeenSet {
+        name: name.to_owned(),
+        replicas,
+        updates_all: true,
+        has_claims: true,
+        ..SeenSet::default()
+    };
     Observation {
         sets: vec![set("a", voters), set("r", readers)],
         pods: members.iter().map(pod).collect(),
         commands: Commands { release: "a".to_owned(), flags: "-n db".to_owned() },
         ..Observation::default()
     }
+}
+
+/// Returns three voters on the machines `n0` to `n2`.
+pub(crate) fn spread() -> Observation {
+    healthy(3, 0).on_machines(&[0, 1, 2])
 }
 
 impl Observation {
@@ -69,6 +79,51 @@ impl Observation {
 
     pub(crate) fn with_down(self, pods: &[usize], phase: Phase, reason: &str) -> Self {
         self.with(pods, |pod| (pod.phase, pod.unready, pod.state) = (phase, Some(reason.to_owned()), None))
+    }
+
+    /// Puts the pods of an ordered formation on some of the machines `n0` to `n3`, with local disks. `n3` is in the zone of `n0`.
+    pub(crate) fn on_machines(mut self, numbers: &[usize]) -> Self {
+        let machine = |number| Machine {
+            name: format!("n{number}"),
+            zone: Some(format!("z{}", number % 3)),
+            ..Machine::default()
+        };
+        (self.knows_machines, self.machines) = (true, (0..4).map(machine).collect());
+        self.sets[0].is_ordered = true;
+        for (pod, number) in self.pods.iter_mut().zip(numbers) {
+            let Machine { name, zone, .. } = machine(*number);
+            pod.claim.as_mut().unwrap().reach = Reach::Local(name.clone());
+            (pod.node, pod.zone) = (Some(name), zone);
+            pod.allowed_machines = self.machines.iter().map(|machine| machine.name.clone()).collect();
+        }
+        self
+    }
+
+    pub(crate) fn with_zonal_disks(mut self) -> Self {
+        for pod in &mut self.pods {
+            let machines = self.machines.iter().filter(|it| it.zone == pod.zone).map(|it| it.name.clone()).collect();
+            pod.claim.as_mut().unwrap().reach = Reach::Network { machines, zone: pod.zone.clone() };
+        }
+        self
+    }
+
+    pub(crate) fn with_dead_machine(mut self, number: usize) -> Self {
+        self.machines[number].health = Health::NotReady;
+        let pods: Vec<_> =
+            (0..self.pods.len()).filter(|at| self.pods[*at].node == Some(format!("n{number}"))).collect();
+        self.with_down(&pods, Phase::Running, "not Ready")
+    }
+
+    pub(crate) fn with_cordon(mut self, number: usize) -> Self {
+        self.machines[number].is_cordoned = true;
+        for pod in &mut self.pods {
+            pod.allowed_machines.remove(&format!("n{number}"));
+        }
+        self
+    }
+
+    pub(crate) fn with_deleted(self, pods: &[usize]) -> Self {
+        self.with_down(pods, Phase::Missing, "missing").with(pods, |pod| pod.node = None)
     }
 
     /// The volumes are in another namespace now.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
 use rqchart::plan::{flag, unready_reason};
 use rqchart_core::plan::{Set, SetRole};
@@ -9,34 +10,49 @@ use rqchart_core::settings::Quantity;
 use serde::Deserialize as _;
 use serde_json::Value;
 
-use crate::kubernetes::{items, named, ordinal, replicas};
+use crate::kubernetes::{items, named, ordinal, replicas, uid};
 use crate::observation::{Claim, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore};
+use crate::scheduling::{ZONE, has_condition};
 
 /// The most pods of one StatefulSet that are looked for.
 const MAX_PODS: u32 = 1000;
 /// The claim template for the database.
 const DATA: &str = "data";
+/// How long after its grace period a kubelet may take to remove a pod.
+const CLEANUP: SignedDuration = SignedDuration::from_secs(30);
 
 pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods: &[Manifest], claims: &[Manifest]) {
     let (spec, annotations) = (&set.object["spec"], &set.object["metadata"]["annotations"]);
     let replicas = replicas(set).unwrap_or(1);
     let strategy = &spec["updateStrategy"];
+    let templates = || items(&spec["volumeClaimTemplates"]);
+    let template = templates().find(|template| template["metadata"]["name"] == DATA);
     seen.sets.push(SeenSet {
         name: set.name.clone(),
         replicas,
         updates_all: strategy["type"] != "OnDelete"
             && strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) == 0,
+        is_ordered: spec["podManagementPolicy"] != "Parallel",
+        has_claims: template.is_some(),
         replicas_before_restore: replicas_before_restore(set),
         recovering: annotations[RECOVERING].as_str().map(str::to_owned),
     });
-    let template = items(&spec["volumeClaimTemplates"]).find(|template| template["metadata"]["name"] == DATA);
     let ordinal = |pod: &str| ordinal(&set.name, pod);
     let ordinals: BTreeSet<_> =
         (0..replicas.min(MAX_PODS)).chain(pods.iter().filter_map(|pod| ordinal(&pod.name))).collect();
     for ordinal in &ordinals {
         let name = format!("{}-{ordinal}", set.name);
         let pod = pods.iter().find(|pod| pod.name == name);
-        let claim = claims.iter().find(|claim| claim.name == format!("{DATA}-{name}")).zip(template);
+        let claim_from = |template: &Value| {
+            let wanted = format!("{}-{name}", template["metadata"]["name"].as_str()?);
+            claims.iter().find(|claim| claim.name == wanted)
+        };
+        let claim = template.and_then(claim_from).zip(template);
+        let others = templates().filter(|other| Some(*other) != template);
+        let size = match claim {
+            Some((claim, _)) => &claim.object["status"]["capacity"]["storage"],
+            None => &named(&spec["template"]["spec"]["volumes"], DATA)["emptyDir"]["sizeLimit"],
+        };
         let missing = || SeenPod { unready: Some("missing".to_owned()), is_updated: true, ..SeenPod::default() };
         seen.pods.push(SeenPod {
             set: set.name.clone(),
@@ -48,8 +64,10 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
                 pod.is_some()
             },
             claim: claim.map(|(claim, template)| read_claim(claim, template)),
+            other_claims: others.filter_map(|template| Some(read_claim(claim_from(template)?, template))).collect(),
+            volume_bytes: bytes(size),
             name,
-            ..pod.map_or_else(missing, |pod| read_pod(pod, set, &facts.container))
+            ..pod.map_or_else(missing, |pod| read_pod(pod, set, &facts.container, seen.time))
         });
     }
     let owners =
@@ -58,7 +76,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
     seen.kept_claims.extend(kept.map(str::to_owned));
 }
 
-fn read_pod(pod: &Manifest, set: &Manifest, container: &str) -> SeenPod {
+fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> SeenPod {
     let (labels, spec) = (&pod.object["metadata"]["labels"], &pod.object["spec"]);
     let status = named(&pod.object["status"]["containerStatuses"], container);
     let phase = match status["state"]["waiting"]["reason"].as_str() {
@@ -70,16 +88,25 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str) -> SeenPod {
     };
     let rqlite = named(&spec["containers"], container);
     let text = |value: &Value| value.as_str().map(str::to_owned);
+    let has_reason = |reason: &str| items(&pod.object["status"]["conditions"]).any(|it| it["reason"] == reason);
+    let deadline = pod.text("/metadata/deletionTimestamp").and_then(|time| time.parse::<Timestamp>().ok());
     SeenPod {
         phase,
+        is_unschedulable: has_reason("Unschedulable"),
+        is_terminating: deadline.is_some(),
+        is_stuck_terminating: deadline.is_some_and(|deadline| now.duration_since(deadline) > CLEANUP),
+        has_ended: matches!(pod.text("/status/phase"), Some("Failed" | "Succeeded")),
+        // A kubelet changes both conditions, and the controller of nodes only one.
+        has_lost_its_kubelet: has_condition(pod, "ContainersReady")
+            && !has_condition(pod, "Ready")
+            && !has_reason("ReadinessGatesNotReady"),
         unready: unready_reason(pod, container),
         is_updated: labels["controller-revision-hash"] == set.object["status"]["updateRevision"],
         uid: text(&pod.object["metadata"]["uid"]).unwrap_or_default(),
         restarts: status["restartCount"].as_u64().unwrap_or_default(),
         node: text(&spec["nodeName"]),
-        zone: text(&labels["topology.kubernetes.io/zone"]),
-        memory_limit: quantity(&rqlite["resources"]["limits"]["memory"])
-            .and_then(|it| (it.millis() / 1000).try_into().ok()),
+        zone: text(&labels[ZONE]),
+        memory_limit: bytes(&rqlite["resources"]["limits"]["memory"]),
         checks_foreign_keys: flag(rqlite, "fk") == Some("true"),
         ..SeenPod::default()
     }
@@ -98,6 +125,9 @@ fn read_claim(claim: &Manifest, template: &Value) -> Claim {
         too_small: sizes.map(|(size, wanted)| (size.to_string(), wanted.to_string())),
         is_provisioned: PROVISIONED.iter().any(|key| metadata["annotations"][key].is_string()),
         is_deleted: metadata["deletionTimestamp"].is_string(),
+        uid: uid(claim).to_owned(),
+        volume: claim.text("/spec/volumeName").map(str::to_owned),
+        ..Claim::default()
     }
 }
 
@@ -105,6 +135,10 @@ fn read_claim(claim: &Manifest, template: &Value) -> Claim {
 fn may_have_data(claim: &Manifest) -> bool {
     let sources = ["volumeName", "dataSource", "dataSourceRef", "selector"];
     claim.text("/status/phase") != Some("Lost") && sources.iter().any(|field| !claim.object["spec"][field].is_null())
+}
+
+fn bytes(value: &Value) -> Option<u64> {
+    (quantity(value)?.millis() / 1000).try_into().ok()
 }
 
 fn quantity(value: &Value) -> Option<Quantity> {

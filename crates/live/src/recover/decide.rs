@@ -2,14 +2,39 @@
 //!
 //! An error of the kind `Failed` can pass by itself, so the caller looks again for a while.
 
+mod lost;
+mod relocate;
+
 use super::{Action, DiskState, Recovery};
 use crate::error::{Error, Result};
-use crate::observation::{Observation, SeenPod};
+use crate::observation::{Fault, Machine, Observation, SeenPod};
 use crate::outage::{self, Outage};
+use crate::placement;
 use crate::rows::Comparison;
 use crate::rqlite::NodeState;
 
+pub(super) use lost::{give_up, without_disks};
+pub(super) use relocate::{plan_move, propose_move};
+
+const ROWS_LOST: &str =
+    "Rows that only the lost disks had are gone. If you can bring one of those disks back, do that instead.";
+
 pub(super) fn recovery(seen: &Observation, choice: Option<&str>) -> Result<Recovery> {
+    let waiting = seen.pods.iter().filter(|pod| placement::waits_for_its_turn(seen, pod));
+    let waiting: Vec<_> = waiting.map(|pod| pod.name.clone()).collect();
+    match repair_members(seen, choice) {
+        Err(_) if !waiting.is_empty() && seen.leaders().count() < 2 => {
+            let summary = format!(
+                "This starts {}, which the ordered formation holds back behind a pod that is down. No disk is given up.",
+                waiting.join(", ")
+            );
+            Ok(proposal(seen, summary, Vec::new(), Action::Start(waiting)))
+        }
+        result => result,
+    }
+}
+
+fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> {
     let status = seen.commands.rqchart("status", "");
     if seen.leaders().count() > 1 {
         return Err(Error::failed(
@@ -17,10 +42,8 @@ pub(super) fn recovery(seen: &Observation, choice: Option<&str>) -> Result<Recov
         ));
     }
     if let Some((leader, _)) = seen.leader() {
-        let is_deleted =
-            |name: &str| seen.pod(name).and_then(|pod| pod.claim.as_ref()).is_some_and(|claim| claim.is_deleted);
         return match &seen.sets[0].recovering {
-            Some(pod) if is_deleted(pod) => {
+            Some(pod) if seen.pod(pod).is_some_and(SeenPod::is_losing_disk) => {
                 let command = seen.commands.rqchart("recover", &format!("--rebuild {pod}"));
                 Err(Error::refused(format!("a rebuild was interrupted. This finishes it: {command}")))
             }
@@ -37,15 +60,13 @@ pub(super) fn recovery(seen: &Observation, choice: Option<&str>) -> Result<Recov
         };
     }
     let (cause, mut risks) = match outage::explain(seen) {
-        Outage::LostDisks(pods) => {
-            let risk = "Rows that only the lost disks had are gone. If you can bring one of those disks back, do that instead.";
-            (format!("The data of {} is lost.", pods.join(", ")), vec![risk.to_owned()])
-        }
+        Outage::LostDisks(pods) => (format!("The data of {} is lost.", pods.join(", ")), vec![ROWS_LOST.to_owned()]),
         Outage::Moved(address) => {
             let risk = "Rows that were written after the volumes were copied are gone.";
             (format!("The volumes come from a cluster with a member at {address}."), vec![risk.to_owned()])
         }
         Outage::Down(pods) => return Err(silent(seen, &pods)),
+        Outage::SilentLeader(pod) => return Err(Error::failed(format!("other pods still follow {pod}: {status}"))),
         Outage::ScaledIn(_) => {
             return Err(Error::refused(format!(
                 "the deleted pods still have their data, so scale out again: {status}"
@@ -71,12 +92,7 @@ pub(super) fn recovery(seen: &Observation, choice: Option<&str>) -> Result<Recov
     risks.extend(
         unknown.iter().map(|pod| format!("{} doesn't answer. Rows that only its disk has are left out.", pod.name)),
     );
-    risks.push("The last writes that were never confirmed to a client may be applied.".to_owned());
-    if survivor.checks_foreign_keys {
-        risks.push(
-            "rqlite before 10.3.3 recovers without foreign keys: run PRAGMA foreign_key_check afterwards.".to_owned(),
-        );
-    }
+    risks.extend(survival_risks(seen));
     let name = &survivor.name;
     let (leader, plan) = if survivor.may_vote {
         (name, format!("{name} has the newest log. It becomes the only member"))
@@ -95,6 +111,15 @@ pub(super) fn recovery(seen: &Observation, choice: Option<&str>) -> Result<Recov
     Ok(proposal(seen, format!("{cause} {plan}, and the other pods join it. No disk is deleted."), risks, action))
 }
 
+fn survival_risks(seen: &Observation) -> impl Iterator<Item = String> {
+    let unchecked = "rqlite before 10.3.3 recovers without foreign keys: run PRAGMA foreign_key_check afterwards.";
+    let unchecked = seen.pods.iter().any(|pod| pod.checks_foreign_keys).then_some(unchecked);
+    ["The last writes that were never confirmed to a client may be applied."]
+        .into_iter()
+        .chain(unchecked)
+        .map(str::to_owned)
+}
+
 /// A pod with an older log must not lead: the others would join it, and keep rows that it doesn't have.
 fn survivor<'a>(seen: &'a Observation, choice: Option<&str>) -> Result<(&'a SeenPod, &'a NodeState)> {
     let (newest, newest_state) = outage::newest(seen).expect("this outage has a pod with data");
@@ -102,7 +127,7 @@ fn survivor<'a>(seen: &'a Observation, choice: Option<&str>) -> Result<(&'a Seen
     match seen.states().find(|(pod, _)| pod.name == choice) {
         Some((pod, state)) if state.has_data() && state.last_entry == newest_state.last_entry => Ok((pod, state)),
         Some((_, state)) if state.has_data() => Err(Error::refused(format!(
-            "{0} has a newer log than {choice}. To give up its rows, delete the claim and the pod of {0} first",
+            "{0} has a newer log than {choice}. Choose {0}, or its rows would stay only there",
             newest.name
         ))),
         _ => Err(Error::refused(format!("{choice} is no pod that answers and has data. {} is", newest.name))),
@@ -110,31 +135,61 @@ fn survivor<'a>(seen: &'a Observation, choice: Option<&str>) -> Result<(&'a Seen
 }
 
 fn silent(seen: &Observation, pods: &[String]) -> Error {
-    let reason = |pod: &String| format!("{pod} ({})", seen.pod(pod).map_or("scaled in", SeenPod::trouble));
+    let reason = |name: &String| match seen.pod(name) {
+        Some(pod) => {
+            format!("{name} ({})", seen.dead_home_of(pod).map_or_else(|| pod.trouble().to_owned(), Machine::describe))
+        }
+        None => format!("{name} (scaled in)"),
+    };
     let pods: Vec<_> = pods.iter().map(reason).collect();
-    Error::failed(format!("these voters don't answer, and their disks may have newer rows: {}", pods.join(", ")))
-        .and("Bring them back. If a disk is gone for good, delete its claim and its pod, and try again")
+    let error =
+        Error::failed(format!("these voters don't answer, and their disks may have newer rows: {}", pods.join(", ")))
+            .and(&format!("This says how to bring them back: {}", seen.commands.rqchart("status", "")));
+    let mut dead = seen.pods.iter().filter_map(|pod| Some(seen.dead_home_of(pod)?.name.as_str())).peekable();
+    match dead.peek() {
+        Some(_) => error.and(&format!("If the nodes that are down won't return: {}", seen.commands.give_up(dead))),
+        None => error,
+    }
 }
 
-/// Checks what needs no comparison of rows.
-pub(super) fn check_rebuild(seen: &Observation, name: &str) -> Result<()> {
-    let pod = seen
-        .pod(name)
-        .filter(|pod| pod.is_wanted)
-        .ok_or_else(|| Error::refused(format!("the release has no pod {name}")))?;
+fn wanted_pod<'a>(seen: &'a Observation, name: &str) -> Result<&'a SeenPod> {
+    seen.pod(name).filter(|pod| pod.is_wanted).ok_or_else(|| Error::refused(format!("the release has no pod {name}")))
+}
+
+/// Only its kubelet can end the deletion of a pod.
+fn check_machine_works(seen: &Observation, pod: &SeenPod) -> Result<()> {
+    let Some(machine) = pod.node.as_deref().filter(|_| pod.is_unreachable || seen.dead_home_of(pod).is_some()) else {
+        return Ok(());
+    };
+    let command = seen.commands.give_up([machine].into_iter());
+    Err(Error::refused(format!(
+        "{} can't be stopped, because its node {machine} doesn't answer. If that won't return: {command}",
+        pod.name
+    )))
+}
+
+/// Checks that the cluster keeps its quorum without a pod.
+fn check_spare(seen: &Observation, name: &str) -> Result<()> {
     let Some((_, leader)) = seen.leader() else {
         return Err(Error::failed(format!(
-            "a rebuild needs one leader. This says more: {}",
+            "this repair needs one leader. This says more: {}",
             seen.commands.rqchart("status", "")
         )));
     };
     let others = leader.voters().filter(|voter| voter.id != name && seen.is_in_contact(&voter.id)).count();
-    if others < leader.majority() {
-        let needed = leader.majority();
-        return Err(Error::refused(format!(
-            "without {name}, {others} voters would be left, but a quorum needs {needed}"
-        )));
+    match leader.majority() {
+        needed if others < needed => {
+            Err(Error::refused(format!("without {name}, {others} voters would be left, but a quorum needs {needed}")))
+        }
+        _ => Ok(()),
     }
+}
+
+/// Checks what needs no comparison of rows.
+pub(super) fn check_rebuild(seen: &Observation, name: &str) -> Result<()> {
+    let pod = wanted_pod(seen, name)?;
+    check_machine_works(seen, pod)?;
+    check_spare(seen, name)?;
     match pod.claim.as_ref().filter(|claim| pod.has_volume && !claim.is_provisioned) {
         Some(claim) => Err(Error::refused(format!(
             "the volume of {} was made by hand, so a new claim would get none. Replace the volume, the claim and the pod yourself",
@@ -144,9 +199,8 @@ pub(super) fn check_rebuild(seen: &Observation, name: &str) -> Result<()> {
     }
 }
 
-pub(super) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Result<Recovery> {
-    let (pod, (_, leader)) = seen.pod(name).zip(seen.leader()).expect("check_rebuild has found both");
-    let is_deleted = pod.claim.as_ref().is_some_and(|claim| claim.is_deleted);
+fn check_others_agree(seen: &Observation, name: &str, rows: &Comparison) -> Result<()> {
+    let (_, leader) = seen.leader().expect("check_rebuild has found it");
     let agreeing = leader.voters().filter(|voter| voter.id != name && rows.equal.contains(&voter.id)).count();
     if agreeing < leader.majority() {
         let command = seen.commands.rqchart("status", "--rows");
@@ -154,6 +208,13 @@ pub(super) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Resu
             "the other voters aren't known to have equal rows, so {name} may be the one that is right: {command}"
         )));
     }
+    Ok(())
+}
+
+pub(super) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Result<Recovery> {
+    check_others_agree(seen, name, rows)?;
+    let pod = wanted_pod(seen, name)?;
+    let is_deleted = pod.is_losing_disk();
     if seen.sets[0].recovering.as_deref() == Some(name)
         && !is_deleted
         && !rows.different.iter().any(|it| it.pod == name)
@@ -176,6 +237,29 @@ pub(super) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Resu
     Ok(proposal(seen, summary, vec![risk], Action::Rebuild(name.to_owned())))
 }
 
+/// Checks that a repair has done all that it can. Pods with a problem that it doesn't repair aren't waited for.
+pub(super) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
+    let is_needed = |pod: &SeenPod| match action {
+        Action::Move(plan) => plan.pod == pod.name,
+        Action::Start(_) | Action::GiveUp(_) => {
+            let has_bad_disk = matches!(pod.fault, Some(Fault::FullDisk | Fault::DamagedData));
+            let is_other = matches!(action, Action::Start(pods) if !pods.contains(&pod.name));
+            !(has_bad_disk || placement::is_stranded(seen, pod) || is_other && placement::is_stuck(seen, pod))
+        }
+        _ => seen.dead_home_of(pod).is_none(),
+    };
+    if seen.leaders().count() == 0 {
+        // These two can end without a quorum. `status` then tells the next step.
+        let all_answer = seen.pods.iter().all(|pod| pod.state.is_some() || !pod.is_wanted || !is_needed(pod));
+        let is_final = all_answer && matches!(outage::explain(seen), Outage::Down(_) | Outage::LostDisks(_));
+        if is_final && matches!(action, Action::Start(_) | Action::GiveUp(_)) {
+            return Ok(());
+        }
+    }
+    let silent = seen.first_absent_among(|pod| pod.state.is_none() && is_needed(pod));
+    silent.or_else(|| seen.first_absent_among(is_needed)).map_or(Ok(()), |reason| Err(Error::failed(reason)))
+}
+
 fn proposal(seen: &Observation, summary: String, risks: Vec<String>, action: Action) -> Recovery {
     let disk = |pod: &SeenPod| {
         let data = pod.state.as_ref().filter(|state| state.has_data());
@@ -186,7 +270,7 @@ fn proposal(seen: &Observation, summary: String, risks: Vec<String>, action: Act
             database_bytes: data.map_or(0, |state| state.database_bytes),
         }
     };
-    Recovery { disks: seen.pods.iter().map(disk).collect(), summary, risks, action }
+    Recovery { disks: seen.pods.iter().map(disk).collect(), summary, risks, notes: Vec::new(), action }
 }
 
 #[cfg(test)]

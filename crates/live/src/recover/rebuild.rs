@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 
 use super::decide;
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{ErrorKind, Result};
 use crate::observation::SeenPod;
 use crate::release::Release;
 
@@ -15,7 +15,7 @@ impl Release {
             self.options.step(&format!("Saving the data of {name} in {}", save_as.display()));
             self.save_pod(name, save_as).await?;
         }
-        let seen = self.look().await?.seen;
+        let seen = self.look_closely().await?.seen;
         decide::check_rebuild(&seen, name)?;
         let old = seen.pod(name).expect("it was checked");
         self.options.step(&format!("Deleting {name} and its disk"));
@@ -37,18 +37,5 @@ impl Release {
             ErrorKind::Forbidden => error,
             _ => error.and(&format!("To go on without a copy, delete the claim and the pod of {name} yourself")),
         })
-    }
-
-    /// Deletes a pod, and waits until it is gone.
-    async fn replace_pod(&self, name: &str) -> Result<()> {
-        let old = &self.api.get::<Pod>(name).await?.and_then(|pod| pod.text("/metadata/uid").map(str::to_owned));
-        self.api.delete::<Pod>(name).await?;
-        self.options
-            .retry(|| async {
-                let seen = self.look().await?.seen;
-                let is_new = seen.pod(name).is_some_and(|pod| Some(&pod.uid) != old.as_ref());
-                if is_new { Ok(()) } else { Err(Error::failed(format!("{name} hasn't stopped"))) }
-            })
-            .await
     }
 }

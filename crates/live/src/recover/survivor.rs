@@ -12,6 +12,7 @@ const SHORT: Duration = Duration::from_secs(30);
 
 impl Release {
     pub(super) async fn survive(&self, survivor: &str, leader: &str) -> Result<()> {
+        self.note_repair(Some(leader)).await?;
         if survivor != leader {
             self.options.step(&format!("Copying the data of {survivor} to {leader}"));
             let late = |_| Error::failed(format!("copying the data of {survivor} took too long"));

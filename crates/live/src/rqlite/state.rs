@@ -27,6 +27,7 @@ pub(crate) struct NodeState {
     pub(crate) write_index: u64,
     pub(crate) snapshot_index: u64,
     pub(crate) database_bytes: u64,
+    pub(crate) wal_bytes: u64,
     /// Whether `backup.automatic` is on.
     pub(crate) uploads: bool,
     /// The last upload of this process.
@@ -77,6 +78,7 @@ impl NodeState {
             write_index: number(&store["db_applied_index"]),
             snapshot_index: entry("snapshot").1,
             database_bytes: number(&store["sqlite3"]["db_size"]),
+            wal_bytes: number(&store["sqlite3"]["wal_size"]),
             uploads: status["auto_backups"].is_object(),
             last_upload: last_upload.filter(|time| *time > Timestamp::UNIX_EPOCH), // Go's zero time is in the year 1
         })
@@ -84,6 +86,11 @@ impl NodeState {
 
     pub(crate) fn has_data(&self) -> bool {
         !self.members.is_empty()
+    }
+
+    /// Whether it counts itself as a voter.
+    pub(crate) fn is_voter(&self) -> bool {
+        self.voters().any(|voter| voter.address == self.address)
     }
 
     pub(crate) fn member(&self, pod: &str) -> Option<&Member> {

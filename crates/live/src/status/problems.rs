@@ -1,5 +1,9 @@
 //! Decides what is wrong with a release, and what to do next.
 
+mod disks;
+mod machines;
+mod pods;
+
 use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::SignedDuration;
@@ -7,11 +11,10 @@ use rqchart_core::rqlited::{BUGS, Remedy, Version};
 use serde::Serialize;
 
 use crate::error::Error;
+use crate::kubernetes::ordinal;
 use crate::observation::{Backups, Certificate, Observation, Phase, SeenPod};
 use crate::outage::{self, Outage};
 
-/// From this share of its disk on, a node may have no room for its next snapshot.
-const FULL_PERCENT: u64 = 90;
 /// Pods are asked at slightly different times, so a small lag is normal while clients write.
 const MAX_LAG: u64 = 1000;
 const CERTIFICATE_NOTICE: SignedDuration = SignedDuration::from_hours(7 * 24);
@@ -29,6 +32,12 @@ pub struct Problem {
     pub message: String,
     /// The next command, or what else to do.
     pub next: String,
+    /// The command to run instead if the node or zone won't return, which only a person knows. It can give up a disk.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub if_lost: Option<String>,
+    /// The Kubernetes node that it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// The kind of a [`Problem`]. docs/status.md explains them.
@@ -62,15 +71,37 @@ pub enum ProblemKind {
     BackupSuspended,
     CertificateExpires,
     NotChecked,
+    NodeDown,
+    NodeSilent,
+    NodeCordoned,
+    NodePressure,
+    VolumeUnreachable,
+    VolumeNotAttached,
+    DataDamaged,
+    ClaimDeleted,
+    OneZone,
+    LeaderSilent,
 }
 
 impl Problem {
     fn error(id: ProblemKind, message: String, next: String) -> Self {
-        Self { id, is_error: true, message, next }
+        Self { id, is_error: true, message, next, if_lost: None, node: None }
     }
 
     fn warning(id: ProblemKind, message: String, next: String) -> Self {
-        Self { id, is_error: false, message, next }
+        Self { is_error: false, ..Self::error(id, message, next) }
+    }
+
+    fn about(self, node: &str) -> Self {
+        Self { node: Some(node.to_owned()), ..self }
+    }
+
+    /// Takes the advice of its cause, if that is known.
+    fn caused_by(self, cause: Option<&Self>) -> Self {
+        match cause {
+            Some(cause) => Self { id: self.id, message: self.message, ..cause.clone() },
+            None => self,
+        }
     }
 
     pub(super) fn not_checked(subject: &str, error: &Error) -> Self {
@@ -82,22 +113,27 @@ impl Problem {
 
 /// Returns all problems. Errors come first, and causes before their effects.
 pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: &[Certificate]) -> Vec<Problem> {
-    let mut problems = unfinished_work(seen);
+    let causes = pods::causes(seen);
+    let mut problems = [causes.clone(), unfinished_work(seen)].concat();
     problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
-    problems.extend(seen.pods.iter().filter_map(|pod| full_disk(seen, pod)));
+    problems.extend(seen.pods.iter().filter_map(|pod| disks::no_room_for_snapshot(seen, pod)));
     // Pods refuse an expired certificate, so their silence says nothing about the quorum.
     let is_locked_out =
         seen.states().next().is_none() && problems.iter().any(|it| it.id == ProblemKind::CertificateExpired);
     if !is_locked_out {
-        problems.extend(leadership(seen));
+        problems.extend(leadership(seen, causes.first()));
         problems.extend(updates(seen));
-        problems.extend(seen.pods.iter().filter_map(|pod| absence(seen, pod)));
+        problems.extend(seen.pods.iter().filter_map(|pod| pods::absence(seen, pod)));
     }
     problems.extend(members_without_pods(seen));
     problems.extend(seen.pods.iter().filter_map(|pod| lag(seen, pod)));
-    problems.extend(small_claims(seen));
+    problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
+    problems.extend(seen.pods.iter().filter_map(|pod| machines::threat(seen, pod)));
+    problems.extend(disks::small_claims(seen));
     problems.extend(backups.and_then(|backups| missing_backups(seen, backups)));
-    problems.extend([one_node(seen), known_bugs(seen)].into_iter().flatten());
+    problems.extend([machines::single_point(seen), known_bugs(seen)].into_iter().flatten());
+    let mut messages = BTreeSet::new();
+    problems.retain(|problem| messages.insert(problem.message.clone()));
     problems.sort_by_key(|problem| !problem.is_error);
     problems
 }
@@ -110,12 +146,14 @@ fn unfinished_work(seen: &Observation) -> Vec<Problem> {
     });
     let recovery = seen.sets.iter().find_map(|set| set.recovering.as_ref()).map(|pod| {
         let message = format!("the repair of {pod} hasn't finished. Unless it still runs, start it again");
-        Problem::error(ProblemKind::UnfinishedRecovery, message, seen.commands.rqchart("recover", ""))
+        let flag =
+            if seen.pod(pod).is_some_and(SeenPod::is_losing_disk) { format!("--rebuild {pod}") } else { String::new() };
+        Problem::error(ProblemKind::UnfinishedRecovery, message, seen.commands.rqchart("recover", &flag))
     });
     restore.into_iter().chain(recovery).collect()
 }
 
-fn leadership(seen: &Observation) -> Option<Problem> {
+fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
     let (commands, voters) = (&seen.commands, seen.sets.first()?);
     let leaders: Vec<_> = seen.leaders().map(|(pod, _)| pod.name.as_str()).collect();
     if leaders.len() > 1 {
@@ -129,7 +167,16 @@ fn leadership(seen: &Observation) -> Option<Problem> {
     let scale = |replicas: &str| commands.kubectl(&format!("scale statefulset/{} --replicas={replicas}", voters.name));
     let log = commands.kubectl(&format!("logs {}-0", voters.name));
     let (id, message, next) = match outage::explain(seen) {
-        Outage::Stopped => (ProblemKind::Stopped, format!("{} has 0 replicas", voters.name), scale("NUMBER")),
+        Outage::Stopped => {
+            let disks = seen.kept_claims.iter().filter_map(|pod| ordinal(&voters.name, pod)).max();
+            let replicas = disks.map_or_else(|| "NUMBER".to_owned(), |last| last.saturating_add(1).to_string());
+            (ProblemKind::Stopped, format!("{} has 0 replicas", voters.name), scale(&replicas))
+        }
+        Outage::SilentLeader(pod) => {
+            let message = format!("other pods still follow {pod}, which doesn't answer here. Writes may work");
+            let next = commands.kubectl(&format!("describe pod {pod}"));
+            (ProblemKind::LeaderSilent, message, next)
+        }
         Outage::Forming => (ProblemKind::NoLeader, "no pod has data: they are starting a new cluster".to_owned(), log),
         Outage::NoElection => {
             let message = "a majority of the voters runs, but has elected no leader. If that lasts, they can't reach each other \
@@ -141,7 +188,8 @@ fn leadership(seen: &Observation) -> Option<Problem> {
                 "too few voters answer for a quorum. It returns when these start with their data: {}",
                 pods.join(", ")
             );
-            (ProblemKind::QuorumLost, message, commands.kubectl(&format!("describe pod {}", pods.join(" "))))
+            let next = commands.kubectl(&format!("describe pod {}", pods.join(" ")));
+            return Some(Problem::error(ProblemKind::QuorumLost, message, next).caused_by(cause));
         }
         Outage::ScaledIn(before) => {
             let message = format!("a scale-in has left {} of {before} voters, which is no quorum", voters.replicas);
@@ -184,75 +232,20 @@ fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {
     })
 }
 
-fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
-    // Without a leader, a pod that answers has no problem of its own.
-    let is_fine = if seen.leader().is_some() {
-        pod.unready.is_none() && seen.is_in_contact(&pod.name)
-    } else {
-        pod.state.is_some()
-    };
-    if is_fine || !pod.is_wanted {
-        return None;
-    }
-    let (name, trouble) = (&pod.name, pod.trouble());
-    let (id, message, next) = match pod.phase {
-        Phase::Missing => {
-            let message =
-                format!("{name} doesn't exist. Kubernetes may be waiting for an earlier pod, or can't create it");
-            (ProblemKind::PodPending, message, format!("describe statefulset {}", pod.set))
-        }
-        Phase::Pending => {
-            (ProblemKind::PodPending, format!("{name} hasn't started: {trouble}"), format!("describe pod {name}"))
-        }
-        Phase::Failing if pod.restarts == 0 => {
-            (ProblemKind::PodFailing, format!("{name} doesn't run: {trouble}"), format!("describe pod {name}"))
-        }
-        Phase::Failing => (ProblemKind::PodFailing, format!("{name} keeps ending: {trouble}"), format!("logs {name}")),
-        Phase::Running | Phase::Stopping => {
-            (ProblemKind::PodNotReady, format!("{name} isn't ready: {trouble}"), format!("logs {name}"))
-        }
-    };
-    Some(Problem::error(id, message, seen.commands.kubectl(&next)))
-}
-
 fn members_without_pods(seen: &Observation) -> impl Iterator<Item = Problem> {
     let members = seen.leader().into_iter().flat_map(|(_, leader)| &leader.members);
     members.filter(|member| seen.pod(&member.id).is_none()).map(|member| {
         let effect = if member.votes { ", and still counts for the quorum" } else { "" };
         let message = format!("the member {} has no pod{effect}", member.id);
         let next = "wait for membership.grace, or see docs/operations.md#remove-a-member-by-hand".to_owned();
-        Problem { id: ProblemKind::MemberWithoutPod, is_error: member.votes, message, next }
+        Problem { is_error: member.votes, ..Problem::error(ProblemKind::MemberWithoutPod, message, next) }
     })
-}
-
-fn full_disk(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
-    let used = pod.disk?.used_percent();
-    let message = format!("the disk of {} is {used}% full. A node stops when its disk is full", pod.name);
-    let next = format!("{} --set storage.size=SIZE", plan(seen));
-    (used >= FULL_PERCENT).then(|| Problem::error(ProblemKind::DiskNearlyFull, message, next))
 }
 
 fn lag(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let lag = seen.lag(pod).filter(|lag| *lag > MAX_LAG)?;
     let next = "if that doesn't shrink, see docs/operations.md#rqlitefollowerlagging".to_owned();
     Some(Problem::warning(ProblemKind::Lagging, format!("{} is {lag} log entries behind", pod.name), next))
-}
-
-fn small_claims(seen: &Observation) -> Option<Problem> {
-    let claims = seen.pods.iter().filter_map(|pod| pod.claim.as_ref());
-    let sizes = claims.filter_map(|claim| {
-        claim.too_small.as_ref().map(|(size, wanted)| format!("{} has {size} of {wanted}", claim.name))
-    });
-    let sizes: Vec<_> = sizes.collect();
-    let message = format!("claims are smaller than their template: {}", sizes.join(", "));
-    (!sizes.is_empty()).then(|| Problem::warning(ProblemKind::ClaimsTooSmall, message, plan(seen)))
-}
-
-fn one_node(seen: &Observation) -> Option<Problem> {
-    let nodes: Vec<_> = seen.pods.iter().filter(|pod| pod.may_vote).map(|pod| pod.node.as_ref()).collect();
-    let node = (*nodes.first()?).filter(|first| nodes.len() > 1 && nodes.iter().all(|node| *node == Some(first)))?;
-    let message = format!("all voters run on the node {node}, so they fail together");
-    Some(Problem::warning(ProblemKind::OneNode, message, "rqchart explain antiAffinity".to_owned()))
 }
 
 fn known_bugs(seen: &Observation) -> Option<Problem> {

@@ -1,15 +1,13 @@
-//! Reads what only `status` shows: scheduled backups, certificates and zones. It can do without each of them.
+//! Reads what only `status` shows: scheduled backups and certificates. It can do without each of them.
 
 use std::collections::BTreeSet;
 
-use futures_util::future::join_all;
-use k8s_openapi::api::core::v1::Node;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 
 use crate::error::Result;
 use crate::kubernetes::items;
-use crate::observation::{Backups, Certificate, Observation};
+use crate::observation::{Backups, Certificate};
 use crate::release::Release;
 use crate::rqlite::expiry;
 
@@ -46,16 +44,5 @@ impl Release {
             }));
         }
         Ok(certificates.into_iter().collect())
-    }
-
-    /// Newer versions of Kubernetes copy the zone to the pod. Otherwise it comes from the node, if the user may read that.
-    pub(super) async fn add_zones(&self, seen: &mut Observation) {
-        let api = &self.api.in_namespace(None);
-        join_all(seen.pods.iter_mut().filter(|pod| pod.zone.is_none()).map(|pod| async move {
-            let node = api.get::<Node>(pod.node.as_ref()?).await.ok()??;
-            pod.zone = node.text("/metadata/labels/topology.kubernetes.io~1zone").map(str::to_owned);
-            Some(())
-        }))
-        .await;
     }
 }

@@ -2,8 +2,8 @@ use ProblemKind::*;
 use k8s_openapi::jiff::Timestamp;
 
 use super::*;
-use crate::observation::Disk;
-use crate::observation::examples::healthy;
+use crate::observation::examples::{healthy, spread};
+use crate::observation::{Disk, Fault};
 
 fn kinds(seen: &Observation) -> Vec<ProblemKind> {
     find(seen, None, &[]).into_iter().map(|problem| problem.id).collect()
@@ -14,7 +14,6 @@ fn each_state_has_its_cause_first() {
     let lost = || healthy(3, 0).without_leader();
     let old_pods = || healthy(3, 0).with(&[0, 1], |pod| pod.is_updated = false);
     let small = |pod: &mut SeenPod| pod.claim.as_mut().unwrap().too_small = Some(("1Gi".to_owned(), "2Gi".to_owned()));
-    let disk = |free_bytes| move |pod: &mut SeenPod| pod.disk = Some(Disk { total_bytes: 100, free_bytes });
     let cases: Vec<(Observation, &[ProblemKind])> = vec![
         (healthy(3, 2), &[]),
         (healthy(1, 0), &[]),
@@ -38,8 +37,6 @@ fn each_state_has_its_cause_first() {
         (old_pods().with_down(&[2], Phase::Pending, "ContainerCreating"), &[PodPending]),
         (old_pods(), &[]),
         (healthy(3, 0).with(&[1], small), &[ClaimsTooSmall]),
-        (healthy(3, 0).with(&[1], disk(11)), &[]),
-        (healthy(3, 0).with(&[1], disk(10)), &[DiskNearlyFull]),
         (
             healthy(3, 0).with_state(&[0], |state| (state.commit_index, state.applied_index) = (5000, 5000)),
             &[Lagging, Lagging],
@@ -91,4 +88,94 @@ fn pods_that_refuse_an_expired_certificate_are_no_lost_quorum() {
     };
     assert_eq!(kinds(&[0, 1, 2]), [CertificateExpired]);
     assert_eq!(kinds(&[1, 2]), [CertificateExpired, QuorumLost, PodNotReady, PodNotReady]);
+}
+
+/// Returns the first problem and its advice, without the name and the namespace of the release.
+fn advice(seen: &Observation) -> String {
+    let first = find(seen, None, &[]).into_iter().find(|problem| problem.id != KnownBugs);
+    let text = first.map(|it| format!("{:?}: {} | {}", it.id, it.next, it.if_lost.unwrap_or_default()));
+    text.unwrap_or_default().replace(" a -n db", "").replace(" -n db", "").trim_end_matches(" | ").to_owned()
+}
+
+#[test]
+fn trouble_with_machines_has_a_way_out() {
+    let start = |machine: &str, lost: &str| {
+        format!("NodeDown: start {machine} again, or reconnect it: no data is lost then | rqchart recover {lost}")
+    };
+    let outage = || spread().without_leader().with_dead_machine(0);
+    let attaching = spread()
+        .with_down(&[2], Phase::Pending, "")
+        .with(&[2], |pod| pod.fault = Some(Fault::NotAttached(String::new())));
+    let mut pressed = spread();
+    pressed.machines[1].pressure = Some("DiskPressure");
+    for (seen, expected) in [
+        (spread(), ""),
+        (spread().with_dead_machine(1), &start("n1", "--lost-node n1")),
+        (spread().with_dead_machine(1).with_deleted(&[1]), &start("n1", "--lost-node n1")),
+        (outage().with_dead_machine(2), &start("n0", "--lost-node n0 --lost-node n2")),
+        (outage().with_deleted(&[1]), "PodPending: rqchart recover"),
+        (outage().with_cordon(1).with_deleted(&[1]), "NodeCordoned: kubectl uncordon n1"),
+        (spread().with(&[1], |pod| (pod.state, pod.is_unreachable) = (None, true)), "NodeSilent: kubectl get node n1"),
+        (spread().with_down(&[0], Phase::Running, ""), "LeaderSilent: kubectl describe pod a-0"),
+        (spread().with_cordon(1), "NodeCordoned: rqchart recover --move a-1"),
+        (pressed, "NodePressure: rqchart recover --move a-1"),
+        (spread().with_cordon(1).with_deleted(&[1]), "NodeCordoned: kubectl uncordon n1 | rqchart recover --move a-1"),
+        (
+            spread().with_zonal_disks().with_dead_machine(1).with_deleted(&[1]),
+            "VolumeUnreachable: bring back or add a node in the zone z1 | rqchart recover --rebuild a-1",
+        ),
+        (attaching, "VolumeNotAttached: kubectl wait pod/a-2 --for=condition=Ready --timeout=8m"),
+        (healthy(3, 0).on_machines(&[0, 1, 1]), "OneNode: rqchart recover --move a-2"),
+        (
+            healthy(3, 0).on_machines(&[0, 1, 1]).with_cordon(2).with_cordon(3),
+            "OneNode: add a node, and then: rqchart recover --move a-2",
+        ),
+        (healthy(3, 0).on_machines(&[0, 3, 1]), "OneZone: rqchart recover --move a-1"),
+        (healthy(3, 0).on_machines(&[0, 3, 1]).with_cordon(2), ""),
+        (healthy(5, 0).on_machines(&[0, 0, 1, 1, 2]), ""),
+    ] {
+        assert_eq!(advice(&seen), expected);
+    }
+}
+
+#[test]
+fn no_advice_needs_a_dead_machine() {
+    let seen =
+        spread().without_leader().with_dead_machine(0).with_deleted(&[1]).with(&[0], |pod| pod.is_terminating = true);
+    let problems = find(&seen, None, &[]);
+    assert!(problems.iter().all(|problem| !problem.next.starts_with("kubectl")), "{problems:#?}");
+    for message in [
+        "a-0 is stuck in Terminating on n0, and its volume binds it",
+        "a-1 waits behind a-0",
+        "the node n0 is NotReady",
+    ] {
+        assert_eq!(problems.iter().filter(|problem| problem.message.starts_with(message)).count(), 1, "{message}");
+    }
+}
+
+#[test]
+fn a_disk_needs_room_for_a_snapshot() {
+    const ENLARGE: &str = "DiskNearlyFull: rqchart apply --reuse-values --set storage.size=1Gi";
+    let sized = |[database, free, total, claim]: [u64; 4]| {
+        let disk = Disk { total_bytes: total << 20, free_bytes: free << 20 };
+        let seen = spread().with_state(&[0, 1, 2], |state| state.database_bytes = database << 20);
+        seen.with(&[0, 1, 2], |pod| (pod.disk, pod.volume_bytes) = (Some(disk), Some(claim << 20)))
+    };
+    let ended = |seen: Observation, pod, fault: Fault| {
+        seen.with_down(&[pod], Phase::Failing, "exit code 2")
+            .with(&[pod], |pod| (pod.disk, pod.fault) = (None, Some(fault.clone())))
+    };
+    for (seen, expected) in [
+        (sized([150, 70, 352, 400]), ENLARGE),
+        (sized([150, 500, 10_000, 10_240]), ""),
+        (sized([150, 70, 90_000, 400]), "DiskNearlyFull: rqchart recover --move a-0"),
+        (ended(sized([10, 300, 352, 400]), 1, Fault::FullDisk), ENLARGE),
+        (ended(spread(), 1, Fault::DamagedData), "DataDamaged: rqchart recover --rebuild a-1"),
+        (
+            ended(healthy(1, 0), 0, Fault::DamagedData),
+            "DataDamaged: rqchart backup --without-leader -o a-0-rescued.sqlite && rqchart restore --from a-0-rescued.sqlite",
+        ),
+    ] {
+        assert_eq!(advice(&seen), expected);
+    }
 }
