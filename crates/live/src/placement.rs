@@ -49,9 +49,10 @@ pub(crate) fn awaited_pod<'a>(seen: &'a Observation, pod: &SeenPod) -> Option<&'
     earlier.filter(|other| other.unready.is_some()).min_by_key(|other| !is_stuck(seen, other))
 }
 
-/// Whether a pod could run, but waits behind one that is stuck.
+/// Whether a pod could run, but waits behind one that is stuck. Without data, it would be of no use until there is a leader.
 pub(crate) fn waits_for_its_turn(seen: &Observation, pod: &SeenPod) -> bool {
-    awaited_pod(seen, pod).is_some_and(|awaited| is_stuck(seen, awaited)) && !is_stranded(seen, pod)
+    let is_useful = pod.has_volume && !pod.is_losing_disk() || seen.leader().is_some();
+    is_useful && awaited_pod(seen, pod).is_some_and(|awaited| is_stuck(seen, awaited)) && !is_stranded(seen, pod)
 }
 
 /// Returns the machines or zones that have more than `spare` of some pods. `None` if a pod's is unknown.

@@ -250,8 +250,11 @@ pub(super) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
     };
     if seen.leaders().count() == 0 {
         // These two can end without a quorum. `status` then tells the next step.
-        let all_answer = seen.pods.iter().all(|pod| pod.state.is_some() || !pod.is_wanted || !is_needed(pod));
-        let is_final = all_answer && matches!(outage::explain(seen), Outage::Down(_) | Outage::LostDisks(_));
+        let all_answer =
+            seen.pods.iter().all(|pod| pod.state.is_some() || !pod.has_volume || !pod.is_wanted || !is_needed(pod));
+        let is_final = all_answer
+            && seen.pods.iter().any(|pod| pod.has_data() || !is_needed(pod))
+            && matches!(outage::explain(seen), Outage::Down(_) | Outage::LostDisks(_));
         if is_final && matches!(action, Action::Start(_) | Action::GiveUp(_)) {
             return Ok(());
         }

@@ -114,6 +114,7 @@ fn trouble_with_machines_has_a_way_out() {
         (spread().with_dead_machine(1).with_deleted(&[1]), &start("n1", "--lost-node n1")),
         (outage().with_dead_machine(2), &start("n0", "--lost-node n0 --lost-node n2")),
         (outage().with_deleted(&[1]), "PodPending: rqchart recover"),
+        (outage().with_deleted(&[1]).with(&[1], |pod| pod.has_volume = false), &start("n0", "--lost-node n0")),
         (outage().with_cordon(1).with_deleted(&[1]), "NodeCordoned: kubectl uncordon n1"),
         (spread().with(&[1], |pod| (pod.state, pod.is_unreachable) = (None, true)), "NodeSilent: kubectl get node n1"),
         (spread().with_down(&[0], Phase::Running, ""), "LeaderSilent: kubectl describe pod a-0"),
