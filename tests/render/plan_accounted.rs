@@ -154,11 +154,12 @@ fn with_scripts_of(commit: &str) -> Vec<Manifest> {
 #[test]
 fn the_scripts_of_one_version_are_known_and_a_mixture_is_not() {
     let own = manifests([&None, &None]);
-    let start = own.iter().find_map(|it| it.object["data"].get("start.sh")).unwrap();
-    for commit in ["1b64549", "06189c1"] {
+    for (commit, other) in [("1b64549", "c343ead"), ("06189c1", "c343ead"), ("c343ead", "06189c1")] {
+        let other = with_scripts_of(other);
+        let start = other.iter().find_map(|it| it.object["data"].get("start.sh")).unwrap();
         let mut released = with_scripts_of(commit);
         assert_eq!(warnings([&between(&released, &own), &between(&own, &released)]), "safe", "{commit}");
-        // Both versions had no hook yet.
+        // The first two versions had no hook yet.
         let mut without_hook = released.clone();
         edit(&mut without_hook, &("StatefulSet/a".to_owned(), "RQLITED/lifecycle".to_owned(), Value::Null));
         assert_eq!(warnings([&between(&without_hook, &own)]), "safe", "{commit}");

@@ -10,9 +10,10 @@
 
 use crate::workdir::Workdir;
 
-const RELEASES: [(&str, &[u8]); 2] = [
+const RELEASES: [(&str, &[u8]); 3] = [
     ("1b64549", include_bytes!("released_charts/1b64549.tgz")),
     ("06189c1", include_bytes!("released_charts/06189c1.tgz")),
+    ("c343ead", include_bytes!("released_charts/c343ead.tgz")),
 ];
 
 fn unpack(archive: &[u8]) -> Workdir {

@@ -134,6 +134,17 @@ mod tests {
         assert_eq!(read(&manifest(write("a", &revision).unwrap())), Ok(revision));
     }
 
+    /// `apply` of that commit was killed while it changed the replicas and the formation. Never change the file.
+    #[test]
+    fn a_secret_of_commit_c343ead_is_read() {
+        let revision = read(&manifest(include_str!("c343ead.json").parse().unwrap())).unwrap();
+        assert_eq!((revision.number, revision.status), (2, RevisionStatus::Unfinished));
+        assert_eq!(revision.values, json!({ "replicas": 1, "formation": "parallel" }));
+        assert_eq!(revision.objects().len(), 6);
+        let journal = revision.journal.unwrap();
+        assert_eq!((journal.done, journal.steps.len(), journal.previous.len()), (2, 7, 7));
+    }
+
     #[test]
     fn other_formats_and_damage_are_named() {
         let secret = write("a", &serde_json::from_str(VERSION_1).unwrap()).unwrap();

@@ -33,6 +33,19 @@ const RELEASED: &[&[(&str, &str)]] = &[
         ("start.sh", "f9fdc3bc7dec7c4182315f260420ee9371088771847105f33434b83f2c71e6dc"),
         ("upload.sh", "d0f3889c7ff7b2c5f6210d2578b654690fb433908ee6d8380568135208cdaffe"),
     ],
+    // Commit c343ead
+    &[
+        ("alive.sh", "ab420dd4ad779985960e6362956c705751a2d5a377e185185ce65fc24b011f32"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "34feba2bd1c8c3c3b0205e4eaa75d4013c066769853450fceeb4e5cd487b39c9"),
+        ("env.sh", "f75f4526772e13ee02c40dce921d9fe56da2b102d3ef1c65b9ec26f710ccfac3"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "48e40aa7be917b910d916dcca4806759063099bfab61c691c8bcc3e1da302896"),
+        ("snapshots.sh", "4d8588374977c2a06a31c42f9596832da37f63b42fcbf27f2900b48793687fd9"),
+        ("space.sh", "9df0a6162abeef733f576c6bb6dc633bed1964c05e8077abb2403292facd9359"),
+        ("start.sh", "6fb0b95bad25b77467a0686e9c62022d549e9585c4da7f45310702bf458a611a"),
+        ("upload.sh", "f9c2fa6b670292ad957eb9f0f6f11f9b89271c5c2a3a9ba39de2cf6998545178"),
+    ],
 ];
 
 /// Scripts that a release has only if something runs them.
