@@ -166,8 +166,33 @@ test("answers that expose the database begin with HTTPS, and Install has their a
   await page.getByText("kubectl create secret tls rqlite-ingress-tls").waitFor();
   await answer(page, "In this Kubernetes cluster");
   await expectText(page.locator(".address"), /http:\/\/rqlite-client\.default\.svc:4001$/);
-  await expectValues(page, /^auth:\s+existingSecret: rqlite-users\s*$/);
+  await expectValues(page, /^formation: parallel\s+auth:\s+existingSecret: rqlite-users\s*$/);
 }, { isNew: true });
+
+test("a new cluster gets the parallel formation, also without an answer", async (page) => {
+  await page.getByRole("radio", { name: "3, for production", checked: false }).waitFor();
+  await page.getByRole("button", { name: "Next: install it" }).click();
+  await page.getByRole("radio", { name: "3, for production", checked: true }).waitFor();
+  await expectValues(page, /^formation: parallel\s*$/);
+}, { isNew: true });
+
+test("a link keeps its formation in the quick start", async (page) => {
+  await show(page, "Quick start");
+  await answer(page, "5, for more safety");
+  await expectValues(page, /^replicas: 5\s*$/);
+}, { hash: "#v=1" });
+
+for (const isPastedFirst of [true, false]) {
+  test(`a cluster that is pasted ${isPastedFirst ? "before" : "after"} an answer keeps its formation`, async (page) => {
+    if (!isPastedFirst) await answer(page, "5, for more safety");
+    await checked(page);
+    await page.evaluate(() => document.activeElement?.blur());
+    await paste(page, asRunning(render("prod", "", "--namespace", "data")));
+    await page.getByText("the release prod in the namespace data").waitFor();
+    await answer(page, "5, for more safety");
+    await expectValues(page, /^(?!.*formation).*replicas: 5/s);
+  }, { isNew: true, skip: skipWithoutProgram });
+}
 
 test("the name of an imported Secret doesn't follow the release", async (page) => {
   await importValues(page, "auth:\n  existingSecret: rqlite-users\n");

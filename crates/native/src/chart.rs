@@ -70,6 +70,7 @@ files! {
     "examples/many-readers.yaml"
     "examples/monitoring.yaml"
     "examples/openshift.yaml"
+    "examples/production.yaml"
     "examples/s3-backup.yaml"
     "examples/seed.yaml"
     "examples/seed-local-volumes.yaml"

@@ -3,8 +3,9 @@ import { signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Derived } from "../engine/types.ts";
 import { manifestsOf } from "../state/answers.ts";
-import { comparesWithCluster, pastedManifests, releaseId, runningRelease } from "../state/comparison.ts";
+import { comparesWithCluster, imported, isFormationProposed, pastedManifests, releaseId, runningRelease, usedExample } from "../state/comparison.ts";
 import { type Draft, draft, release, setDraft, setRelease } from "../state/draft.ts";
+import { edit } from "../state/edits.ts";
 import { notify } from "../state/notice.ts";
 import { showResult } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -20,6 +21,13 @@ function take({ text, name, namespace, partial }: Derived): void {
   setDraft({ text, release: { ...release.peek(), name, namespace } });
   [taken, offered.value] = [text, null];
   notify(TEXT.running.taken(name, namespace, partial));
+}
+
+/** Removes the formation that the quick start has set for a new cluster, if the pasted cluster is ordered. */
+function withdrawFormation(objects: string): void {
+  const isProposed = isFormationProposed.peek() && imported.peek() === null && usedExample.peek() === null;
+  if (isProposed && /podManagementPolicy\W+OrderedReady/.test(objects)) edit({ path: "/formation", value: undefined });
+  isFormationProposed.value = false;
 }
 
 /** Shows where to paste a running cluster. */
@@ -41,6 +49,7 @@ export async function openRunning(old: string): Promise<void> {
     } else {
       offered.value = derived ?? null;
       setRelease({ name, namespace }, "");
+      withdrawFormation(old);
       notify(TEXT.running.found(name, namespace));
     }
     runningRelease.value = releaseId.peek();

@@ -4,6 +4,7 @@ import { isForLaptop } from "../state/access.ts";
 import { type Edit, valueAt } from "../state/json.ts";
 import { SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST } from "../state/samples.ts";
 import { TEXT } from "../text.ts";
+import { isUnanswered } from "./formation.ts";
 import { mayExist, NAMED } from "./names.ts";
 
 type Change = Pick<Edit, "path" | "value">;
@@ -44,7 +45,8 @@ const provide = (values: Json, path: string, value: Json): Change[] => (isSet(va
 
 const size = (replicas: number, text: { title: string; about: string }): Answer => ({
   ...text,
-  isGiven: (values) => (valueAt(values, "/replicas") ?? DEFAULT_REPLICAS) === replicas,
+  // The defaults aren't "for production" before they have their formation.
+  isGiven: (values) => !isUnanswered.value && (valueAt(values, "/replicas") ?? DEFAULT_REPLICAS) === replicas,
   changes: () => [{ path: "/replicas", value: replicas === DEFAULT_REPLICAS ? undefined : replicas }],
 });
 

@@ -8,6 +8,7 @@ import { isWithin } from "../state/json.ts";
 import { findings, values } from "../state/results.ts";
 import { showResult, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { isUnanswered, proposeFormation } from "./formation.ts";
 import { type Answer, type Question, QUESTIONS } from "./questions.ts";
 import "./start.css";
 
@@ -19,7 +20,7 @@ export function Start() {
         <QuestionFields key={question.title} question={question} name={`question-${index}`} />
       ))}
       <p class="next">
-        <button type="button" class="main" onClick={() => showResult("install")}>
+        <button type="button" class="main" onClick={finish}>
           {TEXT.start.next}
         </button>
         <button type="button" onClick={() => showSettings("form")}>
@@ -49,7 +50,7 @@ function QuestionFields({ question: { title, paths, answers, settings }, name }:
           </label>
         ))}
       </div>
-      {given === undefined && <p class="about">{TEXT.start.other}</p>}
+      {given === undefined && !isUnanswered.value && <p class="about">{TEXT.start.other}</p>}
       {Object.entries(shown).map(([path, label]) => {
         const setting = settingAt(path);
         return setting && <Field key={path} setting={setting} title={label} />;
@@ -61,5 +62,10 @@ function QuestionFields({ question: { title, paths, answers, settings }, name }:
 
 function give(answer: Answer): void {
   answer.remember?.();
-  editTogether(answer.changes(values.peek(), release.peek()));
+  editTogether([...proposeFormation(), ...answer.changes(values.peek(), release.peek())]);
+}
+
+function finish(): void {
+  editTogether(proposeFormation());
+  showResult("install");
 }

@@ -20,6 +20,9 @@ onChange(imported, (now) => {
 /** The text of the example that was used last. */
 export const usedExample = signal<string | null>(null);
 
+/** Whether the quick start has set the formation, because it took the cluster for a new one. */
+export const isFormationProposed = signal(false);
+
 /** The objects of the running cluster, as the user has pasted them. They may contain Secrets, so they are never stored. */
 export const pastedManifests = signal("");
 export const hasPastedManifests = computed(() => pastedManifests.value.trim() !== "");

@@ -118,6 +118,7 @@ fn a_package_has_one_folder_with_readable_files() {
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/many-readers.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/monitoring.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/openshift.yaml
+    -rw-r--r-- 0/0 1970-01-01 rqlite/examples/production.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/s3-backup.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/seed-local-volumes.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/seed.yaml

@@ -206,6 +206,7 @@ fn every_example_is_listed_and_renders() {
     many-readers            Three voters for writes and an autoscaled pool of two to ten read-only pods
     monitoring              Metrics, alerts and a dashboard, for kube-prometheus-stack with release `prometheus` in namespace `monitoring`
     openshift               For OpenShift, which chooses the user and groups of the pods itself (restricted-v2)
+    production              Three voters on three Linux nodes, which keep working when any one node fails
     s3-backup               A nightly backup in an S3 bucket, which keeps the last 14, and an upload every 15 minutes
     seed                    A StatefulSet `rqdb` with the headless Service `rqlite`, written out so that you can adapt it
     seed-local-volumes      Like `seed`, with PersistentVolumes pv0, pv1, … in /tmp/pv0, /tmp/pv1, … on the node, one for each replica
@@ -228,12 +229,12 @@ fn every_example_is_listed_and_renders() {
     !   note: replaces --preset three-zones:3:11
     !   hint: use 3 or 5
     $ rqchart lint --preset a
-    ! error: there is no example "a"; there are development, gitops, many-readers, monitoring, openshift, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
+    ! error: there is no example "a"; there are development, gitops, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
     exit 2
     "#);
     assert_snapshot!(workdir.session(&["rqchart show examples nonsense"]), @r#"
     $ rqchart show examples nonsense
-    ! error: there is no example "nonsense"; there are development, gitops, many-readers, monitoring, openshift, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
+    ! error: there is no example "nonsense"; there are development, gitops, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
     exit 2
     "#);
 }
