@@ -30,7 +30,7 @@ const PICTURES = {
     await page.getByText("Scenario as YAML").click();
     await page.locator(".steps li").nth(2).waitFor();
     await page.locator(".tracks input").fill("18000");
-    await page.getByText("and none loses data").waitFor();
+    await page.getByText("1 of 24 scenarios ends badly").waitFor();
     await page.locator(".scorecard").scrollIntoViewIfNeeded();
   },
   manifests: async (page) => {

@@ -44,7 +44,8 @@ for (const [name, text] of Object.entries(clusters)) {
     const { link } = call("attach", { link: "v=1", text: scenario.text });
     return call("play", { simulator, text: call("attached", { link }), seed: 1 }).trace;
   });
-  const { traces } = run("simulate", release.name, "--values", file("values.yaml", text));
+  const simulate = (...flags) => run("simulate", release.name, "--values", file("values.yaml", text), ...flags).traces;
+  const traces = [...simulate(), ...(name === "two voters" ? [] : simulate("--scenario", "node-gone"))];
   compare(`${name}: number of scenarios`, played.length, traces.length);
   traces.forEach((trace, index) => compare(`${name}: ${trace.scenario}`, played[index], trace));
 }

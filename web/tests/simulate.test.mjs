@@ -39,7 +39,7 @@ const hasScenarioInAddress = (page) => page.waitForURL(/,p=/);
 
 test("the scorecard has the worst scenarios first, and a warning plays its scenario", async (page) => {
   await simulate(page);
-  await page.getByText("and none loses data").waitFor();
+  await page.getByText("1 of 24 scenarios ends badly").waitFor();
   await replicas(page).fill("2");
   await page.getByText("9 of 20 scenarios end badly").waitFor();
   const cells = await page.locator(".scorecard tbody tr").first().locator("td").allTextContents();
@@ -52,6 +52,15 @@ test("the scorecard has the worst scenarios first, and a warning plays its scena
   await show(page, "Diagram");
   await (await openFindings(page)).getByRole("button", { name: "Watch it happen" }).click();
   await expectValue(scenario(page), "disk-lost");
+});
+
+test("a node that never returns stops only the ordered formation", async (page) => {
+  await simulate(page);
+  await scenario(page).selectOption("node-gone");
+  await expectText(outcome(page), /has no leader.*the ordered formation waits for rqlite-0.*until Kubernetes notices/s);
+  await importValues(page, "formation: parallel\n");
+  await expectText(outcome(page), /The cluster works.*stuck in Terminating/s);
+  await page.getByText("and none loses data").waitFor();
 });
 
 describe("a run", () => {

@@ -53,7 +53,7 @@ mod writes;
 #[doc(hidden)]
 pub use crate::compat::simulate::*;
 pub use behaviour::{Behaviour, EmptyDisks, Founding, Readiness};
-pub use builtin::builtin;
+pub use builtin::{builtin, permanent_faults};
 pub use check::{MAX_STEPS, check, read};
 pub use lint::lint;
 pub use scenario::{Action, Ends, PARTS, Scenario, Step};

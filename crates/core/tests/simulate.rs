@@ -8,7 +8,7 @@ use rqchart_core::release::{ChartInfo, KubeVersion, Release};
 use rqchart_core::schema;
 use rqchart_core::simulate::{
     Action, Behaviour, EmptyDisks, Ends, Founding, Readiness, Scenario, Simulator, Step, Trace, Verdict, builtin,
-    check, read,
+    check, permanent_faults, read,
 };
 use rqchart_core::topology::Topology;
 use serde_json::{Value, json};
@@ -227,7 +227,7 @@ fn builtin_scenarios_and_simulators_can_be_stored_as_json() {
     for replicas in [1, 2, 3, 5, 9] {
         let topology = topology(&json!({ "replicas": replicas, "readers": { "replicas": 2 } }));
         let simulator = Simulator::of(&topology);
-        for scenario in builtin(&simulator) {
+        for scenario in [builtin(&simulator), permanent_faults(&simulator)].concat() {
             assert_eq!(read(&json!(scenario), &simulator), Ok(scenario));
         }
         assert_eq!(serde_json::from_value::<Simulator>(json!(simulator)).unwrap(), simulator);
@@ -467,4 +467,30 @@ fn the_reader_pool_has_its_own_limit_of_pods() {
     assert_eq!(findings(&few, &[scale("rqdb-readers-0", 5), scale("rqdb-readers", 4)]).len(), 1);
     let full = simulator(100, 2);
     assert_eq!(findings(&full, &[scale("rqdb-readers", 3)]), ["at most 0 pods of rqdb-readers are simulated"]);
+}
+
+#[test]
+fn a_node_that_is_gone_holds_up_other_pods_only_in_the_ordered_formation() {
+    for (formation, replicas, verdict, cause) in [
+        ("ordered", 3, Verdict::Stuck, "rqdb-1 was not created"),
+        ("ordered", 5, Verdict::Degraded, "rqdb-1 was not created"),
+        ("parallel", 3, Verdict::Degraded, "rqdb-0 has no power, and is stuck in Terminating"),
+    ] {
+        let simulator = Simulator::of(&topology(&json!({ "replicas": replicas, "formation": formation })));
+        let trace = simulator.play(&permanent_faults(&simulator)[0], 1);
+        assert_eq!((trace.verdict, trace.lost), (verdict, 0), "{}", describe(&trace));
+        assert!(trace.cause.as_ref().unwrap().contains(cause), "{}", describe(&trace));
+    }
+}
+
+#[test]
+fn only_pods_whose_node_never_returns_are_stuck_in_terminating() {
+    let steps = vec![
+        Step::new(0, Action::PowerCut, ["rqdb-0", "rqdb-1"]),
+        Step::new(0, Action::PowerCut, ["rqdb-2"]).lasting(600),
+        Step::new(600, Action::Restore, ["leader"]),
+    ];
+    let trace = Simulator::of(&topology(&json!({}))).play(&Scenario::new("gone", "", steps), 1);
+    let stuck = trace.events.iter().filter(|event| event.text.starts_with("stuck in Terminating"));
+    assert_eq!(stuck.map(|event| (event.at, event.pod.as_deref())).collect::<Vec<_>>(), [(340_000, Some("rqdb-1"))]);
 }

@@ -1065,6 +1065,8 @@ export interface Trace {
   leftOut: number;
   /** Whether the simulation stopped early because of too many events. How the scenario ends is unknown then. */
   cutShort: boolean;
+  /** Failures that clients see although the cluster takes writes. They don't affect the verdict. */
+  note: string | null;
 }
 
 /** A user with all permissions, and the users of the pods. */

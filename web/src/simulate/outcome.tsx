@@ -26,7 +26,7 @@ export function Outcome() {
       <p class="about">
         {TEXT.simulate.numbers(run.verdict === "stuck" ? null : run.longestOutage, run.acknowledged, run.lost)}{" "}
         {run.leftOut > 0 && TEXT.simulate.notSimulated(run.leftOut)}{" "}
-        {run.cutShort && TEXT.simulate.cutShort}
+        {run.cutShort && TEXT.simulate.cutShort} {run.note}
       </p>
     </div>
   );

@@ -12,6 +12,9 @@ import { selectedId } from "./scenarios.ts";
 const REPLICAS: [number, number] = [3, 5];
 const { card } = TEXT.simulate;
 
+/** No cluster replaces the pod of a node that never returns. */
+const bestVerdict = (scenario: string): Score["verdict"] => (scenario === "node-gone" ? "degraded" : "held");
+
 async function load(input: Draft): Promise<ScoreRow[]> {
   const rows = await ask("scorecard", { input, replicas: REPLICAS, seed: SEED });
   return rows.toSorted((one, other) => judge(other.score).rank - judge(one.score).rank || other.score.outage - one.score.outage);
@@ -21,8 +24,8 @@ export function Scorecard() {
   // The selected scenario comes first, because both use the same worker.
   const { answer: rows = [], failure } = useAnswer(load, "", trace.value !== null);
   if (failure !== null) return <p class="banner error">{`${card.failed} ${failure}`}</p>;
-  const bad = rows.filter(({ score }) => score.verdict !== "held").length;
-  const outages = rows.filter(({ score }) => judge(score).look !== "fine").length;
+  const bad = rows.filter(({ name, score }) => score.verdict !== bestVerdict(name)).length;
+  const outages = rows.filter(({ score }) => judge(score).look === "error").length;
   const total = bad > 0 ? card.bad(bad, rows.length) : card.outages(outages, rows.length);
   return (
     <section class="scorecard">

@@ -4,9 +4,10 @@ use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Args, Command};
 use rqchart::{Chart, Renderer, chart, values};
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::simulate::{Simulator, builtin};
+use rqchart_core::simulate::Simulator;
 
 use super::show::about;
+use super::simulate::named;
 use crate::failure::Failure;
 use crate::output;
 use crate::verdict::Verdict;
@@ -53,7 +54,7 @@ fn scenarios() -> Result<Vec<(String, String)>, Failure> {
     let mut scenarios: Vec<(String, String)> = Vec::new();
     for (name, text) in [("", "{}")].into_iter().chain(chart::examples()) {
         let rendering = renderer.render(values::file(name, text.as_bytes()).values(), &release)?;
-        for scenario in rendering.topology.iter().flat_map(|topology| builtin(&Simulator::of(topology))) {
+        for scenario in rendering.topology.iter().flat_map(|topology| named(&Simulator::of(topology))) {
             if !scenarios.iter().any(|(known, _)| *known == scenario.name) {
                 scenarios.push((scenario.name, scenario.about));
             }

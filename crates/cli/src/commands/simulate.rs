@@ -2,7 +2,7 @@
 
 use clap::{Args, ValueEnum};
 use rqchart::{input, link, values};
-use rqchart_core::simulate::{self, Scenario, Search, Simulator, Trace, Verdict as Outcome, builtin};
+use rqchart_core::simulate::{self, Scenario, Search, Simulator, Trace, Verdict as Outcome, builtin, permanent_faults};
 use serde_json::json;
 
 use crate::failure::Failure;
@@ -17,7 +17,7 @@ pub(crate) struct SimulateArgs {
     /// Play only this scenario: a name from --list, a YAML file, or - for standard input
     #[arg(short, long, value_name = "NAME|FILE")]
     pub(crate) scenario: Vec<String>,
-    /// Play all built-in scenarios (the default)
+    /// Play all built-in scenarios that a cluster can pass (the default)
     #[arg(long, conflicts_with = "scenario")]
     pub(crate) all: bool,
     /// List the built-in scenarios
@@ -61,7 +61,7 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
     let simulator = Simulator::of(&topology);
     if args.list {
         let line = |scenario: &Scenario| format!("{:<24}{}\n", scenario.name, scenario.about);
-        output::print(&builtin(&simulator).iter().map(line).collect::<String>())?;
+        output::print(&named(&simulator).iter().map(line).collect::<String>())?;
         return Ok(Verdict::Fine);
     }
     if let Some(faults) = args.faults {
@@ -70,6 +70,7 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
     let Some(scenarios) = select(args, &simulator)? else { return Ok(Verdict::Findings) };
     let traces: Vec<_> = scenarios.iter().map(|scenario| simulator.play(scenario, args.seed)).collect();
     output::print(&match args.output {
+        TraceFormat::Table if scenarios == builtin(&simulator) => table(&traces) + &uncounted(&simulator, args.seed),
         TraceFormat::Table => table(&traces),
         TraceFormat::Timeline => traces.iter().map(Trace::timeline).collect::<Vec<_>>().join("\n"),
         TraceFormat::Json => format!("{:#}\n", json!({ "traces": traces })),
@@ -80,6 +81,21 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
     })?;
     let held = traces.iter().all(|trace| trace.verdict == Outcome::Held && !trace.cut_short);
     Ok(if held { Verdict::Fine } else { Verdict::Findings })
+}
+
+/// Returns all scenarios that `--scenario` can name.
+pub(super) fn named(simulator: &Simulator) -> Vec<Scenario> {
+    [builtin(simulator), permanent_faults(simulator)].concat()
+}
+
+/// Returns the results of the scenarios that no cluster passes.
+fn uncounted(simulator: &Simulator, seed: u64) -> String {
+    let describe = |scenario: &Scenario| {
+        let trace = simulator.play(scenario, seed);
+        let (verdict, cause) = (trace.verdict.in_words(), trace.cause.unwrap_or_default());
+        format!("\n{} (not counted for the exit code): {}\n  {verdict}: {cause}\n", scenario.name, scenario.about)
+    };
+    permanent_faults(simulator).iter().map(describe).collect()
 }
 
 /// Plays every combination of up to `faults` faults.
@@ -118,7 +134,6 @@ fn summary(search: &Search) -> String {
 ///
 /// Reports the findings of invalid scenarios, and returns `None` if there are any.
 fn select(args: &SimulateArgs, simulator: &Simulator) -> Result<Option<Vec<Scenario>>, Failure> {
-    let built_in = builtin(simulator);
     if args.scenario.is_empty() {
         return Ok(match args.values.from_link.as_deref().map(link::scenario) {
             Some(Ok(Some(scenario))) => {
@@ -128,9 +143,10 @@ fn select(args: &SimulateArgs, simulator: &Simulator) -> Result<Option<Vec<Scena
                 report::findings(&[*finding]);
                 None
             }
-            Some(Ok(None)) | None => Some(built_in),
+            Some(Ok(None)) | None => Some(builtin(simulator)),
         });
     }
+    let built_in = named(simulator);
     let (mut scenarios, mut complete) = (Vec::new(), true);
     for name in &args.scenario {
         if let Some(found) = built_in.iter().find(|scenario| scenario.name == *name) {
@@ -163,9 +179,13 @@ fn table(traces: &[Trace]) -> String {
         let (name, verdict) = (&trace.scenario, trace.verdict.in_words());
         let cause = trace.cause.as_deref().unwrap_or_default();
         let outage = simulate::seconds(trace.longest_outage);
-        let line = format!("{name:<width$}  {verdict:<11}  {outage:>9}  {cause}");
+        let mark = if trace.note.is_some() { '*' } else { ' ' };
+        let line = format!("{name:<width$}  {verdict:<11}  {outage:>9}{mark} {cause}");
         text.push_str(line.trim_end());
         text.push('\n');
+    }
+    if let Some(note) = traces.iter().find_map(|trace| trace.note.as_ref()) {
+        text.push_str(&format!("\n* {note}\n"));
     }
     text
 }

@@ -15,10 +15,10 @@ fn every_scenario_is_played_on_the_default_cluster() {
     initial                   held            12.8 s
     leader-kill               held             1.7 s
     leader-restart            held             0.1 s
-    down-long                 held             1.7 s
-    cut-off                   held             1.7 s
-    node-lost                 held             1.7 s
-    zone-lost                 held             1.7 s
+    down-long                 held             1.7 s*
+    cut-off                   held             1.7 s*
+    node-lost                 held             1.7 s*
+    zone-lost                 held             1.7 s*
     follower-kill             held             0.0 s
     frozen                    held             0.0 s
     two-down                  held            63.5 s
@@ -35,6 +35,11 @@ fn every_scenario_is_played_on_the_default_cluster() {
     lagging-and-empty-leader  held             8.6 s
     majority-lost             held            27.0 s
     recovery                  held           120.7 s
+
+    * Some requests also fail for about 50 s: a Service sends them to a dead or cut-off node until Kubernetes notices.
+
+    node-gone (not counted for the exit code): The node of pod 0 never returns. Then pod 1 is deleted.
+      stuck: there is no leader: rqdb-1 was not created, because the ordered formation waits for rqdb-0, whose node is gone
     ");
 }
 
@@ -47,6 +52,17 @@ fn failures_that_two_voters_do_not_survive_have_a_cause() {
     disk-lost    stuck            6.0 s  there is no leader: 2 of 2 voters are needed, but only 1 can vote; rqdb-0 has an empty disk, so it can't vote before it has joined a leader
     leader-kill  held             3.6 s
     ");
+}
+
+#[test]
+fn each_format_says_what_a_node_that_is_gone_does() {
+    for format in ["table", "timeline", "json", "svg"] {
+        let run = Workdir::new().run(&format!("rqchart simulate rqdb --preset production -s node-gone -o {format}"));
+        assert_eq!(run.code, 1, "{run}");
+        for part in ["degraded", "stuck in Terminating", "until Kubernetes notices"] {
+            assert!(run.stdout().contains(part), "{run}");
+        }
+    }
 }
 
 #[test]
@@ -178,7 +194,7 @@ fn a_scenario_cannot_control_the_terminal() {
 
 #[test]
 fn an_unknown_scenario_is_an_error() {
-    assert_snapshot!(Workdir::new().run("rqchart simulate --set auth.existingSecret=users -s disk-los").failure(2), @r#"error: there is no scenario "disk-los"; there are initial, leader-kill, leader-restart, down-long, cut-off, node-lost, zone-lost, follower-kill, frozen, two-down, scale-out-5, scale-out-7, whole-restart, power-cut, rolling-restart, drain, slow-dns, disk-lost, disk-lost-cold, lagging-and-empty, lagging-and-empty-leader, majority-lost, recovery"#);
+    assert_snapshot!(Workdir::new().run("rqchart simulate --set auth.existingSecret=users -s disk-los").failure(2), @r#"error: there is no scenario "disk-los"; there are initial, leader-kill, leader-restart, down-long, cut-off, node-lost, zone-lost, follower-kill, frozen, two-down, scale-out-5, scale-out-7, whole-restart, power-cut, rolling-restart, drain, slow-dns, disk-lost, disk-lost-cold, lagging-and-empty, lagging-and-empty-leader, majority-lost, recovery, node-gone"#);
 }
 
 #[test]

@@ -21,6 +21,19 @@ pub fn builtin(simulator: &Simulator) -> Vec<Scenario> {
     groups.into_iter().flatten().collect()
 }
 
+/// Returns the scenarios with a node that never returns, if the cluster has at least three voters.
+///
+/// Only a person can replace the pods of such a node, so the best verdict is [`Degraded`](super::Verdict::Degraded). That is why
+/// [`builtin`] doesn't have them.
+pub fn permanent_faults(simulator: &Simulator) -> Vec<Scenario> {
+    let cluster = Cluster::of(&simulator.settings);
+    let node = simulator.settings.nodes.iter().find(|node| node.pods.contains(&0));
+    let Some(node) = node.filter(|_| cluster.voters > 2) else { return Vec::new() };
+    // After 90 s Kubernetes has noticed the node.
+    let steps = vec![Step::new(0, Action::PowerCut, [&node.name]), Step::new(90, Action::Restart, [cluster.pod(1)])];
+    vec![Scenario::new("node-gone", "The node of pod 0 never returns. Then pod 1 is deleted.", steps)]
+}
+
 /// The facts about a cluster that the scenarios depend on.
 struct Cluster<'a> {
     /// The name of the voters' StatefulSet.

@@ -27,8 +27,7 @@ impl World<'_> {
 
     /// Does what a step says. `roles` are the pods that had each role when the scenario began.
     pub(super) fn perform(&mut self, step: &ResolvedStep, roles: &[Pods; PARTS.len()]) {
-        let with_role = roles.iter().enumerate().filter(|(role, _)| step.roles & (1 << role) != 0);
-        let pods = with_role.fold(step.pods, |all, (_, pods)| all | *pods);
+        let pods = step.targets(roles);
         self.note_step(step.action, pods);
         if step.action.is_abrupt() {
             self.interrupt_writes();

@@ -14,6 +14,8 @@ const STOP_JITTER: u64 = 500;
 const DNS: u64 = 300;
 /// How long Kubernetes waits for a silent node before its pods count as not Ready.
 const NODE_LOST: u64 = 40_000;
+/// How long pods tolerate a node that is not Ready: the default `tolerationSeconds`.
+const TOLERATION: u64 = 300_000;
 /// The first delay of `CrashLoopBackOff`, which doubles with each crash, and the longest one.
 const BACK_OFF: u64 = 10_000;
 const MAX_BACK_OFF: u64 = 300_000;
@@ -44,6 +46,13 @@ impl World<'_> {
         let fails = runs && powered && !terminating && !self.passes_liveness_probe(pod);
         let delay = set.restart_after.unwrap_or_default() + if joining { JOINING } else { 0 } + stop;
         self.run_timer(pod, Timer::Restart, fails && set.restart_after.is_some(), delay);
+        let is_gone = self.on_gone_nodes.contains(pod) && !self.pods[pod].stuck_terminating;
+        self.run_timer(pod, Timer::Evict, is_gone, NODE_LOST + TOLERATION);
+    }
+
+    pub(super) fn evict_from_gone_node(&mut self, pod: usize) {
+        self.pods[pod].stuck_terminating = true;
+        self.note(pod, EventKind::StuckTerminating);
     }
 
     pub(super) fn set_ready(&mut self, pod: usize, ready: bool) {
@@ -138,6 +147,7 @@ impl World<'_> {
         let state = &mut self.pods[pod];
         state.exists = false;
         state.terminating = false;
+        state.stuck_terminating = false;
         state.ready = false;
         state.in_dns = false;
         // The other timers are about the member, which the cluster still has.
@@ -152,6 +162,7 @@ impl World<'_> {
             Timer::Ready,
             Timer::Unready,
             Timer::Restart,
+            Timer::Evict,
         ] {
             self.stop_timer(pod, timer);
         }

@@ -39,11 +39,13 @@ pub(super) enum Timer {
     Reap,
     /// The Deployment of `membership.prune` removes the member.
     Prune,
+    /// Kubernetes deletes the pod, because its node is gone.
+    Evict,
 }
 
 impl Timer {
     /// All timers. Of those that end at the same moment, the first one counts first.
-    pub(super) const ALL: [Self; 15] = [
+    pub(super) const ALL: [Self; 16] = [
         Self::Start,
         Self::Stop,
         Self::StartRqlited,
@@ -59,6 +61,7 @@ impl Timer {
         Self::Restart,
         Self::Reap,
         Self::Prune,
+        Self::Evict,
     ];
 }
 
@@ -109,6 +112,8 @@ pub(super) struct Pod {
     pub(super) ready_since: u64,
     /// The node that it runs on has power.
     pub(super) powered: bool,
+    /// Kubernetes has deleted it, but no kubelet will confirm that. Controllers wait for it as for any pod that isn't Ready.
+    pub(super) stuck_terminating: bool,
     /// The node that it runs on takes no new pods.
     pub(super) cordoned: bool,
     /// Its processes are stopped, but not ended.
@@ -149,6 +154,7 @@ impl Pod {
             ready: false,
             ready_since: 0,
             powered: true,
+            stuck_terminating: false,
             cordoned: false,
             frozen: false,
             network: Pods::NONE,

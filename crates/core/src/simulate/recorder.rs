@@ -14,6 +14,7 @@ pub(super) enum EventKind {
     Created,
     Deleted,
     Evicted,
+    StuckTerminating,
     Started {
         empty: bool,
     },
@@ -58,6 +59,7 @@ impl EventKind {
             Self::Created => "created",
             Self::Deleted => "terminating",
             Self::Evicted => "evicted",
+            Self::StuckTerminating => "stuck in Terminating: its node never confirms that it has stopped",
             Self::Started { empty: true } => "starts without data",
             Self::Started { empty: false } => "starts with its data",
             Self::Ready => "Ready",
@@ -132,6 +134,8 @@ pub(super) struct Recorder {
     leaders: Vec<(Option<u8>, u32, usize)>,
     /// Whether two pods were the leader in the same term. Voters must have lost their votes then.
     pub(super) two_leaders_in_term: bool,
+    /// Whether a Ready pod was out of the clients' reach while the cluster took writes.
+    pub(super) has_dead_endpoint: bool,
 }
 
 impl Recorder {

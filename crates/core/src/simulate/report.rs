@@ -6,6 +6,9 @@ use super::trace::{Event, PodState, State, Trace};
 use super::verdict::{Expected, Judgement};
 use super::world::World;
 
+const DEAD_ENDPOINT: &str =
+    "Some requests also fail for about 50 s: a Service sends them to a dead or cut-off node until Kubernetes notices.";
+
 impl World<'_> {
     /// Judges the simulation and returns everything that was recorded. `complete` is false if there were too many events.
     pub(super) fn into_trace(self, scenario: &str, seed: u64, expected: Expected, complete: bool) -> Trace {
@@ -33,6 +36,7 @@ impl World<'_> {
             pods: existing.map(|pod| self.pod_state(pod)).collect(),
             left_out: self.settings.left_out,
             cut_short: !complete,
+            note: self.recorder.has_dead_endpoint.then(|| DEAD_ENDPOINT.to_owned()),
         }
     }
 

@@ -3,6 +3,7 @@
 use super::pod::{NEVER, Timer};
 use super::pods::Pods;
 use super::recorder::{EventKind, Snapshot};
+use super::scenario::Action;
 use super::steps::ResolvedStep;
 use super::world::World;
 
@@ -34,6 +35,11 @@ impl World<'_> {
             self.advance(next);
             if let Some(step) = steps_left.next_if(|step| step.at == next) {
                 self.perform(step, &roles);
+                if step.action == Action::PowerCut && step.duration.is_none() {
+                    let restores = steps_left.clone().filter(|later| later.action == Action::Restore);
+                    self.on_gone_nodes |=
+                        restores.fold(step.targets(&roles), |gone, later| gone - later.targets(&roles));
+                }
             } else if next_end == next {
                 self.end_next_fault();
             } else {
@@ -99,6 +105,7 @@ impl World<'_> {
             Timer::Restart => self.restart_container(pod),
             Timer::Reap => self.remove_member(pod, EventKind::Reaped),
             Timer::Prune => self.remove_member(pod, EventKind::Pruned),
+            Timer::Evict => self.evict_from_gone_node(pod),
         }
     }
 
@@ -120,6 +127,8 @@ impl World<'_> {
             answering: pods_that(&|pod| self.answers(pod) && has_clients(pod)),
             ready,
         };
+        let is_unreachable = |pod: usize| !self.pods[pod].powered || !has_clients(pod);
+        self.recorder.has_dead_endpoint |= state.writes && ready.iter().any(is_unreachable);
         self.recorder.note_state(self.now, state, members.map(|members| members.voters));
     }
 }

@@ -18,6 +18,14 @@ pub(super) struct ResolvedStep {
     pub(super) scale: Option<(usize, usize)>,
 }
 
+impl ResolvedStep {
+    /// Returns the pods that it names, also by their roles.
+    pub(super) fn targets(&self, roles: &[Pods; PARTS.len()]) -> Pods {
+        let with_role = roles.iter().enumerate().filter(|(role, _)| self.roles & (1 << role) != 0);
+        with_role.fold(self.pods, |all, (_, pods)| all | *pods)
+    }
+}
+
 /// Resolves the steps of a scenario and sorts them by their times.
 pub(super) fn resolve(scenario: &Scenario, settings: &Settings) -> Vec<ResolvedStep> {
     let step = |step: &super::scenario::Step| {

@@ -28,8 +28,8 @@ impl Trace {
              <rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n\
              <text x=\"10\" y=\"20\" font-size=\"14\" font-weight=\"bold\">{title}</text>\n"
         );
-        if let Some(cause) = &self.cause {
-            let _ = writeln!(svg, "<text x=\"10\" y=\"38\">{}</text>", escaped(cause));
+        for (y, line) in [38, 52].into_iter().zip(self.cause.iter().chain(&self.note)) {
+            let _ = writeln!(svg, "<text x=\"10\" y=\"{y}\">{}</text>", escaped(line));
         }
         let colour = |name: &String| {
             let index = pods.iter().position(|pod| *pod == name).unwrap_or(pods.len());

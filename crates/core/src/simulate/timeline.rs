@@ -9,6 +9,9 @@ impl Trace {
     /// are Ready, and what happened. An arrow marks the steps of the scenario.
     pub fn timeline(&self) -> String {
         let mut text = format!("{}: {}\n", self.scenario, self.sentence());
+        if let Some(note) = &self.note {
+            let _ = writeln!(text, "{note}");
+        }
         let leaders = self.states.iter().filter_map(|state| state.leader.as_ref());
         let leader_width = leaders.map(String::len).max().unwrap_or(0).max(6);
         let pod_width = self.events.iter().filter_map(|event| event.pod.as_ref()).map(String::len).max().unwrap_or(0);

@@ -38,6 +38,8 @@ pub struct Trace {
     pub left_out: usize,
     /// Whether the simulation stopped early because of too many events. How the scenario ends is unknown then.
     pub cut_short: bool,
+    /// Failures that clients see although the cluster takes writes. They don't affect the verdict.
+    pub note: Option<String>,
 }
 
 /// How a scenario ended, from the best to the worst.

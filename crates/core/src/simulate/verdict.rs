@@ -1,6 +1,7 @@
 //! Judges how a simulation ended, and explains it.
 
 use super::pod::Process;
+use super::pods::Pods;
 use super::recorder::EventKind;
 use super::scenario::Ends;
 use super::trace::{Verdict, seconds};
@@ -109,10 +110,14 @@ impl World<'_> {
             let settings = &self.settings.sets[set];
             settings.first..settings.first + self.replicas[set].min(settings.room)
         };
-        for pod in (0..self.settings.sets.len()).flat_map(wanted) {
+        let pods: Pods = (0..self.settings.sets.len()).flat_map(wanted).collect();
+        // The harm that a node does to the pods of other nodes comes first, because it is less obvious.
+        for pod in (pods - self.on_gone_nodes).iter().chain((pods & self.on_gone_nodes).iter()) {
             let (state, votes) = (&self.pods[pod], self.settings.votes(pod));
             let problem = if !state.exists {
                 format!("was not created{}", self.why_not_created(pod).unwrap_or_default())
+            } else if state.stuck_terminating {
+                "has no power, and is stuck in Terminating until a person gives up its node".to_owned()
             } else if !state.powered {
                 "has no power".to_owned()
             } else if state.frozen {
@@ -138,6 +143,12 @@ impl World<'_> {
     fn why_not_created(&self, pod: usize) -> Option<String> {
         let set = &self.settings.sets[self.settings.pods[pod].set];
         let earlier = (set.first..pod).find(|earlier| set.ordered && !self.pods[*earlier].ready)?;
+        if self.on_gone_nodes.contains(earlier) {
+            return Some(format!(
+                ", because the ordered formation waits for {}, whose node is gone",
+                self.name(earlier)
+            ));
+        }
         let crashes = if self.pods[earlier].crashes > 0 { " and keeps crashing" } else { "" };
         Some(format!(", because {} is not Ready{crashes}", self.name(earlier)))
     }

@@ -38,6 +38,8 @@ pub(super) struct World<'s> {
     pub(super) not_evicted: Option<usize>,
     /// The faults that haven't ended, in descending order of their ends.
     pub(super) faults: Vec<ActiveFault>,
+    /// The pods whose nodes have lost their power for good.
+    pub(super) on_gone_nodes: Pods,
     /// Whether clients have stopped writing.
     pub(super) quiet: bool,
     /// Up to when the rows that clients write are counted.
@@ -76,6 +78,7 @@ impl<'s> World<'s> {
             eviction_timer: NEVER,
             not_evicted: None,
             faults: Vec::new(),
+            on_gone_nodes: Pods::NONE,
             quiet: false,
             written_until: 0,
             acknowledged: Vec::new(),

@@ -38,13 +38,17 @@ pub(super) struct Offered {
     text: String,
 }
 
+fn offered(simulator: &Simulator) -> impl Iterator<Item = Scenario> {
+    simulate::builtin(simulator).into_iter().chain(simulate::permanent_faults(simulator))
+}
+
 pub(super) fn scenarios(cluster: &Cluster) -> Vec<Offered> {
     let describe = |scenario: Scenario| Offered {
         text: rqchart::yaml_document(&json!(scenario)),
         name: scenario.name,
         about: scenario.about,
     };
-    simulate::builtin(&cluster.simulator).into_iter().map(describe).collect()
+    offered(&cluster.simulator).map(describe).collect()
 }
 
 /// A cluster, and the text of its values.
@@ -141,7 +145,7 @@ pub(super) fn scorecard(request: &ScorecardRequest) -> Result<Vec<ScoreRow>, Str
         let simulator = Simulator::of(&topology);
         let play =
             |scenario: Scenario| (scenario.name.clone(), Score::of(&scenario, &simulator.play(&scenario, *seed)));
-        Ok(simulate::builtin(&simulator).into_iter().map(play).collect())
+        Ok(offered(&simulator).map(play).collect())
     };
     let mut others = Vec::new();
     for count in replicas {
