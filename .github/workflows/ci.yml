@@ -28,16 +28,19 @@ jobs:
         run: cargo xtask test --api-server 1.29 --strict
 
   kind:
-    name: Drills on kind, with the ${{ matrix.rqlite }} rqlite
+    name: ${{ matrix.title }} on kind, with the ${{ matrix.rqlite }} rqlite
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
-        rqlite: [default, newest]
+        include:
+          - { title: Drills, rqlite: default, tests: "ordered:: parallel::" }
+          - { title: Drills, rqlite: newest, tests: "ordered:: parallel::" }
+          - { title: Commands, rqlite: default, tests: "live::" }
     env:
       RQCHART_CLUSTER_TESTS: 1
-      RQCHART_NODE_SHELL: docker exec -i kind-control-plane
+      RQCHART_NODE_SHELL: docker exec -i {node}
       RQCHART_OLDER_IMAGES: 1
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
@@ -52,21 +55,33 @@ jobs:
             version=$(sed -n 's/^appVersion: //p' chart/Chart.yaml)
           fi
           echo "RQCHART_IMAGE_TAG=${version#v}" >> "$GITHUB_ENV"
-      - name: Start a cluster with the official image
+      - name: Start a cluster with three workers and the official image
         run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
           echo "KUBECONFIG=$KUBECONFIG" >> "$GITHUB_ENV"
           # This version of kind starts Kubernetes 1.37. The drills need 1.36 or later.
-          go run sigs.k8s.io/kind@v0.33.0 create cluster --wait 5m
-          # A download during the first drill would count against its limits.
-          docker exec kind-control-plane crictl pull "rqlite/rqlite:$RQCHART_IMAGE_TAG"
-          # Drills send requests to the addresses of pods.
-          node=$(docker inspect --format '{{.NetworkSettings.Networks.kind.IPAddress}}' kind-control-plane)
-          sudo ip route add "$(kubectl get node kind-control-plane --output 'jsonpath={.spec.podCIDR}')" via "$node"
-      - name: Run the drills of both formations
-        run: "cargo xtask drills --kubernetes --sample --strict ordered:: parallel::"
+          go run sigs.k8s.io/kind@v0.33.0 create cluster --config - <<EOF
+          kind: Cluster
+          apiVersion: kind.x-k8s.io/v1alpha4
+          networking: { serviceSubnet: 10.96.0.0/16 }
+          nodes:
+            - { role: control-plane }
+            - { role: worker, labels: { topology.kubernetes.io/zone: a } }
+            - { role: worker, labels: { topology.kubernetes.io/zone: b } }
+            - { role: worker, labels: { topology.kubernetes.io/zone: c } }
+          EOF
+          kubectl wait nodes --all --for=condition=Ready --timeout=5m
+          # Tests send requests to the addresses of Services and pods.
+          address() { docker inspect --format '{{.NetworkSettings.Networks.kind.IPAddress}}' "$1"; }
+          sudo ip route add 10.96.0.0/16 via "$(address kind-control-plane)"
+          for node in kind-worker kind-worker2 kind-worker3; do
+            sudo ip route add "$(kubectl get node "$node" --output 'jsonpath={.spec.podCIDR}')" via "$(address "$node")"
+            # A download during the first test would count against its limits.
+            docker exec "$node" crictl pull "rqlite/rqlite:$RQCHART_IMAGE_TAG"
+          done
+      - run: cargo xtask drills --kubernetes --sample --strict ${{ matrix.tests }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7
-        if: failure()
+        if: failure() && matrix.title == 'Drills'
         with:
           name: drill-logs-${{ matrix.rqlite }}
           path: target/tmp/kubernetes
@@ -95,8 +110,11 @@ jobs:
       - run: cargo install cargo-semver-checks --locked
       - name: Compare with the released commits and with main
         run: |
-          for baseline in 1b64549 06189c1 origin/main; do
+          for baseline in 1b64549 06189c1; do
             cargo semver-checks -p rqchart -p rqchart-core --baseline-rev "$baseline" --release-type minor
+          done
+          for baseline in c343ead origin/main; do
+            cargo semver-checks -p rqchart -p rqchart-core -p rqchart-live --baseline-rev "$baseline" --release-type minor
           done
 
   dependencies:
