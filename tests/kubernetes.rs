@@ -24,7 +24,7 @@ const DNS_CACHE: &str = "RQCHART_DNS_CACHE";
 
 fn main() -> ExitCode {
     let mut arguments = Arguments::from_args();
-    // One at a time by default, because a power cut stops the whole node.
+    // One at a time by default, because a power cut stops the kubelets, which all drills share.
     arguments.test_threads.get_or_insert(1);
     libtest_mimic::run(&arguments, trials()).exit_code()
 }

@@ -8,3 +8,4 @@ pub mod rendered;
 pub mod rqlited;
 pub mod simulated;
 pub mod skip;
+pub mod threads;

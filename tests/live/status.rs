@@ -12,8 +12,9 @@ use crate::release::{Release, documented, setting};
 const STATUS: &str = "rqchart status";
 
 pub fn healthy(release: &Release) -> Outcome {
-    let screen =
-        release.expect(STATUS, 0, &["1 of 3 voters may fail", "leader", "10.2.7", "% of ", "warning[one-node]"])?;
+    let screen = release.expect(STATUS, 0, &["1 of 3 voters may fail", "leader", "10.2.7", "% of "])?;
+    let shared_nodes = release.ok("kubectl get pods -o custom-columns=NODE:.spec.nodeName | sort | uniq -d")?;
+    assert_eq!(screen.contains("warning[one-node]"), !shared_nodes.is_empty(), "{screen}");
     assert_eq!(screen.contains("Certificates: "), release.is_secured(), "{screen}");
     let status: Value = serde_json::from_str(&release.ok("rqchart status rqdb -o json")?)?;
     assert!(status["isHealthy"] == true && status["pods"][2]["isReady"] == true, "{status}");

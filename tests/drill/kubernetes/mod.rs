@@ -17,8 +17,7 @@ mod scheduling;
 use std::collections::BTreeSet;
 use std::env;
 use std::net::IpAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -97,8 +96,8 @@ struct Shared {
     sets: [(SetRole, OnceLock<String>); 2],
     /// Containers that a power cut killed. The API server shows them as Ready until the kubelet runs again.
     dead_containers: Mutex<BTreeSet<String>>,
-    /// Whether the power is off.
-    is_off: AtomicBool,
+    /// The nodes on which this drill has cut the power.
+    nodes_off: Mutex<BTreeSet<String>>,
     credentials: Option<Credentials>,
     /// Dropped first, so that the threads end.
     proxy: Option<Proxy>,
@@ -132,7 +131,7 @@ impl Kubernetes {
             node: NodeShell::find(),
             sets: [SetRole::Voters, SetRole::Readers].map(|role| (role, OnceLock::new())),
             dead_containers: Mutex::default(),
-            is_off: AtomicBool::new(false),
+            nodes_off: Mutex::default(),
             credentials,
             proxy: Some(proxy),
         };
@@ -185,8 +184,9 @@ impl Kubernetes {
     /// Kubernetes sends SIGTERM even with `--grace-period=0`, and rqlited would hand over leadership. If the pod is gone before the
     /// deletion, that is fine: drills wait for the next one by its uid.
     fn delete_now(&self, replica: &Replica) -> Outcome {
-        if let (Some(node), false) = (&self.shared.node, self.shared.is_off.load(Ordering::Relaxed)) {
-            node.kill(&replica.pod.uid)?;
+        let is_off = replica.node.as_ref().is_some_and(|node| self.shared.nodes_off().contains(node));
+        if let (Some(node), false) = (&self.shared.node, is_off) {
+            node.kill(replica)?;
         }
         self.shared
             .kubectl
@@ -292,26 +292,27 @@ impl Cluster for Kubernetes {
     }
 
     fn freeze(&self, ordinal: u32, frozen: bool) -> Outcome {
-        self.node()?.freeze(&self.replica(ordinal)?.pod.uid, frozen)
+        self.node()?.freeze(&self.replica(ordinal)?, frozen)
     }
 
     fn cut_off(&self, ordinal: u32, cut: bool) -> Outcome {
-        self.node()?.cut_off(&self.replica(ordinal)?.pod.uid, cut)
+        self.node()?.cut_off(&self.replica(ordinal)?, cut)
     }
 
     fn power_off(&self) -> Outcome {
         let node = self.node()?;
         let replicas = self.shared.watch.replicas();
-        self.shared.is_off.store(true, Ordering::Relaxed);
+        let nodes = replicas.iter().filter_map(|replica| replica.node.clone()).collect();
+        self.shared.nodes_off().clone_from(&nodes);
         let uids: Vec<_> = replicas.iter().map(|replica| replica.pod.uid.as_str()).collect();
-        let result = node.power_off(&uids);
+        let result = node.power_off(&nodes, &uids);
         let containers = replicas.iter().flat_map(|replica| replica.containers.iter().cloned());
         self.shared.dead_containers.lock().expect("no thread panics while it gates the lock").extend(containers);
         result
     }
 
     fn power_on(&self) -> Outcome {
-        if self.shared.is_off.swap(false, Ordering::Relaxed) { self.node()?.power_on() } else { Ok(()) }
+        self.shared.power_on()
     }
 
     fn lose_disk(&self, ordinal: u32) -> Outcome {
@@ -351,12 +352,21 @@ impl Cluster for Kubernetes {
     }
 }
 
+impl Shared {
+    fn nodes_off(&self) -> MutexGuard<'_, BTreeSet<String>> {
+        self.nodes_off.lock().expect("no thread panics while it holds the lock")
+    }
+
+    fn power_on(&self) -> Outcome {
+        let nodes = std::mem::take(&mut *self.nodes_off());
+        self.node.as_ref().map_or(Ok(()), |shell| shell.power_on(&nodes))
+    }
+}
+
 impl Drop for Shared {
     fn drop(&mut self) {
         // If one of these fails, the next run deletes the namespace.
-        if self.is_off.swap(false, Ordering::Relaxed) {
-            let _ = self.node.as_ref().map(NodeShell::power_on);
-        }
+        let _ = self.power_on();
         let _ = self.kubectl.run(&["delete", "namespace", &self.kubectl.namespace, "--wait=false"]);
         drop(self.proxy.take());
         self.watch.join();

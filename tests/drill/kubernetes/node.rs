@@ -1,18 +1,20 @@
 //! Causes failures on the node itself: power cuts, frozen processes and cut networks.
 //!
 //! `$RQCHART_NODE_SHELL` is the start of a command that runs its arguments on the node as root, such as
-//! `docker exec -i kind-control-plane`, `ssh root@node` or `nsenter -t PID -m -p -n`. It gets `sh -s UID…` and a script on standard
-//! input. The node needs `nft` and `nsenter`.
+//! `docker exec -i {node}` or `ssh root@{node}`, where `{node}` stands for the node's name. It gets `sh -s UID…` and a script on
+//! standard input. The node needs `nft` and `nsenter`.
 //!
-//! Processes of a pod are found by its uid, which is in the path of their control group. There is one node: on a larger cluster a drill
-//! fails with "no process" if its pod is elsewhere.
+//! Processes of a pod are found by its uid, which is in the path of their control group.
 
+use std::collections::BTreeSet;
 use std::env;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use crate::drill::cluster::Outcome;
+use crate::drill::cluster::{Failure, Outcome};
+use crate::threads::in_parallel;
 
+use super::pods::Replica;
 use super::program;
 
 /// The variable with the command.
@@ -21,8 +23,8 @@ pub(super) const SHELL: &str = "RQCHART_NODE_SHELL";
 /// The limit for one script.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The number of drills whose power is off. They share one kubelet.
-static OUTAGES: Mutex<usize> = Mutex::new(0);
+/// The nodes whose kubelet is stopped, once for each drill that has stopped it.
+static OUTAGES: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 /// Functions for all scripts. With the systemd driver, dashes of a uid are underscores in the path.
 const FUNCTIONS: &str = r#"
@@ -47,7 +49,7 @@ kill -STOP $k
 (sleep 120; kill -CONT $k) </dev/null >/dev/null 2>&1 &
 all=
 for uid in "$@"; do all="$all $(pids "$uid" || :)"; done
-[ -z "${all# }" ] || kill -KILL $all 2>/dev/null || :
+kill -KILL $all 2>/dev/null || :
 for uid in "$@"; do kill_pod "$uid"; done
 "#;
 
@@ -69,48 +71,57 @@ RULES
 
 const RECONNECT: &str = r#"nsenter -t "$(first "$1")" -n nft delete table netdev rqchart_drill"#;
 
-/// A shell on the node.
+/// A shell on any node.
 #[derive(Debug, Clone)]
 pub(super) struct NodeShell {
-    prefix: Vec<String>,
+    prefix: String,
 }
 
 impl NodeShell {
     pub(super) fn find() -> Option<Self> {
-        let text = env::var(SHELL).ok()?;
-        let prefix: Vec<_> = text.split_whitespace().map(str::to_owned).collect();
-        (!prefix.is_empty()).then_some(Self { prefix })
+        let prefix = env::var(SHELL).ok()?;
+        (!prefix.trim().is_empty()).then_some(Self { prefix })
     }
 
-    /// Kills all processes of a pod.
-    pub(super) fn kill(&self, uid: &str) -> Outcome {
-        self.run(KILL, &[uid])
+    /// Kills all processes of a pod. A pod without a node has none.
+    pub(super) fn kill(&self, replica: &Replica) -> Outcome {
+        replica.node.as_ref().map_or(Ok(()), |node| self.run(node, KILL, &[&replica.pod.uid]))
     }
 
-    /// Stops the kubelet and kills all processes of these pods.
-    pub(super) fn power_off(&self, uids: &[&str]) -> Outcome {
-        *OUTAGES.lock().expect("no thread panics while it holds the lock") += 1;
-        self.run(POWER_OFF, uids)
+    /// Stops the kubelets of these nodes and kills all processes of these pods, on all nodes at once.
+    pub(super) fn power_off(&self, nodes: &BTreeSet<String>, uids: &[&str]) -> Outcome {
+        OUTAGES.lock().expect("no thread panics while it holds the lock").extend(nodes.iter().cloned());
+        in_parallel(nodes, |node| self.run(node, POWER_OFF, uids)).into_iter().collect()
     }
 
-    /// Continues the kubelet, unless another drill's power is still off.
-    pub(super) fn power_on(&self) -> Outcome {
+    /// Continues the kubelets of these nodes, except where another drill's power is still off.
+    pub(super) fn power_on(&self, nodes: &BTreeSet<String>) -> Outcome {
         let mut outages = OUTAGES.lock().expect("no thread panics while it holds the lock");
-        *outages = outages.saturating_sub(1);
-        if *outages > 0 { Ok(()) } else { self.run(POWER_ON, &[]) }
+        for node in nodes {
+            if let Some(index) = outages.iter().position(|other| other == node) {
+                outages.swap_remove(index);
+            }
+        }
+        let free = nodes.iter().filter(|node| !outages.contains(node));
+        in_parallel(free, |node| self.run(node, POWER_ON, &[])).into_iter().collect()
     }
 
-    pub(super) fn freeze(&self, uid: &str, frozen: bool) -> Outcome {
-        self.run(FREEZE, &[uid, if frozen { "STOP" } else { "CONT" }])
+    pub(super) fn freeze(&self, replica: &Replica, frozen: bool) -> Outcome {
+        self.run(node_name(replica)?, FREEZE, &[&replica.pod.uid, if frozen { "STOP" } else { "CONT" }])
     }
 
-    pub(super) fn cut_off(&self, uid: &str, cut: bool) -> Outcome {
-        self.run(if cut { CUT } else { RECONNECT }, &[uid])
+    pub(super) fn cut_off(&self, replica: &Replica, cut: bool) -> Outcome {
+        self.run(node_name(replica)?, if cut { CUT } else { RECONNECT }, &[&replica.pod.uid])
     }
 
-    fn run(&self, script: &str, arguments: &[&str]) -> Outcome {
-        let prefix = self.prefix.iter().map(String::as_str);
-        let command: Vec<_> = prefix.chain(["sh", "-s", "--"]).chain(arguments.iter().copied()).collect();
+    fn run(&self, node: &str, script: &str, arguments: &[&str]) -> Outcome {
+        let prefix = self.prefix.replace("{node}", node);
+        let command: Vec<_> =
+            prefix.split_whitespace().chain(["sh", "-s", "--"]).chain(arguments.iter().copied()).collect();
         program::run(&command, &format!("{FUNCTIONS}{script}"), TIMEOUT).map(drop)
     }
+}
+
+fn node_name(replica: &Replica) -> Outcome<&str> {
+    replica.node.as_deref().ok_or_else(|| Failure::new(format!("{} has no node", replica.name)))
 }

@@ -20,6 +20,8 @@ const WATCH_SECONDS: u32 = 60;
 pub(super) struct Replica {
     pub(super) name: String,
     pub(super) pod: Pod,
+    /// Its node, once it is scheduled.
+    pub(super) node: Option<String>,
     /// The ids of its containers, or of those that ran last.
     pub(super) containers: Vec<String>,
     /// Whether it has a scheduling gate.
@@ -143,6 +145,7 @@ fn read(object: &Value) -> Option<Replica> {
             terminating,
             restarts: u32::try_from(restarts).unwrap_or(u32::MAX),
         },
+        node: object["spec"]["nodeName"].as_str().map(str::to_owned),
         containers: containers().filter_map(|c| c["containerID"].as_str()).map(str::to_owned).collect(),
         gated: object["spec"].get("schedulingGates").is_some(),
     })
