@@ -9,3 +9,4 @@ pub mod rqlited;
 pub mod simulated;
 pub mod skip;
 pub mod threads;
+pub mod workload;

@@ -7,14 +7,14 @@ use std::thread;
 use std::time::Duration;
 
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::program::WAIT;
+use rqchart_tests::workload::writer::Writer;
 use serde_json::Value;
 
 use crate::attempt::{Attempt, judge, loads_backup};
-use crate::client::Client;
 use crate::generator::RELEASE;
-use crate::program::WAIT;
 use crate::report::Ending;
-use crate::writer::Writer;
 
 const RISKS: &str = "data-lost,becomes-ephemeral,rows-diverge,data-left-behind,addresses-change,cluster-removed";
 /// The times from the start of a step to the kill, in milliseconds. A step that ends sooner is killed at its end.

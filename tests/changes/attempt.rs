@@ -4,15 +4,16 @@ use std::fs;
 use std::path::Path;
 
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::workload::checks::{self, ROLLOUT, SETTLING, eventually};
+use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::namespace::{Namespace, text};
+use rqchart_tests::workload::program::Program;
+use rqchart_tests::workload::writer::Writer;
 use serde_json::Value;
 
-use crate::checks::{self, ROLLOUT, SETTLING, eventually};
-use crate::client::Client;
 use crate::generator::RELEASE;
-use crate::namespace::{Namespace, text};
-use crate::program::{Program, Rendered};
+use crate::rendered::Rendered;
 use crate::report::Ending;
-use crate::writer::Writer;
 
 /// How changes are made.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -51,7 +52,7 @@ impl Attempt<'_> {
             _ => return Ok((Value::Null, Ending::Crashed, self.last_line("plan.json.log"))),
         }
         let plan: Value = serde_json::from_slice(&fs::read(self.folder.join("plan.json"))?)?;
-        let (old, new) = (Client::new(self.namespace, self.old)?, Client::new(self.namespace, self.new)?);
+        let (old, new) = (self.old.client(self.namespace)?, self.new.client(self.namespace)?);
         let (ending, reason) = if way.is_apply() {
             self.run_apply(&plan, [&new, &old], writer, way == Way::Kill)?
         } else if way == Way::Unchanged || plan["verdict"] == "safe" {

@@ -2,14 +2,10 @@
 
 mod apply;
 mod attempt;
-mod checks;
-mod client;
 mod generator;
-mod namespace;
-mod program;
+mod rendered;
 mod report;
 mod worker;
-mod writer;
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -20,11 +16,11 @@ use std::{env, fs, thread};
 use rqchart_core::plan::{Source, Sources, Verdict};
 use rqchart_tests::drill::kubernetes::api::Proxy;
 use rqchart_tests::drill::{Failure, Outcome, kubernetes};
+use rqchart_tests::workload::program::Program;
 use rqchart_tests::{programs, skip};
 
 use attempt::Way;
 use generator::Pair;
-use program::Program;
 use report::Report;
 use worker::Run;
 

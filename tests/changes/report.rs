@@ -8,10 +8,10 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::workload::namespace::text;
 use serde_json::Value;
 
 use crate::generator::Pair;
-use crate::namespace::text;
 
 /// How a change has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

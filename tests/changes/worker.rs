@@ -8,15 +8,15 @@ use std::time::Instant;
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::kubernetes::api::Api;
+use rqchart_tests::workload::checks::{self, ROLLOUT, SETTLING, eventually};
+use rqchart_tests::workload::namespace::Namespace;
+use rqchart_tests::workload::program::Program;
+use rqchart_tests::workload::writer::Writer;
 
 use crate::attempt::{Attempt, Way};
-use crate::checks::{self, ROLLOUT, SETTLING, eventually};
-use crate::client::Client;
 use crate::generator::Pair;
-use crate::namespace::Namespace;
-use crate::program::{Program, Rendered};
+use crate::rendered::Rendered;
 use crate::report::{Ending, Entry, Report};
-use crate::writer::Writer;
 
 /// What all workers share.
 pub struct Run {
@@ -61,8 +61,8 @@ impl Run {
         let folder = self.folder.join(pair.number.to_string());
         fs::create_dir_all(&folder)?;
         let mut release = release.map_or_else(|| self.install(pair, &folder), Ok)?;
-        let base = self.program.render(&folder, "base", &pair.base, &release.namespace.name)?;
-        let changed = self.program.render(&folder, "changed", &pair.changed, &release.namespace.name)?;
+        let base = Rendered::new(&self.program, &folder, "base", &pair.base, &release.namespace.name)?;
+        let changed = Rendered::new(&self.program, &folder, "changed", &pair.changed, &release.namespace.name)?;
         if pair.base_name == "stopped-update" {
             release.namespace.kubectl(&["set", "image", "statefulset/rqdb", "rqlite=localhost/none"])?;
             release.namespace.kubectl(&[
@@ -90,10 +90,10 @@ impl Run {
 
     fn install(&self, pair: &Pair, folder: &Path) -> Outcome<Release> {
         let namespace = Namespace::create(self.api, format!("changes-{}-{}", std::process::id(), pair.number))?;
-        let base = self.program.render(folder, "base", &pair.base, &namespace.name)?;
+        let base = Rendered::new(&self.program, folder, "base", &pair.base, &namespace.name)?;
         namespace.apply(&base.file)?;
         eventually(ROLLOUT, || checks::pods_are_ready(&namespace))?;
-        let (client, mut writer) = (Client::new(&namespace, &base)?, Writer::default());
+        let (client, mut writer) = (base.client(&namespace)?, Writer::default());
         eventually(SETTLING, || writer.create_table(&client))?;
         checks::database_is_whole(&client, &mut writer)?;
         Ok(Release { base_name: pair.base_name, installed: namespace.pods_and_claims()?, namespace, writer })

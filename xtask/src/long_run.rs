@@ -1,4 +1,4 @@
-//! `cargo xtask soak`, `cargo xtask changes` and `cargo xtask fuzz`: tests that run for as long as a developer wants.
+//! `cargo xtask soak`, `changes`, `incidents` and `fuzz`: tests that run for as long as a developer wants.
 
 use crate::command::{command, output, run, run_command, target_dir};
 
@@ -22,9 +22,9 @@ pub(crate) fn soak(options: &[&str]) -> Result<(), String> {
     run_command(line, &mut cargo)
 }
 
-/// Makes generated changes on a real cluster. The test program checks the options.
-pub(crate) fn changes(options: &[&str]) -> Result<(), String> {
-    run(&format!("cargo test --workspace --test changes -- {}", options.join(" ")))
+/// Makes generated changes or incidents on a real cluster. The test program checks the options.
+pub(crate) fn on_cluster(test: &str, options: &[&str]) -> Result<(), String> {
+    run(&format!("cargo test --workspace --test {test} -- {}", options.join(" ")))
 }
 
 /// Fuzzes the named targets, or all. Each run continues with the inputs that earlier ones have found.

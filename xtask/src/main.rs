@@ -33,6 +33,8 @@ cargo xtask bench               measure the program, the library and the page, a
 cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
 cargo xtask changes             plan and make generated changes on the cluster of $KUBECONFIG; see tests/README.md first
     --seed N --count N          which changes, and how many; --workers N makes that many at a time
+cargo xtask incidents           break nodes of that cluster, and follow the advice of status; see tests/README.md first
+    --seed N --count N          which incidents, and how many; --only ROUND repeats a round
 cargo xtask fuzz --seconds N    fuzz each parser for that long, or those that are named after it
 ";
 
@@ -55,7 +57,7 @@ fn main() -> ExitCode {
         ["dist", targets @ ..] if targets.iter().all(|target| !target.starts_with('-')) => dist::pack(targets),
         ["bench"] => bench::run_bench(),
         ["soak", options @ ..] => long_run::soak(options),
-        ["changes", options @ ..] => long_run::changes(options),
+        [test @ ("changes" | "incidents"), options @ ..] => long_run::on_cluster(test, options),
         ["fuzz", "--seconds", seconds, targets @ ..] => long_run::fuzz(seconds, targets),
         _ => Err(HELP.to_owned()),
     };

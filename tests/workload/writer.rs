@@ -6,9 +6,8 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
-use rqchart_tests::drill::Outcome;
-
-use crate::client::Client;
+use super::client::Client;
+use crate::drill::Outcome;
 
 /// The time between two rows.
 const PAUSE: Duration = Duration::from_millis(500);

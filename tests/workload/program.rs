@@ -6,12 +6,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::{env, iter};
 
-use rqchart::{Manifest, objects};
-use rqchart_tests::drill::credentials::Credentials;
-use rqchart_tests::drill::{Failure, Outcome};
-use rqchart_tests::programs;
-
-use crate::generator::{RELEASE, State, excluded, objects_of};
+use crate::drill::credentials::Credentials;
+use crate::drill::{Failure, Outcome};
+use crate::programs;
 
 /// The limit for each wait of a script, in seconds.
 pub const WAIT: &str = "120";
@@ -21,16 +18,6 @@ const LIMIT: &str = "900";
 pub struct Program {
     /// The variable PATH, with the program in its first folder.
     path: OsString,
-}
-
-/// A state of a release, as files.
-pub struct Rendered {
-    pub manifests: Vec<Manifest>,
-    pub values: serde_json::Value,
-    /// The file with the manifests.
-    pub file: PathBuf,
-    /// The file for `rqchart plan`: values, or manifests if they were edited.
-    pub source: PathBuf,
 }
 
 impl Program {
@@ -57,24 +44,5 @@ impl Program {
         let mut command = Command::new("rqchart");
         command.args(arguments).current_dir(folder).env("PATH", &self.path).stdin(Stdio::null());
         Ok(command.stdout(File::create(folder.join(output))?).stderr(Stdio::piped()).spawn()?)
-    }
-
-    /// Renders a state into files whose names start with `name`.
-    pub fn render(&self, folder: &Path, name: &str, state: &State, namespace: &str) -> Outcome<Rendered> {
-        let (values, output) = (format!("{name}-values.json"), format!("{name}-rendered.yaml"));
-        fs::write(folder.join(&values), state.values.to_string())?;
-        if self.run(folder, &["rqchart", "template", RELEASE, "-n", namespace, "-f", &values], &output)? != 0 {
-            return Err(Failure::new(format!("{values} doesn't render")));
-        }
-        let manifests = objects::parse_text(&output, &fs::read_to_string(folder.join(&output))?);
-        let mut manifests = manifests.map_err(|findings| Failure::new(&findings[0].message))?;
-        state.edit.iter().for_each(|edit| edit.apply(&mut manifests));
-        if let Some(field) = excluded::object(&manifests) {
-            return Err(Failure::new(format!("{field} must not be applied")));
-        }
-        let file = folder.join(format!("{name}.json"));
-        fs::write(&file, format!("{:#}", objects_of(&manifests)))?;
-        let source = if state.edit.is_some() { file.clone() } else { folder.join(values) };
-        Ok(Rendered { manifests, values: state.values.clone(), file, source })
     }
 }

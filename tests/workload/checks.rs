@@ -1,4 +1,4 @@
-//! What must hold after a change.
+//! What must hold after a change or an incident.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -6,13 +6,13 @@ use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use rqchart_tests::drill::kubernetes::program;
-use rqchart_tests::drill::{Failure, Outcome};
 use serde_json::Value;
 
-use crate::client::Client;
-use crate::namespace::{Namespace, text};
-use crate::writer::Writer;
+use super::client::Client;
+use super::namespace::{Namespace, text};
+use super::writer::Writer;
+use crate::drill::kubernetes::program;
+use crate::drill::{Failure, Outcome};
 
 /// The limit for updating all pods. Only a change that fails waits that long.
 pub const ROLLOUT: Duration = Duration::from_secs(360);
@@ -30,7 +30,7 @@ pub fn eventually(limit: Duration, mut check: impl FnMut() -> Outcome) -> Outcom
     }
 }
 
-fn require(holds: bool, otherwise: impl FnOnce() -> String) -> Outcome {
+pub fn require(holds: bool, otherwise: impl FnOnce() -> String) -> Outcome {
     if holds { Ok(()) } else { Err(Failure::new(otherwise())) }
 }
 
@@ -48,11 +48,15 @@ pub fn pods_are_ready(namespace: &Namespace) -> Outcome {
     }
     let pods = namespace.list("pods")?;
     pods.iter().filter(|pod| text(pod, "/metadata/ownerReferences/0/kind") != "Job").try_for_each(|pod| {
-        let mut conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
-        let is_ready = conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True");
         let stays = pod["metadata"]["deletionTimestamp"].is_null();
-        require(is_ready && stays, || format!("{} isn't Ready", pod["metadata"]["name"]))
+        require(is_ready(pod) && stays, || format!("{} isn't Ready", pod["metadata"]["name"]))
     })
+}
+
+/// Whether a pod or a node is Ready.
+pub fn is_ready(object: &Value) -> bool {
+    let mut conditions = object["status"]["conditions"].as_array().into_iter().flatten();
+    conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True")
 }
 
 /// Checks that the Service takes several writes in a row, and that it and every node return the same rows, with all acknowledged ones.
@@ -93,13 +97,13 @@ pub fn rows_are_in_a_backup(folder: &Path, table: &str, writer: &Writer) -> bool
 }
 
 /// Returns the pods that run rqlite.
-fn nodes(namespace: &Namespace) -> Outcome<Vec<Value>> {
+pub fn nodes(namespace: &Namespace) -> Outcome<Vec<Value>> {
     let mut pods = namespace.list("pods")?;
     pods.retain(|pod| pod["metadata"]["labels"]["statefulset.kubernetes.io/pod-name"].is_string());
     Ok(pods)
 }
 
-fn ids(rows: &[Value]) -> BTreeSet<u64> {
+pub fn ids(rows: &[Value]) -> BTreeSet<u64> {
     rows.iter().filter_map(|row| row[0].as_u64()).collect()
 }
 

@@ -3,14 +3,14 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use rqchart_tests::drill::credentials::{CLIENT_SERVICE, Credentials};
-use rqchart_tests::drill::http::{self, RQLITE_PORT, Request};
-use rqchart_tests::drill::tls::Tls;
-use rqchart_tests::drill::{Failure, Outcome};
+use rqchart::Manifest;
 use serde_json::{Value, json};
 
-use crate::namespace::{Namespace, text};
-use crate::program::Rendered;
+use super::namespace::{Namespace, text};
+use crate::drill::credentials::{CLIENT_SERVICE, Credentials};
+use crate::drill::http::{self, RQLITE_PORT, Request};
+use crate::drill::tls::Tls;
+use crate::drill::{Failure, Outcome};
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -24,8 +24,7 @@ pub struct Client<'a> {
 }
 
 impl<'a> Client<'a> {
-    pub fn new(namespace: &'a Namespace, state: &Rendered) -> Outcome<Self> {
-        let values = &state.values;
+    pub fn new(namespace: &'a Namespace, values: &Value, manifests: &[Manifest]) -> Outcome<Self> {
         let mut http = http::Client::PLAIN;
         if values["tls"]["client"]["secretName"].is_string() {
             http = http::Client::with_tls(Tls::mutual(namespace.credentials.identity(), CLIENT_SERVICE)?);
@@ -35,10 +34,21 @@ impl<'a> Client<'a> {
             let (name, password) = user.split_once(':').unwrap();
             http = http.as_user(name, password);
         }
-        let service = state.manifests.iter().find(|it| it.kind == "Service" && it.name.ends_with("-client"));
+        let service = manifests.iter().find(|it| it.kind == "Service" && it.name.ends_with("-client"));
         let service = service.ok_or_else(|| Failure::new("there is no client Service"))?;
         let port = serde_json::from_value(service.object["spec"]["ports"][0]["port"].clone()).unwrap_or(RQLITE_PORT);
-        Ok(Self { namespace, table: namespace.name.replace('-', "_"), http, service: service.name.clone(), port })
+        Ok(Self { http, port, ..Self::plain(namespace, service.name.clone()) })
+    }
+
+    /// Makes a client of a Service with the default port, without TLS and users.
+    pub fn plain(namespace: &'a Namespace, service: String) -> Self {
+        Self {
+            namespace,
+            table: namespace.name.replace('-', "_"),
+            http: http::Client::PLAIN,
+            service,
+            port: RQLITE_PORT,
+        }
     }
 
     /// Looks up the address of the client Service.

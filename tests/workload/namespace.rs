@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart_tests::drill::Outcome;
-use rqchart_tests::drill::credentials::{CLIENT_SERVICE, Credentials};
-use rqchart_tests::drill::kubernetes::api::Api;
-use rqchart_tests::drill::kubernetes::program;
 use serde_json::{Value, json};
+
+use crate::drill::Outcome;
+use crate::drill::credentials::{CLIENT_SERVICE, Credentials};
+use crate::drill::kubernetes::api::Api;
+use crate::drill::kubernetes::program;
 
 /// A namespace. It is deleted when it is dropped.
 pub struct Namespace {

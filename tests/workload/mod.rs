@@ -1,0 +1,7 @@
+//! A release on a real cluster, with a client that writes to it. `changes/` and `incidents/` share this.
+
+pub mod checks;
+pub mod client;
+pub mod namespace;
+pub mod program;
+pub mod writer;
