@@ -84,7 +84,7 @@ pub fn full_disk(release: &Release) -> Outcome {
     fill(10)?;
     release.execute("UPDATE t SET content = zeroblob(1000)")?;
     release.ok("kubectl exec rqdb-1 -c rqlite -- kill 1 || :")?;
-    release.wait_for(STATUS, 1, &["rqdb-1 is 100% full", "[pod-not-ready]: rqdb-1"])?;
+    release.wait_for(STATUS, 1, &["rqdb-1 has stopped because its disk is full", "[pod-not-ready]: rqdb-1"])?;
     let screen = release.expect(STATUS, 1, &[])?;
     assert_eq!(screen.find("error["), screen.find("error[disk-nearly-full]"), "{screen}");
     release.ok("kubectl exec rqdb-1 -c rqlite -- rm /rqlite/file/filler")?;
