@@ -73,6 +73,32 @@ pub fn from_takeover_to_deletion(release: &Release) -> Outcome {
         .map(drop)
 }
 
+pub fn reused_values(release: &Release) -> Outcome {
+    let (reuse, pods) = ("rqchart apply rqdb --reuse-values --yes --timeout 5m", release.ok(PODS)?);
+    release.expect("rqchart apply other --reuse-values --yes", 2, &["no values to reuse"])?;
+    // kubectl has installed it, so it has no revision.
+    release.expect(&format!("{reuse} --set annotations.a=b"), 0, &["values of the objects in the cluster"])?;
+    release.expect(&format!("{reuse} --set annotations.c=d"), 0, &["values of revision 1"])?;
+    check_has_values(release, "--set annotations.a=b,annotations.c=d")?;
+
+    let first_line = |flags: &str| format!("rqchart apply rqdb --dry-run {flags} >out 2>&1 || :; head -1 out");
+    for flags in ["--set annotations.a=b", "-f /dev/null"] {
+        release.expect(&first_line(flags), 0, &["podAnnotations.old", "--reuse-values", "--reset-values"])?;
+    }
+    for flags in ["--reset-values", "-f values.yaml"] {
+        release.expect(&format!("{} | grep 'fall back'", first_line(flags)), 1, &[])?;
+    }
+    if !release.is_secured() {
+        let at_terminal = r"printf 'keep\nyes\n' | script -qec 'rqchart apply rqdb --set annotations.a=e' /dev/null";
+        release.expect(at_terminal, 0, &["Type keep", "has revision 3"])?;
+    }
+    check_same(release, PODS, &pods)?;
+
+    release.ok("kubectl scale statefulset rqdb --replicas=4; kubectl rollout status statefulset rqdb")?;
+    release.expect(&format!("{reuse} --set annotations.a=f"), 0, &["with the 4 replicas"])?;
+    check_has_values(release, "--set annotations.a=f,annotations.c=d,replicas=4")
+}
+
 pub fn refusals(release: &Release) -> Outcome {
     let before = release.ok(VERSIONS)?;
     for (flags, texts) in [
@@ -82,7 +108,7 @@ pub fn refusals(release: &Release) -> Outcome {
             "--set nodeSelector.pool=none,auth.existingSecret=none",
             &["[no-node]", "pool=none", "[missing-object]: Secret/none"],
         ),
-        ("--set antiAffinity.host=hard", &["[no-node]", "each of 3 pods"]),
+        ("--set antiAffinity.host=hard,replicas=25", &["[no-node]", "each of 25 pods"]),
         ("--set securityContext.allowPrivilegeEscalation=true", &["[rejected]", "violates PodSecurity"]),
         ("--set storage.ephemeral=true", &["add --allow becomes-ephemeral"]),
     ] {

@@ -52,6 +52,7 @@ const TESTS: &[(&str, &str, Test)] = &[
     ("reader-left", "{readers: {replicas: 1}}", recovery::only_a_reader_is_left),
     ("diverged", "{}", recovery::diverged_node),
     ("apply-life", "{podAnnotations: {old: a}}", apply::from_takeover_to_deletion),
+    ("apply-reuse", "{podAnnotations: {old: a}}", apply::reused_values),
     ("apply-refusals", "{}", apply::refusals),
     ("apply-failures", "{}", apply::failures),
     ("apply-alone", "{replicas: 1}", apply::failures_of_a_single_node),

@@ -44,9 +44,19 @@ pub(crate) struct ConnectionArgs {
     /// User of rqlite; the password is asked for, or is in `RQLITE_PASSWORD` [default: users of the release's Secret]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
-    /// Limit for each wait, in seconds
-    #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
+    /// Limit for each wait: seconds, or a time such as 90s or 5m
+    #[arg(long, value_name = "TIME", default_value_t = 600, value_parser = parse_seconds)]
     timeout: u32,
+}
+
+fn parse_seconds(text: &str) -> Result<u32, &'static str> {
+    const UNITS: [(char, u32); 3] = [('h', 3600), ('m', 60), ('s', 1)];
+    let add = |sum: u32, part: &str| {
+        let (number, factor) = UNITS.iter().find_map(|(unit, factor)| Some((part.strip_suffix(*unit)?, *factor)))?;
+        number.parse::<u32>().ok()?.checked_mul(factor)?.checked_add(sum)
+    };
+    let seconds = text.parse().ok().or_else(|| text.split_inclusive(char::is_alphabetic).try_fold(0, add));
+    seconds.filter(|seconds| *seconds > 0).ok_or("write a time of at least one second, such as 600, 90s, 5m or 1h30m")
 }
 
 impl ConnectionArgs {
@@ -168,12 +178,29 @@ pub(crate) async fn confirm(yes: bool) -> Result<(), Failure> {
 
 /// Asks on the terminal, and blocks meanwhile.
 pub(crate) fn ask() -> bool {
-    _ = write!(io::stderr().lock(), "Type yes to go on: ");
-    io::stdin().lines().next().is_some_and(|answer| answer.is_ok_and(|answer| answer.trim() == "yes"))
+    answer("Type yes to go on: ") == "yes"
+}
+
+fn answer(question: &str) -> String {
+    _ = write!(io::stderr().lock(), "{question}");
+    io::stdin().lines().next().and_then(Result::ok).unwrap_or_default().trim().to_owned()
 }
 
 impl From<rqchart_live::Error> for Failure {
     fn from(error: rqchart_live::Error) -> Self {
         Self::list(&error.to_string().lines().map(str::to_owned).collect::<Vec<_>>())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::parse_seconds;
+
+    #[test]
+    fn a_timeout_has_units_or_is_seconds() {
+        assert_eq!(["600", "90s", "5m", "1h30m0s"].map(parse_seconds), [600, 90, 300, 5400].map(Ok));
+        for text in ["", "0", "0s", "m", "5ms", "1m30", "-5s", "1.5m", "9999999h"] {
+            assert!(parse_seconds(text).is_err(), "{text}");
+        }
     }
 }

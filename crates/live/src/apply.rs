@@ -6,9 +6,14 @@ mod checks;
 mod conditions;
 mod desired;
 mod options;
+mod place;
 mod quorum;
+mod rescue;
 mod resume;
 mod run;
+mod settle;
+mod sizes;
+mod values;
 
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolume};
 use k8s_openapi::api::storage::v1::StorageClass;
@@ -30,6 +35,7 @@ pub use checks::Obstacle;
 pub use desired::Desired;
 pub use options::ApplyOptions;
 pub use resume::Unfinished;
+pub use values::CurrentValues;
 
 pub(crate) use conditions::service_answers;
 pub(crate) use quorum::check_pods;
@@ -59,6 +65,8 @@ pub struct Change {
     found: Inventory,
     /// Whether the cluster is broken before the change.
     repairs: bool,
+    /// Whether it needs no healthy cluster: see [`rescue`].
+    rescues: bool,
 }
 
 impl std::fmt::Debug for Change {
@@ -82,7 +90,8 @@ impl Cluster {
         Ok(change)
     }
 
-    /// Runs the steps of a change, and returns the revision that the release has then. All its pods are Ready members.
+    /// Runs the steps of a change, and returns the revision that the release has then. All its pods are Ready members, unless
+    /// [`ApplyOptions::accept_stranded_pods`] is set.
     ///
     /// If this is interrupted, [`unfinished`](Self::unfinished) and [`finish`](Self::finish) go on.
     ///
@@ -118,6 +127,7 @@ impl Cluster {
         let revision = change.revision();
         let is_same = |last: &&Revision| {
             last.status == RevisionStatus::Succeeded
+                && last.stranded_pods.is_empty()
                 && (&last.values, &last.objects) == (&revision.values, &revision.objects)
         };
         if let Some(last) = history.last().filter(is_same).filter(|_| change.plan.steps.is_empty()) {
@@ -146,10 +156,14 @@ impl Cluster {
         }
         let found = self.inventory(release, &[objects.clone(), applied_by(&history)].concat()).await?;
         let mut warnings = Vec::new();
-        let plan = self.plan_from(&found, desired, &mut warnings).await?;
-        let repairs = plan.consequences.iter().any(|consequence| BROKEN.contains(&consequence.id));
+        let mut plan = self.plan_from(&found, desired, &mut warnings).await?;
+        let rescues = rescue::is_rescue(&plan, &found);
+        if rescues {
+            rescue::shorten(&mut plan);
+        }
+        let repairs = rescues || plan.consequences.iter().any(|consequence| BROKEN.contains(&consequence.id));
         let (owner, desired, options) = (found.owner.clone(), desired.clone(), options.clone());
-        Ok(Change { plan, owner, obstacles: Vec::new(), warnings, desired, options, history, found, repairs })
+        Ok(Change { plan, owner, obstacles: Vec::new(), warnings, desired, options, history, found, repairs, rescues })
     }
 
     async fn plan_from(&self, found: &Inventory, desired: &Desired, warnings: &mut Vec<String>) -> Result<Plan> {
@@ -182,7 +196,7 @@ impl Change {
     /// Returns the revision that it begins.
     fn revision(&self) -> Revision {
         let is_new = of_kind(&self.found.objects, "StatefulSet").is_empty();
-        let previous = if self.repairs || is_new {
+        let previous = if self.repairs && !self.rescues || is_new {
             last_success(&self.history).map(|revision| revision.objects.clone()).unwrap_or_default()
         } else {
             as_applied(&self.found.all(), &self.desired.objects).into_iter().map(|manifest| manifest.object).collect()
@@ -200,9 +214,16 @@ impl Change {
             status: RevisionStatus::Unfinished,
             description,
             failure: None,
+            stranded_pods: Vec::new(),
             values: self.desired.values.clone(),
             objects: self.desired.objects.iter().map(|manifest| manifest.object.clone()).collect(),
-            journal: Some(Journal { steps, repairs: self.repairs, previous, ..Journal::default() }),
+            journal: Some(Journal {
+                steps,
+                repairs: self.repairs,
+                rescues: self.rescues,
+                previous,
+                ..Journal::default()
+            }),
         }
     }
 }

@@ -67,7 +67,7 @@ mod waiting;
 #[doc(no_inline)]
 pub use k8s_openapi::jiff::Timestamp;
 
-pub use apply::{ApplyOptions, Change, Desired, Obstacle, Unfinished};
+pub use apply::{ApplyOptions, Change, CurrentValues, Desired, Obstacle, Unfinished};
 pub use backup::NewestCopy;
 pub use cluster::Cluster;
 pub use content::{Content, Table};

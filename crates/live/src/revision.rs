@@ -34,6 +34,9 @@ pub struct Revision {
     /// Why it has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
+    /// A sentence for each pod that couldn't run at its end: see [`accept_stranded_pods`](crate::ApplyOptions::accept_stranded_pods).
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stranded_pods: Vec<String>,
     /// The values that the user has given, with any passwords among them.
     pub values: Value,
     pub(crate) objects: Vec<Value>,
@@ -122,6 +125,7 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         status: *status,
         description: "change".to_owned(),
         failure: None,
+        stranded_pods: Vec::new(),
         values: Value::Null,
         objects: Vec::new(),
         journal: None,

@@ -3,7 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use rqchart_live::Desired;
+use rqchart::Renderer;
+use rqchart_live::{Cluster, Desired, RevisionStatus};
+use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
@@ -18,12 +20,19 @@ use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 #[command(after_help = EXIT_CODES)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct ApplyArgs {
     /// Name of the release and prefix of its objects
     #[arg(value_name = "RELEASE", required_unless_present = "from_link")]
     release: Option<String>,
     #[command(flatten)]
     change: ChangeArgs,
+    /// Start with the values that the release has now, and change only those that are given
+    #[arg(long, conflicts_with = "reset_values")]
+    reuse_values: bool,
+    /// Start with the defaults, and don't warn about stored values that are left out
+    #[arg(long)]
+    reset_values: bool,
     /// Create the namespace if it doesn't exist
     #[arg(long)]
     create_namespace: bool,
@@ -42,26 +51,98 @@ pub(crate) struct ApplyArgs {
 
 pub(crate) fn run(args: &ApplyArgs) -> Result<Verdict, Failure> {
     let renderer = watchdog::renderer(chart::load(args.chart.as_deref())?)?;
-    let sources = Sources::read(&args.values, &mut files::read)?;
+    let mut sources = Sources::read(&args.values, &mut files::read)?;
     let (link, mut connection) = (sources.target(), args.connection.clone());
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
-    let rules = FindingArgs { strict: args.strict, allow: args.change.allowed_codes() };
     connection.run(async |cluster| {
-        let target = cluster.target(&name).await?;
+        if !args.reuse_values {
+            let may_be_mistake = !args.reset_values && !sources.has_file_with_content();
+            let drops_values =
+                may_be_mistake && warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
+            let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
+                return Ok(Verdict::Findings);
+            };
+            let change = Box::pin(args.change.make_or_keep(&cluster, &desired, args.create_namespace, drops_values));
+            if let Some(verdict) = change.await? {
+                return Ok(verdict);
+            }
+        }
+        let current = Box::pin(cluster.current_values(&name)).await?;
+        report::note(&format!("reusing the values of {}", current.origin));
+        sources.reuse(&current.values);
+        let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
+            return Ok(Verdict::Findings);
+        };
+        Box::pin(args.change.make(&cluster, &desired, args.create_namespace)).await
+    })
+}
+
+impl ApplyArgs {
+    /// Renders the release, and prints the findings. Returns `None` if they forbid the change.
+    async fn render(
+        &self,
+        cluster: &Cluster,
+        name: &str,
+        renderer: &Renderer,
+        sources: &Sources<'_>,
+    ) -> Result<Option<Desired>, Failure> {
+        let target = cluster.target(name).await?;
         let (namespace, kube_version) = (Some(target.namespace), target.kube_version);
-        let place = PlaceArgs { namespace, kube_version, api_versions: Vec::new(), chart: args.chart.clone() };
-        let (release, mut values) = (ReleaseArgs { name: Some(name.clone()), place }, serde_json::Value::Null);
-        let rendering = render::run_prepared(&release, &renderer, &sources, &[], |input| {
+        let place = PlaceArgs { namespace, kube_version, api_versions: Vec::new(), chart: self.chart.clone() };
+        let (release, mut values) = (ReleaseArgs { name: Some(name.to_owned()), place }, Value::Null);
+        let rendering = render::run_prepared(&release, renderer, sources, &[], |input| {
             values = input.values.values().clone();
             input.lint()
         })?;
+        let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_codes() };
         let findings = rules.filter(rendering.diagnostics.clone());
         report::findings(&findings);
         let (Ok(manifests), Verdict::Fine) = (rendering.into_manifests(), rules.verdict(&findings)) else {
-            return Ok(Verdict::Findings);
+            return Ok(None);
         };
-        let desired = Desired::new(&name, &manifests, values).with_source(template_command(&release, &args.values));
-        Box::pin(args.change.make(&cluster, &desired, args.create_namespace)).await
-    })
+        // The steps for another tool must keep the reused values, too.
+        let all = sources.reuses().then(|| ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() });
+        let source = template_command(&release, all.as_ref().unwrap_or(&self.values));
+        Ok(Some(Desired::new(name, &manifests, values).with_source(source)))
+    }
+}
+
+/// Warns of stored values that the new ones leave out. Returns whether there are any.
+async fn warn_of_dropped(cluster: &Cluster, name: &str, new: &Value) -> bool {
+    let history = cluster.history(name).await.unwrap_or_default(); // the plan reports this error
+    let Some(last) = history.iter().rfind(|revision| revision.status != RevisionStatus::Reverted) else { return false };
+    let keys = dropped_keys(&last.values, new, "");
+    if !keys.is_empty() {
+        report::warning(&format!(
+            "these values of revision {} fall back to their defaults: {}. To keep them, add --reuse-values. To drop them without \
+             this warning, add --reset-values",
+            last.number,
+            keys.join(", ")
+        ));
+    }
+    !keys.is_empty()
+}
+
+/// Returns the paths that only the old values set.
+fn dropped_keys(old: &Value, new: &Value, prefix: &str) -> Vec<String> {
+    let dropped =
+        |(key, old): (&String, &Value)| match (old.as_object().is_some_and(|map| !map.is_empty()), new.get(key)) {
+            (true, None | Some(Value::Object(_))) => dropped_keys(old, &new[key], &format!("{prefix}{key}.")),
+            (false, None) => vec![format!("{prefix}{key}")],
+            (_, Some(_)) => Vec::new(),
+        };
+    old.as_object().into_iter().flatten().flat_map(dropped).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    #[test]
+    fn only_keys_that_nobody_has_set_again_are_dropped() {
+        let old = json!({ "auth": { "users": [1] }, "image": { "tag": "a", "registry": "b" }, "tls": { "a": 1 }, "pdb": null });
+        let new = json!({ "image": { "tag": "c" }, "tls": null });
+        assert_eq!(super::dropped_keys(&old, &new, ""), ["auth.users", "image.registry", "pdb"]);
+    }
 }

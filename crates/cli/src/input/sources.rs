@@ -14,6 +14,8 @@ use crate::flags::ValueArgs;
 /// Everything that the value flags name, read into memory.
 pub(crate) struct Sources<'a> {
     args: &'a ValueArgs,
+    /// The values that the release has, as YAML.
+    reused: Option<String>,
     presets: Vec<(String, &'static str)>,
     /// The link's state, and its values as text.
     link: Option<Result<(State, String), Box<Diagnostic>>>,
@@ -47,9 +49,27 @@ impl<'a> Sources<'a> {
         };
         let link = args.from_link.as_ref().map(open);
         if failures.is_empty() {
-            return Ok(Self { args, presets, link, files, set_files });
+            return Ok(Self { args, reused: None, presets, link, files, set_files });
         }
         Err(Failure::list(&failures))
+    }
+
+    /// Puts values below all others.
+    pub(crate) fn reuse(&mut self, values: &Value) {
+        self.reused = Some(rqchart::yaml_document(values));
+    }
+
+    pub(crate) fn reuses(&self) -> bool {
+        self.reused.is_some()
+    }
+
+    /// Returns whether a file of `-f` sets a value, or tries to.
+    pub(crate) fn has_file_with_content(&self) -> bool {
+        self.files.iter().any(|text| {
+            let merged = values::merge(&[Layer::File { name: "", text }]);
+            merged.values().as_object().is_some_and(|map| !map.is_empty())
+                || merged.diagnostics().iter().any(Diagnostic::is_error)
+        })
     }
 
     /// Returns the release that the link names, or the default one.
@@ -67,8 +87,9 @@ impl<'a> Sources<'a> {
 
     /// Returns the layers of values, from the lowest to the highest.
     pub(crate) fn layers(&self) -> Vec<Layer<'_>> {
-        let Self { args, presets, link, files, set_files } = self;
+        let Self { args, reused, presets, link, files, set_files } = self;
         let mut layers: Vec<Layer<'_>> = Vec::new();
+        layers.extend(reused.iter().map(|text| Layer::File { name: "--reuse-values", text: text.as_bytes() }));
         layers.extend(presets.iter().map(|(name, text)| Layer::File { name, text: text.as_bytes() }));
         let link = link.iter().flatten();
         layers.extend(link.map(|(_, text)| Layer::File { name: "--from-link", text: text.as_bytes() }));

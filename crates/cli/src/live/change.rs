@@ -1,5 +1,6 @@
 //! What `apply` and `rollback` share: show a change, ask, make it, and say how to connect.
 
+use std::io::{self, IsTerminal as _};
 use std::path::PathBuf;
 
 use clap::Args;
@@ -8,7 +9,7 @@ use rqchart::plan::text;
 use rqchart_core::diagnostic::Code;
 use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Revision};
 
-use super::{ask, confirm, end_bar};
+use super::{answer, ask, confirm, end_bar};
 use crate::failure::Failure;
 use crate::verdict::Verdict;
 use crate::{output, report};
@@ -55,10 +56,23 @@ impl ChangeArgs {
         desired: &Desired,
         create_namespace: bool,
     ) -> Result<Verdict, Failure> {
+        let verdict = self.make_or_keep(cluster, desired, create_namespace, false).await?;
+        Ok(verdict.expect("keeping wasn't offered"))
+    }
+
+    /// With `offers_keep`, a person can ask for the stored values instead. Returns `None` then.
+    pub(crate) async fn make_or_keep(
+        &self,
+        cluster: &Cluster,
+        desired: &Desired,
+        create_namespace: bool,
+        offers_keep: bool,
+    ) -> Result<Option<Verdict>, Failure> {
         let mut options = ApplyOptions::default();
         options.allow = self.allow.iter().filter(|id| is_obstacle(id)).cloned().collect();
         options.backup_folder.clone_from(&self.backup_dir);
         options.create_namespace = create_namespace;
+        options.accept_stranded_pods = true;
         if !self.yes {
             options.confirm = |_| ask();
         }
@@ -70,11 +84,11 @@ impl ChangeArgs {
                 unfinished.revision
             ))?;
             if self.dry_run {
-                return Ok(Verdict::Fine);
+                return Ok(Some(Verdict::Fine));
             }
             confirm(self.yes).await?;
             match cluster.finish(&unfinished, &options).await {
-                Ok(revision) if unfinished.is_desired => return done(desired, &revision),
+                Ok(revision) if unfinished.is_desired => return done(desired, &revision).map(Some),
                 Ok(_) => {}
                 // The new values may be the correction.
                 Err(error) if !unfinished.is_desired && error.kind() == ErrorKind::Failed => {
@@ -85,15 +99,25 @@ impl ChangeArgs {
         }
         let change = cluster.prepare_apply(desired, &options).await?;
         if let Some(verdict) = show(cluster, desired, &change)? {
-            return Ok(verdict);
+            return Ok(Some(verdict));
         }
         if self.dry_run {
             return print("\nAll checks have passed. Nothing was changed, because this is a dry run.")
-                .map(|()| Verdict::Fine);
+                .map(|()| Some(Verdict::Fine));
         }
         print("")?;
-        confirm(self.yes || change.plan.steps.is_empty()).await?;
-        done(desired, &cluster.apply(&change).await?)
+        let is_confirmed = self.yes || change.plan.steps.is_empty();
+        if offers_keep && !is_confirmed && io::stdin().is_terminal() {
+            let question = "Type keep to plan again with the stored values. Type yes to go on: ";
+            match tokio::task::spawn_blocking(|| answer(question)).await.as_deref() {
+                Ok("yes") => {}
+                Ok("keep") => return Ok(None),
+                _ => return Err(Failure::new("nothing was changed")),
+            }
+        } else {
+            confirm(is_confirmed).await?;
+        }
+        done(desired, &cluster.apply(&change).await?).map(Some)
     }
 }
 
@@ -122,6 +146,12 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
 
 fn done(desired: &Desired, revision: &Revision) -> Result<Verdict, Failure> {
     end_bar();
+    if !revision.stranded_pods.is_empty() {
+        let (release, number, pods) = (desired.release(), revision.number, revision.stranded_pods.join("\n  "));
+        return print(&format!(
+            "{release} has revision {number} and a quorum, but isn't healthy:\n  {pods}\nrqchart status says what to do next."
+        )).map(|()| Verdict::Fine);
+    }
     let mut text = format!(
         "Done: {} has revision {}, and all its pods are working members.\n",
         desired.release(),

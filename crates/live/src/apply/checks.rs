@@ -5,6 +5,7 @@ mod health;
 mod nodes;
 mod requirements;
 mod rights;
+mod spread;
 
 use std::fmt;
 
@@ -143,7 +144,7 @@ fn check_plan(change: &Change) -> Findings {
     for consequence in &change.plan.consequences {
         if consequence.id.may_lose_data() {
             found.add(consequence.id.name(), format!("data can be lost or left behind: {}", consequence.message));
-        } else if is_unready(consequence.id) && !change.follows_failure() {
+        } else if is_unready(consequence.id) && !change.rescues && !change.follows_failure() {
             found.add(consequence.id.name(), format!("the cluster isn't healthy: {}", consequence.message));
         }
     }

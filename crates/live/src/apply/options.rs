@@ -10,6 +10,9 @@ pub struct ApplyOptions {
     pub allow: Vec<String>,
     /// Whether to create the namespace if it is missing.
     pub create_namespace: bool,
+    /// Whether larger volumes, or the parallel formation during an outage, succeed while pods can't run because of their nodes.
+    /// The others must have a quorum. [`Revision::stranded_pods`](crate::Revision::stranded_pods) names these pods.
+    pub accept_stranded_pods: bool,
     /// The folder for the backups that steps take. The default is the current one.
     pub backup_folder: PathBuf,
     /// Is asked about steps that a person does, and returns whether they are done. It may block. The default says yes.
@@ -18,6 +21,12 @@ pub struct ApplyOptions {
 
 impl Default for ApplyOptions {
     fn default() -> Self {
-        Self { allow: Vec::new(), create_namespace: false, backup_folder: PathBuf::from("."), confirm: |_| true }
+        Self {
+            allow: Vec::new(),
+            create_namespace: false,
+            accept_stranded_pods: false,
+            backup_folder: PathBuf::from("."),
+            confirm: |_| true,
+        }
     }
 }

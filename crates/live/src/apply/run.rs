@@ -10,7 +10,7 @@ use rqchart_core::plan::Action;
 use super::ApplyOptions;
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::kubernetes::{manifest, of_kind, replicas, uid};
+use crate::kubernetes::{manifest, replicas, uid};
 use crate::revision::{Journal, Revision, RevisionStatus};
 
 pub(super) struct Run<'a> {
@@ -52,14 +52,32 @@ impl<'a> Run<'a> {
             return Err(self.go_back(error).await);
         }
         match self.run_steps().await {
-            Ok(()) => self.end(RevisionStatus::Succeeded).await.map(|()| self.revision),
+            Ok(()) => Box::pin(self.conclude()).await,
             Err(error) if self.is_stored => Err(self.go_back(error).await),
             Err(error) => Err(error.and("Nothing was changed")),
         }
     }
 
-    /// Runs the remaining steps, and waits until all pods are members that have caught up.
+    /// Ends a run whose steps are done. Going back would help neither a volume that doesn't grow nor a pod that was down before.
+    async fn conclude(mut self) -> Result<Revision> {
+        match self.settle().await {
+            Ok(pods) => {
+                self.revision.stranded_pods = pods;
+                self.end(RevisionStatus::Succeeded).await.map(|()| self.revision)
+            }
+            Err(error) => {
+                let status = self.cluster.commands(self.release).rqchart("status", "");
+                let result =
+                    format!("The new manifests and the requested sizes stay. This says what to do next: {status}");
+                Err(self.end_after(error, RevisionStatus::Failed, &result).await)
+            }
+        }
+    }
+
+    /// Runs the remaining steps. Unless they are a rescue, waits until all pods are members that have caught up.
     pub(super) async fn run_steps(&mut self) -> Result<()> {
+        let (cluster, release, sets) = (self.cluster, self.release, self.running_sets());
+        let rescues = self.journal.rescues && !self.journal.goes_back;
         while let Some(step) = self.journal.steps.get(self.journal.done).cloned() {
             let number = self.journal.done + 1;
             self.cluster.options.step(&format!("Step {number} of {}: {}", self.journal.steps.len(), step.text));
@@ -68,16 +86,32 @@ impl<'a> Run<'a> {
                 self.store().await?;
             }
             for action in &step.actions {
-                self.act(action, &step.text).await.map_err(|error| error.after(&format!("step {number} failed")))?;
+                let work = Box::pin(self.act(action, &step.text));
+                let needs_no_node =
+                    rescues || matches!(action, Action::Confirm | Action::BackUp { .. } | Action::Load { .. });
+                let result =
+                    if needs_no_node { work.await } else { cluster.while_nodes_are_up(release, &sets, work).await };
+                result.map_err(|error| error.after(&format!("step {number} failed")))?;
             }
             (self.journal.done, self.journal.before) = (number, None);
         }
-        for set in of_kind(&self.objects(), "StatefulSet") {
-            if rqchart::plan::scripts_of(set).is_some() && replicas(set) != Some(0) {
-                self.wait_for_pods(&set.name, None, false).await?;
+        if !rescues {
+            for set in &sets {
+                cluster
+                    .while_nodes_are_up(release, &sets, Box::pin(self.wait_for_pods(&set.name, None, false)))
+                    .await?;
             }
         }
         Ok(())
+    }
+
+    /// Returns the StatefulSets that run rqlite after the steps.
+    pub(super) fn running_sets(&self) -> Vec<Manifest> {
+        let mut sets = self.objects();
+        sets.retain(|set| {
+            set.kind == "StatefulSet" && rqchart::plan::scripts_of(set).is_some() && replicas(set) != Some(0)
+        });
+        sets
     }
 
     /// Returns the manifests that the steps lead to.
@@ -91,7 +125,7 @@ impl<'a> Run<'a> {
         self.journal.before.as_ref().is_none_or(|before| before.iter().any(|known| known == uid(object)))
     }
 
-    async fn uids(&self) -> Result<Vec<String>> {
+    pub(super) async fn uids(&self) -> Result<Vec<String>> {
         let api = &self.cluster.api;
         let mut sets = api.list::<StatefulSet>("").await?;
         sets.retain(|set| rqchart::plan::scripts_of(set).is_some() || set.release() == Some(self.release));

@@ -35,6 +35,9 @@ pub(crate) struct Journal {
     pub(crate) before: Option<Vec<String>>,
     /// Whether the cluster was broken before, so that the steps can't wait for it to be healthy.
     pub(crate) repairs: bool,
+    /// Whether the steps leave it to the end of the run to wait for the pods that can run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) rescues: bool,
     /// The last working state. Empty if there is none.
     pub(crate) previous: Vec<Value>,
     /// Whether the steps lead back to it.

@@ -6,6 +6,7 @@ use rqchart_core::plan::{ObjectRef, Pods};
 use serde_json::{Value, json};
 
 use crate::apply::run::Run;
+use crate::apply::sizes::needs_patch;
 use crate::error::{Error, Result};
 use crate::kubernetes::named;
 
@@ -22,7 +23,9 @@ impl Run<'_> {
         let claims = self.cluster.api.all::<PersistentVolumeClaim>();
         for ordinal in 0..self.count(pods).await? {
             let name = format!("{template}-{}-{ordinal}", pods.set.name);
-            self.cluster.options.retry(|| claims.patch(&name, patch)).await?;
+            if self.cluster.options.retry(|| claims.get(&name)).await?.is_some_and(|claim| needs_patch(&claim, patch)) {
+                self.cluster.options.retry(|| claims.patch(&name, patch)).await?;
+            }
         }
         Ok(())
     }

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use super::Findings;
 use crate::apply::Change;
 use crate::apply::actions::{for_server, has_other_appliers};
+use crate::apply::sizes::needs_patch;
 use crate::cluster::Cluster;
 use crate::error::{Error, ErrorKind, Result};
 use crate::kubernetes::{MANAGER, items, of_kind, ordinal, reference};
@@ -37,7 +38,8 @@ impl Cluster {
         for action in change.actions().collect::<Vec<_>>() {
             let Action::PatchClaims { pods, claim: template, patch, .. } = action else { continue };
             let prefix = format!("{template}-{}", pods.set.name);
-            let Some(claim) = change.found.claims.iter().find(|claim| ordinal(&prefix, &claim.name).is_some()) else {
+            let is_patched = |claim: &&Manifest| ordinal(&prefix, &claim.name).is_some() && needs_patch(claim, patch);
+            let Some(claim) = change.found.claims.iter().find(is_patched) else {
                 continue;
             };
             if let Err(error) = self.api.all::<PersistentVolumeClaim>().dry_run().patch(&claim.name, patch).await {

@@ -1,41 +1,70 @@
-//! Checks that nodes exist that could run the pods. What other pods use of them isn't counted.
+//! Checks that nodes exist that could run the pods, and warns of what a node's failure would cost.
+//!
+//! What other pods use of the nodes isn't counted.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use k8s_openapi::api::core::v1::Node;
 use rqchart::Manifest;
-use rqchart_core::plan::Fate;
+use rqchart_core::plan::{Fate, Set};
 
+use super::spread::Choices;
 use super::{Findings, NO_NODE};
-use crate::apply::{Change, optional};
+use crate::apply::Change;
+use crate::apply::settle::is_ordered;
 use crate::cluster::Cluster;
 use crate::error::Result;
 use crate::kubernetes::{of_kind, replicas};
 use crate::scheduling::{exclusive_keys, misfit};
 
+const COST_OF_ORDER: &str = "with formation: ordered, Kubernetes creates no pod while an earlier one is down. If a node fails and \
+    a later pod is deleted, the quorum can be lost until somebody runs rqchart recover";
+
 impl Cluster {
     pub(super) async fn check_nodes(&self, change: &Change) -> Result<Findings> {
         let mut found = Findings::default();
-        let mut sets = of_kind(&change.desired.objects, "StatefulSet");
-        sets.retain(|set| {
-            let grows = change.found.find(set).is_some_and(|live| replicas(set) > replicas(live));
-            grows
-                || change.fate(set) == Some(Fate::Added)
-                || change.plan.restarts.iter().any(|it| it.pod.starts_with(&set.name))
-        });
-        if sets.is_empty() {
+        if change.plan.steps.is_empty() {
             return Ok(found);
         }
-        let Some(nodes) = optional("nodes", self.api.list::<Node>("").await, &mut found.warnings)? else {
-            return Ok(found);
-        };
-        for set in sets {
-            if let Some(reason) = lack_of_nodes(set, &nodes) {
-                found.add(NO_NODE, format!("the pods of {} would stay Pending: {reason}", set.name));
+        let mut unchecked = Vec::new();
+        let place = self.place(&change.found.claims, &mut unchecked).await?;
+        let commands = self.commands(&change.desired.release);
+        for pod in place.stranded(&change.found.pods) {
+            found.warnings.push(format!("{}. See {}", pod.message, commands.rqchart("status", "")));
+        }
+        let restarts = |pod: &Manifest| change.plan.restarts.iter().any(|it| it.pod == pod.name);
+        let staying: Vec<_> = change.found.pods.iter().filter(|pod| !restarts(pod)).collect();
+        let state = rqchart::plan::state(&change.desired.objects);
+        for set in of_kind(&change.desired.objects, "StatefulSet") {
+            let voters = state.sets.iter().find(|it| it.name == set.name).map_or(0, Set::voting);
+            let is_new = change.fate(set) == Some(Fate::Added);
+            if voters > 2 && is_ordered(set) && place.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1) {
+                let advice = if is_new {
+                    "set formation: parallel".to_owned()
+                } else {
+                    format!(
+                        "run this afterwards: {}",
+                        commands.rqchart("apply", "--reuse-values --set formation=parallel")
+                    )
+                };
+                found.warnings.push(format!("{COST_OF_ORDER}. To avoid that, {advice}"));
+            }
+            if change.rescues || !(is_new || starts_pods(change, set)) {
+                continue;
+            }
+            found.warnings.append(&mut unchecked);
+            let Some(nodes) = &place.nodes else { continue };
+            match lack_of_nodes(set, nodes).map_or_else(|| Choices::new(set, &place, &staying), Err) {
+                Ok(choices) => found.warnings.extend(choices.single_point(voters).filter(|_| is_new)),
+                Err(reason) => found.add(NO_NODE, format!("the pods of {} would stay Pending: {reason}", set.name)),
             }
         }
         Ok(found)
     }
+}
+
+fn starts_pods(change: &Change, set: &Manifest) -> bool {
+    change.found.find(set).is_some_and(|live| replicas(set) > replicas(live))
+        || change.plan.restarts.iter().any(|it| it.pod.starts_with(&set.name))
 }
 
 fn lack_of_nodes(set: &Manifest, nodes: &[Manifest]) -> Option<String> {

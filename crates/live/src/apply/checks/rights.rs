@@ -10,6 +10,7 @@ use serde_json::json;
 
 use super::Findings;
 use crate::apply::Change;
+use crate::apply::settle::is_deleted;
 use crate::cluster::Cluster;
 use crate::error::Result;
 
@@ -42,6 +43,9 @@ fn needed(change: &Change) -> BTreeSet<Right> {
     let mut rights = BTreeSet::from([("", "pods/portforward".to_owned(), "get")]);
     rights.extend(["create", "patch"].map(|verb| ("coordination.k8s.io", "leases".to_owned(), verb)));
     rights.extend(["create", "patch"].into_iter().filter_map(|verb| on("Secret", verb)));
+    if change.rescues && change.found.pods.iter().any(is_deleted) {
+        rights.extend(on("Pod", "patch")); // to hand them to the new StatefulSet
+    }
     for action in change.actions() {
         match action {
             Action::Apply { .. } => {

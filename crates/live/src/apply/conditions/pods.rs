@@ -109,7 +109,7 @@ impl Run<'_> {
         if before == after { Ok(()) } else { Err(Error::failed(format!("{name} has restarted"))) }
     }
 
-    async fn set_with_pods(&self, name: &str) -> Result<(Manifest, Vec<Manifest>)> {
+    pub(in crate::apply) async fn set_with_pods(&self, name: &str) -> Result<(Manifest, Vec<Manifest>)> {
         let set = self.cluster.api.get::<StatefulSet>(name).await?;
         let set = set.ok_or_else(|| Error::failed(format!("StatefulSet/{name} is gone")))?;
         let pods = self.cluster.api.pods_of(&set).await?;
@@ -164,13 +164,18 @@ impl Run<'_> {
     }
 }
 
-fn unready(pod: &Manifest) -> Option<String> {
+pub(in crate::apply) fn unready(pod: &Manifest) -> Option<String> {
     let container = pod.text("/spec/containers/0/name").unwrap_or_default();
     unready_reason(pod, container).map(|reason| format!("{} isn't Ready: {reason}", pod.name))
 }
 
 /// Returns why Kubernetes doesn't have `count` Ready pods. With `are_updated`, those down to the partition need the newest template.
-fn first_trouble(set: &Manifest, pods: &[Manifest], count: u32, are_updated: bool) -> Option<String> {
+pub(in crate::apply) fn first_trouble(
+    set: &Manifest,
+    pods: &[Manifest],
+    count: u32,
+    are_updated: bool,
+) -> Option<String> {
     let (spec, status) = (&set.object["spec"], &set.object["status"]);
     if status["observedGeneration"] != set.object["metadata"]["generation"] {
         return Some(format!("Kubernetes hasn't seen the change of {} yet", set.name));
