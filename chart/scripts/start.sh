@@ -32,17 +32,20 @@ list_peers() {
 
 # survey_voters: asks all possible voters for their data. Sets with_data (hosts that have data), listed (one of them has
 # this node as a member), dropped (one hasn't) and empty (how many of the first VOTERS have no data, with this node).
+# Also sets listing: the hosts whose last answer had this node as a member, even if they are silent now.
 survey_voters() {
-  with_data='' listed='' dropped='' empty=0 i=0
+  before=${listing-}
+  with_data='' listed='' listing='' dropped='' empty=0 i=0
   while [ "$i" -lt "$MAX_VOTERS" ]; do
     host=$base-$i.$domain
     if [ "$i" = "$ordinal" ]; then
       [ "$i" -ge "$VOTERS" ] || empty=$((empty + 1))
     else
       case $(configuration "$host" || :) in
-      *"ID:$me "*) with_data="$with_data $host" listed=yes ;;
+      *"ID:$me "*) with_data="$with_data $host" listed=yes listing="$listing $host" ;;
       *ID:*) with_data="$with_data $host" dropped=yes ;;
       *'[]'*) [ "$i" -ge "$VOTERS" ] || empty=$((empty + 1)) ;;
+      *) case "$before " in *" $host "*) listing="$listing $host" ;; esac ;;
       esac
     fi
     i=$((i + 1))
@@ -160,7 +163,9 @@ try_to_decide() {
     # A node that still lists this one as a member belongs to the old cluster, before a manual recovery without it. With
     # this node's vote it could lead again, next to the new leader.
     survey_voters
-    [ -n "$listed" ] || decision='join'
+    # Such a node is silent while it restarts to join, and then asks for votes again. But it may also be dead.
+    if [ -n "$listed" ]; then silent_rounds=0; else silent_rounds=$((silent_rounds + 1)); fi
+    [ -n "$listing" ] && [ "$silent_rounds" -le 60 ] || decision='join'
   elif [ "$ordinal" -lt "$SEEDS" ] && [ "$empty" -ge "$VOTERS" ] && ! non_voter_has_data; then
     decision='bootstrap'
   fi
@@ -173,7 +178,7 @@ decide_without_data() {
   run_placeholder "$@" >"$waiting/log" 2>&1 &
   placeholder=$!
   trap 'kill -9 "$placeholder"; exit 0' TERM INT
-  decision='' logged='' last_copy=''
+  decision='' logged='' last_copy='' listing='' silent_rounds=0
   while :; do
     # If the placeholder can't run, the real rqlited can't either.
     if ! kill -0 "$placeholder" 2>/dev/null; then

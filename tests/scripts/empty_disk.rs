@@ -146,6 +146,7 @@ pub fn tests() -> Vec<Test> {
         other_voters_join_the_cluster_of_the_seeds,
         it_joins_when_there_is_a_quorum_again,
         it_waits_while_another_cluster_has_it_as_a_member,
+        it_waits_a_minute_for_such_a_node_that_falls_silent,
         non_voters_join_without_a_vote,
         an_empty_file_is_no_data,
         without_data_there_is_no_recovery,
@@ -243,6 +244,17 @@ fn it_waits_while_another_cluster_has_it_as_a_member() {
     let pod = second(others).answers(&fqdn("rqdb-0"), ".remove rqdb-1", CONNECTED).with_file(&apart).rounds(3);
     let pod = pod.members_after(2, "rqdb-2", &["rqdb-0", "rqdb-2"]);
     assert_eq!(start(&pod).1.arguments, expected(&pod, "rqdb-1", 3, &Way::Joins(&[0, 2]), &[]));
+}
+
+/// `rqdb-2` restarts to join the recovered cluster. Until it has, it asks its old members for votes.
+fn it_waits_a_minute_for_such_a_node_that_falls_silent() {
+    let pod = |rounds| {
+        let pod = second(&[("rqdb-0", &["rqdb-0"]), ("rqdb-2", &["rqdb-0", "rqdb-1", "rqdb-2"])]).rounds(rounds);
+        let pod = pod.with_file(&format!("answers/{}:4001/apart", fqdn("rqdb-2")));
+        pod.answers(&fqdn("rqdb-0"), ".remove rqdb-1", CONNECTED).answers_after(1, &fqdn("rqdb-2"), CONFIGURATION, "")
+    };
+    waits(&pod(3));
+    assert_eq!(start(&pod(70)).0.removals().len(), 62);
 }
 
 fn it_joins_when_there_is_a_quorum_again() {

@@ -5,10 +5,13 @@
 use std::time::Duration;
 
 use crate::error::{Error, Result};
+use crate::observation::{Observation, SeenPod};
 use crate::release::Release;
 
 const SCRIPT: &str = include_str!("survivor.sh");
 const SHORT: Duration = Duration::from_secs(30);
+/// In this time, the start script of an empty pod asks all others.
+const SURVEY: Duration = Duration::from_secs(3);
 
 impl Release {
     pub(super) async fn survive(&self, survivor: &str, leader: &str) -> Result<()> {
@@ -37,9 +40,18 @@ impl Release {
 
     /// Restarts the pods with data that aren't members, so that they join. Their liveness probe would do that a minute later.
     pub(super) async fn restart_outsiders(&self) -> Result<()> {
-        let seen = self.look().await?.seen;
-        let Some((_, leader)) = seen.leader() else { return Ok(()) };
-        for pod in seen.pods.iter().filter(|pod| pod.has_data() && leader.member(&pod.name).is_none()) {
+        if outsiders(&self.look().await?.seen).is_empty() {
+            return Ok(());
+        }
+        // An empty pod would vote for an outsider, so it waits until that has joined. It must have seen it to know that.
+        let have_started = || async {
+            let seen = self.look().await?.seen;
+            let is_starting = |pod: &SeenPod| pod.may_vote && pod.node.is_some() && pod.state.is_none();
+            seen.first_absent_among(is_starting).map_or(Ok(()), |reason| Err(Error::failed(reason)))
+        };
+        _ = self.options.retry_for(super::SETTLING, have_started).await; // such a pod may be down for good
+        tokio::time::sleep(SURVEY).await;
+        for pod in outsiders(&self.look().await?.seen) {
             self.options.step(&format!("Restarting {}, so that it joins", pod.name));
             // It may be restarting by itself.
             _ = self.api.run(self.container_of(&pod.name), SCRIPT, &["restart"], SHORT).await;
@@ -56,4 +68,9 @@ impl Release {
         let send = self.api.pipe(from, SCRIPT, &["send"], None, &mut writer);
         tokio::try_join!(send, self.api.pipe(to, SCRIPT, &arguments, Some(&mut reader), &mut nothing)).map(drop)
     }
+}
+
+fn outsiders(seen: &Observation) -> Vec<&SeenPod> {
+    let is_outside = |pod: &&SeenPod| seen.leader().is_some_and(|(_, leader)| leader.member(&pod.name).is_none());
+    seen.pods.iter().filter(|pod| pod.has_data()).filter(is_outside).collect()
 }
