@@ -41,8 +41,8 @@ pub(super) fn is_rescue(plan: &Plan, found: &Inventory) -> bool {
             let is_size =
                 field.path.starts_with("spec.volumeClaimTemplates") && field.path.ends_with(".requests.storage");
             let is_formation = is_parallel(field) || field.path.contains(".readinessProbe");
-            // `kubectl scale` leaves these behind.
-            let follows_replicas = object.kind == "PodDisruptionBudget" || field.path.ends_with("[cluster.env]");
+            // `kubectl scale` leaves the budget as it was.
+            let follows_replicas = object.kind == "PodDisruptionBudget";
             is_size || follows_replicas || is_formation && ends_order(object) || is_upkeep(object, field)
         };
         matches!(object.change, Fate::Changed | Fate::Replaced) && object.fields.iter().all(helps)
@@ -61,9 +61,9 @@ fn is_parallel(field: &FieldChange) -> bool {
     field.path == "spec.podManagementPolicy" && field.to.as_deref() == Some("Parallel")
 }
 
-/// Whether another version of the chart can change a field with the same values, and no pod restarts for it.
+/// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.
 pub(super) fn is_upkeep(object: &ObjectChange, field: &FieldChange) -> bool {
-    object.kind == "ConfigMap" && field.path.ends_with(".sh]")
+    object.kind == "ConfigMap" && (field.path.ends_with(".sh]") || field.path == "data[cluster.env]")
         || field.path.starts_with("metadata.labels") && field.path.contains("helm.sh/chart")
 }
 
