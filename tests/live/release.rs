@@ -114,7 +114,7 @@ impl Release {
         let client = self.credentials.as_ref().map_or(&Client::PLAIN, Credentials::client);
         let response =
             client.send(to, &Request::post(path, &json!([statement]).to_string(), Duration::from_secs(60)))?;
-        let result = serde_json::from_str::<Value>(&response.body).unwrap_or_default()["results"][0].take();
+        let result = serde_json::from_str::<Value>(&response.body).unwrap_or_default()["results"][0].clone();
         if result.is_object() && result["error"].is_null() { Ok(result) } else { Err(Failure::new(response.body)) }
     }
 

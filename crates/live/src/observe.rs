@@ -176,7 +176,8 @@ impl Release {
         let (answers, details) = tokio::join!(self.ask_all(&seen, &pods, delay), details);
         let mut look = Look { seen, pods, sets, unread: Vec::new(), nodes: BTreeMap::new(), refusal: None };
         look.add_answers(answers?);
-        if let Some(details) = details {
+        if let Some(mut details) = details {
+            self.measure_again(&look.seen, &mut details.disks).await;
             look.add_details(details);
         }
         Ok(look)
@@ -187,11 +188,21 @@ impl Release {
             // A command in a pod is the most expensive request, and a Ready pod hasn't stopped on a full disk.
             let is_wanted = depth == Depth::AllDisks || pod.unready.is_some();
             let runs = pod.phase == Phase::Running && !pod.has_lost_its_kubelet;
-            if runs && is_wanted { self.disk(self.container_of(&pod.name)).await } else { Ok(None) }
+            if runs && is_wanted { self.disk(self.container_of(&pod.name), PATIENCE).await } else { Ok(None) }
         }));
         let faults = join_all(seen.pods.iter().map(|pod| self.find_fault(pod)));
         let (disks, faults, nodes, volumes) = tokio::join!(disks, faults, self.read_nodes(), self.read_volumes(seen));
         Details { disks, faults, nodes, volumes }
+    }
+
+    /// Gives more time to the machines that have turned out to be busy, and not dead.
+    async fn measure_again(&self, seen: &Observation, disks: &mut [Result<Option<Disk>>]) {
+        join_all(seen.pods.iter().zip(disks).map(|(pod, disk)| async move {
+            if !pod.is_unreachable && disk.as_ref().is_err_and(Error::may_pass) {
+                *disk = self.disk(self.container_of(&pod.name), 4 * PATIENCE).await;
+            }
+        }))
+        .await;
     }
 
     /// Returns a StatefulSet and its pods.
@@ -252,8 +263,8 @@ impl Release {
     }
 
     /// Measures the disk in a container of a pod. Returns `None` for a file system that reports no size.
-    pub(crate) async fn disk(&self, at: (&str, &str)) -> Result<Option<Disk>> {
-        let output = self.api.run(at, "stat -f -c '%b %a %S' /rqlite/file", &[], PATIENCE).await?;
+    pub(crate) async fn disk(&self, at: (&str, &str), limit: Duration) -> Result<Option<Disk>> {
+        let output = self.api.run(at, "stat -f -c '%b %a %S' /rqlite/file", &[], limit).await?;
         let numbers: Vec<u64> = output.split_whitespace().filter_map(|number| number.parse().ok()).collect();
         let [all, free, size] = numbers[..] else { return Ok(None) };
         Ok((all > 0).then(|| Disk { total_bytes: all.saturating_mul(size), free_bytes: free.saturating_mul(size) }))

@@ -20,7 +20,7 @@ impl Release {
         }
         let (pod, part) = (&look.pods[0], crate::backup::new_part(save_as)?);
         let volume = self.open_volume(pod).await?;
-        look.seen.pods[0].disk = self.disk(volume.container()).await?;
+        look.seen.pods[0].disk = self.disk(volume.container(), self.options.timeout).await?;
         check_disks(&look.seen, restore.content.bytes)?;
         let saved = match crate::backup::save_volume(&volume, part, save_as).await {
             Err(error) if error.kind() == ErrorKind::Refused => {
