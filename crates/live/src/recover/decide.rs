@@ -246,6 +246,7 @@ pub(super) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
             let is_other = matches!(action, Action::Start(pods) if !pods.contains(&pod.name));
             !(has_bad_disk || placement::is_stranded(seen, pod) || is_other && placement::is_stuck(seen, pod))
         }
+        Action::Finish if pod.fault == Some(Fault::FullDisk) => false,
         _ => seen.dead_home_of(pod).is_none(),
     };
     if seen.leaders().count() == 0 {

@@ -114,7 +114,10 @@ impl Problem {
 /// Returns all problems. Errors come first, and causes before their effects.
 pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: &[Certificate]) -> Vec<Problem> {
     let causes = pods::causes(seen);
-    let mut problems = [causes.clone(), unfinished_work(seen)].concat();
+    // Unfinished work needs the machines, and `apply` enlarges no disk before it is finished.
+    let first_disk = causes.iter().position(|cause| cause.id == ProblemKind::DiskNearlyFull);
+    let (before, after) = causes.split_at(first_disk.unwrap_or(causes.len()));
+    let mut problems = [before, &unfinished_work(seen), after].concat();
     problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::no_room_for_snapshot(seen, pod)));
     // Pods refuse an expired certificate, so their silence says nothing about the quorum.

@@ -19,15 +19,11 @@ pub(in crate::recover) fn give_up(seen: &Observation, machines: &[String], reach
     }
     pods.iter().try_for_each(|pod| check_is_off(seen, pod, reachable))?;
     let emptied: Vec<_> = pods.iter().filter(|pod| loses_disk(seen, pod)).map(|pod| pod.name.clone()).collect();
-    let may_lose_rows = !emptied.is_empty() && seen.leader().is_none() && {
-        // Without the word on these, giving up a disk would bring no quorum.
-        let away = others.iter().filter(|pod| pod.may_vote && pod.has_volume && placement::is_stuck(seen, pod));
-        let away: Vec<_> = away.map(|pod| pod.name.clone()).collect();
-        if !away.is_empty() {
-            return Err(Error::refused(silent(seen, &away).to_string()));
-        }
-        has_lost_majority(&without_disks(seen, &emptied))
-    };
+    let is_critical = !emptied.is_empty() && seen.leader().is_none();
+    if is_critical {
+        check_can_run(seen, others)?;
+    }
+    let may_lose_rows = is_critical && has_lost_majority(&without_disks(seen, &emptied));
     let mut lines =
         vec![format!("You say that {names} won't return. The pods of this release there are deleted by force:")];
     lines.extend(pods.iter().map(|pod| format!("  {}: {}", pod.name, fate(seen, pod))));
@@ -75,6 +71,17 @@ pub(in crate::recover) fn without_disks(seen: &Observation, pods: &[String]) -> 
 fn has_lost_majority(seen: &Observation) -> bool {
     // Until a pod with data answers, the members are unknown: the leader may have removed those that are left.
     outage::newest(seen).is_none() || matches!(outage::explain(seen), Outage::LostDisks(_))
+}
+
+/// While another voter's disk is out of reach, giving up a disk would bring no quorum.
+fn check_can_run(seen: &Observation, mut pods: Vec<&SeenPod>) -> Result<()> {
+    pods.retain(|pod| pod.may_vote && pod.has_volume && placement::is_stuck(seen, pod));
+    if pods.is_empty() {
+        return Ok(());
+    }
+    let error = silent(seen, &pods.iter().map(|pod| pod.name.clone()).collect::<Vec<_>>());
+    // On a machine that has just returned, a container has ended and is about to start.
+    Err(if pods.iter().any(|pod| seen.dead_home_of(pod).is_some()) { Error::refused(error.to_string()) } else { error })
 }
 
 fn check_is_off(seen: &Observation, pod: &SeenPod, reachable: &[String]) -> Result<()> {

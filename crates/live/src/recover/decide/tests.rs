@@ -138,6 +138,14 @@ fn only_local_disks_of_machines_that_are_off_are_given_up() {
 }
 
 #[test]
+fn a_pod_whose_machine_has_just_returned_is_waited_for() {
+    let outage = || spread().without_leader().with_dead_machine(1);
+    let may_pass = |seen| give_up(&seen, &["n1".to_owned()], &[]).unwrap_err().may_pass();
+    assert!(may_pass(outage().with_down(&[0], Phase::Failing, "ended with Unknown")));
+    assert!(!may_pass(outage().with_dead_machine(0)));
+}
+
+#[test]
 fn a_disk_that_is_still_attached_is_announced_and_awaited() {
     let seen = healthy(3, 0).on_machines(&[1, 0, 2]).with_zonal_disks().with_dead_machine(0);
     let Recovery { notes, action, .. } = give_up(&seen, &["n0".to_owned()], &[]).unwrap();

@@ -180,3 +180,10 @@ fn a_disk_needs_room_for_a_snapshot() {
         assert_eq!(advice(&seen), expected);
     }
 }
+
+#[test]
+fn a_recovery_is_finished_before_disks_are_enlarged() {
+    let mut seen = spread().with_down(&[1], Phase::Failing, "").with(&[1], |pod| pod.fault = Some(Fault::FullDisk));
+    seen.sets[0].recovering = Some("a-0".to_owned());
+    assert_eq!(advice(&seen), "UnfinishedRecovery: rqchart recover");
+}
