@@ -9,7 +9,7 @@ use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, LogParams};
 use rqchart::Manifest;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::io::DuplexStream;
 
 use crate::error::{Error, Result};
@@ -159,6 +159,19 @@ pub(crate) fn ordinal(set: &str, pod: &str) -> Option<u32> {
 /// Returns the number of pods that a StatefulSet asks for, unless it leaves that to an autoscaler.
 pub(crate) fn replicas(set: &Manifest) -> Option<u32> {
     set.object["spec"]["replicas"].as_u64()?.try_into().ok()
+}
+
+pub(crate) fn is_deleted(object: &Manifest) -> bool {
+    object.text("/metadata/deletionTimestamp").is_some()
+}
+
+pub(crate) fn is_ordered(set: &Manifest) -> bool {
+    set.text("/spec/podManagementPolicy") != Some("Parallel")
+}
+
+/// Returns a reference to a StatefulSet. It doesn't block a deletion, because some clusters ask for another right for that.
+pub(crate) fn owner_reference(set: &Manifest, controls: bool) -> Value {
+    json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": uid(set), "controller": controls })
 }
 
 /// Returns the objects of one kind.

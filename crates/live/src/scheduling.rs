@@ -18,6 +18,16 @@ pub(crate) fn has_condition(object: &Manifest, name: &str) -> bool {
     items(&object.object["status"]["conditions"]).any(|it| it["type"] == name && it["status"] == "True")
 }
 
+/// Whether a pod shows that its node isn't Ready. A kubelet changes both conditions, and the controller of nodes only one.
+pub(crate) fn has_lost_its_kubelet(pod: &Manifest) -> bool {
+    has_condition(pod, "ContainersReady") && !has_condition(pod, "Ready") && !has_reason(pod, "ReadinessGatesNotReady")
+}
+
+/// Whether a condition of a pod has this reason.
+pub(crate) fn has_reason(pod: &Manifest, reason: &str) -> bool {
+    items(&pod.object["status"]["conditions"]).any(|it| it["reason"] == reason)
+}
+
 /// Returns why a node can't run a pod.
 pub(crate) fn misfit(pod: &Value, manifest: &Manifest) -> Option<String> {
     let node = &manifest.object;
@@ -51,6 +61,25 @@ pub(crate) fn misfit(pod: &Value, manifest: &Manifest) -> Option<String> {
 /// Whether a pod on a node can use a PersistentVolume.
 pub(crate) fn reaches(node: &Manifest, volume: &Manifest) -> bool {
     selects(&volume.object["spec"]["nodeAffinity"]["required"], node)
+}
+
+/// Returns the name or the label of the machine that a local volume is a part of.
+pub(crate) fn machine_of(volume: &Manifest) -> Option<&str> {
+    // Drivers for local disks have labels of their own, such as `topology.topolvm.io/node`.
+    only_value(volume, &[HOSTNAME, "metadata.name", "/node", "/nodename", "/nodeid"])
+}
+
+pub(crate) fn zone_of(volume: &Manifest) -> Option<&str> {
+    only_value(volume, &["/zone"])
+}
+
+/// Returns the value that a volume's affinity requires for a key with one of these endings, unless it allows several.
+fn only_value<'a>(volume: &'a Manifest, endings: &[&str]) -> Option<&'a str> {
+    let terms = &volume.object["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"];
+    let mut rules = items(&terms[0]["matchExpressions"]).chain(items(&terms[0]["matchFields"]));
+    let is_key = |key: &str| endings.iter().any(|ending| key.ends_with(ending));
+    let values = &rules.find(|rule| rule["operator"] == "In" && rule["key"].as_str().is_some_and(is_key))?["values"];
+    values[0].as_str().filter(|_| values[1].is_null() && terms[1].is_null())
 }
 
 /// Returns the labels of nodes in which all pods of a template must differ.

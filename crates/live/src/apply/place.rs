@@ -11,7 +11,7 @@ use super::optional;
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::kubernetes::items;
-use crate::scheduling::{HOSTNAME, has_condition, misfit, reaches};
+use crate::scheduling::{has_condition, has_lost_its_kubelet, machine_of, misfit, reaches};
 
 /// How long a step waits for a node that is down. It may only be rebooting.
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -54,14 +54,10 @@ impl Place {
     }
 
     fn trouble_on(&self, pod: &Manifest, name: &str) -> Option<(String, bool)> {
-        // When a node stops answering, Kubernetes changes only the condition `Ready` of its pods.
-        let looks_silent = has_condition(pod, "ContainersReady")
-            && !has_condition(pod, "Ready")
-            && pod.object["spec"]["readinessGates"].is_null();
         let (state, may_move) = match self.node(name) {
             Some(node) if !has_condition(node, "Ready") => ("is NotReady", false),
             None if self.nodes.is_some() => ("is gone", true),
-            None if looks_silent => ("seems to be down", false),
+            None if has_lost_its_kubelet(pod) => ("seems to be down", false),
             _ => return None,
         };
         Some((format!("is on the node {name}, which {state}"), may_move))
@@ -74,7 +70,7 @@ impl Place {
             if near.iter().any(|node| takes(node, pod)) {
                 return None;
             }
-            let is_local = volume.object["spec"]["nodeAffinity"].to_string().contains(HOSTNAME);
+            let is_local = machine_of(volume).is_some();
             Some(match near.iter().find(|node| !has_condition(node, "Ready")) {
                 Some(node) => (format!("has its volume at the node {}, which is NotReady", node.name), !is_local),
                 None => (
@@ -168,7 +164,7 @@ pub(super) mod tests {
 
     use super::*;
     use crate::kubernetes::manifest;
-    use crate::scheduling::ZONE;
+    use crate::scheduling::{HOSTNAME, ZONE};
 
     /// Returns the Ready nodes n0, n1, … in some zones, and for the first pods a volume with a label of nodes.
     pub(in crate::apply) fn example(zones: &[&str], volumes: &[(&str, &str)]) -> Place {

@@ -8,10 +8,9 @@ use rqchart_core::plan::{
 };
 
 use super::BROKEN;
-use super::settle::is_deleted;
 use super::sizes::small_volumes;
 use crate::inventory::Inventory;
-use crate::kubernetes::{named, of_kind};
+use crate::kubernetes::{is_deleted, named, of_kind};
 use crate::observation::{RECOVERING, REPLICAS_BEFORE_RESTORE};
 
 /// The consequences that these changes can have, apart from safe ones.

@@ -12,7 +12,7 @@ use super::quorum::check_pods;
 use super::run::Run;
 use super::sizes::{needs_patch, request, small_volumes};
 use crate::error::{Error, Result};
-use crate::kubernetes::{items, ordinal, replicas, uid};
+use crate::kubernetes::{is_deleted, is_ordered, items, ordinal, owner_reference, replicas, uid};
 use crate::observation::{Observation, SeenPod};
 
 /// The work that waiting can't finish.
@@ -92,22 +92,13 @@ impl Run<'_> {
     async fn adopt_terminating(&self, set: &Manifest, pods: &[Manifest]) -> Result<()> {
         for pod in pods {
             if is_deleted(pod) && pod.text("/metadata/ownerReferences/0/uid").is_none() {
-                let owner = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": uid(set), "controller": true });
                 let version = pod.text("/metadata/resourceVersion");
-                let patch = json!({ "metadata": { "resourceVersion": version, "ownerReferences": [owner] } });
+                let patch = json!({ "metadata": { "resourceVersion": version, "ownerReferences": [owner_reference(set, true)] } });
                 self.cluster.api.patch::<Pod>(&pod.name, patch).await?;
             }
         }
         Ok(())
     }
-}
-
-pub(super) fn is_deleted(object: &Manifest) -> bool {
-    object.text("/metadata/deletionTimestamp").is_some()
-}
-
-pub(super) fn is_ordered(set: &Manifest) -> bool {
-    set.text("/spec/podManagementPolicy") != Some("Parallel")
 }
 
 /// Adds the pods that an ordered StatefulSet doesn't create, because an earlier one is stranded.

@@ -3,13 +3,11 @@
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Node, PersistentVolume};
 use rqchart::Manifest;
-use serde_json::Value;
 
 use crate::error::Result;
-use crate::kubernetes::items;
 use crate::observation::{Health, Machine, Observation, Reach, SeenPod};
 use crate::release::Release;
-use crate::scheduling::{HOSTNAME, ZONE, allowed_nodes, has_condition, reaches};
+use crate::scheduling::{ZONE, allowed_nodes, has_condition, machine_of, reaches, zone_of};
 
 const PRESSURES: [&str; 3] = ["DiskPressure", "MemoryPressure", "PIDPressure"];
 
@@ -76,25 +74,13 @@ fn read_machine(node: &Manifest) -> Machine {
 
 /// A volume is local only if its affinity names one machine. It isn't local just because its zone has only one.
 fn read_reach(volume: &Manifest, nodes: &[Manifest], node_of_pod: Option<&str>) -> Reach {
-    let terms = &volume.object["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"];
-    let only_value = |is_key: fn(&str) -> bool| {
-        let mut rules = items(&terms[0]["matchExpressions"]).chain(items(&terms[0]["matchFields"]));
-        let is_wanted = |rule: &&Value| rule["operator"] == "In" && rule["key"].as_str().is_some_and(is_key);
-        let values = &rules.find(is_wanted)?["values"];
-        values[0].as_str().filter(|_| values[1].is_null() && terms[1].is_null())
-    };
     let machines: Vec<_> = nodes.iter().filter(|node| reaches(node, volume)).map(|node| node.name.clone()).collect();
-    match (only_value(names_machine), machines.as_slice()) {
+    match (machine_of(volume), machines.as_slice()) {
         (Some(_), [machine]) => Reach::Local(machine.clone()),
         // A label can differ from the name of its node.
         (Some(label), []) => Reach::Local(node_of_pod.unwrap_or(label).to_owned()),
-        _ => Reach::Network { machines, zone: only_value(|key| key.ends_with("/zone")).map(str::to_owned) },
+        _ => Reach::Network { machines, zone: zone_of(volume).map(str::to_owned) },
     }
-}
-
-/// Drivers for local disks have labels of their own, such as `topology.topolvm.io/node`.
-fn names_machine(key: &str) -> bool {
-    [HOSTNAME, "metadata.name", "/node", "/nodename", "/nodeid"].iter().any(|end| key.ends_with(end))
 }
 
 #[cfg(test)]
@@ -103,6 +89,7 @@ mod tests {
 
     use super::*;
     use crate::kubernetes::manifest;
+    use crate::scheduling::HOSTNAME;
 
     #[test]
     fn only_a_volume_that_names_one_machine_is_local() {

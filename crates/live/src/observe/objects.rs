@@ -10,9 +10,9 @@ use rqchart_core::settings::Quantity;
 use serde::Deserialize as _;
 use serde_json::Value;
 
-use crate::kubernetes::{items, named, ordinal, replicas, uid};
+use crate::kubernetes::{is_deleted, is_ordered, items, named, ordinal, replicas, uid};
 use crate::observation::{Claim, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore};
-use crate::scheduling::{ZONE, has_condition};
+use crate::scheduling::{ZONE, has_lost_its_kubelet, has_reason};
 
 /// The most pods of one StatefulSet that are looked for.
 const MAX_PODS: u32 = 1000;
@@ -32,7 +32,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
         replicas,
         updates_all: strategy["type"] != "OnDelete"
             && strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) == 0,
-        is_ordered: spec["podManagementPolicy"] != "Parallel",
+        is_ordered: is_ordered(set),
         has_claims: template.is_some(),
         replicas_before_restore: replicas_before_restore(set),
         recovering: annotations[RECOVERING].as_str().map(str::to_owned),
@@ -88,18 +88,14 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> 
     };
     let rqlite = named(&spec["containers"], container);
     let text = |value: &Value| value.as_str().map(str::to_owned);
-    let has_reason = |reason: &str| items(&pod.object["status"]["conditions"]).any(|it| it["reason"] == reason);
     let deadline = pod.text("/metadata/deletionTimestamp").and_then(|time| time.parse::<Timestamp>().ok());
     SeenPod {
         phase,
-        is_unschedulable: has_reason("Unschedulable"),
+        is_unschedulable: has_reason(pod, "Unschedulable"),
         is_terminating: deadline.is_some(),
         is_stuck_terminating: deadline.is_some_and(|deadline| now.duration_since(deadline) > CLEANUP),
         has_ended: matches!(pod.text("/status/phase"), Some("Failed" | "Succeeded")),
-        // A kubelet changes both conditions, and the controller of nodes only one.
-        has_lost_its_kubelet: has_condition(pod, "ContainersReady")
-            && !has_condition(pod, "Ready")
-            && !has_reason("ReadinessGatesNotReady"),
+        has_lost_its_kubelet: has_lost_its_kubelet(pod),
         unready: unready_reason(pod, container),
         is_updated: labels["controller-revision-hash"] == set.object["status"]["updateRevision"],
         uid: text(&pod.object["metadata"]["uid"]).unwrap_or_default(),
@@ -124,7 +120,7 @@ fn read_claim(claim: &Manifest, template: &Value) -> Claim {
         name: claim.name.clone(),
         too_small: sizes.map(|(size, wanted)| (size.to_string(), wanted.to_string())),
         is_provisioned: PROVISIONED.iter().any(|key| metadata["annotations"][key].is_string()),
-        is_deleted: metadata["deletionTimestamp"].is_string(),
+        is_deleted: is_deleted(claim),
         uid: uid(claim).to_owned(),
         volume: claim.text("/spec/volumeName").map(str::to_owned),
         ..Claim::default()

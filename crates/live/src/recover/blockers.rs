@@ -7,9 +7,9 @@ use kube::api::DeleteParams;
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
-use super::start::{POD_NAME, owner};
+use super::start::POD_NAME;
 use crate::error::Result;
-use crate::kubernetes::named;
+use crate::kubernetes::{named, owner_reference};
 use crate::observe::Look;
 use crate::release::Release;
 use crate::scheduling::{HOSTNAME, REQUIRED, ZONE};
@@ -72,7 +72,6 @@ fn blocker_pod(blocker: &Blocker, set: &Manifest, container: &str) -> Value {
     for field in ["securityContext", "serviceAccountName", "imagePullSecrets", "tolerations"] {
         spec[field] = template[field].clone();
     }
-    let metadata =
-        json!({ "generateName": format!("{}-blocker-", blocker.pod), "ownerReferences": [owner(set, false)] });
+    let metadata = json!({ "generateName": format!("{}-blocker-", blocker.pod), "ownerReferences": [owner_reference(set, false)] });
     json!({ "metadata": metadata, "spec": spec })
 }

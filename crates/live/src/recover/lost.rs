@@ -13,7 +13,7 @@ use crate::observe::Look;
 use crate::outage;
 use crate::release::Release;
 
-/// Kubernetes marks a silent node NotReady after 50 seconds.
+/// Kubernetes notices a silent node after 50 seconds.
 const NOTICING: Duration = Duration::from_secs(75);
 
 impl Release {

@@ -7,7 +7,7 @@ use rqchart::Manifest;
 use serde_json::{Value, json};
 
 use crate::error::{Error, Result};
-use crate::kubernetes::{items, ordinal, uid};
+use crate::kubernetes::{items, ordinal, owner_reference};
 use crate::observation::{Phase, SeenPod};
 use crate::observe::Look;
 use crate::placement;
@@ -62,7 +62,7 @@ fn revision_for(set: &Manifest, ordinal: u32) -> &str {
 fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal: u32) -> Value {
     let name = format!("{}-{ordinal}", set.name);
     let (mut metadata, mut spec) = (template["metadata"].clone(), template["spec"].clone());
-    (metadata["name"], metadata["ownerReferences"]) = (json!(name), json!([owner(set, true)]));
+    (metadata["name"], metadata["ownerReferences"]) = (json!(name), json!([owner_reference(set, true)]));
     metadata["labels"][POD_NAME] = json!(name);
     metadata["labels"]["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());
     metadata["labels"]["controller-revision-hash"] = json!(revision);
@@ -86,11 +86,6 @@ fn new_claim(set: &Manifest, template: &Value, pod: &str) -> Value {
 
 fn claim_name(template: &Value, pod: &str) -> String {
     format!("{}-{pod}", template["metadata"]["name"].as_str().unwrap_or_default())
-}
-
-/// Returns an owner reference. A deletion of the StatefulSet in the foreground waits for the pods that it controls.
-pub(super) fn owner(set: &Manifest, controls: bool) -> Value {
-    json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": uid(set), "controller": controls, "blockOwnerDeletion": controls })
 }
 
 #[cfg(test)]

@@ -10,10 +10,9 @@ use rqchart_core::plan::{Fate, Set};
 use super::spread::Choices;
 use super::{Findings, NO_NODE};
 use crate::apply::Change;
-use crate::apply::settle::is_ordered;
 use crate::cluster::Cluster;
 use crate::error::Result;
-use crate::kubernetes::{of_kind, replicas};
+use crate::kubernetes::{is_ordered, of_kind, replicas};
 use crate::scheduling::{exclusive_keys, misfit};
 
 const COST_OF_ORDER: &str = "with formation: ordered, Kubernetes creates no pod while an earlier one is down. If a node fails and \

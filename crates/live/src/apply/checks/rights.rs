@@ -10,9 +10,9 @@ use serde_json::json;
 
 use super::Findings;
 use crate::apply::Change;
-use crate::apply::settle::is_deleted;
 use crate::cluster::Cluster;
 use crate::error::Result;
+use crate::kubernetes::is_deleted;
 
 /// An API group, a resource and a verb.
 type Right = (&'static str, String, &'static str);
