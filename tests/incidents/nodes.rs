@@ -4,6 +4,7 @@ use std::env;
 use std::os::unix::process::CommandExt as _;
 use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use rqchart_tests::drill::kubernetes::api::Api;
@@ -27,11 +28,13 @@ pub struct Victim {
     pub fault: NodeFault,
     pub fate: Fate,
     undo: Mutex<Option<Undo>>,
+    /// `undo` is locked for as long as a node takes to return, so measurements read this.
+    is_struck: AtomicBool,
 }
 
 impl Victim {
     pub fn new(node: &str, fault: NodeFault, fate: Fate) -> Self {
-        Self { node: node.to_owned(), fault, fate, undo: Mutex::default() }
+        Self { node: node.to_owned(), fault, fate, undo: Mutex::default(), is_struck: AtomicBool::new(false) }
     }
 
     /// Whether the fault makes the node unreachable.
@@ -53,6 +56,7 @@ impl Victim {
             NodeFault::Crowded => return Ok(()), // see `placement::arrange`
         };
         *self.undo.lock().unwrap() = Some(undo);
+        self.is_struck.store(true, Ordering::SeqCst);
         match self.fault {
             NodeFault::Deleted => run(&format!("kubectl delete node {node}")),
             NodeFault::Drained => drain(node),
@@ -62,13 +66,14 @@ impl Victim {
 
     /// Ends the fault, if it hasn't ended yet.
     pub fn restore(&self) -> Outcome {
+        self.is_struck.store(false, Ordering::SeqCst);
         let mut undo = self.undo.lock().unwrap();
         let Some(mut process) = undo.take() else { return Ok(()) };
         require(process.0.wait()?.success(), || format!("{} could not be restored", self.node))
     }
 
     pub fn is_restored(&self) -> bool {
-        self.undo.lock().unwrap().is_none()
+        !self.is_struck.load(Ordering::SeqCst)
     }
 
     /// Whether Kubernetes shows the node as Ready.
