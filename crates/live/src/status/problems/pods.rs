@@ -68,5 +68,10 @@ fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
         (Phase::Failing, ..) => (PodFailing, format!("keeps ending: {trouble}"), log),
         (Phase::Running | Phase::Stopping, ..) => (PodNotReady, format!("isn't ready: {trouble}"), log),
     };
-    Problem::error(id, format!("{name} {state}"), seen.commands.kubectl(&next))
+    let next = if pod.is_unschedulable && seen.knows_machines && placement::is_stranded(seen, pod) {
+        format!("add a node that can run {name}, or loosen its nodeSelector, affinity or requests")
+    } else {
+        seen.commands.kubectl(&next)
+    };
+    Problem::error(id, format!("{name} {state}"), next)
 }
