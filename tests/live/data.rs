@@ -33,7 +33,9 @@ pub fn back_up_and_restore(release: &Release) -> Outcome {
     release.ok("kubectl label statefulset rqdb app.kubernetes.io/instance=apps_rqdb --overwrite")?;
     let restore = |name: &str| format!("rqchart restore --from copy.sqlite --save-as {name}.sqlite --yes >{name} 2>&1");
     let both = format!("{} & {} || :; wait; cat first second", restore("first"), restore("second"));
-    release.expect(&both, 0, &["another run is changing rqdb", "Restored"])?;
+    release.expect(&both, 0, &["Restored"])?;
+    // A run that is over before it renews its lock is waited for.
+    release.ok("grep -e 'another run is changing rqdb' -e 'for the lock of an earlier run' first second")?;
     release.expect_rows(&[1000])
 }
 

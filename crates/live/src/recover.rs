@@ -167,10 +167,11 @@ impl Release {
             Action::Survive { survivor, leader } => {
                 self.save_before_repair(save_as).await?;
                 // Kubernetes may have begun to start another pod since the proposal. That one must answer first.
-                if self.prepare_recovery(Some(survivor)).await?.action != *action {
-                    return Err(changed());
+                match self.prepare_recovery(Some(survivor)).await?.action {
+                    now if now == *action => self.survive(survivor, leader).await?,
+                    Action::Finish => {} // an interrupted run had just restarted the survivor
+                    _ => return Err(changed()),
                 }
-                self.survive(survivor, leader).await?;
             }
             Action::Rebuild(pod) => self.rebuild(pod, save_as).await?,
             Action::Start(_) => self.save_before_repair(save_as).await?,
