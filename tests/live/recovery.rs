@@ -51,7 +51,8 @@ pub fn volumes_of_another_namespace(release: &Release) -> Outcome {
     let patch = |spec: &str| release.ok(&format!("kubectl patch pv {volumes} -p '{{\"spec\": {spec}}}'"));
     patch(r#"{"persistentVolumeReclaimPolicy": "Retain"}"#)?;
     release.ok("kubectl delete statefulset rqdb; kubectl delete pvc --all")?;
-    patch(r#"{"claimRef": null}"#)?;
+    // A test that runs beside this one would take a volume that is free.
+    patch(&json!({ "claimRef": { "namespace": other.namespace, "uid": null, "resourceVersion": null } }).to_string())?;
     for (ordinal, volume) in volumes.split(' ').enumerate() {
         let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "10Gi" } }, "volumeName": volume });
         let metadata = json!({ "name": format!("data-rqdb-{ordinal}") });
