@@ -289,7 +289,7 @@ fn help_and_version_go_to_standard_output() {
       status       Show whether a running cluster is healthy, who leads, and what is wrong
       backup       Save a checked copy of a running database, or use the scheduled copies
       restore      Replace the data of a running cluster by a copy
-      recover      Repair a cluster that has lost its quorum, or a node whose rows differ
+      recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
       shell        Open rqlite's shell in a running cluster
       explain      Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
       schema       Print the JSON Schema of values
@@ -376,7 +376,7 @@ fn invalid_arguments_are_refused() {
     !   status       Show whether a running cluster is healthy, who leads, and what is wrong
     !   backup       Save a checked copy of a running database, or use the scheduled copies
     !   restore      Replace the data of a running cluster by a copy
-    !   recover      Repair a cluster that has lost its quorum, or a node whose rows differ
+    !   recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
     !   shell        Open rqlite's shell in a running cluster
     !   explain      Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
     !   schema       Print the JSON Schema of values
