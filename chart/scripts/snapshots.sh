@@ -46,7 +46,7 @@ keep_database() {
   # shellcheck disable=SC2046 # all blocks, free blocks, block size; then the KiB of both files
   set -- $(stat -f -c '%b %a %S' "$data") $(du -ck "$data"/db.sqlite* | tail -n 1)
   [ "$#" = 5 ] && [ "$2" -gt $((($4 * 2 + 8192) * 1024 / $3)) ] || return 0 # the new files need room
-  mkdir "$kept" && ln "$data"/db.sqlite* "$kept" 2>/dev/null || :
+  ! mkdir "$kept" || ln "$data"/db.sqlite* "$kept" 2>/dev/null || :
 }
 
 # watch_restores: ends rqlited if it fails to load a snapshot. Before 10.3.1 it goes on, even if it has replaced the file
