@@ -205,6 +205,8 @@ export const stored = (page, key) => page.evaluate((name) => JSON.parse(sessionS
 /** Waits until the address has the link of the present values, and the browser has stored both. */
 export const linked = (page) =>
   page.waitForFunction(() => {
+    // Until the engine has made an edit, the link fits the values from before it.
+    if (document.querySelector('.findings[aria-busy="true"]') !== null) return false;
     // The page stores the present values after a pause, or when it is left. Without this, the stored ones may be earlier ones.
     dispatchEvent(new Event("pagehide"));
     const { link, text } = JSON.parse(sessionStorage.getItem("rqchart.document") ?? "{}");
@@ -296,7 +298,15 @@ export async function holdAnswers(page, workers = workersOf(page)) {
     };
   };
   await Promise.all(workers.map((worker) => worker.evaluate(hold)));
-  return () => Promise.all(workers.map((worker) => worker.evaluate(() => self.release())));
+  const release = async (worker) => {
+    try {
+      await worker.evaluate(() => self.release());
+    } catch (error) {
+      // The page replaces a worker that holds a superseded call for three seconds.
+      await eventually(() => assert.ok(!page.workers().includes(worker), error));
+    }
+  };
+  return () => Promise.all(workers.map(release));
 }
 
 /** Waits until the engine has answered all earlier calls and the page has drawn the result. For checks that nothing happens. */
