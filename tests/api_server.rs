@@ -22,6 +22,7 @@ use tempfile::TempDir;
 
 use crate::drill::kubernetes;
 use crate::programs;
+use crate::proxy::Proxy;
 use crate::rqlited::{Process, reserve_port, wait};
 
 /// The time between two requests to a server that is starting. More kubectl processes would only slow it down.
@@ -84,6 +85,11 @@ impl ApiServer {
             command.env("KUBECACHEDIR", folder.path().join("cache")).env("KUBERC", "off");
         }
         command
+    }
+
+    /// Starts a bad connection to this server.
+    pub fn proxy(&self, namespace: &str) -> Proxy {
+        Proxy::start(self.client(&self.kubectl), namespace)
     }
 
     /// Runs kubectl with arguments that spaces separate, and with standard input.

@@ -4,6 +4,7 @@ pub mod api_server;
 pub mod drill;
 pub mod listed;
 pub mod programs;
+pub mod proxy;
 pub mod rendered;
 pub mod rqlited;
 pub mod simulated;

@@ -95,12 +95,11 @@ sync
 size=$(wc -c <"$folder/$name")
 echo "backup.sh: $name has $size bytes and $tables tables, and can be restored"
 
-extra=$(($(copies | wc -l) - KEEP))
-for file in $(copies); do
-  if [ "$extra" -le 0 ] || [ "$file" = "$folder/$name" ]; then
-    break
-  fi
-  rm -f "$file"
-  echo "backup.sh: removed ${file##*/}"
-  extra=$((extra - 1))
+# A copy with a later date comes from a wrong clock, and counts as the oldest.
+# shellcheck disable=SC2046 # the names contain no spaces
+set -- $(copies | sed -n "/$name/,\$p" | sed 1d) $(copies | sed "/$name/q")
+while [ $# -gt "$KEEP" ] && [ $# -gt 1 ]; do
+  rm -f "$1"
+  echo "backup.sh: removed ${1##*/}"
+  shift
 done

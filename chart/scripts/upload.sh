@@ -47,8 +47,10 @@ if ! rclone cat "$FOLDER/$new" | gunzip | cmp - "$copy"; then
 fi
 echo "upload.sh: $new is in the bucket"
 
+# A copy with a later date comes from a wrong clock, and counts as the oldest.
+all=$(printf '%s\n' "$earlier" "$new" | sort -u)
 # shellcheck disable=SC2046 # the names contain no spaces
-set -- $(echo "$earlier" | sort) "$new"
+set -- $(echo "$all" | sed -n "/$new/,\$p" | sed 1d) $(echo "$all" | sed "/$new/q")
 while [ $# -gt "$KEEP" ]; do
   rclone deletefile "$FOLDER/$1" || fail "$new is safe, but $1 cannot be deleted: allow the keys to delete objects"
   echo "upload.sh: removed $1"

@@ -37,8 +37,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 /// The programs that `backup.sh` uses, besides those of rqlite.
-const APPLETS: [&str; 14] =
-    ["busybox", "cat", "cmp", "date", "grep", "mv", "rm", "sh", "sleep", "sync", "tail", "timeout", "wc", "wget"];
+const APPLETS: [&str; 15] = [
+    "busybox", "cat", "cmp", "date", "grep", "mv", "rm", "sed", "sh", "sleep", "sync", "tail", "timeout", "wc", "wget",
+];
 
 /// Starts one rqlited, which leads.
 fn start_leader() -> Rqlited {
@@ -145,7 +146,7 @@ fn a_copy_that_can_be_restored_replaces_the_oldest() {
     let Some(job) = Job::new(&rqlited, node.address) else { return };
     job.add_files(&OLD);
     job.add_files(&OTHERS);
-    job.add_files(&[".rqdb.17.part"]);
+    job.add_files(&[".rqdb.17.part", "rqdb-29990101T000000Z.sqlite"]); // a copy from the future counts as the oldest
     let output = job.run(2);
     assert!(output.status.success(), "{}", text(&output));
     let mut copies = job.files();

@@ -17,7 +17,7 @@ use super::relay::{Network, Relay};
 use super::{Job, start, start_leader, store, text};
 
 /// The programs that `upload.sh` uses, besides rclone.
-const APPLETS: [&str; 8] = ["busybox", "cmp", "gunzip", "gzip", "od", "sh", "sort", "tr"];
+const APPLETS: [&str; 9] = ["busybox", "cmp", "gunzip", "gzip", "od", "sed", "sh", "sort", "tr"];
 
 /// Copies that earlier jobs uploaded.
 pub(crate) const OLD: [&str; 3] = [
@@ -162,6 +162,7 @@ fn a_new_copy_replaces_the_oldest_in_the_bucket() {
 
     uploader.add(&OLD);
     uploader.add(&OTHERS);
+    uploader.add(&["rqdb.default-29990101T000000Z.sqlite.gz"]); // a copy from the future counts as the oldest
     let output = uploader.run(copy.path(), 2);
     assert!(output.status.success(), "{}", text(&output));
     let mut left: Vec<_> = OTHERS.into_iter().chain([OLD[2], NEW]).collect();

@@ -113,7 +113,12 @@ impl Attempt<'_> {
     }
 
     pub fn has_arrived(&self, state: &Rendered, client: &Client<'_>, writer: &mut Writer) -> Outcome {
-        let compared = self.program.run(self.folder, &["kubectl", "diff", "-f", &state.file.to_string_lossy()], "diff");
+        // `rqchart apply` leaves out the Job that binds a claim.
+        let compared = self.program.run(
+            self.folder,
+            &["kubectl", "diff", "-l", "!rqchart/binds-claim", "-f", &state.file.to_string_lossy()],
+            "diff",
+        );
         if compared? != 0 {
             return Err(Failure::new("the objects in the cluster aren't the new ones"));
         }

@@ -6,19 +6,21 @@ use rqchart_tests::drill::{Failure, Outcome};
 
 use crate::release::{Release, documented};
 
-const APPLY: &str = "rqchart apply rqdb -f values.yaml";
-const PODS: &str = "kubectl get pods -o jsonpath='{range .items[*]}{.metadata.uid} {end}'";
+pub const APPLY: &str = "rqchart apply rqdb -f values.yaml";
+pub const PODS: &str = "kubectl get pods -o jsonpath='{range .items[*]}{.metadata.uid} {end}'";
 /// Prints a text that changes when an object is created, edited or deleted.
-const VERSIONS: &str =
+pub const VERSIONS: &str =
     "kubectl get sts,svc,cm,secret,pvc,lease -o jsonpath='{range .items[*]}{.metadata.resourceVersion} {end}'";
 
-fn check_same(release: &Release, command: &str, before: &str) -> Outcome {
+pub fn check_same(release: &Release, command: &str, before: &str) -> Outcome {
     let now = release.ok(command)?;
     if now == before { Ok(()) } else { Err(Failure::new(format!("{command}\nwas {before}\nis {now}"))) }
 }
 
-fn check_has_values(release: &Release, flags: &str) -> Outcome {
-    release.ok(&format!("rqchart template rqdb -n $NAMESPACE -f values.yaml {flags} | kubectl diff -f -"))?;
+pub fn check_has_values(release: &Release, flags: &str) -> Outcome {
+    release.ok(&format!(
+        "rqchart template rqdb -n $NAMESPACE -f values.yaml {flags} | kubectl diff -l '!rqchart/binds-claim' -f -"
+    ))?;
     release.expect(
         &format!("rqchart plan --from-cluster -r rqdb -n $NAMESPACE -f values.yaml {flags}"),
         0,
@@ -148,7 +150,12 @@ pub fn failures_of_a_single_node(release: &Release) -> Outcome {
     release.expect(&format!("{APPLY} --yes --timeout 45 --set image.registry=localhost"), 2, &["Image", back])?;
     check_has_values(release, "")?;
     release.ok("kubectl create quota one --hard=pods=1")?;
-    release.expect(&format!("{APPLY} --yes --timeout 30 --set replicas=3"), 2, &["exceeded quota", back])?;
+    release.expect(&format!("{APPLY} --yes --set replicas=3"), 1, &["[quota]", "limits pods to 1"])?;
+    release.expect(
+        &format!("{APPLY} --yes --timeout 30 --set replicas=3 --allow quota"),
+        2,
+        &["exceeded quota", back],
+    )?;
     check_has_values(release, "")
 }
 

@@ -40,7 +40,7 @@ pub fn back_up_and_restore(release: &Release) -> Outcome {
 }
 
 /// Makes a file whose table `t` has so many rows of 10 kB.
-fn make_copy(release: &Release, file: &str, rows: u64) -> Outcome {
+pub fn make_copy(release: &Release, file: &str, rows: u64) -> Outcome {
     let insert = format!(
         "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT {rows}) INSERT INTO t SELECT i, randomblob(10000) FROM n"
     );

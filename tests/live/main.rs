@@ -1,9 +1,11 @@
 //! Runs the commands for a cluster on a real one: `cargo xtask drills --kubernetes live::`.
 //!
-//! Each test runs with default values (`open`), and with users and mutual TLS (`secured`). See `../README.md`.
+//! Most tests run with default values (`open`), and with users and mutual TLS (`secured`). See `../README.md`.
 
 mod apply;
+mod connection;
 mod data;
+mod others;
 mod recovery;
 mod release;
 mod status;
@@ -14,6 +16,7 @@ use std::process::ExitCode;
 use libtest_mimic::Arguments;
 use rqchart_tests::drill::{Outcome, kubernetes};
 use rqchart_tests::programs;
+use rqchart_tests::proxy::Fault;
 use rqchart_tests::skip::{self, When};
 
 use release::Release;
@@ -60,6 +63,24 @@ const TESTS: &[(&str, &str, Test)] = &[
     ("apply-rights", "{}", apply::rights),
     ("apply-scale-in", "{replicas: 5}", apply::five_to_one),
     ("trial", "{replicas: 1}", trial::passes_and_fails),
+    ("silence", "{replicas: 1}", connection::silence),
+];
+
+/// The tests that run with only one kind of access.
+const SINGLE: &[(&str, (&str, &str, Test))] = &[
+    ("open", ("fault-no-answer", "{replicas: 1}", |it| connection::each_request_fails_once(it, Fault::NoAnswer))),
+    ("open", ("fault-500", "{replicas: 1}", |it| connection::each_request_fails_once(it, Fault::Status500))),
+    ("open", ("fault-reset-after", "{replicas: 1}", |it| connection::each_request_fails_once(it, Fault::ResetAfter))),
+    (
+        "secured",
+        ("fault-reset-before", "{replicas: 1}", |it| connection::each_request_fails_once(it, Fault::ResetBefore)),
+    ),
+    ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
+    ("open", ("slow", "{}", connection::slow_restore)),
+    ("open", ("others-fields", "{replicas: 1}", others::fields_of_others)),
+    ("open", ("others-unbound", "{replicas: 1}", others::claim_that_never_binds)),
+    ("open", ("others-helm", "{replicas: 1}", others::helm_with_backups)),
+    ("secured", ("expired", "{}", status::expired_certificate)),
 ];
 
 fn main() -> ExitCode {
@@ -67,13 +88,16 @@ fn main() -> ExitCode {
     arguments.test_threads.get_or_insert(2);
     let missing = kubernetes::missing_cluster().or_else(|| programs::find("SQLITE3", "sqlite3").err());
     let variants = ["open", "secured"].into_iter().flat_map(|access| TESTS.iter().map(move |test| (access, *test)));
-    let with_tls: (_, _, Test) = ("expired", "{}", status::expired_certificate);
-    let trials = variants.chain([("secured", with_tls)]).map(|(access, (name, values, test))| {
+    let trials = SINGLE.iter().copied().chain(variants).map(|(access, (name, values, test))| {
         skip::trial(
             "commands on Kubernetes",
             format!("live::{access}::{name}"),
             When::Always,
-            missing.clone(),
+            missing.clone().or_else(|| match name {
+                "others-fields" => others::growing_class().err(),
+                "others-helm" => programs::find("HELM", "helm").err(),
+                _ => None,
+            }),
             move || {
                 let release = Release::new(&format!("live-{access}-{name}"), values, access == "secured")?;
                 release.install().and_then(|()| test(&release)).map_err(|failure| {

@@ -184,7 +184,7 @@ impl Release {
         }
     }
 
-    fn command(&self, program: &str) -> Command {
+    pub fn command(&self, program: &str) -> Command {
         let mut command = programs::command(program, self.folder.path());
         command
             .env("OUTER", std::env::var_os("KUBECONFIG").unwrap_or_default())

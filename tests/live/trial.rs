@@ -19,6 +19,9 @@ pub fn passes_and_fails(release: &Release) -> Outcome {
         0,
         &["8 passed, 0 failed, 0 skipped", "backup, fullnameOverride"],
     )?;
+    let no_node = "rqchart test -f values.yaml --set nodeSelector.pool=none --timeout 20";
+    run(no_node, 1, &["add --allow no-node"])?;
+    run(&format!("{no_node} --allow no-node"), 1, &["step 3 failed"])?;
     run("timeout --preserve-status -s INT 15 rqchart test -f values.yaml", 2, &["interrupted"])?;
 
     // Every pod is Ready, but the sixth one votes.

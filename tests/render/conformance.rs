@@ -5,7 +5,7 @@ use std::process::Command;
 
 use k8s_openapi::api::apps::v1::{Deployment, StatefulSet};
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
-use k8s_openapi::api::batch::v1::CronJob;
+use k8s_openapi::api::batch::v1::{CronJob, Job};
 use k8s_openapi::api::core::v1::{ConfigMap, PersistentVolume, PersistentVolumeClaim, Secret, Service, ServiceAccount};
 use k8s_openapi::api::networking::v1::{Ingress, NetworkPolicy};
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
@@ -34,6 +34,7 @@ fn round_trip(manifest: &Manifest) -> Result<Value, String> {
         ("apps/v1", "Deployment") => through::<Deployment>(manifest),
         ("apps/v1", "StatefulSet") => through::<StatefulSet>(manifest),
         ("autoscaling/v2", "HorizontalPodAutoscaler") => through::<HorizontalPodAutoscaler>(manifest),
+        ("batch/v1", "Job") => through::<Job>(manifest),
         ("batch/v1", "CronJob") => through::<CronJob>(manifest),
         ("cert-manager.io/v1", "Certificate") => through::<Certificate>(manifest),
         ("gateway.networking.k8s.io/v1", "HTTPRoute") => through::<HttpRoute>(manifest),
@@ -85,15 +86,15 @@ fn objects_have_no_unknown_fields() {
             kinds.insert((manifest.text("/apiVersion").unwrap().to_owned(), manifest.kind));
         }
     }
-    assert_eq!(kinds.len(), 19, "the cases render only {kinds:?}");
+    assert_eq!(kinds.len(), 20, "the cases render only {kinds:?}");
     // Kinds that Kubernetes doesn't have itself are in the table that `--api-versions` is compared with.
     let (built_in, foreign): (Vec<_>, Vec<_>) = kinds.into_iter().partition(|(_, kind)| kinds::find(kind).is_some());
     let listed = OPTIONAL_APIS.iter().map(|api| (api.api_version.to_owned(), api.kind.to_owned()));
     assert_eq!(foreign, listed.collect::<Vec<_>>());
-    // The ClusterRole comes from extraObjects.
+    // The ClusterRole comes from extraObjects, and the Job only binds a claim.
     let in_chart: BTreeSet<_> = kinds::all().filter(|kind| kind.in_chart).map(|kind| kind.name).collect();
     let rendered: BTreeSet<_> =
-        built_in.iter().map(|(_, kind)| kind.as_str()).filter(|kind| *kind != "ClusterRole").collect();
+        built_in.iter().map(|(_, kind)| kind.as_str()).filter(|kind| !["ClusterRole", "Job"].contains(kind)).collect();
     assert_eq!(rendered, in_chart);
 }
 

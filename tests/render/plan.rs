@@ -437,6 +437,9 @@ fn each_kind_of_consequence_has_a_test() {
     let tested = tested.into_iter().chain(accounted.iter().map(String::as_str));
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
     let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
-    // These need the status of a cluster. The unit tests of the module `observed` have them.
-    assert_eq!(untested, ["pods-not-ready", "no-quorum", "claims-differ", "storage-class-unfit", "partition-left"]);
+    // These need the status of a cluster. The unit tests of the modules `observed` and `owners` have them.
+    assert_eq!(
+        untested,
+        ["pods-not-ready", "no-quorum", "claims-differ", "storage-class-unfit", "partition-left", "other-manager"]
+    );
 }

@@ -3,13 +3,18 @@
 use rqchart::{Target, render};
 use rqchart_tests::api_server::ApiServer;
 use rqchart_tests::programs::rqchart_folder;
+use rqchart_tests::proxy::Fault;
 use rqchart_tests::skip::or_skip;
 
-fn expect(server: &ApiServer, arguments: &str, code: i32, texts: &[&str]) {
+pub fn expect(server: &ApiServer, arguments: &str, code: i32, texts: &[&str]) {
+    run(server, arguments, code, texts).unwrap_or_else(|output| panic!("{output}"));
+}
+
+pub fn run(server: &ApiServer, arguments: &str, code: i32, texts: &[&str]) -> Result<(), String> {
     let output = server.client(rqchart_folder().join("rqchart")).args(arguments.split(' ')).output().unwrap();
     let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     let is_expected = output.status.code() == Some(code) && texts.iter().all(|part| text.contains(part));
-    assert!(is_expected, "{arguments}: {}\n{text}", output.status);
+    if is_expected { Ok(()) } else { Err(format!("{arguments}: {}\n{text}", output.status)) }
 }
 
 #[test]
@@ -33,9 +38,9 @@ fn all_obstacles_are_reported_at_once_on_an_api_server() {
         "install the Gateway API",
         "Nothing was changed",
     ];
-    expect(&server, &format!("apply a -n obstacles --yes --set {flags}"), 1, &texts);
+    expect(&server, &format!("apply a -n obstacles --yes --allow rejected --set {flags}"), 1, &texts);
     expect(&server, "apply a -n obstacles --yes --set replica=3", 1, &["unknown-key"]);
-    expect(&server, "apply a -n obstacles --allow rejected", 2, &["data-lost"]);
+    expect(&server, "apply a -n obstacles --allow name-taken", 2, &["data-lost"]);
     assert_eq!(server.kubectl("get statefulsets,leases -n obstacles -o name", "").unwrap(), "");
     server.kubectl("delete namespace obstacles --wait=false", "").unwrap();
 }
@@ -61,7 +66,11 @@ fn releases_of_other_tools_get_the_steps_for_those_on_an_api_server() {
     server.kubectl("create namespace owned", "").unwrap();
     for (name, mark, expected) in [
         ("helm", "annotate meta.helm.sh/release-name=helm", "helm upgrade helm"),
-        ("argo", "annotate argocd.argoproj.io/tracking-id=shop:apps/StatefulSet:owned/argo", "argocd app sync shop"),
+        (
+            "argo",
+            "annotate argocd.argoproj.io/tracking-id=shop:apps/StatefulSet:owned/argo",
+            "app set shop --sync-policy automated",
+        ),
         (
             "flux",
             "label kustomize.toolkit.fluxcd.io/name=apps kustomize.toolkit.fluxcd.io/namespace=b",
@@ -77,5 +86,49 @@ fn releases_of_other_tools_get_the_steps_for_those_on_an_api_server() {
         expect(&server, &format!("delete {name} -n owned --yes"), 2, &["so delete it there"]);
     }
     assert_eq!(server.kubectl("get statefulsets -n owned -o jsonpath={..generation}", "").unwrap(), "1 1 1");
+
+    // The takeover is done before the command waits for pods, which can't run.
+    let flags = "-n owned --allow no-node --set storage.ephemeral=true";
+    for name in ["helm", "argo", "flux"] {
+        _ = run(&server, &format!("apply {name} {flags} --yes --timeout 1 --take-over"), 2, &[]);
+        expect(&server, &format!("delete {name} -n owned --dry-run"), 0, &[]);
+    }
+    let manifests = render("storage: {ephemeral: true}", &Target::new("other", "owned")).unwrap().to_string();
+    server
+        .kubectl(
+            "apply --server-side --field-manager Terraform -f -",
+            &manifests.replace("\n  replicas: 3\n", "\n  replicas: 0\n"),
+        )
+        .unwrap();
+    expect(
+        &server,
+        &format!("apply other {flags} --dry-run"),
+        0,
+        &["warning: StatefulSet/other: it is also managed by Terraform"],
+    );
     server.kubectl("delete namespace owned --wait=false", "").unwrap();
+}
+
+/// No pod can run, so the install must fail for that reason alone, with all its objects in place.
+#[test]
+fn each_request_of_an_install_may_fail_once_on_an_api_server() {
+    let Some(server) = or_skip(ApiServer::start()) else { return };
+    let install = |fault: Fault| {
+        let namespace = format!("{fault:?}").to_lowercase();
+        let proxy = server.proxy(&namespace);
+        proxy.fail(fault);
+        let values = r#"{"storage":{"ephemeral":true},"nodeSelector":{"pool":"none"}}"#;
+        let flags = format!("--set-json {values} --kubeconfig {}", proxy.kubeconfig().display());
+        let apply = format!("apply a --create-namespace --yes --timeout 3 --allow no-node {flags}");
+        let texts = ["step 3 failed", "it has no earlier state"];
+        run(&server, &apply, 2, &texts).or_else(|_| run(&server, &apply, 2, &texts)).unwrap();
+        assert!(proxy.rules().failures > 30, "{:?}", proxy.rules());
+        let target = Target { kube_version: Some(server.version().to_string()), ..Target::new("a", &namespace) };
+        server.kubectl("diff -f -", &render(values, &target).unwrap().to_string()).unwrap();
+        server.kubectl(&format!("delete namespace {namespace} --wait=false"), "").unwrap();
+    };
+    std::thread::scope(|threads| {
+        threads.spawn(|| install(Fault::NoAnswer));
+        [Fault::Status500, Fault::ResetBefore, Fault::ResetAfter].into_iter().for_each(install);
+    });
 }

@@ -1,5 +1,6 @@
 //! rqchart together with the tools that people deploy and check with. Each module runs the real tool.
 
+mod admission;
 mod apply;
 mod argocd;
 mod connect;

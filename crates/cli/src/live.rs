@@ -1,5 +1,6 @@
 //! What the commands for a running release share: their flags, the connection, progress, and the question before a change.
 
+pub(crate) mod allow;
 pub(crate) mod change;
 pub(crate) mod status_text;
 pub(crate) mod text;
@@ -44,7 +45,7 @@ pub(crate) struct ConnectionArgs {
     /// User of rqlite; the password is asked for, or is in `RQLITE_PASSWORD` [default: users of the release's Secret]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
-    /// Limit for each wait: seconds, or a time such as 90s or 5m
+    /// Limit for each wait or silence: seconds, or a time such as 90s or 5m
     #[arg(long, value_name = "TIME", default_value_t = 600, value_parser = parse_seconds)]
     timeout: u32,
 }
@@ -92,6 +93,17 @@ impl ClusterArgs {
         self.connection.run(work)
     }
 
+    /// Does some work that changes the release.
+    pub(crate) fn change_release(
+        &self,
+        work: impl AsyncFnOnce(Release) -> Result<Verdict, Failure>,
+    ) -> Result<Verdict, Failure> {
+        self.run(async |cluster| {
+            name_cluster(&cluster);
+            work(cluster.release(self.release.as_deref()).await?).await
+        })
+    }
+
     /// Does some work with the release.
     pub(crate) fn run_on_release(
         &self,
@@ -99,6 +111,17 @@ impl ClusterArgs {
     ) -> Result<Verdict, Failure> {
         self.run(async |cluster| work(cluster.release(self.release.as_deref()).await?).await)
     }
+}
+
+/// Says which cluster a command is about to change.
+pub(crate) fn name_cluster(cluster: &Cluster) {
+    let context =
+        cluster.context().map_or_else(|| "this pod's own cluster".to_owned(), |name| format!("the context {name}"));
+    report::note(&format!(
+        "using {context} at {}, namespace {}",
+        cluster.server().unwrap_or_default(),
+        cluster.namespace()
+    ));
 }
 
 /// Returns a name, or else that of the only release. A release with revisions needn't have a StatefulSet.

@@ -15,7 +15,7 @@ pub struct ObjectKind {
     pub is_namespaced: bool,
     /// JSON pointer to the pod template, for kinds whose controller creates pods.
     pub pod_template: Option<&'static str>,
-    /// Whether the chart's templates can render it.
+    /// Whether the chart's templates can render it. The Job that only binds a claim doesn't count: nothing needs to read it.
     pub in_chart: bool,
     /// Fields that Kubernetes refuses to change on an object that exists, such as `spec`. Each stands for everything below it.
     pub fixed_fields: &'static [&'static str],

@@ -19,6 +19,7 @@ mod checks;
 mod concern;
 mod consequence;
 mod draft;
+mod gitops;
 mod hazards;
 mod identity;
 mod joining;
@@ -47,8 +48,11 @@ pub use action::{Action, Condition, DryRun};
 pub use change::{Fate, FieldChange, Hazard, ObjectChange};
 pub use concern::{Concern, Context, Remedy};
 pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
+pub use gitops::GitOps;
 pub use restarts::{Restart, Standing};
 pub use shell::{KubeContext, quoted, script, script_for};
+#[doc(hidden)] // for rqchart-live
+pub use sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
 pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
 pub use step::{Source, Sources, Step};
 pub use target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
@@ -114,6 +118,7 @@ pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: 
     let restarts = restarts::restarts(&mut draft);
     remedies::add(&mut draft);
     apply::add_steps(&mut draft);
+    gitops::add_steps(&mut draft);
     let (consequences, steps) = draft.finish();
     let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);
     Plan { verdict, consequences, objects, restarts, steps }

@@ -3,8 +3,10 @@
 mod actions;
 mod back;
 mod checks;
+mod compare;
 mod conditions;
 mod desired;
+mod fresh;
 mod options;
 mod place;
 mod quorum;
@@ -13,6 +15,7 @@ mod resume;
 mod run;
 mod settle;
 mod sizes;
+mod takeover;
 mod values;
 
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolume};
@@ -21,12 +24,12 @@ use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::plan::{as_applied, plan_direct, plan_for};
 use rqchart_core::plan::{ConsequenceKind, Plan, Source, Sources};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, Result};
 use crate::inventory::Inventory;
-use crate::kubernetes::{MANAGER, manifest, of_kind};
+use crate::kubernetes::{MANAGER, manifest, of_kind, reference};
 use crate::owner::Owner;
 use crate::revision::{Journal, Revision, RevisionStatus, Task, last_success};
 use run::Run;
@@ -63,6 +66,10 @@ pub struct Change {
     options: ApplyOptions,
     history: Vec<Revision>,
     found: Inventory,
+    /// What is deleted first: see [`fresh`].
+    leftovers: Vec<Manifest>,
+    /// See [`Journal::kept`].
+    kept: Vec<Value>,
     /// Whether the cluster is broken before the change.
     repairs: bool,
     /// Whether it needs no healthy cluster: see [`rescue`].
@@ -124,7 +131,15 @@ impl Cluster {
                 "the release has changed since this plan was made, so nothing was changed. Try again",
             ));
         }
-        let revision = change.revision();
+        if options.take_over {
+            for object in &now.found.objects {
+                if let Some(objects) = self.api.like(object).await? {
+                    self.options.retry(|| takeover::take(&objects, &object.name)).await?;
+                }
+            }
+        }
+        self.delete_leftovers(&now.leftovers).await?;
+        let revision = Change { repairs: change.repairs, ..now }.revision();
         let is_same = |last: &&Revision| {
             last.status == RevisionStatus::Succeeded
                 && last.stranded_pods.is_empty()
@@ -154,26 +169,61 @@ impl Cluster {
                 "revision {revision} of {release} was interrupted, and must be finished first"
             )));
         }
-        let found = self.inventory(release, &[objects.clone(), applied_by(&history)].concat()).await?;
-        let mut warnings = Vec::new();
+        let mut found = self.inventory(release, &[objects.clone(), applied_by(&history)].concat()).await?;
+        let (mut warnings, version) = (Vec::new(), self.version().await?);
+        if let Some(owner) = found.owner.as_ref().filter(|_| options.take_over) {
+            warnings.push(format!(
+                "this removes the marks of {owner}. If it still knows the release, it can change or delete it"
+            ));
+            takeover::forget_owner(&mut found, objects);
+        }
+        let is_ours = found.owner.is_none();
+        let mut kept =
+            if is_ours { self.hide_fields_of_others(&mut found.objects, objects, version).await? } else { Vec::new() };
+        let changes = plan_direct(&found.objects, objects, version).objects;
+        let leftovers = fresh::take_leftovers(&mut found, &history, &changes);
+        if !leftovers.is_empty() {
+            let names = leftovers.iter().map(reference).collect::<Vec<_>>().join(", ");
+            warnings.push(format!(
+                "no claim has a volume, so there is no data. The install starts over, and first deletes {names}"
+            ));
+            kept.clear();
+        }
         let mut plan = self.plan_from(&found, desired, &mut warnings).await?;
+        for other in plan.consequences.iter().filter(|it| is_ours && it.id == ConsequenceKind::OtherManager) {
+            warnings.push(format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message));
+        }
         let rescues = rescue::is_rescue(&plan, &found);
         if rescues {
             rescue::shorten(&mut plan);
         }
         let repairs = rescues || plan.consequences.iter().any(|consequence| BROKEN.contains(&consequence.id));
         let (owner, desired, options) = (found.owner.clone(), desired.clone(), options.clone());
-        Ok(Change { plan, owner, obstacles: Vec::new(), warnings, desired, options, history, found, repairs, rescues })
+        Ok(Change {
+            plan,
+            owner,
+            obstacles: Vec::new(),
+            warnings,
+            desired,
+            options,
+            history,
+            found,
+            leftovers,
+            kept,
+            repairs,
+            rescues,
+        })
     }
 
     async fn plan_from(&self, found: &Inventory, desired: &Desired, warnings: &mut Vec<String>) -> Result<Plan> {
         let (version, mut old) = (self.version().await?, found.all());
         let plan = |old: &[Manifest]| {
-            let Some(owner) = &found.owner else { return plan_direct(old, &desired.objects, version) };
-            let sources = Sources { old: Source::Unknown, new: desired.source.clone() };
-            let mut plan = plan_for(old, &desired.objects, version, |_| sources.clone());
-            owner.adapt(&mut plan);
-            plan
+            let sources = |_: &[&Manifest]| Sources { old: Source::Unknown, new: desired.source.clone() };
+            if found.owner.is_some() {
+                plan_for(old, &desired.objects, version, sources)
+            } else {
+                plan_direct(old, &desired.objects, version)
+            }
         };
         // This class shows the plan that the classes were read, also if there are none.
         let no_class = json!({ "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": { "name": "", "uid": "none" } });
@@ -222,6 +272,7 @@ impl Change {
                 repairs: self.repairs,
                 rescues: self.rescues,
                 previous,
+                kept: self.kept.clone(),
                 ..Journal::default()
             }),
         }
@@ -239,7 +290,7 @@ pub(crate) fn applied_by(history: &[Revision]) -> Vec<Manifest> {
 /// Turns a missing right into a warning, for checks that a change can do without.
 fn optional<T>(subject: &str, result: Result<T>, warnings: &mut Vec<String>) -> Result<Option<T>> {
     match result {
-        Err(error) if error.kind() == ErrorKind::Forbidden => {
+        Err(error) if error.is_missing_right() => {
             warnings.push(format!("{subject} weren't checked: {error}"));
             Ok(None)
         }

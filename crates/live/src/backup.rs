@@ -91,7 +91,7 @@ impl Release {
 
     /// Returns what a node's own database contains.
     pub(crate) async fn content_of(&self, node: &Node, state: &NodeState) -> Result<Content> {
-        let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", &error))?;
+        let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", error))?;
         self.save(node, state, false, &folder.path().join("copy")).await
     }
 
@@ -100,7 +100,7 @@ impl Release {
         let part = new_part(file)?;
         let download = node.connect().await?.back_up(must_lead).await?;
         let progress =
-            |bytes: u64| (self.options.progress)(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
+            |bytes: u64| self.options.report(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
         download.save(part.path(), progress).await?;
         let content = Content::read(part.path(), &format!("the copy of {}", node.pod)).await?;
         keep(part, file)?;
@@ -139,7 +139,7 @@ fn other_disks(seen: &Observation, source: &str) -> Option<String> {
 
 /// Creates a temporary file beside a new one.
 pub(crate) fn new_part(file: &Path) -> Result<tempfile::NamedTempFile> {
-    let refuse = |error| Error::refused(Error::file("write", file, &error).to_string());
+    let refuse = |error| Error::refused(Error::file("write", file, error).to_string());
     if file.symlink_metadata().is_ok() {
         return Err(Error::refused(format!("{} exists already: name another file", file.display())));
     }
@@ -148,7 +148,7 @@ pub(crate) fn new_part(file: &Path) -> Result<tempfile::NamedTempFile> {
 
 /// Gives a temporary file its name, so that both survive a power failure.
 fn keep(part: tempfile::NamedTempFile, file: &Path) -> Result<()> {
-    let unwritable = |error| Error::file("write", file, &error);
+    let unwritable = |error| Error::file("write", file, error);
     part.as_file().sync_all().map_err(unwritable)?;
     part.persist_noclobber(file).map_err(|failure| unwritable(failure.error))?;
     // Not every system can sync a folder.

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
+use std::sync::Arc;
 
 use futures_util::future::try_join_all;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::ConfigMap;
-use kube::Config;
-use kube::config::{KubeConfigOptions, Kubeconfig};
 use rqchart::plan::scripts_of;
 use rqchart::{Manifest, Target};
 use rqchart_core::plan::SetRole;
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::DnsLabel;
 
+use crate::connection::Connection;
 use crate::error::{Error, Result};
 use crate::kubernetes::Api;
 use crate::lock::Lock;
@@ -35,18 +35,43 @@ impl fmt::Debug for Cluster {
 }
 
 impl Cluster {
-    /// Reads the kubeconfig, or in a pod its service account. Sends no request yet.
+    /// Reads the kubeconfig, or in a pod that names none its service account. Sends no request yet.
     ///
     /// # Errors
     /// If there is no usable configuration.
     pub async fn connect(options: Options) -> Result<Self> {
-        let config = config(&options).await?;
-        let namespace = options.namespace.clone().unwrap_or_else(|| config.default_namespace.clone());
+        Self::new(Connection::open(&options).await?, options)
+    }
+
+    /// Uses a client of the caller, which also renews its credentials. The kubeconfig and the context of the options only appear in
+    /// proposed commands.
+    ///
+    /// This needs the feature `unstable-kube`, because any release may move to another major version of kube.
+    ///
+    /// # Errors
+    /// If the namespace has an invalid name.
+    #[cfg(any(test, feature = "unstable-kube"))]
+    pub fn from_client(client: kube::Client, options: Options) -> Result<Self> {
+        Self::new(Connection::with_client(client, &options), options)
+    }
+
+    fn new(connection: Connection, options: Options) -> Result<Self> {
+        let namespace =
+            options.namespace.clone().filter(|name| !name.is_empty()).unwrap_or_else(|| connection.namespace());
         if DnsLabel::new(namespace.as_str()).is_none() {
             return Err(Error::refused(format!("{namespace:?} can't be the name of a namespace")));
         }
-        let client = kube::Client::try_from(config).map_err(|error| Error::cannot("use the kubeconfig", &error))?;
-        Ok(Self { api: Api::new(client, Some(&namespace)), namespace, options })
+        Ok(Self { api: Api::new(Arc::new(connection), Some(&namespace)), namespace, options })
+    }
+
+    /// Returns the name of the kubeconfig's context, if it uses one.
+    pub fn context(&self) -> Option<&str> {
+        self.api.connection.context()
+    }
+
+    /// Returns the URL of the API server, unless the caller has brought the client.
+    pub fn server(&self) -> Option<String> {
+        self.api.connection.server()
     }
 
     /// Returns the namespace that it works in.
@@ -136,23 +161,6 @@ impl Cluster {
         }
         Ok(releases)
     }
-}
-
-async fn config(options: &Options) -> Result<Config> {
-    let choice = KubeConfigOptions { context: options.context.clone(), ..KubeConfigOptions::default() };
-    let config = match options.kubeconfig.as_ref().map_or_else(Kubeconfig::read, Kubeconfig::read_from) {
-        Ok(file) => Config::from_custom_kubeconfig(file, &choice).await,
-        Err(error) => {
-            let is_default = options.kubeconfig.is_none() && options.context.is_none();
-            Config::incluster().ok().filter(|_| is_default).ok_or(error)
-        }
-    };
-    // The causes of a syntax error can quote the file, with its keys.
-    config.map_err(|error| Error::failed(format!("cannot use the kubeconfig: {}", first_line(&error.to_string()))))
-}
-
-fn first_line(text: &str) -> &str {
-    text.lines().next().unwrap_or_default()
 }
 
 /// Returns the namespace and the name of the ConfigMap that a StatefulSet mounts as the chart's scripts.

@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
+use rqchart_core::plan::{FIND_DAMAGE, MISSING_EXTENSION};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags};
 use sha2::{Digest as _, Sha256};
@@ -78,11 +79,11 @@ fn read(path: &Path) -> Result<Content, String> {
     check_header(&header, bytes)?;
     let damaged = |error: rusqlite::Error| format!("is damaged: {error}");
     let database = open(&std::path::absolute(path).map_err(unreadable)?).map_err(damaged)?;
-    match database.query_row("PRAGMA integrity_check(1)", [], |row| row.get::<_, String>(0)) {
-        Ok(result) if result == "ok" => {}
-        Ok(result) => return Err(format!("is damaged: {}", result.replace('\n', " "))),
+    match database.query_row(FIND_DAMAGE, [], |row| row.get::<_, String>(0)) {
+        Err(rusqlite::Error::QueryReturnedNoRows) => {}
+        Ok(result) => return Err(format!("is damaged: {}", result.lines().take(2).collect::<Vec<_>>().join(" "))),
         // An index needs an extension. All rows are still read below.
-        Err(error) if ["no such ", "unknown function"].iter().any(|text| error.to_string().contains(text)) => {}
+        Err(error) if MISSING_EXTENSION.iter().any(|text| error.to_string().contains(text)) => {}
         Err(error) => return Err(damaged(error)),
     }
     let (internal, tables) =
@@ -122,6 +123,8 @@ fn open(path: &Path) -> rusqlite::Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI;
     let database = Connection::open_with_flags(format!("file:{escaped}?immutable=1"), flags)?;
     database.pragma_update(None, "cell_size_check", true)?;
+    // A table WITHOUT ROWID can be read only if its collation exists. Its order doesn't matter for that.
+    database.collation_needed(|database, name| database.create_collation(name, str::cmp))?;
     Ok(database)
 }
 

@@ -84,14 +84,17 @@ impl Cluster {
         let (revisions, history) = (self.revision_secrets(release).await?, self.history(release).await?);
         let found = self.inventory(release, &applied_by(&history)).await?;
         if let Some(owner) = found.owner {
-            return Err(Error::refused(format!("{owner} manages this release, so delete it there")));
+            return Err(Error::refused(format!(
+                "{owner} manages this release, so delete it there. If it no longer does, run rqchart apply with --take-over first"
+            )));
         }
         let stays = |object: &Manifest| match object.kind.as_str() {
             "PersistentVolumeClaim" | "PersistentVolume" => !with_volumes,
             "Namespace" | "CustomResourceDefinition" => true,
             _ => false,
         };
-        let (kept, deleted) = found.objects.into_iter().chain(found.claims).partition(stays);
+        let binders = self.binders(release).await?;
+        let (kept, deleted) = found.objects.into_iter().chain(binders).chain(found.claims).partition(stays);
         Ok(Parts { deleted, kept, revisions })
     }
 

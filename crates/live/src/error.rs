@@ -2,14 +2,23 @@
 
 use std::fmt;
 use std::io;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::Path;
+use std::sync::Arc;
 
 /// Why an operation has failed. The message says what to do, and never contains a password.
-#[derive(Debug, Clone, PartialEq, Eq)]
+///
+/// The message includes the causes. [`source`](std::error::Error::source) has the error of kube or of the system, for programs.
+#[derive(Debug, Clone)]
 pub struct Error {
     kind: ErrorKind,
     message: String,
+    source: Option<Arc<dyn std::error::Error + Send + Sync>>,
+    is_of_connection: bool,
 }
+
+/// The error of a library.
+pub(crate) type Cause = Box<dyn std::error::Error + Send + Sync>;
 
 /// The kind of an [`Error`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,24 +44,28 @@ impl Error {
         self.kind
     }
 
+    fn new(kind: ErrorKind, message: String) -> Self {
+        Self { kind, message, source: None, is_of_connection: false }
+    }
+
     pub(crate) fn forbidden(message: impl Into<String>) -> Self {
-        Self { kind: ErrorKind::Forbidden, message: message.into() }
+        Self::new(ErrorKind::Forbidden, message.into())
     }
 
     pub(crate) fn conflict(message: impl Into<String>) -> Self {
-        Self { kind: ErrorKind::Conflict, message: message.into() }
+        Self::new(ErrorKind::Conflict, message.into())
     }
 
     pub(crate) fn refused(message: impl Into<String>) -> Self {
-        Self { kind: ErrorKind::Refused, message: message.into() }
+        Self::new(ErrorKind::Refused, message.into())
     }
 
     pub(crate) fn failed(message: impl Into<String>) -> Self {
-        Self { kind: ErrorKind::Failed, message: message.into() }
+        Self::new(ErrorKind::Failed, message.into())
     }
 
     pub(crate) fn no_answer(pod: &str) -> Self {
-        Self { kind: ErrorKind::NoAnswer, message: format!("{pod} doesn't answer") }
+        Self::new(ErrorKind::NoAnswer, format!("{pod} doesn't answer"))
     }
 
     /// Whether the same request may succeed later.
@@ -60,18 +73,43 @@ impl Error {
         matches!(self.kind, ErrorKind::NoAnswer | ErrorKind::Conflict | ErrorKind::Failed)
     }
 
+    /// Whether a request is forbidden although the credentials are good.
+    pub(crate) fn is_missing_right(&self) -> bool {
+        self.kind == ErrorKind::Forbidden && !self.is_of_connection
+    }
+
+    /// Whether the API server or the way to it has failed. That says nothing about the release.
+    pub(crate) fn is_of_connection(&self) -> bool {
+        self.is_of_connection
+    }
+
+    pub(crate) fn of_connection(self) -> Self {
+        Self { is_of_connection: true, ..self }
+    }
+
+    pub(crate) fn with_source(self, source: impl Into<Cause>) -> Self {
+        Self { source: Some(source.into().into()), ..self }
+    }
+
+    /// Says that waiting hasn't helped.
+    pub(crate) fn after_waiting(self, seconds: u64) -> Self {
+        Self { kind: ErrorKind::Failed, ..self }.after(&format!("after {seconds} s"))
+    }
+
     /// An error of a library, with its causes. `action` follows "cannot".
-    pub(crate) fn cannot(action: &str, error: &dyn std::error::Error) -> Self {
-        let mut message = format!("cannot {action}");
-        for cause in std::iter::successors(Some(error), |error| error.source()).map(ToString::to_string) {
+    pub(crate) fn cannot(action: &str, error: impl Into<Cause>) -> Self {
+        let (mut message, error) = (format!("cannot {action}"), error.into());
+        for cause in std::iter::successors(Some(&*error as &dyn std::error::Error), |error| error.source())
+            .map(ToString::to_string)
+        {
             if !message.contains(&cause) {
                 message.push_str(&format!(": {cause}"));
             }
         }
-        Self::failed(message)
+        Self::failed(message).with_source(error)
     }
 
-    pub(crate) fn file(verb: &str, path: &Path, error: &io::Error) -> Self {
+    pub(crate) fn file(verb: &str, path: &Path, error: io::Error) -> Self {
         Self::cannot(&format!("{verb} {}", path.display()), error)
     }
 
@@ -86,10 +124,34 @@ impl Error {
     }
 }
 
+/// Tells a failed connection, which becomes the outer error, from all answers.
+pub(crate) fn answered<T>(result: Result<T>) -> Result<Result<T>> {
+    match result {
+        Err(error) if error.is_of_connection() => Err(error),
+        answer => Ok(answer),
+    }
+}
+
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.message)
     }
 }
 
-impl std::error::Error for Error {}
+impl std::error::Error for Error {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        Some(self.source.as_deref()?)
+    }
+}
+
+impl PartialEq for Error {
+    fn eq(&self, other: &Self) -> bool {
+        (self.kind, &self.message) == (other.kind, &other.message)
+    }
+}
+
+impl Eq for Error {}
+
+// The source is only read.
+impl UnwindSafe for Error {}
+impl RefUnwindSafe for Error {}

@@ -7,7 +7,7 @@ use rqchart_core::kinds;
 use rqchart_core::topology::OPTIONAL_APIS;
 
 use crate::cluster::Cluster;
-use crate::error::{ErrorKind, Result};
+use crate::error::Result;
 use crate::kubernetes::{items, of_kind, ordinal, uid};
 use crate::owner::Owner;
 
@@ -53,11 +53,12 @@ impl Cluster {
             object.is_from_chart() || is_database(object) || owner.is_some() && Owner::of(object) == owner
         });
         let mut objects: Vec<Manifest> = Vec::new();
-        for object in named.into_iter().chain(labelled) {
-            let is_generated = object.object["metadata"]["ownerReferences"].is_array()
-                && !expected.iter().any(|it| is_same(it, &object));
-            if !is_generated && !objects.iter().any(|known| uid(known) == uid(&object)) {
-                objects.push(object);
+        let all = [named, labelled].concat();
+        let is_generated = rqchart::plan::generated(&all);
+        for object in all.iter().filter(|object| !is_generated(object) || expected.iter().any(|it| is_same(it, object)))
+        {
+            if !objects.iter().any(|known| uid(known) == uid(object)) {
+                objects.push(object.clone());
             }
         }
         let sets = of_kind(&objects, "StatefulSet");
@@ -68,11 +69,19 @@ impl Cluster {
         Ok(Inventory { objects, pods, claims, owner })
     }
 
+    /// Returns the Jobs that have bound the claim of backups. Their pods would keep it from being deleted.
+    pub(crate) async fn binders(&self, release: &str) -> Result<Vec<Manifest>> {
+        let mut jobs =
+            self.labelled(("batch/v1".to_owned(), "Job"), &format!("app.kubernetes.io/instance={release}")).await?;
+        jobs.retain(Manifest::is_binder);
+        Ok(jobs)
+    }
+
     /// A kind that the user may not list can't have been applied by that user.
     async fn labelled(&self, (api_version, kind): (String, &str), selector: &str) -> Result<Vec<Manifest>> {
         let Some(objects) = self.api.kind(&api_version, kind).await? else { return Ok(Vec::new()) };
         match objects.list(selector).await {
-            Err(error) if error.kind() == ErrorKind::Forbidden && kind != "StatefulSet" => Ok(Vec::new()),
+            Err(error) if error.is_missing_right() && kind != "StatefulSet" => Ok(Vec::new()),
             result => result,
         }
     }

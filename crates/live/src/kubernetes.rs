@@ -1,53 +1,46 @@
 //! Requests to the API server. Objects are [`Manifest`]s, as in the rest of rqchart.
 
+mod calls;
 mod exec;
 mod objects;
+mod ports;
+mod socket;
+#[cfg(test)]
+mod tests;
 
-use std::time::Duration;
+use std::sync::Arc;
 
+use hyper::upgrade::Upgraded;
+use hyper_util::rt::TokioIo;
 use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, LogParams};
 use rqchart::Manifest;
 use serde_json::{Value, json};
-use tokio::io::DuplexStream;
+use tokio_tungstenite::WebSocketStream;
 
-use crate::error::{Error, Result};
+use crate::connection::Connection;
+use crate::error::Result;
+use calls::{Built, Right, Tries};
 
 pub(crate) use objects::{MANAGER, Objects, manifest};
-
-/// How long the API server may take for one request.
-const TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) use ports::{NotForwarded, Tunnel};
 
 /// The API server, for one namespace or for all.
 #[derive(Clone)]
 pub(crate) struct Api {
-    client: kube::Client,
+    pub(crate) connection: Arc<Connection>,
     namespace: Option<String>,
-}
-
-/// What a request needs in a Role.
-struct Right<'a> {
-    group: &'a str,
-    resource: &'a str,
-    verbs: &'static str,
-}
-
-impl Right<'_> {
-    /// A WebSocket begins with a GET request, and newer servers also ask for `create`.
-    fn stream(resource: &'static str) -> Self {
-        Self { group: "", resource, verbs: "get, create" }
-    }
 }
 
 impl Api {
     /// Objects without a namespace need `None`.
-    pub(crate) fn new(client: kube::Client, namespace: Option<&str>) -> Self {
-        Self { client, namespace: namespace.map(str::to_owned) }
+    pub(crate) fn new(connection: Arc<Connection>, namespace: Option<&str>) -> Self {
+        Self { connection, namespace: namespace.map(str::to_owned) }
     }
 
     pub(crate) fn in_namespace(&self, namespace: Option<&str>) -> Self {
-        Self::new(self.client.clone(), namespace)
+        Self::new(Arc::clone(&self.connection), namespace)
     }
 
     pub(crate) async fn get<K: Resource>(&self, name: &str) -> Result<Option<Manifest>> {
@@ -86,7 +79,7 @@ impl Api {
     /// Returns the version of Kubernetes: `v1.34.2`.
     pub(crate) async fn version(&self) -> Result<String> {
         let right = Right { group: "", resource: "/version", verbs: "get" };
-        Ok(self.call(right, self.client.apiserver_version()).await?.git_version)
+        Ok(self.get_path(right, "/version").await?["gitVersion"].as_str().unwrap_or_default().to_owned())
     }
 
     /// Returns a container's log so far, up to a megabyte.
@@ -107,47 +100,21 @@ impl Api {
             ..LogParams::default()
         };
         let right = Right { group: "", resource: "pods/log", verbs: "get" };
-        self.call(right, self.pods().logs(pod, &params)).await
+        let request = self.all::<Pod>().path().logs(pod, &params);
+        self.call((right, Tries::Two), request, |client, request| async move { client.request_text(request).await })
+            .await
     }
 
-    /// Connects to a port of a pod. The connection ends when the stream is dropped.
-    pub(crate) async fn forward(&self, pod: &str, port: u16) -> Result<DuplexStream> {
-        let mut forwarder = self.call(Right::stream("pods/portforward"), self.pods().portforward(pod, &[port])).await?;
-        let stream = forwarder.take_stream(port).expect("this port was asked for");
-        let error = forwarder.take_error(port).expect("this port was asked for");
-        tokio::spawn(async move {
-            // The kubelet reports a closed port this way, and leaves the stream open.
-            error.await;
-            forwarder.abort();
-        });
-        Ok(stream)
-    }
-
-    fn pods(&self) -> kube::Api<Pod> {
-        kube::Api::namespaced(self.client.clone(), self.namespace.as_deref().unwrap_or_default())
-    }
-
-    async fn call<T>(&self, right: Right<'_>, request: impl Future<Output = kube::Result<T>>) -> Result<T> {
-        let Right { group, resource, verbs } = right;
-        match tokio::time::timeout(TIMEOUT, request).await {
-            Ok(Ok(answer)) => Ok(answer),
-            // Admission controllers answer with the same code, and no Role helps against them.
-            Ok(Err(kube::Error::Api(status))) if status.code == 403 && status.message.contains("\" cannot ") => {
-                let role = self.namespace.as_ref().map_or("a ClusterRole".to_owned(), |it| format!("a Role in {it}"));
-                let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verbs}]}}");
-                Err(Error::forbidden(format!("{}\nAdd this rule to {role}: {rule}", status.message)))
-            }
-            Ok(Err(kube::Error::Api(status))) if status.code == 401 => {
-                Err(Error::forbidden("the API server doesn't accept the credentials of this context: log in again"))
-            }
-            Ok(Err(kube::Error::Api(status))) => Err(match status.code {
-                409 => Error::conflict(status.message),
-                400 | 413 | 422 => Error::refused(status.message),
-                _ => Error::failed(status.message),
-            }),
-            Ok(Err(error)) => Err(Error::cannot("reach the API server", &error)),
-            Err(_) => Err(Error::failed(format!("the API server gave no answer for {} s", TIMEOUT.as_secs()))),
-        }
+    async fn upgrade(
+        &self,
+        resource: &str,
+        tries: Tries,
+        request: Built,
+    ) -> Result<WebSocketStream<TokioIo<Upgraded>>> {
+        // A WebSocket begins with a GET request, and newer servers also ask for `create`.
+        let right = Right { group: "", resource, verbs: "get, create" };
+        let connect = |client: kube::Client, request| async move { client.connect(request).await };
+        Ok(self.call((right, tries), request, connect).await?.into_stream())
     }
 }
 

@@ -29,7 +29,8 @@
 //! 8. `release` and `observe` ask Kubernetes and all pods, and return an `observation`.
 //! 9. `lock` keeps other runs out.
 //! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later;
-//!     `scheduling` has the rules of Kubernetes' scheduler.
+//!     `scheduling` has the rules of Kubernetes' scheduler, and `templates` those of its StatefulSet controller.
+//! 11. `connection` reads the kubeconfig, and renews credentials; `pem` reads certificates.
 //!
 //! Decisions are pure functions of an observation: `outage`, `placement`, `status/problems`, `recover/decide` and `apply/quorum`.
 
@@ -38,6 +39,7 @@
 mod apply;
 mod backup;
 mod cluster;
+mod connection;
 mod content;
 mod delete;
 mod error;
@@ -49,6 +51,7 @@ mod observe;
 mod options;
 mod outage;
 mod owner;
+mod pem;
 mod placement;
 mod recover;
 mod release;
@@ -60,12 +63,16 @@ mod scheduled;
 mod scheduling;
 mod shell;
 mod status;
+mod templates;
 mod trial;
 mod volume;
 mod waiting;
 
 #[doc(no_inline)]
 pub use k8s_openapi::jiff::Timestamp;
+
+#[cfg(feature = "unstable-kube")]
+pub use kube;
 
 pub use apply::{ApplyOptions, Change, CurrentValues, Desired, Obstacle, Unfinished};
 pub use backup::NewestCopy;

@@ -1,7 +1,7 @@
 //! A Lease that lets only one run change a release.
 //!
 //! No clocks of two machines are compared. A Lease counts as abandoned if it is seen unchanged for its duration, and its holder
-//! stops before that if it can't renew it.
+//! pauses before that if it can't renew it. It goes on if nobody has taken the Lease meanwhile.
 
 #![expect(clippy::disallowed_methods, reason = "a lock ends with time")]
 
@@ -9,6 +9,7 @@ use std::sync::Mutex;
 use std::task::Poll;
 use std::time::{Duration, SystemTime};
 
+use futures_util::FutureExt as _;
 use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::{DeleteParams, Preconditions};
@@ -23,6 +24,8 @@ use crate::options::Options;
 const DURATION: Duration = Duration::from_secs(22);
 /// How long the holder works on without a renewal.
 const DEADLINE: Duration = Duration::from_secs(17);
+/// How long it waits after that. What it has seen before would be too old later.
+const PAUSE: Duration = Duration::from_mins(2);
 const RENEWAL: Duration = Duration::from_secs(2);
 
 /// The lock of one release.
@@ -51,24 +54,28 @@ impl<'a> Lock<'a> {
         Self { api, options, release }
     }
 
-    /// Does some work while no other run may. The work is dropped as soon as that isn't certain any more.
+    /// Does some work while no other run may. The work pauses while that isn't certain, and is dropped if the lock is lost.
     pub(crate) fn hold<T>(self, work: impl Future<Output = Result<T>>) -> impl Future<Output = Result<T>> {
         self.hold_during(Box::pin(work)) // such work is a large future
     }
 
-    async fn hold_during<T>(self, work: impl Future<Output = Result<T>>) -> Result<T> {
+    async fn hold_during<T>(self, mut work: impl Future<Output = Result<T>> + Unpin) -> Result<T> {
         let release = self.release;
         let holder = format!("process {} since {:.3}", std::process::id(), Timestamp::now());
+        let abandoned = self.watch(DURATION).await?;
         let renewed = Mutex::new(SystemTime::now());
         let lock = HeldLease { leases: self.api.all::<Lease>(), name: lease_name(release), holder, renewed };
-        let abandoned = self.watch(DURATION).await?;
-        lock.write(abandoned.as_ref())
-            .await
-            .map_err(|it| if it.kind() == ErrorKind::Conflict { busy(release) } else { it })?;
-        let has_expired = std::future::poll_fn(|_| if lock.left().is_zero() { Poll::Ready(()) } else { Poll::Pending });
+        match lock.write(abandoned.as_ref()).await {
+            // A repeated request conflicts with itself if only the answer was lost.
+            Err(error) if error.kind() == ErrorKind::Conflict => _ = lock.own().await?.ok_or_else(|| busy(release))?,
+            result => result?,
+        }
+        // A renewal wakes this task, so paused work needs no waker.
+        let work = std::future::poll_fn(
+            |context| if lock.age() < DEADLINE { work.poll_unpin(context) } else { Poll::Pending },
+        );
         let result = tokio::select! {
-            biased; // a process that was suspended must not act before it has looked at the time
-            () = has_expired => return Err(lost()),
+            biased;
             () = lock.keep() => return Err(lost()),
             result = work => result,
         };
@@ -118,18 +125,26 @@ impl HeldLease {
         Ok(())
     }
 
-    fn left(&self) -> Duration {
-        DEADLINE.saturating_sub(self.renewed.lock().expect("no holder panics").elapsed().unwrap_or_default())
+    fn age(&self) -> Duration {
+        self.renewed.lock().expect("no holder panics").elapsed().unwrap_or_default()
     }
 
     /// Renews the Lease, and returns when it is lost.
     async fn keep(&self) {
         let renew = || async {
-            sleep(RENEWAL).await;
-            let Some(lease) = self.own().await? else { return Ok(false) };
+            let Some(lease) = self.own().await?.filter(|_| self.age() < DEADLINE + PAUSE) else { return Ok(false) };
             self.write(Some(&lease)).await.map(|()| true)
         };
-        while let Ok(Ok(true) | Err(_)) = timeout(self.left(), renew()).await {}
+        let mut pause = RENEWAL;
+        while self.age() < DEADLINE + PAUSE {
+            sleep(pause).await;
+            // One request that hangs leaves time for others, and a slow server gets longer with each try.
+            pause = match timeout(self.age().clamp(RENEWAL, DEADLINE), renew()).await {
+                Ok(Ok(false)) => return,
+                Ok(Ok(true)) => RENEWAL,
+                _ => RENEWAL / 8,
+            };
+        }
     }
 
     async fn own(&self) -> Result<Option<Manifest>> {

@@ -99,6 +99,8 @@ pub(crate) struct SeenPod {
     pub(crate) state: Option<NodeState>,
     /// Why there is none, although its container runs.
     pub(crate) silence: Option<String>,
+    /// The leader that it knows, if it tells that but not its state. rqlited's `/status` waits for a running write.
+    pub(crate) leader_while_busy: Option<String>,
 }
 
 /// How far a pod has come.
@@ -278,6 +280,7 @@ impl SeenPod {
         match &self.state {
             Some(state) if !state.has_data() => "it has no data, and waits for a leader",
             Some(state) if state.leader.is_none() => "it knows no leader",
+            None if self.leader_while_busy.is_some() => "it is busy, as during a long write",
             None if self.has_lost_its_kubelet => "its node is down",
             None if self.fault == Some(Fault::FullDisk) => "its disk is full",
             None if matches!(self.fault, Some(Fault::NotAttached(_))) => "its disk isn't attached yet",

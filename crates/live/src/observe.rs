@@ -1,5 +1,6 @@
 //! Asks Kubernetes and all pods for the state of a release.
 
+mod answers;
 mod faults;
 mod machines;
 mod objects;
@@ -18,7 +19,8 @@ use tokio::time::Instant;
 use crate::error::{Error, ErrorKind, Result};
 use crate::observation::{Disk, Fault, Observation, Phase, SeenPod};
 use crate::release::Release;
-use crate::rqlite::{Access, Mounted, Node, NodeState};
+use crate::rqlite::{Mounted, Node, NodeState};
+use answers::Answer;
 
 /// How long a pod may take to answer.
 const PATIENCE: Duration = Duration::from_secs(3);
@@ -47,13 +49,6 @@ pub(crate) enum Depth {
     /// The machines, and why pods don't run.
     Causes,
     AllDisks,
-}
-
-/// The result of asking a pod.
-struct Answer {
-    result: Result<(Node, NodeState)>,
-    /// Whether the API server couldn't forward a port.
-    is_unreachable: bool,
 }
 
 /// What a close look reads while the pods are asked. Lists are in the order of the pods.
@@ -88,6 +83,7 @@ impl Look {
 
     pub(crate) fn leader(&self) -> Result<(&Node, &NodeState)> {
         let Some((pod, state)) = self.seen.leader() else {
+            self.check_none_is_busy()?;
             let problem = if self.seen.leaders().count() > 1 { "several leaders" } else { "no leader" };
             let status = self.seen.commands.rqchart("status", "");
             return Err(Error::failed(format!("the cluster has {problem}. This says why: {status}")));
@@ -95,11 +91,18 @@ impl Look {
         Ok((self.node(&pod.name)?, state))
     }
 
+    /// Fails if no leader has answered only because pods are busy.
+    fn check_none_is_busy(&self) -> Result<()> {
+        let busy =
+            self.seen.pods.iter().find(|pod| pod.leader_while_busy.is_some()).filter(|_| self.seen.leader().is_none());
+        busy.map_or(Ok(()), |pod| Err(Error::failed(format!("{} has a leader, but {}", pod.name, pod.trouble()))))
+    }
+
     fn add_answers(&mut self, answers: Vec<Option<Answer>>) {
         let mut refusals = Vec::new();
         for (pod, answer) in self.seen.pods.iter_mut().zip(answers) {
-            let Some(Answer { result, is_unreachable }) = answer else { continue };
-            pod.is_unreachable = is_unreachable;
+            let Some(Answer { result, is_unreachable, leader_while_busy }) = answer else { continue };
+            (pod.is_unreachable, pod.leader_while_busy) = (is_unreachable, leader_while_busy);
             match result {
                 Ok((node, state)) => {
                     self.nodes.insert(pod.name.clone(), node);
@@ -144,9 +147,10 @@ impl Release {
         self.look_at(Depth::Pods).await?.reached()
     }
 
-    /// Also reads the machines, and why pods don't run.
+    /// Also reads the machines, and why pods don't run. Fails while pods are busy, so that no repair takes them for lost.
     pub(crate) async fn look_closely(&self) -> Result<Look> {
-        self.look_at(Depth::Causes).await?.reached()
+        let look = self.look_at(Depth::Causes).await?.reached()?;
+        look.check_none_is_busy().map(|()| look)
     }
 
     /// Waits until all pods are Ready members.
@@ -229,37 +233,6 @@ impl Release {
 
     pub(crate) fn files<'a>(&self, pod: &'a Manifest) -> Mounted<'a> {
         Mounted::new(pod, &self.voters().container)
-    }
-
-    /// Asks the pods that run. `delay` is the time that the API server has just taken for a request.
-    async fn ask_all(&self, seen: &Observation, pods: &[Manifest], delay: Duration) -> Result<Vec<Option<Answer>>> {
-        let is_running = |pod: &&Manifest| seen.pod(&pod.name).is_some_and(|pod| pod.phase == Phase::Running);
-        let running: &Vec<_> = &pods.iter().filter(is_running).collect();
-        let secrets = &self.secrets(running, Access::flags(self.options.login.as_ref())).await?;
-        // The API server waits long for a machine that is gone.
-        let ask_within = |limit: Duration| {
-            join_all(seen.pods.iter().map(move |pod| async move {
-                let limit = if pod.has_lost_its_kubelet { limit / 3 } else { limit };
-                Some(self.ask(running.iter().find(|it| it.name == pod.name)?, secrets, limit).await)
-            }))
-        };
-        let answers = ask_within((5 * delay).clamp(PATIENCE, 4 * PATIENCE)).await;
-        // Its way to all machines can also be slow.
-        let is_slow = answers.iter().flatten().all(|answer| answer.is_unreachable)
-            && seen.pods.iter().any(|pod| pod.unready.is_none());
-        Ok(if is_slow { ask_within(3 * PATIENCE).await } else { answers })
-    }
-
-    async fn ask(&self, pod: &Manifest, secrets: &BTreeMap<String, Manifest>, for_server: Duration) -> Answer {
-        let mut is_unreachable = false;
-        let ask = async {
-            let access = Access::new(&self.files(pod), secrets, self.options.login.as_ref())?;
-            let node = Node { api: self.api.clone(), pod: pod.name.clone(), access };
-            let port = node.forward_within(for_server).await.inspect_err(|_| is_unreachable = true)?;
-            let state = node.state_through(port, PATIENCE).await?;
-            Ok((node, state))
-        };
-        Answer { result: ask.await, is_unreachable }
     }
 
     /// Measures the disk in a container of a pod. Returns `None` for a file system that reports no size.

@@ -1,7 +1,9 @@
 //! What a caller chooses: the Kubernetes cluster, the user of rqlite, time limits, and where progress goes.
 
 use std::fmt;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// How to reach a cluster. The defaults are those of kubectl.
@@ -16,16 +18,60 @@ pub struct Options {
     pub namespace: Option<String>,
     /// The user of rqlite for all requests. Without it, each request is sent as a user of the release's Secret who may do that.
     pub login: Option<Login>,
-    /// The limit for each wait, such as for pods to join. The default is 10 minutes.
+    /// The limit for each wait, such as for pods to join, and for silence during a transfer. The default is 10 minutes.
     pub timeout: Duration,
     /// Is told what long operations are doing.
     pub progress: fn(Progress<'_>),
+    listener: Option<Callback<Listener>>,
 }
+
+type Listener = dyn Fn(Progress<'_>) + Send + Sync;
+
+impl Options {
+    /// Sets a closure that is told instead of the function [`progress`](Self::progress).
+    #[must_use]
+    pub fn with_progress(self, listener: impl Fn(Progress<'_>) + Send + Sync + 'static) -> Self {
+        Self { listener: Some(Callback(Arc::new(listener))), ..self }
+    }
+
+    pub(crate) fn report(&self, progress: Progress<'_>) {
+        match &self.listener {
+            Some(Callback(listener)) => listener(progress),
+            None => (self.progress)(progress),
+        }
+    }
+}
+
+/// A closure of the caller, with the traits of a function pointer.
+pub(crate) struct Callback<F: ?Sized>(pub(crate) Arc<F>);
+
+impl<F: ?Sized> Clone for Callback<F> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+impl<F: ?Sized> fmt::Debug for Callback<F> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("closure")
+    }
+}
+
+impl<F: ?Sized> UnwindSafe for Callback<F> {}
+impl<F: ?Sized> RefUnwindSafe for Callback<F> {}
 
 impl Default for Options {
     fn default() -> Self {
         let timeout = Duration::from_mins(10);
-        Self { kubeconfig: None, context: None, namespace: None, login: None, timeout, progress: |_| {} }
+        Self {
+            kubeconfig: None,
+            context: None,
+            namespace: None,
+            login: None,
+            timeout,
+            progress: |_| {},
+            listener: None,
+        }
     }
 }
 

@@ -1,11 +1,10 @@
-//! Tells whether another tool manages a release, and how to change it with that tool.
+//! The tools whose releases are left alone. The planner recognizes them, and has their steps.
 
 use std::fmt;
 
 use rqchart::Manifest;
-use rqchart_core::plan::{Plan, PlanVerdict, Step, quoted};
-
-use crate::kubernetes::items;
+use rqchart::plan::{gitops, has_helm_mark};
+use rqchart_core::plan::GitOps;
 
 /// Another tool that manages a release. It would undo changes, or lose track of them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -28,47 +27,12 @@ pub enum Owner {
 }
 
 impl Owner {
-    /// Reads the marks that these tools leave on their objects. Flux can use Helm, so it comes first.
+    /// Flux can use Helm, so it comes first.
     pub(crate) fn of(object: &Manifest) -> Option<Self> {
-        let metadata = &object.object["metadata"];
-        let (label, annotation) =
-            (|key: &str| metadata["labels"][key].as_str(), |key: &str| metadata["annotations"][key].as_str());
-        let flux = [("helm", "helmrelease"), ("kustomize", "kustomization")].into_iter().find_map(|(tool, kind)| {
-            let text = |key: &str| label(&format!("{tool}.toolkit.fluxcd.io/{key}")).map(str::to_owned);
-            Some(Self::Flux { kind, name: text("name")?, namespace: text("namespace")? })
-        });
-        let tracked = annotation("argocd.argoproj.io/tracking-id").and_then(|id| id.split(':').next());
-        let application = tracked.or(label("argocd.argoproj.io/instance")).map(str::to_owned);
-        // With tracking by the label app.kubernetes.io/instance, only this shows Argo CD.
-        let is_argo_cd = items(&metadata["managedFields"])
-            .any(|it| it["manager"].as_str().is_some_and(|it| it.starts_with("argocd-")));
-        flux.or((application.is_some() || is_argo_cd).then_some(Self::ArgoCd(application)))
-            .or(annotation("meta.helm.sh/release-name").map(|_| Self::Helm))
-    }
-
-    /// Fits the steps of a plan to this tool. A plan has those for Helm already.
-    pub(crate) fn adapt(&self, plan: &mut Plan) {
-        let (pause, resume) = match self {
-            Self::Helm => return,
-            Self::ArgoCd(name) => {
-                let name = name.as_deref().map_or_else(|| "NAME".to_owned(), quoted);
-                (format!("argocd app set {name} --sync-policy none"), format!("argocd app sync {name}"))
-            }
-            Self::Flux { kind, name, namespace } => {
-                let object = format!("{kind} {} -n {}", quoted(name), quoted(namespace));
-                (format!("flux suspend {object}"), format!("flux resume {object}"))
-            }
-        };
-        let step = |text: &str, command: String| {
-            let mut step = Step::manual(text);
-            step.commands.push(command);
-            step
-        };
-        if plan.verdict > PlanVerdict::Safe {
-            plan.steps.insert(0, step(&format!("Pause {self}"), pause));
-            plan.steps.push(step(&format!("Commit the new values, and let {self} apply them again"), resume));
-        } else if !plan.steps.is_empty() {
-            plan.steps = vec![step(&format!("Commit the new values, and let {self} apply them"), resume)];
+        match gitops(object) {
+            Some(GitOps::ArgoCd(name)) => Some(Self::ArgoCd(name)),
+            Some(GitOps::Flux { kind, name, namespace }) => Some(Self::Flux { kind, name, namespace }),
+            _ => has_helm_mark(object).then_some(Self::Helm),
         }
     }
 }

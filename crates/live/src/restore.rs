@@ -108,7 +108,8 @@ impl Release {
         // A node whose load has failed half way may have the copy without a snapshot of it. Pods that joined it would get the old rows.
         let unfinished =
             |error: Error| error.and("Run this again, and don't scale the cluster out before it has succeeded");
-        let may_have_loaded = self.look().await?.seen.sets[0].replicas_before_restore.is_some();
+        let may_have_loaded =
+            self.options.retry_for(LOAD_RETRIES, || self.look()).await?.seen.sets[0].replicas_before_restore.is_some();
         if restore.scales_in
             && let Err(error) = self.leave_one_member().await
         {
@@ -131,7 +132,7 @@ impl Release {
             ));
         }
         let path = if is_alone { "/boot" } else { "/db/load?redirect" };
-        leader.load(path, restore.file.path(), self.options.timeout, self.options.progress).await
+        leader.connect().await?.load(path, restore.file.path(), &self.options).await
     }
 
     async fn check_nodes(&self, look: &Look, restore: &Restore) -> Result<()> {

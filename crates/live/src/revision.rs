@@ -99,7 +99,16 @@ impl Cluster {
     pub(crate) async fn save_revision(&self, release: &str, revision: &Revision) -> Result<()> {
         let (secrets, secret) = (self.api.all::<Secret>(), format::write(release, revision)?);
         let name = secret_name(release, revision.number);
-        self.options.retry(|| secrets.apply(MANAGER, &name, &secret)).await
+        self.options.retry(|| secrets.apply(MANAGER, &name, &secret)).await.map(drop)
+    }
+
+    /// Fails if a revision couldn't be stored, with the room that its journal needs later.
+    pub(crate) async fn try_revision(&self, release: &str, revision: &Revision, has_namespace: bool) -> Result<()> {
+        let secret = format::write_within(release, revision, format::MAX_AT_START)?;
+        if has_namespace {
+            self.api.all::<Secret>().dry_run().apply(MANAGER, &secret_name(release, revision.number), &secret).await?;
+        }
+        Ok(())
     }
 
     pub(crate) async fn prune_revisions(&self, release: &str) -> Result<()> {

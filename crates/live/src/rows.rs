@@ -82,7 +82,7 @@ impl Release {
     pub(crate) async fn compare(&self, look: &Look) -> Result<Comparison> {
         let (leader, state) = look.leader()?;
         leader.access.login("backup")?;
-        let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", &error))?;
+        let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", error))?;
         let mut copies = Copies::new(leader, folder.path());
         let (mut groups, mut not_compared) = (Groups::new(&leader.pod), Vec::new());
         for pod in look.seen.pods.iter().filter(|pod| pod.is_wanted && pod.name != leader.pod) {

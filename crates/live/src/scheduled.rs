@@ -6,14 +6,15 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Mutex;
+use std::time::Duration;
 
 use k8s_openapi::api::batch::v1::{CronJob, Job};
 use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::plan::unready_reason;
 use serde::Serialize;
 use serde_json::{Value, json};
-use tokio::io::AsyncWriteExt as _;
 
 use crate::error::{Error, ErrorKind, Result};
 use crate::kubernetes::{items, named};
@@ -22,6 +23,8 @@ use crate::release::Release;
 const COPIES: &str = include_str!("scheduled/copies.sh");
 /// A Job that this program has left behind ends after so many seconds.
 const HELPER_SECONDS: u64 = 3 * 3600;
+/// How far the clock of this machine may be behind.
+const CLOCK_ERROR: Duration = Duration::from_hours(1);
 
 /// How many lines of each container's log were shown.
 type ShownLines = Mutex<BTreeMap<String, usize>>;
@@ -89,14 +92,8 @@ impl Release {
                 return Err(Error::refused(format!("there is no such copy. This lists them: {list}")));
             };
             self.options.step(&format!("Downloading {}", copy.name));
-            let unwritable = |error| Error::file("write", path, &error);
-            let mut file = tokio::fs::File::create(path).await.map_err(unwritable)?;
             let arguments = ["read", &copy.name];
-            let late = |_| Error::failed(format!("the download of {} took too long", copy.name));
-            tokio::time::timeout(self.options.timeout, self.api.pipe(at, COPIES, &arguments, None, &mut file))
-                .await
-                .map_err(late)??;
-            file.flush().await.map_err(unwritable)?;
+            self.options.reconnect(|| self.api.download(at, COPIES, &arguments, path)).await?;
             Ok(copy.name.clone())
         })
         .await
@@ -118,13 +115,18 @@ impl Release {
     }
 
     async fn list_copies(&self, at: (&str, &str)) -> Result<Vec<ScheduledCopy>> {
-        let lines = self.api.run(at, COPIES, &["list"], self.options.timeout).await?;
+        let lines = self.options.reconnect(|| self.api.run(at, COPIES, &["list"], self.options.timeout)).await?;
         let copy = |line: &str| {
             let (bytes, name) = line.split_once(';')?;
             Some(ScheduledCopy { name: name.to_owned(), bytes: bytes.trim().parse().ok()? })
         };
         let mut copies: Vec<_> = lines.lines().filter_map(copy).collect();
-        copies.sort();
+        let count = sort(&mut copies, Timestamp::now());
+        for ScheduledCopy { name, .. } in &copies[..count] {
+            self.options.step(&format!(
+                "warning: {name} has a date in the future, so it counts as the oldest. Check the clocks"
+            ));
+        }
         Ok(copies)
     }
 
@@ -182,6 +184,15 @@ impl Release {
     }
 }
 
+/// Sorts copies by age. Those from the future come first, as in the scripts that delete old ones. Returns their number.
+fn sort(copies: &mut [ScheduledCopy], now: Timestamp) -> usize {
+    let limit = (now + CLOCK_ERROR).strftime("%Y%m%dT%H%M%SZ").to_string();
+    copies.sort();
+    let count = copies.iter().filter(|copy| copy.name.rsplit('-').next() > Some(&limit)).count();
+    copies.rotate_right(count);
+    count
+}
+
 /// Returns whether a Job has succeeded, if it has ended.
 fn ending(job: &Manifest) -> Option<bool> {
     let has =
@@ -209,4 +220,19 @@ fn helper_job(cron_job: &Manifest) -> (Value, String) {
     (pod["containers"], pod["initContainers"]) = (json!([container]), Value::Null);
     pod["terminationGracePeriodSeconds"] = json!(1);
     (job, name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_from_the_future_is_not_the_latest() {
+        let times = ["20990101T000000Z", "20260101T000000Z", "20260102T000500Z"];
+        let expected = times.map(|time| ScheduledCopy { name: format!("a-b-{time}.sqlite"), bytes: 1 });
+        let mut copies = expected.clone();
+        copies.reverse();
+        assert_eq!(sort(&mut copies, "2026-01-02T00:00:00Z".parse().unwrap()), 1);
+        assert_eq!(copies, expected);
+    }
 }

@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use futures_util::SinkExt as _;
-use kube::api::{AttachParams, TerminalSize};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
 use crate::error::{Error, Result};
@@ -62,31 +60,12 @@ impl Shell<'_> {
     pub async fn run(
         self,
         input: impl AsyncRead + Unpin,
-        mut output: impl AsyncWrite + Unpin,
+        output: impl AsyncWrite + Unpin,
         terminal: Option<(u16, u16)>,
     ) -> Result<()> {
         let at = self.release.container_of(&self.pod);
-        let params = AttachParams::default().container(at.1).stdin(true).stderr(false).tty(terminal.is_some());
-        let mut process = self.release.api.start(at.0, SHELL, &[self.login_file.trim()], &params).await?;
-        let (mut stdin, mut stdout) = process.stdin().zip(process.stdout()).expect("they were asked for");
-        if let Some(((width, height), mut size)) = terminal.zip(process.terminal_size()) {
-            _ = size.send(TerminalSize { width, height }).await; // a shell that has ended needs none
-        }
-        let write = async {
-            // Older API servers can't pass on the end of the input.
-            tokio::io::copy(&mut input.chain(&b"\n.exit\n"[..]), &mut stdin).await?;
-            std::future::pending().await
-        };
-        let copied =
-            tokio::select! { result = tokio::io::copy(&mut stdout, &mut output) => result, result = write => result };
-        copied.map_err(|error| Error::cannot("run the shell", &error))?;
-        match process.take_status().expect("it is taken once").await {
-            Some(status) if status.status.as_deref() == Some("Success") => Ok(()),
-            status => Err(Error::failed(format!(
-                "the shell in {} broke off: {}",
-                at.0,
-                status.and_then(|it| it.message).unwrap_or_default()
-            ))),
-        }
+        // Older API servers can't pass on the end of the input.
+        let input = input.chain(&b"\n.exit\n"[..]);
+        self.release.api.attach(at, SHELL, &[self.login_file.trim()], (input, output), terminal).await
     }
 }

@@ -91,10 +91,12 @@ pub enum Role {
     Removed,
     /// It doesn't answer.
     Down,
+    /// It has a leader, but doesn't tell its state, as during a long write.
+    Busy,
 }
 
 impl Release {
-    /// Asks Kubernetes and each pod for their state. A pod that gives no answer for 3 seconds counts as down.
+    /// Asks Kubernetes and each pod for their state. A pod that gives no answer for 3 seconds counts as down or busy.
     ///
     /// # Errors
     /// If the state can't be read, such as without the rights for that. A broken cluster is no error.
@@ -122,7 +124,9 @@ impl Release {
             namespace: self.namespace().to_owned(),
             time: seen.time,
             is_healthy: leader.is_some() && !problems.iter().any(|problem| problem.is_error),
-            leader: leader.map(|(pod, _)| pod.name.clone()),
+            leader: leader
+                .map(|(pod, _)| pod.name.clone())
+                .or_else(|| seen.pods.iter().find_map(|pod| pod.leader_while_busy.clone())),
             voters: leader.map(|(_, state)| state.voters().count()),
             may_fail: seen.margin(),
             critical_nodes: critical(&seen, SeenPod::home),
@@ -143,6 +147,7 @@ fn critical(seen: &Observation, place: fn(&SeenPod) -> Option<&str>) -> Option<V
 
 fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {
     let role = match &pod.state {
+        None if pod.leader_while_busy.is_some() => Role::Busy,
         None => Role::Down,
         Some(state) if state.is_leader => Role::Leader,
         Some(state) if !state.has_data() => Role::Empty,
@@ -155,7 +160,7 @@ fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {
     PodStatus {
         name: pod.name.clone(),
         role,
-        is_ready: pod.unready.is_none() && seen.is_in_contact(&pod.name),
+        is_ready: pod.unready.is_none() && (role == Role::Busy || seen.is_in_contact(&pod.name)),
         lag: seen.lag(pod),
         version: pod.state.as_ref().map(|state| state.version.clone()),
         disk: pod.disk,

@@ -30,6 +30,8 @@ pub struct Trial {
     pub release: String,
     /// The settings that it leaves out, because they would reach the outside or belong to the real release.
     pub left_out: Vec<String>,
+    /// The ids of [obstacles](crate::Obstacle) to accept, such as `no-node` where nodes are made on demand.
+    pub allow: Vec<String>,
     /// The release with three voters, with five, and with five and a non-voter.
     sizes: [Desired; 3],
 }
@@ -72,7 +74,7 @@ impl Cluster {
             let mut values = values.clone();
             values["replicas"] = replicas.into();
             let rendering =
-                renderer.render(&values, &target).map_err(|error| Error::cannot("render the chart", &error))?;
+                renderer.render(&values, &target).map_err(|error| Error::cannot("render the chart", error))?;
             let manifests =
                 rendering.into_manifests().map_err(|it| Error::refused(format!("with {replicas} replicas: {it}")))?;
             Ok(Desired::new(&release, &manifests, values))
@@ -83,13 +85,13 @@ impl Cluster {
         if !self.inventory(&release, &sizes[2].objects).await?.all().is_empty() {
             return Err(Error::refused(format!("objects of {release} exist already")));
         }
-        Ok(Trial { release, left_out, sizes })
+        Ok(Trial { release, left_out, allow: Vec::new(), sizes })
     }
 
     /// Installs the release, and runs the test cases while a client writes. `report` gets each result at once.
     ///
     /// Call [`end_trial`](Self::end_trial) afterwards, also if you drop this future.
-    pub async fn run_trial(&self, trial: &Trial, report: fn(&CaseResult)) -> Vec<CaseResult> {
+    pub async fn run_trial(&self, trial: &Trial, report: impl Fn(&CaseResult)) -> Vec<CaseResult> {
         let writer = Writer::default();
         let cases = Cases { cluster: self, trial, writer: &writer };
         let run = async {

@@ -6,7 +6,6 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
 use serde_json::json;
-use tokio::io::AsyncWriteExt as _;
 
 use crate::error::{Error, Result};
 use crate::kubernetes::{items, named};
@@ -27,8 +26,8 @@ impl Release {
     pub(crate) async fn open_volume<'a>(&'a self, pod: &'a Manifest) -> Result<Volume<'a>> {
         let rqlite = named(&pod.object["spec"]["containers"], &self.voters().container);
         let name = format!("rqchart-{}", items(&pod.object["spec"]["ephemeralContainers"]).count());
-        // It can't be removed, so it must end by itself.
-        let seconds = self.options.timeout.as_secs().saturating_mul(3).to_string();
+        // It can't be removed, so it must end by itself. A download may take longer than any wait.
+        let seconds = self.options.timeout.as_secs().saturating_mul(3).max(3 * 3600).to_string();
         let container = json!({
             "name": name,
             "image": rqlite["image"],
@@ -64,7 +63,7 @@ impl Volume<'_> {
         let time = self.run(&["time", &folder]).await?;
         let mut wal = file.as_os_str().to_owned();
         wal.push("-wal");
-        let wal = tempfile::TempPath::try_from_path(wal).map_err(|error| Error::file("write", file, &error))?;
+        let wal = tempfile::TempPath::try_from_path(wal).map_err(|error| Error::file("write", file, error))?;
         self.download(&format!("{folder}/db.sqlite"), file).await?;
         self.download(&format!("{folder}/db.sqlite-wal"), &wal).await?;
         let path = file.to_owned();
@@ -80,15 +79,8 @@ impl Volume<'_> {
     }
 
     async fn download(&self, from: &str, to: &Path) -> Result<()> {
-        let unwritable = |error| Error::file("write", to, &error);
-        let (mut options, arguments) = (tokio::fs::File::options(), ["read", from]);
-        #[cfg(unix)]
-        options.mode(0o600);
-        let mut file = options.write(true).create(true).truncate(true).open(to).await.map_err(unwritable)?;
-        let copy = self.release.api.pipe(self.container(), SCRIPT, &arguments, None, &mut file);
-        let late = |_| Error::failed(format!("the download of {from} took too long"));
-        tokio::time::timeout(self.release.options.timeout, copy).await.map_err(late)??;
-        file.flush().await.map_err(unwritable)
+        let (Release { api, options, .. }, arguments) = (self.release, ["read", from]);
+        options.reconnect(|| api.download(self.container(), SCRIPT, &arguments, to)).await
     }
 
     async fn run(&self, arguments: &[&str]) -> Result<String> {

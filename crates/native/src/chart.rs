@@ -47,6 +47,7 @@ files! {
     "templates/horizontalpodautoscaler.yaml.tera"
     "templates/httproute.yaml.tera"
     "templates/ingress.yaml.tera"
+    "templates/job-backup-bind.yaml.tera"
     "templates/networkpolicy.yaml.tera"
     "templates/persistentvolumeclaim-backup.yaml.tera"
     "templates/persistentvolumes.yaml.tera"

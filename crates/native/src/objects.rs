@@ -23,6 +23,8 @@ pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::{needed_objects, used_objects};
 
+pub(crate) const BINDER_LABEL: &str = "rqchart/binds-claim";
+
 /// A Kubernetes object, with its source.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Manifest {
@@ -112,6 +114,12 @@ impl Manifest {
     /// Returns the release that the object belongs to, by its label `app.kubernetes.io/instance`.
     pub fn release(&self) -> Option<&str> {
         self.text("/metadata/labels/app.kubernetes.io~1instance")
+    }
+
+    /// Returns whether it is the Job that binds the claim of scheduled backups.
+    #[doc(hidden)] // for rqchart-live and the program
+    pub fn is_binder(&self) -> bool {
+        self.kind == "Job" && self.object["metadata"]["labels"][BINDER_LABEL].is_string()
     }
 
     /// Returns whether its label says that rqchart has rendered it. Helm overwrites that label.

@@ -5,7 +5,8 @@
 //! This module knows Kubernetes objects: `live` removes what an API server has added, `compare` finds the changed fields,
 //! `immutable` knows which changes Kubernetes refuses, `hazards` which ones break the pods, `backups` which ones
 //! overwrite a backup, `scope` which objects can reach a cluster, `effects` accounts for each of their differences, `lint`
-//! finds new mistakes, `moves` what a cluster of another chart loses, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
+//! finds new mistakes, `moves` what a cluster of another chart loses, `owners` who else manages it,
+//! `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
 //! cluster, and `releases` plans the change of each release. The consequences for a cluster are decided by [`rqchart_core::plan`].
 
 mod applied;
@@ -14,13 +15,13 @@ mod compare;
 mod defaults;
 mod effects;
 mod hazards;
-mod helm;
 mod immutable;
 mod lint;
 mod live;
 mod missing;
 mod moves;
 mod observed;
+mod owners;
 mod releases;
 mod rollout;
 mod running;
@@ -41,12 +42,20 @@ pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Sources};
 
 pub(crate) use {applied::was_applied, defaults::is_default, live::is_live};
 
-pub use helm::helm_release;
 pub use missing::{MissingObject, MissingSet, missing_objects, missing_sets};
+pub use owners::helm_release;
 pub use running::{RunningRelease, get_command, running_releases};
 pub use state::read as state;
 #[doc(hidden)] // for rqchart-live and the program
-pub use {applied::LAST_APPLIED, observed::unready_reason, running::scripts_of, state::flag};
+pub use {
+    applied::LAST_APPLIED,
+    defaults::TOOL_MARKS,
+    live::generated,
+    observed::unready_reason,
+    owners::{gitops, has_helm_mark, is_of_owner},
+    running::scripts_of,
+    state::flag,
+};
 
 /// Plans the change from the old objects of a release to the new ones.
 ///
@@ -126,9 +135,10 @@ fn plan_in(
 ) -> Plan {
     let (old_namespace, new_namespace) = (release_namespace(old), release_namespace(new));
     let stopped = rollout::stopped_updates(old, old_namespace.or(new_namespace));
-    let helm = helm::releases(old, old_namespace.or(new_namespace));
+    let owners = owners::Owners::new(old, old_namespace.or(new_namespace));
     let new = live::normalize_new(new, new_namespace.or(old_namespace));
-    let (read, old) = (old, live::normalize_old(old, &new, old_namespace.or(new_namespace)));
+    let (read, mut old) = (old, live::normalize_old(old, &new, old_namespace.or(new_namespace)));
+    live::reveal_lost_fields(read, &mut old, &new, version);
     let mut changes = compare::changed_objects(&old, &new, version);
     if !context.is_direct {
         // rqchart-live has read only what belongs to the release.
@@ -145,7 +155,8 @@ fn plan_in(
     let scope = scope::Scope::new(&old, &new, &changes);
     concerns.extend(lint::concerns(read, &new, &changes, &scope));
     concerns.extend(effects::concerns(&changes, &scope));
-    releases::plan(&old, &new, changes, concerns, &helm, context, sources)
+    concerns.extend(changes.iter().filter_map(|changed| Some((changed.manifest, owners.concern(changed)?))));
+    releases::plan(&old, &new, changes, concerns, &owners, context, sources)
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Turns values into Kubernetes documents. [`Renderer`] runs every stage: schema, topology, rules, templates, patches,
 //! checks.
 
+mod binder;
 pub mod bundle;
 pub mod check;
 pub(crate) mod cluster_env;
@@ -179,6 +180,7 @@ impl Renderer {
         if has_error(&diagnostics) {
             documents.clear();
         } else {
+            binder::complete(&mut documents);
             add_extra_objects(&mut documents, &topology);
         }
         Ok(Rendering { topology: Some(topology), documents, diagnostics })
@@ -190,6 +192,7 @@ impl Renderer {
         if !topology.patches.is_empty() {
             patch::apply(&mut documents, topology);
         }
+        binder::complete(&mut documents);
         add_extra_objects(&mut documents, topology);
         Ok(documents)
     }

@@ -31,8 +31,16 @@ const SUPPORTED: [&str; 8] = [
     "StatefulSet",
 ];
 /// Kinds that have no effect on processes.
-const IGNORED: [&str; 7] =
-    ["CronJob", "PersistentVolumeClaim", "Role", "RoleBinding", "ServiceAccount", "ServiceMonitor", "PodMonitor"];
+const IGNORED: [&str; 8] = [
+    "CronJob",
+    "Job",
+    "PersistentVolumeClaim",
+    "Role",
+    "RoleBinding",
+    "ServiceAccount",
+    "ServiceMonitor",
+    "PodMonitor",
+];
 
 /// The applied objects, by kind and name.
 #[derive(Debug, Default)]

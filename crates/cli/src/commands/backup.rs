@@ -35,7 +35,11 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
             "a copy is checked before it appears, so it can't go to standard output: name a file",
         ));
     }
-    args.cluster.run_on_release(async |release| {
+    args.cluster.run(async |cluster| {
+        if args.job {
+            live::name_cluster(&cluster);
+        }
+        let release = cluster.release(args.cluster.release.as_deref()).await?;
         let result = if let Some(file) = &args.output {
             let (content, source, gaps) = if args.without_leader {
                 let copy = release.back_up_newest(file).await?;

@@ -28,6 +28,7 @@ pub(crate) struct DeleteArgs {
 
 pub(crate) fn run(args: &DeleteArgs) -> Result<Verdict, Failure> {
     args.connection.run(async |cluster| {
+        live::name_cluster(&cluster);
         let deletion = cluster.prepare_delete(&args.release, args.delete_volumes).await?;
         let list = |objects: &[String]| objects.iter().map(|object| format!("  {object}\n")).collect::<String>();
         let kept = if deletion.kept.is_empty() {

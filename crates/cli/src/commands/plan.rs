@@ -179,6 +179,14 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         (old.manifests, source)
     } else {
         let is_given = release.name.is_some() && release.place.namespace.is_some();
+        if release.place.namespace.is_none()
+            && namespace == "default"
+            && let Some(other) = Kubectl(&args.cluster).namespace().filter(|other| *other != namespace)
+        {
+            report::warning(&format!(
+                "the plan looks into the namespace default, but the context has {other}. Choose one with -n"
+            ));
+        }
         let release = live::Release { kubectl: Kubectl(&args.cluster), name, namespace, is_given };
         let Some(live) = load_live(args, &release, &new)? else { return Ok(None) };
         (live, Source::Unknown)

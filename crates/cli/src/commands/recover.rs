@@ -36,7 +36,7 @@ pub(crate) struct RecoverArgs {
 }
 
 pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
-    args.cluster.run_on_release(async |release| {
+    args.cluster.change_release(async |release| {
         let recovery = match (&args.rebuild, &args.move_pod) {
             (Some(pod), _) => release.prepare_rebuild(pod).await?,
             (_, Some(pod)) => release.prepare_move(pod).await?,

@@ -36,7 +36,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         (None, Some("latest") | None) => Source::LatestScheduled,
         (None, Some(name)) => Source::Scheduled(name),
     };
-    args.cluster.run_on_release(async |release| {
+    args.cluster.change_release(async |release| {
         let restore = release.prepare_restore(source).await?;
         let default = || release.name_for_saved(Path::new(""), &format!("{}-before-restore", release.name()));
         let save_as = args.save_as.clone().unwrap_or_else(default);

@@ -9,7 +9,7 @@ use crate::failure::Failure;
 use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
 use crate::input::sources::Sources;
 use crate::input::{chart, files};
-use crate::live::{self, ConnectionArgs};
+use crate::live::{self, ConnectionArgs, allow};
 use crate::render::{self, watchdog};
 use crate::report::junit::{self, Ending};
 use crate::verdict::Verdict;
@@ -26,8 +26,12 @@ pub(crate) struct TestArgs {
     /// Folder or archive of a chart to render instead of the built-in one
     #[arg(long, value_name = "PATH")]
     chart: Option<PathBuf>,
-    #[command(flatten)]
-    findings: FindingArgs,
+    /// Treat warnings as errors
+    #[arg(long)]
+    strict: bool,
+    /// Leave out a warning about the values, or accept a failed check, such as no-node where nodes are made on demand
+    #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = allow::parse)]
+    allow: Vec<String>,
     // After the others, because their headings apply to all arguments that follow.
     #[command(flatten)]
     values: ValueArgs,
@@ -52,9 +56,10 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
         values = input.values.values().clone();
         input.render()
     })?;
-    let findings = args.findings.filter(rendering.diagnostics);
+    let rules = FindingArgs { strict: args.strict, allow: allow::codes(&args.allow) };
+    let findings = rules.filter(rendering.diagnostics);
     report::findings(&findings);
-    if args.findings.verdict(&findings) == Verdict::Findings {
+    if rules.verdict(&findings) == Verdict::Findings {
         return Ok(Verdict::Findings);
     }
     let only_waits = |progress: Progress<'_>| {
@@ -63,7 +68,9 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
         }
     };
     args.connection.run_with(only_waits, async |cluster| {
-        let trial = cluster.prepare_trial(&renderer, &values).await?;
+        live::name_cluster(&cluster);
+        let mut trial = cluster.prepare_trial(&renderer, &values).await?;
+        trial.allow = allow::obstacles(&args.allow);
         report::note(&format!("testing with the release {} in {}", trial.release, cluster.namespace()));
         if !trial.left_out.is_empty() {
             report::note(&format!("the test leaves out these settings: {}", trial.left_out.join(", ")));

@@ -9,7 +9,7 @@ use rqchart::plan::text;
 use rqchart_core::diagnostic::Code;
 use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Revision};
 
-use super::{answer, ask, confirm, end_bar};
+use super::{allow, answer, ask, confirm, end_bar, name_cluster};
 use crate::failure::Failure;
 use crate::verdict::Verdict;
 use crate::{output, report};
@@ -26,28 +26,20 @@ pub(crate) struct ChangeArgs {
     #[arg(long)]
     dry_run: bool,
     /// Accept a risk or a failed check that a message has named, or leave out a warning about the values
-    #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = parse_id)]
+    #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = allow::parse)]
     allow: Vec<String>,
+    /// Remove the marks of Helm, Argo CD or Flux, if that tool no longer manages the release
+    #[arg(long)]
+    take_over: bool,
     /// Folder for the backups that steps take
     #[arg(long, value_name = "DIR", default_value = ".")]
     backup_dir: PathBuf,
 }
 
-fn parse_id(id: &str) -> Result<String, String> {
-    if is_obstacle(id) || Code::from_name(id).is_some() {
-        return Ok(id.to_owned());
-    }
-    Err(format!("write the code of a warning, or one of {}", Obstacle::allowable().collect::<Vec<_>>().join(", ")))
-}
-
-fn is_obstacle(id: &str) -> bool {
-    Obstacle::allowable().any(|known| known == id)
-}
-
 impl ChangeArgs {
     /// Returns the warnings about values that `--allow` leaves out.
     pub(crate) fn allowed_codes(&self) -> Vec<Code> {
-        self.allow.iter().filter_map(|id| Code::from_name(id)).collect()
+        allow::codes(&self.allow)
     }
 
     pub(crate) async fn make(
@@ -68,8 +60,10 @@ impl ChangeArgs {
         create_namespace: bool,
         offers_keep: bool,
     ) -> Result<Option<Verdict>, Failure> {
+        name_cluster(cluster);
         let mut options = ApplyOptions::default();
-        options.allow = self.allow.iter().filter(|id| is_obstacle(id)).cloned().collect();
+        options.allow = allow::obstacles(&self.allow);
+        options.take_over = self.take_over;
         options.backup_folder.clone_from(&self.backup_dir);
         options.create_namespace = create_namespace;
         options.accept_stranded_pods = true;
@@ -106,7 +100,7 @@ impl ChangeArgs {
                 .map(|()| Some(Verdict::Fine));
         }
         print("")?;
-        let is_confirmed = self.yes || change.plan.steps.is_empty();
+        let is_confirmed = self.yes || change.plan.steps.is_empty() && !self.take_over;
         if offers_keep && !is_confirmed && io::stdin().is_terminal() {
             let question = "Type keep to plan again with the stored values. Type yes to go on: ";
             match tokio::task::spawn_blocking(|| answer(question)).await.as_deref() {
@@ -126,7 +120,8 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
     let release = format!("{} in {}", desired.release(), cluster.namespace());
     if let Some(owner) = &change.owner {
         print(&format!(
-            "{owner} manages {release}, so rqchart changes nothing. This is the way with {owner}:\n\n{}",
+            "{owner} manages {release}, so rqchart changes nothing. This is the way with {owner}:\n\n{}\n\
+             If {owner} has only left its marks behind, add --take-over.",
             text::plain(&change.plan)
         ))?;
         return Ok(Some(Verdict::NeedsSteps));
@@ -168,14 +163,4 @@ fn done(desired: &Desired, revision: &Revision) -> Result<Verdict, Failure> {
 
 fn print(text: &str) -> Result<(), Failure> {
     output::print(&if text.is_empty() { "\n".to_owned() } else { report::printable_lines(text) })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn hiding_a_warning_accepts_no_risk() {
-        assert_eq!(Obstacle::allowable().find(|id| Code::from_name(id).is_some()), None);
-    }
 }

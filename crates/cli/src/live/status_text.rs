@@ -44,6 +44,7 @@ fn answer(status: &Status) -> String {
                 if may_fail > 0 { margin(status) } else { String::new() }
             )
         }
+        (Some(leader), None) => format!("{leader} leads, but doesn't tell its state now"),
         _ if status.pods.iter().any(|pod| pod.role == Role::Leader) => "several pods lead".to_owned(),
         _ if status.pods.iter().all(|pod| pod.role == Role::Down) => "no pod answers".to_owned(),
         _ if status.problems.iter().any(|problem| problem.id == ProblemKind::LeaderSilent) => {

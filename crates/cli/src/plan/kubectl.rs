@@ -65,6 +65,13 @@ impl Kubectl<'_> {
         Ok(version.and_then(KubeVersion::parse))
     }
 
+    /// Returns the namespace of the context, if it has one.
+    pub(crate) fn namespace(self) -> Option<String> {
+        let output = self.run(&["config", "view", "--minify", "-o", "json"]).ok()?;
+        let config: Value = serde_json::from_str(&output.stdout).ok()?;
+        config["contexts"][0]["context"]["namespace"].as_str().map(str::to_owned)
+    }
+
     fn run(self, arguments: &[&str]) -> Result<Output, Failure> {
         let mut command = Command::new("kubectl");
         command.args(arguments);

@@ -62,6 +62,7 @@ pub(crate) fn objects(release: &Release<'_>, new: &[Manifest], is_first_install:
     if let Some(Forbidden { kind, reason }) = found.forbidden.iter().find(|it| REQUIRED.contains(&it.kind.as_str())) {
         return Err(Failure::new(format!("a plan needs the {kind} objects, but they can't be read: {reason}")));
     }
+    found.forbidden.retain(|it| it.kind != "Job" || new.iter().any(|job| job.kind == it.kind && !job.is_binder()));
     found.read_by_name(new, &built_in, release)?;
     let is_set = |object: &Manifest| object.kind == "StatefulSet";
     if new.iter().any(is_set) && !found.objects.iter().any(is_set) && !is_first_install {

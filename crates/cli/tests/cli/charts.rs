@@ -146,6 +146,7 @@ fn a_package_has_one_folder_with_readable_files() {
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/horizontalpodautoscaler.yaml.tera
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/httproute.yaml.tera
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/ingress.yaml.tera
+    -rw-r--r-- 0/0 1970-01-01 rqlite/templates/job-backup-bind.yaml.tera
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/networkpolicy.yaml.tera
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/persistentvolumeclaim-backup.yaml.tera
     -rw-r--r-- 0/0 1970-01-01 rqlite/templates/persistentvolumes.yaml.tera

@@ -16,6 +16,7 @@ mod functions;
 mod hints;
 mod import;
 mod interrupted;
+mod kubeconfig;
 mod limits;
 mod lint;
 mod output_dir;

@@ -7,7 +7,7 @@ use super::change::ObjectChange;
 use super::draft::{Draft, Method, Phase};
 use super::joining::pods_before_apply;
 use super::state::{Set, Strategy};
-use super::{backup, checks, upgrade};
+use super::{backup, checks, gitops, upgrade};
 
 /// Adds the steps that every plan has: checks before the change, the change, and waiting for the result.
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
@@ -47,8 +47,8 @@ fn apply(draft: &mut Draft<'_>) {
             actions.push(Action::OrphanPods { set: old.object() });
         }
     }
-    if !(actions.is_empty() && stop.is_empty() || draft.context.is_direct) {
-        pause_gitops(draft);
+    if !(actions.is_empty() && stop.is_empty()) {
+        gitops::pause_if_unknown(draft);
     }
     if !stop.is_empty() {
         draft.step(Phase::Stop, "Stop all pods. Reads and writes fail until they are back", stop);
@@ -75,15 +75,6 @@ fn apply(draft: &mut Draft<'_>) {
         let text = format!("{text}. Helm owns the release, so run helm upgrade with a chart of the new manifests");
         draft.step(Phase::Apply, text, [actions, vec![Action::Confirm], start].concat());
     }
-}
-
-fn pause_gitops(draft: &mut Draft<'_>) {
-    let pause = "If Argo CD or Flux manages the release, pause it, or it interferes: argocd app set NAME --sync-policy none, or \
-                 flux suspend kustomization NAME";
-    draft.confirm(Phase::Prepare, pause);
-    let resume = "If you paused Argo CD or Flux, commit the change, and then resume it: argocd app set NAME --sync-policy automated, \
-                  or flux resume kustomization NAME";
-    draft.step(Phase::Reminder, resume, Vec::new());
 }
 
 fn keep_volumes(draft: &mut Draft<'_>, set: &Set, field: &str, reason: &str) {

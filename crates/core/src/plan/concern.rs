@@ -1,6 +1,7 @@
 //! Consequences that the caller of [`plan_with`](super::plan_with) has found, because they need whole objects or a cluster.
 
 use super::consequence::ConsequenceKind;
+use super::gitops::GitOps;
 use super::state::Set;
 use super::target::HelmRelease;
 
@@ -12,6 +13,8 @@ pub struct Context {
     pub concerns: Vec<Concern>,
     /// The Helm release that owns the old objects.
     pub helm: Option<HelmRelease>,
+    /// The controller whose marks the old objects have.
+    pub gitops: Option<GitOps>,
     /// Whether `rqchart apply` runs the steps. It knows that no other tool manages the release, finds the users of rqlite itself,
     /// and can load a backup of any size.
     pub is_direct: bool,

@@ -153,6 +153,7 @@ kinds! {
     ClaimsDiffer "claims-differ" NeedsSteps "Claims in the cluster differ from the template of their StatefulSet."
     StorageClassUnfit "storage-class-unfit" Dangerous "A StorageClass that the change needs doesn't exist, or can't expand volumes."
     PartitionLeft "partition-left" NeedsSteps "The StatefulSet in the cluster has a partition that the new manifests don't remove. It holds back updates."
+    OtherManager "other-manager" Safe "Another tool or controller manages an object that changes. It may undo the change."
 }
 
 impl ConsequenceKind {

@@ -6,7 +6,7 @@ use super::action::Action;
 use super::backup::Backup;
 use super::change::{Fate, ObjectChange};
 use super::concern::{Concern, Context, Remedy};
-use super::consequence::{Consequence, ConsequenceKind};
+use super::consequence::{Consequence, ConsequenceKind, PlanVerdict};
 use super::shell::{accepts_settings, helm_can_apply};
 use super::state::{Set, State};
 use super::step::{Sources, Step};
@@ -132,6 +132,10 @@ impl<'a> Draft<'a> {
 
     pub(super) fn has(&self, kind: ConsequenceKind) -> bool {
         self.consequences.iter().any(|consequence| consequence.id == kind)
+    }
+
+    pub(super) fn is_safe(&self) -> bool {
+        self.consequences.iter().all(|consequence| consequence.verdict == PlanVerdict::Safe)
     }
 
     /// Adds a step, unless it is there already.

@@ -106,7 +106,7 @@ fn cannot_rejoin(draft: &mut Draft<'_>, old: &Set, new: &Set) -> bool {
 fn larger_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, claim: &str) {
     let size = |set: &Set| set.claim_size(claim).map_or_else(String::new, ToString::to_string);
     let (from, to) = (size(old), size(new));
-    let message = format!("the volumes {claim} grow from {from} to {to}. No pod restarts for that");
+    let message = format!("the volumes {claim} grow from {from} to {to}{}", no_restart(draft, old));
     draft.add_for_set(ConsequenceKind::VolumeExpansion, old, message);
     let patch = json!({ "spec": { "resources": { "requests": { "storage": to } } } });
     let text = "Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true";
@@ -114,13 +114,17 @@ fn larger_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, claim: &str) {
 }
 
 fn volume_attributes(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, field: &FieldChange) {
-    let message = format!("the volumes {claim} get another VolumeAttributesClass. No pod restarts for that");
+    let message = format!("the volumes {claim} get another VolumeAttributesClass{}", no_restart(draft, old));
     draft.add_for_set(ConsequenceKind::VolumeAttributes, old, message);
     if let Some(class) = &field.to {
         let patch = json!({ "spec": { "volumeAttributesClassName": class } });
         patch_claims(draft, (old, new), claim, patch, "Change the existing claims");
     }
     draft.require(Method::ReplaceSets);
+}
+
+fn no_restart(draft: &Draft<'_>, set: &Set) -> &'static str {
+    if draft.changes_pods(set) { "" } else { ". No pod restarts for that" }
 }
 
 /// Changes the claim of each pod.

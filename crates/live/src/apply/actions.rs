@@ -20,7 +20,7 @@ use crate::error::{Error, Result};
 use crate::inventory::api_version;
 use crate::kubernetes::{Objects, ordinal, replicas};
 
-pub(super) use manifests::{for_server, has_other_appliers};
+pub(super) use manifests::for_server;
 
 impl Run<'_> {
     /// `text` is that of the action's step.
@@ -52,8 +52,8 @@ impl Run<'_> {
     }
 
     async fn confirm(&self, text: &str) -> Result<()> {
-        let (confirm, text) = (self.options.confirm, text.to_owned());
-        let is_done = tokio::task::spawn_blocking(move || confirm(&text)).await.unwrap_or(false);
+        let (options, text) = (self.options.clone(), text.to_owned());
+        let is_done = tokio::task::spawn_blocking(move || options.ask(&text)).await.unwrap_or(false);
         if is_done { Ok(()) } else { Err(Error::refused("it wasn't confirmed")) }
     }
 

@@ -14,6 +14,9 @@ use crate::revision::{RevisionStatus, Task};
 impl Run<'_> {
     /// Returns the error to report, with what has become of the release.
     pub(super) async fn go_back(&mut self, error: Error) -> Error {
+        if error.is_of_connection() {
+            return self.leave_unfinished(error);
+        }
         self.cluster.options.step(&format!("Revision {} has failed: {error}", self.revision.number));
         let went_back = async {
             if !self.journal.goes_back {
@@ -31,6 +34,7 @@ impl Run<'_> {
             Ok(()) => {
                 self.end_after(error, RevisionStatus::Reverted, "The release is back in its last working state").await
             }
+            Err(reason) if reason.is_of_connection() => self.leave_unfinished(error.and(&reason.to_string())),
             Err(reason) => {
                 let status = self.cluster.commands(self.release).rqchart("status", "");
                 let result =
@@ -40,7 +44,7 @@ impl Run<'_> {
         }
     }
 
-    async fn plan_way_back(&self) -> Result<Vec<Task>> {
+    async fn plan_way_back(&mut self) -> Result<Vec<Task>> {
         let previous: Vec<_> = self.journal.previous.iter().cloned().map(manifest).collect();
         if previous.is_empty() {
             return Err(Error::refused("it has no earlier state"));
@@ -52,7 +56,14 @@ impl Run<'_> {
         for set in of_kind(&previous, "StatefulSet") {
             self.remove_strangers(set).await?;
         }
-        let found = self.cluster.inventory(self.release, &[previous.clone(), self.revision.objects()].concat()).await?;
+        let mut found =
+            self.cluster.inventory(self.release, &[previous.clone(), self.revision.objects()].concat()).await?;
+        let kept =
+            self.cluster.hide_fields_of_others(&mut found.objects, &previous, self.cluster.version().await?).await?;
+        self.journal.kept.retain(|set| {
+            of_kind(&found.objects, "StatefulSet").iter().all(|live| set["metadata"]["name"] != live.name)
+        });
+        self.journal.kept.extend(kept);
         let desired = Desired::from_objects(self.release, previous, serde_json::Value::Null);
         steps_back(&self.cluster.plan_from(&found, &desired, &mut Vec::new()).await?)
     }

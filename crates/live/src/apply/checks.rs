@@ -1,8 +1,10 @@
 //! Finds everything that speaks against a change, before anything is changed.
 
+mod admission;
 mod dry_run;
 mod health;
 mod nodes;
+mod quota;
 mod requirements;
 mod rights;
 mod spread;
@@ -17,13 +19,17 @@ use super::Change;
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::inventory::is_claim_of;
-use crate::kubernetes::{of_kind, reference};
+use crate::kubernetes::{of_kind, reference, replicas};
 use crate::revision::RevisionStatus;
 
 // The checks that can be wrong, such as with an autoscaler for nodes.
 const MISSING_OBJECT: &str = "missing-object";
 const NO_NODE: &str = "no-node";
 const UNHEALTHY: &str = "unhealthy";
+const QUOTA: &str = "quota";
+const BACKUP_NOT_LOADED: &str = "backup-not-loaded";
+/// It can be allowed only for the pods and claims that controllers create.
+const REJECTED: &str = "rejected";
 
 /// A reason not to apply a change. docs/apply.md explains the ids.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -40,13 +46,13 @@ pub struct Obstacle {
 
 impl Obstacle {
     fn new(id: &'static str, message: String) -> Self {
-        Self { id, message, can_be_allowed: Self::allowable().any(|other| other == id) }
+        Self { id, message, can_be_allowed: id != REJECTED && Self::allowable().any(|other| other == id) }
     }
 
     /// Returns the ids that can be allowed.
     pub fn allowable() -> impl Iterator<Item = &'static str> {
         let kinds = ConsequenceKind::ALL.iter().filter(|kind| kind.may_lose_data() || is_unready(**kind));
-        kinds.map(|kind| kind.name()).chain([MISSING_OBJECT, NO_NODE, UNHEALTHY])
+        kinds.map(|kind| kind.name()).chain([MISSING_OBJECT, NO_NODE, UNHEALTHY, QUOTA, REJECTED, BACKUP_NOT_LOADED])
     }
 
     pub(super) fn check_ids(ids: &[String]) -> Result<()> {
@@ -92,16 +98,19 @@ impl Cluster {
         let found = tokio::try_join!(
             self.check_rights(change),
             self.check_dry_run(change),
+            self.check_admission(change),
             self.check_requirements(change),
             self.check_nodes(change),
             self.check_health(change),
+            self.check_unloaded_backup(change),
         )?;
         for Findings { obstacles, warnings } in
-            [check_plan(change), check_names(change)].into_iter().chain(<[_; 5]>::from(found))
+            [check_plan(change), check_names(change)].into_iter().chain(<[_; 7]>::from(found))
         {
             change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);
             for obstacle in obstacles {
-                if !change.options.allow.iter().any(|id| id == obstacle.id) && !change.obstacles.contains(&obstacle) {
+                let is_allowed = obstacle.can_be_allowed && change.options.allow.iter().any(|id| id == obstacle.id);
+                if !is_allowed && !change.obstacles.contains(&obstacle) {
                     change.obstacles.push(obstacle);
                 }
             }
@@ -119,6 +128,11 @@ impl Change {
     /// Returns what happens to the object of a manifest, unless it stays as it is.
     fn fate(&self, object: &Manifest) -> Option<Fate> {
         self.plan.objects.iter().find(|it| it.kind == object.kind && it.name == object.name).map(|it| it.change)
+    }
+
+    fn starts_pods(&self, set: &Manifest) -> bool {
+        self.found.find(set).is_none_or(|live| replicas(set) > replicas(live))
+            || self.plan.restarts.iter().any(|it| it.pod.starts_with(&set.name))
     }
 
     /// Whether the last run has left the release broken. Then it needs no extra consent to correct that.
@@ -147,14 +161,6 @@ fn check_plan(change: &Change) -> Findings {
         } else if is_unready(consequence.id) && !change.rescues && !change.follows_failure() {
             found.add(consequence.id.name(), format!("the cluster isn't healthy: {}", consequence.message));
         }
-    }
-    let last = change.history.last();
-    if let Some((last, file)) = last.and_then(|last| Some((last, last.journal.as_ref()?.unloaded_backup()?))) {
-        found.warnings.push(format!(
-            "revision {} has failed before it loaded its backup {}. This change doesn't load it",
-            last.number,
-            file.display()
-        ));
     }
     found
 }

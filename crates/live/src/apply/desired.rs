@@ -30,7 +30,8 @@ impl Desired {
         Self::from_objects(release, manifests.objects(), values)
     }
 
-    pub(crate) fn from_objects(release: &str, objects: Vec<Manifest>, values: Value) -> Self {
+    pub(crate) fn from_objects(release: &str, mut objects: Vec<Manifest>, values: Value) -> Self {
+        objects.retain(|object| !object.is_binder()); // nothing here waits for the claim of backups
         Self { release: release.to_owned(), values, objects, source: Source::Unknown, rollback_to: None }
     }
 

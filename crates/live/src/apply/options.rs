@@ -1,6 +1,9 @@
 //! What a caller chooses for a change.
 
 use std::path::PathBuf;
+use std::sync::Arc;
+
+use crate::options::Callback;
 
 /// How to apply a change.
 #[derive(Debug, Clone)]
@@ -10,6 +13,8 @@ pub struct ApplyOptions {
     pub allow: Vec<String>,
     /// Whether to create the namespace if it is missing.
     pub create_namespace: bool,
+    /// Whether to remove the marks of an [owner](crate::Owner) that no longer manages the release.
+    pub take_over: bool,
     /// Whether larger volumes, or the parallel formation during an outage, succeed while pods can't run because of their nodes.
     /// The others must have a quorum. [`Revision::stranded_pods`](crate::Revision::stranded_pods) names these pods.
     pub accept_stranded_pods: bool,
@@ -17,6 +22,21 @@ pub struct ApplyOptions {
     pub backup_folder: PathBuf,
     /// Is asked about steps that a person does, and returns whether they are done. It may block. The default says yes.
     pub confirm: fn(&str) -> bool,
+    question: Option<Callback<Question>>,
+}
+
+type Question = dyn Fn(&str) -> bool + Send + Sync;
+
+impl ApplyOptions {
+    /// Sets a closure that is asked instead of the function [`confirm`](Self::confirm).
+    #[must_use]
+    pub fn with_confirm(self, question: impl Fn(&str) -> bool + Send + Sync + 'static) -> Self {
+        Self { question: Some(Callback(Arc::new(question))), ..self }
+    }
+
+    pub(super) fn ask(&self, text: &str) -> bool {
+        self.question.as_ref().map_or_else(|| (self.confirm)(text), |Callback(question)| question(text))
+    }
 }
 
 impl Default for ApplyOptions {
@@ -24,9 +44,11 @@ impl Default for ApplyOptions {
         Self {
             allow: Vec::new(),
             create_namespace: false,
+            take_over: false,
             accept_stranded_pods: false,
             backup_folder: PathBuf::from("."),
             confirm: |_| true,
+            question: None,
         }
     }
 }

@@ -161,8 +161,20 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
+    /// Returns what to tell if the connection has failed. That is no fault of the change, so the next run goes on with it.
+    pub(super) fn leave_unfinished(&self, error: Error) -> Error {
+        let error = error.and(&format!("Revision {} is unfinished: run the command again", self.revision.number));
+        match self.journal.unloaded_backup() {
+            Some(file) => error.and(&format!("Keep {}: it may be the only copy of the data", file.display())),
+            None => error,
+        }
+    }
+
     /// Ends a run that has failed, and returns what to tell.
     pub(super) async fn end_after(&mut self, error: Error, status: RevisionStatus, result: &str) -> Error {
+        if error.is_of_connection() {
+            return self.leave_unfinished(error);
+        }
         self.revision.failure = Some(error.to_string());
         let mut error = error.and(result);
         if let Some(file) = self.journal.unloaded_backup() {

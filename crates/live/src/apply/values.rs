@@ -37,14 +37,18 @@ impl Cluster {
     /// If there is no such release, or no values were found that render its objects.
     pub async fn current_values(&self, release: &str) -> Result<CurrentValues> {
         let (history, commands) = (self.history(release).await?, self.commands(release));
-        let live = self.inventory(release, &applied_by(&history)).await?.objects;
+        let (mut live, version) =
+            (self.inventory(release, &applied_by(&history)).await?.objects, self.version().await?);
+        if let Some(last) = history.iter().rfind(|revision| revision.status != RevisionStatus::Reverted) {
+            self.hide_fields_of_others(&mut live, &last.objects(), version).await?;
+        }
         if history.is_empty() && of_kind(&live, "StatefulSet").is_empty() {
             let namespace = self.namespace();
             return Err(Error::refused(format!(
                 "there is no release {release} in {namespace}, so there are no values to reuse"
             )));
         }
-        choose(&history, &live, &self.target(release).await?, self.version().await?).map_err(|reason| {
+        choose(&history, &live, &self.target(release).await?, version).map_err(|reason| {
             let (state, print) = match last_success(&history) {
                 Some(Revision { number, .. }) => (
                     format!("was changed after revision {number}"),

@@ -82,3 +82,22 @@ fn a_database_that_needs_an_extension_is_read() {
         PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(replace(sql, 'abs', 'other'), 'fts5', 'vec0')";
     assert_eq!(content(&database(sql)).unwrap().tables["t"].rows, 1);
 }
+
+/// Each database is written with one function or collation, and then claims to have used another.
+#[test]
+fn only_an_extension_excuses_rows_that_do_not_fit_their_index() {
+    for (schema, used, claimed, is_intact) in [
+        ("CREATE TABLE t (a); CREATE INDEX i ON t (hex(a))", "hex", "lower", true),
+        ("CREATE TABLE t (a COLLATE nocase PRIMARY KEY) WITHOUT ROWID", "nocase", "french", true),
+        ("CREATE TABLE t (a); CREATE INDEX followers_likes ON t (hex(a))", "hex", "trim", false),
+    ] {
+        let mut bytes = database(&format!(
+            "{schema}; INSERT INTO t VALUES ('Émile'), ('a'), ('B');
+            PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '{used}', '{claimed}')"
+        ));
+        assert_eq!(content(&bytes).map(|content| content.rows()).ok(), is_intact.then_some(3), "{claimed}");
+        let last_page = bytes.len() - 4096;
+        bytes[last_page..].fill(0xff);
+        assert!(content(&bytes).unwrap_err().contains("is damaged"), "{claimed}");
+    }
+}

@@ -1,5 +1,7 @@
 //! Requests for the objects of one kind, which may be known only at run time.
 
+use std::hash::{BuildHasher as _, RandomState};
+
 use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, GetParams, ListParams, Patch, PatchParams, PostParams, Preconditions};
@@ -8,13 +10,12 @@ use rqchart::Manifest;
 use rqchart_core::kinds;
 use serde_json::{Value, json};
 
-use super::{Api, Right, items, reference, uid};
+use super::calls::{Built, Right, Tries};
+use super::{Api, items, reference, uid};
 use crate::error::{Error, ErrorKind, Result};
 
 /// The name under which the API server notes the fields that rqchart has set.
 pub(crate) const MANAGER: &str = "rqchart";
-
-type Built = Result<hyper::Request<Vec<u8>>, kube::core::request::Error>;
 
 /// The objects of one kind, in one namespace or in all.
 pub(crate) struct Objects {
@@ -39,10 +40,8 @@ impl Api {
         {
             return Ok(Some(self.objects(api_version, name, kind.resource(), kind.is_namespaced)));
         }
-        let request = hyper::Request::get(root(api_version)).body(Vec::new());
         let right = Right { group: group(api_version), resource: name, verbs: "get" };
-        let known =
-            self.send(right, request.map_err(kube::core::request::Error::BuildRequest)).await?.unwrap_or_default();
+        let known = self.get_path(right, &root(api_version)).await?;
         Ok(items(&known["resources"]).filter(|it| it["kind"] == name).find_map(|it| {
             let resource = it["name"].as_str().filter(|name| !name.contains('/'))?;
             Some(self.objects(api_version, name, resource.to_owned(), it["namespaced"] == true))
@@ -69,15 +68,21 @@ impl Api {
         Objects { api, api_version: api_version.to_owned(), kind: kind.to_owned(), resource, is_dry_run: false }
     }
 
+    /// Returns null if there is no such path.
+    pub(super) async fn get_path(&self, right: Right<'_>, path: &str) -> Result<Value> {
+        let request = hyper::Request::get(path).body(Vec::new()).map_err(kube::core::request::Error::BuildRequest);
+        Ok(self.send(right, request).await?.unwrap_or_default())
+    }
+
     /// Returns `None` if there is no such object.
     async fn send(&self, right: Right<'_>, request: Built) -> Result<Option<Value>> {
-        let send = async {
-            match self.client.request(request.map_err(kube::Error::BuildRequest)?).await {
+        let send = |client: kube::Client, request| async move {
+            match client.request(request).await {
                 Err(kube::Error::Api(status)) if status.code == 404 => Ok(None),
                 answer => answer.map(Some),
             }
         };
-        self.call(right, send).await
+        self.call((right, Tries::Many), request, send).await
     }
 }
 
@@ -113,7 +118,20 @@ impl Objects {
 
     pub(crate) async fn create(&self, object: &Value) -> Result<Manifest> {
         let params = PostParams { dry_run: self.is_dry_run, field_manager: Some(MANAGER.to_owned()) };
-        let created = self.send("create", self.path().create(&params, object.to_string().into_bytes())).await?;
+        // If the server chose the name, a repeated request would create a second object.
+        let random = RandomState::new().hash_one(()) >> 36;
+        let name = object["metadata"]["generateName"].as_str().map(|prefix| format!("{prefix:.56}{random:07x}"));
+        let mut object = object.clone();
+        if let Some(name) = &name {
+            object["metadata"]["name"] = json!(name);
+        }
+        let created =
+            match (self.send("create", self.path().create(&params, object.to_string().into_bytes())).await, name) {
+                (Err(error), Some(name)) if error.kind() == ErrorKind::Conflict => {
+                    return self.get(&name).await?.ok_or(error);
+                }
+                (created, _) => created?,
+            };
         created.map(manifest).ok_or_else(|| self.no_place())
     }
 
@@ -124,9 +142,9 @@ impl Objects {
     }
 
     /// Creates or changes an object with a server-side apply, which takes its fields from other managers.
-    pub(crate) async fn apply(&self, manager: &str, name: &str, object: &Value) -> Result<()> {
+    pub(crate) async fn apply(&self, manager: &str, name: &str, object: &Value) -> Result<Manifest> {
         let request = self.path().patch(name, &self.params(manager).force(), &Patch::Apply(object));
-        self.send("create, patch", request).await?.map(drop).ok_or_else(|| self.no_place())
+        self.send("create, patch", request).await?.map(manifest).ok_or_else(|| self.no_place())
     }
 
     /// Asks for a deletion, and doesn't wait for it. The object may be gone already.
@@ -167,7 +185,7 @@ impl Objects {
         Error::refused(format!("the cluster doesn't have {namespace}{} of {}", self.kind, self.api_version))
     }
 
-    fn path(&self) -> Request {
+    pub(super) fn path(&self) -> Request {
         let namespace = self.api.namespace.as_ref().map_or_else(String::new, |name| format!("namespaces/{name}/"));
         Request::new(format!("{}/{namespace}{}", root(&self.api_version), self.resource))
     }

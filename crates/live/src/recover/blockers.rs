@@ -7,12 +7,12 @@ use kube::api::DeleteParams;
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
-use super::start::POD_NAME;
 use crate::error::Result;
 use crate::kubernetes::{named, owner_reference};
 use crate::observe::Look;
 use crate::release::Release;
 use crate::scheduling::{HOSTNAME, REQUIRED, ZONE};
+use crate::templates::POD_NAME;
 
 /// Its value is the voters' StatefulSet.
 const LABEL: &str = "rqchart/blocker-for";

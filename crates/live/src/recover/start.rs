@@ -4,16 +4,14 @@ use k8s_openapi::api::apps::v1::ControllerRevision;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
-use serde_json::{Value, json};
 
 use crate::error::{Error, Result};
-use crate::kubernetes::{items, ordinal, owner_reference};
+use crate::kubernetes::{items, ordinal};
 use crate::observation::{Phase, SeenPod};
 use crate::observe::Look;
 use crate::placement;
 use crate::release::Release;
-
-pub(super) const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
+use crate::templates::{claim_name, new_claim, new_pod};
 
 impl Release {
     /// Brings each pod that waits for its turn one step further. The caller repeats that until they run.
@@ -59,37 +57,10 @@ fn revision_for(set: &Manifest, ordinal: u32) -> &str {
     status[if is_held { "currentRevision" } else { "updateRevision" }].as_str().unwrap_or_default()
 }
 
-fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal: u32) -> Value {
-    let name = format!("{}-{ordinal}", set.name);
-    let (mut metadata, mut spec) = (template["metadata"].clone(), template["spec"].clone());
-    (metadata["name"], metadata["ownerReferences"]) = (json!(name), json!([owner_reference(set, true)]));
-    metadata["labels"][POD_NAME] = json!(name);
-    metadata["labels"]["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());
-    metadata["labels"]["controller-revision-hash"] = json!(revision);
-    (spec["hostname"], spec["subdomain"]) = (json!(name), set.object["spec"]["serviceName"].clone());
-    let claims = || items(&set.object["spec"]["volumeClaimTemplates"]);
-    let volume = |claim: &Value| json!({ "name": claim["metadata"]["name"], "persistentVolumeClaim": { "claimName": claim_name(claim, &name) } });
-    let others =
-        items(&template["spec"]["volumes"]).filter(|it| claims().all(|claim| claim["metadata"]["name"] != it["name"]));
-    spec["volumes"] = claims().map(volume).chain(others.cloned()).collect();
-    json!({ "metadata": metadata, "spec": spec })
-}
-
-fn new_claim(set: &Manifest, template: &Value, pod: &str) -> Value {
-    let mut metadata = template["metadata"].clone();
-    metadata["name"] = json!(claim_name(template, pod));
-    for (key, value) in set.object["spec"]["selector"]["matchLabels"].as_object().into_iter().flatten() {
-        metadata["labels"][key] = value.clone();
-    }
-    json!({ "metadata": metadata, "spec": template["spec"] })
-}
-
-fn claim_name(template: &Value, pod: &str) -> String {
-    format!("{}-{pod}", template["metadata"]["name"].as_str().unwrap_or_default())
-}
-
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
     use crate::kubernetes::manifest;
 

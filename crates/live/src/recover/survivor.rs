@@ -18,8 +18,7 @@ impl Release {
         self.note_repair(Some(leader)).await?;
         if survivor != leader {
             self.options.step(&format!("Copying the data of {survivor} to {leader}"));
-            let late = |_| Error::failed(format!("copying the data of {survivor} took too long"));
-            tokio::time::timeout(self.options.timeout, self.copy_data(survivor, leader)).await.map_err(late)??;
+            self.copy_data(survivor, leader).await?;
         }
         self.options.step(&format!("Restarting {leader} as the only member"));
         let task = if survivor == leader { "lead" } else { "lead-with-copy" };

@@ -103,7 +103,7 @@ fn unpack(file: Checked) -> Result<Checked, String> {
 }
 
 fn temporary() -> Result<tempfile::NamedTempFile> {
-    tempfile::NamedTempFile::with_prefix("rqchart-").map_err(|error| Error::cannot("create a temporary file", &error))
+    tempfile::NamedTempFile::with_prefix("rqchart-").map_err(|error| Error::cannot("create a temporary file", error))
 }
 
 #[cfg(test)]

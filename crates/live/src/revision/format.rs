@@ -22,6 +22,8 @@ const TYPE: &str = "rqchart.github.io/revision.v1";
 const KEY: &str = "revision.json.gz";
 /// Kubernetes' limit for a Secret.
 const MAX_STORED: usize = 1 << 20;
+/// A run adds UIDs, an error and the steps back.
+pub(super) const MAX_AT_START: usize = MAX_STORED - (8 << 10);
 const MAX_UNPACKED: usize = 32 << 20;
 
 /// What a run needs to go on, also in another process.
@@ -40,6 +42,9 @@ pub(crate) struct Journal {
     pub(crate) rescues: bool,
     /// The last working state. Empty if there is none.
     pub(crate) previous: Vec<Value>,
+    /// The metadata and pod templates of StatefulSets that are replaced while their pods stay as they are.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) kept: Vec<Value>,
     /// Whether the steps lead back to it.
     pub(crate) goes_back: bool,
     /// The backup that a step has taken.
@@ -76,11 +81,15 @@ pub(crate) fn secret_name(release: &str, number: u32) -> String {
 }
 
 pub(super) fn write(release: &str, revision: &Revision) -> Result<Value> {
+    write_within(release, revision, MAX_STORED)
+}
+
+pub(super) fn write_within(release: &str, revision: &Revision, limit: usize) -> Result<Value> {
     let text =
         serde_json::to_vec(revision).map_err(|error| Error::refused(format!("cannot store the revision: {error}")))?;
     let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
     let packed = packer.write_all(&text).and_then(|()| packer.finish()).expect("it writes to memory");
-    if packed.len() > MAX_STORED || text.len() > MAX_UNPACKED {
+    if packed.len() > limit || text.len() > MAX_UNPACKED {
         return Err(Error::refused(
             "the values and manifests don't fit into a Secret of 1 MiB: apply large extraObjects by themselves",
         ));

@@ -110,7 +110,7 @@ impl<'a> Copies<'a> {
             return Ok(content.clone());
         }
         let file = tempfile::NamedTempFile::new_in(self.folder)
-            .map_err(|error| Error::file("write to", self.folder, &error))?;
+            .map_err(|error| Error::file("write to", self.folder, error))?;
         download.save(file.path(), |_| {}).await?;
         Content::read(file.path(), &format!("the copy of {}", node.pod)).await
     }

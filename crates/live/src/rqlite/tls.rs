@@ -3,20 +3,18 @@
 use std::io;
 use std::sync::Arc;
 
-use k8s_openapi::jiff::Timestamp;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
 use rustls::crypto::{WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature};
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
 use tokio::io::DuplexStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
-use x509_cert::der::Decode as _;
 
 use crate::error::{Error, Result};
+use crate::pem;
 
 /// A client's side of TLS.
 #[derive(Clone)]
@@ -25,21 +23,21 @@ pub(crate) struct Tls(TlsConnector);
 impl Tls {
     /// The arguments are PEM files. The key is needed for mutual TLS only.
     pub(super) fn new(ca: &[u8], certificate: &[u8], key: Option<&[u8]>) -> Result<Self> {
-        let invalid = |error: &dyn std::error::Error| Error::cannot("use the certificates of tls.client", error);
-        let chain: Vec<_> = CertificateDer::pem_slice_iter(certificate).flatten().collect();
+        let invalid = |error| Error::cannot("use the certificates of tls.client", error);
+        let chain = pem::certificates(certificate);
         let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(CertificateDer::pem_slice_iter(ca).flatten());
+        roots.add_parsable_certificates(pem::certificates(ca));
         let provider = Arc::new(ring::default_provider());
         let algorithms = provider.signature_verification_algorithms;
         let verifier = Arc::new(AnyName { roots, own: chain.first().cloned(), algorithms });
         let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
-        let config = config.map_err(|error| invalid(&error))?.dangerous().with_custom_certificate_verifier(verifier);
+        let config = config.map_err(invalid)?.dangerous().with_custom_certificate_verifier(verifier);
         let config = match key {
             Some(key) => {
-                // The parser's error can quote a line of the key.
-                let key = PrivateKeyDer::from_pem_slice(key)
-                    .map_err(|_| Error::failed("tls.key of tls.client is no PEM key"))?;
-                config.with_client_auth_cert(chain, key).map_err(|error| invalid(&error))?
+                let identity = pem::identity(certificate, key);
+                config.with_client_cert_resolver(
+                    identity.ok_or_else(|| Error::failed("tls.crt and tls.key of tls.client must be PEM"))?,
+                )
             }
             None => config.with_no_client_auth(),
         };
@@ -99,20 +97,4 @@ impl ServerCertVerifier for AnyName {
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.algorithms.supported_schemes()
     }
-}
-
-/// Returns when each certificate of a PEM file expires.
-pub(crate) fn expiry(pem: &[u8]) -> impl Iterator<Item = Timestamp> {
-    CertificateDer::pem_slice_iter(pem).flatten().filter_map(|der| {
-        let certificate = x509_cert::Certificate::from_der(&der).ok()?;
-        certificate
-            .tbs_certificate()
-            .validity()
-            .not_after
-            .to_unix_duration()
-            .as_secs()
-            .try_into()
-            .ok()
-            .and_then(|seconds| Timestamp::from_second(seconds).ok())
-    })
 }

@@ -81,6 +81,7 @@ pub enum ProblemKind {
     ClaimDeleted,
     OneZone,
     LeaderSilent,
+    Busy,
 }
 
 impl Problem {
@@ -125,6 +126,7 @@ pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: 
         seen.states().next().is_none() && problems.iter().any(|it| it.id == ProblemKind::CertificateExpired);
     if !is_locked_out {
         problems.extend(leadership(seen, causes.first()));
+        problems.extend(busy_pods(seen));
         problems.extend(updates(seen));
         problems.extend(seen.pods.iter().filter_map(|pod| pods::absence(seen, pod)));
     }
@@ -164,7 +166,7 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
         let next = "stop the clients that write, and follow docs/operations.md#rqlitetwoleaders";
         return Some(Problem::error(ProblemKind::TwoClusters, message, next.to_owned()));
     }
-    if leaders.len() == 1 {
+    if leaders.len() == 1 || seen.pods.iter().any(|pod| pod.leader_while_busy.is_some()) {
         return None;
     }
     let scale = |replicas: &str| commands.kubectl(&format!("scale statefulset/{} --replicas={replicas}", voters.name));
@@ -209,6 +211,18 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
         }
     };
     Some(Problem::error(id, message, next))
+}
+
+/// A disk that hangs looks the same, so this is an error.
+fn busy_pods(seen: &Observation) -> Option<Problem> {
+    let pods: Vec<_> =
+        seen.pods.iter().filter(|pod| pod.leader_while_busy.is_some()).map(|pod| pod.name.as_str()).collect();
+    let log = seen.commands.kubectl(&format!("logs {}", pods.first()?));
+    let message = format!(
+        "these pods have a leader, but don't tell their state, as during a long write: {}. If no client runs one, read {log}",
+        pods.join(", ")
+    );
+    Some(Problem::error(ProblemKind::Busy, message, seen.commands.rqchart("status", "")))
 }
 
 fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {

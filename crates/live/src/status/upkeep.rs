@@ -8,8 +8,8 @@ use rqchart::Manifest;
 use crate::error::Result;
 use crate::kubernetes::items;
 use crate::observation::{Backups, Certificate};
+use crate::pem::expiry;
 use crate::release::Release;
-use crate::rqlite::expiry;
 
 const CERTIFICATE_FLAGS: [&str; 4] = ["http-cert", "http-ca-cert", "node-cert", "node-ca-cert"];
 

@@ -17,6 +17,7 @@ use crate::release::Release;
 
 /// How long a node may take for the last acknowledged row.
 const CATCHING_UP: Duration = Duration::from_secs(15);
+const ON_DEMAND: &str = "If nodes are made on demand, add --allow no-node";
 
 #[derive(Clone, Copy)]
 pub(super) enum Case {
@@ -51,9 +52,16 @@ impl Cases<'_> {
     pub(super) async fn run(&self, case: Case) -> Result<Outcome> {
         let [three, five, six] = &self.trial.sizes;
         let skipped = |reason: &str| Ok(Outcome::Skipped(reason.to_owned()));
+        let mut options = ApplyOptions::default();
+        options.allow.clone_from(&self.trial.allow);
         match case {
             Case::Install => {
-                self.cluster.apply(&self.cluster.prepare_apply(three, &ApplyOptions::default()).await?).await?;
+                let change = self.cluster.prepare_apply(three, &options).await?;
+                let lacks_nodes = change.obstacles.iter().any(Obstacle::is_lack_of_nodes);
+                self.cluster
+                    .apply(&change)
+                    .await
+                    .map_err(|error| if lacks_nodes { error.and(ON_DEMAND) } else { error })?;
                 return self.check_start(three).await.map(|()| Outcome::Passed);
             }
             Case::Replication => {}
@@ -69,17 +77,17 @@ impl Cases<'_> {
             Case::LeaderFails => self.fail(true).await?,
             Case::ScaleOut | Case::NonVoter => {
                 let (desired, others) = if matches!(case, Case::ScaleOut) { (five, 0) } else { (six, 1) };
-                let change = self.cluster.prepare_apply(desired, &ApplyOptions::default()).await?;
+                let change = self.cluster.prepare_apply(desired, &options).await?;
                 if let Some(obstacle) =
                     change.obstacles.first().filter(|_| change.obstacles.iter().all(Obstacle::is_lack_of_nodes))
                 {
-                    return skipped(&obstacle.message);
+                    return skipped(&format!("{}. {ON_DEMAND}", obstacle.message));
                 }
                 self.cluster.apply(&change).await?;
                 check_members(&self.settled().await?.seen, 5, others)?;
             }
             Case::ScaleIn => {
-                let change = self.cluster.prepare_apply(three, &ApplyOptions::default()).await?;
+                let change = self.cluster.prepare_apply(three, &options).await?;
                 if change.plan.objects.is_empty() {
                     return skipped("there was no scale-out");
                 }

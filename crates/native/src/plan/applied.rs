@@ -38,6 +38,12 @@ pub(super) fn last_applied(live: &Manifest, new: &Manifest) -> Vec<Value> {
     annotation(live).and_then(|text| serde_json::from_str(text).ok()).into_iter().chain(owned).collect()
 }
 
+/// Returns the parts of a live object that anybody has set, once for each manager.
+pub(super) fn managed_parts(live: &Manifest) -> impl Iterator<Item = Value> {
+    let fields = list(&live.object, "/metadata/managedFields").map(|entry| &entry["fieldsV1"]);
+    fields.filter(|fields| !is_whole(fields)).map(|fields| defaults::without(owned_part(&live.object, fields, true)))
+}
+
 /// Returns whether a live object shows that it was applied from a manifest.
 pub(crate) fn was_applied(live: &Manifest) -> bool {
     annotation(live).is_some() || appliers(live).next().is_some()

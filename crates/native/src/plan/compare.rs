@@ -105,6 +105,8 @@ pub(super) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], vers
     for old in old.iter().filter(|manifest| !kept.contains_key(&manifest.identity(None))) {
         changes.push(changed(old, Fate::Removed, Difference { old: Some(&old.object), ..Difference::default() }));
     }
+    // This Job has done its work after one run, and comes and goes without an effect.
+    changes.retain(|changed| !changed.manifest.is_binder() || changed.change.change == Fate::Replaced);
     changes
 }
 

@@ -76,7 +76,7 @@ const FIXED: &[(&str, &str, &str)] = &[
 ];
 
 /// Labels and annotations with which Helm, Flux and Argo CD mark the objects that they install.
-pub(super) const TOOL_MARKS: &[&str] = &[
+pub const TOOL_MARKS: &[&str] = &[
     "meta.helm.sh/release-name",
     "meta.helm.sh/release-namespace",
     "helm.toolkit.fluxcd.io/name",

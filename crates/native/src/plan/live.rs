@@ -6,9 +6,12 @@
 use std::collections::{HashMap, HashSet};
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
+use rqchart_core::plan::Fate;
+use rqchart_core::release::KubeVersion;
 use serde_json::{Map, Value, json};
 
-use super::applied::{LAST_APPLIED, last_applied, was_applied};
+use super::applied::{LAST_APPLIED, last_applied, managed_parts, was_applied};
+use super::compare::changed_objects;
 use crate::Manifest;
 use crate::objects::{by_identity, list, text};
 
@@ -53,7 +56,25 @@ pub(super) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Optio
         };
         with_object(manifest, object, namespace)
     };
-    without_generated(old).filter(is_compared).map(normalized).collect()
+    let is_generated = generated(old);
+    let is_written = |manifest: &&Manifest| !is_generated(manifest) || new.contains_key(&manifest.identity(namespace));
+    old.iter().filter(is_written).filter(is_compared).map(normalized).collect()
+}
+
+/// Puts the fields of others back into the pods of StatefulSets that are replaced. An update keeps such fields, as that of
+/// `kubectl rollout restart`. A new StatefulSet lacks them, so its pods restart.
+pub(super) fn reveal_lost_fields(read: &[Manifest], old: &mut [Manifest], new: &[Manifest], version: KubeVersion) {
+    let (read, new) = (by_identity(read), by_identity(new));
+    for set in old.iter_mut().filter(|it| it.kind == "StatefulSet") {
+        let live = read.get(&set.identity(None)).filter(|live| is_live(live));
+        let Some((live, new)) = live.zip(new.get(&set.identity(None))) else { continue };
+        let changes = changed_objects(std::slice::from_ref(set), std::slice::from_ref(*new), version);
+        let is_replaced = changes.iter().any(|changed| changed.change.change == Fate::Replaced);
+        let Some((pod, known)) = live.pod_template().zip(set.pod_template()).filter(|_| is_replaced) else { continue };
+        let (metadata, parts) = (json!({ "metadata": pod["metadata"] }), managed_parts(live).collect::<Vec<_>>());
+        let references: Vec<_> = parts.iter().map(|part| &part["spec"]["template"]).chain([known, &metadata]).collect();
+        set.object["spec"]["template"] = retain_fields(pod.clone(), &references);
+    }
 }
 
 /// Returns the new objects in a form that can be compared with the old ones. `namespace` is that of objects without one.
@@ -65,7 +86,8 @@ pub(super) fn normalize_new(new: &[Manifest], namespace: Option<&str>) -> Vec<Ma
         let object = if is_live(manifest) { without_server_metadata(object) } else { without_status(object) };
         with_object(manifest, object, namespace)
     };
-    without_generated(new).map(normalized).collect()
+    let is_generated = generated(new);
+    new.iter().filter(|manifest| !is_generated(manifest)).map(normalized).collect()
 }
 
 /// Returns a manifest with another object, which gets a namespace if it has none.
@@ -91,9 +113,16 @@ pub(crate) fn is_live(manifest: &Manifest) -> bool {
     fields.any(|field| manifest.text(field).is_some_and(|value| !value.is_empty()))
 }
 
-/// Skips live objects that controllers have created, such as the claims of a StatefulSet.
-fn without_generated(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
-    let has_owner = |manifest: &Manifest| list(&manifest.object, "/metadata/ownerReferences").next().is_some();
+/// Returns a test for live objects that controllers have created from others, such as the claims of a StatefulSet.
+pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
+    fn owner_kinds(manifest: &Manifest) -> impl Iterator<Item = Option<&str>> {
+        list(&manifest.object, "/metadata/ownerReferences").map(|owner| owner["kind"].as_str())
+    }
+    // An owner of the database has installed the release, as Crossplane or an operator does.
+    let is_database =
+        |set: &&Manifest| set.kind == "StatefulSet" && (set.has_rqlite_label() || super::scripts_of(set).is_some());
+    let installers: HashSet<_> = objects.iter().filter(is_database).flat_map(owner_kinds).collect();
+    let has_owner = move |manifest: &Manifest| owner_kinds(manifest).any(|kind| !installers.contains(&kind));
     // The claims of a StatefulSet have no owner unless they are deleted with it. Their names show where they belong.
     let prefixes: HashSet<String> =
         objects.iter().filter(|object| object.kind == "StatefulSet").flat_map(claim_prefixes).collect();
@@ -101,7 +130,7 @@ fn without_generated(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
         let prefix = split_ordinal(&manifest.name);
         manifest.kind == "PersistentVolumeClaim" && prefix.is_some_and(|(prefix, _)| prefixes.contains(prefix))
     };
-    objects.iter().filter(move |manifest| !(is_live(manifest) && (has_owner(manifest) || is_claim_of_set(manifest))))
+    move |manifest| is_live(manifest) && (has_owner(manifest) || is_claim_of_set(manifest))
 }
 
 /// Splits the name of a StatefulSet's pod or claim: `data-rqdb-2` into `data-rqdb` and 2.

@@ -6,7 +6,7 @@ use std::collections::{HashMap, HashSet};
 use rqchart_core::plan::{Concern, Context, Fate, Plan, PlanVerdict, SetRole, Source, Sources, State, Step};
 
 use super::compare::Changed;
-use super::helm::HelmReleases;
+use super::owners::Owners;
 use super::state;
 use crate::Manifest;
 use crate::objects::{Identity, by_identity};
@@ -33,7 +33,7 @@ pub(super) fn plan<'a>(
     new: &'a [Manifest],
     changes: Vec<Changed<'a>>,
     concerns: Vec<(&'a Manifest, Concern)>,
-    helm: &HelmReleases<'a>,
+    owners: &Owners<'_>,
     shared: &Context,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
@@ -42,7 +42,9 @@ pub(super) fn plan<'a>(
         let sources = sources(&applied(&changes));
         let mut context = shared.clone();
         context.concerns = concerns.into_iter().map(|(_, concern)| concern).collect();
-        context.helm = old.iter().find_map(|object| helm.get(&object.identity(None))).cloned();
+        for object in old {
+            owners.add(object, &mut context);
+        }
         return Release { old: old_state, new: new_state, changes, context }.plan(&sources);
     }
     let objects = changes.iter().map(|changed| changed.change.clone()).collect();
@@ -51,7 +53,7 @@ pub(super) fn plan<'a>(
     // What the steps of the releases so far apply.
     let (mut applied_files, mut is_all_applied) = (HashSet::new(), false);
     let mut is_applied_early = false;
-    let releases = split((old, old_state), (new, new_state), changes, concerns, helm);
+    let releases = split((old, old_state), (new, new_state), changes, concerns, owners);
     for (((namespace, label), voters), mut release) in releases {
         release.context.is_direct = shared.is_direct;
         if release.changes.is_empty() && release.context.concerns.is_empty() {
@@ -111,7 +113,7 @@ fn split<'a>(
     (new, new_state): (&'a [Manifest], State),
     changes: Vec<Changed<'a>>,
     concerns: Vec<(&'a Manifest, Concern)>,
-    helm: &HelmReleases<'a>,
+    owners: &Owners<'_>,
 ) -> Vec<(ReleaseName<'a>, Release<'a>)> {
     let names = Names::new(old, new);
     let (mut releases, mut positions) = (Vec::new(), HashMap::new());
@@ -131,7 +133,7 @@ fn split<'a>(
         let at = position(manifest, &mut releases);
         let release = &mut releases[at].1;
         release.old.sets.push(set);
-        release.context.helm = release.context.helm.take().or_else(|| helm.get(&manifest.identity(None)).cloned());
+        owners.add(manifest, &mut release.context);
     }
     for changed in changes {
         let at = position(changed.manifest, &mut releases);

@@ -100,6 +100,11 @@ fn apply_each(manifests: &mut [Manifest], topology: &Topology) -> Vec<Diagnostic
     findings
 }
 
+/// Merges one mapping into another, as a patch does.
+pub(super) fn overlay(object: &mut Value, patch: &Value) -> Option<()> {
+    merge::merge(object.as_object_mut()?, patch.as_object()?, "").ok()
+}
+
 /// Returns whether a patch applies to this object.
 fn matches(manifest: &Manifest, patch: &Patch) -> bool {
     manifest.kind == patch.kind.as_str() && patch.name.as_ref().is_none_or(|name| name.as_str() == manifest.name)

@@ -4,6 +4,7 @@
 
 use super::kubectl::namespace_flag;
 use super::{Shell, quoted};
+use crate::plan::sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
 use crate::plan::target::{Endpoint, ObjectRef};
 
 /// The variable with the name and password of a user.
@@ -81,12 +82,14 @@ impl Shell<'_> {
         let compare =
             compare(is_good, "the backup has other tables or row counts than the cluster: are clients writing?");
         let count = self.count_rows(cluster);
+        let is_intact =
+            format!(r#"! sqlite3 {part} "{FIND_DAMAGE}" 2>&1 | grep -Ev '{}'"#, MISSING_EXTENSION.join("|"));
         vec![
             format!("(if [ -e {file} ]; then echo {file} exists: move it away; exit 1; fi) && {count} >{rows}"),
             format!("{download} >{part}"),
             format!("{count} >>{rows}"),
             format!(
-                "test -s {part} && sqlite3 {part} 'pragma integrity_check' | grep -x ok && {} | cat {rows} - | {compare} && \
+                "test -s {part} && {is_intact} && {} | cat {rows} - | {compare} && \
                  test ! -e {file} && mv {part} {file} && rm {rows}",
                 count_file(&part)
             ),

@@ -19,7 +19,7 @@ impl Run<'_> {
         let (options, release) = (&self.cluster.options, self.release_of(set).await?);
         let last_write = || options.retry(|| async { Ok(release.look().await?.leader()?.1.write_index) });
         let file = release.name_for_saved(&self.options.backup_folder, &format!("{}-before-apply", self.release));
-        let file = std::path::absolute(&file).map_err(|error| Error::file("write", &file, &error))?;
+        let file = std::path::absolute(&file).map_err(|error| Error::file("write", &file, error))?;
         let before = last_write().await?;
         let content = release.back_up(&file).await?;
         if !allows_writes {

@@ -1,4 +1,4 @@
-//! Applies the manifests on the server's side, and takes objects over from `kubectl apply`.
+//! Applies the manifests on the server's side.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -7,11 +7,10 @@ use rqchart::plan::LAST_APPLIED;
 use serde_json::{Value, json};
 
 use crate::apply::run::Run;
+use crate::apply::takeover;
 use crate::error::{Error, Result};
-use crate::kubernetes::{MANAGER, items, of_kind, reference, replicas};
+use crate::kubernetes::{MANAGER, Objects, of_kind, reference, replicas};
 
-/// The managers of `kubectl apply`, on the client's side and on the server's.
-const KUBECTL: [&str; 3] = ["kubectl-client-side-apply", "kubectl-last-applied", "kubectl"];
 /// Kubernetes allows 256 KiB for all annotations of an object.
 const MAX_ANNOTATION: usize = 128 << 10;
 
@@ -38,11 +37,27 @@ impl Run<'_> {
         // The definition of its kind may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
-        if let Some(live) = objects.get(&object.name).await?.filter(has_other_appliers) {
-            objects.patch(&object.name, &takeover(&live.object)).await?;
+        let is_kept = |kept: &&Value| object.kind == "StatefulSet" && kept["metadata"]["name"] == object.name;
+        if let Some(kept) = self.journal.kept.iter().find(is_kept) {
+            create_as_before(&objects, object, kept).await?;
         }
-        objects.apply(MANAGER, &object.name, &for_server(object)).await
+        takeover::take(&objects, &object.name).await?;
+        objects.apply(MANAGER, &object.name, &for_server(object)).await.map(drop)
     }
+}
+
+/// Creates a StatefulSet with the pods, metadata and field managers of the one that it replaces. The next apply then keeps the
+/// fields of others, as in an update.
+async fn create_as_before(sets: &Objects, new: &Manifest, kept: &Value) -> Result<()> {
+    let mut set = new.object.clone();
+    set["spec"]["template"] = kept["template"].clone();
+    for field in ["labels", "annotations", "ownerReferences"] {
+        if let Some(value) = kept["metadata"].get(field) {
+            set["metadata"][field] = value.clone();
+        }
+    }
+    sets.apply(MANAGER, &new.name, &set).await?;
+    sets.patch(&new.name, &json!({ "metadata": { "managedFields": kept["metadata"]["managedFields"] } })).await
 }
 
 fn annotation(object: &Value) -> &Value {
@@ -63,56 +78,4 @@ pub(in crate::apply) fn for_server(manifest: &Manifest) -> Value {
         object["metadata"]["annotations"][LAST_APPLIED] = text.into();
     }
     object
-}
-
-fn is_of_kubectl(entry: &Value) -> bool {
-    entry["subresource"].is_null()
-        && KUBECTL.iter().any(|name| entry["manager"] == *name)
-        && (entry["manager"] != "kubectl" || entry["operation"] == "Apply")
-}
-
-pub(in crate::apply) fn has_other_appliers(live: &Manifest) -> bool {
-    items(&live.object["metadata"]["managedFields"]).any(is_of_kubectl)
-}
-
-/// Returns the patch that makes kubectl's fields ours. The server removes a field only if its last manager leaves it out.
-fn takeover(live: &Value) -> Value {
-    let is_ours = |entry: &&Value| is_of_kubectl(entry) || entry["manager"] == MANAGER && entry["operation"] == "Apply";
-    let (ours, mut entries): (Vec<_>, Vec<_>) = items(&live["metadata"]["managedFields"]).partition(is_ours);
-    let mut fields = json!({});
-    for entry in ours {
-        add_fields(&mut fields, &entry["fieldsV1"]);
-    }
-    let entry = json!({ "manager": MANAGER, "operation": "Apply", "apiVersion": live["apiVersion"], "fieldsType": "FieldsV1", "fieldsV1": fields });
-    entries.push(&entry);
-    json!({ "metadata": { "resourceVersion": live["metadata"]["resourceVersion"], "managedFields": entries } })
-}
-
-fn add_fields(all: &mut Value, more: &Value) {
-    for (key, inner) in more.as_object().into_iter().flatten() {
-        if !all[key].is_object() {
-            all[key] = json!({});
-        }
-        add_fields(&mut all[key], inner);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_fields_of_kubectl_apply_are_taken_over() {
-        let entry = |manager: &str, operation: &str, field: &str| json!({ "manager": manager, "operation": operation, "fieldsV1": { "f:spec": { field: {} } } });
-        let entries = [
-            entry("kubectl-client-side-apply", "Update", "f:a"),
-            entry("kubectl-edit", "Update", "f:b"),
-            entry(MANAGER, "Apply", "f:c"),
-        ];
-        let patch = takeover(&json!({ "metadata": { "managedFields": entries } }));
-        let [theirs, ours] = patch["metadata"]["managedFields"].as_array().unwrap().as_slice() else {
-            panic!("{patch}")
-        };
-        assert_eq!((theirs, &ours["fieldsV1"]), (&entries[1], &json!({ "f:spec": { "f:a": {}, "f:c": {} } })));
-    }
 }

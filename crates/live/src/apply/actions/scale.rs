@@ -38,6 +38,6 @@ impl Run<'_> {
         let Some(count) = self.set(name).await?.as_ref().and_then(replicas) else { return Ok(()) };
         let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name }, "spec": { "replicas": count } });
         let sets = self.cluster.api.all::<StatefulSet>();
-        self.cluster.options.retry(|| sets.apply("rqchart-for-autoscaler", name, &set)).await
+        self.cluster.options.retry(|| sets.apply("rqchart-for-autoscaler", name, &set)).await.map(drop)
     }
 }

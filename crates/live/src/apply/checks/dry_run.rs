@@ -1,21 +1,20 @@
-//! Lets the API server try the manifests, the changes of claims, and a pod of each StatefulSet.
+//! Lets the API server try the manifests, the changes of claims, and the revision.
 
 use futures_util::future::try_join_all;
-use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim, Pod};
+use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim};
 use rqchart::Manifest;
 use rqchart_core::plan::{Action, Fate};
 use rqchart_core::topology::OPTIONAL_APIS;
-use serde_json::{Value, json};
 
-use super::Findings;
+use super::{Findings, REJECTED};
 use crate::apply::Change;
-use crate::apply::actions::{for_server, has_other_appliers};
+use crate::apply::actions::for_server;
 use crate::apply::sizes::needs_patch;
+use crate::apply::takeover::has_other_appliers;
 use crate::cluster::Cluster;
-use crate::error::{Error, ErrorKind, Result};
-use crate::kubernetes::{MANAGER, items, of_kind, ordinal, reference};
-
-const REJECTED: &str = "rejected";
+use crate::error::{ErrorKind, Result, answered};
+use crate::inventory::is_same;
+use crate::kubernetes::{MANAGER, of_kind, ordinal, reference};
 
 impl Cluster {
     pub(super) async fn check_dry_run(&self, change: &Change) -> Result<Findings> {
@@ -42,16 +41,16 @@ impl Cluster {
             let Some(claim) = change.found.claims.iter().find(is_patched) else {
                 continue;
             };
-            if let Err(error) = self.api.all::<PersistentVolumeClaim>().dry_run().patch(&claim.name, patch).await {
+            if let Err(error) =
+                answered(self.api.all::<PersistentVolumeClaim>().dry_run().patch(&claim.name, patch).await)?
+            {
                 found.add(REJECTED, error.to_string());
             }
         }
-        for set in of_kind(objects, "StatefulSet") {
-            if has_namespace && change.fate(set).is_some() {
-                let result = self.api.all::<Pod>().dry_run().create(&sample_pod(set)).await;
-                if let Some(error) = result.err().filter(is_policy) {
-                    found.add(REJECTED, format!("the pods of {}: {error}", reference(set)));
-                }
+        if !change.plan.steps.is_empty() || change.history.is_empty() {
+            let stored = answered(self.try_revision(&change.desired.release, &change.revision(), has_namespace).await)?;
+            if let Some(error) = stored.err().filter(|error| !error.is_missing_right()) {
+                found.add(REJECTED, format!("the revision can't be stored: {error}"));
             }
         }
         Ok(found)
@@ -79,9 +78,10 @@ impl Cluster {
             return Ok(None);
         }
         let (kind, sent) = (kind.dry_run(), for_server(object));
-        let mut result = kind.apply(MANAGER, &object.name, &sent).await;
+        let mut result = kind.apply(MANAGER, &object.name, &sent).await.map(drop);
         // The real apply comes after a deletion, a takeover or the removal of a partition. So only the object by itself must be valid.
         let is_prepared = change.fate(object) == Some(Fate::Replaced)
+            || change.leftovers.iter().any(|old| is_same(old, object))
             || change.found.find(object).is_some_and(has_other_appliers)
             || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
         if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {
@@ -92,25 +92,6 @@ impl Cluster {
                 .map(drop)
                 .or_else(|it| if it.to_string().contains("already") { Ok(()) } else { Err(it) });
         }
-        Ok(result.err().map(|error| error.to_string()))
+        Ok(answered(result)?.err().map(|error| error.to_string()))
     }
-}
-
-/// Admission controllers, such as that for Pod Security, only see pods.
-fn sample_pod(set: &Manifest) -> Value {
-    let mut pod = set.object["spec"]["template"].clone();
-    pod["metadata"]["generateName"] = format!("{}-", set.name).into();
-    let claims = items(&set.object["spec"]["volumeClaimTemplates"]).map(|template| &template["metadata"]["name"]);
-    let claims = claims.map(|name| json!({ "name": name, "persistentVolumeClaim": { "claimName": name } }));
-    pod["spec"]["volumes"] = items(&pod["spec"]["volumes"]).cloned().chain(claims).collect();
-    // The release's own account may not exist yet.
-    pod["spec"]["serviceAccountName"] = "default".into();
-    pod
-}
-
-/// A missing right, a quota or a missing account says nothing about the real pods.
-fn is_policy(error: &Error) -> bool {
-    let text = error.to_string();
-    error.kind() == ErrorKind::Refused
-        || ["violates PodSecurity", "denied", "usage per"].iter().any(|part| text.contains(part))
 }

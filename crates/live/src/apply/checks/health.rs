@@ -4,21 +4,24 @@ use std::time::Duration;
 
 use rqchart::Manifest;
 use rqchart::plan::scripts_of;
-use rqchart_core::plan::Action;
+use rqchart_core::plan::{Action, quoted};
 
-use super::{Findings, UNHEALTHY};
+use super::{BACKUP_NOT_LOADED, Findings, UNHEALTHY};
 use crate::apply::Change;
 use crate::apply::actions::for_server;
 use crate::apply::quorum::check_pods;
 use crate::cluster::Cluster;
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, ErrorKind, Result, answered};
 use crate::kubernetes::{manifest, of_kind, ordinal, replicas};
 use crate::observation::{Observation, SeenPod};
 use crate::release::Release;
+use crate::revision::RevisionStatus;
 use crate::rqlite::Access;
 
 /// That is enough for an election.
 const PATIENCE: Duration = Duration::from_secs(10);
+/// The size of a database without a table: one page.
+const EMPTY: u64 = 4096;
 
 impl Cluster {
     pub(super) async fn check_health(&self, change: &Change) -> Result<Findings> {
@@ -31,7 +34,7 @@ impl Cluster {
         // The plan reports pods that Kubernetes knows to be broken.
         if !change.repairs {
             let check = || async { judge(&release.look_settled().await?.seen, &change.desired.objects) };
-            if let Err(error) = self.options.retry_for(PATIENCE, check).await {
+            if let Err(error) = answered(self.options.retry_for(PATIENCE, check).await)? {
                 let status = release.commands().rqchart("status", "");
                 let is_forbidden = error.kind() == ErrorKind::Forbidden;
                 found.add(if is_forbidden { "forbidden" } else { UNHEALTHY }, format!("{error}. See {status}"));
@@ -52,6 +55,29 @@ impl Cluster {
             if let Some(error) = result.err().filter(|error| error.kind() == ErrorKind::Forbidden) {
                 found.add("forbidden", format!("this change needs a backup, but {error}"));
             }
+        }
+        Ok(found)
+    }
+
+    /// A run that has failed before its load may have left an empty database. The next one must not call that a success.
+    pub(super) async fn check_unloaded_backup(&self, change: &Change) -> Result<Findings> {
+        let (mut found, name) = (Findings::default(), &change.desired.release);
+        let mut failures =
+            change.history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);
+        let Some((number, file)) = failures.find_map(|it| Some((it.number, it.journal.as_ref()?.unloaded_backup()?)))
+        else {
+            return Ok(found);
+        };
+        let size = || async { Ok(self.release(Some(name)).await?.look().await?.leader()?.1.database_bytes) };
+        let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
+        let restore = self.commands(name).rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
+        match answered(self.options.retry_for(PATIENCE, size).await)? {
+            Ok(0..=EMPTY) => found.add(BACKUP_NOT_LOADED, format!("{failure}, and the database is empty. This loads it: {restore}")),
+            Ok(_) => found.warnings.push(format!("{failure}. This change doesn't load it")),
+            Err(_) => found.add(
+                BACKUP_NOT_LOADED,
+                format!("{failure}, which may be the only copy. If this change repairs the pods, allow it, and then run: {restore}"),
+            ),
         }
         Ok(found)
     }

@@ -47,7 +47,7 @@ impl Cluster {
                 };
                 found.warnings.push(format!("{COST_OF_ORDER}. To avoid that, {advice}"));
             }
-            if change.rescues || !(is_new || starts_pods(change, set)) {
+            if change.rescues || !change.starts_pods(set) {
                 continue;
             }
             found.warnings.append(&mut unchecked);
@@ -59,11 +59,6 @@ impl Cluster {
         }
         Ok(found)
     }
-}
-
-fn starts_pods(change: &Change, set: &Manifest) -> bool {
-    change.found.find(set).is_some_and(|live| replicas(set) > replicas(live))
-        || change.plan.restarts.iter().any(|it| it.pod.starts_with(&set.name))
 }
 
 fn lack_of_nodes(set: &Manifest, nodes: &[Manifest]) -> Option<String> {

@@ -46,6 +46,7 @@ fn needed(change: &Change) -> BTreeSet<Right> {
     if change.rescues && change.found.pods.iter().any(is_deleted) {
         rights.extend(on("Pod", "patch")); // to hand them to the new StatefulSet
     }
+    rights.extend(change.leftovers.iter().filter_map(|object| on(&object.kind, "delete")));
     for action in change.actions() {
         match action {
             Action::Apply { .. } => {

@@ -33,7 +33,8 @@ pub(super) fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     } else {
         pod.state.is_some()
     };
-    (!is_fine && pod.is_wanted).then(|| symptom(seen, pod).caused_by(cause(seen, pod).as_ref()))
+    (!is_fine && pod.is_wanted && pod.leader_while_busy.is_none())
+        .then(|| symptom(seen, pod).caused_by(cause(seen, pod).as_ref()))
 }
 
 fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {

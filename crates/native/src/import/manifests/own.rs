@@ -37,7 +37,10 @@ pub(super) fn convert(
         .all(|set| set.release() == voters.release());
     let belongs = |object: &&Manifest| {
         let is_observation = plan::is_live(object) && ["Pod", "StorageClass"].contains(&object.kind.as_str());
-        !is_observation && (object.release() == voters.release() || is_alone && !plan::is_live(voters_in(read, voters)))
+        // The binder follows from the CronJob.
+        !is_observation
+            && !object.is_binder()
+            && (object.release() == voters.release() || is_alone && !plan::is_live(voters_in(read, voters)))
     };
     let (read, plain): (Vec<_>, Vec<_>) =
         (read.iter().filter(belongs).cloned().collect(), plain.iter().filter(belongs).cloned().collect());

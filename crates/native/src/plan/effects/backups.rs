@@ -65,6 +65,11 @@ pub(super) fn new_job(field: &Field<'_>) -> Effect {
     harmless_if(helper(field, "backup.sh").is_some() && claims.all(is_new))
 }
 
+/// The pod that binds the claim does nothing else.
+pub(super) fn binder(field: &Field<'_>) -> Effect {
+    if field.manifest.is_binder() { Effect::Harmless } else { Effect::Parts }
+}
+
 pub(super) fn job_ends(field: &Field<'_>) -> Effect {
     if copier(field.manifest).is_some() { fewer("scheduled backups end") } else { Effect::Unknown }
 }

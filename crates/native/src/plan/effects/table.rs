@@ -160,6 +160,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("CronJob", "spec startingDeadlineSeconds", By(backups::later_deadline)),
     ("CronJob", "spec jobTemplate spec activeDeadlineSeconds", By(backups::later_deadline)),
     ("CronJob", "container env [KEEP] value", By(backups::keeps_more)),
+    ("Job", "pod", By(backups::binder)),
     ("PersistentVolumeClaim|PersistentVolume", ADDED, By(sets::new_volume)),
     ("PersistentVolumeClaim|PersistentVolume", REMOVED, Always(rule![VolumeLeft])),
     ("PersistentVolumeClaim|PersistentVolume", "spec", Always(rule![VolumeReplaced])),
