@@ -56,7 +56,7 @@ tests:
       - alertname: RqliteNoLeader
         eval_time: 5m
         exp_alerts:
-          - exp_labels: { severity: critical, namespace: default, state: Leader }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb, state: Leader }
             exp_annotations:
               summary: rqlite has no leader
               description: >-
@@ -71,7 +71,7 @@ tests:
       - alertname: RqliteNoLeader
         eval_time: 5m
         exp_alerts:
-          - exp_labels: { severity: critical, namespace: default, state: Leader }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb, state: Leader }
             exp_annotations:
               summary: rqlite has no leader
               description: >-
@@ -89,7 +89,7 @@ tests:
       - alertname: RqliteTwoLeaders
         eval_time: 5m
         exp_alerts:
-          - exp_labels: { severity: critical }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite has more than one leader
               description: >-
@@ -112,7 +112,7 @@ tests:
       - alertname: RqliteNoMargin
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: critical }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite can't lose another voter
               description: >-
@@ -122,7 +122,7 @@ tests:
       - alertname: RqliteMemberMissing
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite has fewer nodes than it should
               description: >-
@@ -147,7 +147,7 @@ tests:
       - alertname: RqliteNoMargin
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: critical }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite can't lose another voter
               description: >-
@@ -156,7 +156,7 @@ tests:
       - alertname: RqliteMemberMissing
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite has fewer nodes than it should
               description: >-
@@ -178,7 +178,7 @@ tests:
       - alertname: RqliteNoMargin
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: critical }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite can't lose another voter
               description: >-
@@ -187,7 +187,7 @@ tests:
       - alertname: RqliteMemberMissing
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite has fewer nodes than it should
               description: >-
@@ -201,7 +201,7 @@ tests:
       - alertname: RqliteMemberMissing
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite has fewer nodes than it should
               description: >-
@@ -245,7 +245,7 @@ tests:
       - alertname: RqliteNoMargin
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: critical }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite can't lose another voter
               description: >-
@@ -263,7 +263,7 @@ tests:
       - alertname: RqliteFollowerLagging
         eval_time: 10m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, pod: rqdb-1 }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, pod: rqdb-1 }
             exp_annotations:
               summary: An rqlite node is behind
               description: >-
@@ -278,7 +278,7 @@ tests:
       - alertname: RqliteLeaderChanging
         eval_time: 60m
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite elects leaders often
               description: >-
@@ -298,7 +298,7 @@ tests:
       - alertname: RqliteRestarting
         eval_time: 90m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, pod: rqdb-1 }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, pod: rqdb-1 }
             exp_annotations:
               summary: An rqlite node keeps restarting
               description: >-
@@ -315,7 +315,7 @@ tests:
       - alertname: RqliteRestarting
         eval_time: 60m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, pod: rqdb-1 }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, pod: rqdb-1 }
             exp_annotations:
               summary: An rqlite node keeps restarting
               description: >-
@@ -331,7 +331,7 @@ tests:
       - alertname: RqliteDiskFilling
         eval_time: 30m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, persistentvolumeclaim: data-rqdb-1 }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, persistentvolumeclaim: data-rqdb-1 }
             exp_annotations:
               summary: An rqlite volume is nearly full
               description: >-
@@ -347,7 +347,7 @@ tests:
       - alertname: RqliteSnapshotFailing
         eval_time: 100m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, pod: rqdb-1 }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, pod: rqdb-1 }
             exp_annotations:
               summary: rqlite snapshots fail
               description: >-
@@ -362,7 +362,7 @@ tests:
       - alertname: RqliteWalLarge
         eval_time: 60m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, pod: rqdb-1 }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, pod: rqdb-1 }
             exp_annotations:
               summary: SQLite's WAL is large
               description: >-
@@ -379,7 +379,7 @@ tests:
       - alertname: RqliteBackupOld
         eval_time: 80h
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb }
             exp_annotations:
               summary: rqlite was not backed up
               description: >-
@@ -410,7 +410,7 @@ tests:
       - alertname: RqliteCdcBacklog
         eval_time: 30m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, pod: rqdb-1 }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, pod: rqdb-1 }
             exp_annotations:
               summary: rqlite can't send its changes
               description: >-
@@ -425,7 +425,7 @@ tests:
       - alertname: RqliteCdcDropping
         eval_time: 35m
         exp_alerts:
-          - exp_labels: { severity: critical, namespace: default, pod: rqdb-1 }
+          - exp_labels: { severity: critical, namespace: default, rqlite_cluster: rqdb, pod: rqdb-1 }
             exp_annotations:
               summary: rqlite has dropped changes
               description: >-
@@ -444,7 +444,7 @@ tests:
       - alertname: RqliteBackupOld
         eval_time: 1750m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, cronjob: rqdb-backup }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, cronjob: rqdb-backup }
             exp_annotations:
               summary: rqlite was not backed up
               description: >-
@@ -468,7 +468,7 @@ tests:
       - alertname: RqliteBackupOld
         eval_time: 1750m
         exp_alerts:
-          - exp_labels: { severity: warning, namespace: default, cronjob: rqdb-backup }
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, cronjob: rqdb-backup }
             exp_annotations:
               summary: rqlite was not backed up
               description: >-

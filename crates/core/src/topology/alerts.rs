@@ -32,6 +32,9 @@ pub(super) fn rules(values: &Values, names: &Names, namespace: &str, arguments: 
         let mut labels: Map<_, _> =
             settings.alert_labels.iter().map(|(key, value)| (key.to_string(), value.clone().into())).collect();
         labels.entry("severity").or_insert(if is_critical { "critical" } else { "warning" }.into());
+        // Aggregations drop labels, and Alertmanager merges alerts whose labels are equal.
+        labels.entry("namespace").or_insert(namespace.into());
+        labels.entry("rqlite_cluster").or_insert(series.set.to_owned().into());
         let runbook = format!("{}#{}", settings.runbook_url, name.to_lowercase());
         json!({
             "alert": name, "expr": expr, "for": pending_for, "labels": labels,

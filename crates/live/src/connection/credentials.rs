@@ -34,7 +34,7 @@ pub(super) fn get(context: &Context) -> Result<Credentials> {
     let mut ends = None;
     match content(user, "tokenFile") {
         Ok(Some(file)) => {
-            (token, ends) = (Some(String::from_utf8_lossy(&file).into_owned()), Some(Timestamp::now() + TOKEN_FILE))
+            (token, ends) = (Some(String::from_utf8_lossy(&file).into_owned()), Some(Timestamp::now() + TOKEN_FILE));
         }
         Err(error) if token.is_none() => return Err(error),
         _ => {}

@@ -52,11 +52,11 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
         draft.set("metrics.podMonitor.relabelings", list(endpoint, "/relabelings").skip(1).cloned().collect::<Value>());
     }
     if let Some(spec) = alerts {
-        read_alerts(draft, &spec["groups"][0]["rules"]);
+        read_alerts(draft, source, &spec["groups"][0]["rules"]);
     }
 }
 
-fn read_alerts(draft: &mut Draft, rules: &Value) {
+fn read_alerts(draft: &mut Draft, source: Source<'_>, rules: &Value) {
     let names = Reference::built_in().find("metrics.alerts.disabled").ok().and_then(|setting| setting.child("0"));
     let names: Vec<_> = names.iter().flat_map(Setting::options).map(|(name, _)| name).collect();
     let own: Vec<_> = list(rules, "").take_while(|rule| names.iter().any(|name| rule["alert"] == *name)).collect();
@@ -78,6 +78,11 @@ fn read_alerts(draft: &mut Draft, rules: &Value) {
         if own.iter().any(|rule| rule["labels"]["severity"] != labels["severity"]) {
             labels = super::draft::except(&labels, |key| key == "severity");
         }
+        labels = super::draft::except(&labels, |key| match key {
+            "namespace" => source.voters.namespace.as_deref().is_none_or(|name| labels[key] == name),
+            "rqlite_cluster" => labels[key] == source.voters.name,
+            _ => false,
+        });
         let url = first["annotations"]["runbook_url"].as_str().and_then(|url| url.rsplit_once('#')).map(|(url, _)| url);
         draft.copy("metrics.alerts", &json!({ "alertLabels": labels, "runbookUrl": url }), "alertLabels runbookUrl");
     }
