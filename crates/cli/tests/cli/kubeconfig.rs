@@ -55,6 +55,7 @@ fn files_are_merged_as_by_kubectl_and_the_cluster_is_named() {
     workdir.write("good", kubeconfig(&server, &json!({ "token": "good" })));
     workdir.write("remote", kubeconfig("http://api.invalid", &json!({ "token": "good" })));
     workdir.write("no-scheme", kubeconfig("localhost:6443", &json!({})));
+    workdir.write("cut", b"\xff\xfea");
     workdir.write("empty", "current-context: ''");
     workdir.write("broken", "users: [{name: a, user: {token: hidden}");
     for (variables, expected) in [
@@ -63,6 +64,7 @@ fn files_are_merged_as_by_kubectl_and_the_cluster_is_named() {
         (&format!("KUBECONFIG=remote NO_PROXY=, HTTP_PROXY={server}"), ACCEPTED),
         ("KUBECONFIG=missing", "there is no file missing. Correct or unset $KUBECONFIG"),
         ("KUBECONFIG=good:broken", "cannot use the kubeconfig: broken"),
+        ("KUBECONFIG=cut", "isn't valid UTF-16"),
         ("KUBECONFIG=empty", "it has no current context"),
         ("KUBECONFIG=no-scheme", "must be a URL such as"),
     ] {

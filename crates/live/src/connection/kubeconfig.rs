@@ -91,6 +91,11 @@ pub(super) fn choose(file: Option<&Path>, name: Option<&str>) -> Result<Context>
 
 /// Returns `None` if the file doesn't exist.
 fn read(path: &Path) -> Result<Option<Value>> {
+    // kube panics for half a character of UTF-16. A pipe can be read only once.
+    let is_cut = |bytes: Vec<u8>| bytes.len() % 2 == 1 && matches!(bytes[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]);
+    if path.is_file() && fs::read(path).is_ok_and(is_cut) {
+        return Err(unusable(format!("{} isn't valid UTF-16. Save it as UTF-8", path.display())));
+    }
     match Kubeconfig::read_from(path) {
         Ok(file) => Ok(Some(json!(file))),
         Err(KubeconfigError::ReadConfig(error, _)) if error.kind() == io::ErrorKind::NotFound => Ok(None),

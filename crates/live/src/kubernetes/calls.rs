@@ -93,13 +93,8 @@ impl Api {
             409 => Error::conflict(message),
             400 | 413 | 422 => Error::refused(message),
             // The server has these codes for an invalid apply, and for a webhook or kubelet that it can't reach.
-            500..
-                if ["typed patch object", "webhook", "dialing backend", "dial tcp"]
-                    .iter()
-                    .any(|it| message.contains(it)) =>
-            {
-                Error::failed(message)
-            }
+            500.. if message.contains("typed patch object") || message.contains("webhook") => Error::failed(message),
+            500.. if resource.starts_with("pods/") && message.contains("dial") => Error::failed(message),
             code @ (408 | 429 | 500..) => {
                 Error::failed(format!("the API server answers {code}: {message}")).of_connection()
             }
