@@ -73,7 +73,7 @@ pub fn failure_before_a_load(release: &Release) -> Outcome {
         Ok(())
     };
     let (code, output) = disturb(release, &format!("{change} {flag} --timeout 10"), "Wait until all pods", go_down)?;
-    require(code == 2 && output.contains("is unfinished"), || output.clone())?;
+    require(code == 2 && output.contains("run the command again"), || output.clone())?;
     release.expect(&change, 0, &["was interrupted"])?;
     check_has_values(release, EPHEMERAL)?;
 

@@ -167,5 +167,5 @@ fn busy(release: &str) -> Error {
 }
 
 fn lost() -> Error {
-    Error::conflict("this run has lost its lock, so it has stopped. Run the command again")
+    Error::conflict("this run has lost its lock. Keep any backup that it has saved, and run the command again")
 }
