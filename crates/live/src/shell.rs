@@ -10,11 +10,11 @@ use crate::release::Release;
 
 /// Keeps a login from the input in a file, and prints its name. A terminal would echo the password.
 const KEEP_LOGIN: &str = r#"file=$(mktemp) && head -n 1 >"$file" && echo "$file""#;
-/// Its argument is the file with the login, if there is one.
+/// Its argument is the file with the login, if there is one. It keeps its standard error open, because closing that also ends its input.
 const SHELL: &str = r#". /etc/rqlite/env.sh
 if [ -n "$1" ]; then file=$1; set -- -u "$(cat "$file")"; rm "$file"; else shift; fi
 [ ! -d "$tls" ] || set -- "$@" -s https -c "$tls/ca.crt" -d "$tls/tls.crt" -k "$tls/tls.key"
-HOME=/tmp NO_PROXY='*' exec rqlite -H "$here" "$@" 2>&1"#;
+HOME=/tmp NO_PROXY='*' exec rqlite -H "$here" "$@" 3>&2 2>&1"#;
 
 /// rqlite's shell in a pod, ready to be started.
 #[derive(Debug)]
