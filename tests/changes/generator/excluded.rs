@@ -20,11 +20,12 @@ const SETTINGS: [&[&str]; 5] = [
 ];
 
 /// The kinds that need no CRD, belong to a namespace, and open nothing to the outside.
-const KINDS: [&str; 13] = [
+const KINDS: [&str; 14] = [
     "ConfigMap",
     "CronJob",
     "Deployment",
     "HorizontalPodAutoscaler",
+    "Job",
     "NetworkPolicy",
     "PersistentVolumeClaim",
     "PodDisruptionBudget",
