@@ -297,16 +297,24 @@ export async function holdAnswers(page, workers = workersOf(page)) {
       for (const message of held) self.postMessage(message);
     };
   };
-  await Promise.all(workers.map((worker) => worker.evaluate(hold)));
-  const release = async (worker) => {
+  // The page replaces a worker that takes three seconds for a superseded call. Returns whether this one is still there.
+  const run = async (worker, work) => {
     try {
-      await worker.evaluate(() => self.release());
+      await worker.evaluate(work);
+      return true;
     } catch (error) {
-      // The page replaces a worker that holds a superseded call for three seconds.
       await eventually(() => assert.ok(!page.workers().includes(worker), error));
+      return false;
     }
   };
-  return () => Promise.all(workers.map(release));
+  const [known, holding] = [new Set(workersOf(page)), []];
+  const holdOne = async (worker) => {
+    known.add(worker);
+    if (await run(worker, hold)) return holding.push(worker);
+    return holdOne(await eventually(() => workersOf(page).find((next) => !known.has(next)) ?? assert.fail("no new worker")));
+  };
+  await Promise.all(workers.map(holdOne));
+  return () => Promise.all(holding.map((worker) => run(worker, () => self.release())));
 }
 
 /** Waits until the engine has answered all earlier calls and the page has drawn the result. For checks that nothing happens. */
