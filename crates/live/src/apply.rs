@@ -23,7 +23,8 @@ use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::plan::{as_applied, plan_direct, plan_for};
-use rqchart_core::plan::{ConsequenceKind, Plan, Source, Sources};
+use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, Source, Sources};
+use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
@@ -189,7 +190,7 @@ impl Cluster {
             ));
             kept.clear();
         }
-        let mut plan = self.plan_from(&found, desired, &mut warnings).await?;
+        let mut plan = self.plan_from(&found, desired, version, &mut warnings).await?;
         for other in plan.consequences.iter().filter(|it| is_ours && it.id == ConsequenceKind::OtherManager) {
             warnings.push(format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message));
         }
@@ -215,8 +216,14 @@ impl Cluster {
         })
     }
 
-    async fn plan_from(&self, found: &Inventory, desired: &Desired, warnings: &mut Vec<String>) -> Result<Plan> {
-        let (version, mut old) = (self.version().await?, found.all());
+    async fn plan_from(
+        &self,
+        found: &Inventory,
+        desired: &Desired,
+        version: KubeVersion,
+        warnings: &mut Vec<String>,
+    ) -> Result<Plan> {
+        let mut old = found.all();
         let plan = |old: &[Manifest]| {
             let sources = |_: &[&Manifest]| Sources { old: Source::Unknown, new: desired.source.clone() };
             if found.owner.is_some() {
@@ -285,6 +292,11 @@ pub(crate) fn applied_by(history: &[Revision]) -> Vec<Manifest> {
     let applied =
         history.iter().filter(|revision| revision.number >= first && revision.status != RevisionStatus::Reverted);
     applied.flat_map(Revision::objects).collect()
+}
+
+/// Returns what happens to an object, unless it stays as it is.
+fn fate(changes: &[ObjectChange], object: &Manifest) -> Option<Fate> {
+    changes.iter().find(|it| it.kind == object.kind && it.name == object.name).map(|it| it.change)
 }
 
 /// Turns a missing right into a warning, for checks that a change can do without.

@@ -44,18 +44,20 @@ pub(crate) fn misfit(pod: &Value, manifest: &Manifest) -> Option<String> {
     if let Some(taint) = items(&node["spec"]["taints"]).find(|taint| !is_tolerated(taint)) {
         return Some(format!("the taint {} isn't tolerated", taint["key"].as_str().unwrap_or_default()));
     }
-    let amount = |value: &Value| {
-        Quantity::new(value.as_str().map_or_else(|| value.to_string(), str::to_owned)).map(|it| it.millis())
-    };
     ["cpu", "memory"].into_iter().find_map(|resource| {
         let request = |container: &Value| {
-            ["requests", "limits"].iter().find_map(|kind| amount(&container["resources"][kind][resource]))
+            ["requests", "limits"].iter().find_map(|kind| millis(&container["resources"][kind][resource]))
         };
         let (requested, has) =
             (items(&pod["containers"]).filter_map(request).sum::<u128>(), &node["status"]["allocatable"][resource]);
         let has = Quantity::deserialize(has).ok().filter(|has| has.millis() < requested)?;
         Some(format!("the pod requests more {resource} than the node's {has}"))
     })
+}
+
+/// Returns a quantity in thousandths. It can be a text or a number.
+pub(crate) fn millis(value: &Value) -> Option<u128> {
+    Quantity::new(value.as_str().map_or_else(|| value.to_string(), str::to_owned)).map(|it| it.millis())
 }
 
 /// Whether a pod on a node can use a PersistentVolume.

@@ -58,14 +58,14 @@ impl Run<'_> {
         }
         let mut found =
             self.cluster.inventory(self.release, &[previous.clone(), self.revision.objects()].concat()).await?;
-        let kept =
-            self.cluster.hide_fields_of_others(&mut found.objects, &previous, self.cluster.version().await?).await?;
+        let version = self.cluster.version().await?;
+        let kept = self.cluster.hide_fields_of_others(&mut found.objects, &previous, version).await?;
         self.journal.kept.retain(|set| {
             of_kind(&found.objects, "StatefulSet").iter().all(|live| set["metadata"]["name"] != live.name)
         });
         self.journal.kept.extend(kept);
         let desired = Desired::from_objects(self.release, previous, serde_json::Value::Null);
-        steps_back(&self.cluster.plan_from(&found, &desired, &mut Vec::new()).await?)
+        steps_back(&self.cluster.plan_from(&found, &desired, version, &mut Vec::new()).await?)
     }
 
     /// Scales away new pods that have never joined. A plan would count them as voters, and wait for them.

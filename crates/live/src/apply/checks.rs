@@ -127,7 +127,7 @@ impl Change {
 
     /// Returns what happens to the object of a manifest, unless it stays as it is.
     fn fate(&self, object: &Manifest) -> Option<Fate> {
-        self.plan.objects.iter().find(|it| it.kind == object.kind && it.name == object.name).map(|it| it.change)
+        super::fate(&self.plan.objects, object)
     }
 
     fn starts_pods(&self, set: &Manifest) -> bool {

@@ -37,9 +37,8 @@ impl Cluster {
     ) -> Result<Vec<Value>> {
         let (changes, mut work) = (plan_direct(live, new, version).objects, Vec::new());
         for live in live.iter_mut().filter(|live| live.kind != "Secret") {
-            let change = changes.iter().find(|it| it.kind == live.kind && it.name == live.name);
-            if let Some((change, new)) = change.zip(new.iter().find(|new| is_same(new, live))) {
-                let is_replaced = change.change == Fate::Replaced && live.kind == "StatefulSet";
+            if let Some((fate, new)) = super::fate(&changes, live).zip(new.iter().find(|new| is_same(new, live))) {
+                let is_replaced = fate == Fate::Replaced && live.kind == "StatefulSet";
                 work.push(self.hide_in_object(live, new, is_replaced));
             }
         }

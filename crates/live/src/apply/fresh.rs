@@ -13,9 +13,7 @@ use crate::revision::{Revision, last_success};
 
 /// Takes the objects out of the inventory that are deleted before the install, and returns them.
 pub(super) fn take_leftovers(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
-    let fate = |object: &Manifest| {
-        changes.iter().find(|it| it.kind == object.kind && it.name == object.name).map(|it| it.change)
-    };
+    let fate = |object: &Manifest| super::fate(changes, object);
     let sets = of_kind(&found.objects, "StatefulSet");
     let needs_claim = |set: &&Manifest| {
         rqchart::plan::scripts_of(set).is_some()

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::ResourceQuota;
 use rqchart::Manifest;
-use rqchart_core::settings::Quantity;
 use serde_json::Value;
 
 use super::{Findings, QUOTA};
@@ -12,6 +11,7 @@ use crate::apply::optional;
 use crate::cluster::Cluster;
 use crate::error::Result;
 use crate::kubernetes::{items, of_kind, ordinal};
+use crate::scheduling::millis;
 
 const ONE: i128 = 1000;
 
@@ -116,8 +116,7 @@ impl Cluster {
 
 /// Larger amounts than Kubernetes can store count as the largest, so that no sum overflows.
 fn amount(value: &Value) -> Option<i128> {
-    let quantity = Quantity::new(value.as_str().map_or_else(|| value.to_string(), str::to_owned))?;
-    quantity.millis().min(1000 << 63).try_into().ok()
+    millis(value)?.min(1000 << 63).try_into().ok()
 }
 
 fn in_words(amount: i128) -> String {
