@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use tokio_tungstenite::WebSocketStream;
 
 use crate::connection::Connection;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use calls::{Built, Right, Tries};
 
 pub(crate) use objects::{MANAGER, Objects, manifest};
@@ -79,7 +79,8 @@ impl Api {
     /// Returns the version of Kubernetes: `v1.34.2`.
     pub(crate) async fn version(&self) -> Result<String> {
         let right = Right { group: "", resource: "/version", verbs: "get" };
-        Ok(self.get_path(right, "/version").await?["gitVersion"].as_str().unwrap_or_default().to_owned())
+        let version = self.get_path(right, "/version").await?["gitVersion"].as_str().map(str::to_owned);
+        version.ok_or_else(|| Error::failed("the server has no /version, so it isn't Kubernetes. Check its URL"))
     }
 
     /// Returns a container's log so far, up to a megabyte.

@@ -40,6 +40,12 @@ async fn a_refusal_is_not_repeated_and_keeps_its_source() {
 }
 
 #[tokio::test]
+async fn a_server_without_a_version_is_an_error() {
+    let error = cluster(Options::default(), |_, _, _| Some((404, Value::Null))).version().await.unwrap_err();
+    assert!(error.to_string().contains("has no /version"), "{error}");
+}
+
+#[tokio::test]
 async fn a_lost_answer_creates_no_second_job() {
     let first = Mutex::new(Value::Null);
     let cluster = cluster(Options::default(), move |number, method, body| {
