@@ -3,6 +3,7 @@
 //! A link looks like `v=1,s=…,p=…`. Its parts are:
 //!
 //! - `v`: the version of the format.
+//! - `running`: optionally, says that the release runs already. It comes first, so that a link that was cut off keeps it.
 //! - `s`: the [`State`] without its defaults: JSON, compressed (deflate), as base64url.
 //! - `p`: optionally, a scenario to simulate: JSON as base64url.
 //!
@@ -47,6 +48,8 @@ const MAX_API_VERSIONS: usize = 1_000;
 const STATE: &str = "s=";
 /// The prefix of the part with the scenario.
 const SCENARIO: &str = "p=";
+/// The part that says that the release runs already.
+const RUNNING: &str = "running";
 
 /// The content of a link.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -193,6 +196,30 @@ fn too_large() -> Box<Diagnostic> {
     error("the values are too large for a link", "share the values file instead")
 }
 
+/// Adds to a link that its release runs already. The page then offers no commands for a first install.
+///
+/// # Example
+///
+/// ```
+/// use rqchart::link::{Target, is_running, mark_running, open, share};
+///
+/// let link = share(&Target::default(), &serde_json::json!({ "replicas": 5 })).unwrap().link;
+/// let marked = mark_running(&link);
+/// assert!(marked.starts_with("v=1,running,s=") && is_running(&marked) && !is_running(&link));
+/// assert_eq!((open(&marked), mark_running(&marked)), (open(&link), marked));
+/// ```
+pub fn mark_running(link: &str) -> String {
+    let link = decoded(link);
+    let mut parts: Vec<_> = link.split(',').filter(|part| *part != RUNNING).collect();
+    parts.insert(parts.len().min(1), RUNNING);
+    parts.join(",")
+}
+
+/// Returns whether a link says that its release runs already.
+pub fn is_running(link: &str) -> bool {
+    matches!(find_part(link, RUNNING), Ok(Some(_)))
+}
+
 /// Adds a scenario to a link. It replaces the one that the link has.
 pub fn with_scenario(link: &str, scenario: &Value) -> String {
     let link = decoded(link);
@@ -262,7 +289,7 @@ fn find_part(link: &str, prefix: &str) -> Result<Option<String>, Box<Diagnostic>
     }
     // An incomplete prefix is an error. If it were ignored, the rest of the link would mean the defaults.
     let parts: Vec<_> = parts.collect();
-    if parts.iter().any(|part| ![STATE, SCENARIO].iter().any(|known| part.starts_with(known))) {
+    if parts.iter().any(|part| *part != RUNNING && ![STATE, SCENARIO].iter().any(|known| part.starts_with(known))) {
         return Err(damaged());
     }
     Ok(parts.iter().find_map(|part| part.strip_prefix(prefix)).map(str::to_owned))

@@ -60,8 +60,10 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
     };
     let simulator = Simulator::of(&topology);
     if args.list {
-        let line = |scenario: &Scenario| format!("{:<24}{}\n", scenario.name, scenario.about);
-        output::print(&named(&simulator).iter().map(line).collect::<String>())?;
+        let scenarios = named(&simulator);
+        let width = scenarios.iter().map(|scenario| scenario.name.len()).max().unwrap_or(0);
+        let line = |scenario: &Scenario| format!("{:<width$}  {}\n", scenario.name, scenario.about);
+        output::print(&scenarios.iter().map(line).collect::<String>())?;
         return Ok(Verdict::Fine);
     }
     if let Some(faults) = args.faults {

@@ -66,6 +66,12 @@ fn each_format_says_what_a_node_that_is_gone_does() {
 }
 
 #[test]
+fn the_list_separates_the_longest_name_from_its_text() {
+    let run = Workdir::new().run("rqchart simulate --list --set auth.existingSecret=users");
+    assert!(run.success().contains("\nlagging-and-empty-leader  A follower"));
+}
+
+#[test]
 fn a_timeline_lists_the_events() {
     let run = Workdir::new().run("rqchart simulate rqdb --set auth.existingSecret=users -s disk-lost -o timeline");
     assert_snapshot!(run.success(), @"
