@@ -10,12 +10,14 @@ mod changes;
 mod commands;
 #[cfg(not(target_arch = "wasm32"))]
 mod contract;
+mod conversions;
 mod install;
 mod links;
 mod manifests;
 mod plans;
 mod preview;
 mod request;
+mod score;
 mod simulations;
 
 use std::sync::LazyLock;
@@ -181,6 +183,11 @@ pub fn plan(request: &str) -> String {
 /// ```
 pub fn running(request: &str) -> String {
     answer(request, |request| plans::running(&request))
+}
+
+/// Finds out what an imported text contains, and converts values of the official Helm chart.
+pub fn convert(request: &str) -> String {
+    answer(request, |request| conversions::convert(&request))
 }
 
 /// Returns what users do before and after they apply manifests.
@@ -354,6 +361,69 @@ mod tests {
         let link = ask(share, &rqdb(), "replicas: 5\n")["link"].take();
         let opened: Value = open(&json!({ "link": link }).to_string()).parse().unwrap();
         assert_eq!((&opened["release"]["name"], &opened["text"]), (&json!("rqdb"), &json!("replicas: 5\n")));
+    }
+
+    #[test]
+    fn a_link_says_whether_its_release_runs() {
+        for running in [false, true] {
+            let request = json!({ "release": rqdb(), "text": "replicas: 5", "running": running });
+            let link = share(&request.to_string()).parse::<Value>().unwrap()["link"].take();
+            let opened: Value = open(&json!({ "link": link }).to_string()).parse().unwrap();
+            assert_eq!((&opened["running"], &opened["values"]), (&json!(running), &json!({ "replicas": 5 })));
+        }
+    }
+
+    fn stream(release: &Value, values: &str) -> String {
+        ask(manifests, release, values)["stream"].as_str().unwrap().to_owned()
+    }
+
+    #[test]
+    fn apply_is_offered_only_for_the_same_release_without_another_manager() {
+        let can_apply = |old: &str, release: &Value| {
+            let request = json!({ "old": old, "new": stream(release, "replicas: 5"), "command": "render" });
+            plan(&request.to_string()).parse::<Value>().unwrap()["canApply"].take()
+        };
+        let old = stream(&rqdb(), "");
+        assert_eq!(can_apply(&old, &rqdb()), true);
+        assert_eq!(can_apply(&old, &json!({ "name": "other", "namespace": "db" })), false);
+        assert_eq!(can_apply(&old, &json!({ "name": "rqdb", "namespace": "other" })), false);
+        let of_flux = "\n  labels:\n    helm.toolkit.fluxcd.io/name: a\n    helm.toolkit.fluxcd.io/namespace: b\n";
+        assert_eq!(can_apply(&old.replace("\n  labels:\n", of_flux), &rqdb()), false);
+    }
+
+    #[test]
+    fn a_plan_has_only_the_warnings_that_the_change_brings() {
+        let from = "replicas: 4\nbackup: { scheduled: { schedule: '@daily', volume: { size: 10Gi } } }\n";
+        let to = format!("{from}storage: {{ size: 11Gi }}\n");
+        let values = json!({ "release": rqdb(), "from": from, "to": to });
+        let (old, new) = (stream(&rqdb(), from), stream(&rqdb(), &to));
+        let planned = plan(&json!({ "old": old, "new": new, "command": "render", "values": values }).to_string());
+        let planned: Value = planned.parse().unwrap();
+        let shown = format!("{}{}", planned["warnings"], planned["plan"]["consequences"]);
+        assert_eq!(shown.matches("the database can grow to 11Gi").count(), 1, "{shown}");
+        assert!(!shown.contains("even-voters"), "{shown}");
+    }
+
+    #[test]
+    fn a_secret_among_the_running_objects_is_no_requirement() {
+        let manifests = stream(&rqdb(), "auth: { existingSecret: people }");
+        let names = |running: &str| {
+            let request = json!({ "manifests": manifests, "file": "rqdb.yaml", "running": running });
+            installation(&request.to_string()).parse::<Value>().unwrap()["requirements"].to_string()
+        };
+        assert!(names("").contains("people"));
+        assert!(!names("apiVersion: v1\nkind: Secret\nmetadata: { name: people }\n").contains("people"));
+    }
+
+    #[test]
+    fn an_outage_that_the_scenario_ends_has_no_length_of_its_own() {
+        let request = json!({ "input": { "release": rqdb(), "text": "replicas: 1" }, "replicas": [3, 5], "seed": 1 });
+        let rows: Value = scorecard(&request.to_string()).parse().unwrap();
+        let row = |name: &str| rows.as_array().unwrap().iter().find(|row| row["name"] == name).unwrap();
+        assert_eq!(row("node-lost")["score"]["until"], "return");
+        assert_eq!(row("node-lost")["others"][0]["until"], Value::Null);
+        assert_eq!(row("whole-restart")["score"]["until"], "scaleUp");
+        assert_eq!(row("leader-kill")["score"]["until"], Value::Null);
     }
 
     #[test]

@@ -40,6 +40,7 @@ text_functions! {
     attached
     plan
     running
+    convert
     installation
     secrets
 }

@@ -76,11 +76,52 @@ export interface Command {
 export interface Commands {
   /** The command that renders the manifests. */
   render: string;
+  /** The command that installs or changes the release in a cluster. */
+  apply: string;
   commands: Command[];
 }
 
 /** The kind of a consequence. Its name is stable. */
 export type ConsequenceKind = "first-install" | "rolling-restart" | "write-pause" | "partition-holds" | "scale-out" | "scale-in" | "readers-gone" | "version-change" | "scripts-change" | "retention-keeps" | "volume-left" | "objects-removed" | "restart-by-hand" | "update-stopped" | "immutable-field" | "selector-change" | "volume-expansion" | "volume-attributes" | "volume-change" | "disks-start-empty" | "claims-deleted" | "retention-deletes" | "scale-in-with-restart" | "members-stay" | "role-change" | "recovery" | "major-upgrade" | "no-way-back" | "downgrade" | "unknown-version" | "scale-with-upgrade" | "join-with-change" | "node-tls-change" | "ca-change" | "client-tls-change" | "auth-change" | "object-replaced" | "service-gone" | "port-change" | "autoscaler-takes-over" | "unknown-cluster" | "scale-in-loses-quorum" | "upgrade-skips" | "unsupported-version" | "downgrade-impossible" | "becomes-ephemeral" | "data-lost" | "recovery-while-stopped" | "addresses-change" | "data-left-behind" | "cluster-removed" | "volume-replaced" | "still-used" | "user-change" | "unsupported-change" | "unrendered-change" | "contents-deleted" | "rows-diverge" | "extension-added" | "backup-overwritten" | "cdc-permission" | "unknown-effect" | "new-warning" | "new-error" | "fewer-backups" | "protection-removed" | "exposed" | "restart-needed" | "digest-unchanged" | "pods-not-ready" | "no-quorum" | "claims-differ" | "storage-class-unfit" | "partition-left" | "other-manager";
+
+/** What an imported text contains. */
+export type Conversion = {
+  content: "objects";
+} | {
+  content: "values";
+  /** Null if the text can't be parsed. */
+  values: Json;
+  /** Their conversion, if they are valid for the official chart, too. */
+  converted: Converted | null;
+} | {
+  content: "official";
+  converted: Converted;
+} | {
+  content: "invalid";
+  errors: Finding[];
+};
+
+/** Text that the user imports. */
+export interface ConvertRequest {
+  text: string;
+  /** The name of the new release. */
+  release: string;
+  /** Random passwords for the users of the pods. */
+  passwords: string[];
+}
+
+/** Values that were converted from those of the official chart. */
+export interface Converted {
+  /** The text of values.yaml. It has no passwords. */
+  text: string;
+  /** The same as JSON. */
+  values: Json;
+  /** The namespace of the old release, if the text names it. */
+  namespace: string | null;
+  /** The manifests of the Secrets that the values name, with the passwords and keys of the old values. */
+  secrets: string;
+  secretNames: string[];
+}
 
 /** What the user probably meant at a finding's path. */
 export type Correction = {
@@ -93,6 +134,10 @@ export type Correction = {
 export interface Derived {
   /** The text of values.yaml. */
   text: string;
+  /** The same as JSON. */
+  values: Json;
+  /** Whether the objects are from this chart. */
+  own: boolean;
   /** The release that they are for. A cluster of another chart is moved to a new one. */
   name: string;
   namespace: string;
@@ -392,8 +437,12 @@ export interface Opened {
   release: Release;
   /** Its values, as the text of `values.yaml`. */
   text: string;
+  /** The same as JSON. */
+  values: Json;
   /** The secrets that the link leaves out, as JSON pointers. */
   omitted: string[];
+  /** Whether the release runs already. */
+  running: boolean;
 }
 
 /** The settings behind each line of a release. */
@@ -652,6 +701,8 @@ export interface PlanRequest {
   new: string;
   /** The command that renders the new manifests. */
   command: string;
+  /** The values of both sides, for the warnings that the change brings. */
+  values?: DiffRequest | null;
 }
 
 /** One step of a plan. */
@@ -676,6 +727,10 @@ export interface Planned {
   script: string;
   /** How many of the first consequences are about lost protection. */
   lost: number;
+  /** The warnings that only the new values have, unless they are among the consequences. */
+  warnings: Finding[];
+  /** Whether `rqchart apply` can make the change: the release keeps its name, and no other tool manages it. */
+  canApply: boolean;
 }
 
 /** A scenario to play. */
@@ -853,6 +908,8 @@ export interface Score {
   outage: number;
   /** Whether clients can write at the end. */
   writes: boolean;
+  /** The event that ends a long outage. Null if the cluster ends it by itself, or never. */
+  until: Until | null;
 }
 
 /** The results of a built-in scenario. */
@@ -932,6 +989,15 @@ export interface SettingEffect {
   effect: Effect;
   /** The effect as a sentence. */
   sentence: string;
+}
+
+/** A release and its values, for a link. */
+export interface ShareRequest {
+  release: Release;
+  /** The text of `values.yaml`. */
+  text: string;
+  /** Whether the release runs already. */
+  running?: boolean;
 }
 
 /** A link, and the secrets that it doesn't contain. */
@@ -1069,6 +1135,9 @@ export interface Trace {
   note: string | null;
 }
 
+/** An event without which writes wouldn't resume. The scenario chooses its time, and so the length of the outage. */
+export type Until = "recovery" | "scaleUp" | "return";
+
 /** A user with all permissions, and the users of the pods. */
 export interface UsersRequest {
   /** The name of the Secret. */
@@ -1114,7 +1183,7 @@ export interface Calls {
   /** Compares two texts of values. Null if one of them is invalid. */
   diff: [request: DiffRequest, answer: Difference | null];
   /** Returns a link that contains the release and its values, without secrets. */
-  share: [request: Input, answer: Shared];
+  share: [request: ShareRequest, answer: Shared];
   /** Reads a link. */
   open: [request: OpenRequest, answer: Opened];
   /** Returns the simulator for a cluster. Null if the values are invalid. */
@@ -1137,6 +1206,8 @@ export interface Calls {
   plan: [request: PlanRequest, answer: Planned];
   /** Returns the running release that the output of `kubectl get` belongs to. */
   running: [request: RunningRequest, answer: Running];
+  /** Finds out what an imported text contains, and converts values of the official chart. */
+  convert: [request: ConvertRequest, answer: Conversion];
   /** Returns what to do before and after manifests are applied. */
   installation: [request: InstallRequest, answer: Installation];
   /** Returns the manifests of Secrets. */

@@ -3,12 +3,13 @@
 use rqchart::diff::Difference;
 use rqchart::origins::Origins;
 use rqchart::{diff, input, origins, values};
+use rqchart_core::diagnostic::Diagnostic;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::RENDERER;
-use super::preview::{FILE, Preview};
+use super::preview::{FILE, Preview, render};
 use super::request::{Input, Release};
 
 /// A setting to write into the text or to remove from it.
@@ -86,6 +87,14 @@ pub(super) fn difference(request: &DiffRequest) -> Result<Option<Difference>, St
         return Ok(None);
     };
     diff::diff(&RENDERER, &from, &to, &release).map_err(|error| error.to_string())
+}
+
+/// Returns the warnings that only the new values have.
+pub(super) fn new_warnings(request: &DiffRequest) -> Result<Vec<Diagnostic>, String> {
+    let old = render(&request.release, &request.from)?.diagnostics;
+    let mut new = render(&request.release, &request.to)?.diagnostics;
+    new.retain(|new| !new.is_error() && !old.iter().any(|old| (&old.path, &old.message) == (&new.path, &new.message)));
+    Ok(new)
 }
 
 /// Returns the settings that write each line. Null if the values are invalid.

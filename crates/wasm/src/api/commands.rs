@@ -10,6 +10,8 @@ use super::request::Input;
 pub(super) struct Commands {
     /// The command that renders the manifests.
     render: String,
+    /// The command that installs or changes the release in a cluster.
+    apply: String,
     commands: Vec<Command>,
 }
 
@@ -68,7 +70,8 @@ pub(super) fn commands(input: &Input) -> Result<Commands, String> {
             flux(&commit, &name, &namespace),
         ),
     ];
-    Ok(Commands { render, commands })
+    let apply = format!("rqchart apply {name} --namespace {namespace} --values values.yaml");
+    Ok(Commands { render, apply, commands })
 }
 
 /// Returns the command that creates the namespace. Every cluster has `default`.

@@ -5,7 +5,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::Value;
 
 use super::request::Input;
-use super::{about, archives, changes, commands, install, links, manifests, plans, preview, simulations};
+use super::{about, archives, changes, commands, conversions, install, links, manifests, plans, preview, simulations};
 
 /// A function that the page can call.
 pub struct Call {
@@ -66,7 +66,7 @@ pub fn contract() -> (Vec<Call>, Vec<(String, Value)>) {
         types.call(
             "share",
             "Returns a link that contains the release and its values, without secrets.",
-            Types::request::<Input>,
+            Types::request::<links::ShareRequest>,
             Some(Types::answer::<rqchart::link::Shared>),
         ),
         types.call("open", "Reads a link.", Types::request::<links::OpenRequest>, Some(Types::answer::<links::Opened>)),
@@ -137,6 +137,12 @@ fn cluster_calls(types: &mut Types) -> Vec<Call> {
             "Returns the running release that the output of `kubectl get` belongs to.",
             Types::request::<plans::RunningRequest>,
             Some(Types::answer::<plans::Running>),
+        ),
+        types.call(
+            "convert",
+            "Finds out what an imported text contains, and converts values of the official chart.",
+            Types::request::<conversions::ConvertRequest>,
+            Some(Types::answer::<conversions::Conversion>),
         ),
         types.call(
             "installation",

@@ -45,9 +45,11 @@ pub(super) struct Installation {
 pub(super) fn installation(request: &InstallRequest) -> Result<Installation, String> {
     let manifests = plans::read("the manifests", &request.manifests)?;
     // The plan reports a text that can't be read.
-    let existing = requirements::find(&plans::read("the cluster", &request.running).unwrap_or_default());
+    let running = plans::read("the cluster", &request.running).unwrap_or_default();
+    let existing = requirements::find(&running);
     let mut requirements = requirements::find(&manifests);
     requirements.retain(|new| !existing.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
+    requirements.retain(|new| !running.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
     let check = requirements::check_command(&manifests, &requirements);
     let mut apply = format!("kubectl apply -f {}\n", request.file);
     for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
@@ -81,21 +83,27 @@ struct UsersRequest {
     others: [String; 3],
 }
 
+fn read_password(text: &str) -> Result<Password, &'static str> {
+    Password::new(text).ok_or("a password has up to 1024 printable ASCII characters, without a colon")
+}
+
+/// Reads the passwords for probes, members and backups.
+pub(super) fn pod_passwords([probe, member, backup]: &[String; 3]) -> Result<[Password; 3], &'static str> {
+    Ok([read_password(probe)?, read_password(member)?, read_password(backup)?])
+}
+
 pub(super) fn secrets(request: &SecretsRequest) -> Result<String, String> {
     let SecretsRequest { namespace, secrets, users } = request;
     let mut all: Vec<_> =
         secrets.iter().map(|(name, texts)| users::opaque_secret(name, Some(namespace), &json!(texts))).collect();
     if let Some(UsersRequest { secret, username, password, others }) = users {
-        let read = |text: &String| {
-            Password::new(text).ok_or("a password has up to 1024 printable ASCII characters, without a colon")
-        };
         let username = Username::new(username).ok_or("a user name has no spaces and no colon")?;
-        let [probe, member, backup] = others.each_ref().map(read);
+        let [probe, member, backup] = pod_passwords(others)?;
         let auth = Auth {
-            probe_password: Some(probe?),
-            member_password: Some(member?),
-            backup_password: Some(backup?),
-            users: vec![User { username, password: read(password)?, permissions: vec![Permission::All] }],
+            probe_password: Some(probe),
+            member_password: Some(member),
+            backup_password: Some(backup),
+            users: vec![User { username, password: read_password(password)?, permissions: vec![Permission::All] }],
             ..Auth::default()
         };
         all.push(users::secret(secret, Some(namespace), &auth));

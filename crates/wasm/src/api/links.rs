@@ -4,9 +4,22 @@ use rqchart::link::{self, Shared, State};
 use rqchart_core::diagnostic::Diagnostic;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::changes::values;
-use super::request::{Input, Release};
+use super::request::Release;
+
+/// A release and its values, for a link.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ShareRequest {
+    release: Release,
+    /// The text of `values.yaml`.
+    text: String,
+    /// Whether the release runs already.
+    #[serde(default)]
+    running: bool,
+}
 
 /// A link to open.
 #[derive(Deserialize, JsonSchema)]
@@ -22,13 +35,21 @@ pub(super) struct Opened {
     release: Release,
     /// Its values, as the text of `values.yaml`.
     text: String,
+    /// The same as JSON.
+    values: Value,
     /// The secrets that the link leaves out, as JSON pointers.
     omitted: Vec<String>,
+    /// Whether the release runs already.
+    running: bool,
 }
 
-pub(super) fn share(input: &Input) -> Result<Shared, String> {
-    let values = values(&input.text).ok_or("the values cannot be read")?;
-    link::share(&input.release.clone().into(), &values).map_err(|finding| finding.message)
+pub(super) fn share(request: &ShareRequest) -> Result<Shared, String> {
+    let values = values(&request.text).ok_or("the values cannot be read")?;
+    let mut shared = link::share(&request.release.clone().into(), &values).map_err(|finding| finding.message)?;
+    if request.running {
+        shared.link = link::mark_running(&shared.link);
+    }
+    Ok(shared)
 }
 
 pub(super) fn open(request: &OpenRequest) -> Result<Opened, String> {
@@ -38,8 +59,9 @@ pub(super) fn open(request: &OpenRequest) -> Result<Opened, String> {
     };
     let state = link::open(&request.link).map_err(|finding| message(*finding))?;
     let text = state.text();
-    let State { release, omitted, .. } = state;
-    Ok(Opened { text, omitted, release: release.into() })
+    let State { release, values, omitted } = state;
+    let running = link::is_running(&request.link);
+    Ok(Opened { release: release.into(), text, values: values.into(), omitted, running })
 }
 
 /// A link, and a scenario to add to it.

@@ -5,7 +5,10 @@ use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::plan::{Plan, Source, Sources};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
+use super::changes::{DiffRequest, new_warnings};
+use super::preview::Finding;
 use super::request::Release;
 
 /// The manifests before and after a change.
@@ -16,10 +19,14 @@ pub(super) struct PlanRequest {
     new: String,
     /// The command that renders the new manifests.
     command: String,
+    /// The values of both sides, for the warnings that the change brings.
+    #[serde(default)]
+    values: Option<DiffRequest>,
 }
 
 /// A plan for a change.
 #[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub(super) struct Planned {
     plan: Plan,
     /// The plan as Markdown, for a pull request.
@@ -28,6 +35,10 @@ pub(super) struct Planned {
     script: String,
     /// How many of the first consequences are about lost protection.
     lost: usize,
+    /// The warnings that only the new values have, unless they are among the consequences.
+    warnings: Vec<Finding>,
+    /// Whether `rqchart apply` can make the change: the release keeps its name, and no other tool manages it.
+    can_apply: bool,
 }
 
 /// Parses manifests. The error has one line for each mistake.
@@ -68,6 +79,10 @@ pub(super) struct Running {
 struct Derived {
     /// The text of values.yaml.
     text: String,
+    /// The same as JSON.
+    values: Value,
+    /// Whether the objects are from this chart.
+    own: bool,
     /// The release that they are for. A cluster of another chart is moved to a new one.
     name: String,
     namespace: String,
@@ -87,6 +102,8 @@ pub(super) fn running(request: &RunningRequest) -> Result<Running, String> {
     let imported = import::manifests::convert(&old, Some(&name)).or_else(|_| import::manifests::convert(&old, None));
     let derived = imported.ok().map(|imported| Derived {
         text: imported.text(),
+        values: imported.values,
+        own: imported.is_own,
         name: imported.target.name,
         namespace: imported.target.namespace,
         partial: !imported.differences.is_empty(),
@@ -111,5 +128,23 @@ pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {
     // The page shows them in the order of the program's text.
     plan.consequences.sort_by_key(|consequence| !consequence.id.is_lost_protection());
     let lost = plan.consequences.iter().filter(|consequence| consequence.id.is_lost_protection()).count();
-    Ok(Planned { markdown: plan::text::markdown(&plan), script: plan::text::script(&plan), lost, plan })
+    let mut warnings = request.values.as_ref().map(new_warnings).transpose()?.unwrap_or_default();
+    warnings.retain(|warning| !plan.consequences.iter().any(|it| it.message.contains(&warning.message)));
+    Ok(Planned {
+        markdown: plan::text::markdown(&plan),
+        script: plan::text::script(&plan),
+        lost,
+        warnings: warnings.into_iter().map(Finding::from).collect(),
+        can_apply: can_apply(&old, &new),
+        plan,
+    })
+}
+
+fn can_apply(old: &[Manifest], new: &[Manifest]) -> bool {
+    let is_own_set = |object: &&Manifest| object.kind == "StatefulSet" && plan::scripts_of(object).is_some();
+    let is_unmanaged = |set: &Manifest| !plan::has_helm_mark(set) && plan::gitops(set).is_none();
+    let is_kept = |set: &Manifest| {
+        new.iter().filter(is_own_set).any(|new| (new.release(), &new.namespace) == (set.release(), &set.namespace))
+    };
+    old.iter().filter(is_own_set).any(|set| is_kept(set) && is_unmanaged(set))
 }

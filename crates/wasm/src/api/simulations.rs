@@ -3,13 +3,14 @@
 //! The page passes the cluster as a [`Simulator`], not as values: it plays a scenario again only if the simulator has changed.
 
 use rqchart::{input, values};
-use rqchart_core::simulate::{self, Scenario, Simulator, Trace, Verdict};
+use rqchart_core::simulate::{self, Scenario, Simulator, Trace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::preview::Finding;
 use super::request::Input;
+use super::score::Score;
 
 /// Name of a scenario's text in findings.
 pub(super) const FILE: &str = "scenario.yaml";
@@ -90,33 +91,12 @@ pub(super) struct Played {
     score: Option<Score>,
 }
 
-/// How a run has ended.
-#[derive(Clone, Copy, Serialize, JsonSchema)]
-pub(super) struct Score {
-    verdict: Verdict,
-    /// The longest time without writes, in milliseconds. The time until a first installation has finished doesn't count.
-    outage: u64,
-    /// Whether clients can write at the end.
-    writes: bool,
-}
-
-impl Score {
-    fn of(scenario: &Scenario, trace: &Trace) -> Self {
-        let first_write = trace.states.iter().find(|state| state.writes).map(|state| state.from);
-        let is_installation = scenario.from_nothing && first_write == Some(trace.longest_outage);
-        Self {
-            verdict: trace.verdict,
-            outage: if is_installation { 0 } else { trace.longest_outage },
-            writes: trace.states.last().is_none_or(|state| state.writes),
-        }
-    }
-}
-
 pub(super) fn play(request: &PlayRequest) -> Played {
     let merged = values::file(FILE, request.text.as_bytes());
     let (scenario, found) = input::scenario(&merged, &request.simulator);
     let trace = scenario.as_ref().map(|scenario| request.simulator.play(scenario, request.seed));
-    let score = scenario.as_ref().zip(trace.as_ref()).map(|(scenario, trace)| Score::of(scenario, trace));
+    let score =
+        scenario.as_ref().zip(trace.as_ref()).map(|(scenario, trace)| Score::of(&request.simulator, scenario, trace));
     Played { findings: found.into_iter().map(Finding::from).collect(), scenario, trace, score }
 }
 
@@ -143,8 +123,9 @@ pub(super) fn scorecard(request: &ScorecardRequest) -> Result<Vec<ScoreRow>, Str
     let scores = |text: &str| -> Result<Vec<(String, Score)>, String> {
         let Some(topology) = super::preview::render(release, text)?.topology else { return Ok(Vec::new()) };
         let simulator = Simulator::of(&topology);
-        let play =
-            |scenario: Scenario| (scenario.name.clone(), Score::of(&scenario, &simulator.play(&scenario, *seed)));
+        let play = |scenario: Scenario| {
+            (scenario.name.clone(), Score::of(&simulator, &scenario, &simulator.play(&scenario, *seed)))
+        };
         Ok(offered(&simulator).map(play).collect())
     };
     let mut others = Vec::new();

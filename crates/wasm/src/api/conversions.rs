@@ -1,0 +1,168 @@
+//! Imported text: which chart its values are for, and the conversion of those of the official Helm chart.
+
+use rqchart::import::helm::{self, PodPasswords};
+use rqchart::values::{self, Merged};
+use rqchart::{input, objects};
+use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::schema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::install::pod_passwords;
+use super::preview::{FILE, Finding};
+
+/// The kinds of objects that contain values of a Helm chart.
+const WRAPPERS: [&str; 3] = ["HelmRelease", "Application", "HelmChart"];
+
+/// Text that the user imports.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct ConvertRequest {
+    text: String,
+    /// The name of the new release.
+    release: String,
+    /// Random passwords for the users of the pods.
+    passwords: [String; 3],
+}
+
+/// What an imported text contains.
+#[derive(Serialize, JsonSchema)]
+#[serde(tag = "content", rename_all = "camelCase")]
+pub(super) enum Conversion {
+    /// Kubernetes objects without values of a chart.
+    Objects,
+    /// Values for rqchart, which may have mistakes.
+    Values {
+        /// Null if the text can't be parsed.
+        values: Value,
+        /// Their conversion, if they are valid for the official chart, too.
+        converted: Option<Converted>,
+    },
+    /// Values of the official chart.
+    Official { converted: Converted },
+    /// Values of the official chart that can't be converted.
+    Invalid { errors: Vec<Finding> },
+}
+
+/// Values that were converted from those of the official chart.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Converted {
+    /// The text of values.yaml. It has no passwords.
+    text: String,
+    /// The same as JSON.
+    values: Value,
+    /// The namespace of the old release, if the text names it.
+    namespace: Option<String>,
+    /// The manifests of the Secrets that the values name, with the passwords and keys of the old values.
+    secrets: String,
+    secret_names: Vec<String>,
+}
+
+pub(super) fn convert(request: &ConvertRequest) -> Result<Conversion, String> {
+    let ConvertRequest { text, release, passwords } = request;
+    let objects = objects::parse_text(FILE, text).unwrap_or_default();
+    let has_kind = |kinds: &[&str]| objects.iter().any(|object| kinds.contains(&object.kind.as_str()));
+    let is_wrapped = has_kind(&WRAPPERS) && !has_kind(&["StatefulSet", "Deployment"]);
+    if !objects.is_empty() && !is_wrapped {
+        return Ok(Conversion::Objects);
+    }
+    let merged = values::file(FILE, text.as_bytes());
+    if !is_wrapped && !input::is_readable(&merged) {
+        return Ok(Conversion::Values { values: Value::Null, converted: None });
+    }
+    let [probe, member, backup] = pod_passwords(passwords)?;
+    let converted = convert_official(&merged, release, &PodPasswords { probe, member, backup });
+    let values = merged.values();
+    let is_official = is_wrapped || fits_official_better(values, converted.as_ref().err().map(Vec::as_slice));
+    Ok(match converted {
+        Ok(converted) if is_official => Conversion::Official { converted },
+        Err(findings) if is_official => Conversion::Invalid {
+            errors: findings.into_iter().filter(Diagnostic::is_error).map(Finding::from).collect(),
+        },
+        converted => Conversion::Values { values: values.clone(), converted: converted.ok() },
+    })
+}
+
+fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> Result<Converted, Vec<Diagnostic>> {
+    let imported = helm::convert_for(merged, Some(release))?;
+    let text = imported.values(&format!("rqchart import helm OLD-VALUES.yaml -r {release}"));
+    let secrets = imported.secrets(pods);
+    let secret_names = objects::parse_text(FILE, &secrets).unwrap_or_default().into_iter().map(|it| it.name).collect();
+    let namespace = ["/spec/targetNamespace", "/spec/destination/namespace", "/metadata/namespace"]
+        .iter()
+        .find_map(|path| merged.values().pointer(path)?.as_str())
+        .map(str::to_owned);
+    let values = values::file(FILE, text.as_bytes()).values().clone();
+    Ok(Converted { text, values, namespace, secrets, secret_names })
+}
+
+/// Whether values are meant for the official chart. `official_errors` are its findings, if it refuses them.
+fn fits_official_better(values: &Value, official_errors: Option<&[Diagnostic]>) -> bool {
+    let mut own_errors = schema::parse(values).err().unwrap_or_default();
+    // The conversion takes `rqlite` for the key of an umbrella chart, and reads nothing else.
+    if values["rqlite"].is_object() {
+        own_errors.retain(|error| error.path.starts_with("/rqlite/"));
+    }
+    let unknown_keys = |errors: &[Diagnostic]| errors.iter().filter(|error| error.code == Code::UnknownKey).count();
+    official_errors.map_or(!own_errors.is_empty(), |errors| unknown_keys(errors) < unknown_keys(&own_errors))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    const USERS: &str = "config: { users: [{ username: ada, password: hunter2, perms: [all] }] }";
+
+    fn ask(text: &str) -> Value {
+        let request = json!({ "text": text, "release": "rqdb", "passwords": ["a", "b", "c"] });
+        crate::api::convert(&request.to_string()).parse().unwrap()
+    }
+
+    fn object(kind: &str, spec: &str) -> String {
+        format!("apiVersion: example.com/v1\nkind: {kind}\nmetadata: {{ name: old, namespace: tools }}\nspec: {spec}\n")
+    }
+
+    #[test]
+    fn values_of_both_charts_and_objects_are_told_apart() {
+        for (text, content) in [
+            ("replicaCount: 3", "official"),
+            ("rqlite: { replicaCount: 3 }", "official"),
+            ("ingress: { enabled: false }", "official"),
+            ("replicaCount: 3\npersistence: { size: 1Gi, sise: 2Gi }", "invalid"),
+            ("replicas: 3", "values"),
+            ("replcas: 3", "values"),
+            ("replicas: 3\nreplicaCount: 3", "values"),
+            ("rqlite: { foreignKeys: true }\nreplcas: 3\nstorag: {}", "values"),
+            ("rqlite: {}\nreplicas: x", "values"),
+            ("replicas: [", "values"),
+            ("", "values"),
+            (&object("Service", "{}"), "objects"),
+        ] {
+            assert_eq!(ask(text)["content"], content, "{text}");
+        }
+        let for_both = ask("nodeSelector: { disk: ssd }");
+        assert_eq!((&for_both["content"], &for_both["converted"]["values"]["replicas"]), (&json!("values"), &json!(1)));
+    }
+
+    #[test]
+    fn passwords_are_only_in_the_secrets() {
+        let flux = format!("{{ chart: {{ spec: {{ chart: rqlite }} }}, values: {{ {USERS} }} }}");
+        let source = format!("{{ chart: rqlite, helm: {{ valuesObject: {{ {USERS} }} }} }}");
+        let argo = format!("{{ source: {source}, destination: {{ namespace: db }} }}");
+        for (text, namespace) in [
+            (USERS.to_owned(), None),
+            (object("HelmRelease", &flux), Some("tools")),
+            (object("Application", &argo), Some("db")),
+        ] {
+            let mut converted = ask(&text)["converted"].take();
+            assert!(converted["secrets"].take().as_str().unwrap().contains("hunter2"), "{text}");
+            assert!(!converted.to_string().contains("hunter2"), "{converted}");
+            assert_eq!(converted["secretNames"], json!(["rqdb-users"]));
+            assert_eq!(converted["namespace"].as_str(), namespace);
+        }
+    }
+}
