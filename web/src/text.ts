@@ -1,5 +1,5 @@
 // The texts of the page. What settings mean, findings, summaries and commands come from the engine.
-import type { Access, Action, PlanVerdict, Standing, Verdict } from "./engine/types.ts";
+import type { Access, Action, PlanVerdict, Standing, Until, Verdict } from "./engine/types.ts";
 
 /** Returns a number with its noun: `1 error`, `2 errors`. */
 export const plural = (count: number, one: string, several: string): string => `${count} ${count === 1 ? one : several}`;
@@ -39,6 +39,7 @@ const SCENARIOS: Readonly<Record<string, string>> = {
 };
 
 const REPOSITORY = "https://github.com/rqchart/rqchart";
+const INSTALL_DOCS = `${REPOSITORY}/blob/main/docs/install.md`;
 
 export const TEXT = {
   title: "rqchart",
@@ -81,6 +82,7 @@ export const TEXT = {
   start: {
     about: "Four questions set up rqlite, a replicated SQLite database. You can change each answer later.",
     other: "Your settings are none of these. See All settings.",
+    keep: { title: "As it is", about: "The settings that your cluster has." },
     next: "Next: install it",
     more: "Show all settings",
     size: {
@@ -93,7 +95,7 @@ export const TEXT = {
     users: {
       title: "Do clients need a password?",
       none: { title: "No", about: "Anyone who can reach the database can change it." },
-      password: { title: "Yes", about: "You make users and passwords under Install." },
+      password: { title: "Yes", about: "Users and their passwords are in a Secret." },
     },
     backup: {
       title: "Do you want backups?",
@@ -106,6 +108,7 @@ export const TEXT = {
         endpoint: "Address of the store, if it isn’t Amazon’s",
         keep: "Number of backups to keep",
         volume: "Size of the volume",
+        timeZone: "Time zone for 2:00 at night, such as Europe/Berlin. Empty: the cluster’s, usually UTC",
       },
     },
     clients: {
@@ -232,6 +235,7 @@ export const TEXT = {
   outdated: "Fix the errors to update. Showing the last valid result.",
   overview: {
     title: "What you get",
+    running: (name: string): string => `The release ${name} runs already. Install has the safe way to change it.`,
     copies: (count: number, mayLose: number): string => {
       if (count === 1) return "A SQLite database in one pod. It is down whenever this pod restarts.";
       const failures = mayLose === 0 ? "Writes stop whenever one of them is down" : `It keeps working if ${mayLose} of them ${mayLose === 1 ? "fails" : "fail"}`;
@@ -261,12 +265,14 @@ export const TEXT = {
     clients: "Clients",
     needs: { tls: "TLS", users: "Password" },
     /** When backups are made. Schedules have cron's syntax. */
-    backup: (schedule: string | null): string => {
+    backup: (schedule: string | null, timeZone: string | null): string => {
       if (schedule === null) return "Automatic backup";
       const [, minute, hour] = /^(\d+) (\d+) \* \* \*$/.exec(schedule) ?? [];
-      return hour === undefined ? `Backup: ${schedule}` : `Daily backup, ${hour}:${minute?.padStart(2, "0")}`;
+      const zone = timeZone ?? "cluster time";
+      return hour === undefined ? `Backup: ${schedule}, ${zone}` : `Daily backup, ${hour}:${minute?.padStart(2, "0")} ${zone}`;
     },
-    legend: "★ can start a new cluster. Use the arrow keys to move from pod to pod.",
+    legend: "A voter has all data and elects the leader. Writes need more than half of the voters. ★ marks a pod that can start a new cluster.",
+    keys: "Use the arrow keys to move from pod to pod.",
     selects: { voters: "to the StatefulSet", readers: "to the readers", pod: "to one pod" },
     spread: { hard: "required", soft: "preferred", none: "not requested" },
     spreadText: (host: string, zone: string): string => `Separate nodes: ${host}. Separate zones: ${zone}.`,
@@ -291,6 +297,7 @@ export const TEXT = {
     about: "The link contains your settings after the #, so browsers don’t send them to any server. It is also in the address bar.",
     omitted: "Secrets aren’t included:",
     scenario: "The link includes your scenario.",
+    running: "The link says that this release runs already, so it offers no commands for a first install.",
     copy: "Copy the link",
     cli: "The command-line program reads the same link:",
     link: "Link",
@@ -335,6 +342,9 @@ export const TEXT = {
   },
   running: {
     run: "Run this command. It only reads.",
+    runForOld: "Run this command with the name of your old release. It only reads. Without Helm, take the old cluster’s manifests instead.",
+    runsAlready: (name: string): string => `The release ${name} runs already. Paste its objects to see what your values do to it.`,
+    foundOld: (namespace: string): string => `This is your old cluster in the namespace ${namespace}. Changes has the steps that copy its rows.`,
     paste: "Paste its output here, or anywhere on this page",
     found: (name: string, namespace: string): string => `This is the release ${name} in the namespace ${namespace}. Changes shows what your values do to it.`,
     taken: (name: string, namespace: string, isPartial: boolean): string =>
@@ -346,8 +356,11 @@ export const TEXT = {
   install: {
     isNew: "These steps install a new cluster. Does it run already?",
     paste: "Paste the running cluster",
-    pasteAgain: (name: string): string =>
-      `The release ${name} runs already, but this page doesn’t store a pasted cluster. Paste it again to get the steps that change it safely.`,
+    isMove: "These steps install a new release beside your old cluster, and it starts empty. Paste the old cluster to get the steps that copy its rows.",
+    pasteOld: "Paste the old cluster",
+    runsAlready: (name: string): string =>
+      `The release ${name} runs already, so a plain kubectl apply can lose data. Change it with rqchart apply, or paste its objects to get the steps for kubectl.`,
+    noPlainApply: "This release runs already. Don’t apply these manifests with a plain kubectl apply: that can lose data.",
     installNew: "Install it as a new cluster",
     errors: (count: number): string => `Fix ${plural(count, "error", "errors")} in your values`,
     showError: "Show the first error",
@@ -365,6 +378,9 @@ export const TEXT = {
       password: "Password",
       copy: "Copy the password",
       isEmpty: "Enter a user and a password first.",
+      permissions: (name: string): string =>
+        `The user ${name} gets all permissions: it can also replace the database and remove members. For users with fewer permissions, use rqchart users.`,
+      isShort: (length: number): string => `This password is easy to guess. Use at least ${length} characters.`,
       isNew: "This password is new: it only counts once you download and use this file. This page doesn’t store it.",
       keep: "Copy the password to where your program finds it. This page doesn’t store it.",
       create: "Create the Secret with the user",
@@ -372,12 +388,25 @@ export const TEXT = {
       read: "Read the password from the cluster",
       again: "Make a new password",
     },
+    movedSecrets: {
+      title: "Create the Secrets from your old values",
+      about: (names: readonly string[]): string => `It contains your passwords and keys, in ${names.join(", ")}. This page doesn’t store it.`,
+      forgotten: (names: readonly string[]): string =>
+        `This page doesn’t store the passwords and keys for ${names.join(", ")}. If you haven’t downloaded them yet, import the old values again.`,
+      again: "Import the old values",
+    },
+    program: {
+      about: "It checks the cluster, shows its plan, and asks before it changes anything.",
+      get: "Get rqchart",
+      url: INSTALL_DOCS,
+    },
     getFiles: "Download both files",
     getValues: "Download your values",
     aboutFiles: {
       manifests: "The manifests for kubectl.",
       values: "Keep it: later changes start from it.",
-      valuesForPlan: "The steps below read it. They need kubectl and the program rqchart.",
+      valuesForPlan: "The commands below read it. They need the program rqchart.",
+      valuesForApply: "The command below reads it.",
     },
     states: { missing: "", current: "Downloaded.", outdated: "Changed since the download: download it again." },
     apply: "Apply the manifests, and wait for the pods",
@@ -404,7 +433,7 @@ export const TEXT = {
     links: {
       about: "The program rqchart applies changes safely, and checks, backs up and restores a cluster.",
       pages: [
-        { title: "Get the program", url: `${REPOSITORY}/blob/main/docs/install.md` },
+        { title: "Get the program", url: INSTALL_DOCS },
         { title: "Read the docs", url: `${REPOSITORY}#readme` },
       ],
     },
@@ -420,6 +449,7 @@ export const TEXT = {
     package: "The chart package works with `rqchart template --chart`. Helm can’t render it.",
     tools: { rqchart: "rqchart", kubectl: "kubectl", kustomize: "Kustomize", argo: "Argo CD", flux: "Flux" },
     downloaded: (name: string): string => `${name} was downloaded.`,
+    downloadedForRunning: "values.yaml was downloaded. The release runs already, so don’t use a plain kubectl apply.",
     downloadFailed: "The download failed:",
     hasErrors: "Fix the errors in your values to download the manifests.",
     isOpening: "The link is still being opened.",
@@ -427,6 +457,7 @@ export const TEXT = {
   missingSecrets: {
     title: "This link has no passwords",
     about: "Links never contain passwords. For a cluster that runs already, enter its own ones. For a new cluster you can generate them.",
+    aboutRunning: "Links never contain passwords. This cluster runs already, so enter its own ones: new ones would lock its clients out.",
     use: "Use these",
     generate: "Generate",
     later: "Not now",
@@ -434,7 +465,7 @@ export const TEXT = {
   },
   importing: {
     title: "Import values",
-    about: "Paste a values.yaml, or the output of helm get values or kubectl get -o yaml. You can also drop a file anywhere on the page.",
+    about: "Paste a values.yaml, or the output of helm get values or kubectl get -o yaml. Values of the official Helm chart are converted, also in a HelmRelease or an Application. You can also drop a file anywhere on the page.",
     stored: "This browser stores imported values, including passwords, until you delete them under Examples.",
     paste: "Text",
     choose: "Choose a file",
@@ -444,6 +475,19 @@ export const TEXT = {
     tooLarge: (megabytes: number): string => `The file is too large (limit: ${megabytes} MB). Nothing was changed.`,
     unreadable: (name: string): string => `${name} isn’t a readable text file. Nothing was changed.`,
     done: (name: string): string => `${name} was imported. Undo restores your previous values.`,
+    running: (file: string, release: string): string => `${file} was imported. It says that the release ${release} runs already.`,
+  },
+  conversion: {
+    title: "Converted from the official Helm chart",
+    about: (name: string, namespace: string): string =>
+      `These values are for a new release, ${name} in the namespace ${namespace}, which gets the rows of the old one. Use the old release’s namespace, but not its name.`,
+    passwords: "Your passwords and keys aren’t in the new values, in links, or in this browser’s storage. Download them under Install before you reload the page.",
+    comments: "values.yaml has these notes as comments. Undo restores your previous values.",
+    done: "Continue",
+    failed: "These values can’t be converted",
+    correct: "They look like values of the official Helm chart, but have errors. Correct them, and import them again. Nothing was changed.",
+    maybe: "These values are also valid for the official Helm chart, which has other defaults. Are they from that chart?",
+    convert: "Convert them",
   },
   simulate: {
     about:
@@ -460,6 +504,8 @@ export const TEXT = {
       yours: "Your values",
       replicas: (count: number): string => `${count} pods`,
       none: "not tried",
+      all: (count: number): string => (count === 0 ? "Show all scenarios" : `Show all ${count} scenarios`),
+      fewer: "Show fewer scenarios",
       outage: (outage: number): string => `down for ${outage < 120_000 ? `${Math.round(outage / 1000)}\u00a0s` : `${Math.round(outage / 60_000)}\u00a0min`}`,
       verdict: {
         held: "fine",
@@ -488,11 +534,28 @@ export const TEXT = {
       lost: "Acknowledged writes were lost",
       split: "A second cluster was started (split brain)",
     } satisfies Record<Verdict, string>,
+    until: {
+      return: { short: "down until it returns", text: "Writes stop until it returns, however long that takes" },
+      scaleUp: { short: "down until you scale up", text: "Writes stop until you scale up again" },
+      recovery: { short: "down until you recover it", text: "No data was lost, but writes stop until you recover the cluster" },
+    } satisfies Record<Until, { short: string; text: string }>,
+    repair: "What to do:",
+    /** `release` is the release with its namespace, as commands take them. */
+    repairs: {
+      machine: (release: string): string =>
+        `Start or reconnect the machine. If it is gone for good, run \`rqchart recover ${release} --lost-node NODE\`. If the only copy was on its local disk, restore a backup.`,
+      uncordon: (): string => "Finish the maintenance, and run `kubectl uncordon NODE`.",
+      restart: (): string => "Delete the pod that hangs, so that it starts again.",
+      scaleUp: (): string => "Scale the StatefulSet up again. The disks keep all data.",
+      recover: (release: string): string => `Run \`rqchart recover ${release}\`. It shows what may be lost, and asks first.`,
+      restore: (release: string): string => `Restore a backup with \`rqchart restore ${release} --from FILE\`. Rows that are newer than the backup are gone.`,
+      inspect: (release: string): string => `Run \`rqchart status ${release}\`, and follow its advice.`,
+    },
     heldWithoutWrites: "As expected, writes stopped until somebody decides how to recover",
     heldWithOutage: (outage: number): string => `No data was lost, but writes stopped for ${seconds(outage)}`,
     /** `outage` is null if writes don't resume. */
     numbers: (outage: number | null, acknowledged: number, lost: number): string =>
-      `${outage === null ? "Writes don’t resume" : `Longest time without writes: ${seconds(outage)}`}. Lost rows: ${lost} of ${acknowledged}.`,
+      `${outage === null ? "Writes don’t resume" : `Longest time without writes in this run: ${seconds(outage)}`}. Lost rows: ${lost} of ${acknowledged}.`,
     notSimulated: (count: number): string => `${plural(count, "pod", "pods")} without a vote ${count === 1 ? "is" : "are"} not simulated.`,
     cutShort: "The simulation stopped early, because there were too many events.",
     play: "Play",
@@ -567,7 +630,10 @@ export const TEXT = {
     no: "no",
     standing: ({ voters, up, majority, writes }: Standing): string =>
       `${up} of ${voters} voters are up, ${majority} are needed: writes ${writes ? "continue" : "stop"}`,
+    warnings: (count: number): string => `This change brings ${plural(count, "warning", "warnings")}`,
+    apply: { first: "With one command", second: "Or with one command" },
     steps: "Steps, in a safe order",
+    stepsInstead: "Or step by step, with kubectl",
     script: "Download the steps as a script",
     markdown: "Copy for a pull request",
     failed: "No plan:",

@@ -267,7 +267,7 @@ describe("the diagram", () => {
     await page.locator(".backup", { hasText: "Daily backup, 3:30" }).waitFor();
     await page.getByText("Show as text").click();
     await page.getByText("Clients use HTTPS, with a user and password").waitFor();
-    await page.locator("figcaption").getByText("Daily backup, 3:30, to rqlite-backup").waitFor();
+    await page.locator("figcaption").getByText("Daily backup, 3:30 cluster time, to rqlite-backup").waitFor();
   });
 
   test("shows 300 pods", async (page) => {

@@ -46,7 +46,11 @@ test("the scorecard has the worst scenarios first, and a warning plays its scena
   assert.equal(cells[0], "stays down");
   assert.notEqual(cells[1], "stays down");
   await page.locator(".scorecard").getByRole("button", { name: "A machine fails" }).click();
-  await page.locator(".simulate .outcome.error").getByText("Writes were interrupted").waitFor();
+  await page.locator(".simulate .outcome.error").getByText("Writes stop until it returns").waitFor();
+  await expectText(page.locator(".repair"), /rqchart recover rqlite --namespace default --lost-node NODE/);
+  await expectText(page.locator(".scorecard tr", { hasText: "A machine fails" }).locator("td"), /^down until it returns$/);
+  await page.getByRole("button", { name: "Show all 20 scenarios" }).click();
+  assert.ok(await page.locator(".scorecard > div").evaluate((rows) => rows.scrollHeight === rows.clientHeight));
   await expectNoBarriers(page);
   await screenshot(page, "scorecard");
   await show(page, "Diagram");
@@ -127,7 +131,7 @@ describe("a run", () => {
     for (const [name, look, sentence] of [
       ["leader-kill", "fine", /^No data was lost$/],
       ["initial", "fine", /^No data was lost$/],
-      ["recovery", "error", /^No data was lost, but writes stopped for 2 min \S+ s$/],
+      ["recovery", "error", /^No data was lost, but writes stop until you recover the cluster$/],
       ["majority-lost", "error", /until somebody decides how to recover$/],
     ]) {
       await scenario(page).selectOption(name);

@@ -1,33 +1,16 @@
 // Errands from start to end: a new cluster, a change of a running one, and a link that shows a failure.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { describe } from "node:test";
+import { answer, asRunning, contentOf, paste, render } from "./clusters.mjs";
 import {
-  checked, DEVICES, downloadBy, eventually, expectCount, expectFits, expectNoBarriers, expectTab, expectText, expectValue, expectValues, findings,
-  importValues, linked, open, replicas, RQCHART, screenshot, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
+  checked, DEVICES, downloadBy, eventually, expectCount, expectFits, expectFocus, expectNoBarriers, expectTab, expectText, expectValue, expectValues, findings,
+  importValues, linked, open, replicas, RQCHART, screenshot, show, skipWithoutProgram, stored, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
 
 const PROTECTED = "auth: { existingSecret: users }\nbackup: { scheduled: { schedule: 0 2 * * *, volume: { size: 1Gi } } }\n";
-const render = (release, values, ...flags) => {
-  const file = join(mkdtempSync(join(tmpdir(), "rqchart-page-")), "values.yaml");
-  writeFileSync(file, values);
-  return execFileSync(RQCHART, ["template", release, "--values", file, ...flags], { stdio: ["ignore", "pipe", "ignore"] });
-};
-const contentOf = async (download) => readFileSync(await download.path());
-/** Pastes a text where the focus is, as Ctrl+V does. */
-const paste = async (page, text) => {
-  await page.evaluate((copied) => navigator.clipboard.writeText(copied), text);
-  await page.keyboard.press("Control+V");
-};
-/** Returns rendered manifests as `kubectl get` prints them. */
-const asRunning = (manifests) => manifests.toString().replaceAll("\nmetadata:\n", '\nmetadata:\n  creationTimestamp: "2026-01-01T00:00:00Z"\n  resourceVersion: "7"\n');
-
-const answer = (page, name) => page.getByRole("radio", { name }).check();
 const expectSteps = (page, titles) =>
   eventually(async () => assert.deepEqual(await page.locator(".checklist h2").allTextContents(), titles));
 async function typeRelease(page, name) {
@@ -52,6 +35,10 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await typeRelease(page, "shop");
       await page.getByRole("button", { name: "Next: install it" }).click();
       await page.getByRole("button", { name: "Download shop-users.yaml" }).waitFor();
+      await expectFocus(page.locator("#result-panel"));
+      assert.ok(await page.getByRole("tablist", { name: "Result" }).evaluate((tabs) => tabs.scrollWidth === tabs.clientWidth));
+      await page.getByText("The user app gets all permissions").waitFor();
+      await expectText(page.locator(".checklist > li", { hasText: "Apply the manifests" }), /kubectl apply -f shop\.yaml.*rqchart apply shop --namespace default/s);
       await expectSteps(page, [
         "Create what the cluster needs", "Create a user", "Download both files", "Apply the manifests, and wait for the pods", "Connect",
         "Test the backup",
@@ -90,6 +77,8 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await expectText(page.locator(".address"), /localhost/);
       await page.getByRole("button", { name: "Make a new password" }).click();
       await page.getByText("This password is new").waitFor();
+      await page.getByLabel("Password", { exact: true }).fill("secret");
+      await page.getByText("This password is easy to guess").waitFor();
     }, { ...device, isNew: true, skip: skipWithoutProgram });
 
     test("two replicas are shared as a link that shows the failing scenario", async (page) => {
@@ -114,41 +103,6 @@ for (const [place, device] of Object.entries(DEVICES)) {
         assert.ok(printed.equals(render("rqlite", "replicas: 2")), link);
       }
     }, { ...device, skip: skipWithoutProgram });
-
-    test("a pasted cluster gets larger disks, and keeps its users and backups", async (page) => {
-      const running = asRunning(render("prod", PROTECTED, "--namespace", "data"));
-      await paste(page, running);
-      await page.getByText("settings of your cluster, as the release prod in the namespace data").waitFor();
-      await page.getByText("Nothing changes.").waitFor();
-      assert.match((await page.locator(".running pre").textContent()) ?? "", /^kubectl get --namespace data --selector app.kubernetes.io\/instance=prod /);
-      await showHalf(page, "Settings");
-      await page.getByLabel("Disk for each pod").fill("20Gi");
-      await showHalf(page, "Result");
-      await page.getByText("the volumes data grow from 10Gi to 20Gi").waitFor();
-      await expectNoBarriers(page);
-      await screenshot(page, `running-${place}`);
-      const download = await downloadBy(page, "Download");
-      assert.equal(download.suggestedFilename(), "prod.yaml");
-      const { text } = await stored(page, "document");
-      const larger = render("prod", PROTECTED, "--namespace", "data", "--set", "storage.size=20Gi");
-      assert.ok((await contentOf(download)).equals(larger) && larger.equals(render("prod", text, "--namespace", "data")));
-
-      // Install has the steps, and no plain kubectl apply.
-      await page.locator(".install .plan").getByText("Needs steps", { exact: true }).waitFor();
-      await expectCount(page.getByText("kubectl apply -f prod.yaml"), 0);
-      // It offers no new password for the users that the cluster has.
-      await expectSteps(page, ["Download your values", "Change the running cluster", "Connect", "Test the backup"]);
-      await expectNoBarriers(page);
-      await expectFits(page, "Install");
-      await screenshot(page, `steps-${place}`);
-
-      await linked(page);
-      await page.reload();
-      await page.getByText("The release prod runs already").waitFor();
-      await expectCount(page.locator(".install .command"), 0);
-      await page.getByRole("button", { name: "Install it as a new cluster" }).click();
-      await page.getByText("kubectl apply -f prod.yaml").waitFor();
-    }, { ...device, isNew: true, skip: skipWithoutProgram });
   });
 }
 

@@ -4,11 +4,13 @@ import { ask } from "../engine/client.ts";
 import type { Difference, DocumentDifference, Line, SettingEffect } from "../engine/types.ts";
 import { titleOf } from "../form/schema.ts";
 import { about } from "../state/about.ts";
-import { comparesWithCluster, imported, pastedManifests, usedExample } from "../state/comparison.ts";
+import { imported, pastedManifests, usedExample } from "../state/comparison.ts";
 import type { Draft } from "../state/draft.ts";
+import { comparesWithCluster } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { errors } from "../state/results.ts";
 import { showSetting } from "../state/views.ts";
+import { loadInstallation, Prerequisites, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
 import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
 import { PlanView, usePlan } from "./plan.tsx";
@@ -62,13 +64,22 @@ export function Changes() {
 
 function ChangesOfCluster() {
   const manifests = pastedManifests.value;
+  const isPasted = manifests.trim() !== "";
   const planning = usePlan(manifests, true);
+  const { answer: installation } = useAnswer(loadInstallation, manifests, isPasted);
   const hasErrors = errors.value.length > 0;
   return (
     <>
       <RunningCluster />
       {hasErrors && <p class="banner warning">{TEXT.changes.hasErrors}</p>}
-      {!hasErrors && manifests.trim() !== "" && <PlanView {...planning} />}
+      {!hasErrors && isPasted && (
+        <PlanView {...planning}>
+          <ol class="checklist">
+            <Prerequisites installation={installation} />
+            <ValuesStep />
+          </ol>
+        </PlanView>
+      )}
     </>
   );
 }
@@ -106,7 +117,9 @@ function ChangesOfValues() {
           {difference === null && <p class="banner warning">{TEXT.changes.sourceHasErrors}</p>}
           {difference === undefined && <p class="empty">{failure ?? TEXT.changes.working}</p>}
           {difference && <Settings effects={difference.effects} isPlanned={planning.failure === null} />}
-          <PlanView {...planning} />
+          <PlanView {...planning}>
+            <ValuesButton about={TEXT.install.aboutFiles.valuesForPlan} />
+          </PlanView>
           {difference && <Files documents={difference.documents} />}
         </>
       )}

@@ -1,11 +1,17 @@
 // What applying the values does to a running cluster, and the steps for it.
+import type { ComponentChildren } from "preact";
 import { ask } from "../engine/client.ts";
-import type { Input, ObjectChange, Planned, PlanStep, Restart } from "../engine/types.ts";
-import { manifestsOf } from "../state/answers.ts";
+import type { Finding, ObjectChange, Planned, PlanStep, Restart } from "../engine/types.ts";
+import { commandsOf, manifestsOf } from "../state/answers.ts";
 import type { Draft } from "../state/draft.ts";
+import { existingValues } from "../state/existing.ts";
+import { dotted } from "../state/json.ts";
+import { showSetting } from "../state/views.ts";
+import { ApplyCommand } from "../steps/apply-command.tsx";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { download } from "../ui/download.ts";
+import { Prose } from "../ui/prose.tsx";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";
 import "../ui/views.css";
@@ -14,26 +20,39 @@ import "./plan.css";
 const CHANGES = TEXT.changes.change;
 const LOOKS = { safe: "fine", "needs-steps": "warning", dangerous: "error" } as const;
 
-/** Plans the change from manifests or values to new values. */
-async function makePlan(from: string | Input, to: Draft): Promise<Planned> {
-  const old = typeof from === "string" ? from : (await ask("manifests", from)).stream;
-  const { render: command } = await ask("commands", to);
-  return ask("plan", { old, new: (await manifestsOf(to)).stream, command });
+interface PlannedChange extends Planned {
+  /** The command `rqchart apply` for the release. */
+  applyCommand: string;
+}
+
+/** Plans the change to new values. Without the old manifests, it renders the old values. */
+async function makePlan(oldValues: string, oldManifests: string | null, to: Draft): Promise<PlannedChange> {
+  const old = oldManifests ?? (await ask("manifests", { release: to.release, text: oldValues })).stream;
+  const { render: command, apply } = await commandsOf(to);
+  const values = { release: to.release, from: oldValues, to: to.text };
+  return { ...(await ask("plan", { old, new: (await manifestsOf(to)).stream, command, values })), applyCommand: apply };
 }
 
 interface Planning {
-  planned: Planned | null;
+  planned: PlannedChange | null;
   failure: string | null;
 }
 
 /** Plans the change to the present draft. `from` is the text of manifests or of values. */
 export function usePlan(from: string, isManifests: boolean): Planning {
-  const load = async (now: Draft): Promise<Planned> => makePlan(isManifests ? from : { release: now.release, text: from }, now);
+  const load = async (now: Draft): Promise<PlannedChange> =>
+    isManifests ? makePlan(JSON.stringify(existingValues.peek() ?? {}), from, now) : makePlan(from, null, now);
   const { answer: planned = null, failure } = useAnswer(load, from, !isManifests || from.trim() !== "");
   return { planned, failure };
 }
 
-export function PlanView({ planned, failure, title = TEXT.plan.title }: Planning & { title?: string }) {
+interface PlanViewProps extends Planning {
+  title?: string;
+  /** What the user must do before the steps. */
+  children?: ComponentChildren;
+}
+
+export function PlanView({ planned, failure, title = TEXT.plan.title, children }: PlanViewProps) {
   return (
     <section class="plan">
       <h2>{title}</h2>
@@ -43,13 +62,15 @@ export function PlanView({ planned, failure, title = TEXT.plan.title }: Planning
         </p>
       )}
       {planned === null && failure === null && <p class="about">{TEXT.plan.working}</p>}
-      {planned !== null && <Outcome {...planned} />}
+      {planned !== null && <Outcome planned={planned}>{children}</Outcome>}
     </section>
   );
 }
 
-function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, markdown, script, lost }: Planned) {
+function Outcome({ planned, children }: { planned: PlannedChange; children: ComponentChildren }) {
+  const { plan: { verdict, consequences, objects, restarts, steps }, markdown, script, lost, warnings, canApply, applyCommand } = planned;
   if (objects.length === 0 && consequences.length === 0) return <p class="about">{TEXT.plan.same}</p>;
+  const isApplyFirst = canApply && verdict !== "safe";
   return (
     <>
       <div class={`outcome ${LOOKS[verdict]}`} role="status">
@@ -62,9 +83,17 @@ function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, ma
           ))}
         </ul>
       </div>
+      {warnings.length > 0 && <NewWarnings warnings={warnings} />}
       {objects.length > 0 && <ChangedObjects objects={objects} />}
       {restarts.length > 0 && <Restarts restarts={restarts} />}
-      {steps.length > 0 && <Steps steps={steps} />}
+      {steps.length > 0 && (
+        <>
+          {children}
+          {isApplyFirst && <ApplyCommand title={TEXT.plan.apply.first} command={applyCommand} />}
+          <Steps title={isApplyFirst ? TEXT.plan.stepsInstead : TEXT.plan.steps} steps={steps} />
+          {canApply && !isApplyFirst && <ApplyCommand title={TEXT.plan.apply.second} command={applyCommand} />}
+        </>
+      )}
       <p class="downloads">
         <button type="button" onClick={() => download("plan.sh", script, "text/x-shellscript")}>
           {TEXT.plan.script}
@@ -76,6 +105,24 @@ function Outcome({ plan: { verdict, consequences, objects, restarts, steps }, ma
     </>
   );
 }
+
+const NewWarnings = ({ warnings }: { warnings: readonly Finding[] }) => (
+  <div class="outcome warning new-warnings">
+    <strong>{TEXT.plan.warnings(warnings.length)}</strong>
+    <ul>
+      {warnings.map(({ path, message, hint }) => (
+        <li key={path + message} class="about">
+          {path !== "" && (
+            <button type="button" class="quiet" onClick={() => showSetting(path)}>
+              <code>{dotted(path)}</code>
+            </button>
+          )}{" "}
+          <Prose text={hint ? `${message} — ${hint}` : message} />
+        </li>
+      ))}
+    </ul>
+  </div>
+);
 
 const ChangedObjects = ({ objects }: { objects: readonly ObjectChange[] }) => (
   <details class="more">
@@ -121,9 +168,9 @@ const Restarts = ({ restarts }: { restarts: readonly Restart[] }) => (
   </div>
 );
 
-const Steps = ({ steps }: { steps: readonly PlanStep[] }) => (
+const Steps = ({ title, steps }: { title: string; steps: readonly PlanStep[] }) => (
   <div class="command">
-    <h3>{TEXT.plan.steps}</h3>
+    <h3>{title}</h3>
     <ol>
       {steps.map((step, index) => (
         <li key={index}>

@@ -4,6 +4,7 @@ import type { ComponentChildren, RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Picture } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
+import { describeBackup } from "./backup.ts";
 import { ARROW, CLIENTS_HEIGHT, layOut, type Layout } from "./layout.ts";
 import { ManyPods, Numbers, Pods, type Selection } from "./pods.tsx";
 import { arrow, CYLINDER, fit, frame, KEY, LOCK } from "./shapes.ts";
@@ -120,7 +121,7 @@ function Backups({ layout }: { layout: Layout }) {
             {fit(place, width - 40)}
           </text>
           <text class="small" x={x + 35} y={y + 33}>
-            {fit(TEXT.diagram.backup(schedule), width - 40)}
+            {fit(describeBackup(schedule), width - 40)}
           </text>
         </g>
       ))}

@@ -31,12 +31,13 @@ function Drawing({ data }: { data: Picture }) {
       <Cluster layout={layout} svg={svg} />
       <figcaption>
         <CurrentPod layout={layout} />
+        <p class="about">{TEXT.diagram.legend}</p>
         <p class="about">{TEXT.diagram.nodesAreExamples}</p>
         <details>
           <summary>{TEXT.diagram.details}</summary>
           <Summary />
           <p class="about">
-            {TEXT.diagram.spreadText(spread[data.spread.host], spread[data.spread.zone])} {TEXT.diagram.legend}
+            {TEXT.diagram.spreadText(spread[data.spread.host], spread[data.spread.zone])} {TEXT.diagram.keys}
           </p>
         </details>
         <AsText data={data} />

@@ -2,6 +2,7 @@
 import type { Picture, Set as PodSet } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
 import { TEXT } from "../text.ts";
+import { describeBackup } from "./backup.ts";
 import { download } from "../ui/download.ts";
 import { describeVolumes } from "./pods.tsx";
 import "../ui/views.css";
@@ -78,7 +79,7 @@ export function DiagramTable({ data }: { data: Picture }) {
             ),
         )}
         {data.backups.map(({ place, schedule }) => (
-          <li key={place}>{TEXT.diagram.backupPlace(place, TEXT.diagram.backup(schedule))}</li>
+          <li key={place}>{TEXT.diagram.backupPlace(place, describeBackup(schedule))}</li>
         ))}
       </ul>
     </>

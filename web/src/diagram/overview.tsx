@@ -1,8 +1,11 @@
 // What the user gets, in words that need no knowledge of Raft or Kubernetes.
 import type { Backup, Picture, Summary } from "../engine/types.ts";
+import { release } from "../state/draft.ts";
+import { isRunning } from "../state/existing.ts";
 import { valueAt } from "../state/json.ts";
 import { findings, picture, summary, values } from "../state/results.ts";
 import { TEXT } from "../text.ts";
+import { describeBackup } from "./backup.ts";
 
 interface Fact {
   text: string;
@@ -19,7 +22,7 @@ function factsOf({ sets, users, tls, backups }: Picture, { voters, mayLose }: Su
   const backupFact = ({ place, schedule }: Backup): Fact =>
     isPaused && schedule !== null
       ? { text: overview.pausedBackup, isRisk: true }
-      : { text: `${TEXT.diagram.backupPlace(place, TEXT.diagram.backup(schedule))}.`, isRisk: false };
+      : { text: `${TEXT.diagram.backupPlace(place, describeBackup(schedule))}.`, isRisk: false };
   return [
     { text: overview.copies(voters, mayLose), isRisk: mayLose === 0 },
     { text: isEphemeral ? overview.noDisk : overview.disk(volume.size), isRisk: isEphemeral },
@@ -33,6 +36,7 @@ export function Overview() {
   return (
     <section class="overview">
       <h2>{TEXT.overview.title}</h2>
+      {isRunning.value && <p class="banner">{TEXT.overview.running(release.value.name)}</p>}
       <ul>
         {factsOf(picture.value, summary.value).map(({ text, isRisk }) => (
           <li key={text} class={isRisk ? "risk" : ""}>

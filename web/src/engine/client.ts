@@ -7,7 +7,7 @@ import { crash, engineState, hasNoEngine } from "./status.ts";
 import { WorkerQueue } from "./worker-queue.ts";
 
 /** The calls of the first worker. The second one starts with the first call that isn't one of these. */
-const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "locate", "share", "open", "commands"]);
+const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "locate", "share", "open", "commands", "convert"]);
 
 const createWorker = (): Worker => new Worker(new URL("engine.worker.ts", import.meta.url), { type: "module" });
 const fastQueue = new WorkerQueue(

@@ -6,7 +6,7 @@ import { ask } from "../engine/client.ts";
 import type { Finding } from "../engine/types.ts";
 import { text } from "../state/draft.ts";
 import { edit } from "../state/edits.ts";
-import { dotted, isWithin, keysOf, parentOf, pointer, valueAt } from "../state/json.ts";
+import { dotted, type Edit, isWithin, keysOf, parentOf, pointer, valueAt } from "../state/json.ts";
 import { latestOrigins } from "../state/origins.ts";
 import { findings, values } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
@@ -100,9 +100,11 @@ interface FieldProps {
   setting: Setting;
   /** A title that explains the setting by itself, so no help is shown. */
   title?: string;
+  /** Returns the edits of other settings that come with an edit of this one. They are undone with it. */
+  alsoChange?: ((edits: readonly Edit[]) => readonly Edit[]) | undefined;
 }
 
-export function Field({ setting, title }: FieldProps) {
+export function Field({ setting, title, alsoChange }: FieldProps) {
   const { path } = setting;
   const name = title ?? setting.name;
   const element = useRef<HTMLDivElement>(null);
@@ -111,7 +113,12 @@ export function Field({ setting, title }: FieldProps) {
   const hasFindings = useComputed(() => findings.value.some((finding) => isWithin(finding.path, path)));
   const hasErrors = useComputed(() => findings.value.some((finding) => finding.severity === "error" && isWithin(finding.path, path)));
   const hasSample = useComputed(() => samples.value.some((sample) => isWithin(sample, path)));
-  const change: Change = (below, to, from) => edit({ path: path + below, value: to, from });
+  const change: Change = (below, to, from) => {
+    const own = { path: path + below, value: to, from };
+    const others = alsoChange?.([own]) ?? [];
+    edit(own);
+    for (const other of others) edit({ ...other, undoStep: `form:${own.path}` });
+  };
   const isChanged = value.value !== undefined;
   const reset = (): void => {
     change("", undefined);

@@ -3,10 +3,10 @@ import { useState } from "preact/hooks";
 import type { Access, Route } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
 import { picture } from "../state/results.ts";
+import { Step } from "../steps/step.tsx";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { Tabs } from "../ui/tabs.tsx";
-import { Step } from "./step.tsx";
 
 const { connect: TEXTS } = TEXT.install;
 

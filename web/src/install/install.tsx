@@ -1,96 +1,89 @@
 // The tab Install: a numbered checklist that installs a new cluster, or changes the one that the user has pasted.
+import { showRunningCluster } from "../changes/open.ts";
 import { PlanView, usePlan } from "../changes/plan.tsx";
-import { showRunningCluster } from "../changes/running.tsx";
-import { ask } from "../engine/client.ts";
-import type { Command, Installation } from "../engine/types.ts";
-import { manifestsOf } from "../state/answers.ts";
-import { hasPastedManifests, needsPastedManifests, pastedManifests, runningRelease } from "../state/comparison.ts";
+import type { Commands, Installation } from "../engine/types.ts";
+import { commandsOf } from "../state/answers.ts";
+import { hasPastedManifests, pastedManifests } from "../state/comparison.ts";
 import { type Draft, release } from "../state/draft.ts";
+import { move, needsPastedManifests, setRunning } from "../state/existing.ts";
 import { errors, picture } from "../state/results.ts";
 import { showFinding } from "../state/views.ts";
+import { ApplyCommand } from "../steps/apply-command.tsx";
+import { downloadManifests, obstacle, stateOf } from "../steps/downloads.ts";
+import { loadInstallation, Prerequisites, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
+import { FileButton, Step } from "../steps/step.tsx";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ConnectStep } from "./connect.tsx";
-import { downloadAs, downloadManifests, obstacle, stateOf } from "./downloads.ts";
 import { OtherFiles, OtherTools } from "./other-ways.tsx";
-import { RequirementsStep, SamplesStep } from "./requirements.tsx";
-import { FileButton, Step } from "./step.tsx";
-import { hasUsers, UsersStep } from "./users.tsx";
 import "../ui/views.css";
-import "./install.css";
 
 interface Guide {
   installation: Installation;
-  commands: Command[];
+  commands: Commands;
 }
 
-async function loadGuide(now: Draft, running: string): Promise<Guide> {
-  const { stream } = await manifestsOf(now);
-  const { commands } = await ask("commands", now);
-  return { installation: await ask("installation", { manifests: stream, file: `${now.release.name}.yaml`, running }), commands };
-}
+const loadGuide = async (now: Draft): Promise<Guide> => ({ installation: await loadInstallation(now), commands: await commandsOf(now) });
 
 export function Install() {
-  const running = pastedManifests.value;
-  const { answer: guide, failure } = useAnswer((now) => loadGuide(now, running), running);
+  const { answer, failure } = useAnswer(loadGuide, pastedManifests.value);
+  // The commands for earlier values aren't shown while there are errors.
+  const guide = errors.value.length > 0 ? undefined : answer;
   const isNew = !hasPastedManifests.value && !needsPastedManifests.value;
   return (
     <div class="install">
       {failure !== null && <p class="empty">{failure}</p>}
-      {isNew && (
-        <p class="about">
-          {TEXT.install.isNew}{" "}
-          <button type="button" class="quiet" onClick={showRunningCluster}>
-            {TEXT.install.paste}
-          </button>
-        </p>
-      )}
-      {/* The commands for earlier values aren't shown while there are errors. */}
-      {needsPastedManifests.value ? <PasteAgain /> : <Checklist installation={errors.value.length > 0 ? undefined : guide?.installation} />}
-      {isNew && guide !== undefined && <OtherTools commands={guide.commands} />}
+      {isNew && <NewClusterNote />}
+      {needsPastedManifests.value ? <WithoutObjects guide={guide} /> : <Checklist guide={guide} />}
+      {isNew && answer !== undefined && <OtherTools commands={answer.commands.commands} />}
       <OtherFiles />
       <Links />
     </div>
   );
 }
 
-/** Without the running objects there is no plan, and a plain `kubectl apply` could lose data. */
-const PasteAgain = () => (
+function NewClusterNote() {
+  const isMove = move.value !== null;
+  return (
+    <p class={isMove ? "banner warning" : "about"}>
+      {isMove ? TEXT.install.isMove : TEXT.install.isNew}{" "}
+      <button type="button" class={isMove ? "" : "quiet"} onClick={showRunningCluster}>
+        {isMove ? TEXT.install.pasteOld : TEXT.install.paste}
+      </button>
+    </p>
+  );
+}
+
+/** Without the running objects the page has no plan, and a plain `kubectl apply` could lose data. `rqchart apply` makes its own plan. */
+const WithoutObjects = ({ guide }: { guide: Guide | undefined }) => (
   <section>
-    <p class="banner warning">{TEXT.install.pasteAgain(release.value.name)}</p>
+    <p class="banner warning">{TEXT.install.runsAlready(release.value.name)}</p>
+    <ValuesButton about={TEXT.install.aboutFiles.valuesForApply} />
+    {guide !== undefined && <ApplyCommand title={TEXT.plan.apply.first} command={guide.commands.apply} />}
     <p class="downloads">
-      <button type="button" class="main" onClick={showRunningCluster}>
+      <button type="button" onClick={showRunningCluster}>
         {TEXT.install.paste}
       </button>
-      <button
-        type="button"
-        onClick={() => {
-          runningRelease.value = "";
-        }}
-      >
+      <button type="button" class="quiet" onClick={() => setRunning(false)}>
         {TEXT.install.installNew}
       </button>
     </p>
   </section>
 );
 
-function Checklist({ installation }: { installation: Installation | undefined }) {
-  const isRunning = hasPastedManifests.value;
-  const requirements = installation?.requirements ?? [];
-  const users = requirements.find(hasUsers);
+function Checklist({ guide }: { guide: Guide | undefined }) {
+  const isPasted = hasPastedManifests.value;
   return (
     <ol class="checklist">
       <ErrorsStep />
-      <SamplesStep />
-      <RequirementsStep requirements={requirements.filter((one) => one !== users)} check={installation?.check ?? null} />
-      {users !== undefined && <UsersStep secret={users.name} />}
-      <FilesStep isRunning={isRunning} />
-      {installation !== undefined && (
+      <Prerequisites installation={guide?.installation} />
+      {isPasted ? <ValuesStep /> : <FilesStep />}
+      {guide !== undefined && (
         <>
-          {isRunning ? <PlanStep /> : <ApplyStep commands={installation.apply} />}
-          <ConnectStep routes={installation.routes} />
-          <BackupStep test={installation.backupTest ?? null} />
+          {isPasted ? <PlanStep /> : <ApplyStep {...guide} />}
+          <ConnectStep routes={guide.installation.routes} />
+          <BackupStep test={guide.installation.backupTest ?? null} />
         </>
       )}
     </ol>
@@ -111,20 +104,21 @@ function ErrorsStep() {
   );
 }
 
-/** The commands of a plan render the manifests themselves, so a running cluster needs only the values. */
-function FilesStep({ isRunning }: { isRunning: boolean }) {
-  const { manifests, values, valuesForPlan } = TEXT.install.aboutFiles;
+function FilesStep() {
+  const { manifests, values } = TEXT.install.aboutFiles;
   return (
-    <Step title={isRunning ? TEXT.install.getValues : TEXT.install.getFiles}>
-      {!isRunning && <FileButton name={`${release.value.name}.yaml`} state={stateOf("yaml")} obstacle={obstacle.value} download={downloadManifests} about={manifests} />}
-      <FileButton name="values.yaml" state={stateOf("values")} obstacle={null} download={() => downloadAs("values")} about={isRunning ? valuesForPlan : values} />
+    <Step title={TEXT.install.getFiles}>
+      <FileButton name={`${release.value.name}.yaml`} state={stateOf("yaml")} obstacle={obstacle.value} download={downloadManifests} about={manifests} />
+      <ValuesButton about={values} />
     </Step>
   );
 }
 
-const ApplyStep = ({ commands }: { commands: string }) => (
+/** kubectl comes first, because a visitor has it already. */
+const ApplyStep = ({ installation, commands }: Guide) => (
   <Step title={TEXT.install.apply}>
-    <Snippet label={TEXT.install.apply} text={commands} />
+    <Snippet label={TEXT.install.apply} text={installation.apply} />
+    <ApplyCommand title={TEXT.plan.apply.second} command={commands.apply} />
   </Step>
 );
 

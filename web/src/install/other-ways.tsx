@@ -1,9 +1,10 @@
 // What few users need: commands for other tools, and other files.
 import type { Command } from "../engine/types.ts";
+import { isRunning } from "../state/existing.ts";
+import { downloadAs, obstacle } from "../steps/downloads.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { Snippet } from "../ui/snippet.tsx";
-import { downloadAs, obstacle } from "./downloads.ts";
 
 export const OtherTools = ({ commands }: { commands: readonly Command[] }) => (
   <details class="more">
@@ -25,6 +26,7 @@ export const OtherFiles = () => (
     <summary>
       <h2>{TEXT.install.otherFiles}</h2>
     </summary>
+    {isRunning.value && <p class="banner warning">{TEXT.install.noPlainApply}</p>}
     <p class="downloads">
       {(["values", "yaml", "tgz", "zip"] as const).map((format) => (
         <button type="button" key={format} disabled={format !== "values" && obstacle.value !== null} onClick={() => downloadAs(format)}>

@@ -8,6 +8,7 @@ import { Icon } from "../ui/icon.tsx";
 
 export function Dialog({ title, children }: { title: string; children: ComponentChildren }) {
   const element = useRef<HTMLDialogElement>(null);
+  const name = useRef(dialog.peek());
   useEffect(() => {
     // The dialog shows notices too. An earlier one isn't about it.
     notice.value = null;
@@ -19,7 +20,8 @@ export function Dialog({ title, children }: { title: string; children: Component
       ref={element}
       aria-labelledby="dialog-title"
       onClose={() => {
-        dialog.value = null;
+        // The event comes with a delay, so another dialog may have taken the place of this one.
+        if (dialog.peek() === name.current) dialog.value = null;
       }}
     >
       <div class="dialog-head">

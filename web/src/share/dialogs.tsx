@@ -1,12 +1,14 @@
 // The dialogs Share and Import.
 import { signal } from "@preact/signals";
 import { draft } from "../state/draft.ts";
+import { isRunning } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { dialog } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
 import { urlOf } from "./address.ts";
+import { ConversionDialog } from "./conversion-dialog.tsx";
 import { Dialog } from "./dialog.tsx";
 import { importFile, importText } from "./import.ts";
 import { sharedLink, shareError } from "./link.ts";
@@ -17,6 +19,7 @@ export function Dialogs() {
   if (dialog.value === "share") return <Share />;
   if (dialog.value === "import") return <Import />;
   if (dialog.value === "secrets") return <MissingSecrets />;
+  if (dialog.value === "conversion") return <ConversionDialog />;
   return null;
 }
 
@@ -39,12 +42,13 @@ function Share() {
               {TEXT.share.omitted} <code>{shared.omitted.map(dotted).join(", ")}</code>
             </p>
           )}
+          {isRunning.value && <p>{TEXT.share.running}</p>}
           {shared.scenario !== "" && <p>{TEXT.share.scenario}</p>}
           <button type="button" class="main" onClick={() => copy(url)}>
             <Icon name="copy" /> {TEXT.share.copy}
           </button>
           <p>{TEXT.share.cli}</p>
-          <pre tabIndex={0}>rqchart template --from-link '{shared.link}'</pre>
+          <pre tabIndex={0}>rqchart {isRunning.value ? "apply" : "template"} --from-link '{shared.link}'</pre>
         </>
       )}
     </Dialog>
@@ -86,8 +90,8 @@ function Import() {
         class="main"
         disabled={pastedText.value === ""}
         title={pastedText.value === "" ? TEXT.importing.needsText : undefined}
-        onClick={() => {
-          if (importText(pastedText.value, TEXT.importing.pasted)) pastedText.value = "";
+        onClick={async () => {
+          if (await importText(pastedText.value, TEXT.importing.pasted)) pastedText.value = "";
         }}
       >
         {TEXT.importing.use}

@@ -1,9 +1,15 @@
-import { openRunning } from "../changes/running.tsx";
+// Imports text: values for rqchart or for the official chart, or Kubernetes objects.
+import { batch } from "@preact/signals";
+import { openRunning } from "../changes/open.ts";
+import type { Json } from "../engine/types.ts";
 import { imported } from "../state/comparison.ts";
-import { draft, setText } from "../state/draft.ts";
+import { draft, release, setDraft, setText } from "../state/draft.ts";
+import { openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
+import { readRunningNote } from "../state/running-note.ts";
 import { dialog } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { convert, offerConversion, showErrors, useConverted } from "./conversion.ts";
 
 const MAX_MEGABYTES = 2;
 const MAX_BYTES_PER_CHARACTER = 4;
@@ -11,8 +17,11 @@ const MAX_BYTES_PER_CHARACTER = 4;
 /** Whether a text begins like Kubernetes objects, even if its end is missing. */
 export const looksLikeManifests = (text: string): boolean => /^(- |\{|\s*")?(apiVersion|kind)"?:/m.test(text);
 
+/** The first line of `helm get values`. */
+const HELM_HEADING = /^(USER-SUPPLIED|COMPUTED) VALUES:\r?\n(null\s*$)?/;
+
 /** Replaces the values by a text, or compares them with Kubernetes objects. Returns false if the text can be neither. */
-export function importText(text: string, name: string): boolean {
+export async function importText(text: string, name: string): Promise<boolean> {
   if (text.length > MAX_MEGABYTES * 1_000_000) {
     notify(TEXT.importing.tooLarge(MAX_MEGABYTES));
     return false;
@@ -22,22 +31,44 @@ export function importText(text: string, name: string): boolean {
     notify(TEXT.importing.unreadable(name));
     return false;
   }
-  if (looksLikeManifests(text)) void openRunning(text);
-  else useValues(text, name);
+  const values = text.replace(HELM_HEADING, "");
+  const { conversion, newName } = await convert(values);
   // Closing the element returns the focus to where it was.
   document.querySelector("dialog")?.close();
   dialog.value = null;
+  if (conversion.content === "invalid") {
+    showErrors(conversion.errors, text.length === values.length ? 0 : 1);
+    return false;
+  }
+  if (conversion.content === "official") {
+    useConverted(conversion.converted, name, newName);
+  } else if (conversion.content === "objects" || looksLikeManifests(text)) {
+    void openRunning(text);
+  } else {
+    const isOfRunning = useValues(values, conversion.values, name);
+    const { converted } = conversion;
+    if (converted && !isOfRunning && text.trim() !== "") offerConversion(() => useConverted(converted, name, newName));
+  }
   return true;
 }
 
-function useValues(text: string, name: string): void {
-  const values = text.replace(/^(USER-SUPPLIED|COMPUTED) VALUES:\r?\n(null\s*$)?/, ""); // the first line of `helm get values`
-  setText(values);
-  imported.value = { name, text: values };
-  notify(TEXT.importing.done(name), draft.peek());
+/** Returns whether the values say that their release runs. */
+function useValues(text: string, values: Json, name: string): boolean {
+  const running = readRunningNote(text);
+  batch(() => {
+    if (running === null) {
+      setText(text);
+    } else {
+      setDraft({ text: running.text, release: { ...release.peek(), name: running.name, namespace: running.namespace } });
+      openAsRunning(values);
+    }
+    imported.value = { name, text: draft.peek().text };
+  });
+  notify(running === null ? TEXT.importing.done(name) : TEXT.importing.running(name, running.name), draft.peek());
+  return running !== null;
 }
 
-export const importPasted = (text: string): boolean => importText(text, TEXT.importing.pasted);
+export const importPasted = async (text: string): Promise<boolean> => importText(text, TEXT.importing.pasted);
 
 export async function importFile(file: File): Promise<void> {
   if (file.size > MAX_MEGABYTES * 1_000_000 * MAX_BYTES_PER_CHARACTER) {
@@ -46,7 +77,7 @@ export async function importFile(file: File): Promise<void> {
   }
   try {
     // Like the command-line program, this accepts UTF-8 only.
-    importText(new TextDecoder("utf-8", { fatal: true }).decode(await file.arrayBuffer()), file.name);
+    await importText(new TextDecoder("utf-8", { fatal: true }).decode(await file.arrayBuffer()), file.name);
   } catch {
     // Another encoding, a folder, or a file that was deleted.
     notify(TEXT.importing.unreadable(file.name));

@@ -1,11 +1,12 @@
 // The link in the address bar. It contains the release, the values and, where the user has one, a scenario. All of it follows
 // the #, which browsers don't send to servers. The engine reads and writes links.
-import { effect, signal } from "@preact/signals";
+import { batch, effect, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState } from "../engine/status.ts";
 import { imported } from "../state/comparison.ts";
 import { type Draft, draft, EMPTY, isOpeningLink, link as draftLink, setLink } from "../state/draft.ts";
+import { isRunning, openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { targetScenario } from "../state/scenario.ts";
 import { dialog } from "../state/views.ts";
@@ -100,7 +101,10 @@ async function openLink(hash: string, values: string): Promise<void> {
     const opened = await ask("open", { link: values });
     // The user has left the address meanwhile.
     if (currentLink() !== hash) return;
-    openLinked({ release: opened.release, text: opened.text }, values);
+    batch(() => {
+      openLinked({ release: opened.release, text: opened.text }, values);
+      if (opened.running) openAsRunning(opened.values);
+    });
     if (opened.omitted.length > 0) {
       missingSecrets.value = opened.omitted;
       dialog.value = "secrets";
@@ -111,8 +115,8 @@ async function openLink(hash: string, values: string): Promise<void> {
 }
 
 /** Makes the link of a draft, and writes it into the address if the draft is still open. */
-function updateAddress(of: Draft, scenario: string): void {
-  ask("share", of).then(
+function updateAddress(of: Draft, scenario: string, running = isRunning.peek()): void {
+  ask("share", { ...of, running }).then(
     ({ link: values, omitted }) => {
       const link = values + scenario;
       const isTooLong = link.length > MAX_LENGTH;
@@ -133,8 +137,8 @@ function updateAddress(of: Draft, scenario: string): void {
 
 function followDraft(): void {
   effect(() => {
-    const [now, scenario] = [draft.value, scenarioPart.value];
-    const timer = setTimeout(() => updateAddress(now, scenario), dialog.peek() === "share" ? 0 : DELAY);
+    const [now, scenario, running] = [draft.value, scenarioPart.value, isRunning.value];
+    const timer = setTimeout(() => updateAddress(now, scenario, running), dialog.peek() === "share" ? 0 : DELAY);
     return () => clearTimeout(timer);
   });
   effect(() => {

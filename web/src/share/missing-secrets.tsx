@@ -2,6 +2,7 @@
 import { signal } from "@preact/signals";
 import { settingAt } from "../form/visible.ts";
 import { editTogether } from "../state/edits.ts";
+import { isRunning } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { randomPassword } from "../state/password.ts";
 import { dialog } from "../state/views.ts";
@@ -29,7 +30,7 @@ export function MissingSecrets() {
   const isEmpty = Object.keys(typed.value).length === 0;
   return (
     <Dialog title={TEXT.missingSecrets.title}>
-      <p>{TEXT.missingSecrets.about}</p>
+      <p>{isRunning.value ? TEXT.missingSecrets.aboutRunning : TEXT.missingSecrets.about}</p>
       {missingSecrets.value.map((path) => (
         <label class="stack" key={path}>
           <span>
@@ -50,9 +51,11 @@ export function MissingSecrets() {
         <button type="button" class="main" disabled={isEmpty} title={isEmpty ? TEXT.missingSecrets.needsText : undefined} onClick={use}>
           {TEXT.missingSecrets.use}
         </button>
-        <button type="button" onClick={generate}>
-          {TEXT.missingSecrets.generate}
-        </button>
+        {!isRunning.value && (
+          <button type="button" onClick={generate}>
+            {TEXT.missingSecrets.generate}
+          </button>
+        )}
         <button
           type="button"
           onClick={() => {

@@ -1,9 +1,10 @@
-// The most important button: it downloads the manifests and shows how to install them.
-import { downloadManifests } from "../install/downloads.ts";
+// The most important button: it downloads the manifests and shows how to install them. A running release gets its values instead.
 import { isOpeningLink } from "../state/draft.ts";
+import { isRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { errors, newEntry, whenChecked } from "../state/results.ts";
 import { showFinding, showResult } from "../state/views.ts";
+import { downloadAs, downloadManifests } from "../steps/downloads.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 
@@ -16,7 +17,13 @@ async function download(): Promise<void> {
     showFinding(error);
     return;
   }
-  if (await downloadManifests()) showResult("install");
+  if (await (isRunning.peek() ? downloadValues() : downloadManifests())) showResult("install");
+}
+
+async function downloadValues(): Promise<boolean> {
+  const isDone = await downloadAs("values");
+  if (isDone) notify(TEXT.install.downloadedForRunning);
+  return isDone;
 }
 
 export function DownloadButton() {

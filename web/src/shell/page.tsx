@@ -10,6 +10,7 @@ import { Form } from "../form/form.tsx";
 import { Install } from "../install/install.tsx";
 import { Manifests } from "../manifests/manifests.tsx";
 import { updatePage } from "../offline/register.ts";
+import { acceptConversion, offerConversion } from "../share/conversion.ts";
 import { Dialogs } from "../share/dialogs.tsx";
 import { linkError } from "../share/link.ts";
 import { Simulate } from "../simulate/simulate.tsx";
@@ -183,6 +184,15 @@ function Banners() {
               linkError.value = null;
             }}
           />
+        </p>
+      )}
+      {acceptConversion.value !== null && (
+        <p class="banner">
+          {TEXT.conversion.maybe}{" "}
+          <button type="button" onClick={acceptConversion.value}>
+            {TEXT.conversion.convert}
+          </button>
+          <CloseButton close={() => offerConversion(null)} />
         </p>
       )}
       {updatePage.value !== null && (

@@ -2,6 +2,7 @@
 import type { Finding } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { judge } from "./judge.ts";
+import { Repair } from "./repair.tsx";
 import { result, trace } from "./run.ts";
 
 export function Outcome() {
@@ -17,17 +18,19 @@ export function Outcome() {
     );
   }
   const run = trace.value;
-  const judgement = result.value?.score && judge(result.value.score);
-  if (run === null || !judgement) return null;
+  const { score, scenario } = result.value ?? {};
+  if (run === null || !score || !scenario) return null;
+  const judgement = judge(score);
   return (
     <div class={`outcome ${judgement.look}`} role="status">
       <strong>{judgement.text}</strong>
-      {run.cause !== null && `: ${run.cause}`}
+      {run.cause !== null && !(score.until && score.verdict === "interrupted") && `: ${run.cause}`}
       <p class="about">
         {TEXT.simulate.numbers(run.verdict === "stuck" ? null : run.longestOutage, run.acknowledged, run.lost)}{" "}
         {run.leftOut > 0 && TEXT.simulate.notSimulated(run.leftOut)}{" "}
         {run.cutShort && TEXT.simulate.cutShort} {run.note}
       </p>
+      <Repair score={score} scenario={scenario} />
     </div>
   );
 }

@@ -1,4 +1,5 @@
 // All built-in scenarios at a glance, the worst first, beside the same values with three and five replicas.
+import { useState } from "preact/hooks";
 import { ask } from "../engine/client.ts";
 import type { Score, ScoreRow } from "../engine/types.ts";
 import type { Draft } from "../state/draft.ts";
@@ -23,12 +24,13 @@ async function load(input: Draft): Promise<ScoreRow[]> {
 export function Scorecard() {
   // The selected scenario comes first, because both use the same worker.
   const { answer: rows = [], failure } = useAnswer(load, "", trace.value !== null);
+  const [isExpanded, setExpanded] = useState(false);
   if (failure !== null) return <p class="banner error">{`${card.failed} ${failure}`}</p>;
   const bad = rows.filter(({ name, score }) => score.verdict !== bestVerdict(name)).length;
   const outages = rows.filter(({ score }) => judge(score).look === "error").length;
   const total = bad > 0 ? card.bad(bad, rows.length) : card.outages(outages, rows.length);
   return (
-    <section class="scorecard">
+    <section class={isExpanded ? "scorecard expanded" : "scorecard"}>
       <h2 class={bad > 0 ? "error" : ""}>{rows.length === 0 ? card.working : total}</h2>
       <div tabIndex={0} role="region" aria-label={card.label}>
         <table>
@@ -57,6 +59,9 @@ export function Scorecard() {
           </tbody>
         </table>
       </div>
+      <button type="button" class="quiet" aria-expanded={isExpanded} disabled={rows.length === 0} onClick={() => setExpanded(!isExpanded)}>
+        {isExpanded ? card.fewer : card.all(rows.length)}
+      </button>
     </section>
   );
 }

@@ -1,8 +1,9 @@
 // The quick start gives a new cluster the parallel formation, in which a dead node doesn't hold up the other pods. Kubernetes can't
 // change the formation in place, so values that may describe a running cluster keep theirs.
 import { computed } from "@preact/signals";
-import { hasPastedManifests, imported, isFormationProposed, needsPastedManifests, usedExample } from "../state/comparison.ts";
+import { hasPastedManifests, imported, isFormationProposed, usedExample } from "../state/comparison.ts";
 import { canRedo, startsEmpty } from "../state/draft.ts";
+import { needsPastedManifests } from "../state/existing.ts";
 import { type Edit, isObject, valueAt } from "../state/json.ts";
 import { values } from "../state/results.ts";
 

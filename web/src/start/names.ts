@@ -2,6 +2,7 @@
 import { hasPastedManifests, imported } from "../state/comparison.ts";
 import { release, setRelease } from "../state/draft.ts";
 import { edit } from "../state/edits.ts";
+import { existingValues } from "../state/existing.ts";
 import { keysOf, valueAt } from "../state/json.ts";
 import { values } from "../state/results.ts";
 
@@ -20,8 +21,11 @@ export const NAMED = {
 };
 
 /** Whether a name may stand for something that exists, because it came with a cluster, a file or a link. */
-export const mayExist = (path: string, name: string): boolean =>
-  hasPastedManifests.peek() || imported.peek()?.text.includes(`${keysOf(path).at(-1)}: ${name}`) === true;
+export function mayExist(path: string, name: string): boolean {
+  const existing = existingValues.peek();
+  const isOfCluster = existing === null ? hasPastedManifests.peek() : valueAt(existing, path) === name;
+  return isOfCluster || imported.peek()?.text.includes(`${keysOf(path).at(-1)}: ${name}`) === true;
+}
 
 /** The last release name that wasn't empty. */
 let lastName = "";

@@ -7,7 +7,7 @@ import { TEXT } from "../text.ts";
 import { isUnanswered } from "./formation.ts";
 import { mayExist, NAMED } from "./names.ts";
 
-type Change = Pick<Edit, "path" | "value">;
+export type Change = Pick<Edit, "path" | "value">;
 
 export interface Answer {
   title: string;
@@ -27,6 +27,8 @@ export interface Question {
   /** The settings that it is about. */
   paths: readonly string[];
   answers: readonly Answer[];
+  /** Returns the settings that its answers have written. */
+  writtenPaths: (values: Json, release: Release) => readonly string[];
   /** The titles of settings that belong to the question, whatever the answer is, by path. */
   settings?: Readonly<Record<string, string>>;
 }
@@ -59,13 +61,16 @@ const SOURCE_RANGES = "/services/client/loadBalancerSourceRanges";
 const hasHost = (values: Json): boolean => isSet(values, "/ingress/hosts");
 const withoutHost = (values: Json): Change[] => (hasHost(values) ? [remove("/ingress")] : []);
 
-function withoutLoadBalancer(values: Json, { name }: Release): Change[] {
-  if (!isLoadBalancer(values)) return [];
+/** Returns the settings that the answer with a load balancer writes. */
+function loadBalancerPaths(values: Json, { name }: Release): string[] {
   // Any other certificate is the user's, and clients may rely on it.
   const { path, nameFor } = NAMED.certificate;
-  const isProposed = valueAt(values, path) === nameFor(name) && !mayExist(path, nameFor(name));
-  return ["/services/client/type", SOURCE_RANGES, ...(isProposed ? [path] : [])].filter((one) => isSet(values, one)).map(remove);
+  const isProposed = isLoadBalancer(values) && valueAt(values, path) === nameFor(name) && !mayExist(path, nameFor(name));
+  return ["/services/client/type", SOURCE_RANGES, ...(isProposed ? [path] : [])];
 }
+
+const withoutLoadBalancer = (values: Json, release: Release): Change[] =>
+  isLoadBalancer(values) ? loadBalancerPaths(values, release).filter((path) => isSet(values, path)).map(remove) : [];
 
 /** An answer that exposes nothing. */
 const unexposed = (text: { title: string; about: string }, isLaptop: boolean): Answer => ({
@@ -78,17 +83,20 @@ const unexposed = (text: { title: string; about: string }, isLaptop: boolean): A
 });
 
 const { size: sizeText, users, backup, clients } = TEXT.start;
+const SCHEDULE_SETTINGS = { "/backup/scheduled/keep": backup.settings.keep, "/backup/scheduled/timeZone": backup.settings.timeZone };
 
 export const QUESTIONS: readonly Question[] = [
   {
     title: sizeText.title,
     paths: ["/replicas", "/storage"],
+    writtenPaths: () => ["/replicas"],
     answers: [size(1, sizeText.one), size(DEFAULT_REPLICAS, sizeText.three), size(5, sizeText.five)],
     settings: { "/storage/size": sizeText.storage },
   },
   {
     title: users.title,
     paths: ["/auth"],
+    writtenPaths: () => ["/auth"],
     answers: [
       { ...users.none, isGiven: (values) => !hasUsers(values), changes: () => [remove("/auth")] },
       {
@@ -101,6 +109,7 @@ export const QUESTIONS: readonly Question[] = [
   {
     title: backup.title,
     paths: ["/backup"],
+    writtenPaths: () => ["/backup"],
     answers: [
       { ...backup.none, isGiven: (values) => !isNightly(values) && !hasAutomaticBackup(values), changes: () => [remove("/backup")] },
       {
@@ -117,20 +126,21 @@ export const QUESTIONS: readonly Question[] = [
           "/backup/scheduled/s3/bucket": backup.settings.bucket,
           "/backup/scheduled/s3/region": backup.settings.region,
           "/backup/scheduled/s3/endpoint": backup.settings.endpoint,
-          "/backup/scheduled/keep": backup.settings.keep,
+          ...SCHEDULE_SETTINGS,
         },
       },
       {
         ...backup.volume,
         isGiven: (values) => isNightly(values) && !hasBucket(values),
         changes: (values) => [...provide(values, "/backup/scheduled/schedule", NIGHTLY), ...(hasBucket(values) ? [remove("/backup/scheduled/s3")] : [])],
-        settings: { "/backup/scheduled/volume/size": backup.settings.volume, "/backup/scheduled/keep": backup.settings.keep },
+        settings: { "/backup/scheduled/volume/size": backup.settings.volume, ...SCHEDULE_SETTINGS },
       },
     ],
   },
   {
     title: clients.title,
     paths: ["/ingress", "/services"],
+    writtenPaths: (values, release) => ["/ingress", ...loadBalancerPaths(values, release)],
     answers: [
       unexposed(clients.inside, false),
       unexposed(clients.laptop, true),

@@ -2,14 +2,15 @@
 import { useComputed } from "@preact/signals";
 import { Field, FindingList } from "../form/field.tsx";
 import { settingAt } from "../form/visible.ts";
-import { release } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
 import { isWithin } from "../state/json.ts";
-import { findings, values } from "../state/results.ts";
-import { showResult, showSettings } from "../state/views.ts";
+import { findings } from "../state/results.ts";
+import { goToResult, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { give, givenAnswer, offeredAnswers } from "./answering.ts";
 import { isUnanswered, proposeFormation } from "./formation.ts";
-import { type Answer, type Question, QUESTIONS } from "./questions.ts";
+import { type Question, QUESTIONS } from "./questions.ts";
+import { DISK_SIZE, followingSizes } from "./sizes.ts";
 import "./start.css";
 
 export function Start() {
@@ -31,9 +32,9 @@ export function Start() {
   );
 }
 
-function QuestionFields({ question: { title, paths, answers, settings }, name }: { question: Question; name: string }) {
-  // Values that were written by hand may give none of the answers.
-  const given = useComputed(() => answers.find((answer) => answer.isGiven(values.value))).value;
+function QuestionFields({ question, name }: { question: Question; name: string }) {
+  const { title, paths, settings } = question;
+  const given = useComputed(() => givenAnswer(question)).value;
   const shown = { ...settings, ...given?.settings };
   // Findings about the shown settings are next to them.
   const others = useComputed(() =>
@@ -43,9 +44,9 @@ function QuestionFields({ question: { title, paths, answers, settings }, name }:
     <fieldset class="question">
       <legend>{title}</legend>
       <div class="answers">
-        {answers.map((answer) => (
+        {offeredAnswers(question).map((answer) => (
           <label key={answer.title} class="answer">
-            <input type="radio" name={name} checked={answer === given} onChange={() => give(answer)} />
+            <input type="radio" name={name} checked={answer === given} onChange={() => give(question, answer)} />
             <strong>{answer.title}</strong> <span class="about">{answer.about}</span>
           </label>
         ))}
@@ -53,19 +54,14 @@ function QuestionFields({ question: { title, paths, answers, settings }, name }:
       {given === undefined && !isUnanswered.value && <p class="about">{TEXT.start.other}</p>}
       {Object.entries(shown).map(([path, label]) => {
         const setting = settingAt(path);
-        return setting && <Field key={path} setting={setting} title={label} />;
+        return setting && <Field key={path} setting={setting} title={label} alsoChange={path === DISK_SIZE ? followingSizes : undefined} />;
       })}
       <FindingList findings={others.value} path="" />
     </fieldset>
   );
 }
 
-function give(answer: Answer): void {
-  answer.remember?.();
-  editTogether([...proposeFormation(), ...answer.changes(values.peek(), release.peek())]);
-}
-
 function finish(): void {
   editTogether(proposeFormation());
-  showResult("install");
+  goToResult("install");
 }

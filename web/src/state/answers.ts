@@ -3,7 +3,7 @@ import { ask } from "../engine/client.ts";
 import type { Calls } from "../engine/types.ts";
 import type { Draft } from "./draft.ts";
 
-function oncePerDraft<C extends "manifests" | "simulator">(call: C): (draft: Draft) => Promise<Calls[C][1]> {
+function oncePerDraft<C extends "commands" | "manifests" | "simulator">(call: C): (draft: Draft) => Promise<Calls[C][1]> {
   let last: { draft: Draft; answer: Promise<Calls[C][1]> } | null = null;
   return async (draft) => {
     if (last?.draft !== draft) {
@@ -21,3 +21,5 @@ function oncePerDraft<C extends "manifests" | "simulator">(call: C): (draft: Dra
 export const simulatorOf = oncePerDraft("simulator");
 /** Returns the manifests as files. Fails if the values have errors. */
 export const manifestsOf = oncePerDraft("manifests");
+/** Returns the commands that render and install the release. */
+export const commandsOf = oncePerDraft("commands");

@@ -1,6 +1,6 @@
 // Texts that the draft can be compared with, besides the defaults and the examples.
 import { computed, signal } from "@preact/signals";
-import { isText, release } from "./draft.ts";
+import { isText } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { load, save, onChange } from "./store.ts";
 import { MAX_COPY } from "./visits.ts";
@@ -26,13 +26,3 @@ export const isFormationProposed = signal(false);
 /** The objects of the running cluster, as the user has pasted them. They may contain Secrets, so they are never stored. */
 export const pastedManifests = signal("");
 export const hasPastedManifests = computed(() => pastedManifests.value.trim() !== "");
-
-export const releaseId = computed(() => `${release.value.namespace}/${release.value.name}`);
-/** The ID of the release that was pasted last. */
-export const runningRelease = signal(load("running", isText) ?? "");
-onChange(runningRelease, (id) => save("running", id));
-/** Whether the release runs, but the page no longer has its objects, as after a reload. */
-export const needsPastedManifests = computed(() => !hasPastedManifests.value && runningRelease.value === releaseId.value);
-
-/** Whether the draft is compared with the running cluster and not with other values. */
-export const comparesWithCluster = signal(needsPastedManifests.peek());

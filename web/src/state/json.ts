@@ -112,3 +112,11 @@ export function reuse<T>(old: T, fresh: T): T {
   }
   return isSame ? old : fresh;
 }
+
+/** Whether two values are equal, whatever the order of their keys. */
+export function isEqual(one: Json | undefined, other: Json | undefined): boolean {
+  if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) return one === other;
+  const keys = Object.keys(one);
+  const isSameAt = (key: string): boolean => isEqual(valueAt(one, pointer([key])), valueAt(other, pointer([key])));
+  return Array.isArray(one) === Array.isArray(other) && keys.length === Object.keys(other).length && keys.every(isSameAt);
+}

@@ -5,3 +5,6 @@ export function randomPassword(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(PASSWORD_BYTES));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
+
+/** Returns passwords for the users that probes, members and backups log in as. */
+export const podPasswords = (): [string, string, string] => [randomPassword(), randomPassword(), randomPassword()];

@@ -14,7 +14,7 @@ export const resultTab = signal<ResultTab>("diagram");
 /** On a narrow screen only one half of the page is visible. */
 export const visibleHalf = signal<"settings" | "result">("settings");
 /** The dialog that is open. */
-export const dialog = signal<"share" | "import" | "secrets" | null>(null);
+export const dialog = signal<"share" | "import" | "secrets" | "conversion" | null>(null);
 
 const WIDE = matchMedia("(min-width: 100rem)");
 /** Whether form and text are side by side. */
@@ -50,6 +50,13 @@ export function showResult(tab: ResultTab): void {
     resultTab.value = tab;
     visibleHalf.value = "result";
   });
+}
+
+/** Opens a tab of the result, and moves the focus there. */
+export function goToResult(tab: ResultTab): void {
+  showResult(tab);
+  // On a narrow screen the panel can take the focus only after it is drawn.
+  setTimeout(() => document.getElementById("result-panel")?.focus({ preventScroll: true }));
 }
 
 export function showLine(line: number, column = 1): void {

@@ -5,15 +5,17 @@ import { messageOf } from "../engine/errors.ts";
 import { about } from "../state/about.ts";
 import { manifestsOf } from "../state/answers.ts";
 import { type Draft, draft, isOpeningLink } from "../state/draft.ts";
+import { isRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { errors, whenChecked } from "../state/results.ts";
+import { addRunningNote } from "../state/running-note.ts";
 import { TEXT } from "../text.ts";
 import { download } from "../ui/download.ts";
 import type { FileState } from "./step.tsx";
 
 const YAML = "application/yaml";
 const DOWNLOADS = {
-  values: async ({ text }: Draft) => download("values.yaml", text, YAML),
+  values: async ({ text, release }: Draft) => download("values.yaml", isRunning.peek() ? addRunningNote(text, release) : text, YAML),
   yaml: async (of: Draft) => download(`${of.release.name}.yaml`, (await manifestsOf(of)).stream, YAML),
   tgz: async (of: Draft) => {
     await manifestsOf(of); // fails if the values are invalid

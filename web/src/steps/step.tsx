@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
+import "./steps.css";
 
 export const Step = ({ title, children }: { title: string; children: ComponentChildren }) => (
   <li>

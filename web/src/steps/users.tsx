@@ -5,7 +5,7 @@ import { messageOf } from "../engine/errors.ts";
 import type { Requirement, UsersRequest } from "../engine/types.ts";
 import { areTexts, release } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
-import { randomPassword } from "../state/password.ts";
+import { podPasswords, randomPassword } from "../state/password.ts";
 import { load, NEW_TABS, save } from "../state/store.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
@@ -22,13 +22,16 @@ export const hasUsers = ({ kind, name, keys }: Requirement): boolean => kind ===
 const username = signal("app");
 const password = signal(randomPassword());
 /** The passwords of the pods' own users. They are the same in each download. */
-const others = [randomPassword(), randomPassword(), randomPassword()];
+const others = podPasswords();
 
 /** The Secrets that this page has made a password for since it was loaded, by ID, each with its last download. */
 const made = signal<ReadonlyMap<string, UsersRequest | null>>(new Map());
 function setMade(id: string, downloaded: UsersRequest | null): void {
   made.value = new Map(made.peek()).set(id, downloaded);
 }
+
+/** A shorter password gets a warning. */
+const MIN_LENGTH = 12;
 
 const MAX_STORED = 50;
 /** Returns the IDs of the Secrets that were downloaded in this browser, also in other tabs and before a reload. */
@@ -101,6 +104,8 @@ function NewPassword({ secret }: { secret: string }) {
           <Icon name="copy" /> {TEXTS.copy}
         </button>
       </div>
+      <p class="about">{TEXTS.permissions(username.value)}</p>
+      {password.value !== "" && password.value.length < MIN_LENGTH && <p class="banner warning">{TEXTS.isShort(MIN_LENGTH)}</p>}
       <FileButton
         name={`${secret}.yaml`}
         state={last === null ? "missing" : isCurrent ? "current" : "outdated"}

@@ -1,0 +1,53 @@
+// Values of the official Helm chart. The engine converts them as `rqchart import helm` does. The old text has passwords, so it never
+// becomes the draft.
+import { batch, computed, signal } from "@preact/signals";
+import { ask } from "../engine/client.ts";
+import type { Conversion, Converted, Finding } from "../engine/types.ts";
+import { imported } from "../state/comparison.ts";
+import { type Draft, draft, EMPTY, release, setDraft } from "../state/draft.ts";
+import { isRunning, startMove } from "../state/existing.ts";
+import { podPasswords } from "../state/password.ts";
+import { dialog } from "../state/views.ts";
+
+/** What the dialog shows: the converted values, or why there are none. */
+export const report = signal<{ converted: Converted } | { errors: readonly Finding[] } | null>(null);
+
+/** Returns a name for the new release. It must differ from that of the old one, which is often `rqlite`. */
+function newReleaseName(): string {
+  const { name } = release.peek();
+  if (isRunning.peek()) return `${name}-new`;
+  return name === EMPTY.release.name || name === "" ? "rqdb" : name;
+}
+
+/** Finds out what a text contains. If the engine fails, the text counts as values for rqchart. */
+export async function convert(text: string): Promise<{ conversion: Conversion; newName: string }> {
+  const newName = newReleaseName();
+  const unknown: Conversion = { content: "values", values: null, converted: null };
+  return { conversion: await ask("convert", { text, release: newName, passwords: podPasswords() }).catch(() => unknown), newName };
+}
+
+/** Replaces the draft by converted values. `source` names their file. */
+export function useConverted(converted: Converted, source: string, name: string): void {
+  const { text, namespace } = converted;
+  batch(() => {
+    setDraft({ text, release: { ...release.peek(), name, namespace: namespace ?? release.peek().namespace } });
+    startMove(converted);
+    imported.value = { name: source, text };
+    report.value = { converted };
+    dialog.value = "conversion";
+  });
+}
+
+/** Shows why values can't be converted. `skippedLines` is the number of lines before the text that the engine got. */
+export function showErrors(errors: readonly Finding[], skippedLines: number): void {
+  report.value = { errors: errors.map((error) => (error.line ? { ...error, line: error.line + skippedLines } : error)) };
+  dialog.value = "conversion";
+}
+
+const offer = signal<{ draft: Draft; accept: () => void } | null>(null);
+/** Converts the imported values, which are valid for both charts. Null once the draft has changed. */
+export const acceptConversion = computed(() => (offer.value?.draft === draft.value ? offer.value.accept : null));
+
+export function offerConversion(accept: (() => void) | null): void {
+  offer.value = accept && { draft: draft.peek(), accept };
+}
