@@ -199,3 +199,14 @@ pub fn five_to_one(release: &Release) -> Outcome {
     release.expect(&format!("{APPLY} --yes --set replicas=1"), 0, &["Scale to 3 pods", "Scale to 2 pods"])?;
     check_has_values(release, "--set replicas=1")
 }
+
+pub fn smaller_disks(release: &Release) -> Outcome {
+    let claims = "kubectl get pvc -o jsonpath={..metadata.uid}";
+    let before = release.ok(claims)?;
+    release.execute("CREATE TABLE large AS SELECT zeroblob(40000000)")?;
+    let texts = ["the steps delete the disk of every pod", "needs disks of at least"];
+    release.expect(&format!("{APPLY} --yes --set storage.size=100Mi"), 2, &texts)?;
+    check_same(release, claims, &before)?;
+    release.ok(&format!("{APPLY} --yes --set storage.size=500Mi"))?;
+    check_has_values(release, "--set storage.size=500Mi")
+}

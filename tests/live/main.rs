@@ -5,6 +5,7 @@
 mod apply;
 mod connection;
 mod data;
+mod moves;
 mod others;
 mod recovery;
 mod release;
@@ -80,6 +81,9 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("others-fields", "{replicas: 1}", others::fields_of_others)),
     ("open", ("others-unbound", "{replicas: 1}", others::claim_that_never_binds)),
     ("open", ("others-helm", "{replicas: 1}", others::helm_with_backups)),
+    ("open", ("from-set", "{replicas: 1}", moves::from_a_stateful_set)),
+    ("open", ("from-deployment", "{replicas: 1}", moves::from_a_deployment)),
+    ("open", ("apply-smaller", "{storage: {size: 1Gi}}", apply::smaller_disks)),
     ("secured", ("expired", "{}", status::expired_certificate)),
 ];
 

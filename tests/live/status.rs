@@ -83,11 +83,11 @@ pub fn full_disk(release: &Release) -> Outcome {
     // The node ends, and waits for room.
     fill(10)?;
     release.execute("UPDATE t SET content = zeroblob(1000)")?;
-    release.ok("kubectl exec rqdb-1 -c rqlite -- kill 1 || :")?;
     release.wait_for(STATUS, 1, &["rqdb-1 has stopped because its disk is full", "[pod-not-ready]: rqdb-1"])?;
     let screen = release.expect(STATUS, 1, &[])?;
     assert_eq!(screen.find("error["), screen.find("error[disk-nearly-full]"), "{screen}");
-    release.ok("kubectl exec rqdb-1 -c rqlite -- rm /rqlite/file/filler")?;
+    // Its container may be between two starts.
+    release.wait_for("kubectl exec rqdb-1 -c rqlite -- rm -f /rqlite/file/filler", 0, &[])?;
     release.wait_for("rqchart status --rows", 0, &["1 of 3 voters may fail", "have the same rows"])
 }
 

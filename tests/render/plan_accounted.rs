@@ -100,6 +100,54 @@ fn each_change_has_its_warnings() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+/// Each answer of the page's quick start, alone and after each other one.
+#[test]
+fn the_effect_of_each_answer_of_the_quick_start_is_known() {
+    let s3 = |more: &str| {
+        format!(
+            "{{backup: {{scheduled: {{schedule: 0 2 * * *, s3: {{bucket: one, folder: a, credentialsSecret: {{name: a}}{more}}}}}}}}}"
+        )
+    };
+    let volume = |more: &str| format!("{{backup: {{scheduled: {{schedule: 0 2 * * *{more}}}}}}}");
+    let host =
+        |name: &str| format!("{{ingress: {{hosts: [{{host: {name}.example}}], tls: [{{secretName: {name}}}]}}}}");
+    let balancer = |ranges: &str, secret: &str| {
+        format!(
+            "{{services: {{client: {{type: LoadBalancer, loadBalancerSourceRanges: [{ranges}]}}}}, tls: {{client: {{secretName: {secret}}}}}}}"
+        )
+    };
+    let limited = host("a")
+        .replace("{hosts", "{annotations: {nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.0/8}, hosts");
+    let questions: [Vec<String>; 4] = [
+        ["{replicas: 1}", "{replicas: 5}", "{storage: {size: 5Gi}}", "{storage: {size: 20Gi}}"]
+            .map(str::to_owned)
+            .to_vec(),
+        vec!["{auth: {existingSecret: a}}".to_owned(), "{auth: {existingSecret: b}}".to_owned()],
+        vec![
+            volume(""),
+            volume(", keep: 3, timeZone: Europe/Paris"),
+            volume(", volume: {size: 20Gi}, resources: {limits: {ephemeral-storage: 100Gi}}"),
+            s3(""),
+            s3(", region: eu-west-1, endpoint: 'https://s3.example'").replace("one", "two"),
+        ],
+        vec![host("a"), host("b"), limited, balancer("10.0.0.0/8", "a"), balancer("10.0.0.0/8, 192.0.2.0/24", "b")],
+    ];
+    let parse = |text: &str| serde_yaml::from_str::<Value>(text).ok();
+    let mut unknown = BTreeSet::new();
+    for (index, answers) in questions.iter().enumerate() {
+        let others = questions.iter().enumerate().filter(|(other, _)| *other != index).flat_map(|(_, answers)| answers);
+        for both in others.map(String::as_str).chain(["{}"]) {
+            let states = answers.iter().map(String::as_str).chain(["{}"]);
+            let states: Vec<_> = states.map(|answer| manifests([&parse(both), &parse(answer)])).collect();
+            for plan in states.iter().flat_map(|old| states.iter().map(|new| between(old, new))) {
+                let open = plan.consequences.into_iter().filter(|it| it.id.name() == "unknown-effect");
+                unknown.extend(open.map(|it| format!("{}: {}", it.object.unwrap_or_default(), it.message)));
+            }
+        }
+    }
+    assert!(unknown.is_empty(), "{unknown:#?}");
+}
+
 /// Returns the manifests as an API server has them, if Secrets can't be read.
 fn on_a_server(objects: &[Manifest]) -> Vec<Manifest> {
     let mut objects: Vec<_> = objects.iter().filter(|it| it.kind != "Secret").cloned().collect();

@@ -8,6 +8,7 @@ mod documented;
 mod gitops;
 mod helm;
 mod krm_function;
+mod kubeconfig;
 mod kubernetes_fields;
 mod kustomize;
 mod live;

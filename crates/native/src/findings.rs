@@ -5,6 +5,8 @@ use rqchart_core::schema::Reference;
 
 use crate::values::{Merged, secrets, too_many_findings};
 
+const DISK_SIZE: &str = "/storage/size";
+
 /// Whether all of the text could be read. If not, findings about the rest would mislead.
 pub fn is_readable(merged: &Merged<'_>) -> bool {
     let unreadable = [Code::InvalidUtf8, Code::YamlSyntax, Code::YamlLimit, Code::NotAMapping, Code::SetSyntax];
@@ -16,10 +18,18 @@ pub fn locate(finding: Diagnostic, merged: &Merged<'_>) -> Diagnostic {
     let location = match finding.code {
         _ if finding.path.is_empty() => None,
         Code::UnknownKey | Code::InvalidName => merged.locate_key(&finding.path),
+        Code::InvalidQuantity if is_outgrown_default(&finding.path, merged) => merged.locate(DISK_SIZE),
         _ => merged.locate(&finding.path),
     };
     let overrides = if location.is_some() { merged.overridden(&finding.path) } else { Vec::new() };
     Diagnostic { location, overrides, ..finding }
+}
+
+/// Whether a size that must hold copies of the database still has its default. Then the disk that the user has set is the cause.
+fn is_outgrown_default(path: &str, merged: &Merged<'_>) -> bool {
+    let is_set = |path: &str| merged.values().pointer(path).is_some();
+    let holds_copies = path.ends_with("/limits/ephemeral-storage") || path == "/backup/scheduled/volume/size";
+    holds_copies && !is_set(path) && is_set(DISK_SIZE)
 }
 
 /// Locates findings, adds those about the text itself, and returns all in the order of the text.
@@ -101,6 +111,16 @@ mod tests {
             Ok(Rendering::failed(topology.map_or_else(|findings| findings, |topology| rules::check(&topology))))
         };
         render(&merge(layers), release, &chart, work).unwrap().diagnostics
+    }
+
+    #[test]
+    fn a_default_that_a_larger_disk_outgrows_is_reported_at_the_disk() {
+        let text =
+            b"backup: {automatic: {s3: {bucket: abc, path: a, credentialsSecret: {name: a}}}}\nstorage: {size: 20Gi}\n";
+        let findings = found(&[Layer::File { name: "v.yaml", text }]);
+        let finding = findings.iter().find(|it| it.path == "/resources/limits/ephemeral-storage").unwrap();
+        assert_eq!(finding.location.as_ref().unwrap().line, 2);
+        assert_eq!(finding.hint.as_deref(), Some("set resources.limits.ephemeral-storage to 20Gi or more"));
     }
 
     #[test]

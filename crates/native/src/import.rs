@@ -1,20 +1,25 @@
 //! Converts the settings of other tools to values.
+//!
+//! Each field of the input is carried over, listed as a loss with its value, or in the table of `irrelevant`.
 
+mod flags;
 pub mod helm;
+mod irrelevant;
+mod loss;
 pub mod manifests;
+mod remainder;
+mod shapes;
+#[cfg(test)]
+mod tests;
+mod versions;
 
-use rqchart_core::rqlited::Version;
 use serde_json::{Value, json};
+
+#[doc(hidden)] // for the program
+pub use shapes::recognize;
 
 /// The length of a comment's line.
 const WIDTH: usize = 120;
-
-/// Whether a new release keeps the tag of an old image. It doesn't if the default is newer, and certainly exists.
-fn keeps_tag(repository: &str, tag: Option<&str>) -> bool {
-    let default = Version::from_tag(&crate::Chart::embedded().info().app_version);
-    let is_official = repository.trim_start_matches("docker.io/") == "rqlite/rqlite";
-    !is_official || tag.is_some_and(|tag| Version::from_tag(tag).is_none_or(|version| Some(version) > default))
-}
 
 /// Returns the entry of `rqlite.extensions` for a path of `-extensions-path`.
 fn extension(path: &str) -> Value {
@@ -24,10 +29,27 @@ fn extension(path: &str) -> Value {
     name.filter(is_built_in).map_or_else(|| json!({ "path": path }), |name| json!({ "builtin": name }))
 }
 
+/// Gives the volume of the database its new name in the annotations by which Velero chooses the volumes of a pod.
+fn rename_data_volume(annotations: &mut Value, old_name: &str) {
+    for key in ["backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes"] {
+        if let Some(Value::String(names)) = annotations.get_mut(key) {
+            *names =
+                names.split(',').map(|name| if name == old_name { "data" } else { name }).collect::<Vec<_>>().join(",");
+        }
+    }
+}
+
+/// Returns a paragraph of comments with a list, or nothing for an empty list.
+fn comment_list(title: &str, entries: &[String]) -> String {
+    let lines: String = entries.iter().map(|entry| format!("\n  {}", entry.replace('\n', " "))).collect();
+    if entries.is_empty() { String::new() } else { format!("#\n{}", comment(&format!("{title}{lines}"))) }
+}
+
 /// Returns text as comment lines. Longer lines are split between words, and the rest is indented like the first.
 fn comment(text: &str) -> String {
     let mut out = String::new();
-    for line in text.lines() {
+    // YAML allows no control characters, also not in comments.
+    for line in text.lines().map(|line| line.replace(char::is_control, " ")) {
         let indent = &line[..line.len() - line.trim_start().len()];
         let mut length = 0;
         for word in line.split_whitespace() {

@@ -40,7 +40,7 @@ pub use crate::compat::stream;
 #[doc(no_inline)]
 pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Sources};
 
-pub(crate) use {applied::was_applied, defaults::is_default, live::is_live};
+pub(crate) use {applied::was_applied, defaults::without as without_defaults, effects::matches, live::is_live};
 
 pub use missing::{MissingObject, MissingSet, missing_objects, missing_sets};
 pub use owners::helm_release;

@@ -2,7 +2,8 @@
 
 use clap::{Args, Subcommand};
 use rqchart::import::helm::{self, PodPasswords};
-use rqchart::import::manifests;
+use rqchart::import::{self, manifests};
+use rqchart::plan::scripts_of;
 use rqchart::values::{self, Layer};
 use rqchart::{Findings, Manifest, objects};
 use rqchart_core::plan::quoted;
@@ -27,7 +28,7 @@ pub(crate) struct ImportArgs {
 pub(crate) enum Format {
     /// Convert values of the official Helm chart for rqlite, and print values for rqchart
     Helm(HelmArgs),
-    /// Derive values from manifests: those of rqchart, of the official chart, or a hand-written StatefulSet
+    /// Derive values from manifests: those of rqchart, of the official chart, or a hand-written StatefulSet or Deployment
     Manifests(ManifestArgs),
 }
 
@@ -39,7 +40,7 @@ pub(crate) struct ManifestArgs {
     /// Read the manifests from the cluster with kubectl get
     #[arg(long, conflicts_with = "file", requires = "release")]
     from_cluster: bool,
-    /// Name of the release or of its StatefulSet [default: the only one in FILE]
+    /// Name of the release or of its StatefulSet or Deployment [default: the only one in FILE]
     #[arg(short, long, value_name = "RELEASE")]
     release: Option<String>,
     /// Namespace of the release in the cluster
@@ -51,7 +52,7 @@ pub(crate) struct ManifestArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct HelmArgs {
-    /// YAML file with values of the official chart, a HelmRelease or an Application, or - for standard input; later files win
+    /// YAML file with values of the official chart, a HelmRelease, HelmChart or Application, or - for standard input; later files win
     #[arg(value_name = "FILE", required_unless_present = "values")]
     pub(crate) files: Vec<String>,
     /// The same, as for helm install
@@ -76,11 +77,9 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
     let objects = match (&args.file, &args.release) {
         (Some(file), _) => match Side::read(file)? {
             Side::Manifests(objects, _) => objects.map_err(Findings::from),
-            _ => {
-                return Err(Failure::new(format!(
-                    "{file} has no manifests. For values of the official chart, use rqchart import helm"
-                )));
-            }
+            Side::Values(files) => return Err(no_manifests(file, &String::from_utf8_lossy(&files[0].1))),
+            Side::Chart(..) => return Err(no_manifests(file, "apiVersion: v2\nname: a")),
+            Side::Clusters(..) => return Err(no_manifests(file, "kind: RqliteCluster")),
         },
         (None, name) => Ok(read_cluster(name.as_deref().unwrap_or_default(), args)?),
     };
@@ -98,13 +97,24 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
     }
 }
 
+fn no_manifests(file: &str, text: &str) -> Failure {
+    Failure::new(match import::recognize(text, "manifests") {
+        Some(found) => format!("{file} has no manifests: {}. {}", found.message, found.hint.unwrap_or_default()),
+        None => format!("{file} has no manifests. For values of the official chart, use rqchart import helm"),
+    })
+}
+
 fn read_cluster(name: &str, args: &ManifestArgs) -> Result<Vec<Manifest>, Failure> {
     // A hand-written StatefulSet has no label of a release, so it is looked for by its name, too.
     let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name } });
     let set = objects::parse_text("--release", &set.to_string()).map_err(|findings| Failure::findings(&findings))?;
     let (kubectl, namespace) = (Kubectl(&args.cluster), args.namespace.clone());
     let release = live::Release { kubectl, name: name.to_owned(), namespace, is_given: true };
-    let found = report::while_working("Asking the cluster", || live::objects(&release, &set, true))?;
+    let mut found = report::while_working("Asking the cluster", || live::objects(&release, &set, true))?;
+    if found.objects.iter().all(|object| scripts_of(object).is_none()) {
+        let all = report::while_working("Asking the cluster", || live::namespace_objects(&release))?;
+        found.add(manifests::select(&all.objects, name), all.forbidden);
+    }
     for forbidden in
         found.forbidden.iter().filter(|forbidden| !["Secret", "PersistentVolume"].contains(&forbidden.kind.as_str()))
     {

@@ -71,7 +71,26 @@ pub(crate) fn objects(release: &Release<'_>, new: &[Manifest], is_first_install:
     Ok(found)
 }
 
+/// Reads all objects of a namespace that can belong to a hand-written cluster, whose labels aren't known.
+pub(crate) fn namespace_objects(release: &Release<'_>) -> Result<LiveObjects, Failure> {
+    const KINDS: &str = "StatefulSet Deployment Service ConfigMap PersistentVolumeClaim HorizontalPodAutoscaler \
+                         PodDisruptionBudget NetworkPolicy Ingress";
+    let kinds = kinds::all().filter(|kind| KINDS.split(' ').any(|name| name == kind.name));
+    let mut found = LiveObjects::default();
+    let kinds = kinds.map(|kind| (kind.resource(), kind.name.to_owned())).collect();
+    found.read(release.kubectl, kinds, &["-n", &release.namespace])?;
+    Ok(found)
+}
+
 impl LiveObjects {
+    /// Adds those objects and refusals that it doesn't have yet.
+    pub(crate) fn add(&mut self, mut objects: Vec<Manifest>, mut forbidden: Vec<Forbidden>) {
+        objects.retain(|new| self.objects.iter().all(|it| (&it.kind, &it.name) != (&new.kind, &new.name)));
+        forbidden.retain(|new| self.forbidden.iter().all(|it| it.kind != new.kind));
+        self.objects.append(&mut objects);
+        self.forbidden.append(&mut forbidden);
+    }
+
     /// Reads several kinds with one call, and calls again without the kinds that are unknown or forbidden.
     fn read(&mut self, kubectl: Kubectl<'_>, mut kinds: Vec<Resource>, place: &[&str]) -> Result<(), Failure> {
         while !kinds.is_empty() {

@@ -230,6 +230,14 @@ pub enum Condition {
         /// The StatefulSet that was backed up.
         backup: ObjectRef,
     },
+    /// The database of a backup fits on a disk, together with its snapshots.
+    #[non_exhaustive]
+    DataFits {
+        /// The StatefulSet that was backed up.
+        backup: ObjectRef,
+        /// The largest backup that fits.
+        bytes: u64,
+    },
 }
 
 /// How manifests are tried without changing anything.

@@ -96,7 +96,7 @@ kinds! {
     SelectorChange "selector-change" NeedsSteps "The new StatefulSet doesn't select the running pods, so it is replaced while no pod runs."
     VolumeExpansion "volume-expansion" NeedsSteps "Volumes grow. Each claim is enlarged, and the StatefulSet is replaced while its pods keep running."
     VolumeAttributes "volume-attributes" NeedsSteps "Volumes get another VolumeAttributesClass. Each claim is changed, and the StatefulSet is replaced while its pods keep running."
-    VolumeChange "volume-change" NeedsSteps "Volumes get another class, another access mode or a smaller size. Existing claims can't be changed like that."
+    VolumeChange "volume-change" NeedsSteps "Volumes get another class, another access mode or a smaller size. Existing claims can't be changed like that, so the steps delete the disks one after the other."
     DisksStartEmpty "disks-start-empty" NeedsSteps "Pods get new volumes and start with empty disks, one after the other."
     ClaimsDeleted "claims-deleted" NeedsSteps "A scale-in deletes the volumes of the deleted pods."
     RetentionDeletes "retention-deletes" NeedsSteps "From now on, volumes are deleted with their pods or with the StatefulSet."
@@ -144,7 +144,7 @@ kinds! {
     NewWarning "new-warning" NeedsSteps "lint has a warning about the new manifests that the old ones don't have."
     NewError "new-error" Dangerous "lint finds an error in the new manifests that the old ones don't have."
     FewerBackups "fewer-backups" NeedsSteps "Backups end or are suspended, or fewer of them are made or kept."
-    ProtectionRemoved "protection-removed" NeedsSteps "Users, TLS, the NetworkPolicy or another protection is removed or weakened."
+    ProtectionRemoved "protection-removed" NeedsSteps "Users, TLS, the NetworkPolicy or another protection is removed, weakened or replaced."
     Exposed "exposed" NeedsSteps "The database becomes reachable from outside the cluster, or from more addresses."
     RestartNeeded "restart-needed" NeedsSteps "Only pods that start after the change get it, and no pod restarts by itself."
     DigestUnchanged "digest-unchanged" NeedsSteps "The image gets another tag but keeps its digest, so the pods run the same version as before."
@@ -154,6 +154,8 @@ kinds! {
     StorageClassUnfit "storage-class-unfit" Dangerous "A StorageClass that the change needs doesn't exist, or can't expand volumes."
     PartitionLeft "partition-left" NeedsSteps "The StatefulSet in the cluster has a partition that the new manifests don't remove. It holds back updates."
     OtherManager "other-manager" Safe "Another tool or controller manages an object that changes. It may undo the change."
+    BackupStore "backup-store" NeedsSteps "Scheduled backups go to another bucket or volume, or use other keys. Only a job shows whether that works."
+    AccessChange "access-change" NeedsSteps "Clients outside the cluster lose a way to the database, or must meet other conditions."
 }
 
 impl ConsequenceKind {

@@ -35,6 +35,12 @@ pub(super) fn add(draft: &mut Draft<'_>) {
         match &concern.remedy {
             Remedy::Stop(action) => draft.stop(action),
             Remedy::Confirm(text) => draft.confirm(Phase::Guard, text),
+            Remedy::OnePodFirst if concern.kind.is_lost_protection() => {
+                draft.confirm(
+                    Phase::Guard,
+                    &format!("Make sure that this is intended for {}: {}", concern.object, concern.message),
+                );
+            }
             _ => {}
         }
     }

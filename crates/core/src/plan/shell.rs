@@ -74,7 +74,8 @@ impl<'a> Shell<'a> {
             Condition::RolledOut { set } => self.on_one("rollout status", set, timeout),
             Condition::Stable { pod } => self.stays_up(pod),
             Condition::Answers { cluster, service } => self.answers(cluster, service),
-            Condition::BackupFits { backup, bytes } => self.backup_fits(backup, *bytes),
+            Condition::BackupFits { backup, bytes } => self.backup_fits(backup, (*bytes).into()),
+            Condition::DataFits { backup, bytes } => self.backup_fits(backup, *bytes),
             Condition::NoNewerRows { cluster, backup } => self.no_newer_rows(cluster, backup),
         }
     }

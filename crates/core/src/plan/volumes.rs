@@ -11,6 +11,9 @@ use super::refused::{RefusedField, is_claim, is_database_claim};
 use super::state::{DATABASE, Set, SetRole};
 use crate::quorum::tolerated_losses;
 
+/// The database, its last snapshot, and the next one while it is written.
+const COPIES_ON_DISK: u128 = 3;
+
 /// Fields that Kubernetes refuses to change.
 pub(super) fn refused_fields(draft: &mut Draft<'_>) {
     for (old, new) in draft.common_sets() {
@@ -142,22 +145,48 @@ fn replace_volumes<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &Set, fields: &
     let value = |value: &Option<String>| value.clone().unwrap_or_else(|| "the default".to_owned());
     let change = |field: &&FieldChange| format!("{} from {} to {}", field.path, value(&field.from), value(&field.to));
     let changes: Vec<_> = fields.iter().map(change).collect();
-    let message = format!("{}. Only new claims get that; existing ones don't change", changes.join(", "));
+    let has_database = old.is_rqlite() && fields.iter().all(|field| is_database_claim(field));
+    let has_too_few_voters = new.voting() > 0 && tolerated_losses(new.voting()) == 0;
+    let (changes, deletes_disks) = (changes.join(", "), has_database && !has_too_few_voters);
+    let message = if deletes_disks {
+        format!(
+            "the steps delete the disk of every pod, one after the other, because existing claims can't change {changes}"
+        )
+    } else {
+        format!("{changes}. Only new claims get that; existing ones don't change")
+    };
     draft.add_for_set(ConsequenceKind::VolumeChange, old, message);
     draft.require(Method::ReplaceSets);
-    if !old.is_rqlite() || !fields.iter().all(|field| is_database_claim(field)) {
+    if !has_database {
         return;
     }
     draft.back_up(old);
     check_class(draft, fields);
-    if new.voting() > 0 && tolerated_losses(new.voting()) == 0 {
+    if has_too_few_voters {
         let text = "To replace the existing volumes, load the backup into a release with another name: this cluster has too few voters \
              to replace one disk after the other";
         return draft.step(Phase::Reminder, text, vec![Action::Stop]);
     }
+    check_room(draft, old, new);
     let action = Action::ReplacePods { pods: new.pods(), upwards: false, claim: Some(DATABASE.to_owned()) };
-    let text = "Replace the volumes one after the other. Each pod restarts with an empty disk, and gets all data before it votes again";
+    let text = "Delete the disks one after the other. Each pod restarts with an empty disk, and gets all data before it votes again";
     draft.step(Phase::Restart, text, vec![action]);
+}
+
+/// Adds a check that the data fits on smaller disks.
+fn check_room(draft: &mut Draft<'_>, old: &Set, new: &Set) {
+    let sizes = old.claim_size(DATABASE).zip(new.claim_size(DATABASE));
+    let Some(((_, size), voters)) = sizes.filter(|(from, to)| to.millis() < from.millis()).zip(draft.old.voters())
+    else {
+        return;
+    };
+    draft.back_up(voters);
+    let bytes = u64::try_from(size.millis() / 1000 / COPIES_ON_DISK).unwrap_or(u64::MAX);
+    let text = format!(
+        "Check that the backup has at most {} MB: a disk of {size} must hold the database and two snapshots of it",
+        bytes / 1_000_000
+    );
+    draft.step(Phase::Prepare, text, vec![Condition::DataFits { backup: voters.object(), bytes }.check()]);
 }
 
 /// Adds a check that the new storage class exists, unless the manifests bring its volumes.

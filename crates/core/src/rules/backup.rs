@@ -231,7 +231,7 @@ pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             };
             let message = format!("{purpose} has {room}, but the database can grow to {database}{times}: {effect}");
             let finding = Diagnostic::warning(Code::InvalidQuantity, path, message);
-            findings.push(finding.with_hint(format!("use {enough} or more")));
+            findings.push(finding.with_hint(format!("set {} to {enough} or more", dotted(path))));
         }
     }
 }

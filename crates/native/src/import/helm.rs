@@ -20,6 +20,8 @@ use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::schema;
 use serde_json::json;
 
+use super::loss::Harm;
+use super::recognize;
 use crate::findings::{hide_secrets, is_readable, locate_all};
 use crate::values::Merged;
 
@@ -55,6 +57,14 @@ pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Diagnosti
 ///
 /// As for [`convert`].
 pub fn convert_for<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Diagnostic>> {
+    convert_values(merged, release).map_err(|findings| {
+        // The mistakes of another kind of file would only mislead.
+        let other = merged.texts().find_map(|(name, text)| Some((name, recognize(text, "helm")?)));
+        other.map_or(findings, |(name, it)| vec![Diagnostic { message: format!("{name}: {}", it.message), ..it }])
+    })
+}
+
+fn convert_values<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Diagnostic>> {
     let old = wrapper::unwrap(merged).map_err(|finding| {
         let mut findings = locate_all(vec![*finding], merged);
         // Such a line can be the start of a text with passwords.
@@ -65,9 +75,9 @@ pub fn convert_for<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<
     let mut draft =
         Draft::new(old.values.clone(), keys::defaults(), release.or(old.release.as_deref()).unwrap_or("rqlite"));
     if findings.is_empty() {
-        let reason = "these values aren't in this file. `helm get values` prints all of them";
-        draft.left_out.extend(old.elsewhere.iter().map(|path| (path.clone(), reason.to_owned())));
+        (draft.losses, draft.namespace) = (old.losses.clone(), old.namespace.clone());
         keys::convert(&mut draft, |_| true);
+        keys::leave_out_unread(&mut draft, Harm::Little, "it belongs to a feature that is off or left out");
         findings = invalid_settings(&draft);
     }
     findings = locate_all(findings.into_iter().map(|finding| old.locate(finding)).collect(), merged);

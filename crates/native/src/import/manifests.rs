@@ -1,4 +1,4 @@
-//! Derives values from manifests: those of this chart, of the official Helm chart, or a hand-written StatefulSet.
+//! Derives values from manifests: those of this chart, of the official Helm chart, or a hand-written StatefulSet or Deployment.
 //!
 //! `own` and `foreign` propose values, with the readers in the modules beside them. The proposal is rendered, `shorten` removes what
 //! makes no difference, and whatever still differs from the input is listed. So a reader may miss a field, but nothing gets lost
@@ -7,7 +7,6 @@
 mod access;
 mod backups;
 mod draft;
-mod flags;
 mod foreign;
 mod monitoring;
 mod network;
@@ -23,8 +22,8 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Findings};
 use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
 
-use super::comment;
-use crate::objects::{release_namespace, rqlite_container};
+use super::{comment, comment_list, recognize};
+use crate::objects::{list, release_namespace};
 use crate::render::rendered_release::RenderedRelease;
 use crate::{Manifest, Target, plan, yaml_document};
 
@@ -38,7 +37,7 @@ pub struct Imported {
     pub target: Target,
     /// Whether the manifests are from this chart. Otherwise the values are for a new release beside the old one.
     pub is_own: bool,
-    /// What the manifests have and the values don't render, or the other way round.
+    /// What the manifests have and the values don't render, or the other way round. For another chart, the most important is first.
     pub differences: Vec<String>,
     /// What to do besides.
     pub notes: Vec<String>,
@@ -71,29 +70,55 @@ pub fn convert(objects: &[Manifest], release: Option<&str>) -> Result<Imported, 
     let plain = plan::without_server(objects);
     let releases: Vec<_> = plain.iter().filter(|it| it.kind == "ConfigMap").filter_map(RenderedRelease::find).collect();
     let own = |set: &Manifest| releases.iter().find(|release| release.voters() == set.name);
-    let is_foreign = |set: &Manifest| {
-        let has_image =
-            rqlite_container(&set.object)["image"].as_str().is_some_and(is_rqlite_image) || set.has_rqlite_label();
-        has_image && plan::scripts_of(set).is_none() && !foreign::is_readers(set)
+    let is_voters = |set: &&Manifest| {
+        set.kind == "StatefulSet" && own(set).is_some() || foreign::runs_rqlite(set) && !foreign::is_readers(set)
     };
-    let sets = plain.iter().filter(|set| set.kind == "StatefulSet" && (own(set).is_some() || is_foreign(set)));
+    let sets = plain.iter().filter(is_voters);
     let is_meant = |set: &&Manifest| release.is_none_or(|name| name == set.name || Some(name) == set.release());
     let names = sets.clone().map(|set| set.name.as_str()).collect::<Vec<_>>().join(", ");
     let voters = match sets.filter(is_meant).collect::<Vec<_>>()[..] {
         [voters] => voters,
-        [] if names.is_empty() => {
-            return Err(error(
-                "there is no StatefulSet that runs rqlite".to_owned(),
-                "add it, with its Services and ConfigMaps",
-            ));
-        }
+        [] if names.is_empty() => return Err(Findings::from(vec![no_cluster(objects)])),
         _ => return Err(error(format!("there are these rqlite clusters: {names}"), "name one of them")),
     };
     let namespace = voters.namespace.as_deref().or(release_namespace(objects)).unwrap_or("default");
     match own(voters) {
         Some(rendered) => own::convert(objects, &plain, voters, &rendered.env, namespace),
-        None => foreign::convert(&plain, voters, namespace),
+        None => foreign::convert(objects, &plain, voters, namespace),
     }
+}
+
+/// Says what the objects are instead of a cluster.
+fn no_cluster(objects: &[Manifest]) -> Diagnostic {
+    let kinds: String = objects.iter().map(|object| format!("kind: {}\n", object.kind)).collect();
+    let has_image = |object: &&Manifest| {
+        let pod = object.pod_template().unwrap_or(&object.object);
+        list(pod, "/spec/containers").any(|container| container["image"].as_str().is_some_and(is_rqlite_image))
+    };
+    let error = |message: String| Diagnostic::error(Code::InvalidValue, "", message);
+    recognize(&kinds, "manifests").unwrap_or_else(|| match objects.iter().find(has_image) {
+        Some(other) => error(format!(
+            "{}/{} has rqlite's image, but no StatefulSet or Deployment starts a voter",
+            other.kind, other.name
+        ))
+        .with_hint("begin with new values (rqchart show examples), and load a backup with rqchart restore"),
+        None => error("there is no StatefulSet or Deployment with an image named rqlite".to_owned())
+            .with_hint("add it, with its Services and ConfigMaps"),
+    })
+}
+
+/// Returns those objects of a namespace that belong to a StatefulSet or a Deployment that this chart hasn't rendered.
+#[doc(hidden)] // for the program
+pub fn select(objects: &[Manifest], name: &str) -> Vec<Manifest> {
+    let is_meant = |set: &&Manifest| foreign::runs_rqlite(set) && (set.name == name || set.release() == Some(name));
+    let sets: Vec<_> = objects.iter().filter(is_meant).collect();
+    let belongs = |object: &Manifest| sets.iter().any(|set| *set == object || foreign::related(object, set));
+    let services: Vec<_> = objects.iter().filter(|it| it.kind == "Service" && belongs(it)).collect();
+    let leads_there = |ingress: &Manifest| {
+        let mut paths = list(&ingress.object, "/spec/rules").flat_map(|rule| list(rule, "/http/paths"));
+        paths.any(|path| services.iter().any(|service| path["backend"]["service"]["name"] == service.name))
+    };
+    objects.iter().filter(|object| belongs(object) || leads_there(object)).cloned().collect()
 }
 
 impl Imported {
@@ -107,13 +132,9 @@ impl Imported {
                 "Values for a new release, such as {name}, which gets the rows of the old cluster: docs/migrating.md has the steps."
             )
         });
-        // A line break in a name must not end a comment.
-        let one_line = |line: &str| line.replace(char::is_control, " ");
-        text.extend(self.notes.iter().map(|note| format!("#\n{}", comment(&one_line(note)))));
-        if !self.differences.is_empty() {
-            let lines: String = self.differences.iter().map(|line| format!("\n  {}", one_line(line))).collect();
-            text.push_str(&format!("#\n{}", comment(&format!("Not carried over:{lines}"))));
-        }
+        text.extend(self.notes.iter().map(|note| format!("#\n{}", comment(note))));
+        let title = if self.is_own { "Not carried over:" } else { "Not carried over, the most important first:" };
+        text.push_str(&comment_list(title, &self.differences));
         text + &yaml_document(&self.values)
     }
 }

@@ -93,7 +93,7 @@ pub(super) fn are_known(object: &Manifest) -> bool {
 }
 
 /// Removes the fields that have their default value.
-pub(super) fn without(mut object: Value) -> Value {
+pub(crate) fn without(mut object: Value) -> Value {
     remove_defaults("", &mut object);
     object
 }
@@ -117,11 +117,6 @@ fn remove_defaults(name: &str, value: &mut Value) -> bool {
         }
         _ => false,
     }
-}
-
-/// Returns whether a field of a pod or a container is empty, or has its default.
-pub(crate) fn is_default(key: &str, value: &Value) -> bool {
-    is_fixed_default("spec", key, value) || value.as_object().is_some_and(Map::is_empty)
 }
 
 fn is_fixed_default(parent: &str, key: &str, value: &Value) -> bool {

@@ -11,6 +11,7 @@ mod pods;
 mod policies;
 mod readers;
 mod scripts;
+mod secrets;
 mod sets;
 mod table;
 
@@ -21,6 +22,7 @@ use super::compare::{Changed, Difference, field_path};
 use super::scope::Scope;
 use crate::Manifest;
 use crate::objects::rqlite_container;
+pub(crate) use table::matches;
 use table::{Judge, Lookup};
 
 /// How many fields a message names.
@@ -35,6 +37,8 @@ enum Effect {
     Unknown,
     /// A consequence that a person must accept, with its message.
     Loss(ConsequenceKind, String),
+    /// The same, and the change is tried on one pod first.
+    Risk(ConsequenceKind, String),
     /// The sum of the effects of the fields in it.
     Parts,
 }
@@ -126,7 +130,8 @@ struct Account<'a> {
     path: Vec<String>,
     /// The fields with an unknown effect, by the consequences that would explain them.
     open: Vec<(&'static [ConsequenceKind], Vec<String>)>,
-    losses: Vec<(ConsequenceKind, String)>,
+    /// Each with whether it is a [`Effect::Risk`].
+    losses: Vec<(ConsequenceKind, String, bool)>,
     /// The fields that running pods don't get.
     late: Vec<String>,
 }
@@ -155,11 +160,8 @@ impl Account<'_> {
         match effect {
             Effect::Harmless => {}
             Effect::Rule(kinds) => self.add_open(kinds),
-            Effect::Loss(kind, message) => {
-                if self.losses.iter().all(|(_, known)| *known != message) {
-                    self.losses.push((kind, message));
-                }
-            }
+            Effect::Loss(kind, message) => self.add_loss((kind, message, false)),
+            Effect::Risk(kind, message) => self.add_loss((kind, message, true)),
             Effect::Parts if place == ["rqlited", "args"] => match flags::split(difference) {
                 Some(flags) => self.judge_parts(&flags, place),
                 None => self.add_unknown(),
@@ -191,6 +193,12 @@ impl Account<'_> {
         }
     }
 
+    fn add_loss(&mut self, loss: (ConsequenceKind, String, bool)) {
+        if !self.losses.contains(&loss) {
+            self.losses.push(loss);
+        }
+    }
+
     fn add_unknown(&mut self) {
         if let Effect::Rule(kinds) = rule![] {
             self.add_open(kinds);
@@ -208,9 +216,9 @@ impl Account<'_> {
     fn concerns(self) -> Vec<Concern> {
         let object = self.changed.change.reference();
         let concern = |kind, message, remedy| Concern::new(kind, object.clone(), message, remedy);
-        let losses = self.losses.into_iter().map(|(kind, message)| {
-            let remedy = Remedy::Confirm(format!("Make sure that this is intended for {object}: {message}"));
-            concern(kind, message, remedy)
+        let losses = self.losses.into_iter().map(|(kind, message, is_risk)| {
+            let confirm = Remedy::Confirm(format!("Make sure that this is intended for {object}: {message}"));
+            concern(kind, message, if is_risk { Remedy::OnePodFirst } else { confirm })
         });
         let late = (!self.late.is_empty()).then(|| {
             let message = format!("pods get {} only when they start, and no pod restarts by itself", named(&self.late));

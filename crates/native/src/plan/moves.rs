@@ -2,9 +2,9 @@
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, is_rqlite_image};
 
-use super::scripts_of;
+use super::{flag, scripts_of};
 use crate::Manifest;
-use crate::objects::command_line::{self, is_true};
+use crate::objects::command_line::{self, CommandLine, is_true};
 use crate::objects::{rqlite_container, runs_start_script};
 
 /// A flag of rqlited, what it stands for, and the setting that keeps it.
@@ -23,7 +23,7 @@ pub(super) fn concerns<'a>(old: &[Manifest], new: &'a [Manifest]) -> Vec<(&'a Ma
     let is_replaced = |set: &&Manifest| {
         let container = rqlite_container(&set.object);
         let stays = || new.iter().any(|other| (&other.kind, &other.name) == (&set.kind, &set.name) && !is_ours(&other));
-        set.kind == "StatefulSet"
+        ["StatefulSet", "Deployment"].contains(&set.kind.as_str())
             && !runs_start_script(container)
             && container["image"].as_str().is_some_and(is_rqlite_image)
             && !stays()
@@ -31,19 +31,28 @@ pub(super) fn concerns<'a>(old: &[Manifest], new: &'a [Manifest]) -> Vec<(&'a Ma
     let Some(voters) = new.iter().find(is_ours).filter(|_| !old.iter().any(|set| is_ours(&set))) else {
         return Vec::new();
     };
-    let has = |set: &Manifest, name: &str| {
-        command_line::value(&command_line::flags(rqlite_container(&set.object)), name)
-            .is_some_and(|value| name != "fk" || is_true(value))
-    };
-    let replaced: Vec<_> = old.iter().filter(is_replaced).collect();
-    let lost = FEATURES.iter().filter(|(flag, ..)| replaced.iter().any(|set| has(set, flag)) && !has(voters, flag));
+    let is_on = |name: &str, value: Option<&str>| value.is_some_and(|value| name != "fk" || is_true(value));
+    let replaced: Vec<_> =
+        old.iter().filter(is_replaced).map(|set| (set, CommandLine::read(&set.object, old))).collect();
+    let lost = FEATURES.iter().filter(|(name, ..)| {
+        replaced.iter().any(|(_, line)| is_on(name, command_line::value(&line.flags, name)))
+            && !is_on(name, flag(rqlite_container(&voters.object), name))
+    });
     let concern = |(flag, meaning, setting): &(&str, &str, &str)| {
         let kind =
             if *flag == "auto-backup" { ConsequenceKind::FewerBackups } else { ConsequenceKind::ProtectionRemoved };
         let message = format!("in the old cluster {meaning}, but not in the new one. To keep that, set {setting}");
         (voters, Concern::new(kind, format!("StatefulSet/{}", voters.name), message, Remedy::None))
     };
-    lost.map(concern).collect()
+    let deployments = replaced.iter().filter(|(set, line)| set.kind == "Deployment" && line.starts > 0);
+    lost.map(concern).chain(deployments.map(|(set, _)| (voters, copy_by_hand(set)))).collect()
+}
+
+/// The steps of a plan can back up only a StatefulSet. They would install an empty release, and delete the Deployment.
+fn copy_by_hand(deployment: &Manifest) -> Concern {
+    let message = "this Deployment runs rqlite, and the new release starts without its data".to_owned();
+    let remedy = Remedy::Stop("copy the rows as \"From a Deployment\" in docs/migrating.md shows".to_owned());
+    Concern::new(ConsequenceKind::UnknownCluster, format!("Deployment/{}", deployment.name), message, remedy)
 }
 
 #[cfg(test)]
@@ -72,5 +81,18 @@ mod tests {
         }
         let kept = planned("{rqlite: {foreignKeys: true}, auth: {existingSecret: a}}");
         assert!(kept.consequences.iter().all(|it| it.id != ConsequenceKind::ProtectionRemoved));
+    }
+
+    #[test]
+    fn a_deployment_with_the_database_is_not_just_deleted() {
+        let old =
+            "{apiVersion: apps/v1, kind: Deployment, metadata: {name: store}, spec: {template: {spec: {containers: [
+            {name: db, image: rqlite/rqlite, envFrom: [{configMapRef: {name: a}}]}]}}}}\n---\n\
+            {apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {ENABLE_FK: a}}";
+        let new = render("", &Target::new("rqdb", "default")).unwrap().objects();
+        let plan = plan(&objects::parse_text("old", old).unwrap(), &new, &Sources::default());
+        assert_eq!(plan.consequences[0].id, ConsequenceKind::UnknownCluster);
+        assert!(plan.steps[0].text.starts_with("Don't go on: copy the rows"), "{:?}", plan.steps);
+        assert!(text::plain(&plan).contains("foreign keys are enforced"));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic};
+use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
 use rqchart_core::settings::Quantity;
 use rqchart_core::topology::flag_name;
 use serde::Deserialize;
@@ -10,7 +10,8 @@ use serde_json::Value;
 
 use crate::Manifest;
 use crate::image::Image;
-use crate::objects::{command_line, list, rqlite_container, text};
+use crate::objects::command_line::{self, CommandLine};
+use crate::objects::{list, rqlite_container, text};
 use crate::render::rendered_release::{Affixes, RenderedRelease};
 
 /// Reads the state of a release from its objects, wherever they come from.
@@ -39,6 +40,7 @@ type SetName<'o> = (Option<&'o str>, String);
 
 /// What other objects say about the StatefulSets.
 struct Surroundings<'o> {
+    objects: &'o [Manifest],
     releases: Vec<RenderedRelease<'o>>,
     /// The index of each StatefulSet's release. StatefulSets of other charts have none.
     release_of: HashMap<SetName<'o>, usize>,
@@ -70,7 +72,7 @@ impl<'o> Surroundings<'o> {
                 _ => {}
             }
         }
-        Self { releases, release_of, scaled, pruned }
+        Self { objects, releases, release_of, scaled, pruned }
     }
 
     fn release(&self, namespace: Option<&str>, set: &str) -> Option<&RenderedRelease<'o>> {
@@ -90,7 +92,11 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
     let is_voters = matches!(role, SetRole::Voters { .. });
     let recovery = release.filter(|_| is_voters).and_then(|release| release.env.recovery.as_ref());
     let container = rqlite_container(object);
-    let foreign_flags = release.is_none().then(|| command_line::flags(container));
+    let foreign_flags = release.is_none().then(|| {
+        // Searching all objects for each StatefulSet of a large folder would take too long.
+        let is_rqlite = text(container, "/image").is_some_and(is_rqlite_image);
+        CommandLine::read(object, if is_rqlite { surroundings.objects } else { &[] }).flags
+    });
     let arg = |name: &str| {
         foreign_flags.as_ref().map_or_else(|| flag(container, name), |flags| command_line::value(flags, name))
     };

@@ -36,6 +36,11 @@ impl Merged<'_> {
         Merged { values, diagnostics, root, sources: sources.into_iter().map(Source::into_owned).collect() }
     }
 
+    /// Returns the name and the text of each layer.
+    pub(crate) fn texts(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.sources.iter().map(|source| (&*source.name, &*source.text))
+    }
+
     /// Returns the findings about the text, in the order of the layers.
     pub fn diagnostics(&self) -> &[Diagnostic] {
         &self.diagnostics

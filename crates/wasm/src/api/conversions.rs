@@ -90,10 +90,7 @@ fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> 
     let text = imported.values(&format!("rqchart import helm OLD-VALUES.yaml -r {release}"));
     let secrets = imported.secrets(pods);
     let secret_names = objects::parse_text(FILE, &secrets).unwrap_or_default().into_iter().map(|it| it.name).collect();
-    let namespace = ["/spec/targetNamespace", "/spec/destination/namespace", "/metadata/namespace"]
-        .iter()
-        .find_map(|path| merged.values().pointer(path)?.as_str())
-        .map(str::to_owned);
+    let namespace = imported.namespace().map(str::to_owned);
     let values = values::file(FILE, text.as_bytes()).values().clone();
     Ok(Converted { text, values, namespace, secrets, secret_names })
 }

@@ -96,7 +96,7 @@ impl Shell<'_> {
         ]
     }
 
-    pub(super) fn backup_fits(self, backup: &ObjectRef, bytes: u32) -> String {
+    pub(super) fn backup_fits(self, backup: &ObjectRef, bytes: u64) -> String {
         format!(r#"test "$(wc -c <{})" -le {bytes}"#, self.file(backup, ""))
     }
 

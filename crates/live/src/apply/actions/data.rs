@@ -76,6 +76,19 @@ impl Run<'_> {
         }
     }
 
+    pub(in crate::apply) fn check_data_fits(&self, limit: u64) -> Result<()> {
+        let file = self.backup()?;
+        let size = std::fs::metadata(file).map_err(|error| Error::file("read", file, error))?.len();
+        if size <= limit {
+            return Ok(());
+        }
+        let megabytes = size.div_ceil(1_000_000);
+        Err(Error::refused(format!(
+            "the database has {megabytes} MB, so it needs disks of at least {} MB",
+            3 * megabytes
+        )))
+    }
+
     fn backup(&self) -> Result<&Path> {
         self.journal.backup.as_deref().ok_or_else(|| Error::refused("no step has taken a backup"))
     }

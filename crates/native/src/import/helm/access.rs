@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};
+use crate::import::loss::Harm;
 
 /// The user whose permissions everyone has.
 const EVERYONE: &str = "*";
@@ -31,7 +32,7 @@ pub(super) fn client_tls(draft: &mut Draft<'_>) {
     certificates(draft, "client");
     if draft.is_true("config.tls.client.mutual") {
         let reason = "the official chart ignores it. Set tls.client.mutual when all clients have certificates";
-        draft.leave_out("config.tls.client.mutual", reason);
+        draft.leave_out(Harm::Little, "config.tls.client.mutual", reason);
     }
 }
 
@@ -46,7 +47,11 @@ pub(super) fn node_tls(draft: &mut Draft<'_>) {
         }
     }
     if draft.is_true("config.tls.node.insecureSkipVerify") {
-        draft.leave_out("config.tls.node.insecureSkipVerify", "nodes always verify each other's certificates");
+        draft.leave_out(
+            Harm::Operation,
+            "config.tls.node.insecureSkipVerify",
+            "nodes always verify each other's certificates",
+        );
     }
 }
 

@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};
+use crate::import::loss::Harm;
 
 pub(super) fn automatic(draft: &mut Draft<'_>) {
     const STORAGE: &str = "config.backup.storage";
     let kind = draft.text("config.backup.storage.type").unwrap_or_default();
     if kind != "s3" {
-        let reason = "the official chart writes the fields of S3 for every type. See backup.automatic.gcs";
-        return draft.leave_out("config.backup.storage.type", reason);
+        let reason = "the new release has no backups. The official chart writes the fields of S3 for every type. See backup.automatic.gcs";
+        return draft.leave_out(Harm::Data, "config.backup.storage.type", reason);
     }
     for name in ["bucket", "region", "endpoint", "forcePathStyle"] {
         let old = format!("{STORAGE}.{name}");

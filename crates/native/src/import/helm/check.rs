@@ -82,7 +82,7 @@ fn check_value(key: &Key, value: &Value, place: &str, findings: &mut Vec<Diagnos
     };
     if !is_right {
         findings.push(wrong_type(place, expected, value));
-    } else if !matches!(key.rule, Rule::LeftOut(_)) && !key.path.ends_with("nnotations") {
+    } else if !matches!(key.rule, Rule::LeftOut(..)) && !key.path.ends_with("nnotations") {
         find_templates(value, place, findings);
     }
 }

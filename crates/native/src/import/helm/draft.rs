@@ -1,10 +1,14 @@
 //! The values for rqchart while they are written.
 
 use std::collections::BTreeMap;
+use std::sync::Mutex;
 
 use rqchart_core::diagnostic::dotted;
 use rqchart_core::schema::Reference;
 use serde_json::{Map, Value, json};
+
+use super::check;
+use crate::import::loss::{HIDDEN, Harm, Loss};
 
 /// The official chart's defaults, by the paths of their keys.
 pub(super) type Defaults = BTreeMap<&'static str, Value>;
@@ -15,7 +19,11 @@ pub(super) struct Draft<'a> {
     /// The values of the official chart, as the user wrote them.
     old: Value,
     /// What the names of new Secrets begin with.
-    release: String,
+    pub(super) release: String,
+    /// The namespace of the old release, if the file has it.
+    pub(super) namespace: Option<String>,
+    /// The JSON pointers of the old values that a conversion has read.
+    read: Mutex<Vec<String>>,
     defaults: &'a Defaults,
     /// Whether `old` is what `readonly` overrides, which goes to `readers`.
     for_readers: bool,
@@ -26,8 +34,9 @@ pub(super) struct Draft<'a> {
     pub(super) origins: Vec<(String, String)>,
     /// Explanations, each with the top-level setting that it is about.
     pub(super) comments: Vec<(String, String)>,
-    /// Keys without a counterpart, each with the reason or what to do instead.
-    pub(super) left_out: Vec<(String, String)>,
+    /// What to do before the install.
+    pub(super) notes: Vec<String>,
+    pub(super) losses: Vec<Loss>,
     pub(super) secrets: Vec<Secret>,
 }
 
@@ -60,7 +69,10 @@ impl<'a> Draft<'a> {
             later: Map::new(),
             origins: Vec::new(),
             comments: Vec::new(),
-            left_out: Vec::new(),
+            namespace: None,
+            read: Mutex::default(),
+            notes: Vec::new(),
+            losses: Vec::new(),
             secrets: Vec::new(),
         }
     }
@@ -76,6 +88,7 @@ impl<'a> Draft<'a> {
 
     /// Returns the value of a key. Without one, it is the official chart's default.
     pub(super) fn get(&self, path: &str) -> Value {
+        self.read.lock().expect("no holder panics").push(self.old_pointer(path));
         self.user_value(path).or_else(|| self.defaults.get(path)).cloned().unwrap_or_default()
     }
 
@@ -87,6 +100,10 @@ impl<'a> Draft<'a> {
     /// Whether the user has set a key to something else than its default.
     pub(super) fn is_changed(&self, path: &str) -> bool {
         self.user_value(path).is_some_and(|value| !value.is_null() && Some(value) != self.defaults.get(path))
+    }
+
+    pub(super) fn was_read(&self, path: &str) -> bool {
+        self.read.lock().expect("no holder panics").contains(&self.old_pointer(path))
     }
 
     pub(super) fn is_for_readers(&self) -> bool {
@@ -110,14 +127,14 @@ impl<'a> Draft<'a> {
                 self.origins.push((to_pointer(&path), self.old_pointer(old)));
                 insert(&mut self.new, &path, value);
             }
-            None => self.leave_out(old, "readers share this setting with the other pods"),
+            None => self.leave_out(Harm::Operation, old, "readers share this setting with the other pods"),
         }
     }
 
     /// Sets a value for the time when the old release no longer needs it.
     pub(super) fn set_later(&mut self, path: &str, old: &str, value: Value) {
         let Some(path) = (if self.for_readers { reader_setting(path) } else { Some(path.to_owned()) }) else {
-            return self.leave_out(old, "see extraObjects for an Ingress of the readers");
+            return self.leave_out(Harm::Operation, old, "see extraObjects for an Ingress of the readers");
         };
         self.origins.push((to_pointer(&path), self.old_pointer(old)));
         insert(&mut self.later, &path, value);
@@ -144,8 +161,15 @@ impl<'a> Draft<'a> {
         self.comments.push((setting.to_owned(), text.into()));
     }
 
-    pub(super) fn leave_out(&mut self, old: &str, reason: impl Into<String>) {
-        self.left_out.push((dotted(&self.old_pointer(old)), reason.into()));
+    /// Lists a key with its value, and the reason or what to do instead.
+    pub(super) fn leave_out(&mut self, harm: Harm, old: &str, reason: impl Into<String>) {
+        let (mut value, place) = (self.get(old), to_pointer(old));
+        for secret in check::secrets(&self.old) {
+            if let Some(secret) = secret.strip_prefix(&place).and_then(|rest| value.pointer_mut(rest)) {
+                *secret = HIDDEN.into();
+            }
+        }
+        self.losses.push(Loss::field(harm, &dotted(&self.old_pointer(old)), &value, reason));
     }
 
     fn old_pointer(&self, path: &str) -> String {

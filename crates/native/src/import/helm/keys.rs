@@ -6,6 +6,8 @@ use serde_json::Value;
 
 use super::draft::{Defaults, Draft};
 use super::{access, backup, pods, traffic};
+use crate::import::flags::RESTORE;
+use crate::import::loss::Harm::{self, Data, Little, Operation};
 
 /// A key of the official chart.
 pub(super) struct Key {
@@ -28,7 +30,7 @@ pub(super) enum Rule {
     /// Converted together with another key.
     Part,
     /// There is nothing like it, with the reason or what to do instead.
-    LeftOut(&'static str),
+    LeftOut(Harm, &'static str),
 }
 
 use Rule::{Always, LeftOut, Part, Same, With};
@@ -48,16 +50,20 @@ const READINESS: &str = r#"{"periodSeconds":5,"timeoutSeconds":2,"initialDelaySe
 /// All keys of version 2.0.0, and two that only its templates know: `forcePathStyle` and `type`.
 pub(super) const KEYS: &[Key] = &[
     key("replicaCount", "1", Always(pods::replicas)),
-    key("readonly.replicaCount", "0", With(readers)),
+    key("readonly.replicaCount", "0", Always(readers)),
     key("nameOverride", "null", Same),
-    key("fullnameOverride", "null", LeftOut("the new release needs other names as long as the old one exists")),
+    key(
+        "fullnameOverride",
+        "null",
+        LeftOut(Operation, "the new release needs other names as long as the old one exists"),
+    ),
     key("image.repository", r#""docker.io/rqlite/rqlite""#, With(pods::image)),
     key("image.tag", "null", Always(pods::tag)),
     key("image.pullPolicy", "null", Same),
     key("image.pullSecrets", "[]", With(pods::pull_secrets)),
-    key("useStaticPeers", "false", LeftOut("membership.recovery does this, after the loss of most disks")),
+    key("useStaticPeers", "false", LeftOut(Little, "membership.recovery does this, after the loss of most disks")),
     key("networkPolicy.enabled", "true", Same),
-    key("resources", r#"{"requests":{"cpu":"100m","memory":"128Mi"}}"#, With(pods::resources)),
+    key("resources", r#"{"requests":{"cpu":"100m","memory":"128Mi"}}"#, Always(pods::resources)),
     key("updateStrategy", r#"{"type":"RollingUpdate"}"#, With(pods::update_strategy)),
     key("terminationGracePeriodSeconds", "15", With(pods::termination)),
     key(
@@ -80,19 +86,19 @@ pub(super) const KEYS: &[Key] = &[
     key("topologySpreadConstraints", "[]", With(pods::spread)),
     key("podDisruptionBudget", "{}", Same),
     key("podLabels", "{}", Same),
-    key("podAnnotations", "{}", Same),
+    key("podAnnotations", "{}", With(pods::annotations)),
     key("extraArgs", r#"["-fk=true"]"#, Always(pods::arguments)),
     key("extraEnv", "[]", With(pods::variables)),
     key("extraFiles", "{}", With(pods::files)),
-    key("readinessProbe", READINESS, LeftOut(PROBES)),
-    key("startupProbe", "{}", LeftOut(PROBES)),
-    key("livenessProbe", "{}", LeftOut(PROBES)),
+    key("readinessProbe", READINESS, LeftOut(Little, PROBES)),
+    key("startupProbe", "{}", LeftOut(Little, PROBES)),
+    key("livenessProbe", "{}", LeftOut(Little, PROBES)),
     key("service.type", r#""ClusterIP""#, With(traffic::service_type)),
     key("service.ipFamilyPolicy", "null", Same),
     key("service.ipFamilies", "[]", Same),
     key("service.clusterIP", "null", With(traffic::cluster_ip)),
     key("service.nodePort", "null", With(traffic::node_port)),
-    key("service.port", "null", Same),
+    key("service.port", "null", Always(traffic::port)),
     key("service.annotations", "{}", With(traffic::annotations)),
     key("ingress.enabled", "false", With(traffic::ingress)),
     key("ingress.ingressClassName", "null", Part),
@@ -132,13 +138,10 @@ pub(super) const KEYS: &[Key] = &[
     key("config.backup.storage.path", r#""backups/rqlite.sqlite.gz""#, Part),
     key("config.backup.storage.forcePathStyle", "false", Part),
     key("config.backup.storage.type", r#""s3""#, Part),
-    key("config.backup.autoRestore.enabled", "false", LeftOut(RESTORE)),
+    key("config.backup.autoRestore.enabled", "false", LeftOut(Data, RESTORE)),
     key("config.backup.autoRestore.timeout", r#""5m""#, Part),
     key("config.backup.autoRestore.continueOnFailure", "false", Part),
 ];
-
-pub(super) const RESTORE: &str = "the new release gets the rows of the old one, and a restore would be in the way. Set restore later, for the \
-                       case that all disks are lost";
 
 /// Returns a key by its path.
 pub(super) fn find(path: &str) -> Option<&'static Key> {
@@ -166,8 +169,17 @@ pub(super) fn convert(draft: &mut Draft<'_>, is_included: impl Fn(&Key) -> bool)
             Rule::Always(convert) => convert(draft),
             Rule::With(convert) if is_changed => convert(draft),
             Rule::Same if is_changed => draft.copy(key.path),
-            Rule::LeftOut(reason) if is_changed => draft.leave_out(key.path, reason),
+            Rule::LeftOut(harm, reason) if is_changed => draft.leave_out(harm, key.path, reason),
             _ => {}
+        }
+    }
+}
+
+/// Lists the keys that the user has changed, and that no conversion has read.
+pub(super) fn leave_out_unread(draft: &mut Draft<'_>, harm: Harm, reason: &str) {
+    for key in KEYS {
+        if draft.is_changed(key.path) && !draft.was_read(key.path) {
+            draft.leave_out(harm, key.path, reason);
         }
     }
 }
@@ -175,15 +187,17 @@ pub(super) fn convert(draft: &mut Draft<'_>, is_included: impl Fn(&Key) -> bool)
 /// Converts the keys that `readonly` overrides, as far as readers have settings of their own.
 fn readers(draft: &mut Draft<'_>) {
     let count = draft.get("readonly.replicaCount");
-    if count != 0 {
-        draft.set("readers.replicas", "readonly.replicaCount", count);
-        draft.convert_readers(|draft| {
-            convert(draft, |key| !matches!(key.rule, Rule::Always(_)));
-            for path in ["image.tag", "podSecurityContext", "extraArgs"] {
-                if draft.is_changed(path) {
-                    draft.leave_out(path, "readers share this setting with the other pods");
-                }
-            }
-        });
+    if count == 0 || count.is_null() {
+        // It can have any key, also those with secrets.
+        return draft.convert_readers(|draft| leave_out_unread(draft, Little, "there are no readers"));
     }
+    draft.set("readers.replicas", "readonly.replicaCount", count);
+    draft.convert_readers(|draft| {
+        let own: Vec<_> = ["resources", "service.port"].into_iter().filter(|path| draft.is_changed(path)).collect();
+        // The official chart takes `config` only from the top level.
+        convert(draft, |key| {
+            own.contains(&key.path) || !matches!(key.rule, Rule::Always(_)) && !key.path.starts_with("config.")
+        });
+        leave_out_unread(draft, Operation, "readers share this setting with the other pods");
+    });
 }

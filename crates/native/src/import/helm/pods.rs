@@ -1,15 +1,17 @@
 //! The number of pods, and what is in them.
 
-use rqchart_core::rules::is_reserved_argument;
 use rqchart_core::settings::Values;
-use rqchart_core::topology::flag_name;
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};
-use crate::Chart;
-use crate::import::{extension, keeps_tag};
-use crate::objects::command_line::{self, ENTRYPOINT_VARIABLES};
-use crate::objects::list;
+use crate::import::flags::{self, NewRelease};
+use crate::import::loss::Harm;
+use crate::import::versions::{self, keeps_tag};
+use crate::import::{irrelevant, rename_data_volume};
+use crate::objects::command_line::{CommandLine, ENTRYPOINT};
+
+/// Where pods have `extraFiles`.
+const FILES: &str = "/config/extra";
 
 pub(super) fn replicas(draft: &mut Draft<'_>) {
     let replicas = Some(draft.get("replicaCount")).filter(|count| !count.is_null()).unwrap_or_else(|| 1.into());
@@ -17,6 +19,8 @@ pub(super) fn replicas(draft: &mut Draft<'_>) {
         draft.comment("replicas", "The official chart's default. With 3, the cluster keeps working without one pod.");
     }
     draft.set("replicas", "replicaCount", replicas);
+    // The official chart has no other.
+    draft.set("formation", "replicaCount", "parallel".into());
 }
 
 pub(super) fn image(draft: &mut Draft<'_>) {
@@ -36,12 +40,12 @@ pub(super) fn tag(draft: &mut Draft<'_>) {
     let tag = draft.text("image.tag").or_else(|| tag.is_number().then(|| tag.to_string()));
     match tag.as_deref() {
         None if keeps_tag(&repository, None) => {
-            let default = Chart::embedded().info().app_version.clone();
+            let default = versions::default();
             draft.comment("image", format!("This repository needs the tag {default}. Otherwise set image.tag."));
         }
-        None => {}
+        None => draft.losses.extend(versions::change("image.tag isn't set".to_owned(), None)),
         Some(tag) if !keeps_tag(&repository, Some(tag)) => {
-            draft.leave_out("image.tag", "the new release starts with the version that rqchart is tested with");
+            draft.losses.extend(versions::change(format!("image.tag = {tag}"), Some(tag)));
         }
         Some(tag) => {
             let (tag, digest) = tag.split_once('@').unwrap_or((tag, ""));
@@ -69,14 +73,11 @@ pub(super) fn security(draft: &mut Draft<'_>) {
 /// Only the image's entrypoint reads some variables, and the new pods don't run it.
 pub(super) fn variables(draft: &mut Draft<'_>) {
     let mut variables = draft.get("extraEnv").as_array().cloned().unwrap_or_default();
-    variables.retain(|variable| {
-        let name = variable["name"].as_str().unwrap_or_default();
-        let is_for_entrypoint = ENTRYPOINT_VARIABLES.contains(&name);
-        if is_for_entrypoint && (command_line::from_variable(variable).is_none() || draft.is_for_readers()) {
-            draft.leave_out("extraEnv", format!("the new pods don't read {name}"));
-        }
-        !is_for_entrypoint
-    });
+    let is_for_entrypoint =
+        |variable: &Value| irrelevant::contains(&["variable", variable["name"].as_str().unwrap_or_default()]);
+    if !draft.is_for_readers() {
+        variables.retain(|variable| !is_for_entrypoint(variable));
+    }
     if !variables.is_empty() {
         draft.set("extraEnv", "extraEnv", variables.into());
     }
@@ -90,10 +91,21 @@ pub(super) fn pull_secrets(draft: &mut Draft<'_>) {
 }
 
 pub(super) fn resources(draft: &mut Draft<'_>) {
-    draft.copy("resources");
-    if draft.get("resources").pointer("/limits/memory").is_none() {
-        draft.set("resources.limits.memory", "resources", Value::Null);
-        draft.comment("resources", "No memory limit, as before. rqchart's default is 1Gi.");
+    if draft.is_changed("resources") {
+        draft.copy("resources");
+    }
+    let (limits, mut missing) = (draft.get("resources")["limits"].clone(), Vec::new());
+    for name in ["memory", "ephemeral-storage"].into_iter().filter(|name| limits[name].is_null()) {
+        if limits.is_null() || limits.is_object() {
+            draft.set(&format!("resources.limits.{name}"), "resources", Value::Null);
+            missing.push(name);
+        }
+    }
+    if !missing.is_empty() {
+        draft.comment(
+            "resources",
+            format!("No limit for {}, as before. rqchart's defaults have one.", missing.join(" and ")),
+        );
     }
 }
 
@@ -103,6 +115,13 @@ pub(super) fn update_strategy(draft: &mut Draft<'_>) {
     if let Some(partition) = strategy.pointer("/rollingUpdate/partition") {
         draft.set("updateStrategy.partition", "updateStrategy.rollingUpdate.partition", partition.clone());
     }
+    if strategy.pointer("/rollingUpdate/maxUnavailable").is_some() {
+        draft.leave_out(
+            Harm::Little,
+            "updateStrategy.rollingUpdate.maxUnavailable",
+            "pods restart one after the other",
+        );
+    }
 }
 
 /// rqlited needs more time to stop than the official chart gives it, so only longer times are kept.
@@ -111,7 +130,7 @@ pub(super) fn termination(draft: &mut Draft<'_>) {
     let default = Values::default().termination_grace_period_seconds.get();
     if seconds.as_i64().is_some_and(|seconds| seconds < default) {
         let reason = format!("rqlited may need more time for its last snapshot. The default is {default}");
-        draft.leave_out("terminationGracePeriodSeconds", reason);
+        draft.leave_out(Harm::Little, "terminationGracePeriodSeconds", reason);
     } else {
         draft.copy("terminationGracePeriodSeconds");
     }
@@ -121,7 +140,7 @@ pub(super) fn service_account(draft: &mut Draft<'_>) {
     if draft.is_true("serviceAccount.create") {
         let reason = "the new release has a ServiceAccount of its own, with the release's name. If a role of your cloud names \
                       the old one, allow the new one, too";
-        draft.leave_out("serviceAccount.name", reason);
+        draft.leave_out(Harm::Operation, "serviceAccount.name", reason);
     } else {
         draft.set("serviceAccount.create", "serviceAccount.create", false.into());
         draft.copy("serviceAccount.name");
@@ -130,6 +149,12 @@ pub(super) fn service_account(draft: &mut Draft<'_>) {
 
 pub(super) fn ephemeral(draft: &mut Draft<'_>) {
     draft.set("storage.ephemeral", "persistence.enabled", (draft.get("persistence.enabled") == false).into());
+}
+
+pub(super) fn annotations(draft: &mut Draft<'_>) {
+    let mut annotations = draft.get("podAnnotations");
+    rename_data_volume(&mut annotations, "storage");
+    draft.set("podAnnotations", "podAnnotations", annotations);
 }
 
 pub(super) fn affinity(draft: &mut Draft<'_>) {
@@ -150,42 +175,17 @@ pub(super) fn spread(draft: &mut Draft<'_>) {
 }
 
 pub(super) fn arguments(draft: &mut Draft<'_>) {
-    let (mut foreign_keys, mut extensions, mut others) = (false, Vec::new(), Vec::new());
-    let (variables, arguments) = (draft.get("extraEnv"), draft.get("extraArgs"));
-    let text = |word: &Value| word.as_str().map_or_else(|| word.to_string(), str::to_owned);
-    let words: Vec<_> = list(&arguments, "").map(text).collect();
-    for argument in list(&variables, "")
-        .filter_map(command_line::from_variable)
-        .chain(command_line::joined(words.iter().map(String::as_str)))
-    {
-        match (flag_name(&argument), argument.split_once('=').map_or("true", |(_, value)| value)) {
-            ("fk", value) => foreign_keys = command_line::is_true(value),
-            ("extensions-path", paths) => extensions.extend(paths.split(',').map(extension)),
-            ("auto-backup", _) => {
-                let reason = "with -auto-backup, the empty new cluster would overwrite the backup of the old one. Until you set \
-                              backup.automatic, with another path, it has no backups";
-                draft.leave_out("extraArgs", reason);
-            }
-            ("auto-restore", _) => draft.leave_out("extraArgs", format!("-auto-restore: {}", super::keys::RESTORE)),
-            ("cdc-config", _) => draft.leave_out(
-                "extraArgs",
-                "with -cdc-config, both clusters would send changes. Set cdc when the clients move",
-            ),
-            (name, _) if is_reserved_argument(&argument) => {
-                draft.leave_out("extraArgs", format!("the pods set -{name} themselves"));
-            }
-            _ => others.push(Value::from(argument)),
-        }
+    let container = json!({ "command": [ENTRYPOINT], "args": draft.get("extraArgs"), "env": draft.get("extraEnv") });
+    let line = CommandLine::read(&json!({ "spec": { "template": { "spec": { "containers": [container] } } } }), &[]);
+    let tag = draft.new.get("image").and_then(|image| image["tag"].as_str());
+    let tls =
+        ["client", "node"].into_iter().filter(|side| draft.is_true(&format!("config.tls.{side}.enabled"))).collect();
+    let conversion = flags::convert(&line, &NewRelease { name: &draft.release, tag, files: Some(FILES), tls });
+    for (path, value) in conversion.settings {
+        draft.set(&path, "extraArgs", value);
     }
-    if !extensions.is_empty() {
-        draft.set("rqlite.extensions", "extraArgs", extensions.into());
-    }
-    if foreign_keys {
-        draft.set("rqlite.foreignKeys", "extraArgs", true.into());
-    }
-    if !others.is_empty() {
-        draft.set("extraArgs", "extraArgs", others.into());
-    }
+    draft.notes.extend(conversion.notes);
+    draft.losses.extend(conversion.losses);
 }
 
 pub(super) fn files(draft: &mut Draft<'_>) {
@@ -195,7 +195,7 @@ pub(super) fn files(draft: &mut Draft<'_>) {
     let name = draft.secret_name("files");
     let volume = json!([{ "name": "extra-files", "secret": { "secretName": name } }]);
     draft.add_secret(name, "the files of extraFiles", Content::Texts(files));
-    let mount = json!([{ "name": "extra-files", "mountPath": "/config/extra", "readOnly": true }]);
+    let mount = json!([{ "name": "extra-files", "mountPath": FILES, "readOnly": true }]);
     draft.set("extraVolumes", "extraFiles", volume);
     draft.set("extraVolumeMounts", "extraFiles", mount);
 }

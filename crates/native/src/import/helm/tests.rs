@@ -4,6 +4,7 @@ use serde_json::Value;
 use super::draft::counterpart;
 use super::keys::{KEYS, Rule};
 use super::*;
+use crate::import::{irrelevant, tests as fields};
 use crate::{Chart, Input, Renderer, Target, values};
 
 /// The keys in the `values.yaml` of version 2.0.0, one group a line.
@@ -56,6 +57,39 @@ fn read(text: &str) -> Value {
     values::file("new.yaml", text.as_bytes()).into_values()
 }
 
+/// Returns what empty values are converted to.
+fn official_defaults() -> Value {
+    let limits = json!({ "memory": null, "ephemeral-storage": null });
+    json!({ "replicas": 1, "formation": "parallel", "resources": { "limits": limits }, "rqlite": { "foreignKeys": true } })
+}
+
+#[test]
+fn each_value_changes_the_output_or_is_in_the_table() {
+    let all = read(include_str!("everything.yaml"));
+    for key in KEYS {
+        assert!(
+            all.pointer(&format!("/{}", key.path.replace('.', "/"))).is_some(),
+            "everything.yaml lacks {}",
+            key.path
+        );
+    }
+    let output = |old: &Value| {
+        let text = old.to_string();
+        let merged = values::file("old.yaml", text.as_bytes());
+        convert(&merged).map(|it| it.values("") + &it.secrets(&passwords(["a", "b", "c"])))
+    };
+    let before = output(&all);
+    assert!(before.is_ok(), "{before:?}");
+    for (keys, changed) in fields::changes(&all, false) {
+        let place = match &keys.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+            ["extraArgs", flag] => vec!["flag", rqchart_core::topology::flag_name(flag)],
+            ["extraEnv", rest @ ..] => [&["variable"], rest].concat(),
+            keys => [&["pod", "spec"], keys].concat(),
+        };
+        assert!(irrelevant::contains(&place) || output(&changed) != before, "{keys:?} is lost");
+    }
+}
+
 #[test]
 fn a_copy_of_the_defaults_is_the_same_as_no_values() {
     let mut all = json!({});
@@ -64,7 +98,7 @@ fn a_copy_of_the_defaults_is_the_same_as_no_values() {
         place.clone_from(key.default());
     }
     assert_eq!(converted(&all.to_string()), converted("{}"));
-    assert_eq!(read(&converted("{}")), json!({ "replicas": 1, "rqlite": { "foreignKeys": true } }));
+    assert_eq!(read(&converted("{}")), official_defaults());
 }
 
 #[test]
@@ -82,13 +116,18 @@ fn keys_with_another_meaning_are_converted() {
         ("image: {repository: b/c}", "/image", json!({ "registry": "docker.io", "repository": "b/c" })),
         ("image: {pullSecrets: [{name: a}, b]}", "/image/pullSecrets", json!(["a", "b"])),
         ("resources: {requests: {memory: 4Gi}}", "/resources/limits/memory", json!(null)),
-        ("resources: {limits: {memory: 4Gi}}", "/resources/limits", json!({ "memory": "4Gi" })),
+        ("resources: {limits: {memory: 4Gi}}", "/resources/limits/memory", json!("4Gi")),
+        (
+            "podAnnotations: {backup.velero.io/backup-volumes: storage}",
+            "/podAnnotations/backup.velero.io~1backup-volumes",
+            json!("data"),
+        ),
         ("updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 2}}", "/updateStrategy/partition", json!(2)),
         ("terminationGracePeriodSeconds: 120", "/terminationGracePeriodSeconds", json!(120)),
         ("serviceAccount: {name: a}", "/serviceAccount", json!({ "create": false, "name": "a" })),
         ("persistence: {enabled: false}", "/storage/ephemeral", json!(true)),
         ("persistence: {size: 20Gi}", "/storage/size", json!("20Gi")),
-        ("extraArgs: [-raft-log-level=INFO]", "/extraArgs", json!(["-raft-log-level=INFO"])),
+        ("extraArgs: [-raft-log-level=INFO]", "/rqlite/raft/logLevel", json!("INFO")),
         ("extraArgs: [-fk=false]", "/rqlite", json!(null)),
         ("extraFiles: {a: b}", "/extraVolumeMounts/0/mountPath", json!("/config/extra")),
         ("service: {port: 80}", "/services/client/port", json!(80)),
@@ -118,27 +157,32 @@ fn keys_with_another_meaning_are_converted() {
 #[test]
 fn what_is_left_out_or_must_wait_is_a_comment() {
     for (old, expected) in [
-        ("image: {tag: 8.36.1}", "#   image.tag: "),
-        ("fullnameOverride: a", "#   fullnameOverride: "),
-        ("useStaticPeers: true", "#   useStaticPeers: membership.recovery "),
-        ("readinessProbe: {periodSeconds: 9}", "#   readinessProbe: "),
-        ("serviceAccount: {create: true, name: a}", "#   serviceAccount.name: "),
-        ("extraArgs: [-fk=true, -join-attempts=9]", "#   extraArgs: the pods set -join-attempts "),
-        ("readonly: {replicaCount: 1, extraEnv: [{name: A, value: b}]}", "#   readonly.extraEnv: "),
-        ("config: {backup: {autoRestore: {enabled: true}}}", "#   config.backup.autoRestore.enabled: "),
+        (
+            "image: {tag: 8.36.1}",
+            "#   image.tag = 8.36.1: the new release runs rqlite 10.2.7, a jump from major version 8 to 10",
+        ),
+        ("fullnameOverride: a", "#   fullnameOverride = a: "),
+        ("useStaticPeers: true", "#   useStaticPeers = true: membership.recovery "),
+        ("readinessProbe: {periodSeconds: 9}", r##"#   readinessProbe = {"periodSeconds":9}: "##),
+        ("serviceAccount: {create: true, name: a}", "#   serviceAccount.name = a: "),
+        ("extraArgs: [-fk=true, -raft-non-voter]", "#   -raft-non-voter: maxVoters "),
+        ("ingress: {hosts: [a.example]}", "a feature that is off"),
+        ("config: {tls: {node: {key: a}}}", "#   config.tls.node.key = (hidden): "),
+        ("readonly: {replicaCount: 1, extraEnv: [{name: A, value: b}]}", "#   readonly.extraEnv = "),
+        ("config: {backup: {autoRestore: {enabled: true}}}", "#   config.backup.autoRestore.enabled = true: "),
         ("service: {nodePort: 30001}", "# services:\n#   client:\n#     nodePort: 30001\n"),
         (
             "ingress: {enabled: true, hosts: [a.example], path: /b}",
             "#     - host: a.example\n#       paths:\n#         - path: \"/b\"\n",
         ),
         ("ingress: {enabled: true, hosts: [a.example], ingressClassName: b}", "#   className: b\n"),
-        ("ingress: {enabled: true}", "#   ingress.enabled: "),
+        ("ingress: {enabled: true}", "#   ingress.enabled = true: "),
     ] {
         let text = converted(old);
         assert!(text.contains(expected), "{old}:\n{text}");
         assert_eq!(
             read(&text).as_object().unwrap().len(),
-            2 + usize::from(old.starts_with("readonly")),
+            4 + usize::from(old.starts_with("readonly")),
             "{old}:\n{text}"
         );
     }
@@ -237,6 +281,9 @@ fn real_files_lose_nothing() {
         "topologySpreadConstraints: [{topologyKey: a, labelSelector: {matchLabels: {b: '{{ .Release.Name }}'}}}]";
     let variables = "{extraArgs: [], extraEnv: [{name: SQLITE_EXTENSIONS, value: 'icu,own'}, {name: ENABLE_FK, value: x}, {name: TZ, value: a}]}";
     let flux = "{apiVersion: a, kind: HelmRelease, metadata: {name: shop}, spec: {values: {config: {users: [{username: a, password: b, perms: [all]}]}}}}";
+    let k3s = "{apiVersion: a, metadata: {name: shop}, spec: {chart: rqlite, set: {persistence.size: 3Gi}, \
+               valuesContent: '{replicaCount: 5, config: {users: [{username: a, password: b, perms: [all]}]}}'}}";
+    let argo = "{apiVersion: a, spec: {source: {helm: {values: 'replicaCount: 3', parameters: [{name: replicaCount, value: '5'}]}}}}";
     for (old, pointer, expected) in [
         ("{domain: a, rqlite: {enabled: true, replicaCount: 3}}", "/replicas", json!(3)),
         (flux, "/auth/existingSecret", json!("shop-users")),
@@ -246,7 +293,11 @@ fn real_files_lose_nothing() {
             "/replicas",
             json!(3),
         ),
-        ("extraArgs: [-raft-snap, 1024, --fk]", "/extraArgs", json!(["-raft-snap=1024"])),
+        ("extraArgs: [-raft-snap, 1024, --fk]", "/rqlite/raft/snapshotThreshold", json!(1024)),
+        (k3s, "/replicas", json!(5)),
+        (k3s, "/auth/existingSecret", json!("shop-users")),
+        (k3s, "/storage/size", json!("3Gi")),
+        (argo, "/replicas", json!(5)),
         (spread, "/topologySpreadConstraints", json!([{ "topologyKey": "a" }])),
         (
             variables,
@@ -277,12 +328,20 @@ fn the_new_release_takes_nothing_from_the_old_one() {
         ),
         (
             "{apiVersion: a, spec: {chart: {}, valuesFrom: [{name: a}]}}",
-            "#   spec.valuesFrom: these values aren't in this file",
+            r##"#   spec.valuesFrom = [{"name":"a"}]: these values aren't in this file"##,
+        ),
+        (
+            "{apiVersion: a, spec: {chart: {}, postRenderers: [{kustomize: {images: [a]}}]}}",
+            "#   spec.postRenderers = ",
+        ),
+        (
+            "{apiVersion: a, metadata: {namespace: a}, spec: {chart: {}, targetNamespace: shop}}",
+            "in the namespace shop",
         ),
     ] {
         let text = converted(old);
         assert!(text.contains(expected), "{old}:\n{text}");
-        assert_eq!(read(&text), json!({ "replicas": 1, "rqlite": { "foreignKeys": true } }), "{old}");
+        assert_eq!(read(&text), official_defaults(), "{old}");
     }
 }
 
@@ -300,7 +359,11 @@ fn mistakes_in_a_wrapper_have_their_place_and_show_no_password() {
             "{apiVersion: a, spec: {chartRef: {name: a}}}\n---\n{spec: {chartRef: {name: b}}}".to_owned(),
             "spec.chartRef.name",
         ),
-        ("{apiVersion: apps/v1, kind: StatefulSet}".to_owned(), "kind"),
+        ("{apiVersion: a, kind: Other}".to_owned(), "kind"),
+        (
+            "{apiVersion: a, spec: {chart: a, valuesContent: 'a: 1'}}\n---\n{spec: {valuesContent: 'b: 1'}}".to_owned(),
+            "spec.valuesContent",
+        ),
     ] {
         let findings = convert(&values::file("old.yaml", old.as_bytes())).unwrap_err();
         assert_eq!(findings.iter().map(Diagnostic::dotted_path).collect::<Vec<_>>(), [path], "{old}");

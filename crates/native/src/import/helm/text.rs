@@ -5,7 +5,7 @@ use rqchart_core::settings::{Auth, Password};
 use serde_json::{Value, json};
 
 use super::draft::{Content, Draft, Secret};
-use crate::import::comment;
+use crate::import::{comment, comment_list, loss};
 use crate::{users, yaml_document};
 
 /// Passwords for the users that the pods log in as.
@@ -30,18 +30,23 @@ impl Imported<'_> {
             "Values for rqchart, converted from those of the official Helm chart. They are for a new release, which gets the \
              rows of the old one: docs/migrating.md has the steps.",
         );
+        if let Some(namespace) = &self.0.namespace {
+            let note = format!(
+                "The old release is in the namespace {namespace}. Install the new one there, with -n {namespace}."
+            );
+            text.push_str(&format!("#\n{}", comment(&note)));
+        }
+        text.extend(self.0.notes.iter().map(|note| format!("#\n{}", comment(note))));
         if !self.0.secrets.is_empty() {
             let names: String = self.0.secrets.iter().map(|it| format!("\n  {}: {}.", it.name, it.about)).collect();
             let about = format!("The texts of these Secrets are in the old values. Create them first:{names}");
             // On a line of its own, to be copied. `kubectl apply` would replace the passwords of a release that runs.
+            let namespace = self.0.namespace.as_deref().unwrap_or("NAMESPACE");
             let apply =
-                format!("# {command} --secrets | kubectl create -n NAMESPACE -f -").replace(['\n', '\r'], "\n# ");
+                format!("# {command} --secrets | kubectl create -n {namespace} -f -").replace(['\n', '\r'], "\n# ");
             text.push_str(&format!("#\n{}{apply}\n", comment(&about)));
         }
-        if !self.0.left_out.is_empty() {
-            let keys: String = self.0.left_out.iter().map(|(key, reason)| format!("\n  {key}: {reason}.")).collect();
-            text.push_str(&format!("#\n{}", comment(&format!("Left out:{keys}"))));
-        }
+        text.push_str(&comment_list("Not carried over, the most important first:", &self.differences()));
         for (setting, value) in &self.0.new {
             text.push('\n');
             let mut comments: Vec<_> = self.0.comments.iter().filter(|(about, _)| about == setting).collect();
@@ -56,6 +61,16 @@ impl Imported<'_> {
             text.push_str(&format!("\n{}{values}", comment(about)));
         }
         text
+    }
+
+    /// Returns what the old values have and the new ones don't, the most important first.
+    pub fn differences(&self) -> Vec<String> {
+        loss::lines(&self.0.losses)
+    }
+
+    /// Returns the namespace of the old release, if the file names it.
+    pub fn namespace(&self) -> Option<&str> {
+        self.0.namespace.as_deref()
     }
 
     /// Returns the manifests of the Secrets that the values name. Empty if they name none.

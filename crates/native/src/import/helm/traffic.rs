@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::draft::Draft;
+use crate::import::loss::{Harm, Loss};
 
 pub(super) fn cluster_ip(draft: &mut Draft<'_>) {
     draft.set_later("services.client.clusterIP", "service.clusterIP", draft.get("service.clusterIP"));
@@ -21,6 +22,15 @@ pub(super) fn service_type(draft: &mut Draft<'_>) {
     }
 }
 
+pub(super) fn port(draft: &mut Draft<'_>) {
+    if draft.is_changed("service.port") {
+        return draft.copy("service.port");
+    }
+    let old = if draft.is_true("config.tls.client.enabled") { 443 } else { 80 };
+    let meaning = format!("clients use the port {old} of the old Service, and must use 4001 of the new one");
+    draft.losses.push(Loss::new(Harm::Operation, "service.port isn't set", meaning));
+}
+
 pub(super) fn node_port(draft: &mut Draft<'_>) {
     draft.set_later("services.client.nodePort", "service.nodePort", draft.get("service.nodePort"));
 }
@@ -31,7 +41,11 @@ pub(super) fn ingress(draft: &mut Draft<'_>) {
     }
     let hosts = draft.get("ingress.hosts");
     let Some(hosts) = hosts.as_array().filter(|hosts| !hosts.is_empty()) else {
-        return draft.leave_out("ingress.enabled", "an Ingress needs host names here: set ingress.hosts");
+        return draft.leave_out(
+            Harm::Operation,
+            "ingress.enabled",
+            "an Ingress needs host names here: set ingress.hosts",
+        );
     };
     let path = json!({ "path": draft.get("ingress.path"), "pathType": draft.get("ingress.pathType") });
     let is_root = path == json!({ "path": "/", "pathType": "Prefix" });

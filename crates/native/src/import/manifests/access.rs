@@ -4,16 +4,15 @@ use rqchart_core::topology::flag_name;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Source};
-use super::flags;
-use crate::import::extension;
+use crate::import::{extension, flags};
 use crate::objects::{command_line, list};
 
 /// `arguments` are those that settings have rendered, without `extraArgs`.
 pub(super) fn read(draft: &mut Draft, source: Source<'_>, arguments: &[String]) {
     let flag = |name: &str| command_line::value(arguments, name);
     let secret = |volume: &str| source.volume(volume)["secret"]["secretName"].clone();
-    for argument in arguments {
-        flags::read(draft, argument);
+    for (path, value) in arguments.iter().filter_map(|argument| flags::tuning(argument)) {
+        draft.set(&path, value);
     }
     draft.put("membership.grace", flag("raft-reap-node-timeout").into());
     draft.set("membership.readerGrace", flag("raft-reap-read-only-node-timeout"));

@@ -27,6 +27,10 @@ impl Draft {
         }
     }
 
+    pub(super) fn get(&self, path: &str) -> &Value {
+        path.split('.').fold(&self.0, |place, key| &place[key])
+    }
+
     /// Sets a setting to exactly this value, also to null.
     pub(super) fn put(&mut self, path: &str, value: Value) {
         *path.split('.').fold(&mut self.0, |place, key| &mut place[key]) = value;

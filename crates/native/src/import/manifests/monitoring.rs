@@ -5,7 +5,7 @@ use rqchart_core::settings::Duration;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Source, named};
-use super::flags::quantity;
+use crate::import::flags::quantity;
 use crate::objects::list;
 
 /// The alerts whose expression ends with a threshold.

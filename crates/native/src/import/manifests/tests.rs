@@ -71,35 +71,9 @@ fn edits_become_patches_or_are_listed() {
 }
 
 #[test]
-fn a_hand_written_cluster_keeps_its_protection_and_takes_nothing_from_the_old_one() {
-    let imported = imported(
-        "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: store}\nspec:\n  replicas: 5\n  template: {spec: {nodeSelector: {a: b}, hostNetwork: true, \
-         schedulerName: default-scheduler, \
-         containers: [{name: proxy, image: nginx}, {name: db, image: 'rqlite/rqlite:8.43.4', volumeMounts: [{name: files, mountPath: /d}], \
-         args: [-fk, -auth, /a.json, -raft-snap, '99', -join, a, -auto-backup=/b.json]}]}}\n  \
-         volumeClaimTemplates: [{metadata: {name: files}, spec: {resources: {requests: {storage: 1Gi}}}}]\n\
-         ---\n{apiVersion: v1, kind: Service, metadata: {name: \"a\\nreplicas: 1\"}}",
-    );
-    let expected = "{replicas: 5, rqlite: {foreignKeys: true, raft: {snapshotThreshold: 99}}, auth: {existingSecret: rqdb-users}, \
-                    storage: {size: 1Gi}, resources: {limits: {memory: null, ephemeral-storage: null}}, nodeSelector: {a: b}}";
-    let text = imported.text();
-    assert_eq!(values::file("f", text.as_bytes()).values(), values::file("f", expected.as_bytes()).values());
-    for part in [
-        "-auto-backup: ",
-        "store: hostNetwork",
-        "store: image",
-        "the container proxy",
-        "Service/a",
-        "Create Secret/rqdb-users",
-    ] {
-        assert!(text.contains(part), "{part}: {text}");
-    }
-}
-
-#[test]
 fn one_of_several_releases_must_be_named() {
     let both = [rendered(""), render("replicas: 5", &Target::new("other", "db")).unwrap().objects()].concat();
     assert!(convert(&both, None).unwrap_err().to_string().contains("rqdb, other"));
     assert_eq!(convert(&both, Some("other")).unwrap().values, json!({ "replicas": 5 }));
-    assert!(convert(&[], None).unwrap_err().to_string().contains("no StatefulSet"));
+    assert!(convert(&[], None).unwrap_err().to_string().contains("no StatefulSet or Deployment"));
 }

@@ -1,6 +1,7 @@
 //! Judges changes of automatic and scheduled backups.
 
 mod schedule;
+pub(super) mod store;
 
 use rqchart_core::plan::ConsequenceKind::FewerBackups;
 use serde_json::Value;
@@ -62,7 +63,7 @@ pub(super) fn new_job(field: &Field<'_>) -> Effect {
         field.old_object("PersistentVolumeClaim", name).is_none()
             && field.new_object("PersistentVolumeClaim", name).is_some()
     };
-    harmless_if(helper(field, "backup.sh").is_some() && claims.all(is_new))
+    if helper(field, "backup.sh").is_some() && claims.all(is_new) { Effect::Harmless } else { store::change(field) }
 }
 
 /// The pod that binds the claim does nothing else.
@@ -97,7 +98,11 @@ pub(super) fn schedule(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn keeps_more(field: &Field<'_>) -> Effect {
-    match [field.old_text(), field.new_text()].map(|count| count?.parse::<u32>().ok()) {
+    kept([field.old_text(), field.new_text()])
+}
+
+fn kept(counts: [Option<&str>; 2]) -> Effect {
+    match counts.map(|count| count?.parse::<u32>().ok()) {
         [Some(old), Some(new)] if new < old => {
             fewer(format!("the next job deletes all but {new} backups; so far {old} are kept"))
         }

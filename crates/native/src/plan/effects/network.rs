@@ -1,15 +1,22 @@
 //! Judges Services and routes: who can reach the database from outside.
 
-use rqchart_core::plan::ConsequenceKind::Exposed;
+use std::collections::HashSet;
+
+use rqchart_core::plan::ConsequenceKind::{AccessChange, Exposed};
 use serde_json::Value;
 
 use super::pods::entries;
 use super::{Effect, Field, harmless_if, unprotected};
+use crate::Manifest;
 use crate::objects::list;
 use crate::render::check::workloads::map;
 
 fn exposed(message: impl Into<String>) -> Effect {
     Effect::Loss(Exposed, message.into())
+}
+
+fn restricted(message: &str) -> Effect {
+    Effect::Loss(AccessChange, message.to_owned())
 }
 
 fn exposed_by_type(service: &Value) -> Option<Effect> {
@@ -32,7 +39,10 @@ pub(super) fn new_service(field: &Field<'_>) -> Effect {
 pub(super) fn service_type(field: &Field<'_>) -> Effect {
     match [field.old_text(), field.new_text()].map(|kind| kind.unwrap_or("ClusterIP")) {
         [old, new] if old == new => Effect::Harmless,
-        ["LoadBalancer", _] => Effect::Unknown,
+        ["LoadBalancer", _] => {
+            restricted("its load balancer is deleted, so clients outside the cluster lose that address")
+        }
+        ["NodePort", "ClusterIP"] => restricted("its node port closes, so clients outside the cluster can't connect"),
         _ => exposed_by_type(&field.manifest.object).unwrap_or(Effect::Unknown),
     }
 }
@@ -47,11 +57,30 @@ pub(super) fn external_addresses(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn source_ranges(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values().map(entries);
-    if !old.is_empty() && (new.is_empty() || !new.is_subset(&old)) {
-        return exposed("its load balancer accepts connections from addresses that it has refused so far");
+    // A load balancer that comes or goes is reported for the type.
+    let is_balancer = |service: &Manifest| service.text("/spec/type") == Some("LoadBalancer");
+    if !is_balancer(field.manifest) || !field.old_manifest().is_some_and(is_balancer) {
+        return Effect::Harmless;
     }
-    harmless_if(old == new)
+    other_addresses("load balancer", field.values().map(entries))
+}
+
+/// The annotation with which an Ingress controller limits the addresses of clients.
+pub(super) fn allowed_addresses(field: &Field<'_>) -> Effect {
+    let ranges =
+        |text: Option<&str>| text.into_iter().flat_map(|text| text.split(',')).map(|it| it.trim().to_owned()).collect();
+    other_addresses("controller", [field.old_text(), field.new_text()].map(ranges))
+}
+
+/// An empty list allows all addresses.
+fn other_addresses(gate: &str, [old, new]: [HashSet<String>; 2]) -> Effect {
+    if old == new {
+        Effect::Harmless
+    } else if !old.is_empty() && (new.is_empty() || !new.is_subset(&old)) {
+        exposed(format!("its {gate} accepts connections from addresses that it has refused so far"))
+    } else {
+        restricted(&format!("its {gate} refuses connections from addresses that it has accepted so far"))
+    }
 }
 
 /// The annotations with which clouds keep a load balancer in a private network.
@@ -67,10 +96,14 @@ pub(super) fn new_route(_: &Field<'_>) -> Effect {
     exposed("it makes the database reachable from outside the cluster")
 }
 
+pub(super) fn route_ends(_: &Field<'_>) -> Effect {
+    restricted("clients outside the cluster can no longer connect through it")
+}
+
 pub(super) fn more_hosts(field: &Field<'_>) -> Effect {
     let [old, new] = field.values().map(|entries| {
         let hosts = list(entries, "").map(|entry| if field.key == "rules" { &entry["host"] } else { entry });
-        hosts.map(Value::to_string).collect::<std::collections::HashSet<_>>()
+        hosts.map(Value::to_string).collect::<HashSet<_>>()
     });
     if new.is_subset(&old) {
         Effect::Unknown
@@ -80,5 +113,10 @@ pub(super) fn more_hosts(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn ingress_tls(field: &Field<'_>) -> Effect {
-    if field.new.is_none() { unprotected("connections from outside no longer use TLS") } else { Effect::Unknown }
+    match field.new {
+        None => unprotected("connections from outside no longer use TLS"),
+        Some(_) => restricted(
+            "clients outside the cluster get other certificates. Their Secrets must exist, and fit the hosts",
+        ),
+    }
 }

@@ -7,7 +7,9 @@ use rqchart_core::plan::ConsequenceKind::{
     VolumeChange, VolumeExpansion, VolumeLeft, VolumeReplaced,
 };
 
-use super::{Effect, Field, backups, files, flags, metadata, network, pods, policies, readers, rule, scripts, sets};
+use super::{
+    Effect, Field, backups, files, flags, metadata, network, pods, policies, readers, rule, scripts, secrets, sets,
+};
 use Judge::{Always, AtStart, By, OneOf};
 
 /// How an entry finds the effect of a change.
@@ -43,6 +45,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     // Labels and annotations
     ("ServiceAccount", "metadata annotations|labels eks.amazonaws.com/*|iam.gke.io/*|azure.workload.identity/*", AtStart(unknown)),
     ("Service", "metadata annotations *internal*|*load-balancer-scheme|*load-balancer-type", By(network::internal_balancer)),
+    ("Ingress", "metadata annotations *whitelist-source-range|*allowlist-source-range", By(network::allowed_addresses)),
     ("ConfigMap", "metadata labels grafana_dashboard", HARMLESS),
     ("*", "metadata labels|annotations *", By(metadata::inert_key)),
     ("*", "pod metadata labels *", By(metadata::pod_label)),
@@ -89,9 +92,10 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("*", "pod spec containers|volumes (order)", HARMLESS),
     ("StatefulSet", "pod spec containers [metrics]", By(pods::exporter)),
     ("StatefulSet", "pod spec volumes [data]", By(sets::data_volume)),
-    ("*", "pod spec volumes [auth]", Always(rule![AuthChange])),
-    ("*", "pod spec volumes [node-tls]", Always(rule![NodeTlsChange, CaChange])),
-    ("*", "pod spec volumes [client-tls]", Always(rule![ClientTlsChange, CaChange])),
+    ("*", "pod spec volumes [auth]", By(secrets::users)),
+    ("*", "pod spec volumes [node-tls]|[client-tls]", By(secrets::certificates)),
+    ("CronJob", "pod spec volumes [backups]", By(backups::store::volume)),
+    ("CronJob", "pod spec containers|initContainers [backup]|[upload]", By(backups::store::container)),
     ("StatefulSet", "pod spec volumes [extension-*", Always(rule![ExtensionAdded, RowsDiverge])),
     ("*", "pod spec volumes *", By(pods::volume)),
 
@@ -160,9 +164,11 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("CronJob", "spec startingDeadlineSeconds", By(backups::later_deadline)),
     ("CronJob", "spec jobTemplate spec activeDeadlineSeconds", By(backups::later_deadline)),
     ("CronJob", "container env [KEEP] value", By(backups::keeps_more)),
+    ("CronJob", "container env [FOLDER]|[RCLONE_S3_*|[AWS_*", By(backups::store::bucket)),
     ("Job", "pod", By(backups::binder)),
     ("PersistentVolumeClaim|PersistentVolume", ADDED, By(sets::new_volume)),
     ("PersistentVolumeClaim|PersistentVolume", REMOVED, Always(rule![VolumeLeft])),
+    ("PersistentVolumeClaim", "spec resources requests storage", By(backups::store::size)),
     ("PersistentVolumeClaim|PersistentVolume", "spec", Always(rule![VolumeReplaced])),
 
     // Network
@@ -179,6 +185,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("Service", "spec clusterIP|loadBalancerClass", Always(rule![ObjectReplaced])),
     ("Service", "spec selector|publishNotReadyAddresses", Always(rule![SelectorChange, UnsupportedChange])),
     (ROUTES, ADDED, By(network::new_route)),
+    (ROUTES, REMOVED, By(network::route_ends)),
     (ROUTES, "spec rules|hostnames|parentRefs", By(network::more_hosts)),
     ("Ingress", "spec tls", By(network::ingress_tls)),
     ("NetworkPolicy", ADDED, UNKNOWN),
@@ -231,7 +238,7 @@ pub(super) fn find(kind: &str, path: &[&str], field: &Field<'_>) -> Lookup {
 }
 
 /// Returns whether a text matches one of the alternatives in a pattern. Each can have `*` at its start or its end.
-pub(super) fn matches(pattern: &str, text: &str) -> bool {
+pub(crate) fn matches(pattern: &str, text: &str) -> bool {
     pattern.split('|').any(|word| match (word.strip_prefix('*'), word.strip_suffix('*')) {
         (Some(_), Some(_)) => text.contains(word.trim_matches('*')),
         (Some(end), None) => text.ends_with(end),
