@@ -109,7 +109,7 @@ changes:
   - {is: unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/probe-password, hunter2]]}
   - {is: restart-needed unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/users.json, hunter2]]}
   - {is: auth-change protection-removed, old: *users}
-  - {is: unknown-effect, old: {auth: {existingSecret: a}}, new: {auth: {existingSecret: b}}}
+  - {is: protection-removed, old: {auth: {existingSecret: a}}, new: {auth: {existingSecret: b}}}
   - {is: client-tls-change protection-removed, old: {tls: {client: {secretName: a}}}}
   - {is: node-tls-change protection-removed, old: {tls: {node: {issuer: {name: a}}}}}
   - {is: unknown-effect, both: {tls: {node: {secretName: a, serverName: b}}}, new: {tls: {node: {serverName: c}}}}
@@ -138,7 +138,7 @@ changes:
   - {is: safe, both: *nightly, new: {backup: {scheduled: {schedule: "@hourly"}}}}
   - {is: fewer-backups, says: scheduled backups end, old: *nightly}
   - {is: unknown-effect, both: *nightly, new: {backup: {scheduled: {activeDeadlineSeconds: 60}}}}
-  - {is: unknown-effect, new: {backup: {scheduled: {schedule: "@daily", volume: {existingClaim: a}}}}}
+  - {is: backup-store, new: {backup: {scheduled: {schedule: "@daily", volume: {existingClaim: a}}}}}
   - {is: safe, both: *users, new: {auth: {backupPassword: b}, backup: {scheduled: {schedule: "@daily"}}}}
   - {is: fewer-backups, says: automatic backups end, old: *uploads}
   - {is: fewer-backups, says: less often, both: *uploads, new: {backup: {automatic: {interval: 1h}}}}
@@ -171,7 +171,7 @@ changes:
   - {is: exposed, both: *balancer, old: {services: {client: {loadBalancerSourceRanges: [10.0.0.0/8]}}}}
   - {is: exposed, both: *balancer, old: {services: {client: {annotations: {networking.gke.io/load-balancer-type: Internal}}}}}
   - {is: exposed, new: {ingress: {hosts: [{host: db.example.com}]}}}
-  - {is: unknown-effect, old: {ingress: {hosts: [{host: db.example.com}]}}}
+  - {is: access-change, old: {ingress: {hosts: [{host: db.example.com}]}}}
 
   # Objects of others
   - is: safe

@@ -227,9 +227,13 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
     (
         "tls: {node: {secretName: a, serverName: b}}",
         "tls: {node: {secretName: c, serverName: b}}",
-        "needs steps: ca-change write-pause",
+        "needs steps: protection-removed ca-change write-pause",
     ),
-    ("tls: {client: {secretName: a}}", "tls: {client: {secretName: b}}", "needs steps: ca-change write-pause"),
+    (
+        "tls: {client: {secretName: a}}",
+        "tls: {client: {secretName: b}}",
+        "needs steps: protection-removed ca-change write-pause",
+    ),
     ("tls: {node: {issuer: {name: a}}}", "tls: {node: {issuer: {name: b}}}", "needs steps: ca-change write-pause"),
     (
         "replicas: 1\ntls: {node: {issuer: {name: a}}}",

@@ -22,10 +22,19 @@ fn converted_values_pass_lint() {
     #   rqlite-users: your users, and new passwords for those of the pods.
     # rqchart import helm a.yaml b.yaml --secrets | kubectl create -n NAMESPACE -f -
     #
-    # Left out:
-    #   image.tag: the new release starts with the version that rqchart is tested with.
+    # Not carried over, the most important first:
+    #   image.tag = 9.1.3: the new release runs rqlite 10.2.7, a jump from major version 9 to 10. Test your clients with it
+    #   service.port isn't set: clients use the port 80 of the old Service, and must use 4001 of the new one
 
     replicas: 3
+
+    formation: parallel
+
+    # No limit for memory and ephemeral-storage, as before. rqchart's defaults have one.
+    resources:
+      limits:
+        memory: null
+        ephemeral-storage: null
 
     rqlite:
       foreignKeys: true

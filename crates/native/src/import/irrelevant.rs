@@ -35,6 +35,8 @@ const TABLE: &[&str] = &[
     "pod spec restartPolicy",
     // Notes of Kubernetes and of deployment tools.
     "* apiVersion|kind|status",
+    "* metadata uid|resourceVersion|generation|creationTimestamp|managedFields|selfLink",
+    "claim metadata finalizers",
     "* metadata labels helm.sh/chart|app.kubernetes.io/version|app.kubernetes.io/managed-by",
     "* metadata annotations checksum/*|kubectl.kubernetes.io/restartedAt|kubectl.kubernetes.io/last-applied-configuration",
     "claim metadata annotations pv.kubernetes.io/*|volume.kubernetes.io/*|volume.beta.kubernetes.io/storage-provisioner",

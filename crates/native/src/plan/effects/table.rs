@@ -95,6 +95,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("*", "pod spec volumes [auth]", By(secrets::users)),
     ("*", "pod spec volumes [node-tls]|[client-tls]", By(secrets::certificates)),
     ("CronJob", "pod spec volumes [backups]", By(backups::store::volume)),
+    ("CronJob", "pod spec volumes [tmp]", By(backups::store::folder)),
     ("CronJob", "pod spec containers|initContainers [backup]|[upload]", By(backups::store::container)),
     ("StatefulSet", "pod spec volumes [extension-*", Always(rule![ExtensionAdded, RowsDiverge])),
     ("*", "pod spec volumes *", By(pods::volume)),
@@ -103,6 +104,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("*", "rqlited image", By(pods::rqlite_image)),
     ("*", "container image", By(pods::other_image)),
     ("*", "rqlited|container imagePullPolicy", By(pods::pulls_if_missing)),
+    ("CronJob", "container resources", By(backups::store::resources)),
     ("*", "rqlited|container resources", By(pods::more_resources)),
     ("*", "rqlited|container terminationMessagePolicy", OneOf("File|FallbackToLogsOnError")),
     ("*", "rqlited lifecycle preStop", By(pods::short_pause)),
@@ -168,8 +170,8 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("Job", "pod", By(backups::binder)),
     ("PersistentVolumeClaim|PersistentVolume", ADDED, By(sets::new_volume)),
     ("PersistentVolumeClaim|PersistentVolume", REMOVED, Always(rule![VolumeLeft])),
-    ("PersistentVolumeClaim", "spec resources requests storage", By(backups::store::size)),
-    ("PersistentVolumeClaim|PersistentVolume", "spec", Always(rule![VolumeReplaced])),
+    ("PersistentVolumeClaim", "spec", By(backups::store::claim)),
+    ("PersistentVolume", "spec", Always(rule![VolumeReplaced])),
 
     // Network
     ("Service", ADDED, By(network::new_service)),

@@ -1,7 +1,7 @@
 //! Lists what the old cluster has, and the rendered release doesn't.
 
 use rqchart_core::topology::flag_name;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::cluster::{Cluster, Pool, related};
 use super::meanings;
@@ -42,6 +42,13 @@ fn about(object: &Manifest, loss: &Loss) -> Loss {
     Loss { subject: format!("{}/{}: {}", object.kind, object.name, loss.subject), ..loss.clone() }
 }
 
+/// Returns the metadata of an object without its name and namespace, which the notes have, and without labels that are listed elsewhere.
+fn own_metadata(object: &Value, listed_labels: &Value) -> Value {
+    let mut metadata = except(&object["metadata"], |key| ["name", "namespace"].contains(&key));
+    metadata["labels"] = without(&object["metadata"]["labels"], listed_labels);
+    metadata
+}
+
 fn pool(Pool { set, line, disk, replicas }: &Pool, new: &Value) -> Vec<Loss> {
     let (old, mut losses) = (&set.object, Vec::from_iter(disk.doubt.clone()));
     let mut compare = |root, prefix, old: &Value, new: &Value| {
@@ -51,10 +58,7 @@ fn pool(Pool { set, line, disk, replicas }: &Pool, new: &Value) -> Vec<Loss> {
     let (pod, container, new_pod) = (&old["spec"]["template"], rqlite_container(old), &new["spec"]["template"]);
     let selector = &old["spec"]["selector"]["matchLabels"];
     // The labels of the pods are listed once.
-    let metadata = |object: &Value| {
-        let labels = without(&object["metadata"]["labels"], selector);
-        json!({ "labels": labels, "annotations": object["metadata"]["annotations"] })
-    };
+    let metadata = |object: &Value| own_metadata(object, selector);
 
     let mut spec = except(&old["spec"], |key| key == "template");
     let is_other_claim = |claim: &&Value| claim["metadata"]["name"] != disk.mount["name"];
@@ -112,8 +116,7 @@ fn other(object: &Manifest, old: &Cluster, rendered: &[Manifest]) -> Vec<Loss> {
             let new = rendered.iter().filter(is_successor).min_by_key(|it| it.name.len());
             let meaning = new.map(|new| format!("clients that use this name must change to {}", new.name));
             let mut service = object.object.clone();
-            let labels = without(&service["metadata"]["labels"], &pool.set.object["metadata"]["labels"]);
-            service["metadata"] = json!({ "labels": labels, "annotations": service["metadata"]["annotations"] });
+            service["metadata"] = own_metadata(&service, &pool.set.object["metadata"]["labels"]);
             let part = Part { root: "service", prefix: "", old: &service };
             let fields = part.losses(new.map_or(&Value::Null, |new| &new.object), meanings::FIELDS);
             let fields = fields.iter().map(|loss| about(object, loss));

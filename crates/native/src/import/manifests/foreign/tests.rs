@@ -152,7 +152,7 @@ fn place<'a>(object: &Manifest, keys: &[&'a str]) -> Vec<&'a str> {
 fn each_field_changes_the_output_or_is_in_the_table() {
     let objects = parsed(HAND_WRITTEN);
     let output = |objects: &[Manifest]| convert(objects, None).map(|it| it.text()).map_err(|it| it.to_string());
-    let (before, mut count) = (output(&objects), 0);
+    let (before, mut count, mut lost) = (output(&objects), 0, Vec::new());
     assert!(before.is_ok(), "{before:?}");
     for (index, object) in objects.iter().enumerate() {
         for (keys, changed) in fields::changes(&object.object, true) {
@@ -160,8 +160,10 @@ fn each_field_changes_the_output_or_is_in_the_table() {
             objects[index] = objects::manifest("old.yaml", changed).unwrap();
             let place = place(object, &keys.iter().map(String::as_str).collect::<Vec<_>>());
             count += 1;
-            assert!(irrelevant::contains(&place) || output(&objects) != before, "{}: {place:?} is lost", object.name);
+            if !irrelevant::contains(&place) && output(&objects) == before {
+                lost.push(format!("{}: {place:?}", object.name));
+            }
         }
     }
-    assert!(count > 150, "{count}");
+    assert!(count > 150 && lost.is_empty(), "of {count} fields, these are lost: {lost:#?}");
 }

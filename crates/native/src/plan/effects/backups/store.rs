@@ -67,12 +67,32 @@ pub(in crate::plan::effects) fn container(field: &Field<'_>) -> Effect {
     }
 }
 
+/// Returns the old and the new amount at a JSON pointer, if nothing else differs in a field.
+fn only_amount(field: &Field<'_>, pointer: &str) -> Option<[u128; 2]> {
+    let [mut old, mut new] = field.values().map(Value::clone);
+    let amounts = [amount(&old.pointer_mut(pointer)?.take())?, amount(&new.pointer_mut(pointer)?.take())?];
+    (old == new).then_some(amounts)
+}
+
 /// A claim outside of a StatefulSet, such as that for backups, can grow in place.
-pub(in crate::plan::effects) fn size(field: &Field<'_>) -> Effect {
-    match field.values().map(amount) {
-        [Some(old), Some(new)] if new > old => {
-            Effect::Loss(VolumeExpansion, "it grows. Its StorageClass must have allowVolumeExpansion: true".to_owned())
-        }
-        _ => rule![VolumeReplaced],
+pub(in crate::plan::effects) fn claim(field: &Field<'_>) -> Effect {
+    if only_amount(field, "/resources/requests/storage").is_some_and(|[old, new]| new > old) {
+        Effect::Loss(VolumeExpansion, "it grows. Its StorageClass must have allowVolumeExpansion: true".to_owned())
+    } else {
+        rule![VolumeReplaced]
     }
+}
+
+/// Returns the effect of a lower limit for the local disk of the chart's job.
+fn less_room(field: &Field<'_>, pointer: &str) -> Option<Effect> {
+    let [old, new] = copier(field.manifest).and(only_amount(field, pointer))?;
+    (new < old).then(|| Effect::Loss(BackupStore, format!("the job has less local disk for its copies. {TRY}")))
+}
+
+pub(in crate::plan::effects) fn resources(field: &Field<'_>) -> Effect {
+    less_room(field, "/limits/ephemeral-storage").unwrap_or_else(|| pods::more_resources(field))
+}
+
+pub(in crate::plan::effects) fn folder(field: &Field<'_>) -> Effect {
+    less_room(field, "/emptyDir/sizeLimit").unwrap_or_else(|| pods::volume(field))
 }
