@@ -32,7 +32,7 @@ const USUAL = {
 const UNUSUAL = {
   "none of the answers": {
     replicas: 7,
-    auth: { users: [{ username: "ada", password: "correct-horse", permissions: ["all"] }] },
+    auth: { probePassword: "one", memberPassword: "two", users: [{ username: "ada", password: "correct-horse", permissions: ["all"] }] },
     backup: { automatic: { s3: { ...bucket, path: "prod.gz" } } },
     services: { client: { type: "NodePort" } },
   },

@@ -24,7 +24,10 @@ interface Guide {
   commands: Commands;
 }
 
-const loadGuide = async (now: Draft): Promise<Guide> => ({ installation: await loadInstallation(now), commands: await commandsOf(now) });
+async function loadGuide(now: Draft): Promise<Guide> {
+  const [installation, commands] = await Promise.all([loadInstallation(now), commandsOf(now)]);
+  return { installation, commands };
+}
 
 export function Install() {
   const { answer, failure } = useAnswer(loadGuide, pastedManifests.value);
