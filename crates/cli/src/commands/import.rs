@@ -53,6 +53,7 @@ pub(crate) struct ManifestArgs {
 #[derive(Debug, Args)]
 pub(crate) struct HelmArgs {
     /// YAML file with values of the official chart, a HelmRelease, HelmChart or Application, or - for standard input; later files win
+    #[expect(clippy::doc_markdown, reason = "this is help text")]
     #[arg(value_name = "FILE", required_unless_present = "values")]
     pub(crate) files: Vec<String>,
     /// The same, as for helm install

@@ -12,6 +12,7 @@ pub(super) struct Commands {
     render: String,
     /// The command that installs or changes the release in a cluster.
     apply: String,
+    #[expect(clippy::struct_field_names, reason = "the page reads this name")]
     commands: Vec<Command>,
 }
 

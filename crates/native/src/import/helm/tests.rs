@@ -163,7 +163,7 @@ fn what_is_left_out_or_must_wait_is_a_comment() {
         ),
         ("fullnameOverride: a", "#   fullnameOverride = a: "),
         ("useStaticPeers: true", "#   useStaticPeers = true: membership.recovery "),
-        ("readinessProbe: {periodSeconds: 9}", r##"#   readinessProbe = {"periodSeconds":9}: "##),
+        ("readinessProbe: {periodSeconds: 9}", r#"#   readinessProbe = {"periodSeconds":9}: "#),
         ("serviceAccount: {create: true, name: a}", "#   serviceAccount.name = a: "),
         ("extraArgs: [-fk=true, -raft-non-voter]", "#   -raft-non-voter: maxVoters "),
         ("ingress: {hosts: [a.example]}", "a feature that is off"),
@@ -328,7 +328,7 @@ fn the_new_release_takes_nothing_from_the_old_one() {
         ),
         (
             "{apiVersion: a, spec: {chart: {}, valuesFrom: [{name: a}]}}",
-            r##"#   spec.valuesFrom = [{"name":"a"}]: these values aren't in this file"##,
+            r#"#   spec.valuesFrom = [{"name":"a"}]: these values aren't in this file"#,
         ),
         (
             "{apiVersion: a, spec: {chart: {}, postRenderers: [{kustomize: {images: [a]}}]}}",

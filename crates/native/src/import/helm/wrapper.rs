@@ -1,4 +1,4 @@
-//! Finds the chart's values in a file that has more: a Flux HelmRelease, an Argo CD Application, a HelmChart of k3s,
+//! Finds the chart's values in a file that has more: a Flux HelmRelease, an Argo CD Application, a `HelmChart` of k3s,
 //! or an umbrella chart's values.
 
 use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
