@@ -10,7 +10,7 @@ use rqchart_tests::skip::or_skip;
 use serde_json::Value;
 
 /// What `history` says if the server has accepted it.
-const ACCEPTED: &str = "has no revisions";
+const ACCEPTED: &str = "the namespace runner has no release a";
 
 /// Gives a command the files of a service account, in a mount namespace of its own.
 const AS_POD: &str = r#"unshare -rm sh -ec 'mount -t tmpfs none /var/run; folder=/var/run/secrets/kubernetes.io/serviceaccount
