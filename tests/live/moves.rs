@@ -62,7 +62,7 @@ pub fn from_a_stateful_set(release: &Release) -> Outcome {
     check_same_rows(release, &before)?;
     let orphan = "echo 'INSERT INTO t (parent) VALUES (2)' | kubectl exec -i rqdb-1 -- rqlite";
     release.expect(&format!("{orphan} -u {LOGIN}"), 0, &["FOREIGN KEY"])?;
-    release.expect(&format!("{orphan} || :"), 0, &["unauthorized"]).map(drop)
+    release.expect(&format!("{orphan} || :"), 0, &["401 Unauthorized"]).map(drop)
 }
 
 pub fn from_a_deployment(release: &Release) -> Outcome {
