@@ -126,9 +126,9 @@ pub fn copies_in_a_bucket(release: &Release) -> Outcome {
     release.expect("rqchart restore --from-copy latest --yes", 2, &["SignatureDoesNotMatch"]).map(drop)
 }
 
-/// Runs the commands of docs/operations.md as they are printed.
+/// Runs the commands of docs/repairs.md as they are printed.
 pub fn with_kubectl_alone(release: &Release) -> Outcome {
-    let blocks = documented("operations.md", "## With kubectl alone", "sh");
+    let blocks = documented("repairs.md", "## With kubectl alone", "sh");
     let [functions, back_up, restore, recover] = &blocks[..] else { panic!("the section has {} blocks", blocks.len()) };
     let run = |block: &str| release.ok(&format!("{functions}{block}"));
     run(back_up)?;

@@ -9,7 +9,7 @@ use crate::drill::stage::Stage;
 
 /// The version at installation.
 pub(super) const FIRST: &str = "8.43.4";
-/// The next versions, as `docs/upgrading.md` recommends.
+/// The next versions, as `docs/changes.md` recommends.
 const STEPS: [&str; 2] = ["9.4.5", "10.2.7"];
 
 /// The limit until a pod of the new version is Ready.
