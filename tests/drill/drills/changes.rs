@@ -1,6 +1,6 @@
 //! Drills that apply a change as it is, although `rqchart plan` may have steps for it.
 //!
-//! Where the cluster stops or loses rows, the plan must have said so. `docs/plan.md` lists the results.
+//! Where the cluster stops or loses rows, the plan must have said so.
 
 use std::time::Duration;
 
