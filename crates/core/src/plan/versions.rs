@@ -1,4 +1,4 @@
-//! Rules about versions of rqlite. docs/upgrading.md has the table.
+//! Rules about versions of rqlite. docs/changes.md has the table.
 
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method};
