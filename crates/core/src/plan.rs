@@ -30,6 +30,7 @@ mod remedies;
 mod restarts;
 mod sets;
 mod shell;
+mod source;
 mod sqlite;
 mod state;
 mod step;
@@ -46,15 +47,15 @@ use serde::Serialize;
 pub use crate::compat::plan::*;
 pub use action::{Action, Condition, DryRun};
 pub use change::{Fate, FieldChange, Hazard, ObjectChange};
-pub use concern::{Concern, Context, Remedy};
+pub use concern::{Concern, Context, GitOps, Remedy};
 pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
-pub use gitops::GitOps;
 pub use restarts::{Restart, Standing};
 pub use shell::{KubeContext, quoted, script, script_for};
+pub use source::{Source, Sources, Tool};
 #[doc(hidden)] // for rqchart-live
 pub use sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
 pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
-pub use step::{Source, Sources, Step};
+pub use step::Step;
 pub use target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
 pub use versions::LAST_OF_9;
 
@@ -119,7 +120,10 @@ pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: 
     remedies::add(&mut draft);
     apply::add_steps(&mut draft);
     gitops::add_steps(&mut draft);
-    let (consequences, steps) = draft.finish();
+    let (consequences, mut steps) = draft.finish();
+    for step in &mut steps {
+        step.use_context(KubeContext::CURRENT);
+    }
     let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);
     Plan { verdict, consequences, objects, restarts, steps }
 }

@@ -23,6 +23,7 @@ use crate::connection::Connection;
 use crate::error::{Error, Result};
 use calls::{Built, Right, Tries};
 
+pub(crate) use crate::json::{items, named};
 pub(crate) use objects::{MANAGER, Objects, manifest};
 pub(crate) use ports::{NotForwarded, Tunnel};
 
@@ -154,14 +155,4 @@ pub(crate) fn reference(object: &Manifest) -> String {
 
 pub(crate) fn uid(object: &Manifest) -> &str {
     object.text("/metadata/uid").unwrap_or_default()
-}
-
-/// Returns the items of a list, or none if the value is no list.
-pub(crate) fn items(value: &Value) -> impl Iterator<Item = &Value> {
-    value.as_array().into_iter().flatten()
-}
-
-/// Returns the item of a list that has this `name`, or null.
-pub(crate) fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
-    items(list).find(|item| item["name"] == name).unwrap_or(&Value::Null)
 }

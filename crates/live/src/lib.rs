@@ -30,7 +30,7 @@
 //! 9. `lock` keeps other runs out.
 //! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later;
 //!     `scheduling` has the rules of Kubernetes' scheduler, and `templates` those of its StatefulSet controller.
-//! 11. `connection` reads the kubeconfig, and renews credentials; `pem` reads certificates.
+//! 11. `connection` reads the kubeconfig, and renews credentials; `pem` reads certificates, and `json` lists.
 //!
 //! Decisions are pure functions of an observation: `outage`, `placement`, `status/problems`, `recover/decide` and `apply/quorum`.
 
@@ -44,6 +44,7 @@ mod content;
 mod delete;
 mod error;
 mod inventory;
+mod json;
 mod kubernetes;
 mod lock;
 mod observation;

@@ -22,6 +22,7 @@ mod missing;
 mod moves;
 mod observed;
 mod owners;
+mod pattern;
 mod releases;
 mod rollout;
 mod running;
@@ -40,7 +41,7 @@ pub use crate::compat::stream;
 #[doc(no_inline)]
 pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Sources};
 
-pub(crate) use {applied::was_applied, defaults::without as without_defaults, effects::matches, live::is_live};
+pub(crate) use {applied::was_applied, defaults::without as without_defaults, live::is_live, pattern::matches};
 
 pub use missing::{MissingObject, MissingSet, missing_objects, missing_sets};
 pub use owners::helm_release;

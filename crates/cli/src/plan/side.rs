@@ -7,7 +7,7 @@ use rqchart::objects;
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, input};
 use rqchart_core::diagnostic::Diagnostic;
-use rqchart_core::plan::{HelmRelease, Source, quoted};
+use rqchart_core::plan::{HelmRelease, Source, Tool, quoted};
 
 use super::folder;
 use crate::failure::Failure;
@@ -63,8 +63,8 @@ impl Applied {
     /// Lets Helm apply an exported chart if it owns the release.
     pub(crate) fn with_owner(self, helm: Option<&HelmRelease>) -> Self {
         let (Self::FromExport { chart, .. }, Some(release)) = (&self, helm) else { return self };
-        let words = [&release.name, &chart.display().to_string(), &release.namespace].map(|word| quoted(word));
-        Self::Together(Source::Rendered(format!("helm template {} {} -n {}", words[0], words[1], words[2])))
+        let words = [release.name.as_str(), &chart.display().to_string(), "-n", &release.namespace].map(quoted);
+        Self::Together(Tool::Helm.source(&words))
     }
 
     /// Returns how some of the objects are applied.
@@ -221,8 +221,7 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs) -> Sou
     if files.iter().any(|name| name == "-") {
         return Source::Unknown;
     }
-    let mut words: Vec<String> = ["rqchart", "template"].map(str::to_owned).to_vec();
-    words.extend(release.name.clone());
+    let mut words = Vec::from_iter(release.name.clone());
     let chart = chart.as_ref().map(|path| path.display().to_string());
     let single = [("-n", namespace), ("--kube-version", kube_version), ("--chart", &chart), ("--from-link", from_link)];
     let repeated = [
@@ -247,7 +246,7 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs) -> Sou
         };
         words.extend([flag.to_owned(), word]);
     }
-    Source::Rendered(words.join(" "))
+    Tool::Rqchart.source(&words)
 }
 
 fn contains_secret(flag: &str, value: &str) -> bool {

@@ -1,23 +1,12 @@
 //! The steps that back up the data, and load it again.
 
 use super::action::{Action, Condition};
-use super::draft::{Draft, Phase};
+use super::draft::{Backup, Draft, Phase};
 use super::shell::LOGIN;
 use super::state::Set;
 
 /// The largest backup that is loaded through the Raft log. Each member holds it in memory, and rqlite advises against more.
 const MAX_LOADED_MB: u32 = 100;
-
-/// What the rules need of a backup.
-#[derive(Default)]
-pub(super) struct Backup<'a> {
-    /// The voters whose data is backed up.
-    pub(super) source: Option<&'a Set>,
-    /// Whether the backup must have all rows, because it replaces the data.
-    pub(super) is_final: bool,
-    /// The voters that the steps load it into.
-    pub(super) target: Option<&'a Set>,
-}
 
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
     let Backup { source: Some(source), is_final, target } = draft.backup else { return };

@@ -1,7 +1,8 @@
 //! Consequences that the caller of [`plan_with`](super::plan_with) has found, because they need whole objects or a cluster.
 
+use std::fmt;
+
 use super::consequence::ConsequenceKind;
-use super::gitops::GitOps;
 use super::state::Set;
 use super::target::HelmRelease;
 
@@ -18,6 +19,32 @@ pub struct Context {
     /// Whether `rqchart apply` runs the steps. It knows that no other tool manages the release, finds the users of rqlite itself,
     /// and can load a backup of any size.
     pub is_direct: bool,
+}
+
+/// A controller that keeps a release equal to a repository.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum GitOps {
+    /// Argo CD, with the name of its Application if the objects have it.
+    ArgoCd(Option<String>),
+    /// Flux.
+    Flux {
+        /// `kustomization` or `helmrelease`.
+        kind: &'static str,
+        /// The name of that object.
+        name: String,
+        /// Its namespace.
+        namespace: String,
+    },
+}
+
+impl fmt::Display for GitOps {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::ArgoCd(_) => "Argo CD",
+            Self::Flux { .. } => "Flux",
+        })
+    }
 }
 
 /// A consequence that a [`State`](super::State) doesn't show, and what the steps do about it.

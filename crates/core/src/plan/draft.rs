@@ -3,13 +3,12 @@
 use std::cmp::Reverse;
 
 use super::action::Action;
-use super::backup::Backup;
 use super::change::{Fate, ObjectChange};
 use super::concern::{Concern, Context, Remedy};
 use super::consequence::{Consequence, ConsequenceKind, PlanVerdict};
-use super::shell::{accepts_settings, helm_can_apply};
+use super::source::Sources;
 use super::state::{Set, State};
-use super::step::{Sources, Step};
+use super::step::Step;
 use super::target::{HelmRelease, Manifests};
 
 /// When a step is done. No data is lost in this order.
@@ -82,6 +81,17 @@ pub(super) enum Method {
     StopPods,
     /// The new manifests become a second cluster, and the data is copied.
     NewCluster,
+}
+
+/// What the rules need of a backup.
+#[derive(Default)]
+pub(super) struct Backup<'a> {
+    /// The voters whose data is backed up.
+    pub(super) source: Option<&'a Set>,
+    /// Whether the backup must have all rows, because it replaces the data.
+    pub(super) is_final: bool,
+    /// The voters that the steps load it into.
+    pub(super) target: Option<&'a Set>,
 }
 
 /// A plan that the rules are writing. Rules read the states and their differences, and add consequences and steps.
@@ -211,12 +221,12 @@ impl<'a> Draft<'a> {
     pub(super) fn apply_with(&self, is_old: bool, settings: Vec<String>) -> Option<Action> {
         let source = if is_old { &self.sources.old } else { &self.sources.new };
         self.apply_manifests(Manifests { is_old, settings, source: source.clone() })
-            .filter(|_| accepts_settings(source))
+            .filter(|_| source.accepts_settings())
     }
 
     fn apply_manifests(&self, manifests: Manifests) -> Option<Action> {
         let helm = self.helm().cloned();
-        (helm.is_none() || helm_can_apply(&manifests.source)).then_some(Action::Apply { manifests, helm })
+        (helm.is_none() || manifests.source.helm_can_apply()).then_some(Action::Apply { manifests, helm })
     }
 
     /// The pods of a StatefulSet that aren't Ready, if it has any. The list is empty if their names are unknown.

@@ -1,27 +1,9 @@
 //! The steps for a release that Argo CD or Flux manages. They undo changes that aren't in their repository.
 
-use std::fmt;
-
+use super::concern::GitOps;
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Phase};
 use super::shell::quoted;
-
-/// A controller that keeps a release equal to a repository.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum GitOps {
-    /// Argo CD, with the name of its Application if the objects have it.
-    ArgoCd(Option<String>),
-    /// Flux.
-    Flux {
-        /// `kustomization` or `helmrelease`.
-        kind: &'static str,
-        /// The name of that object.
-        name: String,
-        /// Its namespace.
-        namespace: String,
-    },
-}
 
 impl GitOps {
     /// Returns how to pause it, and how to resume it.
@@ -41,15 +23,6 @@ impl GitOps {
                 (format!("flux suspend {object}"), format!("flux resume {object}"))
             }
         }
-    }
-}
-
-impl fmt::Display for GitOps {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::ArgoCd(_) => "Argo CD",
-            Self::Flux { .. } => "Flux",
-        })
     }
 }
 

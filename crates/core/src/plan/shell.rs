@@ -13,28 +13,31 @@ pub use context::KubeContext;
 pub use quote::quoted;
 pub use script::{script, script_for};
 
-pub(super) use manifests::{accepts_settings, helm_can_apply};
 pub(super) use rqlite::LOGIN;
 
 use super::action::{Action, Condition};
+use super::step::Step;
 use super::target::Manifests;
+
+impl Step {
+    /// Writes the commands again, so that each of them names this cluster.
+    pub fn use_context(&mut self, context: &KubeContext) {
+        let shell = Shell { context, script: None };
+        self.commands = self.actions.iter().flat_map(|action| shell.commands(action)).collect();
+    }
+}
 
 /// Where commands run.
 #[derive(Clone, Copy)]
-pub(super) struct Shell<'a> {
+struct Shell<'a> {
     context: &'a KubeContext,
     /// The manifests that the script has as files. It also has a time limit and a start time. `None` for commands that run alone.
     script: Option<&'a [&'a Manifests]>,
 }
 
-impl<'a> Shell<'a> {
-    /// Returns a shell for commands that run each by itself.
-    pub(super) fn alone(context: &'a KubeContext) -> Self {
-        Self { context, script: None }
-    }
-
+impl Shell<'_> {
     /// Returns the commands of an action.
-    pub(super) fn commands(self, action: &Action) -> Vec<String> {
+    fn commands(self, action: &Action) -> Vec<String> {
         let command = match action {
             Action::Confirm | Action::Stop => return Vec::new(),
             Action::Check { condition } => self.condition(condition, "--timeout=30s"),

@@ -1,10 +1,9 @@
-//! The steps of a plan, and where its manifests come from.
+//! The steps of a plan.
 
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::action::Action;
-use super::shell::{KubeContext, Shell};
 
 /// One step of a plan.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -21,15 +20,9 @@ pub struct Step {
 }
 
 impl Step {
+    /// Creates a step without commands. [`Self::use_context`] writes them.
     pub(super) fn new(text: String, actions: Vec<Action>) -> Self {
-        let mut step = Self { text, commands: Vec::new(), actions };
-        step.use_context(KubeContext::CURRENT);
-        step
-    }
-
-    /// Writes the commands again, so that each of them names this cluster.
-    pub fn use_context(&mut self, context: &KubeContext) {
-        self.commands = self.actions.iter().flat_map(|action| Shell::alone(context).commands(action)).collect();
+        Self { text, commands: Vec::new(), actions }
     }
 
     /// Creates a step that a person does.
@@ -41,25 +34,4 @@ impl Step {
     pub fn stop(text: &str) -> Self {
         Self::new(text.to_owned(), vec![Action::Stop])
     }
-}
-
-/// Where the manifests of a state come from.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub enum Source {
-    /// A command that prints them, and that accepts `--set`.
-    Rendered(String),
-    /// Files, as arguments for kubectl: `-f new.yaml`.
-    Files(String),
-    /// Unknown.
-    #[default]
-    Unknown,
-}
-
-/// Where the manifests of both states come from.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Sources {
-    /// The old state.
-    pub old: Source,
-    /// The new state.
-    pub new: Source,
 }

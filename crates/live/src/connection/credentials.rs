@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::kubeconfig::{Context, content};
 use super::unusable;
 use crate::error::{Error, Result};
-use crate::kubernetes::{items, named};
+use crate::json::{items, named};
 use crate::pem;
 
 /// How often kubectl reads a token file.

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::unusable;
 use crate::error::{Error, Result};
-use crate::kubernetes::named;
+use crate::json::named;
 
 /// A cluster and a user, with the field names of a kubeconfig.
 #[derive(Clone)]

@@ -82,7 +82,11 @@ fn convert_values<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<I
     }
     findings = locate_all(findings.into_iter().map(|finding| old.locate(finding)).collect(), merged);
     hide_secrets(&mut findings, merged);
-    mask(&mut findings, merged, &check::secrets(&old.values).iter().map(|path| old.place(path)).collect::<Vec<_>>());
+    mask(
+        &mut findings,
+        merged,
+        &draft::secret_pointers(&old.values).iter().map(|path| old.place(path)).collect::<Vec<_>>(),
+    );
     if findings.iter().any(Diagnostic::is_error) { Err(findings) } else { Ok(Imported(draft)) }
 }
 

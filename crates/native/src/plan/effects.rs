@@ -19,10 +19,10 @@ use rqchart_core::plan::{Concern, ConsequenceKind, Hazard, Remedy};
 use serde_json::Value;
 
 use super::compare::{Changed, Difference, field_path};
+use super::pattern::matches;
 use super::scope::Scope;
 use crate::Manifest;
 use crate::objects::rqlite_container;
-pub(crate) use table::matches;
 use table::{Judge, Lookup};
 
 /// How many fields a message names.
@@ -145,7 +145,7 @@ impl Account<'_> {
         let effect = match table::find(&manifest.kind, place, &field) {
             Lookup::Entry(Judge::Always(effect)) => effect.clone(),
             Lookup::Entry(Judge::OneOf(words)) => {
-                harmless_if(new.is_none() || field.new_text().is_some_and(|word| table::matches(words, word)))
+                harmless_if(new.is_none() || field.new_text().is_some_and(|word| matches(words, word)))
             }
             Lookup::Entry(Judge::By(judge)) => judge(&field),
             Lookup::Entry(Judge::AtStart(judge)) => {

@@ -2,39 +2,27 @@
 
 use super::{Shell, quoted};
 use crate::plan::action::DryRun;
-use crate::plan::step::Source;
+use crate::plan::source::{Source, Tool};
 use crate::plan::target::{HelmRelease, Manifests};
-
-/// The start of a command whose arguments `rqchart export helm` takes, too.
-const FROM_VALUES: &str = "rqchart template";
-/// The start of a command whose arguments `helm upgrade` takes, too.
-const FROM_HELM_CHART: &str = "helm template";
 
 /// Helm 4 needs this flag after a step has changed a field, and Helm 3 doesn't have it.
 const FORCE: &str = "$(helm upgrade --help | grep -o -m 1 -e --force-conflicts)";
 
-/// Whether a source can render its manifests with other values. An exported chart has no values.
-pub(in crate::plan) fn accepts_settings(source: &Source) -> bool {
-    matches!(source, Source::Rendered(command) if !command.starts_with(FROM_HELM_CHART))
-}
-
-/// Whether a source is a chart for Helm, or can be exported as one.
-pub(in crate::plan) fn helm_can_apply(source: &Source) -> bool {
-    matches!(source, Source::Rendered(command) if command.starts_with(FROM_VALUES) || command.starts_with(FROM_HELM_CHART))
-}
-
 /// The command that prints the manifests, unless they are files.
 pub(super) fn render(manifests: &Manifests) -> Option<String> {
     let Source::Rendered(command) = &manifests.source else { return None };
-    Some(match manifests.settings.as_slice() {
-        [] => command.clone(),
-        settings => format!("{command} --set {}", settings.join(",")),
-    })
+    Some(format!("{command}{}", settings(manifests)))
+}
+
+/// The flag for the settings that get other values, after a space.
+fn settings(manifests: &Manifests) -> String {
+    if manifests.settings.is_empty() { String::new() } else { format!(" --set {}", manifests.settings.join(",")) }
 }
 
 /// The command that exports the manifests as a chart, if they come from values. `folder` is a shell word.
 pub(super) fn export(manifests: &Manifests, folder: &str) -> Option<String> {
-    Some(format!("rqchart export helm{} -d {folder}", render(manifests)?.strip_prefix(FROM_VALUES)?))
+    let arguments = manifests.source.arguments_of(Tool::Rqchart)?;
+    Some(format!("rqchart export helm{arguments}{} -d {folder}", settings(manifests)))
 }
 
 impl Shell<'_> {
@@ -99,8 +87,7 @@ impl Shell<'_> {
                 )
             }
             (None, _) => {
-                let command = render(manifests).unwrap_or_default();
-                format!("{} {FORCE}", command.replacen(FROM_HELM_CHART, &format!("{helm} upgrade"), 1))
+                format!("{helm} upgrade{} {FORCE}", manifests.source.arguments_of(Tool::Helm).unwrap_or_default())
             }
         }
     }

@@ -6,7 +6,8 @@ use sha2::{Digest as _, Sha256};
 
 use super::{KubeContext, LOGIN, Shell, manifests, quoted};
 use crate::plan::action::{Action, Condition};
-use crate::plan::step::{Source, Step};
+use crate::plan::source::Source;
+use crate::plan::step::Step;
 use crate::plan::target::{Manifests, ObjectRef};
 use crate::plan::{Plan, PlanVerdict};
 

@@ -15,15 +15,6 @@ pub(super) fn check(values: &Value) -> Vec<Diagnostic> {
     findings
 }
 
-/// Returns the JSON pointers of all secrets, whatever their type is.
-pub(super) fn secrets(values: &Value) -> Vec<String> {
-    let users = values.pointer("/config/users").and_then(Value::as_array).map_or(0, Vec::len);
-    let passwords = (0..users).map(|at| format!("/config/users/{at}/password"));
-    let others = ["backup/storage/accessKeyId", "backup/storage/secretAccessKey", "tls/client/key", "tls/node/key"];
-    let others = others.iter().map(|path| format!("/config/{path}")).chain(["/extraFiles".to_owned()]);
-    passwords.chain(others).filter(|path| values.pointer(path).is_some()).collect()
-}
-
 /// Checks the keys below a path. `group` is the path in the table, where keys in `readonly` are at the top level.
 fn check_group(values: &Value, path: &str, group: &str, findings: &mut Vec<Diagnostic>) {
     let Some(map) = values.as_object() else {

@@ -7,7 +7,6 @@ use rqchart_core::diagnostic::dotted;
 use rqchart_core::schema::Reference;
 use serde_json::{Map, Value, json};
 
-use super::check;
 use crate::import::loss::{HIDDEN, Harm, Loss};
 
 /// The official chart's defaults, by the paths of their keys.
@@ -164,7 +163,7 @@ impl<'a> Draft<'a> {
     /// Lists a key with its value, and the reason or what to do instead.
     pub(super) fn leave_out(&mut self, harm: Harm, old: &str, reason: impl Into<String>) {
         let (mut value, place) = (self.get(old), to_pointer(old));
-        for secret in check::secrets(&self.old) {
+        for secret in secret_pointers(&self.old) {
             if let Some(secret) = secret.strip_prefix(&place).and_then(|rest| value.pointer_mut(rest)) {
                 *secret = HIDDEN.into();
             }
@@ -189,6 +188,15 @@ impl<'a> Draft<'a> {
     pub(super) fn add_secret(&mut self, name: String, about: &'static str, content: Content) {
         self.secrets.push(Secret { name, about, content });
     }
+}
+
+/// Returns the JSON pointers of all secrets in old values, whatever their type is.
+pub(super) fn secret_pointers(values: &Value) -> Vec<String> {
+    let users = values.pointer("/config/users").and_then(Value::as_array).map_or(0, Vec::len);
+    let passwords = (0..users).map(|at| format!("/config/users/{at}/password"));
+    let others = ["backup/storage/accessKeyId", "backup/storage/secretAccessKey", "tls/client/key", "tls/node/key"];
+    let others = others.iter().map(|path| format!("/config/{path}")).chain(["/extraFiles".to_owned()]);
+    passwords.chain(others).filter(|path| values.pointer(path).is_some()).collect()
 }
 
 /// Returns the setting with the same meaning as a key of the official chart: it has the same name, or the schema says that it

@@ -1,7 +1,7 @@
 //! Judges labels and annotations. Most are notes for people, but some make a controller inject, route or grant something.
 
-use super::table::matches;
 use super::{Effect, Field, harmless_if};
+use crate::plan::pattern::matches;
 use crate::render::check::workloads::map;
 
 /// Keys of tools that only describe an object, collect logs and metrics, or order a deployment.

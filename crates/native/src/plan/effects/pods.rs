@@ -12,10 +12,10 @@ use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::table::matches;
 use super::{Effect, Field, harmless_if, rule};
 use crate::image::Image;
 use crate::objects::{list, text};
+use crate::plan::pattern::matches;
 use crate::render::check::workloads::map;
 
 /// Requests up to these fit on the usual nodes. A higher one is harmless if it at most doubles.

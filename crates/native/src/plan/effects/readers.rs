@@ -4,9 +4,9 @@ use rqchart_core::plan::ConsequenceKind::ScaleOut;
 use serde_json::Value;
 
 use super::pods::{entries, has_enough_resources};
-use super::table::matches;
 use super::{Effect, Field, metadata, rule};
 use crate::objects::{list, rqlite_container, text};
+use crate::plan::pattern::matches;
 use crate::render::check::workloads::map;
 
 pub(super) fn like_voters(field: &Field<'_>) -> Effect {

@@ -10,6 +10,7 @@ use rqchart_core::plan::ConsequenceKind::{
 use super::{
     Effect, Field, backups, files, flags, metadata, network, pods, policies, readers, rule, scripts, secrets, sets,
 };
+use crate::plan::pattern::matches;
 use Judge::{Always, AtStart, By, OneOf};
 
 /// How an entry finds the effect of a change.
@@ -237,14 +238,4 @@ pub(super) fn find(kind: &str, path: &[&str], field: &Field<'_>) -> Lookup {
         }
     }
     found
-}
-
-/// Returns whether a text matches one of the alternatives in a pattern. Each can have `*` at its start or its end.
-pub(crate) fn matches(pattern: &str, text: &str) -> bool {
-    pattern.split('|').any(|word| match (word.strip_prefix('*'), word.strip_suffix('*')) {
-        (Some(_), Some(_)) => text.contains(word.trim_matches('*')),
-        (Some(end), None) => text.ends_with(end),
-        (None, Some(start)) => text.starts_with(start),
-        (None, None) => text == word,
-    })
 }
