@@ -47,7 +47,8 @@ impl Run<'_> {
             Action::RemoveMembers { cluster, members, .. } => self.remove_members(&cluster.set.name, members).await,
             Action::BackUp { cluster, allows_writes, .. } => self.back_up(&cluster.set.name, *allows_writes).await,
             Action::Load { cluster, .. } => self.load(&cluster.set.name).await,
-            _ => Err(Error::refused(format!("rqchart can't do this itself: {text}"))),
+            Action::Stop => Err(Error::refused(format!("rqchart can't do this itself: {text}"))),
+            _ => Err(Error::refused(format!("this version of rqchart can't run the step: {text}"))),
         }
     }
 
@@ -91,5 +92,28 @@ impl Run<'_> {
         }
         let stays = |pod: &str| ordinal(&set.name, pod).is_some_and(|ordinal| ordinal < end.unwrap_or(u32::MAX));
         self.wait_until(&set.name, |seen| check_pods(seen, |pod| stays(&pod.name))).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rqchart_core::plan::{Action, Condition};
+
+    /// The enums are `non_exhaustive`, so the compiler demands a new variant only from the shell's printer in their own crate.
+    #[test]
+    fn each_action_and_condition_is_run_and_has_its_rights() {
+        let rights = include_str!("checks/rights.rs");
+        for (name, schema, tag, runner) in [
+            ("Action", schemars::schema_for!(Action), "action", include_str!("actions.rs")),
+            ("Condition", schemars::schema_for!(Condition), "is", include_str!("conditions.rs")),
+        ] {
+            for variant in schema.as_value()["oneOf"].as_array().unwrap() {
+                let words = variant["properties"][tag]["const"].as_str().unwrap().split('-');
+                let variant: String = words.map(|word| word[..1].to_uppercase() + &word[1..]).collect();
+                let pattern = format!("{name}::{variant} ");
+                assert!(runner.contains(&pattern), "apply can't run {pattern}");
+                assert!(rights.replace('\n', " ").contains(&pattern), "the check of rights doesn't know {pattern}");
+            }
+        }
     }
 }

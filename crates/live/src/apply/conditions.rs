@@ -52,6 +52,9 @@ impl Run<'_> {
             Condition::Answers { cluster, service, .. } => {
                 service_answers(self.cluster, (&cluster.pod, &cluster.container), &service.name).await
             }
+            Condition::Exported { .. } | Condition::BackupFits { .. } => {
+                Err(Error::refused("only the steps for Helm and kubectl have this check"))
+            }
             other => Err(Error::refused(format!("rqchart can't check this itself: {other:?}"))),
         }
     }

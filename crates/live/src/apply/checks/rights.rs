@@ -39,7 +39,6 @@ impl Cluster {
 }
 
 fn needed(change: &Change) -> BTreeSet<Right> {
-    let on = |kind: &str, verb| kinds::find(kind).map(|kind| (kind.group, kind.resource(), verb));
     let mut rights = BTreeSet::from([("", "pods/portforward".to_owned(), "get")]);
     rights.extend(["create", "patch"].map(|verb| ("coordination.k8s.io", "leases".to_owned(), verb)));
     rights.extend(["create", "patch"].into_iter().filter_map(|verb| on("Secret", verb)));
@@ -47,25 +46,58 @@ fn needed(change: &Change) -> BTreeSet<Right> {
         rights.extend(on("Pod", "patch")); // to hand them to the new StatefulSet
     }
     rights.extend(change.leftovers.iter().filter_map(|object| on(&object.kind, "delete")));
-    for action in change.actions() {
-        match action {
-            Action::Apply { .. } => {
-                rights.extend(change.desired.objects.iter().filter_map(|object| on(&object.kind, "patch")));
-                rights.extend(on("Pod", "delete")); // for the way back
-            }
-            Action::Delete { objects, .. } => {
-                rights.extend(objects.iter().filter_map(|object| on(&object.kind, "delete")));
-            }
-            Action::OrphanPods { .. } => rights.extend(on("StatefulSet", "delete")),
-            Action::ReplacePod { .. } | Action::ReplacePods { claim: None, .. } => rights.extend(on("Pod", "delete")),
-            Action::DeleteClaims { .. } | Action::ReplacePods { .. } => {
-                rights.extend(on("PersistentVolumeClaim", "delete"));
-            }
-            Action::Wait { condition: Condition::Answers { .. }, .. } => {
-                rights.insert(("", "pods/exec".to_owned(), "get"));
-            }
-            _ => {}
-        }
-    }
+    rights.extend(change.actions().flat_map(|action| for_action(action, change)));
     rights
+}
+
+fn on(kind: &str, verb: &'static str) -> Option<Right> {
+    kinds::find(kind).map(|kind| (kind.group, kind.resource(), verb))
+}
+
+/// Returns what an action needs besides reading objects and forwarding ports.
+#[allow(clippy::match_same_arms, reason = "a test checks that each variant is named")]
+fn for_action(action: &Action, change: &Change) -> Vec<Right> {
+    let (kinds, verb) = match action {
+        Action::Check { condition, .. } | Action::Wait { condition, .. } => {
+            return Vec::from_iter(for_condition(condition));
+        }
+        Action::Apply { .. } => {
+            let applied = change.desired.objects.iter().filter_map(|object| on(&object.kind, "patch"));
+            return applied.chain(on("Pod", "delete")).collect(); // pods for the way back
+        }
+        Action::Scale { .. } | Action::SetImage { .. } | Action::ForgetReplicas { .. } => {
+            (vec!["StatefulSet"], "patch")
+        }
+        Action::Patch { objects, .. } => (objects.iter().map(|object| object.kind.as_str()).collect(), "patch"),
+        Action::PatchClaims { .. } => (vec!["PersistentVolumeClaim"], "patch"),
+        Action::Delete { objects, .. } => (objects.iter().map(|object| object.kind.as_str()).collect(), "delete"),
+        Action::DeleteClaims { .. } => (vec!["PersistentVolumeClaim"], "delete"),
+        Action::OrphanPods { .. } => (vec!["StatefulSet"], "delete"),
+        Action::ReplacePod { .. } | Action::ReplacePods { claim: None, .. } => (vec!["Pod"], "delete"),
+        Action::ReplacePods { .. } => (vec!["Pod", "PersistentVolumeClaim"], "delete"),
+        Action::Confirm | Action::Stop | Action::RemoveMembers { .. } | Action::BackUp { .. } | Action::Load { .. } => {
+            return Vec::new();
+        }
+        _ => return Vec::new(),
+    };
+    kinds.into_iter().filter_map(|kind| on(kind, verb)).collect()
+}
+
+#[allow(clippy::match_same_arms, reason = "a test checks that each variant is named")]
+fn for_condition(condition: &Condition) -> Option<Right> {
+    match condition {
+        Condition::Answers { .. } => Some(("", "pods/exec".to_owned(), "get")),
+        Condition::Accepted { .. }
+        | Condition::Exported { .. }
+        | Condition::StorageClass { .. }
+        | Condition::Field { .. }
+        | Condition::PodsReady { .. }
+        | Condition::SetReady { .. }
+        | Condition::RolledOut { .. }
+        | Condition::Stable { .. }
+        | Condition::BackupFits { .. }
+        | Condition::NoNewerRows { .. }
+        | Condition::DataFits { .. } => None,
+        _ => None,
+    }
 }
