@@ -280,6 +280,7 @@ impl Change {
                 rescues: self.rescues,
                 previous,
                 kept: self.kept.clone(),
+                rollback_to: self.desired.rollback_to,
                 ..Journal::default()
             }),
         }

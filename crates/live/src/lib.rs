@@ -30,7 +30,8 @@
 //! 9. `lock` keeps other runs out.
 //! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later;
 //!     `scheduling` has the rules of Kubernetes' scheduler, and `templates` those of its StatefulSet controller.
-//! 11. `connection` reads the kubeconfig, and renews credentials; `pem` reads certificates, and `json` lists.
+//! 11. `connection` reads the kubeconfig, and renews credentials; `pem` reads certificates, `json` lists, and `refusal`
+//!     the errors of the API server.
 //!
 //! Decisions are pure functions of an observation: `outage`, `placement`, `status/problems`, `recover/decide` and `apply/quorum`.
 
@@ -55,6 +56,7 @@ mod owner;
 mod pem;
 mod placement;
 mod recover;
+mod refusal;
 mod release;
 mod restore;
 mod revision;

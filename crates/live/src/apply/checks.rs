@@ -84,6 +84,8 @@ fn is_unready(kind: ConsequenceKind) -> bool {
 struct Findings {
     obstacles: Vec<Obstacle>,
     warnings: Vec<String>,
+    /// Dry runs that a quota has refused, with their messages. They become obstacles unless the quota is counted exactly.
+    over_quota: Vec<(String, Error)>,
 }
 
 impl Findings {
@@ -104,7 +106,7 @@ impl Cluster {
             self.check_health(change),
             self.check_unloaded_backup(change),
         )?;
-        for Findings { obstacles, warnings } in
+        for Findings { obstacles, warnings, .. } in
             [check_plan(change), check_names(change)].into_iter().chain(<[_; 7]>::from(found))
         {
             change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);

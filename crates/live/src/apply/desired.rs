@@ -73,9 +73,8 @@ impl Cluster {
 fn choose(history: &[Revision], number: Option<u32>) -> Option<&Revision> {
     let (newest, earlier) = history.split_last()?;
     // An interrupted rollback is run again with the same command.
-    let interrupted =
-        newest.description.strip_prefix("rollback to ").filter(|_| newest.status == RevisionStatus::Unfinished);
-    match number.or_else(|| interrupted?.parse().ok()) {
+    let interrupted = newest.journal.as_ref().filter(|_| newest.status == RevisionStatus::Unfinished);
+    match number.or_else(|| interrupted?.rollback_to) {
         Some(number) => history.iter().find(|revision| revision.number == number),
         None => last_success(earlier),
     }
@@ -85,7 +84,7 @@ fn choose(history: &[Revision], number: Option<u32>) -> Option<&Revision> {
 mod tests {
     use super::RevisionStatus::{Failed, Succeeded, Unfinished};
     use super::*;
-    use crate::revision::examples;
+    use crate::revision::{Journal, examples};
 
     #[test]
     fn a_rollback_never_chooses_a_failure_by_itself() {
@@ -95,7 +94,7 @@ mod tests {
         assert_eq!(chosen(&examples(&[Succeeded, Failed, Succeeded]), Some(2)), Some(2));
         assert_eq!([None, Some(2)].map(|number| chosen(&examples(&[Succeeded]), number)), [None, None]);
         let mut history = examples(&[Succeeded, Succeeded, Unfinished]);
-        history[2].description = "rollback to 1".to_owned();
+        history[2].journal = Some(Journal { rollback_to: Some(1), ..Journal::default() });
         assert_eq!(chosen(&history, None), Some(1));
     }
 }

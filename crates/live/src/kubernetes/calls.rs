@@ -6,6 +6,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::Api;
 use crate::error::{Error, Result};
+use crate::refusal::Refusal;
 
 /// How long the first try may take. Later ones get three times as long.
 const FIRST_TRY: Duration = Duration::from_secs(10);
@@ -82,8 +83,7 @@ impl Api {
         };
         let message = status.message.trim();
         let explained = match status.code {
-            // Admission controllers answer with the same code, and no Role helps against them.
-            403 if message.contains("\" cannot ") => {
+            403 if Refusal::MissingRight.fits(status) => {
                 let role = self.namespace.as_ref().map_or("a ClusterRole".to_owned(), |it| format!("a Role in {it}"));
                 let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verbs}]}}");
                 Error::forbidden(format!("{message}\nAdd this rule to {role}: {rule}"))
@@ -93,8 +93,8 @@ impl Api {
             409 => Error::conflict(message),
             400 | 413 | 422 => Error::refused(message),
             // The server has these codes for an invalid apply, and for a webhook or kubelet that it can't reach.
-            500.. if message.contains("typed patch object") || message.contains("webhook") => Error::failed(message),
-            500.. if resource.starts_with("pods/") && message.contains("dial") => Error::failed(message),
+            500.. if Refusal::InvalidApply.fits(status) || Refusal::Webhook.fits(status) => Error::failed(message),
+            500.. if resource.starts_with("pods/") && Refusal::NoKubelet.fits(status) => Error::failed(message),
             code @ (408 | 429 | 500..) => {
                 Error::failed(format!("the API server answers {code}: {message}")).of_connection()
             }

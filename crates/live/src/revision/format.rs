@@ -49,6 +49,9 @@ pub(crate) struct Journal {
     pub(crate) goes_back: bool,
     /// The backup that a step has taken.
     pub(crate) backup: Option<PathBuf>,
+    /// The revision that a rollback returns to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) rollback_to: Option<u32>,
 }
 
 /// A step of a plan, without its shell commands.
@@ -110,7 +113,7 @@ pub(super) fn read(secret: &Manifest) -> Result<Revision> {
     let unpack = || {
         let (packed, mut text) = (STANDARD.decode(secret.object["data"][KEY].as_str()?).ok()?, Vec::new());
         GzDecoder::new(packed.as_slice()).take(MAX_UNPACKED as u64).read_to_end(&mut text).ok()?;
-        serde_json::from_slice(&text).ok() // the parser's error can quote a password
+        serde_json::from_slice(&text).ok().map(complete) // the parser's error can quote a password
     };
     unpack().ok_or_else(|| {
         Error::refused(format!(
@@ -118,6 +121,14 @@ pub(super) fn read(secret: &Manifest) -> Result<Revision> {
             secret.name
         ))
     })
+}
+
+/// Adds the target of a rollback to a revision in the format of commit c343ead, which has it only in its description.
+fn complete(mut revision: Revision) -> Revision {
+    if let Some(journal) = revision.journal.as_mut().filter(|journal| journal.rollback_to.is_none()) {
+        journal.rollback_to = revision.description.strip_prefix("rollback to ").and_then(|number| number.parse().ok());
+    }
+    revision
 }
 
 #[cfg(test)]
@@ -155,6 +166,12 @@ mod tests {
         assert_eq!(revision.objects().len(), 6);
         let journal = revision.journal.unwrap();
         assert_eq!((journal.done, journal.steps.len(), journal.previous.len()), (2, 7, 7));
+    }
+
+    #[test]
+    fn a_rollback_in_version_1_keeps_its_target() {
+        let old = serde_json::from_str(&VERSION_1.replace("change", "rollback to 1")).unwrap();
+        assert_eq!(read(&manifest(write("a", &old).unwrap())).unwrap().journal.unwrap().rollback_to, Some(1));
     }
 
     #[test]

@@ -14,6 +14,7 @@ use crate::apply::{Change, optional};
 use crate::cluster::Cluster;
 use crate::error::{Error, ErrorKind, Result, answered};
 use crate::kubernetes::{items, of_kind, reference, replicas};
+use crate::refusal::Refusal;
 use crate::templates::{new_claim, new_pod};
 
 /// The UID of an owner that doesn't exist yet.
@@ -46,6 +47,9 @@ impl Cluster {
             }
         }
         self.check_quotas(&demand, &mut found).await?;
+        for (message, _) in std::mem::take(&mut found.over_quota) {
+            found.add(QUOTA, message);
+        }
         Ok(found)
     }
 
@@ -118,29 +122,23 @@ impl Findings {
         if error.kind() == ErrorKind::Forbidden {
             self.warnings.push(format!("policies weren't checked for {message}"));
         } else if is_policy(error) {
-            let hint = match &message {
-                text if text.contains("must specify") => ". Set that in resources",
-                text if text.contains("security context constraint") => ". On OpenShift, add --preset openshift",
-                _ => "",
-            };
+            let hints = [
+                (Refusal::MissingResources, ". Set that in resources"),
+                (Refusal::SecurityContext, ". On OpenShift, add --preset openshift"),
+            ];
+            let hint = hints.iter().find(|(refusal, _)| refusal.has_caused(error)).map_or("", |(_, hint)| hint);
             self.obstacles.push(Obstacle { id: REJECTED, message: message + hint, can_be_allowed: true });
-        } else if adds && message.contains("exceeded quota") {
-            self.add(QUOTA, message);
+        } else if adds && Refusal::Quota.has_caused(error) {
+            self.over_quota.push((message, error.clone()));
         }
     }
 }
 
 /// Other checks count quotas, and look for accounts and classes. The server finds a taken name only after admission.
 fn is_policy(error: &Error) -> bool {
-    const OTHERS: [&str; 5] = [
-        "exceeded quota",
-        "status unknown for quota",
-        "looking up service account",
-        "no PriorityClass",
-        "pod rejected: RuntimeClass",
-    ];
-    let text = error.to_string();
-    matches!(error.kind(), ErrorKind::Refused | ErrorKind::Failed) && !OTHERS.iter().any(|part| text.contains(part))
+    matches!(error.kind(), ErrorKind::Refused | ErrorKind::Failed)
+        && !Refusal::Quota.has_caused(error)
+        && !Refusal::MissingObject.has_caused(error)
 }
 
 /// Returns a pod of the backup job or the pruner.

@@ -15,6 +15,7 @@ use crate::cluster::Cluster;
 use crate::error::{ErrorKind, Result, answered};
 use crate::inventory::is_same;
 use crate::kubernetes::{MANAGER, of_kind, ordinal, reference};
+use crate::refusal::Refusal;
 
 impl Cluster {
     pub(super) async fn check_dry_run(&self, change: &Change) -> Result<Findings> {
@@ -85,12 +86,11 @@ impl Cluster {
             || change.found.find(object).is_some_and(has_other_appliers)
             || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
         if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {
-            // The server validates an object before it finds that it "already exists", or that its port is "already allocated".
             result = kind
                 .create(&sent)
                 .await
                 .map(drop)
-                .or_else(|it| if it.to_string().contains("already") { Ok(()) } else { Err(it) });
+                .or_else(|it| if Refusal::Taken.has_caused(&it) { Ok(()) } else { Err(it) });
         }
         Ok(answered(result)?.err().map(|error| error.to_string()))
     }

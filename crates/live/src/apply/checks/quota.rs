@@ -11,6 +11,7 @@ use crate::apply::optional;
 use crate::cluster::Cluster;
 use crate::error::Result;
 use crate::kubernetes::{items, of_kind, ordinal};
+use crate::refusal::Refusal;
 use crate::scheduling::millis;
 
 const ONE: i128 = 1000;
@@ -103,10 +104,7 @@ impl Cluster {
         {
             // Only the dry run tells whether a scope applies.
             if quota.object["spec"]["scopes"].is_null() && quota.object["spec"]["scopeSelector"].is_null() {
-                let refusal = format!("exceeded quota: {},", quota.name);
-                found.obstacles.retain(|it| {
-                    it.id != QUOTA || !it.message.contains(&refusal) || it.message.contains(".storageclass.")
-                });
+                found.over_quota.retain(|(_, error)| !Refusal::GeneralQuota(&quota.name).has_caused(error));
                 demand.excess(&quota).into_iter().for_each(|message| found.add(QUOTA, message));
             }
         }
