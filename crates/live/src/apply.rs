@@ -22,7 +22,8 @@ use k8s_openapi::api::core::v1::{Namespace, PersistentVolume};
 use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::plan::{as_applied, plan_direct, plan_for};
+use rqchart::plan::inventory::{needs_classes, needs_volumes};
+use rqchart::plan::{Options, as_applied, plan_direct, plan_with};
 use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, Source, Sources};
 use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};
@@ -30,7 +31,7 @@ use serde_json::{Value, json};
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::inventory::Inventory;
-use crate::kubernetes::{MANAGER, manifest, of_kind, reference};
+use crate::kubernetes::{MANAGER, of_kind, reference};
 use crate::owner::Owner;
 use crate::revision::{Journal, Revision, RevisionStatus, Task, last_success};
 use run::Run;
@@ -223,29 +224,22 @@ impl Cluster {
         version: KubeVersion,
         warnings: &mut Vec<String>,
     ) -> Result<Plan> {
-        let mut old = found.all();
-        let plan = |old: &[Manifest]| {
-            let sources = |_: &[&Manifest]| Sources { old: Source::Unknown, new: desired.source.clone() };
-            if found.owner.is_some() {
-                plan_for(old, &desired.objects, version, sources)
-            } else {
-                plan_direct(old, &desired.objects, version)
+        let (mut old, new) = (found.all(), &desired.objects);
+        let mut options = Options { is_direct: found.owner.is_none(), has_all_classes: false };
+        if needs_classes(new)
+            && let Some(classes) = optional("storage classes", self.api.list::<StorageClass>("").await, warnings)?
+        {
+            if needs_volumes(&classes, new) {
+                let volumes = optional("volumes", self.api.list::<PersistentVolume>("").await, warnings)?;
+                // The plan would take a volume with the label for one of this release.
+                let is_other = |it: &Manifest| found.find(it).is_none() && it.release() != Some(&desired.release);
+                old.extend(volumes.into_iter().flatten().filter(is_other));
             }
-        };
-        // This class shows the plan that the classes were read, also if there are none.
-        let no_class = json!({ "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": { "name": "", "uid": "none" } });
-        if let Some(classes) = optional("storage classes", self.api.list::<StorageClass>("").await, warnings)? {
-            old.extend(classes.into_iter().chain([manifest(no_class)]));
+            old.extend(classes);
+            options.has_all_classes = true;
         }
-        let first = plan(&old);
-        if !first.consequences.iter().any(|consequence| consequence.id == ConsequenceKind::StorageClassUnfit) {
-            return Ok(first);
-        }
-        // A claim can also bind a volume whose class is only a name.
-        let mut volumes =
-            optional("volumes", self.api.list::<PersistentVolume>("").await, warnings)?.unwrap_or_default();
-        volumes.retain(|volume| found.find(volume).is_none());
-        Ok(plan(&[old, volumes].concat()))
+        let source = if options.is_direct { Source::Unknown } else { desired.source.clone() };
+        Ok(plan_with(&old, new, version, options, |_| Sources { old: Source::Unknown, new: source.clone() }))
     }
 }
 

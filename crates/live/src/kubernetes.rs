@@ -16,6 +16,7 @@ use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, LogParams};
 use rqchart::Manifest;
+use rqchart::plan::inventory::pod_selector;
 use serde_json::{Value, json};
 use tokio_tungstenite::WebSocketStream;
 
@@ -69,10 +70,7 @@ impl Api {
 
     /// Lists the pods that a StatefulSet selects.
     pub(crate) async fn pods_of(&self, set: &Manifest) -> Result<Vec<Manifest>> {
-        let labels = set.object["spec"]["selector"]["matchLabels"].as_object().into_iter().flatten();
-        let terms: Vec<_> =
-            labels.map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or_default())).collect();
-        let mut pods = self.list::<Pod>(&terms.join(",")).await?;
+        let mut pods = self.list::<Pod>(&pod_selector(set)).await?;
         pods.retain(|pod| ordinal(&set.name, &pod.name).is_some());
         Ok(pods)
     }

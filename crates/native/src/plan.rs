@@ -6,7 +6,7 @@
 //! `immutable` knows which changes Kubernetes refuses, `hazards` which ones break the pods, `backups` which ones
 //! overwrite a backup, `scope` which objects can reach a cluster, `effects` accounts for each of their differences, `lint`
 //! finds new mistakes, `moves` what a cluster of another chart loses, `owners` who else manages it,
-//! `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
+//! `inventory` what belongs to a release, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
 //! cluster, and `releases` plans the change of each release. The consequences for a cluster are decided by [`rqchart_core::plan`].
 
 mod applied;
@@ -16,6 +16,8 @@ mod defaults;
 mod effects;
 mod hazards;
 mod immutable;
+#[doc(hidden)] // for rqchart-live and the program
+pub mod inventory;
 mod lint;
 mod live;
 mod missing;
@@ -51,7 +53,6 @@ pub use state::read as state;
 pub use {
     applied::LAST_APPLIED,
     defaults::TOOL_MARKS,
-    live::generated,
     observed::unready_reason,
     owners::{gitops, has_helm_mark, is_of_owner},
     running::scripts_of,
@@ -92,15 +93,13 @@ pub fn plan_for(
     version: KubeVersion,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
-    plan_in(old, new, version, &Context::default(), sources)
+    plan_with(old, new, version, Options::default(), sources)
 }
 
 /// Plans a change whose steps `rqchart apply` runs: see [`Context::is_direct`].
 #[doc(hidden)] // for rqchart-live
 pub fn plan_direct(old: &[Manifest], new: &[Manifest], version: KubeVersion) -> Plan {
-    let mut context = Context::default();
-    context.is_direct = true;
-    plan_in(old, new, version, &context, |_| Sources::default())
+    plan_with(old, new, version, Options { is_direct: true, ..Options::default() }, |_| Sources::default())
 }
 
 /// Returns objects of a cluster as manifests, with those fields that were applied or that `new` sets. Applying them undoes `new`.
@@ -127,11 +126,23 @@ pub(crate) fn without_server(objects: &[Manifest]) -> Vec<Manifest> {
     objects
 }
 
-fn plan_in(
+/// What a caller knows besides the objects.
+#[doc(hidden)] // for rqchart-live and the program
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Options {
+    /// See [`Context::is_direct`].
+    pub is_direct: bool,
+    /// Whether the old objects include all storage classes of the cluster, which may have none.
+    pub has_all_classes: bool,
+}
+
+/// Plans a change as [`plan_for`] does, with options.
+#[doc(hidden)] // for rqchart-live and the program
+pub fn plan_with(
     old: &[Manifest],
     new: &[Manifest],
     version: KubeVersion,
-    context: &Context,
+    options: Options,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
     let (old_namespace, new_namespace) = (release_namespace(old), release_namespace(new));
@@ -141,23 +152,25 @@ fn plan_in(
     let (read, mut old) = (old, live::normalize_old(old, &new, old_namespace.or(new_namespace)));
     live::reveal_lost_fields(read, &mut old, &new, version);
     let mut changes = compare::changed_objects(&old, &new, version);
-    if !context.is_direct {
+    if !options.is_direct {
         // rqchart-live has read only what belongs to the release.
-        let is_stranger = running::strangers(read);
-        changes.retain(|changed| changed.change.change != Fate::Removed || !is_stranger(changed.manifest));
+        let strangers = inventory::strangers(read, &new, old_namespace.or(new_namespace));
+        changes.retain(|it| it.change.change != Fate::Removed || !strangers.contains(&it.manifest.identity(None)));
     }
     for changed in &mut changes {
         changed.change.stopped_at = stopped.get(&changed.manifest.identity(None)).cloned();
     }
     hazards::mark(&old, &new, &mut changes);
     backups::mark(&old, &new, &mut changes);
-    let mut concerns = observed::concerns(read, old_namespace.or(new_namespace), &old, &new);
+    let mut concerns = observed::concerns(read, old_namespace.or(new_namespace), &old, &new, options.has_all_classes);
     concerns.extend(moves::concerns(&old, &new));
     let scope = scope::Scope::new(&old, &new, &changes);
     concerns.extend(lint::concerns(read, &new, &changes, &scope));
     concerns.extend(effects::concerns(&changes, &scope));
     concerns.extend(changes.iter().filter_map(|changed| Some((changed.manifest, owners.concern(changed)?))));
-    releases::plan(&old, &new, changes, concerns, &owners, context, sources)
+    let mut context = Context::default();
+    context.is_direct = options.is_direct;
+    releases::plan(&old, &new, changes, concerns, &owners, &context, sources)
 }
 
 #[cfg(test)]

@@ -76,7 +76,7 @@ pub(crate) enum PlanFormat {
 pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let (old, new) = report::while_working("Reading the manifests", || read_sides(args))?;
     let has_clusters = matches!(new, Side::Clusters(..));
-    let Some(Change { old, new, old_source, applied }) = load_change(args, old, new)? else {
+    let Some(Change { old, new, old_source, applied, options }) = load_change(args, old, new)? else {
         return Ok(Verdict::Findings);
     };
     for objects in [&old, &new] {
@@ -91,7 +91,8 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let applied = applied.with_owner(old.iter().find_map(plan::helm_release).as_ref());
     let sources = |objects: &[&Manifest]| Sources { old: old_source.clone(), new: applied.source(objects) };
     let version = kube_version(args)?;
-    let plan = report::while_working("Comparing the objects", || plan::plan_for(&old, &new, version, sources));
+    let plan =
+        report::while_working("Comparing the objects", || plan::plan_with(&old, &new, version, options, sources));
     if !plan.steps.is_empty() && has_clusters {
         report::note("where a step applies NEW, apply the manifests that your tool renders from the RqliteCluster");
     }
@@ -152,6 +153,7 @@ struct Change {
     old_source: Source,
     /// How the new objects are applied.
     applied: Applied,
+    options: plan::Options,
 }
 
 /// Loads the objects of both sides and reports findings. Returns `None` when the findings forbid a plan.
@@ -171,6 +173,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         return Ok(None);
     }
     let Objects { manifests: new, applied, release: (name, namespace), .. } = new;
+    let mut options = plan::Options::default();
     let (old, old_source) = if let Some(old) = old {
         if let Some(warning) = observed::check_saved(&old.manifests) {
             report::warning(&warning);
@@ -189,32 +192,33 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         }
         let release = live::Release { kubectl: Kubectl(&args.cluster), name, namespace, is_given };
         let Some(live) = load_live(args, &release, &new)? else { return Ok(None) };
-        (live, Source::Unknown)
+        options.has_all_classes = live.has_all_classes;
+        (live.objects, Source::Unknown)
     };
-    Ok(Some(Change { old, new, old_source, applied }))
+    Ok(Some(Change { old, new, old_source, applied, options }))
 }
 
 /// Asks the cluster for a release's objects. Returns `None` with `--strict` if some of them can't be read.
-fn load_live(args: &PlanArgs, release: &live::Release<'_>, new: &[Manifest]) -> Result<Option<Vec<Manifest>>, Failure> {
+fn load_live(args: &PlanArgs, release: &live::Release<'_>, new: &[Manifest]) -> Result<Option<LiveObjects>, Failure> {
     let read = || -> Result<_, Failure> {
         let mut live = live::objects(release, new, args.first_install)?;
         let warnings = observed::add(&mut live, release, new);
         Ok((live, warnings))
     };
-    let (LiveObjects { mut objects, forbidden }, warnings) = report::while_working("Asking the cluster", read)?;
-    for Forbidden { kind, reason } in &forbidden {
+    let (mut live, warnings) = report::while_working("Asking the cluster", read)?;
+    for Forbidden { kind, reason } in &live.forbidden {
         report::warning(&format!("the plan leaves out {kind} objects: {reason}"));
     }
     for warning in &warnings {
         report::warning(warning);
     }
-    if args.findings.strict && !forbidden.is_empty() {
+    if args.findings.strict && !live.forbidden.is_empty() {
         return Ok(None);
     }
     // Kinds that can't be read count as unchanged.
-    let is_forbidden = |object: &&Manifest| forbidden.iter().any(|forbidden| forbidden.kind == object.kind);
-    objects.extend(new.iter().filter(is_forbidden).cloned());
-    Ok(Some(objects))
+    let is_forbidden = |object: &&Manifest| live.forbidden.iter().any(|forbidden| forbidden.kind == object.kind);
+    live.objects.extend(new.iter().filter(is_forbidden).cloned());
+    Ok(Some(live))
 }
 
 fn format_plan(mut plan: Plan, format: PlanFormat, context: &KubeContext) -> String {

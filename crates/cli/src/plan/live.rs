@@ -1,12 +1,11 @@
-//! Finds a release in the cluster, and reads its objects.
+//! Fetches the objects of a release with kubectl. [`inventory`] says which they are.
 //!
 //! Objects are looked for by the release's label, and by the names of the new objects: other tools overwrite labels. If nothing
 //! is found, the release may have another name or namespace, so the other rqlite releases are looked for, too.
 
-use rqchart::plan::scripts_of;
+use rqchart::plan::inventory;
 use rqchart::{Manifest, objects as manifests};
 use rqchart_core::kinds;
-use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::kubectl::{self, Answer, FORBIDDEN, Kubectl};
 use crate::failure::Failure;
@@ -28,6 +27,10 @@ pub(crate) struct Release<'a> {
 pub(crate) struct LiveObjects {
     pub(crate) objects: Vec<Manifest>,
     pub(crate) forbidden: Vec<Forbidden>,
+    /// Whether the objects include all storage classes.
+    pub(crate) has_all_classes: bool,
+    /// The kinds that were listed.
+    listed: Vec<Resource>,
 }
 
 /// A kind that the user may not read.
@@ -44,26 +47,19 @@ type Resource = (String, String);
 ///
 /// `is_first_install`: the user has confirmed that there is no such release yet.
 pub(crate) fn objects(release: &Release<'_>, new: &[Manifest], is_first_install: bool) -> Result<LiveObjects, Failure> {
-    let built_in: Vec<Resource> =
-        kinds::all().filter(|kind| kind.in_chart).map(|kind| (kind.resource(), kind.name.to_owned())).collect();
-    let mut optional: Vec<Resource> =
-        OPTIONAL_APIS.iter().map(|api| (resource(api.api_version, api.kind), api.kind.to_owned())).collect();
-    for object in new.iter().filter(|object| built_in.iter().all(|(_, kind)| *kind != object.kind)) {
-        let kind = (resource(object.text("/apiVersion").unwrap_or_default(), &object.kind), object.kind.clone());
-        if !optional.contains(&kind) {
-            optional.push(kind);
-        }
-    }
-    let selector = format!("app.kubernetes.io/instance={}", release.name);
+    let resources =
+        inventory::kinds(new).into_iter().map(|(version, kind)| (resource(&version, kind), kind.to_owned()));
+    let (built_in, optional): (Vec<_>, Vec<_>) = resources.partition(|(_, kind)| in_chart(kind).is_some());
+    let selector = inventory::selector(&release.name);
     let mut found = LiveObjects::default();
-    for kinds in std::iter::once(built_in.clone()).chain(optional.into_iter().map(|kind| vec![kind])) {
+    for kinds in std::iter::once(built_in).chain(optional.into_iter().map(|kind| vec![kind])) {
         found.read(release.kubectl, kinds, &["-n", &release.namespace, "-l", &selector])?;
     }
     if let Some(Forbidden { kind, reason }) = found.forbidden.iter().find(|it| REQUIRED.contains(&it.kind.as_str())) {
         return Err(Failure::new(format!("a plan needs the {kind} objects, but they can't be read: {reason}")));
     }
     found.forbidden.retain(|it| it.kind != "Job" || new.iter().any(|job| job.kind == it.kind && !job.is_binder()));
-    found.read_by_name(new, &built_in, release)?;
+    found.read_by_name(new, release)?;
     let is_set = |object: &Manifest| object.kind == "StatefulSet";
     if new.iter().any(is_set) && !found.objects.iter().any(is_set) && !is_first_install {
         found.check_first_install(release)?;
@@ -99,6 +95,7 @@ impl LiveObjects {
             let errors = match kubectl.get(&arguments)? {
                 Answer::Objects(text) => {
                     self.objects.extend(parse(&text)?);
+                    self.listed.extend(kinds);
                     break;
                 }
                 Answer::UnknownKind(error) => {
@@ -132,16 +129,15 @@ impl LiveObjects {
     }
 
     /// Reads those objects that have the name of a new one, but not the release's label.
-    fn read_by_name(&mut self, new: &[Manifest], built_in: &[Resource], release: &Release<'_>) -> Result<(), Failure> {
+    fn read_by_name(&mut self, new: &[Manifest], release: &Release<'_>) -> Result<(), Failure> {
         let is_known =
             |object: &Manifest| self.objects.iter().any(|it| it.kind == object.kind && it.name == object.name);
-        let is_forbidden = |object: &Manifest| self.forbidden.iter().any(|it| it.kind == object.kind);
         let mut names = Vec::new();
-        for object in new.iter().filter(|object| !is_known(object) && !is_forbidden(object)) {
-            if let Some((resource, _)) = built_in.iter().find(|(_, kind)| *kind == object.kind) {
+        for object in new.iter().filter(|object| !is_known(object)) {
+            if let Some((resource, _)) = self.listed.iter().find(|(_, kind)| *kind == object.kind) {
                 names.push(format!("{resource}/{}", object.name));
             }
-            names.extend(first_claims(object).into_iter().map(|claim| format!("persistentvolumeclaims/{claim}")));
+            names.extend(inventory::claim_prefixes(object).iter().map(|it| format!("persistentvolumeclaims/{it}-0")));
         }
         if names.is_empty() {
             return Ok(());
@@ -192,21 +188,12 @@ impl LiveObjects {
 
 /// Returns the StatefulSets of all rqlite releases: in all namespaces, or in this one if the user may not read the others.
 fn other_releases(kubectl: Kubectl<'_>, namespace: &str) -> Result<Vec<Manifest>, Failure> {
-    // Those of the official Helm chart have only the label.
-    let is_rqlite = |set: &Manifest| scripts_of(set).is_some() || set.has_rqlite_label();
     for place in [&["-A"][..], &["-n", namespace]] {
         if let Answer::Objects(text) = kubectl.get(&[&["statefulsets"], place].concat())? {
-            return Ok(parse(&text)?.into_iter().filter(is_rqlite).collect());
+            return Ok(parse(&text)?.into_iter().filter(inventory::is_database).collect());
         }
     }
     Ok(Vec::new())
-}
-
-/// Returns the names of the first pod's claims, if the object is a StatefulSet.
-fn first_claims(object: &Manifest) -> Vec<String> {
-    let templates = object.object.pointer("/spec/volumeClaimTemplates").and_then(|list| list.as_array());
-    let names = templates.into_iter().flatten().filter_map(|claim| claim.pointer("/metadata/name")?.as_str());
-    names.map(|name| format!("{name}-{}-0", object.name)).collect()
 }
 
 pub(super) fn parse(text: &str) -> Result<Vec<Manifest>, Failure> {
@@ -219,10 +206,15 @@ fn refusal<'a>(errors: &'a str, resource: &str, count: usize) -> Option<&'a str>
     reasons.find(|reason| count == 1 || reason.split(['.', ' ']).next() == Some(resource))
 }
 
-/// Returns the full resource name for kubectl: `HTTPRoute.v1.gateway.networking.k8s.io`.
+fn in_chart(kind: &str) -> Option<&'static kinds::ObjectKind> {
+    kinds::find(kind).filter(|kind| kind.in_chart)
+}
+
+/// Returns the name of a kind for kubectl: `services`, or `HTTPRoute.v1.gateway.networking.k8s.io`.
 fn resource(api_version: &str, kind: &str) -> String {
-    match api_version.split_once('/') {
-        Some((group, version)) => format!("{kind}.{version}.{group}"),
-        None => kind.to_owned(),
+    match (in_chart(kind), api_version.split_once('/')) {
+        (Some(kind), _) => kind.resource(),
+        (None, Some((group, version))) => format!("{kind}.{version}.{group}"),
+        (None, None) => kind.to_owned(),
     }
 }

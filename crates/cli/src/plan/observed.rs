@@ -5,15 +5,11 @@
 use std::collections::HashSet;
 
 use rqchart::Manifest;
-use serde_json::Value;
+use rqchart::plan::inventory::{claim_prefixes, needs_classes, needs_volumes, pod_selector};
 
-use super::kubectl::{Answer, FORBIDDEN, Kubectl};
+use super::kubectl::{Answer, FORBIDDEN};
 use super::live::{LiveObjects, Release, parse};
 use crate::failure::Failure;
-
-/// The class with the empty name, which stands for no class in every cluster. It shows the plan that the classes were read,
-/// also if there are none.
-const NO_CLASS: &str = "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: '', uid: none}}";
 
 /// The most claims of one template that are read by their names.
 const MAX_CLAIMS: u64 = 100;
@@ -37,7 +33,11 @@ pub(crate) fn add(live: &mut LiveObjects, release: &Release<'_>, new: &[Manifest
     };
     let sets: Vec<_> = live.objects.iter().filter(|object| object.kind == "StatefulSet").cloned().collect();
     let get_pods = || {
-        let pods = sets.iter().filter_map(selector).map(|selector| get(&["pods", "-n", namespace, "-l", &selector]));
+        let pods = sets
+            .iter()
+            .map(pod_selector)
+            .filter(|it| !it.is_empty())
+            .map(|selector| get(&["pods", "-n", namespace, "-l", &selector]));
         Ok(pods.collect::<Result<Vec<_>, String>>()?.concat())
     };
     read(live, "Pod", "say which pods aren't Ready", &get_pods);
@@ -47,22 +47,18 @@ pub(crate) fn add(live: &mut LiveObjects, release: &Release<'_>, new: &[Manifest
         let arguments: Vec<_> = claims.iter().map(String::as_str).chain(["-n", namespace]).collect();
         read(live, "PersistentVolumeClaim", "check all claims", &|| get(&arguments));
     }
-    let wanted: Vec<_> =
-        new.iter().flat_map(claims_of).map(|claim| claim["spec"]["storageClassName"].as_str()).collect();
-    if !wanted.is_empty() {
-        read(live, "StorageClass", "check storage classes", &|| classes(release.kubectl));
-        let classes: Vec<_> = live.objects.iter().filter(|object| object.kind == "StorageClass").collect();
-        // A claim can also bind a volume whose class is only a name.
-        if !classes.is_empty() && wanted.iter().any(|name| !classes.iter().any(|class| serves(class, *name))) {
+    if needs_classes(new) {
+        // Without classes, kubectl still prints an empty list.
+        let classes = text(release.kubectl.list("storageclasses"));
+        let has_answer = classes.as_ref().is_ok_and(|text| !text.trim().is_empty());
+        let classes = classes.and_then(|text| objects(&text));
+        live.has_all_classes = has_answer && classes.is_ok();
+        read(live, "StorageClass", "check storage classes", &|| classes.clone());
+        if live.has_all_classes && needs_volumes(&live.objects, new) {
             read(live, "PersistentVolume", "see all volumes", &|| get(&["persistentvolumes"]));
         }
     }
     warnings
-}
-
-fn classes(kubectl: Kubectl<'_>) -> Result<Vec<Manifest>, String> {
-    let text = text(kubectl.list("storageclasses"))?;
-    if text.trim().is_empty() { Ok(Vec::new()) } else { Ok([objects(&text)?, objects(NO_CLASS)?].concat()) }
 }
 
 fn objects(text: &str) -> Result<Vec<Manifest>, String> {
@@ -84,42 +80,19 @@ fn names(objects: &[Manifest], kind: &str) -> HashSet<String> {
     objects.iter().filter(|object| object.kind == kind).map(|object| object.name.clone()).collect()
 }
 
-/// Returns the labels of a StatefulSet's pods, as kubectl takes them.
-fn selector(set: &Manifest) -> Option<String> {
-    let labels = set.object.pointer("/spec/selector/matchLabels")?.as_object()?;
-    let terms: Vec<_> = labels.iter().filter_map(|(key, value)| Some(format!("{key}={}", value.as_str()?))).collect();
-    (!terms.is_empty()).then(|| terms.join(","))
-}
-
 /// Returns the claims of the StatefulSets' pods that aren't among `known`, as kubectl takes them.
 fn unread_claims(sets: &[Manifest], known: &HashSet<String>) -> Vec<String> {
     let mut claims = Vec::new();
     for set in sets {
         let pods = set.object["spec"]["replicas"].as_u64().unwrap_or(1).min(MAX_CLAIMS);
-        for template in claims_of(set).iter().filter_map(|template| template["metadata"]["name"].as_str()) {
-            let names = (0..pods).map(|ordinal| format!("{template}-{}-{ordinal}", set.name));
+        for prefix in claim_prefixes(set) {
+            let names = (0..pods).map(|ordinal| format!("{prefix}-{ordinal}"));
             claims.extend(
                 names.filter(|name| !known.contains(name)).map(|name| format!("persistentvolumeclaims/{name}")),
             );
         }
     }
     claims
-}
-
-/// Returns the claim templates of a StatefulSet, or a claim itself.
-fn claims_of(object: &Manifest) -> &[Value] {
-    match object.kind.as_str() {
-        "PersistentVolumeClaim" => std::slice::from_ref(&object.object),
-        "StatefulSet" => object.object["spec"]["volumeClaimTemplates"].as_array().map_or(&[], Vec::as_slice),
-        _ => &[],
-    }
-}
-
-/// Returns whether claims that name this class, or none, get a class.
-fn serves(class: &Manifest, name: Option<&str>) -> bool {
-    let is_default =
-        || class.text("/metadata/annotations/storageclass.kubernetes.io~1is-default-class") == Some("true");
-    name.map_or_else(is_default, |name| name == class.name)
 }
 
 /// Returns a warning if saved objects of a cluster don't show which of their fields were applied.

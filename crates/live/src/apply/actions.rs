@@ -11,13 +11,13 @@ mod scale;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Service;
 use rqchart::Manifest;
+use rqchart::plan::inventory::api_version;
 use rqchart_core::kinds;
 use rqchart_core::plan::{Action, ObjectRef, Pods};
 
 use super::quorum::check_pods;
 use super::run::Run;
 use crate::error::{Error, Result};
-use crate::inventory::api_version;
 use crate::kubernetes::{Objects, ordinal, replicas};
 
 pub(super) use manifests::for_server;

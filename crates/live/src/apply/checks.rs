@@ -12,13 +12,13 @@ mod spread;
 use std::fmt;
 
 use rqchart::Manifest;
+use rqchart::plan::inventory::is_claim_of;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate};
 use serde::Serialize;
 
 use super::Change;
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::inventory::is_claim_of;
 use crate::kubernetes::{of_kind, reference, replicas};
 use crate::revision::RevisionStatus;
 

@@ -12,6 +12,7 @@ use serde_json::{Map, Value, json};
 
 use super::applied::{LAST_APPLIED, last_applied, managed_parts, was_applied};
 use super::compare::changed_objects;
+use super::running::is_database;
 use crate::Manifest;
 use crate::objects::{by_identity, list, text};
 
@@ -119,9 +120,7 @@ pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
         list(&manifest.object, "/metadata/ownerReferences").map(|owner| owner["kind"].as_str())
     }
     // An owner of the database has installed the release, as Crossplane or an operator does.
-    let is_database =
-        |set: &&Manifest| set.kind == "StatefulSet" && (set.has_rqlite_label() || super::scripts_of(set).is_some());
-    let installers: HashSet<_> = objects.iter().filter(is_database).flat_map(owner_kinds).collect();
+    let installers: HashSet<_> = objects.iter().filter(|set| is_database(set)).flat_map(owner_kinds).collect();
     let has_owner = move |manifest: &Manifest| owner_kinds(manifest).any(|kind| !installers.contains(&kind));
     // The claims of a StatefulSet have no owner unless they are deleted with it. Their names show where they belong.
     let prefixes: HashSet<String> =
@@ -140,7 +139,7 @@ pub(super) fn split_ordinal(name: &str) -> Option<(&str, u32)> {
 }
 
 /// Returns the names of a StatefulSet's claims without the ordinal, such as `data-rqdb`.
-fn claim_prefixes(set: &Manifest) -> Vec<String> {
+pub fn claim_prefixes(set: &Manifest) -> Vec<String> {
     let prefix = |template: &Value| Some(format!("{}-{}", text(template, "/metadata/name")?, set.name));
     list(&set.object, "/spec/volumeClaimTemplates").filter_map(prefix).collect()
 }

@@ -17,6 +17,7 @@ use super::{rollout, state};
 use crate::Manifest;
 use crate::objects::by_identity;
 
+pub use classes::{needs_classes, needs_volumes};
 pub use pods::unready_reason;
 
 /// Pods or claims with the same name before their ordinal, by that ordinal.
@@ -46,9 +47,10 @@ pub(super) fn concerns<'a>(
     namespace: Option<&str>,
     old: &[Manifest],
     new: &'a [Manifest],
+    has_all_classes: bool,
 ) -> Vec<(&'a Manifest, Concern)> {
     let cluster = Cluster::new(read, namespace);
-    if cluster.objects.is_empty() {
+    if cluster.objects.is_empty() && !has_all_classes {
         return Vec::new();
     }
     let live: HashMap<_, _> = cluster.objects.iter().map(|object| (object.identity(namespace), *object)).collect();
@@ -66,7 +68,9 @@ pub(super) fn concerns<'a>(
         let found = pods::concerns(&set, &cluster).into_iter().chain(claims::concerns(&set, &cluster)).chain(partition);
         concerns.extend(found.map(|concern| (new_object, concern)));
     }
-    concerns.extend(classes::concerns(&cluster, &live, new));
+    if has_all_classes || classes::were_listed(&cluster, new) {
+        concerns.extend(classes::concerns(&cluster, &live, new));
+    }
     concerns
 }
 

@@ -1,7 +1,5 @@
 //! Releases that run in a cluster: which ones some objects belong to, and how kubectl reads all objects of one.
 
-use std::collections::BTreeSet;
-
 use rqchart_core::kinds;
 
 use crate::Manifest;
@@ -54,21 +52,9 @@ pub fn scripts_of(set: &Manifest) -> Option<&str> {
     text(volume, "/configMap/name").filter(|_| runs_start_script(rqlite_container(&set.object)))
 }
 
-/// Returns a test for the objects in a cluster that have the label of a release, but aren't from its chart, such as the user's
-/// application. A plan must not delete them.
-pub(super) fn strangers(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
-    const NAME: &str = "/metadata/labels/app.kubernetes.io~1name";
-    let running = || objects.iter().filter(|set| super::is_live(set) && scripts_of(set).is_some());
-    let releases: BTreeSet<_> = running().filter_map(Manifest::release).collect();
-    // Helm and others overwrite the label that marks the chart's objects. Then only their name label tells them apart.
-    let names: BTreeSet<_> =
-        running().filter(|set| !set.is_from_chart()).map(|set| (set.release(), set.text(NAME))).collect();
-    move |object| {
-        let is_database =
-            object.has_rqlite_label() && ["StatefulSet", "PersistentVolumeClaim"].contains(&&*object.kind);
-        let is_own = object.is_from_chart() || is_database || names.contains(&(object.release(), object.text(NAME)));
-        object.release().is_some_and(|name| releases.contains(name)) && !is_own
-    }
+/// Returns whether an object is a StatefulSet of this chart or of the official one, which has only the label.
+pub fn is_database(object: &Manifest) -> bool {
+    object.kind == "StatefulSet" && (object.has_rqlite_label() || scripts_of(object).is_some())
 }
 
 /// Returns the command that prints the objects and pods of a release, for a plan against the manifests `new`. Secrets are only among

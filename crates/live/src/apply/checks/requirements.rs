@@ -2,6 +2,7 @@
 
 use futures_util::future::join_all;
 use rqchart::Manifest;
+use rqchart::plan::inventory::api_version;
 use rqchart::requirements::{self, Requirement};
 use rqchart_core::kinds;
 
@@ -9,7 +10,6 @@ use super::{Findings, MISSING_OBJECT};
 use crate::apply::{Change, optional};
 use crate::cluster::Cluster;
 use crate::error::Result;
-use crate::inventory::api_version;
 
 /// Without one of these, no pod starts. The plan checks storage classes.
 const KINDS: [&str; 8] = [

@@ -26,13 +26,37 @@ struct Needs<'a> {
     expansion: BTreeSet<Option<&'a str>>,
 }
 
+/// Returns whether saved objects include the classes of their cluster. A search by label finds only those of the release itself.
+pub(super) fn were_listed(cluster: &Cluster<'_>, new: &[Manifest]) -> bool {
+    let releases: HashSet<_> = new.iter().filter_map(Manifest::release).collect();
+    let is_foreign = |class: &Manifest| class.release().is_none_or(|release| !releases.contains(release));
+    cluster.objects.iter().any(|object| object.kind == "StorageClass" && is_foreign(object))
+}
+
+/// Returns whether the plan for these manifests needs the storage classes of the cluster.
+pub fn needs_classes(new: &[Manifest]) -> bool {
+    wanted(new).next().is_some()
+}
+
+/// Returns whether it needs the volumes, too: a claim can bind one whose class is only a name.
+pub fn needs_volumes(classes: &[Manifest], new: &[Manifest]) -> bool {
+    let classes = Classes::new(&Vec::from_iter(classes), new);
+    wanted(new).any(|class| classes.missing(class).is_some())
+}
+
+/// Returns the class of each claim and claim template.
+fn wanted(new: &[Manifest]) -> impl Iterator<Item = Option<&str>> {
+    let claims = new.iter().filter(|it| it.kind == "PersistentVolumeClaim").map(|claim| &claim.object);
+    claims.chain(new.iter().filter(|it| it.kind == "StatefulSet").flat_map(templates)).map(class)
+}
+
 /// `live` has the objects of the cluster by their identity.
 pub(super) fn concerns<'a: 'c, 'c>(
     cluster: &Cluster<'c>,
     live: &HashMap<Identity<'c>, &'c Manifest>,
     new: &'a [Manifest],
 ) -> Vec<(&'a Manifest, Concern)> {
-    let Some(classes) = Classes::read(cluster, new) else { return Vec::new() };
+    let classes = Classes::new(&cluster.objects, new);
     let mut concerns = Vec::new();
     for object in new {
         let old = live.get(&object.identity(None)).copied();
@@ -90,18 +114,14 @@ fn needs_of_claim<'a>(old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a>
 }
 
 impl<'a> Classes<'a> {
-    /// Returns `None` unless the classes of the cluster were read. A search by label finds only those of the release itself.
-    fn read(cluster: &Cluster<'a>, new: &'a [Manifest]) -> Option<Self> {
-        let releases: HashSet<_> = new.iter().filter_map(Manifest::release).collect();
-        let is_foreign = |class: &Manifest| class.release().is_none_or(|release| !releases.contains(release));
-        cluster.objects.iter().find(|object| object.kind == "StorageClass" && is_foreign(object))?;
-        let all = |kind: &'static str| cluster.objects.iter().copied().chain(new).filter(move |it| it.kind == kind);
+    fn new(old: &[&'a Manifest], new: &'a [Manifest]) -> Self {
+        let all = |kind: &'static str| old.iter().copied().chain(new).filter(move |it| it.kind == kind);
         let by_name: HashMap<_, _> = all("StorageClass").map(|class| (class.name.as_str(), class)).collect();
         let default = by_name.iter().filter(|(_, class)| is_default(class)).map(|(name, _)| *name).min();
         let of_volumes = all("PersistentVolume").map(|volume| class(&volume.object).unwrap_or_default()).collect();
-        let names: BTreeSet<_> = by_name.keys().copied().filter(|name| !name.is_empty()).collect();
+        let names: BTreeSet<_> = by_name.keys().copied().collect();
         let names = if names.is_empty() { "none".to_owned() } else { shortened(&Vec::from_iter(names).join(", ")) };
-        Some(Self { by_name, names, default, of_volumes })
+        Self { by_name, names, default, of_volumes }
     }
 
     /// Returns the message and the advice if new claims of a class get no volumes.
@@ -126,7 +146,7 @@ impl<'a> Classes<'a> {
     /// Returns the message and the advice if the claims of a class can't grow.
     fn without_expansion(&self, class: Option<&str>) -> Option<(String, &'static str)> {
         let name = class.or(self.default).unwrap_or_default();
-        let why = match self.by_name.get(name).filter(|_| !name.is_empty()) {
+        let why = match self.by_name.get(name) {
             Some(class) if class.object["allowVolumeExpansion"] == true => return None,
             Some(_) => format!("their StorageClass {} doesn't have allowVolumeExpansion: true", shortened(name)),
             None if name.is_empty() => "they have no StorageClass".to_owned(),

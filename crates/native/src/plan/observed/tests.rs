@@ -63,7 +63,7 @@ impl Live {
     fn concerns(&self, values: &str) -> Vec<Concern> {
         let new = live::normalize_new(&rendered(values), Some("default"));
         let old = live::normalize_old(&self.0, &new, Some("default"));
-        concerns(&self.0, Some("default"), &old, &new).into_iter().map(|(_, concern)| concern).collect()
+        concerns(&self.0, Some("default"), &old, &new, false).into_iter().map(|(_, concern)| concern).collect()
     }
 
     /// Returns the only concern.
