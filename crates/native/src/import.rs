@@ -16,7 +16,7 @@ mod versions;
 use serde_json::{Value, json};
 
 #[doc(hidden)] // for the program
-pub use shapes::recognize;
+pub use shapes::Shape;
 
 /// The length of a comment's line.
 const WIDTH: usize = 120;

@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use rqchart::import::helm::{self, PodPasswords};
-use rqchart::import::{self, manifests};
+use rqchart::import::{Shape, manifests};
 use rqchart::plan::scripts_of;
 use rqchart::values::{self, Layer};
 use rqchart::{Findings, Manifest, objects};
@@ -78,9 +78,11 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
     let objects = match (&args.file, &args.release) {
         (Some(file), _) => match Side::read(file)? {
             Side::Manifests(objects, _) => objects.map_err(Findings::from),
-            Side::Values(files) => return Err(no_manifests(file, &String::from_utf8_lossy(&files[0].1))),
-            Side::Chart(..) => return Err(no_manifests(file, "apiVersion: v2\nname: a")),
-            Side::Clusters(..) => return Err(no_manifests(file, "kind: RqliteCluster")),
+            Side::Values(files) => {
+                return Err(no_manifests(file, Shape::from_text(&String::from_utf8_lossy(&files[0].1))));
+            }
+            Side::Chart(..) => return Err(no_manifests(file, Some(Shape::Chart))),
+            Side::Clusters(..) => return Err(no_manifests(file, Some(Shape::RqliteCluster))),
         },
         (None, name) => Ok(read_cluster(name.as_deref().unwrap_or_default(), args)?),
     };
@@ -98,8 +100,8 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
     }
 }
 
-fn no_manifests(file: &str, text: &str) -> Failure {
-    Failure::new(match import::recognize(text, "manifests") {
+fn no_manifests(file: &str, shape: Option<Shape>) -> Failure {
+    Failure::new(match shape.filter(|shape| !shape.is_for_manifests()).map(Shape::error) {
         Some(found) => format!("{file} has no manifests: {}. {}", found.message, found.hint.unwrap_or_default()),
         None => format!("{file} has no manifests. For values of the official chart, use rqchart import helm"),
     })

@@ -21,7 +21,7 @@ use rqchart_core::schema;
 use serde_json::json;
 
 use super::loss::Harm;
-use super::recognize;
+use super::shapes::Shape;
 use crate::findings::{hide_secrets, is_readable, locate_all};
 use crate::values::Merged;
 
@@ -59,7 +59,8 @@ pub fn convert<'a>(merged: &'a Merged<'_>) -> Result<Imported<'a>, Vec<Diagnosti
 pub fn convert_for<'a>(merged: &'a Merged<'_>, release: Option<&str>) -> Result<Imported<'a>, Vec<Diagnostic>> {
     convert_values(merged, release).map_err(|findings| {
         // The mistakes of another kind of file would only mislead.
-        let other = merged.texts().find_map(|(name, text)| Some((name, recognize(text, "helm")?)));
+        let other_shape = |text: &str| Shape::from_text(text).filter(|shape| !shape.is_for_helm());
+        let other = merged.texts().find_map(|(name, text)| Some((name, other_shape(text)?.error())));
         other.map_or(findings, |(name, it)| vec![Diagnostic { message: format!("{name}: {}", it.message), ..it }])
     })
 }

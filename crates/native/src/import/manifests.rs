@@ -22,7 +22,8 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Findings};
 use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
 
-use super::{comment, comment_list, recognize};
+use super::shapes::{START_OVER, Shape};
+use super::{comment, comment_list};
 use crate::objects::{list, release_namespace};
 use crate::render::rendered_release::RenderedRelease;
 use crate::{Manifest, Target, plan, yaml_document};
@@ -90,21 +91,23 @@ pub fn convert(objects: &[Manifest], release: Option<&str>) -> Result<Imported, 
 
 /// Says what the objects are instead of a cluster.
 fn no_cluster(objects: &[Manifest]) -> Diagnostic {
-    let kinds: String = objects.iter().map(|object| format!("kind: {}\n", object.kind)).collect();
+    if let Some(shape) = Shape::from_objects(objects).filter(|shape| !shape.is_for_manifests()) {
+        return shape.error();
+    }
     let has_image = |object: &&Manifest| {
         let pod = object.pod_template().unwrap_or(&object.object);
         list(pod, "/spec/containers").any(|container| container["image"].as_str().is_some_and(is_rqlite_image))
     };
     let error = |message: String| Diagnostic::error(Code::InvalidValue, "", message);
-    recognize(&kinds, "manifests").unwrap_or_else(|| match objects.iter().find(has_image) {
+    match objects.iter().find(has_image) {
         Some(other) => error(format!(
             "{}/{} has rqlite's image, but no StatefulSet or Deployment starts a voter",
             other.kind, other.name
         ))
-        .with_hint("begin with new values (rqchart show examples), and load a backup with rqchart restore"),
+        .with_hint(START_OVER),
         None => error("there is no StatefulSet or Deployment with an image named rqlite".to_owned())
             .with_hint("add it, with its Services and ConfigMaps"),
-    })
+    }
 }
 
 /// Returns those objects of a namespace that belong to a StatefulSet or a Deployment that this chart hasn't rendered.

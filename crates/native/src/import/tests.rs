@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{helm, manifests, recognize};
+use super::{Shape, helm, manifests};
 use crate::{objects, values};
 
 /// Returns a copy of a value for each field in it, with that field changed, and the keys that lead there. With `adds`, there is also
@@ -76,7 +76,7 @@ fn other_kinds_of_files_are_named() {
             "{findings:?}"
         );
     }
-    assert!(recognize("replicaCount: many", "helm").is_none());
+    assert!(Shape::from_text("replicaCount: many").is_some_and(Shape::is_for_helm));
     let error =
         |text: &str| manifests::convert(&objects::parse_text("old", text).unwrap(), None).unwrap_err().to_string();
     assert!(error("{apiVersion: a/v1, kind: HelmChart, metadata: {name: a}}").contains("use rqchart import helm"));

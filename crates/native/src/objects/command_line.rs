@@ -7,7 +7,7 @@ use rqchart_core::rqlited::{Flag, Kind};
 use rqchart_core::topology::flag_name;
 use serde_json::Value;
 
-use super::{list, rqlite_container, text};
+use super::{as_text, list, rqlite_container, text};
 use crate::Manifest;
 use variables::Variables;
 
@@ -39,7 +39,6 @@ impl CommandLine {
         let (container, mut line) = (rqlite_container(workload), Self::default());
         let mut variables = Variables::read(container, objects, &mut line.gaps);
         let entries = list(container, "/command").chain(list(container, "/args")).take(MAX_WORDS);
-        let as_text = |word: &Value| word.as_str().map_or_else(|| word.to_string(), str::to_owned);
         let mut words: Vec<_> = entries.map(|word| variables.expand_for_kubelet(&as_text(word))).collect();
         let has_command = list(container, "/command").next().is_some();
         if !has_command && words.first().is_none_or(|word| word == "run" || word.starts_with('-')) {

@@ -1,7 +1,6 @@
 //! The values for rqchart while they are written.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use rqchart_core::diagnostic::dotted;
 use rqchart_core::schema::Reference;
@@ -22,7 +21,7 @@ pub(super) struct Draft<'a> {
     /// The namespace of the old release, if the file has it.
     pub(super) namespace: Option<String>,
     /// The JSON pointers of the old values that a conversion has read.
-    read: Mutex<Vec<String>>,
+    read: Vec<String>,
     defaults: &'a Defaults,
     /// Whether `old` is what `readonly` overrides, which goes to `readers`.
     for_readers: bool,
@@ -69,7 +68,7 @@ impl<'a> Draft<'a> {
             origins: Vec::new(),
             comments: Vec::new(),
             namespace: None,
-            read: Mutex::default(),
+            read: Vec::new(),
             notes: Vec::new(),
             losses: Vec::new(),
             secrets: Vec::new(),
@@ -85,9 +84,9 @@ impl<'a> Draft<'a> {
         (self.old, self.for_readers) = (all, false);
     }
 
-    /// Returns the value of a key. Without one, it is the official chart's default.
-    pub(super) fn get(&self, path: &str) -> Value {
-        self.read.lock().expect("no holder panics").push(self.old_pointer(path));
+    /// Returns the value of a key, and notes that it was read. Without one, it is the official chart's default.
+    pub(super) fn get(&mut self, path: &str) -> Value {
+        self.read.push(self.old_pointer(path));
         self.user_value(path).or_else(|| self.defaults.get(path)).cloned().unwrap_or_default()
     }
 
@@ -102,19 +101,19 @@ impl<'a> Draft<'a> {
     }
 
     pub(super) fn was_read(&self, path: &str) -> bool {
-        self.read.lock().expect("no holder panics").contains(&self.old_pointer(path))
+        self.read.contains(&self.old_pointer(path))
     }
 
     pub(super) fn is_for_readers(&self) -> bool {
         self.for_readers
     }
 
-    pub(super) fn is_true(&self, path: &str) -> bool {
+    pub(super) fn is_true(&mut self, path: &str) -> bool {
         self.get(path) == true
     }
 
     /// Returns the text of a key; `None` if it is empty or null.
-    pub(super) fn text(&self, path: &str) -> Option<String> {
+    pub(super) fn text(&mut self, path: &str) -> Option<String> {
         self.get(path).as_str().filter(|text| !text.is_empty()).map(str::to_owned)
     }
 
@@ -146,12 +145,14 @@ impl<'a> Draft<'a> {
 
     /// Copies a key to a setting.
     pub(super) fn copy_to(&mut self, path: &str, old: &str) {
-        self.set(path, old, self.get(old));
+        let value = self.get(old);
+        self.set(path, old, value);
     }
 
     /// Copies a key as [`Draft::set_later`] does.
     pub(super) fn copy_later(&mut self, old: &str) {
-        self.set_later(&counterpart(old).unwrap_or_default(), old, self.get(old));
+        let value = self.get(old);
+        self.set_later(&counterpart(old).unwrap_or_default(), old, value);
     }
 
     /// Explains something about a top-level setting.

@@ -148,7 +148,8 @@ pub(super) fn service_account(draft: &mut Draft<'_>) {
 }
 
 pub(super) fn ephemeral(draft: &mut Draft<'_>) {
-    draft.set("storage.ephemeral", "persistence.enabled", (draft.get("persistence.enabled") == false).into());
+    let is_ephemeral = draft.get("persistence.enabled") == false;
+    draft.set("storage.ephemeral", "persistence.enabled", is_ephemeral.into());
 }
 
 pub(super) fn annotations(draft: &mut Draft<'_>) {

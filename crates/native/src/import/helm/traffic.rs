@@ -6,7 +6,8 @@ use super::draft::Draft;
 use crate::import::loss::{Harm, Loss};
 
 pub(super) fn cluster_ip(draft: &mut Draft<'_>) {
-    draft.set_later("services.client.clusterIP", "service.clusterIP", draft.get("service.clusterIP"));
+    let address = draft.get("service.clusterIP");
+    draft.set_later("services.client.clusterIP", "service.clusterIP", address);
 }
 
 /// An annotation can give a Service a name or an address, and another one can keep it private. So all of them move with the type.
@@ -32,7 +33,8 @@ pub(super) fn port(draft: &mut Draft<'_>) {
 }
 
 pub(super) fn node_port(draft: &mut Draft<'_>) {
-    draft.set_later("services.client.nodePort", "service.nodePort", draft.get("service.nodePort"));
+    let port = draft.get("service.nodePort");
+    draft.set_later("services.client.nodePort", "service.nodePort", port);
 }
 
 pub(super) fn ingress(draft: &mut Draft<'_>) {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::findings::is_readable;
 use crate::import::loss::{HIDDEN, Harm, Loss};
 use crate::import::remainder::{Meanings, Part};
-use crate::objects::{list, text};
+use crate::objects::{as_text, list, text};
 use crate::values::{self, Layer, Merged};
 
 const ELSEWHERE: &str = "these values aren't in this file. `helm get values` prints all of them";
@@ -128,7 +128,6 @@ fn from_object(merged: &Merged<'_>) -> Result<Unwrapped, Box<Diagnostic>> {
 
 /// Merges all values of a wrapper as Helm would. `None` if they have mistakes.
 fn merge(all: &Value, layout: &Layout) -> Option<Value> {
-    let as_text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let files: Vec<_> = layout.values.iter().filter_map(|path| all.pointer(path)).map(as_text).collect();
     let flag = |name: &str, value: &Value| format!("{name}={}", as_text(value).replace(',', "\\,"));
     let flags: Vec<_> = match all.pointer(&layout.parameters) {
