@@ -44,7 +44,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       // The volume for backups follows the disk. If the user makes it too small, the plan says so.
       await changeSettings(page, () => page.getByLabel("Disk for each pod").fill("20Gi"));
       await expectValue(page.getByLabel("Size of the volume", { exact: true }), "20Gi");
-      await page.getByText("the volumes data grow from 10Gi to 20Gi").waitFor();
+      await page.getByText("each pod's data volume grows from 10Gi to 20Gi").waitFor();
       await changeSettings(page, () => page.getByLabel("Size of the volume", { exact: true }).fill("15Gi"));
       await page.locator(".plan .outcome").getByText("a backup has 15Gi, but the database can grow to 20Gi").waitFor();
       await expectTitles(page.locator(".plan h3").filter({ hasText: /command|step/i }), ["With one command", "Or step by step, with kubectl"]);

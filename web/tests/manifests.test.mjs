@@ -179,7 +179,7 @@ describe("changes", () => {
     await fieldOf(page, "/storage/size").fill("20Gi");
     await show(page, "Changes");
     await page.locator(".line.plus", { hasText: "20Gi" }).waitFor();
-    await page.locator(".plan .outcome", { hasText: "the volumes data grow" }).waitFor();
+    await page.locator(".plan .outcome", { hasText: "each pod's data volume grows" }).waitFor();
     // The plan describes the effect, so the list of settings doesn't.
     assert.equal(await page.locator(".effects").textContent(), "storage.size");
     await page.locator(".effects").getByRole("button").click();

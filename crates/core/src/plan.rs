@@ -58,6 +58,8 @@ pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqli
 pub use step::Step;
 pub use target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
 pub use versions::LAST_OF_9;
+#[doc(hidden)] // for rqchart-live
+pub use volumes::COPIES_ON_DISK;
 
 use draft::Draft;
 

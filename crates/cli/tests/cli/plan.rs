@@ -24,7 +24,7 @@ fn a_plan_lists_consequences_and_steps() {
     Verdict: needs steps
 
     What happens
-      needs steps [volume-expansion] StatefulSet/rqdb: the volumes data grow from 10Gi to 20Gi
+      needs steps [volume-expansion] StatefulSet/rqdb: each pod's data volume grows from 10Gi to 20Gi
       safe [rolling-restart] StatefulSet/rqdb: rqdb-2 to rqdb-0 restart one after the other. When the leader restarts, writes fail for about two seconds
 
     Objects
@@ -250,7 +250,7 @@ fn a_plan_can_be_markdown_or_json() {
 
     | verdict | consequence | object | explanation |
     | --- | --- | --- | --- |
-    | needs steps | `volume-expansion` | `StatefulSet/rqdb` | the volumes data grow from 10Gi to 20Gi. No pod restarts for that |
+    | needs steps | `volume-expansion` | `StatefulSet/rqdb` | each pod's data volume grows from 10Gi to 20Gi. No pod restarts for that |
 
     <details><summary>Objects: 1 recreated</summary>
 
@@ -306,7 +306,7 @@ fn a_plan_can_be_markdown_or_json() {
           "id": "volume-expansion",
           "verdict": "needs-steps",
           "object": "StatefulSet/rqdb",
-          "message": "the volumes data grow from 10Gi to 20Gi. No pod restarts for that"
+          "message": "each pod's data volume grows from 10Gi to 20Gi. No pod restarts for that"
         }
       ],
       "objects": [

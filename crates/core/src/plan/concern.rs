@@ -90,6 +90,18 @@ pub enum Remedy {
     RemovePartition,
 }
 
+impl Remedy {
+    /// Asks a person whether a consequence for an object is intended.
+    #[doc(hidden)] // for rqchart
+    pub fn confirm_intent(object: &str, message: &str) -> Self {
+        Self::Confirm(intent_question(object, message))
+    }
+}
+
+pub(super) fn intent_question(object: &str, message: &str) -> String {
+    format!("Make sure that this is intended for {object}: {message}")
+}
+
 impl Concern {
     /// Creates a concern about an object such as `StatefulSet/rqdb`.
     pub fn new(kind: ConsequenceKind, object: String, message: String, remedy: Remedy) -> Self {

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::action::{Action, Condition};
 use super::change::{Fate, ObjectChange};
-use super::concern::{Concern, Remedy};
+use super::concern::{Concern, Remedy, intent_question};
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
 use super::joining::pods_before_apply;
@@ -36,10 +36,7 @@ pub(super) fn add(draft: &mut Draft<'_>) {
             Remedy::Stop(action) => draft.stop(action),
             Remedy::Confirm(text) => draft.confirm(Phase::Guard, text),
             Remedy::OnePodFirst if concern.kind.is_lost_protection() => {
-                draft.confirm(
-                    Phase::Guard,
-                    &format!("Make sure that this is intended for {}: {}", concern.object, concern.message),
-                );
+                draft.confirm(Phase::Guard, &intent_question(&concern.object, &concern.message));
             }
             _ => {}
         }

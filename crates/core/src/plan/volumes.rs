@@ -12,7 +12,7 @@ use super::state::{DATABASE, Set, SetRole};
 use crate::quorum::tolerated_losses;
 
 /// The database, its last snapshot, and the next one while it is written.
-const COPIES_ON_DISK: u128 = 3;
+pub const COPIES_ON_DISK: u64 = 3;
 
 /// Fields that Kubernetes refuses to change.
 pub(super) fn refused_fields(draft: &mut Draft<'_>) {
@@ -109,7 +109,7 @@ fn cannot_rejoin(draft: &mut Draft<'_>, old: &Set, new: &Set) -> bool {
 fn larger_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, claim: &str) {
     let size = |set: &Set| set.claim_size(claim).map_or_else(String::new, ToString::to_string);
     let (from, to) = (size(old), size(new));
-    let message = format!("the volumes {claim} grow from {from} to {to}{}", no_restart(draft, old));
+    let message = format!("each pod's {claim} volume grows from {from} to {to}{}", no_restart(draft, old));
     draft.add_for_set(ConsequenceKind::VolumeExpansion, old, message);
     let patch = json!({ "spec": { "resources": { "requests": { "storage": to } } } });
     let text = "Enlarge the existing claims. Their StorageClass must have allowVolumeExpansion: true";
@@ -117,7 +117,7 @@ fn larger_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, claim: &str) {
 }
 
 fn volume_attributes(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, field: &FieldChange) {
-    let message = format!("the volumes {claim} get another VolumeAttributesClass{}", no_restart(draft, old));
+    let message = format!("each pod's {claim} volume gets another VolumeAttributesClass{}", no_restart(draft, old));
     draft.add_for_set(ConsequenceKind::VolumeAttributes, old, message);
     if let Some(class) = &field.to {
         let patch = json!({ "spec": { "volumeAttributesClassName": class } });
@@ -181,7 +181,7 @@ fn check_room(draft: &mut Draft<'_>, old: &Set, new: &Set) {
         return;
     };
     draft.back_up(voters);
-    let bytes = u64::try_from(size.millis() / 1000 / COPIES_ON_DISK).unwrap_or(u64::MAX);
+    let bytes = u64::try_from(size.millis() / 1000 / u128::from(COPIES_ON_DISK)).unwrap_or(u64::MAX);
     let text = format!(
         "Check that the backup has at most {} MB: a disk of {size} must hold the database and two snapshots of it",
         bytes / 1_000_000

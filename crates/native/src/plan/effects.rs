@@ -217,7 +217,7 @@ impl Account<'_> {
         let object = self.changed.change.reference();
         let concern = |kind, message, remedy| Concern::new(kind, object.clone(), message, remedy);
         let losses = self.losses.into_iter().map(|(kind, message, is_risk)| {
-            let confirm = Remedy::Confirm(format!("Make sure that this is intended for {object}: {message}"));
+            let confirm = Remedy::confirm_intent(&object, &message);
             concern(kind, message, if is_risk { Remedy::OnePodFirst } else { confirm })
         });
         let late = (!self.late.is_empty()).then(|| {

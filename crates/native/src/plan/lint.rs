@@ -72,7 +72,7 @@ fn concern(manifest: &Manifest, finding: &Diagnostic) -> Concern {
     let remedy = if stops(manifest, finding) {
         Remedy::Stop(format!("correct {object}"))
     } else {
-        Remedy::Confirm(format!("Make sure that this is intended for {object}: {message}"))
+        Remedy::confirm_intent(&object, &message)
     };
     let kind =
         if finding.severity == Severity::Error { ConsequenceKind::NewError } else { ConsequenceKind::NewWarning };

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart_core::plan::Action;
+use rqchart_core::plan::{Action, COPIES_ON_DISK};
 
 use crate::apply::run::Run;
 use crate::content::Content;
@@ -85,7 +85,7 @@ impl Run<'_> {
         let megabytes = size.div_ceil(1_000_000);
         Err(Error::refused(format!(
             "the database has {megabytes} MB, so it needs disks of at least {} MB",
-            3 * megabytes
+            COPIES_ON_DISK * megabytes
         )))
     }
 

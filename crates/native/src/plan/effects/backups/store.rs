@@ -77,7 +77,10 @@ fn only_amount(field: &Field<'_>, pointer: &str) -> Option<[u128; 2]> {
 /// A claim outside of a StatefulSet, such as that for backups, can grow in place.
 pub(in crate::plan::effects) fn claim(field: &Field<'_>) -> Effect {
     if only_amount(field, "/resources/requests/storage").is_some_and(|[old, new]| new > old) {
-        Effect::Loss(VolumeExpansion, "it grows. Its StorageClass must have allowVolumeExpansion: true".to_owned())
+        Effect::Loss(
+            VolumeExpansion,
+            "the claim requests more storage. Its StorageClass must have allowVolumeExpansion: true".to_owned(),
+        )
     } else {
         rule![VolumeReplaced]
     }
