@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
   checked, expectCount, expectValue, expectValues, findings, holdAnswers, holdRequests, importValues, linked, ready, replicas, searchField, show,
-  slowWorker, test, useBrowser, workersOf,
+  test, TYPING_CALLS, useBrowser, workersOf,
 } from "./page.mjs";
 
 useBrowser();
@@ -89,7 +89,7 @@ describe("the engine", () => {
   test("answers typing while a simulation is still running", async (page) => {
     await show(page, "Simulate");
     await page.locator(".simulate .outcome").waitFor();
-    await holdAnswers(page, [slowWorker(page)]);
+    await holdAnswers(page, { except: TYPING_CALLS });
     await page.getByRole("combobox", { name: "Scenario" }).selectOption("rolling-restart");
     await replicas(page).fill("5");
     await show(page, "Diagram");

@@ -189,7 +189,6 @@ describe("changes", () => {
 
   test("say that the engine is still working", async (page) => {
     await showManifests(page);
-    await eventually(() => assert.equal(workersOf(page).length, 2));
     const release = await holdAnswers(page);
     await show(page, "Changes");
     await page.getByText("Comparing…").waitFor();

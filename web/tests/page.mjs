@@ -286,35 +286,27 @@ export async function holdRequests(target, pattern) {
 export const workersOf = (page) => page.workers().filter((worker) => worker.url().includes("/engine.worker"));
 export const slowWorker = (page) => workersOf(page)[1];
 
-/** Holds back all answers of workers. Returns a function that lets them through. */
-export async function holdAnswers(page, workers = workersOf(page)) {
-  const hold = () => {
-    const { postMessage } = self;
+/** The calls of the worker for typing. */
+export const TYPING_CALLS = ["preview", "edit", "locate", "share", "open", "commands", "convert"];
+
+/**
+ * Holds back the answers to all calls but those in `except`. Returns a function that lets them through.
+ * It holds the calls in the page, because the page replaces a worker that takes three seconds for a superseded call.
+ */
+export async function holdAnswers(page, { except = [] } = {}) {
+  await page.evaluate((passing) => {
+    const { postMessage } = Worker.prototype;
     const held = [];
-    self.postMessage = (message) => held.push(message);
-    self.release = () => {
-      self.postMessage = postMessage;
-      for (const message of held) self.postMessage(message);
+    Worker.prototype.postMessage = function (message) {
+      if (passing.includes(message.call)) postMessage.call(this, message);
+      else held.push([this, message]);
     };
-  };
-  // The page replaces a worker that takes three seconds for a superseded call. Returns whether this one is still there.
-  const run = async (worker, work) => {
-    try {
-      await worker.evaluate(work);
-      return true;
-    } catch (error) {
-      await eventually(() => assert.ok(!page.workers().includes(worker), error));
-      return false;
-    }
-  };
-  const [known, holding] = [new Set(workersOf(page)), []];
-  const holdOne = async (worker) => {
-    known.add(worker);
-    if (await run(worker, hold)) return holding.push(worker);
-    return holdOne(await eventually(() => workersOf(page).find((next) => !known.has(next)) ?? assert.fail("no new worker")));
-  };
-  await Promise.all(workers.map(holdOne));
-  return () => Promise.all(holding.map((worker) => run(worker, () => self.release())));
+    globalThis.releaseCalls = () => {
+      Worker.prototype.postMessage = postMessage;
+      for (const [worker, message] of held) worker.postMessage(message);
+    };
+  }, except);
+  return () => page.evaluate(() => globalThis.releaseCalls());
 }
 
 /** Waits until the engine has answered all earlier calls and the page has drawn the result. For checks that nothing happens. */

@@ -4,7 +4,8 @@ import { spawnSync } from "node:child_process";
 import { describe } from "node:test";
 import {
   allAnswered, drawn, eventually, expectCount, expectFits, expectNoBarriers, expectText, expectValue, holdAnswers,
-  importValues, linked, open, openFindings, openTab, ready, replicas, RQCHART, screenshot, show, skipWithoutProgram, slowWorker, test, useBrowser,
+  importValues, linked, open, openFindings, openTab, ready, replicas, RQCHART, screenshot, show, skipWithoutProgram, slowWorker, test,
+  TYPING_CALLS, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -300,12 +301,12 @@ describe("a scenario", () => {
     await text.fill(scenarioOf("mine", kill("rqlite-0"), kill("rqlite-1"), kill("rqlite-2")));
     await expectCount(steps(page), 3);
     const remove = (name) => page.getByRole("button", { name: `Remove step: 5s kill ${name}` }).click();
-    const release = await holdAnswers(page, [slowWorker(page)]);
+    const release = await holdAnswers(page, { except: TYPING_CALLS });
     await remove("rqlite-0");
     await remove("rqlite-1");
     await release();
     await expectSteps(page, ["5s kill rqlite-2"]);
-    const releaseAgain = await holdAnswers(page, [slowWorker(page)]);
+    const releaseAgain = await holdAnswers(page, { except: TYPING_CALLS });
     await remove("rqlite-2");
     await scenario(page).selectOption("leader-kill");
     await releaseAgain();
@@ -411,7 +412,7 @@ describe("a link", () => {
     const text = await openOwnText(page);
     await text.fill(scenarioOf("mine", "at: 5s, what: freeze, which: [rqlite-1]"));
     await hasScenarioInAddress(page);
-    const release = await holdAnswers(page, [slowWorker(page)]);
+    const release = await holdAnswers(page, { except: TYPING_CALLS });
     await text.press("End");
     await text.press("Space");
     await scenario(page).selectOption("leader-kill");
