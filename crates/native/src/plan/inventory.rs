@@ -73,7 +73,9 @@ pub fn ownership(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
             let is_distinct = object.has_rqlite_label() || marks.1.is_some() || marks.2;
             is_distinct && relabelled.get(&object.release()).is_some_and(|sets| sets.contains(&marks))
         };
-        let is_disk = object.kind == "PersistentVolumeClaim" && object.has_rqlite_label();
+        let is_disk = object.kind == "PersistentVolumeClaim"
+            && object.has_rqlite_label()
+            && split_ordinal(&object.name).is_some();
         claimed_from.is_none_or(|place| homes.contains(&place))
             && (object.is_from_chart() || is_database(object) || is_disk || is_like_set())
     }
