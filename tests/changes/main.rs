@@ -14,7 +14,6 @@ use std::sync::Mutex;
 use std::{env, fs, thread};
 
 use rqchart_core::plan::{Source, Sources, Verdict};
-use rqchart_tests::drill::kubernetes::api::Proxy;
 use rqchart_tests::drill::{Failure, Outcome, kubernetes};
 use rqchart_tests::workload::program::Program;
 use rqchart_tests::{programs, skip};
@@ -99,9 +98,7 @@ fn run(options: &Options) -> Outcome {
     let name = format!("seed-{}-{}", options.seed, std::process::id());
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("changes").join(name);
     fs::create_dir_all(&folder)?;
-    let (_proxy, api) = Proxy::start()?;
     let run = Run {
-        api,
         program: Program::find(&folder)?,
         queue: Mutex::new(pairs.collect()),
         report: Report::create(&folder.join("results.txt"))?,

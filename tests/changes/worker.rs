@@ -7,7 +7,6 @@ use std::sync::Mutex;
 use std::time::Instant;
 
 use rqchart_tests::drill::Outcome;
-use rqchart_tests::drill::kubernetes::api::Api;
 use rqchart_tests::workload::checks::{self, ROLLOUT, SETTLING, eventually};
 use rqchart_tests::workload::namespace::Namespace;
 use rqchart_tests::workload::program::Program;
@@ -20,7 +19,6 @@ use crate::report::{Ending, Entry, Report};
 
 /// What all workers share.
 pub struct Run {
-    pub api: Api,
     pub program: Program,
     pub folder: PathBuf,
     pub queue: Mutex<Vec<Pair>>,
@@ -89,7 +87,7 @@ impl Run {
     }
 
     fn install(&self, pair: &Pair, folder: &Path) -> Outcome<Release> {
-        let namespace = Namespace::create(self.api, format!("changes-{}-{}", std::process::id(), pair.number))?;
+        let namespace = Namespace::create(format!("changes-{}-{}", std::process::id(), pair.number))?;
         let base = Rendered::new(&self.program, folder, "base", &pair.base, &namespace.name)?;
         namespace.apply(&base.file)?;
         eventually(ROLLOUT, || checks::pods_are_ready(&namespace))?;

@@ -55,7 +55,7 @@ impl Release {
             number,
             is_ordered: matches!(number % 4, 1 | 3),
             is_zonal: matches!(number % 4, 2 | 3),
-            namespace: Namespace::create(run.api, name.clone())?,
+            namespace: Namespace::create(name.clone())?,
             writer: Mutex::default(),
         };
         let log = Log::create(run, &format!("{round}.{number}-install"))?;

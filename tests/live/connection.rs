@@ -16,7 +16,7 @@ const EPHEMERAL: &str = "--set replicas=1,storage.ephemeral=true";
 const ALLOW_LOAD: &str = "--allow data-lost,becomes-ephemeral";
 
 fn start(release: &Release) -> (Proxy, String) {
-    let proxy = Proxy::start(release.command("kubectl"), &release.namespace);
+    let proxy = Proxy::start(release.command("kubectl"), &release.namespace.name);
     let flag = format!("--kubeconfig {}", proxy.kubeconfig().display());
     (proxy, flag)
 }
@@ -122,7 +122,8 @@ pub fn silence(release: &Release) -> Outcome {
 
     // The write runs until the pod is deleted.
     let endless = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) INSERT INTO t SELECT i, i FROM n WHERE i < 0";
-    release.send(release.service()?, "/db/execute?queue", endless).ok();
+    let client = release.client()?;
+    client.send(client.service()?, "/db/execute?queue", endless).ok();
     release.wait_for("rqchart status", 1, &["error[busy]", "rqdb-0 leads"])?;
     release.expect("rqchart status | grep quorum-lost", 1, &[])?;
     release.expect("rqchart recover --yes --timeout 1", 2, &["it is busy"])?;

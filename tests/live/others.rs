@@ -21,7 +21,7 @@ pub fn growing_class() -> Result<String, String> {
 
 /// Needs Kubernetes 1.36 for its policy.
 pub fn fields_of_others(release: &Release) -> Outcome {
-    let (name, class) = (&release.namespace, growing_class().map_err(Failure::new)?);
+    let (name, class) = (&release.namespace.name, growing_class().map_err(Failure::new)?);
     // The namespace takes the policy along.
     let uid = release.ok("kubectl get namespace $NAMESPACE -o jsonpath={.metadata.uid}")?;
     let metadata = json!({ "name": name, "ownerReferences": [{ "apiVersion": "v1", "kind": "Namespace", "name": name, "uid": uid }] });

@@ -46,13 +46,16 @@ pub fn only_a_reader_is_left(release: &Release) -> Outcome {
 
 /// Binds the volumes to claims of another namespace, as a restore by Velero does with their copies.
 pub fn volumes_of_another_namespace(release: &Release) -> Outcome {
-    let other = Release::new(&format!("{}-copy", release.namespace), &release.values, release.is_secured())?;
+    let other =
+        Release::new(&format!("{}-copy", release.namespace), &release.values.to_string(), release.is_secured())?;
     let volumes = release.ok("kubectl get pvc -o jsonpath='{.items[*].spec.volumeName}'")?;
     let patch = |spec: &str| release.ok(&format!("kubectl patch pv {volumes} -p '{{\"spec\": {spec}}}'"));
     patch(r#"{"persistentVolumeReclaimPolicy": "Retain"}"#)?;
     release.ok("kubectl delete statefulset rqdb; kubectl delete pvc --all")?;
     // A test that runs beside this one would take a volume that is free.
-    patch(&json!({ "claimRef": { "namespace": other.namespace, "uid": null, "resourceVersion": null } }).to_string())?;
+    patch(
+        &json!({ "claimRef": { "namespace": other.namespace.name, "uid": null, "resourceVersion": null } }).to_string(),
+    )?;
     for (ordinal, volume) in volumes.split(' ').enumerate() {
         let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "10Gi" } }, "volumeName": volume });
         let metadata = json!({ "name": format!("data-rqdb-{ordinal}") });

@@ -1,19 +1,18 @@
-//! The release `rqdb` in a namespace of its own, and a folder whose kubeconfig has that namespace.
+//! The release `rqdb`, and shell commands whose kubeconfig has its namespace.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
-use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use rqchart_tests::drill::credentials::{AUTH_SECRET, CLIENT_SERVICE, Credentials};
-use rqchart_tests::drill::http::{Client, RQLITE_PORT, Request};
+use rqchart_tests::drill::credentials::{AUTH_SECRET, CLIENT_SERVICE};
 use rqchart_tests::drill::{Failure, Outcome};
-use rqchart_tests::programs;
+use rqchart_tests::workload::checks::{common_rows, eventually, is_ready, require};
+use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::namespace::{Namespace, certificate};
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 /// The limit for a state to appear.
 const LIMIT: Duration = Duration::from_secs(240);
@@ -21,54 +20,39 @@ const LIMIT: Duration = Duration::from_secs(240);
 const PART_OF_PASSWORDS: &str = "%41";
 
 pub struct Release {
-    pub namespace: String,
-    pub values: String,
-    credentials: Option<Credentials>,
-    folder: TempDir,
+    pub namespace: Namespace,
+    pub values: Value,
 }
 
 impl Release {
-    /// Creates the namespace, the Secrets and `values.yaml`.
-    pub fn new(namespace: &str, values: &str, is_secured: bool) -> Outcome<Self> {
-        let credentials = is_secured.then(|| Credentials::make(namespace)).transpose()?;
-        let release = Self {
-            namespace: namespace.to_owned(),
-            values: values.to_owned(),
-            credentials,
-            folder: tempfile::tempdir()?,
-        };
+    /// Creates the namespace, the Secrets, `kubeconfig` and `values.yaml`.
+    pub fn new(name: &str, values: &str, is_secured: bool) -> Outcome<Self> {
+        let namespace = Namespace::empty(name.to_owned(), "restricted")?;
         let mut values: Value = serde_yaml::from_str(values).map_err(Failure::new)?;
-        values["resources"]["requests"]["cpu"] = json!("10m"); // many releases share one node
-        release.ok("KUBECONFIG=$OUTER kubectl config view --raw --flatten >kubeconfig
-             kubectl config set-context --current --namespace $NAMESPACE
-             kubectl create namespace $NAMESPACE
-             kubectl label namespace $NAMESPACE pod-security.kubernetes.io/enforce=restricted")?;
-        if let Some(credentials) = &release.credentials {
+        if is_secured {
             let side = json!({ "secretName": "tls", "mutual": true });
             (values["auth"], values["tls"]) =
                 (json!({ "existingSecret": AUTH_SECRET }), json!({ "client": side, "node": side }));
-            let secrets =
-                json!({ "apiVersion": "v1", "kind": "List", "items": credentials.secrets(&[certificate()])? });
-            fs::write(release.path("secrets.json"), secrets.to_string())?;
-            release.ok("kubectl create -f secrets.json")?;
+            namespace.send("create", &namespace.credentials.secrets(&[certificate("tls")])?)?;
         }
-        fs::write(release.path("values.yaml"), values.to_string())?;
+        namespace.write_values("values.yaml", values.clone())?;
+        fs::write(namespace.path("kubeconfig"), namespace.kubectl(&["config", "view", "--raw", "--flatten"])?)?;
+        let release = Self { namespace, values };
+        release.ok("kubectl config set-context --current --namespace $NAMESPACE")?;
         Ok(release)
     }
 
     /// Replaces the certificate in the Secret.
     pub fn issue_certificate(&self, is_expired: bool) -> Outcome {
-        let secret = self.credentials.as_ref().expect("it is secured").issue(&certificate(), is_expired)?;
-        fs::write(self.path("secret.json"), secret.to_string())?;
-        self.ok("kubectl replace -f secret.json").map(drop)
+        self.namespace.send("replace", &[self.namespace.credentials.issue(&certificate("tls"), is_expired)?])
     }
 
     pub fn is_secured(&self) -> bool {
-        self.credentials.is_some()
+        self.values["tls"].is_object()
     }
 
     pub fn path(&self, file: &str) -> PathBuf {
-        self.folder.path().join(file)
+        self.namespace.path(file)
     }
 
     pub fn apply(&self) -> Outcome {
@@ -103,42 +87,27 @@ impl Release {
         self.ok(&finalizers("null")).and(stopped).map(drop)
     }
 
-    /// Returns the address of the client Service.
-    pub fn service(&self) -> Outcome<SocketAddr> {
-        let address = self.ok("kubectl get service rqdb-client -o jsonpath={.spec.clusterIP}")?;
-        Ok(SocketAddr::new(address.parse().map_err(Failure::new)?, RQLITE_PORT))
-    }
-
-    /// Sends a statement, and returns its result.
-    pub fn send(&self, to: SocketAddr, path: &str, statement: &str) -> Outcome<Value> {
-        let client = self.credentials.as_ref().map_or(&Client::PLAIN, Credentials::client);
-        let response =
-            client.send(to, &Request::post(path, &json!([statement]).to_string(), Duration::from_secs(60)))?;
-        let result = serde_json::from_str::<Value>(&response.body).unwrap_or_default()["results"][0].clone();
-        if result.is_object() && result["error"].is_null() { Ok(result) } else { Err(Failure::new(response.body)) }
+    /// Returns a patient client of the table `t`.
+    pub fn client(&self) -> Outcome<Client<'_>> {
+        let mut client = Client::plain(&self.namespace, CLIENT_SERVICE.to_owned()).with_access(&self.values)?;
+        (client.table, client.timeout) = ("t".to_owned(), Duration::from_secs(60));
+        Ok(client)
     }
 
     /// Runs a statement once, as soon as the Service leads to a pod that knows a leader.
     pub fn execute(&self, statement: &str) -> Outcome {
-        let service = self.service()?;
-        eventually(|| (0..5).try_for_each(|_| self.send(service, "/db/query?level=strong", "SELECT 1").map(drop)))?;
-        self.send(service, "/db/execute", statement).map(drop)
+        let client = self.client()?;
+        let service = client.service()?;
+        let ask = |_| client.send(service, "/db/query?level=strong", "SELECT 1").map(drop);
+        eventually(LIMIT, || (0..5).try_for_each(ask))?;
+        client.send(service, "/db/execute", statement).map(drop)
     }
 
-    /// Returns the number of rows in `t`, without the program's help.
-    pub fn rows(&self) -> Outcome<u64> {
-        let service = self.service()?;
-        let result = eventually(|| self.send(service, "/db/query?level=strong", "SELECT count(*) FROM t"))?;
-        Ok(result["values"][0][0].as_u64().unwrap_or_default())
-    }
-
+    /// Checks that all Ready nodes have the same rows in `t`, and their number, without the program's help.
     pub fn expect_rows(&self, expected: &[u64]) -> Outcome {
-        let rows = self.rows()?;
-        if expected.contains(&rows) {
-            Ok(())
-        } else {
-            Err(Failure::new(format!("t has {rows} rows, not {expected:?}")))
-        }
+        let client = self.client()?;
+        let rows = eventually(LIMIT, || common_rows(&client, is_ready))?.len() as u64;
+        require(expected.contains(&rows), || format!("t has {rows} rows, not {expected:?}"))
     }
 
     /// Runs shell commands that must succeed, and returns their output.
@@ -157,7 +126,7 @@ impl Release {
     }
 
     pub fn wait_for(&self, lines: &str, code: i32, texts: &[&str]) -> Outcome {
-        eventually(|| self.expect(lines, code, texts).map(drop))
+        eventually(LIMIT, || self.expect(lines, code, texts).map(drop))
     }
 
     /// Returns the exit code and both outputs.
@@ -185,39 +154,9 @@ impl Release {
     }
 
     pub fn command(&self, program: &str) -> Command {
-        let mut command = programs::command(program, self.folder.path());
+        let mut command = self.namespace.command(program);
+        command.env("KUBECONFIG", self.path("kubeconfig"));
         command
-            .env("OUTER", std::env::var_os("KUBECONFIG").unwrap_or_default())
-            .env("KUBECONFIG", self.path("kubeconfig"));
-        command
-            .env("NAMESPACE", &self.namespace)
-            .env("RQLITE_LOGIN", Credentials::user())
-            .env("TMPDIR", self.folder.path());
-        command.stdin(Stdio::null());
-        command
-    }
-}
-
-impl Drop for Release {
-    fn drop(&mut self) {
-        self.run("kubectl delete namespace $NAMESPACE --wait=false"); // the test's own result matters more
-    }
-}
-
-/// Returns the Certificate for all pods.
-fn certificate() -> Value {
-    let mut names = ["rqdb", "rqdb-readers"].map(|set| format!("*.{set}-headless.default.svc.cluster.local")).to_vec();
-    names.push(CLIENT_SERVICE.to_owned());
-    json!({ "spec": { "secretName": "tls", "dnsNames": names, "issuerRef": {}, "privateKey": {} } })
-}
-
-fn eventually<T>(attempt: impl Fn() -> Outcome<T>) -> Outcome<T> {
-    let start = Instant::now();
-    loop {
-        match attempt() {
-            Err(_) if start.elapsed() < LIMIT => sleep(Duration::from_secs(2)),
-            result => return result,
-        }
     }
 }
 

@@ -124,12 +124,13 @@ pub fn rows_under_load(release: &Release) -> Outcome {
         "UPDATE t SET content = 1 - content WHERE id = 1",
         "DELETE FROM t WHERE id = (SELECT min(id) FROM t WHERE id > 1)",
     ];
-    let (service, is_done, runs) = (release.service()?, AtomicBool::new(false), setting("RQCHART_RUNS", 10));
+    let client = release.client()?;
+    let (service, is_done, runs) = (client.service()?, AtomicBool::new(false), setting("RQCHART_RUNS", 10));
     thread::scope(|scope| {
         let writer = scope.spawn(|| {
             let statements = STATEMENTS.iter().cycle().take_while(|_| !is_done.load(Ordering::Relaxed));
             let paced = statements.inspect(|_| thread::sleep(Duration::from_millis(10)));
-            paced.filter(|statement| release.send(service, "/db/execute", statement).is_ok()).count()
+            paced.filter(|statement| client.send(service, "/db/execute", statement).is_ok()).count()
         });
         let start = std::time::Instant::now();
         let result =

@@ -7,7 +7,7 @@ use crate::release::Release;
 use crate::script::expect;
 
 const WITH_USERS: &str = "{replicas: 1, storage: {ephemeral: true}, \
-                          auth: {users: [{username: ada, password: secret, permissions: [all]}], probePassword: b, memberPassword: c}}";
+                          auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: b, memberPassword: c}}";
 const ALONE: &str = "{replicas: 1, storage: {ephemeral: true}}";
 /// kube-proxy ignores a Service with this label.
 const WITHOUT_PROXY: &str = "{services: {client: {labels: {service.kubernetes.io/service-proxy-name: other}}}}";
@@ -36,7 +36,7 @@ fn check_unchanged(release: &Release) -> Result<(), Failed> {
 fn wrong_password(release: &Release) -> Result<(), Failed> {
     write_script(release, "--set revision=a")?;
     expect(release, "RQLITE_LOGIN=", 2, &["Set RQLITE_LOGIN"])?;
-    expect(release, "RQLITE_LOGIN=ada:wrong", 1, &["401", "Nothing was changed"])?;
+    expect(release, "RQLITE_LOGIN=drill:wrong", 1, &["401", "Nothing was changed"])?;
     release.check_rows("old.yaml")?;
     expect(release, "", 0, &["booted successfully"])?;
     release.check("new.yaml", "10s")
@@ -49,7 +49,7 @@ fn rows_after_the_backup(release: &Release) -> Result<(), Failed> {
     release.write("kubectl", refuse)?;
     release.shell("mkdir faulty && chmod +x kubectl && mv kubectl faulty")?;
     expect(release, "PATH=$PWD/faulty:$PATH", 1, &["The checked backup is"])?;
-    release.sql("old.yaml", "INSERT INTO t VALUES (7, NULL)")?;
+    release.write_rows("old.yaml")?;
     expect(release, "", 1, &["the cluster has rows that the backup lacks"])?;
     check_unchanged(release)
 }

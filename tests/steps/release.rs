@@ -1,46 +1,35 @@
-//! A release in a namespace of its own, and a folder with its old and new values.
+//! A release with its old and new values, and the rows that it has acknowledged.
 
+use std::cell::RefCell;
 use std::fs;
 use std::process::Output;
 
 use libtest_mimic::Failed;
-use rqchart::{objects, plan};
+use rqchart::{Manifest, objects, plan};
 use rqchart_core::plan::{Set, quoted};
 use rqchart_tests::programs;
-use serde_json::{Value, json};
-use tempfile::TempDir;
-
-/// Makes two Secrets, each with a CA and a certificate for all pods.
-const CERTIFICATES: &str = r#"
-for ca in ca-one ca-two; do
-  openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=$ca -keyout ca.key -out ca.crt
-  openssl req -newkey rsa:2048 -nodes -subj /CN=rqdb -keyout tls.key -out tls.csr
-  echo "subjectAltName=DNS:*.rqdb-headless.$NAMESPACE.svc.cluster.local" >names
-  openssl x509 -req -days 2 -in tls.csr -CA ca.crt -CAkey ca.key -CAcreateserial -extfile names -out tls.crt
-  kubectl create secret generic -n $NAMESPACE $ca --from-file=ca.crt --from-file=tls.crt --from-file=tls.key
-done 2>&1
-"#;
+use rqchart_tests::workload::checks::{self, SETTLING, eventually};
+use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::namespace::Namespace;
+use rqchart_tests::workload::writer::Writer;
+use serde_json::Value;
 
 pub(crate) struct Release {
-    pub(crate) namespace: String,
-    folder: TempDir,
+    pub(crate) namespace: Namespace,
+    writer: RefCell<Writer>,
 }
 
 impl Release {
-    /// Writes `old.yaml` and `new.yaml`, and creates the namespace.
-    pub(crate) fn new(namespace: String, old: &str, new: &str) -> Result<Self, Failed> {
-        let release = Self { namespace, folder: tempfile::tempdir()? };
-        for (file, text) in [("old.yaml", old), ("new.yaml", new)] {
-            let mut values: Value = serde_yaml::from_str(text)?;
-            values["resources"]["requests"]["cpu"] = json!("10m"); // many releases share one node
-            release.write(file, &values.to_string())?;
-        }
-        release.shell(&format!("kubectl create namespace $NAMESPACE\n{CERTIFICATES}"))?;
-        Ok(release)
+    /// Creates the namespace, and writes `old.yaml` and `new.yaml`.
+    pub(crate) fn new(name: String, old: &str, new: &str) -> Result<Self, Failed> {
+        let namespace = Namespace::create(name)?;
+        namespace.write_values("old.yaml", serde_yaml::from_str(old)?)?;
+        namespace.write_values("new.yaml", serde_yaml::from_str(new)?)?;
+        Ok(Self { namespace, writer: RefCell::default() })
     }
 
     pub(crate) fn write(&self, file: &str, text: &str) -> Result<(), Failed> {
-        Ok(fs::write(self.folder.path().join(file), text)?)
+        Ok(fs::write(self.namespace.path(file), text)?)
     }
 
     /// Installs the old values, and writes rows.
@@ -55,10 +44,9 @@ impl Release {
         self.shell(
             "for set in $(kubectl get -n $NAMESPACE sts -o name); do kubectl rollout status -n $NAMESPACE $set; done",
         )?;
-        self.sql("old.yaml", "CREATE TABLE t (id INTEGER PRIMARY KEY, parent REFERENCES t)")?;
-        // Foreign keys would refuse the last row.
-        self.sql("old.yaml", "INSERT INTO t VALUES (1, NULL), (2, 1), (3, 9)")?;
-        self.check_rows("old.yaml")
+        let client = self.client("old.yaml")?;
+        eventually(SETTLING, || self.writer.borrow_mut().create_table(&client))?;
+        self.write_rows("old.yaml")
     }
 
     /// Starts an update that stops at its first pod.
@@ -93,12 +81,7 @@ impl Release {
             let condition = format!("--for=jsonpath='{{.status.{field}}}'={value}");
             self.shell(&format!("kubectl wait -n $NAMESPACE sts/{name} --timeout={limit} {condition}"))?;
         }
-        self.shell("sleep 5")?; // a leader without a majority notices that after a moment
-        let written = self.sql(values, "INSERT INTO t VALUES (NULL, NULL)")?;
-        if !written.contains("1 row affected") {
-            return Err(format!("rows can't be written: {written}").into());
-        }
-        self.check_rows(values)
+        self.write_rows(values)
     }
 
     /// Checks that the cluster has as many members as the values have pods.
@@ -110,21 +93,28 @@ impl Release {
         if count == replicas { Ok(()) } else { Err(format!("the members are {members}").into()) }
     }
 
+    /// Writes more rows, and checks that all nodes have them and the earlier ones.
+    pub(crate) fn write_rows(&self, values: &str) -> Result<(), Failed> {
+        Ok(checks::database_is_whole(&self.client(values)?, &mut self.writer.borrow_mut())?)
+    }
+
     pub(crate) fn check_rows(&self, values: &str) -> Result<(), Failed> {
-        let rows = self.sql(values, "SELECT group_concat(id) FROM t")?;
-        if rows.contains("1,2,3") { Ok(()) } else { Err(format!("rows are lost: {rows}").into()) }
+        Ok(checks::rows_are_kept(&self.client(values)?, &self.writer.borrow())?)
+    }
+
+    fn client(&self, file: &str) -> Result<Client<'_>, Failed> {
+        let values = serde_json::from_slice(&fs::read(self.namespace.path(file))?)?;
+        Ok(Client::new(&self.namespace, &values, &self.manifests(file)?)?)
+    }
+
+    fn manifests(&self, values: &str) -> Result<Vec<Manifest>, Failed> {
+        let text = self.shell(&format!("rqchart template rqdb -n $NAMESPACE -f {values}"))?;
+        Ok(objects::parse_text(values, &text).map_err(|findings| findings[0].message.clone())?)
     }
 
     fn voters(&self, values: &str) -> Result<Set, Failed> {
-        let text = self.shell(&format!("rqchart template rqdb -n $NAMESPACE -f {values}"))?;
-        let objects = objects::parse_text(values, &text).map_err(|findings| findings[0].message.clone())?;
-        Ok(plan::state(&objects).sets.into_iter().find(|set| set.voting() > 0).ok_or("there are no voters")?)
-    }
-
-    /// Runs a statement in the first pod.
-    pub(crate) fn sql(&self, values: &str, statement: &str) -> Result<String, Failed> {
-        let line = quoted(&format!("echo '{statement}' | rqlite -u ada:secret"));
-        self.shell(&format!("kubectl exec -n $NAMESPACE {}-0 -c rqlite -- sh -c {line}", self.voters(values)?.name))
+        let sets = plan::state(&self.manifests(values)?).sets;
+        Ok(sets.into_iter().find(|set| set.voting() > 0).ok_or("there are no voters")?)
     }
 
     /// Runs a command line that must succeed, and returns its output.
@@ -140,17 +130,6 @@ impl Release {
     pub(crate) fn run(&self, line: &str) -> Result<Output, Failed> {
         let helm = programs::find("HELM", "helm").unwrap_or_default();
         let line = format!("PATH=$PATH:{}\n{line}", quoted(&helm.with_file_name("").display().to_string()));
-        let mut command = programs::command("timeout", self.folder.path());
-        Ok(command
-            .args(["900", "sh", "-c", &line])
-            .env("NAMESPACE", &self.namespace)
-            .env("RQLITE_LOGIN", "ada:secret")
-            .output()?)
-    }
-}
-
-impl Drop for Release {
-    fn drop(&mut self) {
-        let _ = self.run("kubectl delete namespace $NAMESPACE --wait=false"); // the test's own result matters more
+        Ok(self.namespace.command("timeout").args(["900", "sh", "-c", &line]).output()?)
     }
 }

@@ -20,7 +20,7 @@ pub const ROLLOUT: Duration = Duration::from_secs(360);
 pub const SETTLING: Duration = Duration::from_secs(60);
 
 /// Repeats a check until it passes. Returns its last failure when the time is up.
-pub fn eventually(limit: Duration, mut check: impl FnMut() -> Outcome) -> Outcome {
+pub fn eventually<T>(limit: Duration, mut check: impl FnMut() -> Outcome<T>) -> Outcome<T> {
     let start = Instant::now();
     loop {
         match check() {
@@ -64,17 +64,26 @@ pub fn database_is_whole(client: &Client<'_>, writer: &mut Writer) -> Outcome {
     let service = client.service()?;
     eventually(SETTLING, || (0..4).try_for_each(|_| writer.write(client, service)))
         .map_err(|failure| failure.context("writing through the Service"))?;
-    eventually(SETTLING, || {
-        let rows = client.rows(service).map_err(|failure| failure.context("reading through the Service"))?;
-        has_all(&ids(&rows), writer)?;
-        nodes(client.namespace)?.iter().try_for_each(|pod| {
-            let name = text(pod, "/metadata/name");
-            let own = client.own_rows(pod).map_err(|failure| failure.context(name))?;
-            require(own == rows, || {
-                format!("{name} has {} rows that differ from the leader's {}", own.len(), rows.len())
-            })
-        })
-    })
+    eventually(SETTLING, || has_all(&ids(&common_rows(client, |_| true)?), writer))
+}
+
+/// Checks that the Service and every Ready node return the same rows, with all acknowledged ones. It writes nothing.
+pub fn rows_are_kept(client: &Client<'_>, writer: &Writer) -> Outcome {
+    eventually(SETTLING, || has_all(&ids(&common_rows(client, is_ready)?), writer))
+}
+
+/// Returns the leader's rows, if each of the chosen nodes has the same ones.
+pub fn common_rows(client: &Client<'_>, is_chosen: fn(&Value) -> bool) -> Outcome<Vec<Value>> {
+    let rows = client.rows(client.service()?).map_err(|failure| failure.context("reading through the Service"))?;
+    let mut pods = nodes(client.namespace)?;
+    pods.retain(|pod| client.is_own(pod) && is_chosen(pod));
+    require(!pods.is_empty(), || "there is no node to compare".to_owned())?;
+    for pod in &pods {
+        let name = text(pod, "/metadata/name");
+        let own = client.own_rows(pod).map_err(|failure| failure.context(name))?;
+        require(own == rows, || format!("{name} has {} rows that differ from the leader's {}", own.len(), rows.len()))?;
+    }
+    Ok(rows)
 }
 
 /// Checks that some running node has all acknowledged rows.

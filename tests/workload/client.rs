@@ -12,12 +12,12 @@ use crate::drill::http::{self, RQLITE_PORT, Request};
 use crate::drill::tls::Tls;
 use crate::drill::{Failure, Outcome};
 
-const TIMEOUT: Duration = Duration::from_secs(5);
-
 pub struct Client<'a> {
     pub namespace: &'a Namespace,
     /// The table's name. Each release has another one, so a request fails if its address has passed to another release.
     pub table: String,
+    /// The limit for one request.
+    pub timeout: Duration,
     http: http::Client,
     service: String,
     port: u16,
@@ -25,19 +25,24 @@ pub struct Client<'a> {
 
 impl<'a> Client<'a> {
     pub fn new(namespace: &'a Namespace, values: &Value, manifests: &[Manifest]) -> Outcome<Self> {
+        let service = manifests.iter().find(|it| it.kind == "Service" && it.name.ends_with("-client"));
+        let service = service.ok_or_else(|| Failure::new("there is no client Service"))?;
+        let port = serde_json::from_value(service.object["spec"]["ports"][0]["port"].clone()).unwrap_or(RQLITE_PORT);
+        Self { port, ..Self::plain(namespace, service.name.clone()) }.with_access(values)
+    }
+
+    /// Uses TLS and logs in, if the values ask for that.
+    pub fn with_access(self, values: &Value) -> Outcome<Self> {
         let mut http = http::Client::PLAIN;
         if values["tls"]["client"]["secretName"].is_string() {
-            http = http::Client::with_tls(Tls::mutual(namespace.credentials.identity(), CLIENT_SERVICE)?);
+            http = http::Client::with_tls(Tls::mutual(self.namespace.credentials.identity(), CLIENT_SERVICE)?);
         }
         if values["auth"]["users"].is_array() || values["auth"]["existingSecret"].is_string() {
             let user = Credentials::user();
             let (name, password) = user.split_once(':').unwrap();
             http = http.as_user(name, password);
         }
-        let service = manifests.iter().find(|it| it.kind == "Service" && it.name.ends_with("-client"));
-        let service = service.ok_or_else(|| Failure::new("there is no client Service"))?;
-        let port = serde_json::from_value(service.object["spec"]["ports"][0]["port"].clone()).unwrap_or(RQLITE_PORT);
-        Ok(Self { http, port, ..Self::plain(namespace, service.name.clone()) })
+        Ok(Self { http, ..self })
     }
 
     /// Makes a client of a Service with the default port, without TLS and users.
@@ -45,6 +50,7 @@ impl<'a> Client<'a> {
         Self {
             namespace,
             table: namespace.name.replace('-', "_"),
+            timeout: Duration::from_secs(5),
             http: http::Client::PLAIN,
             service,
             port: RQLITE_PORT,
@@ -57,6 +63,11 @@ impl<'a> Client<'a> {
         let service = services.iter().find(|service| text(service, "/metadata/name") == self.service);
         let address = service.and_then(|service| text(service, "/spec/clusterIP").parse().ok());
         Ok(SocketAddr::new(address.ok_or_else(|| Failure::new(format!("{} has no address", self.service)))?, self.port))
+    }
+
+    /// Returns whether a pod is one of its release. During a move, the namespace has two.
+    pub fn is_own(&self, pod: &Value) -> bool {
+        text(pod, "/metadata/name").starts_with(self.service.trim_end_matches("client"))
     }
 
     /// Runs a statement that writes. `Ok` means that it was acknowledged.
@@ -76,13 +87,16 @@ impl<'a> Client<'a> {
     }
 
     fn select(&self, to: SocketAddr, level: &str) -> Outcome<Vec<Value>> {
-        let statement = format!("SELECT * FROM {} ORDER BY id", self.table);
+        // Large contents would take too long.
+        let statement =
+            format!("SELECT id, length(content), hex(substr(content, 1, 20)) FROM {} ORDER BY id", self.table);
         let result = self.send(to, &format!("/db/query?level={level}"), &statement)?;
         Ok(result["values"].as_array().cloned().unwrap_or_default())
     }
 
-    fn send(&self, to: SocketAddr, path: &str, statement: &str) -> Outcome<Value> {
-        let response = self.http.send(to, &Request::post(path, &json!([statement]).to_string(), TIMEOUT))?;
+    /// Sends a statement, and returns its result.
+    pub fn send(&self, to: SocketAddr, path: &str, statement: &str) -> Outcome<Value> {
+        let response = self.http.send(to, &Request::post(path, &json!([statement]).to_string(), self.timeout))?;
         let mut answer: Value = serde_json::from_str(&response.body).unwrap_or_default();
         // Errors also come with the status 200.
         let result = &answer["results"][0];

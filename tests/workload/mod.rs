@@ -1,4 +1,4 @@
-//! A release on a real cluster, with a client that writes to it. `changes/` and `incidents/` share this.
+//! A release on a real cluster, with a client that writes to it. `changes/`, `incidents/`, `live/` and `steps/` share this.
 
 pub mod checks;
 pub mod client;

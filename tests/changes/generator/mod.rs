@@ -104,13 +104,17 @@ impl Pair {
         pair
     }
 
-    /// Returns the listed change with this number, with the user and the certificates that these namespaces have.
+    /// Returns the listed change with this number.
     pub fn listed(number: u32) -> Option<Self> {
         let (base_name, old, new) = *CHANGES.get((number as usize - 1) / 2)?;
-        let state = |text: &str| {
-            State::new(&text.replace("ada, password: secret", "drill, password: drill").replace("ca-", "tls-"))
-        };
-        Some(Self { number, base_name, base: state(old), changed: state(new), settings: Vec::new(), is_listed: true })
+        Some(Self {
+            number,
+            base_name,
+            base: State::new(old),
+            changed: State::new(new),
+            settings: Vec::new(),
+            is_listed: true,
+        })
     }
 
     /// Takes the first edit that changes the manifests and isn't excluded.
