@@ -178,9 +178,9 @@ pub(super) fn spread(draft: &mut Draft<'_>) {
 pub(super) fn arguments(draft: &mut Draft<'_>) {
     let container = json!({ "command": [ENTRYPOINT], "args": draft.get("extraArgs"), "env": draft.get("extraEnv") });
     let line = CommandLine::read(&json!({ "spec": { "template": { "spec": { "containers": [container] } } } }), &[]);
-    let tag = draft.new.get("image").and_then(|image| image["tag"].as_str());
     let tls =
         ["client", "node"].into_iter().filter(|side| draft.is_true(&format!("config.tls.{side}.enabled"))).collect();
+    let tag = draft.new.get("image").and_then(|image| image["tag"].as_str());
     let conversion = flags::convert(&line, &NewRelease { name: &draft.release, tag, files: Some(FILES), tls });
     for (path, value) in conversion.settings {
         draft.set(&path, "extraArgs", value);
