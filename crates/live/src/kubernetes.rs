@@ -16,6 +16,7 @@ use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, LogParams};
 use rqchart::Manifest;
+use rqchart::plan::inventory::pod_selector;
 use serde_json::{Value, json};
 use tokio_tungstenite::WebSocketStream;
 
@@ -23,6 +24,7 @@ use crate::connection::Connection;
 use crate::error::{Error, Result};
 use calls::{Built, Right, Tries};
 
+pub(crate) use crate::json::{items, named};
 pub(crate) use objects::{MANAGER, Objects, manifest};
 pub(crate) use ports::{NotForwarded, Tunnel};
 
@@ -68,10 +70,7 @@ impl Api {
 
     /// Lists the pods that a StatefulSet selects.
     pub(crate) async fn pods_of(&self, set: &Manifest) -> Result<Vec<Manifest>> {
-        let labels = set.object["spec"]["selector"]["matchLabels"].as_object().into_iter().flatten();
-        let terms: Vec<_> =
-            labels.map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or_default())).collect();
-        let mut pods = self.list::<Pod>(&terms.join(",")).await?;
+        let mut pods = self.list::<Pod>(&pod_selector(set)).await?;
         pods.retain(|pod| ordinal(&set.name, &pod.name).is_some());
         Ok(pods)
     }
@@ -154,14 +153,4 @@ pub(crate) fn reference(object: &Manifest) -> String {
 
 pub(crate) fn uid(object: &Manifest) -> &str {
     object.text("/metadata/uid").unwrap_or_default()
-}
-
-/// Returns the items of a list, or none if the value is no list.
-pub(crate) fn items(value: &Value) -> impl Iterator<Item = &Value> {
-    value.as_array().into_iter().flatten()
-}
-
-/// Returns the item of a list that has this `name`, or null.
-pub(crate) fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
-    items(list).find(|item| item["name"] == name).unwrap_or(&Value::Null)
 }

@@ -12,13 +12,13 @@ mod spread;
 use std::fmt;
 
 use rqchart::Manifest;
+use rqchart::plan::inventory::is_claim_of;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate};
 use serde::Serialize;
 
 use super::Change;
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::inventory::is_claim_of;
 use crate::kubernetes::{of_kind, reference, replicas};
 use crate::revision::RevisionStatus;
 
@@ -84,6 +84,8 @@ fn is_unready(kind: ConsequenceKind) -> bool {
 struct Findings {
     obstacles: Vec<Obstacle>,
     warnings: Vec<String>,
+    /// Dry runs that a quota has refused, with their messages. They become obstacles unless the quota is counted exactly.
+    over_quota: Vec<(String, Error)>,
 }
 
 impl Findings {
@@ -104,7 +106,7 @@ impl Cluster {
             self.check_health(change),
             self.check_unloaded_backup(change),
         )?;
-        for Findings { obstacles, warnings } in
+        for Findings { obstacles, warnings, .. } in
             [check_plan(change), check_names(change)].into_iter().chain(<[_; 7]>::from(found))
         {
             change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);

@@ -1,13 +1,11 @@
 //! The values for rqchart while they are written.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use rqchart_core::diagnostic::dotted;
 use rqchart_core::schema::Reference;
 use serde_json::{Map, Value, json};
 
-use super::check;
 use crate::import::loss::{HIDDEN, Harm, Loss};
 
 /// The official chart's defaults, by the paths of their keys.
@@ -23,7 +21,7 @@ pub(super) struct Draft<'a> {
     /// The namespace of the old release, if the file has it.
     pub(super) namespace: Option<String>,
     /// The JSON pointers of the old values that a conversion has read.
-    read: Mutex<Vec<String>>,
+    read: Vec<String>,
     defaults: &'a Defaults,
     /// Whether `old` is what `readonly` overrides, which goes to `readers`.
     for_readers: bool,
@@ -70,7 +68,7 @@ impl<'a> Draft<'a> {
             origins: Vec::new(),
             comments: Vec::new(),
             namespace: None,
-            read: Mutex::default(),
+            read: Vec::new(),
             notes: Vec::new(),
             losses: Vec::new(),
             secrets: Vec::new(),
@@ -86,9 +84,9 @@ impl<'a> Draft<'a> {
         (self.old, self.for_readers) = (all, false);
     }
 
-    /// Returns the value of a key. Without one, it is the official chart's default.
-    pub(super) fn get(&self, path: &str) -> Value {
-        self.read.lock().expect("no holder panics").push(self.old_pointer(path));
+    /// Returns the value of a key, and notes that it was read. Without one, it is the official chart's default.
+    pub(super) fn get(&mut self, path: &str) -> Value {
+        self.read.push(self.old_pointer(path));
         self.user_value(path).or_else(|| self.defaults.get(path)).cloned().unwrap_or_default()
     }
 
@@ -103,19 +101,19 @@ impl<'a> Draft<'a> {
     }
 
     pub(super) fn was_read(&self, path: &str) -> bool {
-        self.read.lock().expect("no holder panics").contains(&self.old_pointer(path))
+        self.read.contains(&self.old_pointer(path))
     }
 
     pub(super) fn is_for_readers(&self) -> bool {
         self.for_readers
     }
 
-    pub(super) fn is_true(&self, path: &str) -> bool {
+    pub(super) fn is_true(&mut self, path: &str) -> bool {
         self.get(path) == true
     }
 
     /// Returns the text of a key; `None` if it is empty or null.
-    pub(super) fn text(&self, path: &str) -> Option<String> {
+    pub(super) fn text(&mut self, path: &str) -> Option<String> {
         self.get(path).as_str().filter(|text| !text.is_empty()).map(str::to_owned)
     }
 
@@ -147,12 +145,14 @@ impl<'a> Draft<'a> {
 
     /// Copies a key to a setting.
     pub(super) fn copy_to(&mut self, path: &str, old: &str) {
-        self.set(path, old, self.get(old));
+        let value = self.get(old);
+        self.set(path, old, value);
     }
 
     /// Copies a key as [`Draft::set_later`] does.
     pub(super) fn copy_later(&mut self, old: &str) {
-        self.set_later(&counterpart(old).unwrap_or_default(), old, self.get(old));
+        let value = self.get(old);
+        self.set_later(&counterpart(old).unwrap_or_default(), old, value);
     }
 
     /// Explains something about a top-level setting.
@@ -164,7 +164,7 @@ impl<'a> Draft<'a> {
     /// Lists a key with its value, and the reason or what to do instead.
     pub(super) fn leave_out(&mut self, harm: Harm, old: &str, reason: impl Into<String>) {
         let (mut value, place) = (self.get(old), to_pointer(old));
-        for secret in check::secrets(&self.old) {
+        for secret in secret_pointers(&self.old) {
             if let Some(secret) = secret.strip_prefix(&place).and_then(|rest| value.pointer_mut(rest)) {
                 *secret = HIDDEN.into();
             }
@@ -189,6 +189,15 @@ impl<'a> Draft<'a> {
     pub(super) fn add_secret(&mut self, name: String, about: &'static str, content: Content) {
         self.secrets.push(Secret { name, about, content });
     }
+}
+
+/// Returns the JSON pointers of all secrets in old values, whatever their type is.
+pub(super) fn secret_pointers(values: &Value) -> Vec<String> {
+    let users = values.pointer("/config/users").and_then(Value::as_array).map_or(0, Vec::len);
+    let passwords = (0..users).map(|at| format!("/config/users/{at}/password"));
+    let others = ["backup/storage/accessKeyId", "backup/storage/secretAccessKey", "tls/client/key", "tls/node/key"];
+    let others = others.iter().map(|path| format!("/config/{path}")).chain(["/extraFiles".to_owned()]);
+    passwords.chain(others).filter(|path| values.pointer(path).is_some()).collect()
 }
 
 /// Returns the setting with the same meaning as a key of the official chart: it has the same name, or the schema says that it
