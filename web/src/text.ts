@@ -541,16 +541,6 @@ export const TEXT = {
     } satisfies Record<Until, { short: string; text: string }>,
     repair: "What to do:",
     /** `release` is the release with its namespace, as commands take them. */
-    repairs: {
-      machine: (release: string): string =>
-        `Start or reconnect the machine. If it is gone for good, run \`rqchart recover ${release} --lost-node NODE\`. If the only copy was on its local disk, restore a backup.`,
-      uncordon: (): string => "Finish the maintenance, and run `kubectl uncordon NODE`.",
-      restart: (): string => "Delete the pod that hangs, so that it starts again.",
-      scaleUp: (): string => "Scale the StatefulSet up again. The disks keep all data.",
-      recover: (release: string): string => `Run \`rqchart recover ${release}\`. It shows what may be lost, and asks first.`,
-      restore: (release: string): string => `Restore a backup with \`rqchart restore ${release} --from FILE\`. Rows that are newer than the backup are gone.`,
-      inspect: (release: string): string => `Run \`rqchart status ${release}\`, and follow its advice.`,
-    },
     heldWithoutWrites: "As expected, writes stopped until somebody decides how to recover",
     heldWithOutage: (outage: number): string => `No data was lost, but writes stopped for ${seconds(outage)}`,
     /** `outage` is null if writes don't resume. */

@@ -38,6 +38,7 @@ mod recorder;
 mod report;
 mod run;
 mod scenario;
+mod score;
 mod search;
 mod settings;
 mod simulator;
@@ -57,6 +58,8 @@ pub use builtin::{builtin, permanent_faults};
 pub use check::{MAX_STEPS, check, read};
 pub use lint::lint;
 pub use scenario::{Action, Ends, PARTS, Scenario, Step};
+#[doc(hidden)] // for the program and the page
+pub use score::{Score, Until};
 pub use search::{FailedCombination, Search};
 pub use settings::MAX_PODS;
 pub use simulator::{Simulator, play};

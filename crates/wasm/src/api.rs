@@ -17,7 +17,6 @@ mod manifests;
 mod plans;
 mod preview;
 mod request;
-mod score;
 mod simulations;
 
 use std::sync::LazyLock;

@@ -18,8 +18,8 @@ export function Outcome() {
     );
   }
   const run = trace.value;
-  const { score, scenario } = result.value ?? {};
-  if (run === null || !score || !scenario) return null;
+  const { score } = result.value ?? {};
+  if (run === null || !score) return null;
   const judgement = judge(score);
   return (
     <div class={`outcome ${judgement.look}`} role="status">
@@ -30,7 +30,7 @@ export function Outcome() {
         {run.leftOut > 0 && TEXT.simulate.notSimulated(run.leftOut)}{" "}
         {run.cutShort && TEXT.simulate.cutShort} {run.note}
       </p>
-      <Repair score={score} scenario={scenario} />
+      <Repair score={score} />
     </div>
   );
 }

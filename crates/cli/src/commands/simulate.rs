@@ -1,8 +1,12 @@
 //! `rqchart simulate`: plays failures and operations on the cluster that the values describe.
 
+use std::collections::BTreeMap;
+
 use clap::{Args, ValueEnum};
 use rqchart::{input, link, values};
-use rqchart_core::simulate::{self, Scenario, Search, Simulator, Trace, Verdict as Outcome, builtin, permanent_faults};
+use rqchart_core::simulate::{
+    self, Scenario, Score, Search, Simulator, Trace, Verdict as Outcome, builtin, permanent_faults,
+};
 use serde_json::json;
 
 use crate::failure::Failure;
@@ -72,8 +76,13 @@ pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
     let Some(scenarios) = select(args, &simulator)? else { return Ok(Verdict::Findings) };
     let traces: Vec<_> = scenarios.iter().map(|scenario| simulator.play(scenario, args.seed)).collect();
     output::print(&match args.output {
-        TraceFormat::Table if scenarios == builtin(&simulator) => table(&traces) + &uncounted(&simulator, args.seed),
-        TraceFormat::Table => table(&traces),
+        TraceFormat::Table => {
+            let score = |(scenario, trace)| (trace, Score::of(&simulator, scenario, trace));
+            let runs: Vec<_> = scenarios.iter().zip(&traces).map(score).collect();
+            let release = format!("{} --namespace {}", topology.release, topology.namespace);
+            let uncounted = (scenarios == builtin(&simulator)).then(|| uncounted(&simulator, args.seed));
+            table(&runs) + &repairs(&runs, &release) + &uncounted.unwrap_or_default()
+        }
         TraceFormat::Timeline => traces.iter().map(Trace::timeline).collect::<Vec<_>>().join("\n"),
         TraceFormat::Json => format!("{:#}\n", json!({ "traces": traces })),
         TraceFormat::Svg => match &traces[..] {
@@ -173,21 +182,39 @@ fn read(name: &str, text: &[u8], simulator: &Simulator) -> Option<Scenario> {
     scenario
 }
 
-/// Returns a table with a line for each trace.
-fn table(traces: &[Trace]) -> String {
-    let width = traces.iter().map(|trace| trace.scenario.len()).max().unwrap_or(0).max(8);
-    let mut text = format!("{:<width$}  verdict      no writes  cause\n", "scenario");
-    for trace in traces {
+/// Returns a table with a line for each run.
+fn table(runs: &[(&Trace, Score)]) -> String {
+    let outage = |(trace, score): &(&Trace, Score)| match score.until {
+        Some(until) => until.in_words().to_owned(),
+        None => simulate::seconds(trace.longest_outage),
+    };
+    let width = runs.iter().map(|(trace, _)| trace.scenario.len()).max().unwrap_or(0).max(8);
+    let outage_width = runs.iter().map(|run| outage(run).len()).max().unwrap_or(0).max(9);
+    let mut text = format!("{:<width$}  verdict      {:>outage_width$}  cause\n", "scenario", "no writes");
+    for run @ (trace, score) in runs {
         let (name, verdict) = (&trace.scenario, trace.verdict.in_words());
-        let cause = trace.cause.as_deref().unwrap_or_default();
-        let outage = simulate::seconds(trace.longest_outage);
+        // This cause repeats how long the scenario's fault lasts.
+        let is_scripted = score.until.is_some() && trace.verdict == Outcome::Interrupted;
+        let cause = trace.cause.as_deref().filter(|_| !is_scripted).unwrap_or_default();
         let mark = if trace.note.is_some() { '*' } else { ' ' };
-        let line = format!("{name:<width$}  {verdict:<11}  {outage:>9}{mark} {cause}");
+        let line = format!("{name:<width$}  {verdict:<11}  {:>outage_width$}{mark} {cause}", outage(run));
         text.push_str(line.trim_end());
         text.push('\n');
     }
-    if let Some(note) = traces.iter().find_map(|trace| trace.note.as_ref()) {
+    if let Some(note) = runs.iter().find_map(|(trace, _)| trace.note.as_ref()) {
         text.push_str(&format!("\n* {note}\n"));
     }
     text
+}
+
+/// Returns what a person must do, each advice with the scenarios that need it.
+fn repairs(runs: &[(&Trace, Score)], release: &str) -> String {
+    let mut scenarios: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (repair, trace) in runs.iter().filter_map(|(trace, score)| Some((score.repair?, trace))) {
+        scenarios.entry(repair).or_default().push(&trace.scenario);
+    }
+    let describe = |(repair, names): (&str, Vec<&str>)| {
+        format!("\nWhat to do in {}:\n  {}\n", names.join(", "), repair.replace("RELEASE", release))
+    };
+    scenarios.into_iter().map(describe).collect()
 }

@@ -3,14 +3,13 @@
 //! The page passes the cluster as a [`Simulator`], not as values: it plays a scenario again only if the simulator has changed.
 
 use rqchart::{input, values};
-use rqchart_core::simulate::{self, Scenario, Simulator, Trace};
+use rqchart_core::simulate::{self, Scenario, Score, Simulator, Trace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::preview::Finding;
 use super::request::Input;
-use super::score::Score;
 
 /// Name of a scenario's text in findings.
 pub(super) const FILE: &str = "scenario.yaml";
