@@ -1,6 +1,8 @@
 //! The command line: the list of subcommands. Each declares its own arguments in `commands`.
 
-use clap::{CommandFactory, Parser, Subcommand};
+mod help;
+
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 #[cfg(feature = "live")]
 use crate::commands::{apply, backup, delete, history, recover, restore, rollback, shell, status, test};
@@ -11,11 +13,11 @@ use crate::commands::{
 use crate::failure::Failure;
 use crate::verdict::Verdict;
 
-/// Packages rqlite for Kubernetes: renders and checks manifests, plans changes, simulates failures.
+/// Runs rqlite on Kubernetes: checks values, and installs and changes a release safely with `rqchart apply`.
 #[derive(Debug, Parser)]
 #[command(name = "rqchart", version, propagate_version = true, disable_help_subcommand = true)]
 #[command(
-    after_help = "Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run. For plan also 3 needs steps, 4 dangerous."
+    after_help = "Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.\nFor apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.\nFor plan: 3 needs steps, 4 dangerous."
 )]
 pub(crate) struct Cli {
     /// The subcommand.
@@ -69,7 +71,7 @@ enum Command {
     /// Open rqlite's shell in a running cluster
     #[cfg(feature = "live")]
     Shell(shell::ShellArgs),
-    /// Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
+    /// Explain a setting (`storage.size`) or an id (`even-voters`), or search for words (`memory`)
     Explain(explain::ExplainArgs),
     /// Print the JSON Schema of values
     Schema(schema::SchemaArgs),
@@ -101,6 +103,11 @@ enum Command {
 }
 
 impl Cli {
+    /// Parses the program's arguments. The error can also be the help text.
+    pub(crate) fn from_arguments() -> Result<Self, clap::Error> {
+        Self::from_arg_matches(&help::grouped(Self::command()).try_get_matches()?)
+    }
+
     /// Runs the subcommand.
     pub(crate) fn run(self) -> Result<Verdict, Failure> {
         match self.command {

@@ -27,13 +27,11 @@ mod verdict;
 
 use std::process::ExitCode;
 
-use clap::Parser;
-
 use cli::Cli;
 use verdict::Verdict;
 
 fn main() -> ExitCode {
-    let result = match Cli::try_parse() {
+    let result = match Cli::from_arguments() {
         Ok(cli) => cli.run(),
         Err(error) if error.use_stderr() => {
             report::usage(&error.to_string());

@@ -1,0 +1,44 @@
+//! The text of `rqchart --help`, with the commands in groups. clap can only print one list.
+
+use clap::Command;
+
+const GROUPS: &[(&str, &[&str])] = &[
+    ("Install and change", &["apply", "plan", "history", "get", "rollback", "delete"]),
+    ("Watch, back up and repair", &["status", "shell", "backup", "restore", "recover"]),
+    ("Write values", &["serve", "explain", "show", "schema", "import", "users"]),
+    ("Check values", &["lint", "simulate", "test"]),
+    ("Render for other tools", &["template", "export", "fn", "post-render", "argocd"]),
+    ("Edit the chart", &["create", "package"]),
+    ("Set up", &["completion"]),
+];
+
+/// Returns the program with the grouped help. Commands that this build lacks are left out.
+pub(super) fn grouped(program: Command) -> Command {
+    let mut groups = String::new();
+    for (title, names) in GROUPS {
+        let line = |command: &Command| Some(format!("  {:<11}  {}\n", command.get_name(), command.get_about()?));
+        let lines: String = names.iter().filter_map(|name| line(program.find_subcommand(name)?)).collect();
+        if !lines.is_empty() {
+            groups.push_str(&format!("{title}:\n{lines}\n"));
+        }
+    }
+    program.help_template(format!(
+        "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{groups}Options:\n{{options}}{{after-help}}"
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    use super::*;
+    use crate::cli::Cli;
+
+    #[test]
+    fn each_command_is_in_one_group() {
+        for command in Cli::command().get_subcommands().filter(|command| !command.is_hide_set()) {
+            let name = command.get_name();
+            assert_eq!(GROUPS.iter().filter(|(_, names)| names.contains(&name)).count(), 1, "{name}");
+        }
+    }
+}
