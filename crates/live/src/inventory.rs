@@ -80,8 +80,10 @@ fn select(all: &[Manifest], expected: &[Manifest]) -> Vec<Manifest> {
     let (is_own, is_generated) = (inventory::ownership(all), inventory::generated(all));
     let mut objects: Vec<Manifest> = Vec::new();
     for object in all {
+        // These objects may be deleted, so labels that a person can have copied aren't enough.
+        let is_marked = object.is_from_chart() || is_database(object) || Owner::of(object).is_some();
         let is_applied = expected.iter().any(|it| is_same(it, object))
-            || object.namespace.is_some() && is_own(object) && !is_generated(object);
+            || object.namespace.is_some() && is_marked && is_own(object) && !is_generated(object);
         if is_applied && !objects.iter().any(|known| uid(known) == uid(object)) {
             objects.push(object.clone());
         }
