@@ -69,7 +69,7 @@ enum Usage {
 fn the_values_in_the_docs_have_no_findings() {
     let blocks = include_str!("../../docs/certificates.md").split("```yaml\n").skip(1);
     let examples: Vec<_> = blocks.filter_map(|block| block.split("```").next()).collect();
-    assert_eq!(examples.len(), 2);
+    assert_eq!(examples.len(), 3);
     for values in examples {
         let manifests = rqchart::render(values, &rqchart::Target::new("rqdb", "db")).unwrap();
         assert!(manifests.warnings.is_empty(), "{values}{:?}", manifests.warnings);

@@ -7,6 +7,8 @@
 
 pub(crate) mod schema;
 #[doc(hidden)]
+pub mod topics;
+#[doc(hidden)]
 #[deprecated(note = "use `settings`")]
 pub mod values;
 

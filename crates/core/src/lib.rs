@@ -18,6 +18,8 @@
 mod compat;
 pub mod diagnostic;
 #[doc(hidden)] // tables for the program and the docs
+pub mod ids;
+#[doc(hidden)]
 pub mod kinds;
 #[doc(hidden)]
 pub mod metrics;
@@ -28,13 +30,13 @@ pub mod release;
 pub mod rqlited;
 pub mod rules;
 pub mod schema;
+#[doc(hidden)]
+pub mod search;
 pub mod settings;
 pub mod simulate;
 pub mod summary;
-#[doc(hidden)]
-pub mod topics;
 pub mod topology;
 
 #[doc(hidden)]
 #[expect(deprecated)]
-pub use compat::values;
+pub use compat::{topics, values};

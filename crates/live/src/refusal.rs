@@ -13,9 +13,9 @@ pub(crate) enum Refusal<'a> {
     MissingRight,
     /// The object's name, address or port is in use. The server finds that only in a valid object.
     Taken,
-    /// Any ResourceQuota is used up.
+    /// Any quota is used up.
     Quota,
-    /// The ResourceQuota with this name is used up, and not its limit for one storage class.
+    /// The quota with this name is used up, and not its limit for one storage class.
     GeneralQuota(&'a str),
     /// The status of a quota, an account or a class doesn't exist yet.
     MissingObject,

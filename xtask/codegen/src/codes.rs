@@ -1,38 +1,63 @@
-//! `docs/codes.md`: the reference of all codes of findings.
+//! `docs/codes.md`: the reference of all ids.
 
-use rqchart_core::diagnostic::{Code, Example, Input};
+use rqchart_core::diagnostic::{Example, Input};
+use rqchart_core::ids::{self, Id, IdKind};
 
 const HEAD: &str = "\
-# Findings: causes and fixes
+# Ids: what they mean, and what to do
 
-This page lists every finding that rqchart can report, by the code in brackets: `error[unknown-key]`. `rqchart explain CODE`
-prints the same text. An *error* stops rendering. A *warning* doesn't, unless you use `--strict`, and `--allow CODE` leaves it
-out. The codes are stable, so scripts can rely on them.
+Messages have an id in brackets, such as `error[unknown-key]`. This page lists all ids: of [findings](#findings),
+[consequences](#consequences), [problems](#problems) and [obstacles](#obstacles). `rqchart explain ID` prints the same text. The ids
+are stable, so scripts can rely on them.
 
-YAML examples are values files: try them with `rqchart lint -f values.yaml`.
-
-<!-- Generated from crates/core/src/diagnostic/codes.rs by `cargo xtask codegen`. -->
+<!-- Generated from crates/core/src/ids.rs by `cargo xtask codegen`. -->
 ";
+
+/// The heading and the introduction of each section.
+const SECTIONS: [(IdKind, &str, &str); 4] = [
+    (
+        IdKind::Finding,
+        "Findings",
+        "Findings are about values and manifests. An *error* stops rendering. A *warning* doesn't, unless you use `--strict`, and\n\
+         `--allow ID` leaves it out. YAML examples are values files: try them with `rqchart lint -f values.yaml`.",
+    ),
+    (
+        IdKind::Consequence,
+        "Consequences",
+        "A [plan](plan.md) lists what a change does. Its steps deal with each consequence.",
+    ),
+    (IdKind::Problem, "Problems", "[`status`](status.md) reports what is wrong with a running release."),
+    (
+        IdKind::Obstacle,
+        "Obstacles",
+        "[`apply`](apply.md) refuses a change for these reasons, and for some consequences.",
+    ),
+];
 
 pub(super) fn page() -> String {
     let mut text = String::from(HEAD);
-    text.push_str("\n| code | severity |\n| --- | --- |\n");
-    for code in Code::ALL {
-        text.push_str(&format!("| [{code}](#{code}) | {} |\n", severities(*code)));
-    }
-    for code in Code::ALL {
-        text.push_str(&format!("\n## {code}\n\n{}\n\n**Fix:** {}\n", code.cause(), code.fix()));
-        for Example { severity, input } in code.examples() {
-            let (language, example) = match input {
-                Input::Values(values) => ("yaml", values.trim_end()),
-                Input::Command(line) => ("sh", *line),
-            };
-            text.push_str(&format!("\nAs {severity}:\n\n```{language}\n{example}\n```\n"));
-        }
+    for (kind, heading, introduction) in SECTIONS {
+        text.push_str(&format!("\n## {heading}\n\n{introduction}\n"));
+        text.extend(ids::all().filter(|id| id.kind == kind).map(|id| entry(&id)));
     }
     text
 }
 
-fn severities(code: Code) -> String {
-    code.examples().iter().map(|example| example.severity.to_string()).collect::<Vec<_>>().join(", ")
+fn entry(id: &Id) -> String {
+    let other = ids::other_name(id.name).map(|name| format!("[{name}](#{name}) is the same state."));
+    let advice = if id.advice.is_empty() { String::new() } else { format!("**Fix:** {}", id.advice) };
+    let mut text = format!("\n### {}\n", id.name);
+    for paragraph in [id.meaning, &advice, format!("{} {}", id.reported, other.unwrap_or_default()).trim()] {
+        if !paragraph.is_empty() {
+            text.push_str(&format!("\n{}\n", ids::with_links(paragraph, |page| format!("[{page}]({page})"))));
+        }
+    }
+    for Example { severity, input } in id.examples {
+        let (language, example) = match input {
+            Input::Values(values) => ("yaml", values.trim_end()),
+            Input::Command(line) => ("sh", *line),
+        };
+        text.push_str(&format!("\nAs {severity}:\n\n```{language}\n{example}\n```\n"));
+    }
+    text
 }

@@ -8,7 +8,6 @@ mod bugs;
 mod codes;
 mod glue;
 mod metrics;
-mod plan;
 mod readme;
 mod schema;
 mod types;
@@ -60,7 +59,6 @@ fn files() -> Result<Vec<(&'static str, String)>, String> {
         ("chart/values.yaml", values::yaml(&reference)),
         with_table("chart/README.md", "settings", &readme::table(&reference))?,
         with_table("docs/monitoring.md", "metrics", &metrics::table())?,
-        with_table("docs/plan.md", "consequences", &plan::table())?,
         with_table("docs/rqlite-bugs.md", "bugs", &bugs::table())?,
         ("docs/codes.md", codes::page()),
         ("web/src/engine/types.ts", types::page()),

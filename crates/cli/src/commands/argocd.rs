@@ -11,6 +11,7 @@ use rqchart::cluster::parameters::{self, Parameter};
 use rqchart::cluster::{Clusters, KIND, stream};
 use rqchart::{Chart, Renderer, Target, objects};
 use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::ids::MANUAL;
 use serde_json::Value;
 
 use crate::failure::Failure;
@@ -20,7 +21,7 @@ use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Argo CD runs these commands in the folder of an Application. docs/functions.md shows how to add the plugin."
+    after_help = format!("Argo CD runs these commands in the folder of an Application. To add the plugin, see {MANUAL}/functions.md")
 )]
 pub(crate) struct ArgocdArgs {
     #[command(subcommand)]

@@ -1,10 +1,10 @@
-//! `rqchart explain`: describes settings, findings and consequences, or searches for them.
+//! `rqchart explain`: describes settings and ids, or searches for them.
 
 use clap::Args;
-use rqchart_core::diagnostic::{self, Code, Example, Input};
-use rqchart_core::plan::ConsequenceKind;
+use rqchart_core::diagnostic::{self, Example, Input};
+use rqchart_core::ids::{self, Id, IdKind};
 use rqchart_core::schema::{Reference, Setting};
-use rqchart_core::topics::{self, Topic};
+use rqchart_core::search::{Topic, search};
 use serde_json::Value;
 
 use crate::failure::Failure;
@@ -13,8 +13,8 @@ use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct ExplainArgs {
-    /// Path of a setting, code of a finding, id in a plan, or words to search for
-    #[arg(value_name = "PATH|CODE|WORDS", required = true)]
+    /// Path of a setting, id from a message, or words to search for
+    #[arg(value_name = "PATH|ID|WORDS", required = true)]
     pub(crate) query: Vec<String>,
 }
 
@@ -25,7 +25,7 @@ pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
     let query = args.query.join(" ");
     let mut topics = exact(&query);
     if topics.is_empty() {
-        let found = topics::search(&query);
+        let found = search(&query);
         if found.len() > 1 {
             output::print(&list(&found))?;
             return Ok(Verdict::Fine);
@@ -42,16 +42,15 @@ pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
 /// Returns the topics with exactly this name.
 fn exact(name: &str) -> Vec<Topic> {
     let reference = Reference::built_in();
-    if let Some(code) = Code::from_name(name) {
-        return vec![Topic::Finding(code)];
-    }
-    if reference.find(name).is_ok() {
-        return vec![Topic::Setting(name.to_owned())];
-    }
-    let consequence = ConsequenceKind::ALL.iter().find(|kind| kind.name() == name);
-    // Other charts call a setting by this name.
-    let settings = reference.known_as(name).into_iter().map(Topic::Setting);
-    settings.chain(consequence.map(|kind| Topic::Consequence(*kind))).collect()
+    let ids = ids::find(name);
+    let settings = if ids.iter().any(|id| id.kind == IdKind::Finding) {
+        Vec::new()
+    } else if reference.find(name).is_ok() {
+        vec![name.to_owned()]
+    } else {
+        reference.known_as(name) // other charts call a setting by this name
+    };
+    settings.into_iter().map(Topic::Setting).chain(ids.into_iter().map(Topic::Id)).collect()
 }
 
 fn list(found: &[(Topic, &str)]) -> String {
@@ -70,18 +69,17 @@ fn describe(topic: &Topic) -> String {
             let setting = Reference::built_in().find(path).expect("its path was found there");
             describe_setting(path, &setting)
         }
-        Topic::Finding(code) => describe_code(*code),
-        Topic::Consequence(kind) => {
-            let verdict = kind.verdict().in_words();
-            format!("{kind}\n\n{}\n\nReported by `rqchart plan`, with the verdict: {verdict}\n", kind.meaning())
-        }
+        Topic::Id(id) => describe_id(id),
     }
 }
 
-/// Returns the cause and the fix of a finding, with examples that produce it.
-fn describe_code(code: Code) -> String {
-    let mut text = format!("{code}\n\n{}\n{}\n", code.cause(), code.fix());
-    for Example { severity, input } in code.examples() {
+/// Returns the meaning of an id and what to do, with examples that produce it.
+fn describe_id(id: &Id) -> String {
+    let mut text = format!("{}\n\n{}\n", id.name, with_addresses(format!("{}\n{}", id.meaning, id.advice).trim_end()));
+    if !id.reported.is_empty() {
+        text.push_str(&format!("\n{}\n", id.reported));
+    }
+    for Example { severity, input } in id.examples {
         let (source, example) = match input {
             Input::Values(values) => ("these values", values),
             Input::Command(line) => ("this command", line),
@@ -92,13 +90,17 @@ fn describe_code(code: Code) -> String {
     text
 }
 
+fn with_addresses(text: &str) -> String {
+    ids::with_links(text, |page| format!("{}/{page}", ids::MANUAL))
+}
+
 fn unknown(query: &str) -> Failure {
     let siblings = Reference::built_in().find(query).err().unwrap_or_default();
     if query.contains('.') && !siblings.is_empty() {
         return Failure::new(format!("there is no setting {query:?}; there are {}", siblings.join(", ")));
     }
-    let codes = Code::ALL.iter().map(|code| code.name());
-    let similar = diagnostic::closest(query, siblings.iter().map(String::as_str).chain(codes));
+    let names = ids::all().map(|id| id.name);
+    let similar = diagnostic::closest(query, siblings.iter().map(String::as_str).chain(names));
     let hint =
         similar.map_or("`rqchart show values` lists all settings".to_owned(), |name| format!("did you mean {name:?}?"));
     Failure::new(format!("nothing is known about {query:?}; {hint}"))
@@ -106,7 +108,7 @@ fn unknown(query: &str) -> Failure {
 
 fn describe_setting(path: &str, setting: &Setting<'_>) -> String {
     let title = if path.is_empty() { "values" } else { path };
-    let mut text = format!("{title}\n\n{}\n\n", setting.description());
+    let mut text = format!("{title}\n\n{}\n\n", with_addresses(setting.description()));
     let mut line = |name: &str, value: Option<String>| {
         if let Some(value) = value {
             text.push_str(&format!("{name:<10}{value}\n"));

@@ -2,6 +2,7 @@
 
 use clap::Args;
 use rqchart::cluster::function;
+use rqchart_core::ids::MANUAL;
 
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
@@ -12,7 +13,7 @@ use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Reads a ResourceList from standard input, and writes it with the manifests of each RqliteCluster to standard output. docs/functions.md has examples for kustomize and kpt."
+    after_help = format!("Reads a ResourceList from standard input, and writes it with the manifests of each RqliteCluster to standard output. Examples for kustomize and kpt are in {MANUAL}/functions.md")
 )]
 #[command(mut_arg("namespace", |arg| arg.help("Namespace of clusters whose object has none")))]
 pub(crate) struct FunctionArgs {

@@ -2,6 +2,7 @@
 
 use clap::Args;
 use rqchart::cluster::stream;
+use rqchart_core::ids::MANUAL;
 
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
@@ -12,7 +13,7 @@ use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Reads manifests from standard input, and writes them to standard output with each RqliteCluster replaced by its manifests. docs/functions.md has an example."
+    after_help = format!("Reads manifests from standard input, and writes them to standard output with each RqliteCluster replaced by its manifests. An example is in {MANUAL}/functions.md")
 )]
 #[command(mut_arg("namespace", |arg| arg.help("Namespace of the Helm release; an object in another one is an error")))]
 pub(crate) struct PostRenderArgs {

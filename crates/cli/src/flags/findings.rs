@@ -53,7 +53,7 @@ fn parse_code(name: &str) -> Result<Code, String> {
         let has_word = |code: &str| code.split('-').any(|word| word.len() > 3 && name.split('-').any(|it| it == word));
         let similar: Vec<_> = names().filter(|code| closest == Some(code) || has_word(code)).collect();
         if similar.is_empty() {
-            "there is no such finding; docs/codes.md lists all codes".to_owned()
+            "there is no such finding; rqchart explain WORD searches for one".to_owned()
         } else {
             format!("there is no such finding; similar ones are {}", similar.join(", "))
         }
@@ -71,7 +71,7 @@ mod tests {
             ("even-voter", "similar ones are even-voters"),
             ("selector", "similar ones are selector-mismatch"),
             ("blocked", "similar ones are drain-blocked, blocked-port"),
-            ("zzz", "docs/codes.md"),
+            ("zzz", "rqchart explain WORD"),
         ] {
             let message = parse_code(name).unwrap_err();
             assert!(message.contains(expected), "{name}: {message}");

@@ -17,14 +17,17 @@ pub(crate) fn screen(status: &Status) -> String {
         format!("{} of Secret/{} expires first, {}", it.key, it.secret, relative(it.expires, status.time))
     };
     fact("Certificates:", status.certificates.first().map(expiry));
-    if !status.problems.is_empty() {
+    // Nearly every version has known bugs, so they aren't worth a warning.
+    let (bugs, problems): (Vec<_>, Vec<_>) = status.problems.iter().partition(|it| it.id == ProblemKind::KnownBugs);
+    fact("Known bugs:", bugs.first().map(|bugs| format!("some in this version of rqlite: {}", bugs.next)));
+    if !problems.is_empty() {
         text.push('\n');
     }
-    for (index, problem) in status.problems.iter().enumerate() {
+    for (index, problem) in problems.iter().enumerate() {
         let severity = if problem.is_error { "error" } else { "warning" };
         text.push_str(&format!("{severity}[{}]: {}\n", word(&problem.id), printable(&problem.message)));
         // Effects have the advice of their cause.
-        if status.problems[..index].iter().all(|earlier| earlier.next != problem.next) {
+        if problems[..index].iter().all(|earlier| earlier.next != problem.next) {
             text.push_str(&format!("  next: {}\n", printable(&problem.next)));
             text.extend(
                 problem.if_lost.iter().map(|command| format!("  or, if it won't return: {}\n", printable(command))),

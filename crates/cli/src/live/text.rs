@@ -55,7 +55,7 @@ pub(crate) fn comparison(rows: &Comparison) -> String {
     for difference in &rows.different {
         lines.push(format!("error[rows-differ]: {} differs from {equal}", difference.pod));
         lines.extend(difference.tables.iter().map(|table| format!("  table {:?}: {}", table.name, how(table))));
-        let undecided = "no majority of the voters agrees: see docs/status.md#compare-the-rows";
+        let undecided = "no majority of the voters agrees: see rqchart explain rows-differ";
         lines.push(format!("  next: {}", difference.repair.as_deref().unwrap_or(undecided)));
     }
     lines.extend(

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::{Code, Severity};
+use rqchart_core::ids::MANUAL;
 use serde_json::{Value, json};
 
 use super::checked::{Annotation, Checked, Repository, annotations};
@@ -41,7 +42,7 @@ pub(crate) fn report(checked: &[Checked], repository: &Repository) -> String {
 }
 
 fn rule(code: Code) -> Value {
-    let page = format!("{}/blob/main/docs/codes.md#{code}", env!("CARGO_PKG_REPOSITORY"));
+    let page = format!("{MANUAL}/codes.md#{code}");
     json!({
         "id": code.name(),
         "shortDescription": { "text": code.name().replace('-', " ") },

@@ -1,6 +1,6 @@
 //! Every code of a finding: its stable name, why it is reported, how to fix it, and examples.
 //!
-//! `rqchart explain CODE` and docs/codes.md show this table. A test produces each code from its examples.
+//! It is a part of the table of all ids. A test produces each code from its examples.
 
 use super::code::codes;
 
@@ -184,7 +184,7 @@ codes! {
     }
     UntriedVersion "untried-version" {
         because "rqchart's failure tests (drills) were not run with this version of rqlite, and the pods' scripts may not work with it. rqchart doesn't know the flags of newer versions."
-        fix "Leave image.tag unset, or try the upgrade on a copy first: docs/upgrading.md."
+        fix "Leave image.tag unset, or try that version first with `rqchart test`. The versions that were tested are in docs/compatibility.md."
         Warning Values "image:\n  tag: 9.4.1\n"
     }
     ReservedName "reserved-name" {
@@ -258,7 +258,7 @@ codes! {
     }
     BlockedPort "blocked-port" {
         because "The NetworkPolicy blocks traffic that a setting needs: nobody can reach a port of extraContainers or of a service mesh, or the pods can't reach an endpoint or a store. Blocked DNS is an error, because then no pod finds another."
-        fix "Add a rule to networkPolicy.ingress for the port (or remove the port if only the pod itself uses it), or to networkPolicy.egress.rules."
+        fix "Add a rule to networkPolicy.ingress for the port (or remove the port if only the pod itself uses it), or to networkPolicy.egress.rules. For a service mesh, see docs/traffic.md."
         Warning Values "extraContainers:\n  - { name: exporter, image: exporter, ports: [{ containerPort: 9000 }] }\n"
         Error Values "networkPolicy:\n  egress: { allowAll: false, dnsPorts: [] }\n"
     }

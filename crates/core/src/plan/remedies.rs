@@ -84,7 +84,7 @@ fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     // An update starts at the last pod. If another one is down, too, the others may have too few copies of the data.
     let may_lose_data = old.voting() > 0 && !keeps_disks && !(has_quorum && broken == [last]);
     if draft.objects.is_empty() || may_lose_data || gets_new_disks && !has_quorum {
-        return draft.stop(&format!("repair the pods of {} (docs/operations.md)", old.name));
+        return draft.stop(&format!("repair the pods of {}, as rqchart status advises", old.name));
     }
     if draft.has(ConsequenceKind::PodsNotReady) || !has_quorum {
         draft.confirm(Phase::Guard, "Make sure that this change repairs the pods that aren't Ready");

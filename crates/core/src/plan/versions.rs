@@ -3,6 +3,7 @@
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method};
 use super::upgrade;
+use crate::ids::MANUAL;
 use crate::rqlited::Version;
 
 /// The last version 9. Version 10 can read its databases.
@@ -62,7 +63,7 @@ pub(super) fn versions(draft: &mut Draft<'_>) {
     }
     let Some((from, to)) = old.version.zip(new.version) else {
         let message = format!(
-            "the image changes from {} to {}. Find out their versions of rqlite, and look them up in docs/upgrading.md",
+            "the image changes from {} to {}. Find out their versions of rqlite, and look them up in {MANUAL}/changes.md#upgrade-rqlite",
             old.image, new.image
         );
         draft.add_for_set(ConsequenceKind::UnknownVersion, old, message);

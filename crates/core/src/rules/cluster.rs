@@ -79,6 +79,6 @@ pub(super) fn recovery_with_foreign_keys(topology: &Topology, findings: &mut Vec
     if topology.recovery.is_some() && has_keys && topology.rqlite_version.is_none_or(|version| bug.affects(version)) {
         let message = "this rqlite may recover without foreign keys: deletes don't cascade, and refused rows appear";
         let finding = Diagnostic::warning(Code::RecoveryAsked, "/membership/recovery", message);
-        findings.push(finding.with_hint("run PRAGMA foreign_key_check afterwards; see docs/rqlite-bugs.md"));
+        findings.push(finding.with_hint("run PRAGMA foreign_key_check afterwards; see rqchart explain known-bugs"));
     }
 }

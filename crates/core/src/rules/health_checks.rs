@@ -26,7 +26,7 @@ pub(super) fn ingress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         Some("gce" | "gce-internal") if !service.annotations.keys().any(|key| key.ends_with("/backend-config")) => (
             "Google's",
             format!(
-                "add a BackendConfig with healthCheck.requestPath {PATH} to extraObjects, and its name to services.client.annotations{permission}: docs/traffic.md"
+                "add a BackendConfig with healthCheck.requestPath {PATH} to extraObjects, and its name to services.client.annotations{permission}: rqchart explain probe-fails"
             ),
         ),
         Some("alb") if !has(ingress, "/healthcheck-path") && !has(ingress, "/success-codes") => (

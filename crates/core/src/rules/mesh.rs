@@ -39,7 +39,7 @@ pub(super) fn ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             if !policy.ingress.iter().any(|rule| is_open(&rule.ports, *port)) {
                 let message = format!("{who} delivers connections at port {port}, which the network policy blocks");
                 let hint = format!(
-                    "add {{ports: [{{port: {port}}}]}} to networkPolicy.ingress; it also opens Raft's port to the whole mesh, so limit that in the mesh: docs/traffic.md"
+                    "add {{ports: [{{port: {port}}}]}} to networkPolicy.ingress; it also opens Raft's port to the whole mesh, so limit that in the mesh: rqchart explain blocked-port"
                 );
                 findings
                     .push(Diagnostic::warning(Code::BlockedPort, "/networkPolicy/ingress", message).with_hint(hint));

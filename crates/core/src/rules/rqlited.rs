@@ -80,7 +80,7 @@ pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         format!("the chart is tested with rqlite {}, not with {version}", MIN_TESTED_VERSION.major)
     };
     let finding = Diagnostic::warning(Code::UntriedVersion, "/image/tag", message);
-    findings.push(finding.with_hint("docs/drills.md lists the tests and their versions"));
+    findings.push(finding.with_hint("see rqchart explain untried-version"));
 }
 
 /// Whether an argument of rqlited sets a flag that the start script decides for each pod.

@@ -13,6 +13,11 @@ use std::fmt;
 
 use rqchart::Manifest;
 use rqchart::plan::inventory::is_claim_of;
+use rqchart_core::ids::MANUAL;
+use rqchart_core::ids::obstacles::{
+    self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_SAFE_STEPS, QUOTA,
+    REJECTED, UNHEALTHY,
+};
 use rqchart_core::plan::{Action, ConsequenceKind, Fate};
 use serde::Serialize;
 
@@ -22,16 +27,7 @@ use crate::error::{Error, Result};
 use crate::kubernetes::{of_kind, reference, replicas};
 use crate::revision::RevisionStatus;
 
-// The checks that can be wrong, such as with an autoscaler for nodes.
-const MISSING_OBJECT: &str = "missing-object";
-const NO_NODE: &str = "no-node";
-const UNHEALTHY: &str = "unhealthy";
-const QUOTA: &str = "quota";
-const BACKUP_NOT_LOADED: &str = "backup-not-loaded";
-/// It can be allowed only for the pods and claims that controllers create.
-const REJECTED: &str = "rejected";
-
-/// A reason not to apply a change. docs/apply.md explains the ids.
+/// A reason not to apply a change. `rqchart explain ID` explains each.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -46,12 +42,14 @@ pub struct Obstacle {
 
 impl Obstacle {
     fn new(id: &'static str, message: String) -> Self {
+        // A rejection can be allowed only for the pods and claims that controllers create.
         Self { id, message, can_be_allowed: id != REJECTED && Self::allowable().any(|other| other == id) }
     }
 
     /// Returns the ids that can be allowed.
     pub fn allowable() -> impl Iterator<Item = &'static str> {
-        let kinds = ConsequenceKind::ALL.iter().filter(|kind| kind.may_lose_data() || is_unready(**kind));
+        let kinds = ConsequenceKind::ALL.iter().filter(|kind| obstacles::is_obstacle(**kind));
+        // These checks can be wrong, such as with an autoscaler for nodes.
         kinds.map(|kind| kind.name()).chain([MISSING_OBJECT, NO_NODE, UNHEALTHY, QUOTA, REJECTED, BACKUP_NOT_LOADED])
     }
 
@@ -73,10 +71,6 @@ impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "[{}] {}", self.id, self.message)
     }
-}
-
-fn is_unready(kind: ConsequenceKind) -> bool {
-    matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady)
 }
 
 /// What a check has found.
@@ -149,18 +143,18 @@ impl Change {
 fn check_plan(change: &Change) -> Findings {
     let mut found = Findings::default();
     for step in change.plan.steps.iter().filter(|step| step.actions.contains(&Action::Stop)) {
-        found.add("no-safe-steps", step.text.clone());
+        found.add(NO_SAFE_STEPS, step.text.clone());
     }
     if change.actions().any(|action| matches!(action, Action::BackUp { cluster, .. } if !cluster.has_scripts)) {
         found.add(
-            "no-safe-steps",
-            "rqchart can't copy the rows of another chart's release itself: follow docs/migrating.md".to_owned(),
+            NO_SAFE_STEPS,
+            format!("rqchart can't copy the rows of another chart's release itself: follow {MANUAL}/migrating.md"),
         );
     }
     for consequence in &change.plan.consequences {
         if consequence.id.may_lose_data() {
             found.add(consequence.id.name(), format!("data can be lost or left behind: {}", consequence.message));
-        } else if is_unready(consequence.id) && !change.rescues && !change.follows_failure() {
+        } else if obstacles::is_obstacle(consequence.id) && !change.rescues && !change.follows_failure() {
             found.add(consequence.id.name(), format!("the cluster isn't healthy: {}", consequence.message));
         }
     }
@@ -175,7 +169,7 @@ fn check_names(change: &Change) -> Findings {
             let other = live
                 .release()
                 .map_or_else(|| "isn't a part of this release".to_owned(), |it| format!("belongs to the release {it}"));
-            found.add("name-taken", format!("{} exists and {other}: choose another name", reference(new)));
+            found.add(NAME_TAKEN, format!("{} exists and {other}: choose another name", reference(new)));
         }
     }
     for set in

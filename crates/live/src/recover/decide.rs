@@ -38,7 +38,7 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
     let status = seen.commands.rqchart("status", "");
     if seen.leaders().count() > 1 {
         return Err(Error::failed(
-            "there are several leaders. Only you can decide which one is right: docs/operations.md#rqlitetwoleaders",
+            "there are several leaders. Only you can decide which one is right: rqchart explain two-clusters",
         ));
     }
     if let Some((leader, _)) = seen.leader() {

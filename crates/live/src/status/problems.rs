@@ -40,11 +40,12 @@ pub struct Problem {
     pub node: Option<String>,
 }
 
-/// The kind of a [`Problem`]. docs/status.md explains them.
+/// The kind of a [`Problem`]. `rqchart explain ID` explains each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(serde::Deserialize))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
-#[expect(missing_docs, reason = "docs/status.md has the table")]
+#[expect(missing_docs, reason = "the texts are in the table of all ids")]
 pub enum ProblemKind {
     Stopped,
     NoLeader,
@@ -163,7 +164,7 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
     let leaders: Vec<_> = seen.leaders().map(|(pod, _)| pod.name.as_str()).collect();
     if leaders.len() > 1 {
         let message = format!("{} both lead. If that lasts, they are separate clusters", leaders.join(" and "));
-        let next = "stop the clients that write, and follow docs/operations.md#rqlitetwoleaders";
+        let next = "stop the clients that write, and see rqchart explain two-clusters";
         return Some(Problem::error(ProblemKind::TwoClusters, message, next.to_owned()));
     }
     if leaders.len() == 1 || seen.pods.iter().any(|pod| pod.leader_while_busy.is_some()) {
@@ -254,14 +255,14 @@ fn members_without_pods(seen: &Observation) -> impl Iterator<Item = Problem> {
     members.filter(|member| seen.pod(&member.id).is_none()).map(|member| {
         let effect = if member.votes { ", and still counts for the quorum" } else { "" };
         let message = format!("the member {} has no pod{effect}", member.id);
-        let next = "wait for membership.grace, or see docs/operations.md#remove-a-member-by-hand".to_owned();
+        let next = "wait for membership.grace, or see rqchart explain member-without-pod".to_owned();
         Problem { is_error: member.votes, ..Problem::error(ProblemKind::MemberWithoutPod, message, next) }
     })
 }
 
 fn lag(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let lag = seen.lag(pod).filter(|lag| *lag > MAX_LAG)?;
-    let next = "if that doesn't shrink, see docs/operations.md#rqlitefollowerlagging".to_owned();
+    let next = "if that doesn't shrink, see rqchart explain lagging".to_owned();
     Some(Problem::warning(ProblemKind::Lagging, format!("{} is {lag} log entries behind", pod.name), next))
 }
 
@@ -272,7 +273,7 @@ fn known_bugs(seen: &Observation) -> Option<Problem> {
     let (count, version) = versions.into_iter().map(|version| (count(version), version)).max()?;
     let message =
         format!("rqlite {version} has known bugs that can affect data; the chart can't prevent {count} of them");
-    let next = "see which of them concern you: docs/rqlite-bugs.md".to_owned();
+    let next = "rqchart explain known-bugs".to_owned();
     (count > 0).then(|| Problem::warning(ProblemKind::KnownBugs, message, next))
 }
 
@@ -290,7 +291,7 @@ fn missing_backups(seen: &Observation, backups: &Backups) -> Option<Problem> {
 fn expiring(seen: &Observation, certificate: &Certificate) -> Option<Problem> {
     let Certificate { expires, secret, key } = certificate;
     let (left, day) = (expires.duration_since(seen.time), expires.strftime("%F %R UTC"));
-    let next = "renew it: docs/certificates.md".to_owned();
+    let next = "renew it: rqchart explain certificate-expires".to_owned();
     if certificate.is_expired(seen.time) {
         return Some(Problem::error(
             ProblemKind::CertificateExpired,

@@ -1,5 +1,6 @@
 //! Turns the flags of an old rqlited into settings of a new release. The schema knows the flag of each setting that tunes rqlite.
 
+use rqchart_core::ids::MANUAL;
 use rqchart_core::rqlited::{Flag, Kind, Version};
 use rqchart_core::rules::is_reserved_argument;
 use rqchart_core::schema::{self, Reference, Setting};
@@ -113,7 +114,7 @@ impl Conversion {
                 self.set(&format!("tls.{side}.secretName"), format!("{release}-{side}-tls").into());
                 self.notes.push(format!(
                     "Create Secret/{release}-{side}-tls in place of {value}, with a certificate for the names of the new pods: \
-                     docs/certificates.md"
+                     {MANUAL}/certificates.md"
                 ));
             }
             _ if value.contains('$') => {

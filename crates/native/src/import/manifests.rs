@@ -19,6 +19,7 @@ mod shorten;
 mod tests;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Findings};
+use rqchart_core::ids::MANUAL;
 use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
 
@@ -132,7 +133,7 @@ impl Imported {
             format!("Values of the release {name} in {namespace}, derived from its manifests.")
         } else {
             format!(
-                "Values for a new release, such as {name}, which gets the rows of the old cluster: docs/migrating.md has the steps."
+                "Values for a new release, such as {name}, which gets the rows of the old cluster. The steps are in {MANUAL}/migrating.md"
             )
         });
         text.extend(self.notes.iter().map(|note| format!("#\n{}", comment(note))));

@@ -1,5 +1,6 @@
 //! Finds what a cluster of another chart has, and the release that replaces it lacks.
 
+use rqchart_core::ids::MANUAL;
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, is_rqlite_image};
 
 use super::{flag, scripts_of};
@@ -51,7 +52,7 @@ pub(super) fn concerns<'a>(old: &[Manifest], new: &'a [Manifest]) -> Vec<(&'a Ma
 /// The steps of a plan can back up only a StatefulSet. They would install an empty release, and delete the Deployment.
 fn copy_by_hand(deployment: &Manifest) -> Concern {
     let message = "this Deployment runs rqlite, and the new release starts without its data".to_owned();
-    let remedy = Remedy::Stop("copy the rows as \"From a Deployment\" in docs/migrating.md shows".to_owned());
+    let remedy = Remedy::Stop(format!("copy the rows as {MANUAL}/migrating.md#from-a-deployment shows"));
     Concern::new(ConsequenceKind::UnknownCluster, format!("Deployment/{}", deployment.name), message, remedy)
 }
 

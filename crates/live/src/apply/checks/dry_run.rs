@@ -6,7 +6,7 @@ use rqchart::Manifest;
 use rqchart_core::plan::{Action, Fate};
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::{Findings, REJECTED};
+use super::{Findings, MISSING_NAMESPACE, REJECTED};
 use crate::apply::Change;
 use crate::apply::actions::for_server;
 use crate::apply::sizes::needs_patch;
@@ -23,7 +23,7 @@ impl Cluster {
         let has_namespace = !matches!(self.api.get::<Namespace>(name).await, Ok(None));
         if !has_namespace && !change.options.create_namespace {
             found.add(
-                "missing-namespace",
+                MISSING_NAMESPACE,
                 format!("the namespace {name} doesn't exist: create it, or add --create-namespace"),
             );
         }

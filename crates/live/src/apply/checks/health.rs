@@ -6,7 +6,7 @@ use rqchart::Manifest;
 use rqchart::plan::scripts_of;
 use rqchart_core::plan::{Action, quoted};
 
-use super::{BACKUP_NOT_LOADED, Findings, UNHEALTHY};
+use super::{BACKUP_NOT_LOADED, FORBIDDEN, Findings, UNHEALTHY};
 use crate::apply::Change;
 use crate::apply::actions::for_server;
 use crate::apply::quorum::check_pods;
@@ -37,7 +37,7 @@ impl Cluster {
             if let Err(error) = answered(self.options.retry_for(PATIENCE, check).await)? {
                 let status = release.commands().rqchart("status", "");
                 let is_forbidden = error.kind() == ErrorKind::Forbidden;
-                found.add(if is_forbidden { "forbidden" } else { UNHEALTHY }, format!("{error}. See {status}"));
+                found.add(if is_forbidden { FORBIDDEN } else { UNHEALTHY }, format!("{error}. See {status}"));
             }
         }
         for action in change.actions().collect::<Vec<_>>() {
@@ -53,7 +53,7 @@ impl Cluster {
             };
             // Other checks report a missing Secret.
             if let Some(error) = result.err().filter(|error| error.kind() == ErrorKind::Forbidden) {
-                found.add("forbidden", format!("this change needs a backup, but {error}"));
+                found.add(FORBIDDEN, format!("this change needs a backup, but {error}"));
             }
         }
         Ok(found)

@@ -8,6 +8,7 @@ use rqchart_core::kinds;
 use rqchart_core::plan::{Action, Condition};
 use serde_json::json;
 
+use super::FORBIDDEN;
 use super::Findings;
 use crate::apply::Change;
 use crate::cluster::Cluster;
@@ -31,7 +32,7 @@ impl Cluster {
         for ((group, resource, verb), review) in needed.iter().zip(reviews.await?) {
             if review.object["status"]["allowed"] != true {
                 let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verb}]}}");
-                found.add("forbidden", format!("add this rule to a Role in {}: {rule}", self.namespace()));
+                found.add(FORBIDDEN, format!("add this rule to a Role in {}: {rule}", self.namespace()));
             }
         }
         Ok(found)

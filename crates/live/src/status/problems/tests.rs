@@ -187,3 +187,16 @@ fn a_recovery_is_finished_before_disks_are_enlarged() {
     seen.sets[0].recovering = Some("a-0".to_owned());
     assert_eq!(advice(&seen), "UnfinishedRecovery: rqchart recover");
 }
+
+#[test]
+fn each_kind_of_problem_is_explained() {
+    use rqchart_core::ids::{self, IdKind};
+
+    // serde's error lists all variants.
+    let error = serde_json::from_str::<ProblemKind>(r#""""#).unwrap_err().to_string();
+    let kinds: Vec<_> = error.split('`').skip(3).step_by(2).collect();
+    assert!(kinds.contains(&"stopped") && kinds.contains(&"busy"), "{error}");
+    for kind in kinds {
+        assert!(ids::find(kind).iter().any(|id| (id.name, id.kind) == (kind, IdKind::Problem)), "{kind}");
+    }
+}

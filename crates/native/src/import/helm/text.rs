@@ -1,5 +1,6 @@
 //! Writes the converted values with comments, and the Secrets that they name.
 
+use rqchart_core::ids::MANUAL;
 use rqchart_core::schema;
 use rqchart_core::settings::{Auth, Password};
 use serde_json::{Value, json};
@@ -26,10 +27,10 @@ pub struct Imported<'a>(pub(super) Draft<'a>);
 impl Imported<'_> {
     /// Returns the values for rqchart, with comments. `command` is the one that converts them, for the way to their Secrets.
     pub fn values(&self, command: &str) -> String {
-        let mut text = comment(
+        let mut text = comment(&format!(
             "Values for rqchart, converted from those of the official Helm chart. They are for a new release, which gets the \
-             rows of the old one: docs/migrating.md has the steps.",
-        );
+             rows of the old one. The steps are in {MANUAL}/migrating.md"
+        ));
         if let Some(namespace) = &self.0.namespace {
             let note = format!(
                 "The old release is in the namespace {namespace}. Install the new one there, with -n {namespace}."

@@ -3,6 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::ids::MANUAL;
 
 use crate::objects::{Manifest, list, needed_objects};
 
@@ -34,7 +35,7 @@ pub(super) fn check(manifests: &[Manifest]) -> Vec<Diagnostic> {
             unusable.get(&(kind, namespace.filter(|_| kind == "Issuer"), field("/spec/issuerRef/name")?))?;
         let message = format!("{kind} {} signs the Certificate {}, but {why}", issuer.name, certificate.name);
         let finding = Diagnostic::warning(Code::Contradiction, issuer.path.clone(), message);
-        Some(finding.with_hint("use an issuer with a CA of your own: see docs/certificates.md"))
+        Some(finding.with_hint(format!("use an issuer with a CA of your own: see {MANUAL}/certificates.md")))
     });
     findings.collect()
 }

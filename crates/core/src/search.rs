@@ -1,10 +1,9 @@
-//! Finds settings, codes of findings and consequences in plans by words in their names and descriptions.
+//! Finds settings and ids by words in their names and descriptions.
 
 use std::cmp::Reverse;
 use std::fmt;
 
-use crate::diagnostic::Code;
-use crate::plan::ConsequenceKind;
+use crate::ids::{self, Id};
 use crate::schema::{Reference, Setting};
 
 /// Something that has a name and a description.
@@ -12,10 +11,8 @@ use crate::schema::{Reference, Setting};
 pub enum Topic {
     /// A setting, by its path.
     Setting(String),
-    /// A kind of finding.
-    Finding(Code),
-    /// A kind of consequence, which `plan` prints.
-    Consequence(ConsequenceKind),
+    /// A finding, consequence, problem or obstacle.
+    Id(Id),
 }
 
 impl fmt::Display for Topic {
@@ -23,8 +20,7 @@ impl fmt::Display for Topic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Setting(path) => f.write_str(path),
-            Self::Finding(code) => code.fmt(f),
-            Self::Consequence(kind) => kind.fmt(f),
+            Self::Id(id) => f.write_str(id.name),
         }
     }
 }
@@ -32,7 +28,7 @@ impl fmt::Display for Topic {
 /// Returns the topics that have all words of a query, the best match first, each with the first sentence about it.
 ///
 /// ```
-/// use rqchart_core::topics::search;
+/// use rqchart_core::search::search;
 ///
 /// assert_eq!(search("memory")[0].0.to_string(), "resources.requests.memory");
 /// assert_eq!(search("even number of voters")[0].0.to_string(), "even-voters");
@@ -63,9 +59,13 @@ const LEVELS: [&str; 3] = ["essential", "advanced", "expert"];
 fn all() -> Vec<Entry> {
     let mut entries = Vec::new();
     add_settings(&Reference::built_in().root(), "", &mut entries);
-    let entry = |topic, text, more_text| Entry { topic, other_names: Vec::new(), text, more_text, level: usize::MAX };
-    entries.extend(Code::ALL.iter().map(|code| entry(Topic::Finding(*code), code.cause(), code.fix())));
-    entries.extend(ConsequenceKind::ALL.iter().map(|kind| entry(Topic::Consequence(*kind), kind.meaning(), "")));
+    entries.extend(ids::all().map(|id| Entry {
+        other_names: Vec::new(),
+        text: id.meaning,
+        more_text: id.advice,
+        level: usize::MAX,
+        topic: Topic::Id(id),
+    }));
     entries
 }
 
@@ -140,7 +140,8 @@ mod tests {
             ("PVC", "storage"),
             ("backups schedule", "backup.scheduled.schedule"),
             ("probe password", "auth.probePassword"),
-            ("lose quorum", "scale-in-loses-quorum"),
+            ("loses quorum", "scale-in-loses-quorum"),
+            ("cordoned", "node-cordoned"),
             ("draining", "drain-blocked"),
         ] {
             let found: Vec<_> = search(query).into_iter().map(|(topic, _)| topic.to_string()).collect();

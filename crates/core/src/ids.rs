@@ -1,0 +1,127 @@
+//! One table of everything that has an id. `rqchart explain` and docs/codes.md show it.
+//!
+//! Texts name a page of the manual as `docs/PAGE.md`. [`with_links`] turns that into a link.
+
+pub mod obstacles;
+mod problems;
+
+use crate::diagnostic::{Code, Example};
+use crate::plan::ConsequenceKind;
+
+/// The address of the manual's folder. An installed program doesn't have its pages.
+pub const MANUAL: &str = concat!(env!("CARGO_PKG_REPOSITORY"), "/blob/main/docs");
+
+/// Pairs of released names for one state. Each explains both.
+const SAME_STATE: [[&str; 2]; 2] = [["no-quorum", "quorum-lost"], ["pods-not-ready", "pod-not-ready"]];
+
+/// What an id stands for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum IdKind {
+    /// A mistake in values or manifests.
+    Finding,
+    /// An effect of a change.
+    Consequence,
+    /// Something that is wrong with a running release.
+    Problem,
+    /// A reason why `apply` refuses a change.
+    Obstacle,
+}
+
+/// An id and its explanation. The same name can have one for each [`IdKind`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Id {
+    /// The stable name, such as `even-voters`.
+    pub name: &'static str,
+    /// What it stands for.
+    pub kind: IdKind,
+    /// What it means.
+    pub meaning: &'static str,
+    /// What to do. Empty for consequences, because the plan has steps for them.
+    pub advice: &'static str,
+    /// Which command reports it, and how.
+    pub reported: String,
+    /// Inputs that produce it.
+    pub examples: &'static [Example],
+}
+
+/// Returns all ids, ordered by their kind.
+pub fn all() -> impl Iterator<Item = Id> {
+    let findings = Code::ALL.iter().map(|code| Id {
+        examples: code.examples(),
+        ..Id::new(IdKind::Finding, (code.name(), code.cause(), code.fix()), "")
+    });
+    let consequences = ConsequenceKind::ALL.iter().map(|kind| {
+        let mut reported = format!("Reported by `rqchart plan`, with the verdict: {}.", kind.verdict().in_words());
+        if obstacles::is_obstacle(*kind) {
+            reported.push_str(&format!(" `rqchart apply` refuses such a change, unless you add `--allow {kind}`."));
+        }
+        Id::new(IdKind::Consequence, (kind.name(), kind.meaning(), ""), &reported)
+    });
+    let problems =
+        |table: &'static [Row], reported| table.iter().map(move |row| Id::new(IdKind::Problem, *row, reported));
+    let obstacles = obstacles::TABLE.iter().map(|row| Id::new(IdKind::Obstacle, *row, "Reported by `rqchart apply`."));
+    findings
+        .chain(consequences)
+        .chain(problems(problems::ERRORS, "Reported by `rqchart status` as an error."))
+        .chain(problems(problems::WARNINGS, "Reported by `rqchart status`. The release still counts as healthy."))
+        .chain(obstacles)
+}
+
+/// Returns the ids with a name, and then those with another name for the same state.
+pub fn find(name: &str) -> Vec<Id> {
+    let names = std::iter::once(name).chain(other_name(name));
+    names.flat_map(|name| all().filter(move |id| id.name == name)).collect()
+}
+
+/// Returns the other name of a state that has two.
+pub fn other_name(name: &str) -> Option<&'static str> {
+    SAME_STATE.iter().find(|pair| pair.contains(&name))?.iter().copied().find(|other| *other != name)
+}
+
+/// Replaces each `docs/PAGE` in a text by the result of `link` for `PAGE`, which may have an anchor.
+pub fn with_links(text: &str, link: impl Fn(&str) -> String) -> String {
+    let replace = |word: &str| match word.strip_prefix("docs/") {
+        Some(rest) => {
+            let page = rest.trim_end_matches(['.', ',']);
+            link(page) + &rest[page.len()..]
+        }
+        None => word.to_owned(),
+    };
+    text.split(' ').map(replace).collect::<Vec<_>>().join(" ")
+}
+
+/// The name, meaning and advice of an id.
+type Row = (&'static str, &'static str, &'static str);
+
+impl Id {
+    fn new(kind: IdKind, (name, meaning, advice): Row, reported: &str) -> Self {
+        Self { name, kind, meaning, advice, reported: reported.to_owned(), examples: &[] }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_id_has_one_text_for_its_kind() {
+        for id in all() {
+            assert!(id.meaning.ends_with('.'), "{id:?}");
+            assert!(id.kind == IdKind::Consequence || id.advice.ends_with('.'), "{id:?}");
+            assert_eq!(all().filter(|other| (other.name, other.kind) == (id.name, id.kind)).count(), 1, "{id:?}");
+        }
+    }
+
+    #[test]
+    fn both_names_of_a_state_explain_both() {
+        for [one, other] in SAME_STATE {
+            let names = |name| find(name).iter().map(|id| id.name).collect::<Vec<_>>();
+            assert_eq!((names(one), names(other)), (vec![one, other], vec![other, one]));
+        }
+    }
+
+    #[test]
+    fn a_link_ends_before_the_full_stop() {
+        assert_eq!(with_links("See docs/a.md#b. Or docs/c.md", |page| format!("<{page}>")), "See <a.md#b>. Or <c.md>");
+    }
+}

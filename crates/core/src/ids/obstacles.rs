@@ -1,0 +1,51 @@
+//! The reasons why `rqchart apply` refuses a change.
+
+use super::Row;
+use crate::plan::ConsequenceKind;
+
+/// Defines a constant for each id, and the table of their texts.
+macro_rules! obstacles {
+    ($($constant:ident $name:literal $meaning:literal $advice:literal)*) => {
+        $(#[doc = $name] pub const $constant: &str = $name;)*
+
+        pub(super) const TABLE: &[Row] = &[$(($name, $meaning, $advice)),*];
+    };
+}
+
+obstacles! {
+    NO_SAFE_STEPS "no-safe-steps"
+        "The plan has no safe way, such as with a storage class that doesn't exist or can't expand."
+        "Correct what the message names. `--allow` doesn't accept this."
+    NAME_TAKEN "name-taken"
+        "An object with one of the new names exists, and isn't a part of this release."
+        "Choose another name. `--allow` doesn't accept this."
+    MISSING_NAMESPACE "missing-namespace"
+        "The namespace doesn't exist."
+        "Create it, or add `--create-namespace`."
+    FORBIDDEN "forbidden"
+        "You lack a right in Kubernetes. Or the change needs a backup, and no user of rqlite may take or load one."
+        "Ask for the rights of docs/apply.md#rights. `--allow` doesn't accept this."
+    REJECTED "rejected"
+        "The API server's dry run refuses an object, a change of a claim, or the revision, which may be too large. Or the cluster lacks a CustomResourceDefinition. Or Pod Security, a LimitRange, a quota or another policy refuses a sample of the pods and claims that the StatefulSet would create."
+        "Correct what the message names. `--allow rejected` accepts only refused samples: use it if the policy judges you, and not the controller."
+    MISSING_OBJECT "missing-object"
+        "Pods need something that doesn't exist: a Secret or one of its keys, a ConfigMap, claim, account, class or issuer."
+        "Create it. If a controller creates it, add `--allow missing-object`."
+    QUOTA "quota"
+        "All pods and claims together exceed a ResourceQuota. Quotas with scopes, or for the default storage class, are tried with one sample."
+        "Request less, or raise the quota. If the room is about to be free, add `--allow quota`."
+    NO_NODE "no-node"
+        "No node has the labels, tolerated taints, CPU and memory for a pod, or too few have for a hard antiAffinity. A pod with a volume needs a node that can reach it. The resources that other pods use aren't counted."
+        "Change the settings, or add nodes. If an autoscaler adds them, add `--allow no-node`."
+    UNHEALTHY "unhealthy"
+        "The running cluster is broken, so a restart could make it worse."
+        "Follow the advice of `rqchart status`. If this change is the repair, add `--allow unhealthy`. Two changes need no flag: docs/apply.md#during-an-outage."
+    BACKUP_NOT_LOADED "backup-not-loaded"
+        "An earlier run has failed before it loaded its backup, and the database is empty or doesn't answer."
+        "Load the backup with the command in the message. If this change repairs the pods, add `--allow backup-not-loaded`."
+}
+
+/// Returns whether a consequence of the plan is an obstacle, which `--allow` accepts.
+pub const fn is_obstacle(kind: ConsequenceKind) -> bool {
+    kind.may_lose_data() || matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady)
+}

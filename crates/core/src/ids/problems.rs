@@ -1,0 +1,169 @@
+//! The problems that `rqchart status` reports. A test in `rqchart-live` fails if a `ProblemKind` is missing here.
+
+use super::Row;
+
+const NEXT: &str = "Follow the advice that `status` prints after `next:`.";
+
+pub(super) const ERRORS: &[Row] = &[
+    (
+        "node-down",
+        "The node of a pod or of its local volume is NotReady or gone.",
+        "Bring the node back. If it won't return, run `rqchart recover --lost-node NODE`: docs/nodes.md.",
+    ),
+    (
+        "node-silent",
+        "The API server can't reach a node that still counts as Ready.",
+        "Ask again in a minute, when Kubernetes has noticed it: docs/nodes.md.",
+    ),
+    (
+        "node-cordoned",
+        "A pod's volume binds it to a cordoned node. While the pod still works there, this is a warning.",
+        "Uncordon the node, or move the pod with `rqchart recover --move POD`.",
+    ),
+    (
+        "node-pressure",
+        "A pod's volume binds it to a node that is short of disk, memory or process ids. While the pod still works there, this is a warning.",
+        "Make room on the node, or move the pod with `rqchart recover --move POD`.",
+    ),
+    (
+        "volume-unreachable",
+        "No node that could run a pod can use its volume, as when its zone has no node left.",
+        "Add a node that can use the volume, or give the volume up: docs/nodes.md.",
+    ),
+    (
+        "volume-not-attached",
+        "A pod has the event FailedAttachVolume: its disk may still be attached to another node.",
+        "Wait, or let an administrator mark the old node as out of service: docs/nodes.md.",
+    ),
+    (
+        "data-damaged",
+        "rqlited can't open its log or its snapshots, and ends at every start.",
+        "Rebuild the pod from the others, or rescue the database of a single node: docs/repairs.md.",
+    ),
+    (
+        "busy",
+        "Pods have a leader, but don't tell their state. A long write does that, and so does a disk that hangs.",
+        "Ask again when the write has ended.",
+    ),
+    (
+        "leader-silent",
+        "Pods follow a leader that doesn't answer `status`, as when only its kubelet has failed.",
+        "Check the leader's node. Writes may still work.",
+    ),
+    (
+        "quorum-lost",
+        "Too few voters answer to elect a leader, so writes fail. A majority may still have its data.",
+        "Repair the pods first: the errors before this one name the causes. Then see docs/repairs.md#recover-a-quorum.",
+    ),
+    (
+        "scaled-in-too-fast",
+        "A scale-in has deleted so many voters at once that the others have no quorum.",
+        "Scale out again, and then scale in with `rqchart apply`.",
+    ),
+    (
+        "disks-lost",
+        "The data of so many voters is lost that no majority has it.",
+        "Run `rqchart recover`. It shows what may be lost, and asks first: docs/repairs.md#recover-a-quorum.",
+    ),
+    (
+        "volumes-moved",
+        "The volumes know the members by other addresses, because they come from another namespace or release.",
+        "Run `rqchart recover`.",
+    ),
+    (
+        "no-leader",
+        "A majority of the voters runs, but has no leader. That is normal for a few seconds.",
+        "If it lasts, see docs/operations.md#rqlitenoleader.",
+    ),
+    ("stopped", "The voters have 0 replicas.", "Scale the StatefulSet up again. The disks keep all data."),
+    (
+        "two-clusters",
+        "Several pods lead. If they know the same members, one of them is cut off and accepts no writes. Otherwise they are separate clusters.",
+        "Stop the clients that write, back up both, and decide which one is right: docs/operations.md#rqlitetwoleaders.",
+    ),
+    (
+        "pod-pending",
+        "A pod hasn't started, or waits behind another. This also shows while an update restarts a pod.",
+        NEXT,
+    ),
+    ("pod-failing", "The container of a pod keeps ending.", NEXT),
+    (
+        "pod-not-ready",
+        "A pod is no working member, or is stuck in Terminating. This also shows while an update restarts a pod.",
+        NEXT,
+    ),
+    (
+        "update-stopped",
+        "An updated pod fails, and the others wait for it.",
+        "Correct the values with `rqchart apply`, or go back with `rqchart rollback`.",
+    ),
+    (
+        "member-without-pod",
+        "The leader lists a member whose pod is gone. For a member without a vote, this is a warning.",
+        "Wait until membership.grace is over, or remove the member: docs/repairs.md#remove-a-member-by-hand.",
+    ),
+    (
+        "disk-nearly-full",
+        "A pod has stopped on a full disk, or has no room for its next snapshot. That needs the size of the database and its WAL, and 16 MiB.",
+        "Enlarge the volumes: docs/changes.md#enlarge-volumes.",
+    ),
+    (
+        "certificate-expired",
+        "A certificate in a Secret of the pods has expired. If no pod answers then, nothing is known about the quorum.",
+        "Renew it: docs/certificates.md.",
+    ),
+    (
+        "unfinished-restore",
+        "`rqchart restore` is running, or was interrupted. It notes that in annotations of the StatefulSet.",
+        "If it was interrupted, run it again.",
+    ),
+    (
+        "unfinished-recovery",
+        "`rqchart recover` is running, or was interrupted. It notes that in annotations of the StatefulSet.",
+        "If it was interrupted, run it again.",
+    ),
+    (
+        "rows-differ",
+        "With --rows: the tables of a node differ from those of the others.",
+        "Rebuild that node. If no majority of the voters agrees, only you can decide which rows are right: docs/status.md#compare-the-rows.",
+    ),
+    (
+        "not-compared",
+        "With --rows: a node's rows couldn't be compared.",
+        "Correct the cause in the message, and compare again.",
+    ),
+];
+
+pub(super) const WARNINGS: &[Row] = &[
+    ("claims-too-small", "Volumes are smaller than their claim template.", NEXT),
+    ("update-held", "A partition or OnDelete keeps pods on an older template.", NEXT),
+    (
+        "lagging",
+        "A node is more than 1000 log entries behind, so its reads with `level=none` are old.",
+        "`rqchart status --watch` shows whether the lag shrinks. If it doesn't, the node's disk or CPU is slower than the leader's: docs/operations.md#rqlitefollowerlagging.",
+    ),
+    (
+        "one-node",
+        "One Kubernetes node has so many voters that writes stop with it.",
+        "Move a pod with `rqchart recover --move POD`, or add a node.",
+    ),
+    (
+        "one-zone",
+        "One zone has so many voters that writes stop with it, and a pod could move to a better one.",
+        "Move it with `rqchart recover --move POD`.",
+    ),
+    ("claim-deleted", "The claim of a running pod is deleted, so its disk goes when the pod stops.", NEXT),
+    (
+        "known-bugs",
+        "This version of rqlite has known bugs that can affect data, and that the chart can't prevent.",
+        "Most of them need a certain feature or statement. See which concern you: docs/rqlite-bugs.md.",
+    ),
+    ("backup-failed", "The last job of backup.scheduled has failed.", "`rqchart backup --job` runs it again."),
+    ("backup-suspended", "The schedule of backup.scheduled is paused.", "Set backup.scheduled.suspend to false."),
+    ("certificate-expires", "A certificate expires within a week.", "Renew it: docs/certificates.md."),
+    (
+        "not-checked",
+        "Disks, nodes, volumes, backups or certificates can't be read, such as without a right.",
+        "Correct the cause in the message. Until then, `status` can miss problems.",
+    ),
+];
