@@ -6,10 +6,10 @@
 use jsonschema::ErrorIterator;
 use serde_json::Value;
 
-#[jsonschema::validator(path = "src/values.schema.json", methods = { validate = false, evaluate = false })]
+#[jsonschema::validator(path = "src/values.schema.json", methods = { validate = false, evaluate = false }, pattern_options = { engine = regex })]
 struct ValuesValidator;
 
-#[jsonschema::validator(path = "src/kubernetes.json", methods = { validate = false, evaluate = false })]
+#[jsonschema::validator(path = "src/kubernetes.json", methods = { validate = false, evaluate = false }, pattern_options = { engine = regex })]
 struct KubernetesValidator;
 
 /// A schema and its validator.
