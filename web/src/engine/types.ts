@@ -916,6 +916,8 @@ export interface Score {
   writes: boolean;
   /** The event that ends a long outage. Null if the cluster ends it by itself, or never. */
   until: Until | null;
+  /** What a person must do; `RELEASE` stands for the name and the namespace. Null if the cluster needs no help. */
+  repair: string | null;
 }
 
 /** The results of a built-in scenario. */

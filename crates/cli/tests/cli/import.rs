@@ -13,10 +13,10 @@ fn converted_values_pass_lint() {
         "rqchart import helm a.yaml -f b.yaml",
         "rqchart import helm a.yaml b.yaml > new.yaml && rqchart lint -f new.yaml",
         "rqchart import helm --secrets a.yaml",
-    ]), @"
+    ]), @r"
     $ rqchart import helm a.yaml -f b.yaml
     # Values for rqchart, converted from those of the official Helm chart. They are for a new release, which gets the rows
-    # of the old one: docs/migrating.md has the steps.
+    # of the old one. The steps are in https://github.com/rqchart/rqchart/blob/main/docs/migrating.md
     #
     # The texts of these Secrets are in the old values. Create them first:
     #   rqlite-users: your users, and new passwords for those of the pods.

@@ -10,33 +10,42 @@ use crate::workdir::Workdir;
 #[test]
 fn every_scenario_is_played_on_the_default_cluster() {
     let run = Workdir::new().run("rqchart simulate rqdb --set auth.existingSecret=users");
-    assert_snapshot!(run.success(), @"
-    scenario                  verdict      no writes  cause
-    initial                   held            12.8 s
-    leader-kill               held             1.7 s
-    leader-restart            held             0.1 s
-    down-long                 held             1.7 s*
-    cut-off                   held             1.7 s*
-    node-lost                 held             1.7 s*
-    zone-lost                 held             1.7 s*
-    follower-kill             held             0.0 s
-    frozen                    held             0.0 s
-    two-down                  held            63.5 s
-    scale-out-5               held             0.0 s
-    scale-out-7               held             0.0 s
-    whole-restart             held            64.0 s
-    power-cut                 held             8.6 s
-    rolling-restart           held             0.1 s
-    drain                     held             0.1 s
-    slow-dns                  held             0.1 s
-    disk-lost                 held             1.7 s
-    disk-lost-cold            held            67.7 s
-    lagging-and-empty         held             8.6 s
-    lagging-and-empty-leader  held             8.6 s
-    majority-lost             held            27.0 s
-    recovery                  held           120.7 s
+    assert_snapshot!(run.success(), @r"
+    scenario                  verdict             no writes  cause
+    initial                   held                   12.8 s
+    leader-kill               held                    1.7 s
+    leader-restart            held                    0.1 s
+    down-long                 held                    1.7 s*
+    cut-off                   held                    1.7 s*
+    node-lost                 held                    1.7 s*
+    zone-lost                 held                    1.7 s*
+    follower-kill             held                    0.0 s
+    frozen                    held                    0.0 s
+    two-down                  held         until it returns
+    scale-out-5               held                    0.0 s
+    scale-out-7               held                    0.0 s
+    whole-restart             held          until scaled up
+    power-cut                 held                    8.6 s
+    rolling-restart           held                    0.1 s
+    drain                     held                    0.1 s
+    slow-dns                  held                    0.1 s
+    disk-lost                 held                    1.7 s
+    disk-lost-cold            held          until scaled up
+    lagging-and-empty         held                    8.6 s
+    lagging-and-empty-leader  held                    8.6 s
+    majority-lost             held                   27.0 s
+    recovery                  held          until recovered
 
     * Some requests also fail for about 50 s: a Service sends them to a dead or cut-off node until Kubernetes notices.
+
+    What to do in majority-lost, recovery:
+      Run `rqchart recover rqdb --namespace default`. It shows what may be lost, and asks first.
+
+    What to do in whole-restart, disk-lost-cold:
+      Scale the StatefulSet up again. The disks keep all data.
+
+    What to do in two-down:
+      Start or reconnect the machine. If it is gone for good, run `rqchart recover rqdb --namespace default --lost-node NODE`. If the only copy was on its local disk, restore a backup.
 
     node-gone (not counted for the exit code): The node of pod 0 never returns. Then pod 1 is deleted.
       stuck: there is no leader: rqdb-1 was not created, because the ordered formation waits for rqdb-0, whose node is gone
@@ -47,10 +56,13 @@ fn every_scenario_is_played_on_the_default_cluster() {
 fn failures_that_two_voters_do_not_survive_have_a_cause() {
     let run = Workdir::new().run("rqchart simulate rqdb --set replicas=2 -s disk-lost -s leader-kill");
     assert_eq!(run.code, 1, "{run}");
-    assert_snapshot!(run.stdout(), @"
+    assert_snapshot!(run.stdout(), @r"
     scenario     verdict      no writes  cause
     disk-lost    stuck            6.0 s  there is no leader: 2 of 2 voters are needed, but only 1 can vote; rqdb-0 has an empty disk, so it can't vote before it has joined a leader
     leader-kill  held             3.6 s
+
+    What to do in disk-lost:
+      Run `rqchart recover rqdb --namespace default`. It shows what may be lost, and asks first.
     ");
 }
 

@@ -80,7 +80,7 @@ fn words_are_searched() {
         "rqchart explain backup s3 bucket",
         "rqchart explain volume-change",
         "rqchart explain workload identity",
-    ]), @r#"
+    ]), @r"
     $ rqchart explain memory
     resources.requests.memory                              Memory in bytes.
     resources.limits.memory                                Memory in bytes.
@@ -102,6 +102,7 @@ fn words_are_searched() {
     metrics.exporter.resources.limits                      What the container may use at most.
     backup.scheduled.resources.limits                      What the container may use at most.
     yaml-limit                                             A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings.
+    2 more: add a word to see fewer
     $ rqchart explain backup s3 bucket
     backup.automatic.s3.bucket          The bucket.
     backup.scheduled.s3.bucket          The bucket.
@@ -120,7 +121,7 @@ fn words_are_searched() {
 
     Volumes get another class, another access mode or a smaller size. Existing claims can't be changed like that, so the steps delete the disks one after the other.
 
-    Reported by `rqchart plan`, with the verdict: needs steps
+    Reported by `rqchart plan`, with the verdict: needs steps.
     $ rqchart explain workload identity
     serviceAccount.annotations              Its annotations, for example for a cloud's workload identity.
     restore.s3.credentialsSecret            A Secret with the access keys.
@@ -128,7 +129,7 @@ fn words_are_searched() {
     backup.automatic.s3.credentialsSecret   A Secret with the access keys.
     backup.automatic.gcs.credentialsSecret  A Secret with the key file of a service account.
     backup.scheduled.s3.credentialsSecret   A Secret with the access keys.
-    "#);
+    ");
 }
 
 #[test]
@@ -159,9 +160,9 @@ fn unknown_names_get_a_hint() {
     Values of the rqlite chart.
     $ rqchart explain
     ! error: the following required arguments were not provided:
-    !   <PATH|CODE|WORDS>...
+    !   <PATH|ID|WORDS>...
     ! 
-    ! Usage: rqchart explain <PATH|CODE|WORDS>...
+    ! Usage: rqchart explain <PATH|ID|WORDS>...
     ! 
     ! For more information, try '--help'.
     exit 2
@@ -271,45 +272,59 @@ fn help_and_version_go_to_standard_output() {
     let workdir = Workdir::new();
     assert_snapshot!(workdir.session(&["rqchart --help", "rqchart template -h", "rqchart --version"]), @r#"
     $ rqchart --help
-    Packages rqlite for Kubernetes: renders and checks manifests, plans changes, simulates failures
+    Runs rqlite on Kubernetes: checks values, and installs and changes a release safely with `rqchart apply`
 
     Usage: rqchart <COMMAND>
 
-    Commands:
-      template     Render the manifests of a release to standard output
-      lint         Check values or finished manifests, and print errors and warnings
-      plan         Show what a change does to a running cluster, and the safe steps
-      simulate     Simulate failures and operations on the cluster that the values describe
+    Install and change:
       apply        Install or change a release: check everything first, and then run the safe steps
+      plan         Show what a change does to a running cluster, and the safe steps
       history      List the revisions of a release
       get          Print a part of a revision: its values
       rollback     Return to the manifests of an earlier revision; the rows stay as they are
       delete       Delete a release, and keep its volumes
-      test         Try values on a cluster, with failures and scaling of a throwaway release
+
+    Watch, back up and repair:
       status       Show whether a running cluster is healthy, who leads, and what is wrong
+      shell        Open rqlite's shell in a running cluster
       backup       Save a checked copy of a running database, or use the scheduled copies
       restore      Replace the data of a running cluster by a copy
       recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
-      shell        Open rqlite's shell in a running cluster
-      explain      Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
-      schema       Print the JSON Schema of values
+
+    Write values:
+      serve        Serve the web configurator on this machine
+      explain      Explain a setting (`storage.size`) or an id (`even-voters`), or search for words (`memory`)
       show         Print a part of the chart
-      create       Write the chart's files into a folder, to edit them and render them with --chart
-      package      Write the chart as a reproducible archive
-      export       Write a release for another tool: as a Helm chart
+      schema       Print the JSON Schema of values
       import       Make values from what you have: manifests, a running cluster, or values of the official Helm chart
       users        Make a Secret with users and passwords, for auth.existingSecret
-      serve        Serve the web configurator on this machine
+
+    Check values:
+      lint         Check values or finished manifests, and print errors and warnings
+      simulate     Simulate failures and operations on the cluster that the values describe
+      test         Try values on a cluster, with failures and scaling of a throwaway release
+
+    Render for other tools:
+      template     Render the manifests of a release to standard output
+      export       Write a release for another tool: as a Helm chart
       fn           Render clusters inside kustomize or kpt, as a KRM function
       post-render  Render clusters inside Helm, as a post-renderer
       argocd       Render clusters inside Argo CD, as a config management plugin
+
+    Edit the chart:
+      create       Write the chart's files into a folder, to edit them and render them with --chart
+      package      Write the chart as a reproducible archive
+
+    Set up:
       completion   Print a completion script for a shell
 
     Options:
       -h, --help     Print help
       -V, --version  Print version
 
-    Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run. For plan also 3 needs steps, 4 dangerous.
+    Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.
+    For apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.
+    For plan: 3 needs steps, 4 dangerous.
     $ rqchart template -h
     Render the manifests of a release to standard output
 
@@ -356,47 +371,61 @@ fn invalid_arguments_are_refused() {
         "rqchart template --sett replicas=3",
         "rqchart template --set",
         "rqchart template -o xml",
-    ]), @r#"
+    ]), @r"
     $ rqchart | head -1
-    ! Packages rqlite for Kubernetes: renders and checks manifests, plans changes, simulates failures
+    ! Runs rqlite on Kubernetes: checks values, and installs and changes a release safely with `rqchart apply`
     ! 
     ! Usage: rqchart <COMMAND>
     ! 
-    ! Commands:
-    !   template     Render the manifests of a release to standard output
-    !   lint         Check values or finished manifests, and print errors and warnings
-    !   plan         Show what a change does to a running cluster, and the safe steps
-    !   simulate     Simulate failures and operations on the cluster that the values describe
+    ! Install and change:
     !   apply        Install or change a release: check everything first, and then run the safe steps
+    !   plan         Show what a change does to a running cluster, and the safe steps
     !   history      List the revisions of a release
     !   get          Print a part of a revision: its values
     !   rollback     Return to the manifests of an earlier revision; the rows stay as they are
     !   delete       Delete a release, and keep its volumes
-    !   test         Try values on a cluster, with failures and scaling of a throwaway release
+    ! 
+    ! Watch, back up and repair:
     !   status       Show whether a running cluster is healthy, who leads, and what is wrong
+    !   shell        Open rqlite's shell in a running cluster
     !   backup       Save a checked copy of a running database, or use the scheduled copies
     !   restore      Replace the data of a running cluster by a copy
     !   recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
-    !   shell        Open rqlite's shell in a running cluster
-    !   explain      Explain a setting (`storage.size`) or a finding (`even-voters`), or search for words (`memory`)
-    !   schema       Print the JSON Schema of values
+    ! 
+    ! Write values:
+    !   serve        Serve the web configurator on this machine
+    !   explain      Explain a setting (`storage.size`) or an id (`even-voters`), or search for words (`memory`)
     !   show         Print a part of the chart
-    !   create       Write the chart's files into a folder, to edit them and render them with --chart
-    !   package      Write the chart as a reproducible archive
-    !   export       Write a release for another tool: as a Helm chart
+    !   schema       Print the JSON Schema of values
     !   import       Make values from what you have: manifests, a running cluster, or values of the official Helm chart
     !   users        Make a Secret with users and passwords, for auth.existingSecret
-    !   serve        Serve the web configurator on this machine
+    ! 
+    ! Check values:
+    !   lint         Check values or finished manifests, and print errors and warnings
+    !   simulate     Simulate failures and operations on the cluster that the values describe
+    !   test         Try values on a cluster, with failures and scaling of a throwaway release
+    ! 
+    ! Render for other tools:
+    !   template     Render the manifests of a release to standard output
+    !   export       Write a release for another tool: as a Helm chart
     !   fn           Render clusters inside kustomize or kpt, as a KRM function
     !   post-render  Render clusters inside Helm, as a post-renderer
     !   argocd       Render clusters inside Argo CD, as a config management plugin
+    ! 
+    ! Edit the chart:
+    !   create       Write the chart's files into a folder, to edit them and render them with --chart
+    !   package      Write the chart as a reproducible archive
+    ! 
+    ! Set up:
     !   completion   Print a completion script for a shell
     ! 
     ! Options:
     !   -h, --help     Print help
     !   -V, --version  Print version
     ! 
-    ! Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run. For plan also 3 needs steps, 4 dangerous.
+    ! Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.
+    ! For apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.
+    ! For plan: 3 needs steps, 4 dangerous.
     $ rqchart templat
     ! error: unrecognized subcommand 'templat'
     ! 
@@ -435,7 +464,7 @@ fn invalid_arguments_are_refused() {
     ! 
     ! For more information, try '--help'.
     exit 2
-    "#);
+    ");
 }
 
 #[test]
