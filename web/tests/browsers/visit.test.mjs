@@ -37,6 +37,12 @@ const BROWSERS = {
 const withText = (element, text) => `//${element}[contains(., "${text}")]`;
 const tab = (name) => withText('button[@role="tab"]', name);
 
+/** Runs in the page. XPath doesn't reach the editor, because it is in a shadow tree. */
+function focusEditor() {
+  const host = [...document.querySelectorAll("div")].find((element) => element.shadowRoot);
+  host.shadowRoot.querySelector(".cm-content").focus();
+}
+
 for (const [name, { missing, options }] of Object.entries(BROWSERS)) {
   const reason = missing || (!(existsSync(`${DIST}/index.html`) && RQCHART) && "the page or the program is not built");
   it(`a visit in ${name} ends with the same manifests as the program's`, { skip: reason && `skipped: ${reason}` }, async (context) => {
@@ -51,8 +57,8 @@ for (const [name, { missing, options }] of Object.entries(BROWSERS)) {
       await browser.waitFor(withText("li", "Clients log in with a password."));
 
       await browser.click(tab("values.yaml"));
-      await browser.click('(//div[contains(@class, "cm-line")])[last()]');
-      await browser.type("replicas: 5");
+      await eventually(() => browser.evaluate(focusEditor));
+      await browser.type("replicas: 5\uE007"); // Enter
       await browser.waitFor(withText("li", "copied to 5 pods"));
       await browser.click(tab("Simulate"));
       await browser.waitFor(withText('div[contains(@class, "outcome")]', "No data was lost"));

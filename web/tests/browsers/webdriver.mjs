@@ -22,7 +22,7 @@ export async function startSession({ command, capabilities, env }) {
   const driver = spawn(program, args, { env: { ...process.env, ...env }, stdio: "ignore", detached: true });
   const stop = () => process.kill(-driver.pid);
   async function send(method, path, body) {
-    const request = { method, body: JSON.stringify(body) };
+    const request = { method, headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
     const response = await fetch(`http://127.0.0.1:${port}${path}`, request);
     const { value } = await response.json();
     if (!response.ok) throw new Error(`${path}: ${value.error}: ${value.message}`);
