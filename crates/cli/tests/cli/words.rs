@@ -363,69 +363,21 @@ fn help_and_version_go_to_standard_output() {
 }
 
 #[test]
+fn without_a_command_the_help_is_an_error() {
+    let workdir = Workdir::new();
+    let run = workdir.run("rqchart 2>&1 >/dev/null");
+    assert_eq!((run.code, run.stdout()), (2, workdir.run("rqchart --help").stdout()));
+}
+
+#[test]
 fn invalid_arguments_are_refused() {
     assert_snapshot!(Workdir::new().session(&[
-        "rqchart | head -1",
         "rqchart templat",
         "rqchart template a b",
         "rqchart template --sett replicas=3",
         "rqchart template --set",
         "rqchart template -o xml",
     ]), @r"
-    $ rqchart | head -1
-    ! Runs rqlite on Kubernetes: checks values, and installs and changes a release safely with `rqchart apply`
-    ! 
-    ! Usage: rqchart <COMMAND>
-    ! 
-    ! Install and change:
-    !   apply        Install or change a release: check everything first, and then run the safe steps
-    !   plan         Show what a change does to a running cluster, and the safe steps
-    !   history      List the revisions of a release
-    !   get          Print a part of a revision: its values
-    !   rollback     Return to the manifests of an earlier revision; the rows stay as they are
-    !   delete       Delete a release, and keep its volumes
-    ! 
-    ! Watch, back up and repair:
-    !   status       Show whether a running cluster is healthy, who leads, and what is wrong
-    !   shell        Open rqlite's shell in a running cluster
-    !   backup       Save a checked copy of a running database, or use the scheduled copies
-    !   restore      Replace the data of a running cluster by a copy
-    !   recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
-    ! 
-    ! Write values:
-    !   serve        Serve the web configurator on this machine
-    !   explain      Explain a setting (`storage.size`) or an id (`even-voters`), or search for words (`memory`)
-    !   show         Print a part of the chart
-    !   schema       Print the JSON Schema of values
-    !   import       Make values from what you have: manifests, a running cluster, or values of the official Helm chart
-    !   users        Make a Secret with users and passwords, for auth.existingSecret
-    ! 
-    ! Check values:
-    !   lint         Check values or finished manifests, and print errors and warnings
-    !   simulate     Simulate failures and operations on the cluster that the values describe
-    !   test         Try values on a cluster, with failures and scaling of a throwaway release
-    ! 
-    ! Render for other tools:
-    !   template     Render the manifests of a release to standard output
-    !   export       Write a release for another tool: as a Helm chart
-    !   fn           Render clusters inside kustomize or kpt, as a KRM function
-    !   post-render  Render clusters inside Helm, as a post-renderer
-    !   argocd       Render clusters inside Argo CD, as a config management plugin
-    ! 
-    ! Edit the chart:
-    !   create       Write the chart's files into a folder, to edit them and render them with --chart
-    !   package      Write the chart as a reproducible archive
-    ! 
-    ! Set up:
-    !   completion   Print a completion script for a shell
-    ! 
-    ! Options:
-    !   -h, --help     Print help
-    !   -V, --version  Print version
-    ! 
-    ! Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.
-    ! For apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.
-    ! For plan: 3 needs steps, 4 dangerous.
     $ rqchart templat
     ! error: unrecognized subcommand 'templat'
     ! 
