@@ -140,7 +140,7 @@ mod tests {
             ("PVC", "storage"),
             ("backups schedule", "backup.scheduled.schedule"),
             ("probe password", "auth.probePassword"),
-            ("loses quorum", "scale-in-loses-quorum"),
+            ("lose quorum", "scale-in-loses-quorum"),
             ("cordoned", "node-cordoned"),
             ("draining", "drain-blocked"),
         ] {
