@@ -8,7 +8,7 @@ use std::process::Command;
 use rqchart::chart;
 use rqchart::values::{self, Layer};
 use rqchart_core::schema;
-use rqchart_core::settings::Values;
+use rqchart_core::settings::latest::Values;
 
 #[test]
 fn the_embedded_chart_has_all_files_of_its_folder() {
@@ -54,7 +54,7 @@ fn values_yaml_has_the_defaults() {
     let text = chart::embedded_file("values.yaml").unwrap();
     let merged = values::merge(&[Layer::File { name: "values.yaml", text: text.as_bytes() }]);
     assert_eq!(merged.diagnostics(), []);
-    assert_eq!(schema::parse(merged.values()).unwrap(), Values::default());
+    assert_eq!(schema::read(merged.values()).unwrap(), Values::default());
 }
 
 #[test]

@@ -97,7 +97,7 @@ fn stateful_sets(values: &Value) -> Option<Arc<Sets>> {
 }
 
 fn rendered_sets(values: &Value) -> Option<Sets> {
-    schema::parse(values).ok()?;
+    schema::read(values).ok()?;
     let rendering = render(values, &release("shop", "default"));
     let manifests = rqchart::objects::parse(&rendering.documents).ok()?;
     let sets = manifests.into_iter().filter(|manifest| manifest.kind == "StatefulSet").map(|manifest| manifest.object);

@@ -13,7 +13,7 @@ use crate::{golden, plan_accounted, plan_edited, release, render};
 
 /// Returns the manifests of valid values.
 fn objects(values: &Value) -> Option<Vec<Manifest>> {
-    schema::parse(values).ok()?;
+    schema::read(values).ok()?;
     let documents = render(values, &release("shop", "default")).documents;
     (!documents.is_empty()).then(|| objects::parse(&documents).unwrap())
 }

@@ -84,7 +84,7 @@ fn full_context() -> Value {
     ];
     let values = names.map(|name| golden::case(name).values);
     let contexts = values.into_iter().chain([affinity]).map(|values| {
-        let topology = Topology::new(schema::parse(&values).unwrap(), &release("rqdb", "default"));
+        let topology = Topology::from_values(schema::read(&values).unwrap(), &release("rqdb", "default"));
         let chart = Chart::embedded();
         serde_json::to_value(context::build(&topology, &chart)).unwrap()
     });

@@ -8,6 +8,8 @@ use clap::Args;
 use rqchart_core::plan::KubeContext;
 
 pub(crate) use findings::FindingArgs;
+#[cfg(feature = "live")]
+pub(crate) use findings::finding_ids;
 
 /// Sources of values, from the lowest to the highest: preset, link, files, --set-json, --set, --set-string, --set-file, --set-literal.
 #[derive(Debug, Clone, Default, Args)]

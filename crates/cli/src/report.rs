@@ -13,7 +13,7 @@ mod text;
 
 use std::io::{self, Write};
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 
 use crate::failure::Failure;
 use text::{BLUE, RED, Style, YELLOW};
@@ -23,7 +23,8 @@ pub(crate) use progress::{Progress, while_working};
 pub(crate) use text::printable_lines;
 
 /// Prints findings to standard error, with the line and a caret where there is one.
-pub(crate) fn findings(findings: &[Diagnostic]) {
+pub(crate) fn findings(findings: &[impl Clone + Into<Finding>]) {
+    let findings: Vec<Finding> = findings.iter().cloned().map(Into::into).collect();
     let findings: Vec<_> = findings.iter().map(Into::into).collect();
     print_text(&text::report(&findings, &Style::for_stderr()));
 }
@@ -39,7 +40,7 @@ fn print_text(text: &str) {
 }
 
 /// Prints a finding about the release that a values file describes.
-pub(crate) fn finding_of(file: &str, finding: &Diagnostic) {
+pub(crate) fn finding_of(file: &str, finding: &Finding) {
     print_text(&text::report(&[checked::Unique::of(file, finding)], &Style::for_stderr()));
 }
 

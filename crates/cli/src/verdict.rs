@@ -17,7 +17,7 @@ pub(crate) enum Verdict {
 
 impl Verdict {
     /// Returns the verdict for findings. With `strict`, warnings count as errors.
-    pub(crate) fn from_findings(findings: &[Diagnostic], strict: bool) -> Self {
-        if findings.iter().any(|finding| strict || finding.is_error()) { Self::Findings } else { Self::Fine }
+    pub(crate) fn from_findings(findings: &[impl AsRef<Diagnostic>], strict: bool) -> Self {
+        if findings.iter().any(|finding| strict || finding.as_ref().is_error()) { Self::Findings } else { Self::Fine }
     }
 }

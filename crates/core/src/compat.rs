@@ -1,11 +1,14 @@
 //! All code that exists only for programs written against a released version. docs/stability.md has the promise.
 //!
-//! Each module here is re-exported at its older path. Only two deprecated fields must stay in their structs:
-//! `topology::Settings::backup` and `topology::Access::tls`.
+//! Each module here is re-exported at its older path. Only deprecated fields must stay in their structs, in `topology`.
 
 #![expect(deprecated)]
 
+#[macro_use]
+mod frozen;
+pub(crate) mod findings;
 pub(crate) mod schema;
+pub(crate) mod settings;
 #[doc(hidden)]
 pub mod topics;
 #[doc(hidden)]
@@ -15,8 +18,13 @@ pub mod values;
 use std::collections::BTreeMap;
 
 use crate::release::Release;
-use crate::settings::{Quantity, ScheduledBackup};
+use crate::settings::Quantity;
+use crate::settings::latest::ScheduledBackup;
 use crate::topology::{Metadata, Topology};
+use frozen::Frozen;
+
+/// Derived code names the type of a deprecated field, and would get a warning for it.
+pub(crate) type ReleasedIssuerKind = settings::IssuerKind;
 
 pub(crate) mod plan {
     pub use crate::plan::{ConsequenceKind as Kind, PlanVerdict as Verdict};
@@ -28,10 +36,29 @@ pub(crate) mod simulate {
     };
 }
 
+/// Returns settings for a deprecated field of the topology. The field beside it has all of them.
+pub(crate) fn freeze<T: Frozen<Successor: Clone>>(latest: &T::Successor) -> T {
+    T::freeze(latest.clone())
+}
+
+/// The same, for a field with a type of 1b64549.
+pub(crate) fn freeze_twice<T: Frozen<Successor: Frozen<Successor: Clone>>>(
+    latest: &<T::Successor as Frozen>::Successor,
+) -> T {
+    T::freeze(freeze(latest))
+}
+
 impl Topology {
-    /// The same as [`Topology::new`], for the types of [`crate::values`].
+    /// The same as [`Topology::from_values`], for the frozen types of [`crate::settings`].
     #[doc(hidden)]
-    #[deprecated(note = "use `Topology::new`")]
+    #[deprecated(note = "use `Topology::from_values`")]
+    pub fn new(values: settings::Values, release: &Release) -> Self {
+        Self::from_values(values.into(), release)
+    }
+
+    /// The same, for the types of [`crate::values`].
+    #[doc(hidden)]
+    #[deprecated(note = "use `Topology::from_values`")]
     pub fn resolve(values: crate::values::Values, release: &Release) -> Self {
         Self::new(values.into(), release)
     }

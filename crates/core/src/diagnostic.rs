@@ -1,11 +1,11 @@
 //! Findings about the user's input: what is wrong, where, and what to write instead.
 //!
-//! A stage that finds a mistake adds a [`Diagnostic`] and continues, so that one run reports all mistakes.
-//! Printing them is up to the caller.
+//! A stage that finds a mistake adds a [`Diagnostic`] and continues, so that one run reports all mistakes. A [`Finding`] also has its
+//! rule and its correction. Printing them is up to the caller.
 
 mod code;
 mod codes;
-mod correction;
+mod finding;
 mod findings;
 
 use std::fmt;
@@ -14,7 +14,7 @@ use serde::Serialize;
 
 pub use code::{Example, Input};
 pub use codes::Code;
-pub use correction::Correction;
+pub use finding::{Correction, Finding, Rule};
 pub use findings::Findings;
 
 /// The most findings that are reported about invalid values. Explaining, locating and masking each takes time.

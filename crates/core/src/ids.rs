@@ -7,6 +7,7 @@ mod problems;
 
 use crate::diagnostic::{Code, Example};
 use crate::plan::ConsequenceKind;
+use crate::rules;
 
 /// The address of the manual's folder. An installed program doesn't have its pages.
 pub const MANUAL: &str = concat!(env!("CARGO_PKG_REPOSITORY"), "/blob/main/docs");
@@ -19,6 +20,8 @@ const SAME_STATE: [[&str; 2]; 2] = [["no-quorum", "quorum-lost"], ["pods-not-rea
 pub enum IdKind {
     /// A mistake in values or manifests.
     Finding,
+    /// A check that reports findings. Its id is more exact than their code.
+    Rule,
     /// An effect of a change.
     Consequence,
     /// Something that is wrong with a running release.
@@ -36,7 +39,7 @@ pub struct Id {
     pub kind: IdKind,
     /// What it means.
     pub meaning: &'static str,
-    /// What to do. Empty for consequences, because the plan has steps for them.
+    /// What to do. Empty for rules and consequences, because their findings have hints and the plan has steps.
     pub advice: &'static str,
     /// Which command reports it, and how.
     pub reported: String,
@@ -50,6 +53,10 @@ pub fn all() -> impl Iterator<Item = Id> {
         examples: code.examples(),
         ..Id::new(IdKind::Finding, (code.name(), code.cause(), code.fix()), "")
     });
+    let rules = rules::all().map(|rule| {
+        let codes: Vec<_> = rule.codes.iter().map(|code| code.name()).collect();
+        Id::new(IdKind::Rule, (rule.id, rule.summary, ""), &format!("Reported as {}.", codes.join(", ")))
+    });
     let consequences = ConsequenceKind::ALL.iter().map(|kind| {
         let mut reported = format!("Reported by `rqchart plan`, with the verdict: {}.", kind.verdict().in_words());
         if obstacles::is_obstacle(*kind) {
@@ -61,6 +68,7 @@ pub fn all() -> impl Iterator<Item = Id> {
         |table: &'static [Row], reported| table.iter().map(move |row| Id::new(IdKind::Problem, *row, reported));
     let obstacles = obstacles::TABLE.iter().map(|row| Id::new(IdKind::Obstacle, *row, "Reported by `rqchart apply`."));
     findings
+        .chain(rules)
         .chain(consequences)
         .chain(problems(problems::ERRORS, "Reported by `rqchart status` as an error."))
         .chain(problems(problems::WARNINGS, "Reported by `rqchart status`. The release still counts as healthy."))
@@ -107,9 +115,16 @@ mod tests {
     fn each_id_has_one_text_for_its_kind() {
         for id in all() {
             assert!(id.meaning.ends_with('.'), "{id:?}");
-            assert!(id.kind == IdKind::Consequence || id.advice.ends_with('.'), "{id:?}");
+            assert!(matches!(id.kind, IdKind::Rule | IdKind::Consequence) || id.advice.ends_with('.'), "{id:?}");
             assert_eq!(all().filter(|other| (other.name, other.kind) == (id.name, id.kind)).count(), 1, "{id:?}");
         }
+    }
+
+    #[test]
+    fn no_rule_has_the_name_of_anything_else() {
+        let names = rules::all().map(|rule| rule.id);
+        let taken = |name: &&str| find(name).len() > 1 || crate::schema::Reference::built_in().find(name).is_ok();
+        assert_eq!(names.filter(taken).collect::<Vec<_>>(), [""; 0]);
     }
 
     #[test]

@@ -2,9 +2,9 @@
 //!
 //! # Stages
 //!
-//! 1. [`schema::parse`] converts JSON to [`settings::Values`], or returns every finding about it.
-//! 2. [`topology::Topology::new`] derives the whole cluster from values and a [`release::Release`]: names, roles, addresses.
-//! 3. [`rules::check`] finds problems that involve several settings.
+//! 1. [`schema::read`] converts JSON to [`settings::latest::Values`], or returns every finding about it.
+//! 2. [`topology::Topology::from_values`] derives the whole cluster from values and a [`release::Release`]: names, roles, addresses.
+//! 3. [`rules::findings`] finds problems that involve several settings.
 //!
 //! From the cluster, [`picture::Picture`] and [`summary::Summary`] make a drawing and a text, [`simulate`] plays failures, and
 //! [`plan`] compares two versions of its manifests.

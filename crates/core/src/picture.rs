@@ -211,8 +211,8 @@ impl Picture {
     /// # use rqchart_core::{picture::{Picture, PodRole}, schema, topology::Topology};
     /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-    /// let values = schema::parse(&serde_json::json!({ "replicas": 3, "readers": { "replicas": 1 } })).unwrap();
-    /// let picture = Picture::of(&Topology::new(values, &release));
+    /// let values = schema::read(&serde_json::json!({ "replicas": 3, "readers": { "replicas": 1 } })).unwrap();
+    /// let picture = Picture::of(&Topology::from_values(values, &release));
     /// let [voters, readers] = &picture.sets[..] else { panic!() };
     /// assert!(voters.pods[0].may_found && voters.pods[2].seed && !voters.pods[2].may_found);
     /// assert_eq!((voters.pods[1].zone.as_str(), voters.pods[1].node.as_str()), ("b", "b1"));

@@ -21,18 +21,18 @@ use std::sync::OnceLock;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::Values;
+use crate::diagnostic::{Code, Diagnostic, Finding};
+use crate::settings::latest::Values;
 
-#[doc(hidden)]
 pub use crate::compat::schema::*;
 pub use generate::{Dialect, generate};
 pub use groups::GROUPS;
-pub use kubernetes::{lint, lint_object};
+pub use kubernetes::{check_parts, lint_object};
 pub use kubernetes_versions::lint_version;
 pub use reference::Reference;
 pub use setting::{Effect, Setting};
-pub use valid_part::ValidPart;
+#[doc(hidden)] // for the renderer
+pub use valid_part::PartlyValid;
 
 /// The JSON Schema of the values, as text. `x-rqchart` annotations contain what forms and documentation need to know.
 ///
@@ -55,24 +55,24 @@ pub fn document() -> &'static Value {
 ///
 /// ```
 /// use rqchart_core::schema;
-/// let values = schema::parse(&serde_json::json!({ "replicas": 5 })).unwrap();
+/// let values = schema::read(&serde_json::json!({ "replicas": 5 })).unwrap();
 /// assert_eq!(values.replicas.get(), 5);
 ///
-/// let findings = schema::parse(&serde_json::json!({ "replicsa": 5 })).unwrap_err();
+/// let findings = schema::read(&serde_json::json!({ "replicsa": 5 })).unwrap_err();
 /// assert_eq!(findings[0].hint.as_deref(), Some(r#"did you mean "replicas"?"#));
 /// ```
-pub fn parse(json: &Value) -> Result<Values, Vec<Diagnostic>> {
-    parse_if_valid(json).ok_or_else(|| explain(json))
+pub fn read(json: &Value) -> Result<Values, Vec<Finding>> {
+    read_if_valid(json).ok_or_else(|| explain(json))
 }
 
 /// Converts JSON to values, without findings if it is invalid. This is faster for code that tries many values.
 ///
 /// ```
 /// # use rqchart_core::schema;
-/// assert!(schema::parse_if_valid(&serde_json::json!({ "replicas": 5 })).is_some());
-/// assert!(schema::parse_if_valid(&serde_json::json!({ "replicas": 0 })).is_none());
+/// assert!(schema::read_if_valid(&serde_json::json!({ "replicas": 5 })).is_some());
+/// assert!(schema::read_if_valid(&serde_json::json!({ "replicas": 0 })).is_none());
 /// ```
-pub fn parse_if_valid(json: &Value) -> Option<Values> {
+pub fn read_if_valid(json: &Value) -> Option<Values> {
     validator::VALUES.is_valid(json).then(|| Values::deserialize(&*without_global(json)).ok())?
 }
 
@@ -88,11 +88,12 @@ fn without_global(json: &Value) -> std::borrow::Cow<'_, Value> {
     }
 }
 
-fn explain(json: &Value) -> Vec<Diagnostic> {
+fn explain(json: &Value) -> Vec<Finding> {
     let mut findings = findings::all(json);
     if findings.is_empty() {
         // This is a bug, which the property test looks for. Even then, invalid values must not be rendered.
-        findings.push(Diagnostic::error(Code::InvalidValue, "", "these values are refused for an unknown reason"));
+        findings
+            .push(Diagnostic::error(Code::InvalidValue, "", "these values are refused for an unknown reason").into());
     }
     findings
 }
@@ -111,7 +112,7 @@ mod tests {
         let schema = document();
         assert_eq!(schema["properties"]["replicas"]["default"], 3);
         assert_eq!(schema["$defs"]["Membership"]["properties"]["grace"]["default"], "5m");
-        assert_eq!(parse(&serde_json::json!({})).unwrap(), Values::default());
+        assert_eq!(read(&serde_json::json!({})).unwrap(), Values::default());
         let defaults = serde_json::to_value(Values::default()).unwrap();
         assert_eq!(*Reference::built_in().defaults(), defaults);
     }

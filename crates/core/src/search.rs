@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::fmt;
 
-use crate::ids::{self, Id};
+use crate::ids::{self, Id, IdKind};
 use crate::schema::{Reference, Setting};
 
 /// Something that has a name and a description.
@@ -59,7 +59,8 @@ const LEVELS: [&str; 3] = ["essential", "advanced", "expert"];
 fn all() -> Vec<Entry> {
     let mut entries = Vec::new();
     add_settings(&Reference::built_in().root(), "", &mut entries);
-    entries.extend(ids::all().map(|id| Entry {
+    // The code of a rule says more about the same subject.
+    entries.extend(ids::all().filter(|id| id.kind != IdKind::Rule).map(|id| Entry {
         other_names: Vec::new(),
         text: id.meaning,
         more_text: id.advice,

@@ -1,11 +1,12 @@
 //! The settings of the chart, as types.
 //!
-//! In: JSON that [`crate::schema`] accepts. Out: [`Values`], the input of [`crate::topology`].
+//! In: JSON that [`crate::schema`] accepts. Out: [`latest::Values`], the input of [`crate::topology`].
 //!
 //! # Example
 //!
 //! ```
-//! use rqchart_core::settings::{Int, Values};
+//! use rqchart_core::settings::Int;
+//! use rqchart_core::settings::latest::Values;
 //!
 //! let mut values = Values::default();
 //! values.replicas = Int::new(5).expect("it is in range");
@@ -13,9 +14,7 @@
 //! # Ok::<(), rqchart_core::diagnostic::Findings>(())
 //! ```
 //!
-//! `rqchart::render(&values, &target)` renders them. [`Values::to_json`] writes them.
-//!
-//! New versions add fields. So change the defaults, as above, or end a literal with `..Default::default()`.
+//! `rqchart::render(&values, &target)` renders them. [`latest::Values::to_json`] writes them.
 //!
 //! # Descriptions
 //!
@@ -53,12 +52,21 @@ mod units;
 
 use std::collections::BTreeMap;
 
+/// The structs that get new settings. Start with [`Values::default`](latest::Values::default), and change its fields.
+///
+/// They are `#[non_exhaustive]`. The structs with the same names in [`settings`](super) have only the fields of a released version.
+pub mod latest {
+    pub use super::access::{ClientTls, Issuer, NodeTls, Tls};
+    pub use super::backup::{Backup, ScheduledBackup};
+    pub use super::root::Values;
+}
+
+#[expect(deprecated)]
+pub use crate::compat::settings::{Backup, ClientTls, Issuer, IssuerKind, NodeTls, ScheduledBackup, Tls, Values};
+
 pub(crate) use access::TlsSide;
-pub use access::{Auth, ClientTls, Issuer, IssuerKind, NodeTls, Permission, Tls, User};
-pub use backup::{
-    AutomaticBackup, Backup, BackupVolume, FileStore, Gcs, GcsCredentials, Restore, S3, S3Credentials, S3Folder,
-    ScheduledBackup,
-};
+pub use access::{Auth, Permission, User};
+pub use backup::{AutomaticBackup, BackupVolume, FileStore, Gcs, GcsCredentials, Restore, S3, S3Credentials, S3Folder};
 pub use cdc::{Cdc, CdcTls, EndpointSecret, RetryPolicy};
 pub use container::{
     Container, EnvFrom, EnvSource, EnvVar, Lifecycle, MountPropagation, NamedObject, TerminationMessagePolicy,
@@ -86,7 +94,6 @@ pub use resources::{
     ExporterLimits, ExporterRequests, ExporterResources, JobLimits, JobRequests, JobResources, Limits, Requests,
     Resources,
 };
-pub use root::Values;
 pub use routes::{
     Gateway, HttpRoute, Ingress, IngressHost, IngressPath, IngressTls, ParentKind, ParentRef, PathType, RoutePath,
     RoutePathType, TlsRoute,

@@ -42,10 +42,10 @@ impl Summary {
     ///
     /// ```
     /// # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-    /// # use rqchart_core::{summary::Summary, topology::Topology, settings::Values};
+    /// # use rqchart_core::{summary::Summary, topology::Topology, settings::latest::Values};
     /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-    /// let summary = Summary::of(&Topology::new(Values::default(), &release));
+    /// let summary = Summary::of(&Topology::from_values(Values::default(), &release));
     /// assert_eq!((summary.voters, summary.quorum, summary.may_lose), (3, 2, 1));
     /// assert_eq!(summary.sentences, [
     ///     "3 voters: a write needs 2 of them, so 1 may fail.",

@@ -1,6 +1,6 @@
 //! The cluster that a set of values describes, with everything resolved.
 //!
-//! [`Topology::new`] takes valid [`Values`] and a [`Release`]. The resulting [`Topology`] is the only source of names,
+//! [`Topology::from_values`] takes valid [`Values`] and a [`Release`]. The resulting [`Topology`] is the only source of names,
 //! addresses, roles, ports and defaults for the rules, the templates, the simulator and the web page. It also keeps some
 //! values as they were set, in [`Settings`]; only the rules read these.
 //!
@@ -77,15 +77,17 @@ pub use uploader::Uploader;
 
 pub use crate::kinds::is_cluster_scoped;
 
+use crate::compat;
 use crate::release::{ApiVersions, KubeVersion, Release};
 use crate::rqlited::Version;
-use crate::settings::{self, Duration, Extension, Metrics, Patch, Raft, Readers, Recovery, Restore, Values};
+use crate::settings::latest::Values;
+use crate::settings::{self, Duration, Extension, Metrics, Patch, Raft, Readers, Recovery, Restore};
 
 use shared::SharedParts;
 
 /// A resolved cluster.
 ///
-/// Only [`Topology::new`] creates one, so its values are always valid.
+/// Only [`Topology::from_values`] creates one, so its values are always valid.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct Topology {
@@ -154,9 +156,13 @@ pub struct Settings {
     /// The settings of `readers`.
     pub readers: Readers,
     /// The settings of `backup`.
+    pub backup_values: settings::latest::Backup,
+    #[doc(hidden)]
+    #[deprecated(note = "use `backup_values`")]
+    #[expect(deprecated)]
     pub backups: settings::Backup,
     #[doc(hidden)]
-    #[deprecated(note = "use `backups`")]
+    #[deprecated(note = "use `backup_values`")]
     #[expect(deprecated)]
     pub backup: crate::values::Backup,
     /// The settings of `restore`.
@@ -176,23 +182,23 @@ pub struct Settings {
 impl Topology {
     /// Resolves values into a cluster.
     ///
-    /// This cannot fail. [`rules::check`](crate::rules::check) reports what is wrong with the result.
+    /// This cannot fail. [`rules::findings`](crate::rules::findings) reports what is wrong with the result.
     ///
     /// # Example
     ///
     /// ```
     /// use rqchart_core::release::{ChartInfo, KubeVersion, Release};
     /// use rqchart_core::topology::{Role, Topology};
-    /// use rqchart_core::settings::Values;
+    /// use rqchart_core::settings::latest::Values;
     ///
     /// let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     /// let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-    /// let topology = Topology::new(Values::default(), &release);
+    /// let topology = Topology::from_values(Values::default(), &release);
     /// assert_eq!(topology.voters.members[0].address, "rqdb-0.rqdb-headless.default.svc.cluster.local");
     /// assert_eq!(topology.voters.members[2].role, Role::Seed);
     /// assert_eq!(topology.cluster.tolerated_losses, 1);
     /// ```
-    pub fn new(values: Values, release: &Release) -> Self {
+    pub fn from_values(values: Values, release: &Release) -> Self {
         let names = Names::resolve(&values, release);
         let metadata = Metadata::resolve(&values, release, &names);
         let cluster = Cluster::resolve(&values);
@@ -242,8 +248,10 @@ impl Topology {
             settings: Settings {
                 readers: values.readers,
                 #[expect(deprecated)]
-                backup: values.backup.clone().into(),
-                backups: values.backup,
+                backups: compat::freeze(&values.backup),
+                #[expect(deprecated)]
+                backup: compat::freeze_twice(&values.backup),
+                backup_values: values.backup,
                 restore: values.restore,
                 extensions: values.rqlite.extensions,
                 raft: values.rqlite.raft,
@@ -291,6 +299,6 @@ impl Topology {
 /// Resolves values for the release `rqdb`, in tests.
 #[cfg(test)]
 pub(crate) fn resolved(values: &serde_json::Value) -> Topology {
-    let values = crate::schema::parse(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
-    Topology::new(values, &crate::release::example())
+    let values = crate::schema::read(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
+    Topology::from_values(values, &crate::release::example())
 }

@@ -23,7 +23,7 @@ static VALIDATORS: LazyLock<[Validator; 2]> = LazyLock::new(|| {
 /// Validates JSON with the types and both schemas, and checks that the findings name the right places.
 fn disagreement(json: &Value) -> Result<(), String> {
     let [current, draft07] = VALIDATORS.each_ref().map(|validator| validator.is_valid(json));
-    let serde = schema::parse(json);
+    let serde = schema::read(json);
     if (current, draft07) != (serde.is_ok(), serde.is_ok()) {
         let serde = if serde.is_ok() { "accepts" } else { "refuses" };
         return Err(format!("serde {serde}, draft 2020 says {current}, draft 07 says {draft07}: {json}"));
@@ -64,7 +64,7 @@ fn the_key_global_is_only_valid_at_the_top_level() {
     for json in [json!({ "global": { "a": 1 } }), json!({ "global": null }), json!({ "storage": { "global": {} } })] {
         disagreement(&json).unwrap();
     }
-    assert!(schema::parse(&json!({ "global": { "a": 1 } })).is_ok());
+    assert!(schema::read(&json!({ "global": { "a": 1 } })).is_ok());
 }
 
 proptest! {
@@ -73,29 +73,35 @@ proptest! {
     #[test]
     fn values_generated_from_the_schema_are_accepted(json in valid(&SCHEMA)) {
         prop_assert_eq!(disagreement(&json), Ok(()));
-        prop_assert!(schema::parse(&json).is_ok(), "{:?} {}", schema::parse(&json), json);
+        prop_assert!(schema::read(&json).is_ok(), "{:?} {}", schema::read(&json), json);
     }
 
     #[test]
     fn adding_the_defaults_does_not_change_the_meaning_of_values(json in valid(&SCHEMA)) {
         let filled = schema::Reference::built_in().filled(&json);
-        prop_assert_eq!(schema::parse_if_valid(&filled), schema::parse_if_valid(&json), "{}", filled);
+        prop_assert_eq!(schema::read_if_valid(&filled), schema::read_if_valid(&json), "{}", filled);
         prop_assert_eq!(schema::Reference::built_in().filled(&filled), filled);
     }
 
     #[test]
     fn typed_values_are_the_same_after_a_way_through_json(json in valid(&SCHEMA)) {
-        let typed = schema::parse(&json).unwrap();
-        prop_assert_eq!(schema::parse(&typed.to_json()), Ok(typed), "{}", json);
+        let typed = schema::read(&json).unwrap();
+        prop_assert_eq!(schema::read(&typed.to_json()), Ok(typed), "{}", json);
     }
 
     #[test]
     #[expect(deprecated)]
-    fn frozen_types_keep_all_settings(json in valid(&SCHEMA)) {
-        let (frozen, current) = (schema::validate(&json).unwrap(), schema::parse(&json).unwrap());
-        prop_assert_eq!(json!(frozen), json!(current));
-        prop_assert_eq!(&serde_json::from_value::<rqchart_core::values::Values>(current.to_json()).unwrap(), &frozen);
-        prop_assert_eq!(current, frozen.into());
+    fn frozen_types_keep_all_settings_or_refuse_them(json in valid(&SCHEMA)) {
+        let latest = schema::read(&json).unwrap();
+        let (Ok(first), Ok(second)) = (schema::validate(&json), schema::parse(&json)) else {
+            prop_assert!(schema::validate(&json).is_err_and(|findings| !findings.is_empty()));
+            prop_assert!(serde_json::from_value::<rqchart_core::values::Values>(latest.to_json()).is_err());
+            return Ok(());
+        };
+        prop_assert_eq!(json!(first), json!(latest));
+        prop_assert_eq!(&serde_json::from_value::<rqchart_core::values::Values>(latest.to_json()).unwrap(), &first);
+        prop_assert_eq!(&second, &first.into());
+        prop_assert_eq!(latest, second.into());
     }
 
     #[test]

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 fn topology(values: &Value) -> Topology {
     let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-    Topology::new(schema::parse(values).unwrap(), &release)
+    Topology::from_values(schema::read(values).unwrap(), &release)
 }
 
 /// Random values for the settings that influence the outcome.

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 fn resolved(values: &Value, release: &str) -> Topology {
     let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
     let release = Release::new(release, "default", chart, KubeVersion::DEFAULT).unwrap();
-    Topology::new(schema::parse(values).unwrap(), &release)
+    Topology::from_values(schema::read(values).unwrap(), &release)
 }
 
 fn sizes(replicas: u32, max_voters: u32) -> Value {

@@ -14,8 +14,8 @@ fn main() {
 fn topology(replicas: u32) -> Topology {
     let chart = Chart::embedded().info().clone();
     let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).expect("the name is valid");
-    let values = schema::parse(&serde_json::json!({ "replicas": replicas })).expect("the values are valid");
-    Topology::new(values, &release)
+    let values = schema::read(&serde_json::json!({ "replicas": replicas })).expect("the values are valid");
+    Topology::from_values(values, &release)
 }
 
 /// Plays the built-in scenarios 10,000 times in total on a cluster of five. Each run begins with the installation.

@@ -20,12 +20,13 @@ mod resource_list;
 mod results;
 pub mod stream;
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use serde_json::Value;
 
-use crate::findings::is_readable;
+use crate::compat::diagnostics;
+use crate::findings::{has_error, is_readable};
 use crate::values::Layer;
-use crate::{Document, Error, Input, Renderer, Target};
+use crate::{Document, Error, Input, Operation, Renderer, Target};
 use object::{Envelope, ObjectText};
 
 /// `apiVersion` of the objects.
@@ -52,7 +53,7 @@ pub fn is_cluster(object: &Value) -> bool {
 /// let text = "apiVersion: rqchart.github.io/v1\nkind: RqliteCluster\nmetadata: {name: rqdb}\nspec: {replicas: 0}\n";
 /// let clusters = Clusters { namespace: Some("db".to_owned()), ..Clusters::new(&renderer) };
 /// let rendered = clusters.render("rqdb.yaml", text)?;
-/// assert_eq!(rendered.diagnostics[0].to_string(), "error[out-of-range]: spec.replicas: 0 is out of range (write a number from 1 to 999)");
+/// assert_eq!(rendered.findings[0].to_string(), "error[out-of-range]: spec.replicas: 0 is out of range (write a number from 1 to 999)");
 ///
 /// let rendered = clusters.render("rqdb.yaml", &text.replace('0', "3"))?;
 /// assert_eq!((rendered.documents[0].namespace(), rendered.documents.len()), ("db", 7));
@@ -86,15 +87,25 @@ pub struct RenderedCluster {
     pub namespace: String,
     /// The values in the object, with the parameters.
     pub values: Value,
-    /// The manifests. Empty if there is an error among the diagnostics.
+    /// The manifests. Empty if there is an error among the findings.
     pub documents: Vec<Document>,
     /// The findings. Their paths begin at the root of the object: `/spec/replicas`.
+    pub findings: Vec<Finding>,
+    /// The same, without their rules and corrections.
     pub diagnostics: Vec<Diagnostic>,
 }
 
 impl RenderedCluster {
     fn unreadable(diagnostics: Vec<Diagnostic>) -> Self {
-        Self { name: String::new(), namespace: String::new(), values: Value::Null, documents: Vec::new(), diagnostics }
+        let findings = diagnostics.iter().cloned().map(Finding::from).collect();
+        Self {
+            name: String::new(),
+            namespace: String::new(),
+            values: Value::Null,
+            documents: Vec::new(),
+            findings,
+            diagnostics,
+        }
     }
 }
 
@@ -118,7 +129,7 @@ impl<'a> Clusters<'a> {
     ///
     /// # Errors
     ///
-    /// If the chart is broken, as for [`Renderer::render`].
+    /// If the chart is broken, as for [`Renderer::run`].
     pub fn render(&self, source: &str, text: &str) -> Result<RenderedCluster, Error> {
         let object_text = match ObjectText::split(source, text) {
             Ok(object_text) => object_text,
@@ -127,8 +138,8 @@ impl<'a> Clusters<'a> {
         let object = Envelope::read(source, &object_text);
         let name = object.name().map(str::to_owned).or_else(|| self.name.clone());
         let namespace = object.namespace().map(str::to_owned).or_else(|| self.namespace.clone());
-        let mut diagnostics = object.check();
-        diagnostics.extend(self.check_place(&object, name.as_deref(), namespace.as_deref()));
+        let place = self.check_place(&object, name.as_deref(), namespace.as_deref());
+        let mut findings: Vec<_> = object.check().into_iter().chain(place).map(Finding::from).collect();
 
         let default = Target::default();
         let target = Target {
@@ -141,19 +152,20 @@ impl<'a> Clusters<'a> {
         let parameters = self.parameters.iter().map(|text| Layer::File { name: "parameters", text: text.as_bytes() });
         let spec = Layer::File { name: source, text: object_text.spec.as_bytes() };
         let values = self.renderer.merge(&[spec].into_iter().chain(parameters).collect::<Vec<_>>());
-        let rendering = Input { renderer: self.renderer, target: &target, values: &values }.render()?;
+        let mut rendered =
+            Input { renderer: self.renderer, target: &target, values: &values }.run(Operation::Render)?;
         let is_spec_readable = is_readable(&values);
-        diagnostics.extend(rendering.diagnostics.into_iter().map(|finding| match finding.path.as_str() {
-            "" if is_spec_readable => finding,
-            path => Diagnostic { path: format!("/spec{path}"), ..finding },
-        }));
-        let has_error = diagnostics.iter().any(Diagnostic::is_error);
+        for finding in rendered.findings.iter_mut().filter(|finding| !(finding.path.is_empty() && is_spec_readable)) {
+            finding.path.insert_str(0, "/spec");
+        }
+        findings.append(&mut rendered.findings);
         Ok(RenderedCluster {
             name: name.unwrap_or_default(),
             namespace: namespace.unwrap_or_default(),
             values: values.into_values(),
-            documents: if has_error { Vec::new() } else { rendering.documents },
-            diagnostics,
+            documents: if has_error(&findings) { Vec::new() } else { rendered.documents },
+            diagnostics: diagnostics(&findings),
+            findings,
         })
     }
 

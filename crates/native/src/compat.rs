@@ -3,9 +3,13 @@
 //! Each module here is re-exported at its older path.
 
 pub(crate) mod open_file;
+pub(crate) mod rendering;
 
-use crate::Chart;
+use rqchart_core::diagnostic::{Diagnostic, Finding};
+use rqchart_core::topology::Topology;
+
 use crate::values::Merged;
+use crate::{Chart, Manifest};
 
 /// Older names of modules.
 pub(crate) mod modules {
@@ -32,7 +36,24 @@ pub(crate) mod modules {
 }
 
 pub(crate) mod input {
-    pub use crate::findings::{locate as place, locate_all as located};
+    pub use super::place;
+    pub use super::rendering::render;
+    pub use crate::findings::locate_all as located;
+}
+
+/// The same as [`locate`](crate::findings::locate).
+pub fn place(finding: Diagnostic, merged: &Merged<'_>) -> Diagnostic {
+    crate::findings::locate(finding, merged)
+}
+
+/// The same as [`findings`](crate::check::findings), without the rules.
+pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
+    diagnostics(&crate::check::findings(manifests, topology))
+}
+
+/// Returns findings for a released field.
+pub(crate) fn diagnostics(findings: &[Finding]) -> Vec<Diagnostic> {
+    findings.iter().map(|finding| finding.diagnostic.clone()).collect()
 }
 
 pub(crate) mod diff {
@@ -47,6 +68,13 @@ pub mod stream {
 #[expect(deprecated)]
 impl From<&rqchart_core::values::Values> for Merged<'_> {
     fn from(values: &rqchart_core::values::Values) -> Self {
+        values.to_json().into()
+    }
+}
+
+#[expect(deprecated)]
+impl From<&rqchart_core::settings::Values> for Merged<'_> {
+    fn from(values: &rqchart_core::settings::Values) -> Self {
         values.to_json().into()
     }
 }

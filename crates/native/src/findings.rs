@@ -14,15 +14,17 @@ pub fn is_readable(merged: &Merged<'_>) -> bool {
 }
 
 /// Locates a finding: where the value that it is about was written, and which values that one replaced.
-pub fn locate(finding: Diagnostic, merged: &Merged<'_>) -> Diagnostic {
+pub fn locate<F: AsMut<Diagnostic>>(mut whole: F, merged: &Merged<'_>) -> F {
+    let finding = whole.as_mut();
     let location = match finding.code {
         _ if finding.path.is_empty() => None,
         Code::UnknownKey | Code::InvalidName => merged.locate_key(&finding.path),
         Code::InvalidQuantity if is_outgrown_default(&finding.path, merged) => merged.locate(DISK_SIZE),
         _ => merged.locate(&finding.path),
     };
-    let overrides = if location.is_some() { merged.overridden(&finding.path) } else { Vec::new() };
-    Diagnostic { location, overrides, ..finding }
+    finding.overrides = if location.is_some() { merged.overridden(&finding.path) } else { Vec::new() };
+    finding.location = location;
+    whole
 }
 
 /// Whether a size that must hold copies of the database still has its default. Then the disk that the user has set is the cause.
@@ -38,27 +40,34 @@ pub fn locate_all(findings: Vec<Diagnostic>, merged: &Merged<'_>) -> Vec<Diagnos
     sort_by_location(limited(merged.diagnostics().iter().cloned().chain(located).collect()))
 }
 
+/// Whether a finding stops rendering.
+pub fn has_error(findings: &[impl AsRef<Diagnostic>]) -> bool {
+    findings.iter().any(|finding| finding.as_ref().is_error())
+}
+
 /// Keeps [`MAX_FINDINGS`], errors first. Without an error all stay, because each warning can decide an exit code.
-pub(crate) fn limited(findings: Vec<Diagnostic>) -> Vec<Diagnostic> {
-    if findings.len() <= MAX_FINDINGS || !findings.iter().any(Diagnostic::is_error) {
+pub(crate) fn limited<F: AsRef<Diagnostic> + From<Diagnostic>>(findings: Vec<F>) -> Vec<F> {
+    if findings.len() <= MAX_FINDINGS || !has_error(&findings) {
         return findings;
     }
     // Joined lists may have been cut already.
     let last = too_many_findings();
-    let (errors, warnings): (Vec<_>, Vec<_>) =
-        findings.into_iter().filter(|finding| finding.message != last.message).partition(Diagnostic::is_error);
-    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([last]).collect()
+    let (errors, warnings): (Vec<_>, Vec<_>) = findings
+        .into_iter()
+        .filter(|finding| finding.as_ref().message != last.message)
+        .partition(|it| it.as_ref().is_error());
+    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([last.into()]).collect()
 }
 
 /// Sorts findings by source, line and column. Findings without a location come last.
-pub(crate) fn sort_by_location(mut findings: Vec<Diagnostic>) -> Vec<Diagnostic> {
+pub(crate) fn sort_by_location<F: AsRef<Diagnostic>>(mut findings: Vec<F>) -> Vec<F> {
     let mut sources: Vec<String> = Vec::new();
-    for location in findings.iter().filter_map(|finding| finding.location.as_ref()) {
+    for location in findings.iter().filter_map(|finding| finding.as_ref().location.as_ref()) {
         if !sources.contains(&location.source) {
             sources.push(location.source.clone());
         }
     }
-    findings.sort_by_cached_key(|finding| match &finding.location {
+    findings.sort_by_cached_key(|finding| match &finding.as_ref().location {
         Some(at) => (sources.iter().position(|source| *source == at.source).unwrap_or(0), at.line, at.column),
         None => (usize::MAX, 0, 0),
     });
@@ -69,14 +78,14 @@ pub(crate) fn sort_by_location(mut findings: Vec<Diagnostic>) -> Vec<Diagnostic>
 ///
 /// Findings of the schema and the rules never quote a secret. Findings about the text may: its reader doesn't know what is
 /// secret.
-pub(crate) fn hide_secrets(findings: &mut [Diagnostic], merged: &Merged<'_>) {
+pub(crate) fn hide_secrets(findings: &mut [impl AsMut<Diagnostic>], merged: &Merged<'_>) {
     if findings.is_empty() {
         return;
     }
     let secrets = secrets::find(merged.values(), Reference::built_in());
     let mask = merged.mask(&secrets);
     let is_unreadable = !is_readable(merged);
-    for finding in findings {
+    for finding in findings.iter_mut().map(AsMut::as_mut) {
         if finding.code == Code::AmbiguousScalar && secrets.contains(&finding.path) {
             "YAML 1.1 and YAML 1.2 read this differently".clone_into(&mut finding.message);
             finding.hint = Some("put it in quotes".to_owned());
@@ -96,21 +105,20 @@ mod tests {
     use rqchart_core::rules;
     use serde_json::Value;
 
-    use super::*;
-    use crate::Rendering;
-    use crate::input::render;
+    use crate::Rendered;
+    use crate::input::run;
     use crate::values::{Layer, merge};
 
     /// What is found in values, without what a chart adds to it.
-    fn found(layers: &[Layer<'_>]) -> Vec<Diagnostic> {
+    fn found(layers: &[Layer<'_>]) -> Vec<crate::Finding> {
         let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
         let release = Release::new("rqdb", "default", chart.clone(), KubeVersion::DEFAULT);
         let work = |values: &Value, release: &Release| {
-            let values = rqchart_core::schema::parse(values);
-            let topology = values.map(|values| rqchart_core::topology::Topology::new(values, release));
-            Ok(Rendering::failed(topology.map_or_else(|findings| findings, |topology| rules::check(&topology))))
+            let values = rqchart_core::schema::read(values);
+            let topology = values.map(|values| rqchart_core::topology::Topology::from_values(values, release));
+            Ok(Rendered::failed(topology.map_or_else(|findings| findings, |topology| rules::findings(&topology))))
         };
-        render(&merge(layers), release, &chart, work).unwrap().diagnostics
+        run(&merge(layers), release, &chart, work).unwrap().findings
     }
 
     #[test]
@@ -154,7 +162,7 @@ mod tests {
             let secrets = ["hidden", "hid:den", "471", "313"]; // 0471 in octal
             assert!(!secrets.iter().any(|secret| text.contains(secret)), "{text}");
         }
-        let at = found(&[Layer::SetString("auth.probePassword=hid:den")]).remove(0).location.unwrap();
+        let at = found(&[Layer::SetString("auth.probePassword=hid:den")]).remove(0).diagnostic.location.unwrap();
         assert_eq!((at.column, at.length, &*at.text), (20, 7, "auth.probePassword=*******"));
     }
 }

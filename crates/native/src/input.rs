@@ -1,18 +1,18 @@
 //! The path from text to findings with their places: merged values → rendering → findings located in the text.
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::{Diagnostic, Finding};
 use rqchart_core::release::{ChartInfo, KubeVersion, Release};
 use rqchart_core::schema::Reference;
 use rqchart_core::simulate::{self, Scenario, Simulator};
 use serde_json::Value;
 
-use crate::findings::{hide_secrets, limited, sort_by_location};
+use crate::findings::{hide_secrets, limited, locate_all, sort_by_location};
 use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
-use crate::{Error, Renderer, Rendering};
+use crate::{Error, Operation, Rendered, Renderer};
 
 pub use crate::compat::input::*;
-pub use crate::findings::is_readable;
+pub use crate::findings::{has_error, is_readable, locate};
 
 /// A chart, a release and layers of values: what one rendering needs.
 ///
@@ -20,15 +20,15 @@ pub use crate::findings::is_readable;
 ///
 /// ```
 /// use rqchart::values::Layer;
-/// use rqchart::{Chart, Input, Renderer, Target};
+/// use rqchart::{Chart, Input, Operation, Renderer, Target};
 ///
 /// let renderer = Renderer::new(Chart::embedded())?;
 /// let file = Layer::File { name: "values.yaml", text: b"replicas: 4\n" };
 /// let values = renderer.merge(&[file, Layer::Set("storage.size=20Gi")]);
 ///
-/// let rendering = Input { renderer: &renderer, target: &Target::default(), values: &values }.render()?;
-/// assert_eq!(rendering.documents.last().unwrap().kind(), "StatefulSet");
-/// let finding = &rendering.diagnostics[0];
+/// let rendered = Input { renderer: &renderer, target: &Target::default(), values: &values }.run(Operation::Render)?;
+/// assert_eq!(rendered.documents.last().unwrap().kind(), "StatefulSet");
+/// let finding = &rendered.findings[0];
 /// assert_eq!((finding.code.name(), finding.location.as_ref().unwrap().column), ("even-voters", 11));
 /// # Ok::<(), rqchart::Error>(())
 /// ```
@@ -43,33 +43,18 @@ pub struct Input<'a> {
 }
 
 impl Input<'_> {
-    /// Renders the manifests, as [`Renderer::render`] does, and locates each finding in the text of the values.
+    /// Runs an operation, as [`Renderer::run`] does, and locates each finding in the text of the values.
     ///
     /// # Errors
     ///
-    /// As for [`Renderer::render`].
-    pub fn render(&self) -> Result<Rendering, Error> {
-        self.run(Renderer::render)
-    }
-
-    /// Renders, checks the manifests and simulates single faults, as [`Renderer::lint`] does, and locates each finding.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Renderer::lint`].
-    pub fn lint(&self) -> Result<Rendering, Error> {
-        self.run(Renderer::lint)
-    }
-
-    fn run(&self, operation: Operation) -> Result<Rendering, Error> {
+    /// As for [`Renderer::run`].
+    pub fn run(&self, operation: Operation) -> Result<Rendered, Error> {
         let chart = self.renderer.chart().info();
-        render(self.values, self.target.check(chart), chart, |values, release| {
-            operation(self.renderer, values, release)
+        run(self.values, self.target.check(chart), chart, |values, release| {
+            self.renderer.run(operation, values, release)
         })
     }
 }
-
-type Operation = fn(&Renderer, &Value, &Release) -> Result<Rendering, Error>;
 
 impl Renderer {
     /// Merges layers of values, over the values that the chart itself brings.
@@ -89,31 +74,31 @@ pub const CHART_VALUES: &str = "the chart's values.yaml";
 /// # Errors
 ///
 /// Those of `operation`.
-pub fn render(
+pub fn run(
     merged: &Merged<'_>,
     release: Result<Release, Vec<Diagnostic>>,
     chart: &ChartInfo,
-    operation: impl FnOnce(&Value, &Release) -> Result<Rendering, Error>,
-) -> Result<Rendering, Error> {
+    operation: impl FnOnce(&Value, &Release) -> Result<Rendered, Error>,
+) -> Result<Rendered, Error> {
     let (release, release_findings) = match release {
         Ok(release) => (release, Vec::new()),
         Err(findings) => (placeholder(chart), findings),
     };
-    let mut rendering =
-        if is_readable(merged) { operation(merged.values(), &release)? } else { Rendering::failed(Vec::new()) };
-    let mut findings = merged.diagnostics().to_vec();
+    let mut rendered =
+        if is_readable(merged) { operation(merged.values(), &release)? } else { Rendered::failed(Vec::new()) };
+    let mut findings: Vec<_> = merged.diagnostics().iter().cloned().map(Finding::from).collect();
     // A value that is ambiguous as text has its finding already: judging its meaning would add a second one.
     let ambiguous: Vec<_> = findings.iter().map(|finding| finding.path.clone()).collect();
-    let is_new = |finding: &Diagnostic| finding.path.is_empty() || !ambiguous.contains(&finding.path);
-    let found = release_findings.into_iter().chain(limited(std::mem::take(&mut rendering.diagnostics)));
-    findings.extend(found.filter(is_new).map(|finding| place(finding, merged)));
+    let is_new = |finding: &Finding| finding.path.is_empty() || !ambiguous.contains(&finding.path);
+    let found = release_findings.into_iter().map(Finding::from).chain(limited(std::mem::take(&mut rendered.findings)));
+    findings.extend(found.filter(is_new).map(|finding| locate(finding, merged)));
     let mut findings = limited(findings);
     hide_secrets(&mut findings, merged);
-    if findings.iter().any(Diagnostic::is_error) {
-        rendering = Rendering::failed(Vec::new());
+    if has_error(&findings) {
+        rendered = Rendered::failed(Vec::new());
     }
-    rendering.diagnostics = sort_by_location(findings);
-    Ok(rendering)
+    rendered.findings = sort_by_location(findings);
+    Ok(rendered)
 }
 
 /// A valid release, to judge values without one.
@@ -128,7 +113,7 @@ pub fn scenario(merged: &Merged<'_>, simulator: &Simulator) -> (Option<Scenario>
         Some(Err(findings)) => (None, findings),
         None => (None, Vec::new()),
     };
-    let findings = located(findings, merged);
+    let findings = locate_all(findings, merged);
     (scenario.filter(|_| !findings.iter().any(Diagnostic::is_error)), findings)
 }
 

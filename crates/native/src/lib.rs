@@ -44,7 +44,8 @@
 //! | render the `spec` of a custom resource | [`render`]; [`cluster`] for functions of kustomize and similar tools |
 //! | change a setting in a file and keep its comments | [`values::edit()`] |
 //! | check manifests that another tool has changed | [`check::check_files`] |
-//! | render your own chart | [`Renderer`], [`Rendering::into_manifests`] |
+//! | render your own chart | [`Renderer`], [`Rendered::into_manifests`] |
+//! | get the rule and the correction of each finding, or all checks of `rqchart lint` | [`Input::run`] |
 //! | simulate failures, or set values as Rust structs | [`rqchart_core`] |
 //!
 //! Complete programs are in [examples/](https://github.com/rqchart/rqchart/tree/main/examples).
@@ -85,13 +86,14 @@ pub mod values;
 mod yaml_writer;
 
 pub use rqchart_core;
-pub use rqchart_core::diagnostic::{Diagnostic, Findings};
+pub use rqchart_core::diagnostic::{Diagnostic, Finding, Findings};
 
 #[doc(inline)]
 pub use chart::Chart;
 #[cfg(feature = "package")]
 #[doc(inline)]
 pub use chart::archive;
+pub use compat::rendering::Rendering;
 pub use error::Error;
 pub use input::Input;
 pub use manifests::{Manifests, render};
@@ -99,7 +101,7 @@ pub use manifests::{Manifests, render};
 pub use objects::Manifest;
 #[doc(hidden)] // for the program
 pub use render::TemplateJob;
-pub use render::{Document, Renderer, Rendering, bundle, check};
+pub use render::{Document, Operation, Rendered, Renderer, bundle, check};
 pub use target::Target;
 pub use yaml_writer::document as yaml_document;
 

@@ -6,8 +6,9 @@ use std::sync::LazyLock;
 use rqchart_core::diagnostic::{Diagnostic, Findings};
 use rqchart_core::topology::Topology;
 
+use crate::findings::has_error;
 use crate::values::Merged;
-use crate::{Chart, Document, Input, Manifest, Renderer, Rendering, Target, bundle, objects};
+use crate::{Chart, Document, Input, Manifest, Operation, Rendered, Renderer, Target, bundle, objects};
 
 /// Renders the manifests of a cluster with the built-in chart, as `rqchart template` does.
 ///
@@ -17,7 +18,7 @@ use crate::{Chart, Document, Input, Manifest, Renderer, Rendering, Target, bundl
 /// | --- | --- |
 /// | `&str` | the text of a values file |
 /// | [`Value`](serde_json::Value) | the same as JSON |
-/// | [`&Values`](rqchart_core::settings::Values) | the same as Rust structs |
+/// | [`&Values`](rqchart_core::settings::latest::Values) | the same as Rust structs |
 /// | `&[Layer]` | several files and `--set` flags, merged as Helm does: see [`Layer`](crate::values::Layer) |
 /// | [`Merged`] | the result of [`values::file`](crate::values::file()) or [`values::merge`](crate::values::merge()) |
 ///
@@ -43,7 +44,7 @@ pub fn render<'a>(values: impl Into<Merged<'a>>, target: &Target) -> Result<Mani
     static RENDERER: LazyLock<Renderer> =
         LazyLock::new(|| Renderer::new(Chart::embedded()).expect("tests render the built-in chart"));
     let input = Input { renderer: &RENDERER, target, values: &values.into() };
-    input.render().expect("tests render the built-in chart").into_manifests()
+    input.run(Operation::Render).expect("tests render the built-in chart").into_manifests()
 }
 
 /// The manifests of a cluster, ready to apply. [`render()`] returns them.
@@ -86,15 +87,15 @@ impl fmt::Display for Manifests {
     }
 }
 
-impl Rendering {
+impl Rendered {
     /// Returns the manifests, or all findings if there is an error among them.
     ///
     /// # Errors
     ///
     /// The findings, if the values are invalid. [`Renderer`] has an example.
     pub fn into_manifests(self) -> Result<Manifests, Findings> {
-        let has_error = self.diagnostics.iter().any(Diagnostic::is_error);
-        let warnings = self.diagnostics.into();
+        let has_error = has_error(&self.findings);
+        let warnings = self.findings.into_iter().map(Diagnostic::from).collect::<Vec<_>>().into();
         match self.topology {
             Some(topology) if !has_error => Ok(Manifests { warnings, documents: self.documents, topology }),
             _ => Err(warnings),

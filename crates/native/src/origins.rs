@@ -86,17 +86,17 @@ impl Origins {
 /// # Ok::<(), rqchart::Error>(())
 /// ```
 pub fn origins(renderer: &Renderer, values: &Value, release: &Release) -> Result<Option<Origins>, Error> {
-    let Some(typed) = schema::parse_if_valid(values) else { return Ok(None) };
+    let Some(typed) = schema::read_if_valid(values) else { return Ok(None) };
     let reference = Reference::built_in();
     let values = reference.filled(values);
-    let topology = Topology::new(typed, release);
+    let topology = Topology::from_values(typed, release);
     let documents = renderer.render_topology(&topology)?;
 
     let mut found: Vec<(String, LineSet)> = extra_objects(&documents);
     for Variations { path, alternatives } in settings(reference, &values) {
         let renderings = alternatives.iter().filter_map(|alternative| {
             let values = with_setting(&values, &path, alternative.as_ref());
-            let other = Topology::new(schema::parse_if_valid(&values)?, release);
+            let other = Topology::from_values(schema::read_if_valid(&values)?, release);
             Some(if other == topology { None } else { renderer.render_topology(&other).ok() })
         });
         let changed: LineSet =

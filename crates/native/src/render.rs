@@ -15,7 +15,7 @@ mod templates;
 use std::fmt;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use rqchart_core::release::Release;
 use rqchart_core::simulate::{self, Simulator};
 use rqchart_core::topology::Topology;
@@ -23,44 +23,54 @@ use rqchart_core::{rules, schema};
 use serde_json::Value;
 
 use crate::chart::Chart;
+use crate::findings::has_error;
 use crate::{Error, objects, yaml_writer};
 
 pub use document::Document;
 pub use templates::TemplateJob;
 
-/// The result of rendering a set of values, which may be invalid. [`Rendering::into_manifests`] returns manifests or an error.
-#[derive(Debug, Clone)]
-pub struct Rendering {
-    /// The cluster that the values describe; `None` if the values are invalid.
-    pub topology: Option<Box<Topology>>,
-    /// The documents, in the order in which Helm installs kinds. Empty if there is an error among the diagnostics.
-    pub documents: Vec<Document>,
-    /// The findings of every stage.
-    pub diagnostics: Vec<Diagnostic>,
+/// What to do with values.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Operation {
+    /// Renders the documents, as `rqchart template` does.
+    ///
+    /// They are parsed and checked against each other if the chart was edited, or if the values contain Kubernetes objects or
+    /// patches. The built-in chart with typed values needs no check at run time, because the project's tests run it.
+    Render,
+    /// Renders them, always checks them, and simulates single faults of the cluster, as `rqchart lint` does.
+    Lint,
 }
 
-impl Rendering {
+/// The result of an [`Operation`] on values, which may be invalid. [`Rendered::into_manifests`] returns manifests or an error.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Rendered {
+    /// The cluster that the values describe; `None` if the values are invalid.
+    pub topology: Option<Box<Topology>>,
+    /// The documents, in the order in which Helm installs kinds. Empty if there is an error among the findings.
+    pub documents: Vec<Document>,
+    /// The findings of every stage.
+    pub findings: Vec<Finding>,
+}
+
+impl Rendered {
     /// Returns the result for invalid values: findings and no documents.
-    pub fn failed(diagnostics: Vec<Diagnostic>) -> Self {
-        Self { topology: None, documents: Vec::new(), diagnostics }
+    pub fn failed(findings: Vec<Finding>) -> Self {
+        Self { topology: None, documents: Vec::new(), findings }
     }
 
     /// Parses the documents and checks the objects against each other. An error removes all documents.
-    fn check(mut self) -> Self {
-        let Some(topology) = self.topology.as_deref().filter(|_| !self.documents.is_empty()) else { return self };
+    fn check(&mut self) {
+        let Some(topology) = self.topology.as_deref().filter(|_| !self.documents.is_empty()) else { return };
         match objects::parse(&self.documents) {
-            Ok(manifests) => self.diagnostics.extend(check::check(&manifests, topology)),
-            Err(findings) => self.diagnostics.extend(findings),
+            Ok(manifests) => self.findings.extend(check::findings(&manifests, topology)),
+            Err(findings) => self.findings.extend(findings.into_iter().map(Finding::from)),
         }
-        if has_error(&self.diagnostics) {
+        if has_error(&self.findings) {
             self.documents.clear();
         }
-        self
     }
-}
-
-fn has_error(diagnostics: &[Diagnostic]) -> bool {
-    diagnostics.iter().any(Diagnostic::is_error)
 }
 
 /// A chart that is ready to render. [`render()`](crate::render()) has one for the built-in chart; create one for your own.
@@ -73,13 +83,13 @@ fn has_error(diagnostics: &[Diagnostic]) -> bool {
 /// use std::thread;
 ///
 /// use rqchart::values::Layer;
-/// use rqchart::{Chart, Input, Renderer, Target};
+/// use rqchart::{Chart, Input, Operation, Renderer, Target};
 ///
 /// let chart = Chart::embedded().with_values("replicas: 5"); // or Chart::from_files
 /// let renderer = &Renderer::new(chart)?;
 /// let render = |name| {
 ///     let values = renderer.merge(&[Layer::Set("storage.size=20Gi")]);
-///     Input { renderer, target: &Target::new(name, "databases"), values: &values }.render()
+///     Input { renderer, target: &Target::new(name, "databases"), values: &values }.run(Operation::Render)
 /// };
 /// thread::scope(|scope| {
 ///     let threads = ["orders", "users"].map(|name| scope.spawn(move || render(name)));
@@ -134,56 +144,45 @@ impl Renderer {
         &self.chart
     }
 
-    /// Renders merged values.
-    ///
-    /// The documents are parsed and checked against each other if the chart was edited, or if the values contain Kubernetes
-    /// objects or patches. The built-in chart with typed values needs no check at run time, because the project's tests
-    /// run the same checks on it. [`Renderer::lint`] always checks.
+    /// Runs an operation on merged values. [`Input::run`](crate::Input::run) also locates the findings in their text.
     ///
     /// # Errors
     ///
     /// When a template uses a field that the context doesn't have, or writes a value without the filter `yaml`. Mistakes
-    /// in values are not errors here but diagnostics of the [`Rendering`].
-    pub fn render(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
-        let rendering = self.render_unchecked(values, release)?;
-        let has_foreign_parts = rendering.topology.as_deref().is_some_and(Topology::has_foreign_parts);
-        Ok(if has_foreign_parts || !self.chart.is_built_in() { rendering.check() } else { rendering })
-    }
-
-    /// Renders merged values, always checks the documents, and simulates single faults of the cluster.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Renderer::render`].
-    pub fn lint(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
-        let mut rendering = self.render_unchecked(values, release)?.check();
-        if let Some(topology) = rendering.topology.as_deref().filter(|_| !rendering.documents.is_empty()) {
-            let findings = simulate::lint(&Simulator::of(topology));
-            rendering.diagnostics.extend(findings);
+    /// in values are not errors here but findings of the result.
+    pub fn run(&self, operation: Operation, values: &Value, release: &Release) -> Result<Rendered, Error> {
+        let mut rendered = self.render_unchecked(values, release)?;
+        let has_foreign_parts = rendered.topology.as_deref().is_some_and(Topology::has_foreign_parts);
+        if operation == Operation::Lint || has_foreign_parts || !self.chart.is_built_in() {
+            rendered.check();
         }
-        Ok(rendering)
+        let is_simulated = operation == Operation::Lint && !rendered.documents.is_empty();
+        if let Some(topology) = rendered.topology.as_deref().filter(|_| is_simulated) {
+            rendered.findings.extend(simulate::single_faults(&Simulator::of(topology)));
+        }
+        Ok(rendered)
     }
 
-    fn render_unchecked(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
-        let typed = match schema::parse(values) {
+    fn render_unchecked(&self, values: &Value, release: &Release) -> Result<Rendered, Error> {
+        let typed = match schema::read(values) {
             Ok(typed) => typed,
-            Err(findings) => return Ok(Rendering::failed(with_other_findings(findings, values, release))),
+            Err(findings) => return Ok(Rendered::failed(with_other_findings(findings, values, release))),
         };
-        let topology = Box::new(Topology::new(typed, release));
-        let mut diagnostics = rules::check(&topology);
-        diagnostics.extend(schema::lint(values));
-        diagnostics.extend(schema::lint_version(values, release.kube_version));
-        let mut documents = if has_error(&diagnostics) { Vec::new() } else { self.render_templates(&topology)? };
+        let topology = Box::new(Topology::from_values(typed, release));
+        let mut findings = rules::findings(&topology);
+        findings.extend(schema::check_parts(values));
+        findings.extend(schema::lint_version(values, release.kube_version).into_iter().map(Finding::from));
+        let mut documents = if has_error(&findings) { Vec::new() } else { self.render_templates(&topology)? };
         if !(documents.is_empty() || topology.patches.is_empty()) {
-            diagnostics.extend(patch::apply(&mut documents, &topology));
+            findings.extend(patch::apply(&mut documents, &topology));
         }
-        if has_error(&diagnostics) {
+        if has_error(&findings) {
             documents.clear();
         } else {
             binder::complete(&mut documents);
             add_extra_objects(&mut documents, &topology);
         }
-        Ok(Rendering { topology: Some(topology), documents, diagnostics })
+        Ok(Rendered { topology: Some(topology), documents, findings })
     }
 
     /// Renders a topology without judging it: rules are not asked, and findings of patches are ignored.
@@ -204,12 +203,12 @@ impl Renderer {
 }
 
 /// Adds the findings about settings that have no mistake themselves, so that users can correct everything at once.
-fn with_other_findings(mut findings: Vec<Diagnostic>, values: &Value, release: &Release) -> Vec<Diagnostic> {
+fn with_other_findings(mut findings: Vec<Finding>, values: &Value, release: &Release) -> Vec<Finding> {
     if findings.len() <= rqchart_core::diagnostic::MAX_FINDINGS
-        && let Some(mut part) = schema::ValidPart::of(values)
+        && let Some(mut part) = schema::PartlyValid::new(values)
     {
-        let topology = Topology::new(std::mem::take(&mut part.values), release);
-        findings.extend(rules::check(&topology).into_iter().filter(|finding| part.supports(finding)));
+        let topology = Topology::from_values(std::mem::take(&mut part.values), release);
+        findings.extend(rules::findings(&topology).into_iter().filter(|finding| part.supports(finding)));
     }
     findings
 }

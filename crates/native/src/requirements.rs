@@ -156,7 +156,10 @@ impl Search<'_> {
         match manifest.kind.as_str() {
             "Certificate" => {
                 let kind = text(spec, "/issuerRef/kind").unwrap_or("Issuer");
-                self.add(kind, text(spec, "/issuerRef/name"), "certificates", &[]);
+                // An external issuer is written as kubectl takes it. It may have a kind with cert-manager's name.
+                let group = text(spec, "/issuerRef/group").filter(|group| *group != "cert-manager.io");
+                let kind = group.map_or_else(|| kind.to_owned(), |group| format!("{kind}.{group}"));
+                self.add(&kind, text(spec, "/issuerRef/name"), "certificates", &[]);
             }
             "Ingress" => {
                 self.add("IngressClass", text(spec, "/ingressClassName"), "the Ingress", &[]);

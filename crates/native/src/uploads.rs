@@ -4,7 +4,8 @@ use std::cell::LazyCell;
 use std::collections::HashMap;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::rules::elsewhere::SHARED_BACKUPS;
 use rqchart_core::topology::{Topology, flag_name};
 use serde_json::Value;
 
@@ -97,7 +98,7 @@ pub(crate) fn file_text(object: &Manifest, file: &str) -> Option<String> {
 #[derive(Debug, Clone)]
 pub struct Upload {
     destination: Destination,
-    pub(crate) finding: Diagnostic,
+    pub(crate) finding: Finding,
 }
 
 impl Upload {
@@ -108,7 +109,8 @@ impl Upload {
             ("overwrites the only backup", "use another path for each cluster")
         };
         let message = format!("uploading to {} {effect} of", destination.path);
-        Self { destination, finding: Diagnostic::warning(Code::NameClash, path, message).with_hint(hint) }
+        let finding = Diagnostic::warning(Code::NameClash, path, message).with_hint(hint);
+        Self { destination, finding: Finding::from(finding).with_rule(&SHARED_BACKUPS) }
     }
 
     /// Returns the uploads of a release, located in its values.
@@ -151,13 +153,13 @@ pub struct Destinations(HashMap<Destination, String>);
 
 impl Destinations {
     /// Adds the uploads in a file. Returns a finding for each one whose destination is in use.
-    pub fn add(&mut self, file: &str, uploads: Vec<Upload>) -> Vec<Diagnostic> {
+    pub fn add(&mut self, file: &str, uploads: Vec<Upload>) -> Vec<Finding> {
         let mut findings = Vec::new();
-        for Upload { destination, finding } in uploads {
+        for Upload { destination, mut finding } in uploads {
             match self.0.get(&destination) {
                 Some(first) => {
-                    let message = format!("{} another release, in {first}", finding.message);
-                    findings.push(Diagnostic { message, ..finding });
+                    finding.message.push_str(&format!(" another release, in {first}"));
+                    findings.push(finding);
                 }
                 None => drop(self.0.insert(destination, file.to_owned())),
             }

@@ -11,7 +11,7 @@ use rqchart::{
 };
 use rqchart_core::plan::Plan;
 use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::settings::Values;
+use rqchart_core::settings::latest::Values;
 use rqchart_core::simulate::{Scenario, Simulator, Trace};
 use rqchart_core::topology::Topology;
 use rqchart_core::{schema, summary::Summary};
@@ -34,7 +34,7 @@ fn text_json_and_typed_values_give_the_same_manifests() {
     for (name, text) in chart::examples() {
         let expected = render(text, &target).unwrap_or_else(|findings| panic!("{name}: {findings}"));
         let values = Merged::from(text).into_values();
-        let typed = schema::parse(&values).unwrap();
+        let typed = schema::read(&values).unwrap();
         let others = [
             render(&[Layer::File { name: "a.yaml", text: text.as_bytes() }], &target),
             render(values, &target),

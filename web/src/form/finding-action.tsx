@@ -7,10 +7,9 @@ import { showScenario } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { formatValue } from "./schema.ts";
 
-export function FindingAction({ finding: { path, hint, correction } }: { finding: Finding }) {
+export function FindingAction({ finding: { path, correction, scenario } }: { finding: Finding }) {
   if (correction) return <CorrectButton path={path} correction={correction} />;
-  const scenario = /rqchart simulate --scenario ([\w-]+)/.exec(hint ?? "")?.[1];
-  if (scenario === undefined) return null;
+  if (!scenario) return null;
   return (
     <button type="button" class="finding-action" onClick={() => showScenario(scenario)}>
       {TEXT.findings.play}

@@ -1,12 +1,13 @@
 //! `docs/codes.md`: the reference of all ids.
 
-use rqchart_core::diagnostic::{Example, Input};
+use rqchart_core::diagnostic::{Example, Input, Rule};
 use rqchart_core::ids::{self, Id, IdKind};
+use rqchart_core::rules;
 
 const HEAD: &str = "\
 # Ids: what they mean, and what to do
 
-Messages have an id in brackets, such as `error[unknown-key]`. This page lists all ids: of [findings](#findings),
+Messages have an id in brackets, such as `error[unknown-key]`. This page lists all ids: of [findings](#findings), [rules](#rules),
 [consequences](#consequences), [problems](#problems) and [obstacles](#obstacles). `rqchart explain ID` prints the same text. The ids
 are stable, so scripts can rely on them.
 
@@ -14,12 +15,18 @@ are stable, so scripts can rely on them.
 ";
 
 /// The heading and the introduction of each section.
-const SECTIONS: [(IdKind, &str, &str); 4] = [
+const SECTIONS: [(IdKind, &str, &str); 5] = [
     (
         IdKind::Finding,
         "Findings",
         "Findings are about values and manifests. An *error* stops rendering. A *warning* doesn't, unless you use `--strict`, and\n\
          `--allow ID` leaves it out. YAML examples are values files: try them with `rqchart lint -f values.yaml`.",
+    ),
+    (
+        IdKind::Rule,
+        "Rules",
+        "Several rules can report the same finding. `--allow RULE` leaves out the warnings of one rule only. A warning names its rule where\n\
+         that matters, and `-o json` always has it.\n\n| rule | finds | as |\n| --- | --- | --- |",
     ),
     (
         IdKind::Consequence,
@@ -38,9 +45,18 @@ pub(super) fn page() -> String {
     let mut text = String::from(HEAD);
     for (kind, heading, introduction) in SECTIONS {
         text.push_str(&format!("\n## {heading}\n\n{introduction}\n"));
-        text.extend(ids::all().filter(|id| id.kind == kind).map(|id| entry(&id)));
+        if kind == IdKind::Rule {
+            text.extend(rules::all().map(row));
+        } else {
+            text.extend(ids::all().filter(|id| id.kind == kind).map(|id| entry(&id)));
+        }
     }
     text
+}
+
+fn row(rule: &Rule) -> String {
+    let codes: Vec<_> = rule.codes.iter().map(|code| format!("[{code}](#{code})")).collect();
+    format!("| `{}` | {} | {} |\n", rule.id, rule.summary, codes.join(", "))
 }
 
 fn entry(id: &Id) -> String {

@@ -14,7 +14,7 @@ use crate::input::{chart, files};
 use crate::live::ConnectionArgs;
 use crate::live::change::{ChangeArgs, EXIT_CODES};
 use crate::plan::side::template_command;
-use crate::render::{self, watchdog};
+use crate::render::{self, Operation, watchdog};
 use crate::report;
 use crate::verdict::Verdict;
 
@@ -91,14 +91,14 @@ impl ApplyArgs {
         let (namespace, kube_version) = (Some(target.namespace), target.kube_version);
         let place = PlaceArgs { namespace, kube_version, api_versions: Vec::new(), chart: self.chart.clone() };
         let (release, mut values) = (ReleaseArgs { name: Some(name.to_owned()), place }, Value::Null);
-        let rendering = render::run_prepared(&release, renderer, sources, &[], |input| {
+        let rendered = render::run_prepared(&release, renderer, sources, &[], |input| {
             values = input.values.values().clone();
-            input.lint()
+            input.run(Operation::Lint)
         })?;
-        let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_codes() };
-        let findings = rules.filter(rendering.diagnostics.clone());
+        let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_warnings() };
+        let findings = rules.filter(rendered.findings.clone());
         report::findings(&findings);
-        let (Ok(manifests), Verdict::Fine) = (rendering.into_manifests(), rules.verdict(&findings)) else {
+        let (Ok(manifests), Verdict::Fine) = (rendered.into_manifests(), rules.verdict(&findings)) else {
             return Ok(None);
         };
         // The steps for another tool must keep the reused values, too.

@@ -10,7 +10,7 @@ use clap::{Args, Subcommand};
 use rqchart::cluster::parameters::{self, Parameter};
 use rqchart::cluster::{Clusters, KIND, stream};
 use rqchart::{Chart, Renderer, Target, objects};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use rqchart_core::ids::MANUAL;
 use serde_json::Value;
 
@@ -89,7 +89,7 @@ fn clusters(renderer: &Renderer) -> Result<Clusters<'_>, Failure> {
 }
 
 /// Returns the values that the Application's parameters and variables set. Parameters win.
-fn read_parameters() -> Result<(Value, Vec<Diagnostic>), Failure> {
+fn read_parameters() -> Result<(Value, Vec<Finding>), Failure> {
     let text = variable("ARGOCD_APP_PARAMETERS").unwrap_or_else(|| "[]".to_owned());
     let listed: Option<Vec<Parameter>> = serde_json::from_str(&text)
         .map_err(|error| Failure::new(format!("ARGOCD_APP_PARAMETERS isn't a list of parameters: {error}")))?;
@@ -101,7 +101,7 @@ fn read_parameters() -> Result<(Value, Vec<Diagnostic>), Failure> {
     variables.sort();
     let (mut parameters, findings) = parameters::from_environment(variables);
     parameters.extend(listed.unwrap_or_default());
-    Ok((parameters::values(&parameters), findings))
+    Ok((parameters::values(&parameters), findings.into_iter().map(Finding::from).collect()))
 }
 
 fn variable(name: &str) -> Option<String> {
@@ -113,7 +113,7 @@ struct Folder {
     text: String,
     /// The values of each cluster.
     values: Vec<Value>,
-    findings: Vec<Diagnostic>,
+    findings: Vec<Finding>,
 }
 
 /// Reads and renders the manifests in the current folder, but not in folders below it.
@@ -159,7 +159,7 @@ fn render_folder(clusters: &Clusters<'_>) -> Result<Folder, Failure> {
             known.push((place, name.clone()));
             result.values.push(cluster.values);
         }
-        result.findings.extend(replaced.diagnostics);
+        result.findings.extend(replaced.findings);
     }
     Ok(result)
 }

@@ -47,13 +47,14 @@ pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     let chart = chart::load(args.release.place.chart.as_deref())?;
     let info = chart.info().clone();
     let sources = Sources::read(&args.values, &mut files::read)?;
-    let rendering = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
-    let mut findings = rendering.diagnostics;
-    findings.extend(rendering.topology.as_ref().and_then(|topology| helm::check_release_name(&topology.release)));
+    let rendered = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
+    let mut findings = rendered.findings;
+    let name = rendered.topology.as_ref().and_then(|topology| helm::check_release_name(&topology.release));
+    findings.extend(name.map(Into::into));
     report::findings(&findings);
     let verdict = Verdict::from_findings(&findings, args.strict);
-    let Some(topology) = rendering.topology.filter(|_| verdict == Verdict::Fine) else { return Ok(verdict) };
-    let files = helm::chart_files(&topology, &rendering.documents, &info);
+    let Some(topology) = rendered.topology.filter(|_| verdict == Verdict::Fine) else { return Ok(verdict) };
+    let files = helm::chart_files(&topology, &rendered.documents, &info);
     check_folder(&args.destination, &files)?;
     output::change_files(&args.destination, |dir| Changes {
         obsolete: obsolete(dir, &files),

@@ -99,7 +99,7 @@ fn is_file(argument: &str) -> bool {
 /// Checks the values of a single release, which come from flags.
 fn check_values(args: &LintArgs, name: Option<&str>) -> Result<Checked, Failure> {
     let release = ReleaseArgs { name: name.map(str::to_owned), place: args.place.clone() };
-    let findings = render::run(Operation::Lint, &release, &args.values)?.diagnostics;
+    let findings = render::run(Operation::Lint, &release, &args.values)?.findings;
     Ok(Checked { file: args.values.files.last().cloned(), findings })
 }
 

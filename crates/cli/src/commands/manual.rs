@@ -53,8 +53,8 @@ fn scenarios() -> Result<Vec<(String, String)>, Failure> {
     let release = release.expect("the names are valid");
     let mut scenarios: Vec<(String, String)> = Vec::new();
     for (name, text) in [("", "{}")].into_iter().chain(chart::examples()) {
-        let rendering = renderer.render(values::file(name, text.as_bytes()).values(), &release)?;
-        for scenario in rendering.topology.iter().flat_map(|topology| named(&Simulator::of(topology))) {
+        let rendered = renderer.render(values::file(name, text.as_bytes()).values(), &release)?;
+        for scenario in rendered.topology.iter().flat_map(|topology| named(&Simulator::of(topology))) {
             if !scenarios.iter().any(|(known, _)| *known == scenario.name) {
                 scenarios.push((scenario.name, scenario.about));
             }

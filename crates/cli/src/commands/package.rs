@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{ArgAction, Args};
-use rqchart::{Rendering, archive, input, values};
+use rqchart::{Rendered, archive, input, values};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
 
@@ -42,10 +42,10 @@ pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
         // The schema alone judges them: a release may add the settings that the rules would miss.
         let merged = values::file(files::display_name(name), text.as_bytes());
         let release = Release::new("rqlite", "default", chart.info().clone(), KubeVersion::DEFAULT);
-        let findings = input::render(&merged, release, chart.info(), |values, _| {
-            Ok(Rendering::failed(schema::parse(values).err().unwrap_or_default()))
+        let findings = input::run(&merged, release, chart.info(), |values, _| {
+            Ok(Rendered::failed(schema::read(values).err().unwrap_or_default()))
         })?
-        .diagnostics;
+        .findings;
         report::findings(&findings);
         if Verdict::from_findings(&findings, false) == Verdict::Findings {
             return Ok(Verdict::Findings);

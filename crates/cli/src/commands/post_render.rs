@@ -30,8 +30,8 @@ pub(crate) fn run(args: &PostRenderArgs) -> Result<Verdict, Failure> {
     let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
     let clusters = cluster_objects::clusters(&renderer, &args.place)?;
     let replaced = stream::replace(&clusters, "<stdin>", &input)?;
-    report::findings(&replaced.diagnostics);
-    let verdict = Verdict::from_findings(&replaced.diagnostics, args.strict);
+    report::findings(&replaced.findings);
+    let verdict = Verdict::from_findings(&replaced.findings, args.strict);
     if verdict == Verdict::Fine {
         output::print(&replaced.text)?;
     }

@@ -56,10 +56,10 @@ pub(crate) enum TraceFormat {
 }
 
 pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
-    let rendering = render::run(Operation::Lint, &args.release, &args.values)?;
-    report::findings(&rendering.diagnostics);
-    let verdict = Verdict::from_findings(&rendering.diagnostics, false);
-    let Some(topology) = rendering.topology.filter(|_| verdict == Verdict::Fine) else {
+    let rendered = render::run(Operation::Lint, &args.release, &args.values)?;
+    report::findings(&rendered.findings);
+    let verdict = Verdict::from_findings(&rendered.findings, false);
+    let Some(topology) = rendered.topology.filter(|_| verdict == Verdict::Fine) else {
         return Ok(Verdict::Findings);
     };
     let simulator = Simulator::of(&topology);

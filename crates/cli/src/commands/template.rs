@@ -58,17 +58,17 @@ pub(crate) fn run(args: &TemplateArgs) -> Result<Verdict, Failure> {
     let chart = chart::load(args.release.place.chart.as_deref())?;
     let chart_name = chart.info().name.clone();
     let sources = Sources::read(&args.values, &mut input_files::read)?;
-    let rendering = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
-    let findings = args.findings.filter(rendering.diagnostics);
+    let rendered = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
+    let findings = args.findings.filter(rendered.findings);
     report::findings(&findings);
     let verdict = args.findings.verdict(&findings);
     if verdict == Verdict::Findings {
         return Ok(verdict);
     }
-    let documents = select(&rendering.documents, &chart_name, &args.show_only)?;
+    let documents = select(&rendered.documents, &chart_name, &args.show_only)?;
     match &args.output_dir {
         Some(dir) => {
-            let owner = rendering.topology.as_deref().map(Owner::of).expect("values without errors have one");
+            let owner = rendered.topology.as_deref().map(Owner::of).expect("values without errors have one");
             let (files, is_complete) = (files(&documents, &chart_name), args.show_only.is_empty());
             output::change_files(dir, |dir| ReleaseFolder::find(dir, &chart_name, &owner).changes(files, is_complete))?;
         }
@@ -81,8 +81,8 @@ fn run_fleet(fleet: &Fleet, args: &TemplateArgs) -> Result<Verdict, Failure> {
     let options = Options { place: &args.release.place, values: &args.values, findings: &args.findings };
     match &args.output_dir {
         Some(dir) => fleet::write(fleet, &options, dir),
-        None => fleet::print(fleet, &options, |rendering, chart_name| {
-            text(&rendering.documents.iter().collect::<Vec<_>>(), chart_name, args.output)
+        None => fleet::print(fleet, &options, |rendered, chart_name| {
+            text(&rendered.documents.iter().collect::<Vec<_>>(), chart_name, args.output)
         }),
     }
 }

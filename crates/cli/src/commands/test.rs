@@ -10,7 +10,7 @@ use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
 use crate::input::sources::Sources;
 use crate::input::{chart, files};
 use crate::live::{self, ConnectionArgs, allow};
-use crate::render::{self, watchdog};
+use crate::render::{self, Operation, watchdog};
 use crate::report::junit::{self, Ending};
 use crate::verdict::Verdict;
 use crate::{output, report};
@@ -52,12 +52,12 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
     let sources = Sources::read(&args.values, &mut files::read)?;
     let place = PlaceArgs { namespace: None, kube_version: None, api_versions: Vec::new(), chart: None };
     let mut values = serde_json::Value::Null;
-    let rendering = render::run_prepared(&ReleaseArgs { name: None, place }, &renderer, &sources, &[], |input| {
+    let rendered = render::run_prepared(&ReleaseArgs { name: None, place }, &renderer, &sources, &[], |input| {
         values = input.values.values().clone();
-        input.render()
+        input.run(Operation::Render)
     })?;
-    let rules = FindingArgs { strict: args.strict, allow: allow::codes(&args.allow) };
-    let findings = rules.filter(rendering.diagnostics);
+    let rules = FindingArgs { strict: args.strict, allow: allow::warnings(&args.allow) };
+    let findings = rules.filter(rendered.findings);
     report::findings(&findings);
     if rules.verdict(&findings) == Verdict::Findings {
         return Ok(Verdict::Findings);

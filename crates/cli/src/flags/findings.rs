@@ -1,7 +1,8 @@
 //! `--strict` and `--allow`: which findings are reported, and which of them make a command fail.
 
 use clap::Args;
-use rqchart_core::diagnostic::{Code, Diagnostic, closest};
+use rqchart_core::diagnostic::{Code, Finding, closest};
+use rqchart_core::rules;
 
 use crate::verdict::Verdict;
 
@@ -10,28 +11,33 @@ pub(crate) struct FindingArgs {
     /// Treat warnings as errors
     #[arg(long)]
     pub(crate) strict: bool,
-    /// Leave out warnings with this code, such as even-voters. Errors can't be left out
-    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = parse_code)]
-    pub(crate) allow: Vec<Code>,
+    /// Leave out warnings with this code or rule, such as even-voters. Errors can't be left out
+    #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = parse_id)]
+    pub(crate) allow: Vec<&'static str>,
 }
 
 impl FindingArgs {
+    /// Whether `--allow` has the code or the rule of a finding.
+    pub(crate) fn names(&self, finding: &Finding) -> bool {
+        self.allow.iter().any(|id| finding.has_id(id))
+    }
+
     /// Removes the allowed warnings. Errors stay: they keep the manifests from being rendered, or from working.
-    pub(crate) fn filter(&self, findings: Vec<Diagnostic>) -> Vec<Diagnostic> {
-        findings.into_iter().filter(|finding| finding.is_error() || !self.allow.contains(&finding.code)).collect()
+    pub(crate) fn filter(&self, findings: Vec<Finding>) -> Vec<Finding> {
+        findings.into_iter().filter(|finding| finding.is_error() || !self.names(finding)).collect()
     }
 
     /// Returns the exit code for findings. Allowed warnings don't count.
-    pub(crate) fn verdict(&self, findings: &[Diagnostic]) -> Verdict {
-        let is_bad = |finding: &Diagnostic| finding.is_error() || (self.strict && !self.allow.contains(&finding.code));
+    pub(crate) fn verdict(&self, findings: &[Finding]) -> Verdict {
+        let is_bad = |finding: &Finding| finding.is_error() || (self.strict && !self.names(finding));
         if findings.iter().any(is_bad) { Verdict::Findings } else { Verdict::Fine }
     }
 
     /// Returns a note for each `--allow` without an effect: there is no such finding, or it is an error. `findings` are all of
     /// them, before they are filtered.
-    pub(crate) fn notes(&self, findings: &[&Diagnostic]) -> Vec<String> {
-        let note = |code: &Code| {
-            let same: Vec<_> = findings.iter().filter(|finding| finding.code == *code).collect();
+    pub(crate) fn notes(&self, findings: &[&Finding]) -> Vec<String> {
+        let note = |id: &&str| {
+            let same: Vec<_> = findings.iter().filter(|finding| finding.has_id(id)).collect();
             let reason = if same.is_empty() {
                 "there is no such finding, so the flag isn't needed"
             } else if same.iter().any(|finding| finding.is_error()) {
@@ -39,26 +45,31 @@ impl FindingArgs {
             } else {
                 return None;
             };
-            Some(format!("--allow {code}: {reason}"))
+            Some(format!("--allow {id}: {reason}"))
         };
         self.allow.iter().filter_map(note).collect()
     }
 }
 
-/// Parses the code of a finding. The error names codes that are spelt alike or have a word in common.
-fn parse_code(name: &str) -> Result<Code, String> {
+/// Returns the codes of all findings and the ids of all rules.
+pub(crate) fn finding_ids() -> impl Iterator<Item = &'static str> {
+    Code::ALL.iter().map(|code| code.name()).chain(rules::all().map(|rule| rule.id))
+}
+
+/// Parses a code or a rule. The error names the one that is spelt alike, and codes that have a word in common.
+fn parse_id(name: &str) -> Result<&'static str, String> {
     let unknown = || {
-        let names = || Code::ALL.iter().map(|code| code.name());
-        let closest = closest(name, names());
+        let closest = closest(name, finding_ids());
         let has_word = |code: &str| code.split('-').any(|word| word.len() > 3 && name.split('-').any(|it| it == word));
-        let similar: Vec<_> = names().filter(|code| closest == Some(code) || has_word(code)).collect();
+        let similar: Vec<_> =
+            finding_ids().filter(|id| closest == Some(id) || has_word(id) && Code::from_name(id).is_some()).collect();
         if similar.is_empty() {
             "there is no such finding; rqchart explain WORD searches for one".to_owned()
         } else {
             format!("there is no such finding; similar ones are {}", similar.join(", "))
         }
     };
-    Code::from_name(name).ok_or_else(unknown)
+    finding_ids().find(|id| *id == name).ok_or_else(unknown)
 }
 
 #[cfg(test)]
@@ -73,9 +84,9 @@ mod tests {
             ("blocked", "similar ones are drain-blocked, blocked-port"),
             ("zzz", "rqchart explain WORD"),
         ] {
-            let message = parse_code(name).unwrap_err();
+            let message = parse_id(name).unwrap_err();
             assert!(message.contains(expected), "{name}: {message}");
         }
-        assert_eq!(parse_code("even-voters"), Ok(Code::EvenVoters));
+        assert_eq!(parse_id("even-voters"), Ok("even-voters"));
     }
 }

@@ -2,8 +2,8 @@
 
 use rqchart::uploads::{Destinations, Upload};
 use rqchart::values::Layer;
-use rqchart::{Chart, Input, Renderer, Rendering, Target};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart::{Chart, Input, Rendered, Renderer, Target};
+use rqchart_core::diagnostic::Finding;
 
 use super::report::Report;
 use super::{Fleet, Release};
@@ -12,7 +12,7 @@ use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
 use crate::input::sources::Sources;
 use crate::input::{chart, files};
 use crate::render::parallel::in_order;
-use crate::render::{Operation, watchdog};
+use crate::render::{Operation, run_with_uploads, watchdog};
 use crate::report::Progress;
 use crate::verdict::Verdict;
 
@@ -47,7 +47,7 @@ impl Fleet {
         operation: Operation,
         chart: Chart,
         options: &Options<'a>,
-        finish: impl Fn(&Release, &Renderer, Rendering) -> Result<T, Failure> + Sync,
+        finish: impl Fn(&Release, &Renderer, Rendered) -> Result<T, Failure> + Sync,
         mut collect: impl FnMut(T) -> Result<(), Failure>,
     ) -> Result<Report<'a>, Failure> {
         let sources = Sources::read(options.values, &mut files::read)?;
@@ -62,19 +62,19 @@ impl Fleet {
         let work = |index: usize| {
             let release = &self.releases[index];
             let mut uploads = Vec::new();
-            let mut rendering = shared.run(operation, release, &mut uploads)?;
-            let findings = std::mem::take(&mut rendering.diagnostics);
+            let mut rendered = shared.run(operation, release, &mut uploads)?;
+            let findings = std::mem::take(&mut rendered.findings);
             let is_valid = options.findings.verdict(&findings) == Verdict::Fine;
-            let result = is_valid.then(|| finish(release, &shared.renderer, rendering)).transpose()?;
+            let result = is_valid.then(|| finish(release, &shared.renderer, rendered)).transpose()?;
             Ok((findings, uploads, result))
         };
         let (mut failures, mut destinations) = (Vec::new(), Destinations::default());
-        in_order(all, work, |result: Result<(Vec<Diagnostic>, _, Option<T>), Failure>| {
+        in_order(all, work, |result: Result<(Vec<Finding>, _, Option<T>), Failure>| {
             let release = &self.releases[done];
             let clash = clashes.next_if(|(clashing, _)| std::ptr::eq(*clashing, release)).map(|(_, finding)| finding);
             let result = result.and_then(|(mut findings, uploads, result)| {
                 findings.extend(destinations.add(&release.file, uploads));
-                report.add(&release.file, clash.into_iter().chain(findings).collect());
+                report.add(&release.file, clash.map(Finding::from).into_iter().chain(findings).collect());
                 result.map_or(Ok(()), &mut collect)
             });
             done += 1;
@@ -107,7 +107,7 @@ impl Shared<'_> {
         }
     }
 
-    fn run(&self, operation: Operation, release: &Release, uploads: &mut Vec<Upload>) -> Result<Rendering, Failure> {
+    fn run(&self, operation: Operation, release: &Release, uploads: &mut Vec<Upload>) -> Result<Rendered, Failure> {
         let text = files::read(&release.file)?;
         let mut layers = self.sources.layers();
         let shared = release.shared.iter().map(|file| (&file.0, &file.1));
@@ -116,6 +116,6 @@ impl Shared<'_> {
         let values = self.renderer.merge(&layers);
         let target = self.target(release);
         let input = Input { renderer: &self.renderer, target: &target, values: &values };
-        Ok(operation.run_with_uploads(&input, uploads)?)
+        Ok(run_with_uploads(operation, &input, uploads)?)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 
 use crate::flags::FindingArgs;
 use crate::report::{self, Checked};
@@ -16,8 +16,8 @@ pub(crate) struct Report<'a> {
     args: &'a FindingArgs,
     /// The values file of each release, with the findings that aren't allowed.
     checked: Vec<Checked>,
-    /// One finding for each code that `--allow` names.
-    allowed: Vec<Diagnostic>,
+    /// One finding for each code and rule that `--allow` names.
+    allowed: Vec<Finding>,
     /// How many releases have errors.
     failed: usize,
 }
@@ -28,9 +28,13 @@ impl<'a> Report<'a> {
     }
 
     /// Adds the findings about a release.
-    pub(super) fn add(&mut self, file: &str, findings: Vec<Diagnostic>) {
-        for finding in findings.iter().filter(|finding| self.args.allow.contains(&finding.code)) {
-            if !self.allowed.iter().any(|known| known.code == finding.code && known.severity == finding.severity) {
+    pub(super) fn add(&mut self, file: &str, findings: Vec<Finding>) {
+        for finding in findings.iter().filter(|finding| self.args.names(finding)) {
+            if !self
+                .allowed
+                .iter()
+                .any(|known| (known.code, known.rule, known.severity) == (finding.code, finding.rule, finding.severity))
+            {
                 self.allowed.push(finding.clone());
             }
         }

@@ -26,7 +26,7 @@ const MAX_IN_MEMORY: usize = 64 << 20;
 pub(crate) fn print(
     fleet: &Fleet,
     options: &Options<'_>,
-    text: impl Fn(&rqchart::Rendering, &str) -> String + Sync,
+    text: impl Fn(&rqchart::Rendered, &str) -> String + Sync,
 ) -> Result<Verdict, Failure> {
     let mut waiting = SpooledTempFile::new(MAX_IN_MEMORY);
     let failed = |error: io::Error| Failure::new(format!("cannot write a temporary file: {error}"));
@@ -34,7 +34,7 @@ pub(crate) fn print(
         Operation::Render,
         chart::load(options.place.chart.as_deref())?,
         options,
-        |_, renderer, rendering| Ok(text(&rendering, &renderer.chart().info().name)),
+        |_, renderer, rendered| Ok(text(&rendered, &renderer.chart().info().name)),
         |text| waiting.write_all(text.as_bytes()).map_err(failed),
     )?;
     report.print(", so nothing was printed");
@@ -62,9 +62,9 @@ pub(crate) fn write(fleet: &Fleet, options: &Options<'_>, dir: &Path) -> Result<
         Operation::Render,
         chart,
         options,
-        |release, renderer, rendering| {
+        |release, renderer, rendered| {
             let chart = &renderer.chart().info().name;
-            let files = bundle::files(&rendering.documents.iter().collect::<Vec<_>>(), chart);
+            let files = bundle::files(&rendered.documents.iter().collect::<Vec<_>>(), chart);
             let folder = ReleaseFolder { dir, path: release.path.clone(), chart, owner: None };
             let changes = folder.changes(files, true);
             changes.stage(&staging)?;

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use clap::Args;
 use rqchart::connect;
 use rqchart::plan::text;
-use rqchart_core::diagnostic::Code;
 use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Revision};
 
 use super::{allow, answer, ask, confirm, end_bar, name_cluster};
@@ -38,8 +37,8 @@ pub(crate) struct ChangeArgs {
 
 impl ChangeArgs {
     /// Returns the warnings about values that `--allow` leaves out.
-    pub(crate) fn allowed_codes(&self) -> Vec<Code> {
-        allow::codes(&self.allow)
+    pub(crate) fn allowed_warnings(&self) -> Vec<&'static str> {
+        allow::warnings(&self.allow)
     }
 
     pub(crate) async fn make(

@@ -6,7 +6,7 @@ use rqchart::cluster::is_cluster;
 use rqchart::objects;
 use rqchart::values::Layer;
 use rqchart::{Chart, Manifest, input};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::{Diagnostic, Finding};
 use rqchart_core::plan::{HelmRelease, Source, Tool, quoted};
 
 use super::folder;
@@ -51,7 +51,7 @@ pub(crate) struct ReleaseChoice {
 /// The objects of one side.
 pub(crate) struct Objects {
     pub(crate) manifests: Vec<Manifest>,
-    pub(crate) findings: Vec<Diagnostic>,
+    pub(crate) findings: Vec<Finding>,
     pub(crate) applied: Applied,
     pub(crate) release: ReleaseName,
 }
@@ -169,7 +169,12 @@ impl Side {
                     Ok(manifests) => (manifests, Vec::new()),
                     Err(findings) => (Vec::new(), findings),
                 };
-                Ok(Objects { manifests, findings, applied, release: (name, namespace) })
+                Ok(Objects {
+                    manifests,
+                    findings: findings.into_iter().map(Finding::from).collect(),
+                    applied,
+                    release: (name, namespace),
+                })
             }
             Self::Clusters(mut manifests, files) => {
                 let renderer = watchdog::renderer(chart::load(release.place.chart.as_deref())?)?;
@@ -209,9 +214,9 @@ fn render_objects(
     let release =
         ReleaseArgs { name: Some(name.clone()), place: PlaceArgs { namespace: Some(namespace.clone()), ..place } };
     let applied = Applied::Together(template_command(&release, &values));
-    let rendering = render::run_loaded(Operation::Lint, &release, chart, &sources)?;
-    let manifests = objects::parse(&rendering.documents).expect("lint has parsed them before");
-    Ok(Objects { manifests, findings: rendering.diagnostics, applied, release: (name, namespace) })
+    let rendered = render::run_loaded(Operation::Lint, &release, chart, &sources)?;
+    let manifests = objects::parse(&rendered.documents).expect("lint has parsed them before");
+    Ok(Objects { manifests, findings: rendered.findings, applied, release: (name, namespace) })
 }
 
 /// Returns the `rqchart template` command that renders the same, without secrets.

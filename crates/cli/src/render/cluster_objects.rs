@@ -6,7 +6,7 @@ use std::collections::HashSet;
 use rqchart::cluster::{Clusters, RenderedCluster, is_cluster, stream};
 use rqchart::uploads::Upload;
 use rqchart::{Manifest, Renderer, Target, objects};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
@@ -26,7 +26,7 @@ pub(crate) fn clusters<'a>(renderer: &'a Renderer, place: &PlaceArgs) -> Result<
 #[derive(Default)]
 pub(crate) struct ClusterObjects {
     clusters: Vec<RenderedCluster>,
-    pub(crate) findings: Vec<Diagnostic>,
+    pub(crate) findings: Vec<Finding>,
 }
 
 impl ClusterObjects {
@@ -38,7 +38,7 @@ impl ClusterObjects {
         for (name, text) in files {
             let replaced = stream::replace(&clusters, display_name(name), text)?;
             all.clusters.extend(replaced.clusters);
-            all.findings.extend(replaced.diagnostics);
+            all.findings.extend(replaced.findings);
         }
         Ok(all)
     }
@@ -50,12 +50,12 @@ impl ClusterObjects {
     }
 
     /// Replaces the objects by their manifests, and returns all findings.
-    pub(crate) fn replace(mut self, manifests: &mut Vec<Manifest>) -> Result<Vec<Diagnostic>, Failure> {
+    pub(crate) fn replace(mut self, manifests: &mut Vec<Manifest>) -> Result<Vec<Finding>, Failure> {
         manifests.retain(|manifest| !is_cluster(&manifest.object));
         for cluster in self.clusters {
             match objects::parse(&cluster.documents) {
                 Ok(rendered) => manifests.extend(rendered),
-                Err(findings) => self.findings.extend(findings),
+                Err(findings) => self.findings.extend(findings.into_iter().map(Finding::from)),
             }
         }
         // kpt writes the manifests beside the object, and either of them may be the newer one.

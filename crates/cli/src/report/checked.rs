@@ -5,34 +5,34 @@ use std::collections::hash_map::Entry;
 use std::path::{Component, Path, PathBuf};
 
 use rqchart::input::CHART_VALUES;
-use rqchart_core::diagnostic::{Diagnostic, Location, printable};
+use rqchart_core::diagnostic::{Finding, Location, printable};
 use sha2::{Digest, Sha256};
 
 /// One cluster or set of manifests, and the findings about it.
 pub(crate) struct Checked {
     /// The file that it comes from. Without one, the values come from flags.
     pub(crate) file: Option<String>,
-    pub(crate) findings: Vec<Diagnostic>,
+    pub(crate) findings: Vec<Finding>,
 }
 
 /// A finding, and the file that it is about.
 #[derive(Clone, Copy)]
 pub(super) struct Unique<'c> {
-    pub(super) finding: &'c Diagnostic,
+    pub(super) finding: &'c Finding,
     pub(super) file: Option<&'c str>,
     /// How many other files have it, too.
     others: usize,
 }
 
-impl<'c> From<&'c Diagnostic> for Unique<'c> {
-    fn from(finding: &'c Diagnostic) -> Self {
+impl<'c> From<&'c Finding> for Unique<'c> {
+    fn from(finding: &'c Finding) -> Self {
         Self { finding, file: None, others: 0 }
     }
 }
 
 /// A finding as CI systems show it: one text in one place.
 pub(super) struct Annotation<'c> {
-    pub(super) finding: &'c Diagnostic,
+    pub(super) finding: &'c Finding,
     /// The path from the root of the repository. `None` if the values come from flags only.
     pub(super) path: Option<String>,
     /// Where in that file, if the finding is about a part of it.
@@ -100,7 +100,7 @@ pub(super) fn unique(checked: &[Checked]) -> Vec<Unique<'_>> {
 
 impl<'c> Unique<'c> {
     /// Names the file only where the finding doesn't say where it is.
-    pub(super) fn of(file: &'c str, finding: &'c Diagnostic) -> Self {
+    pub(super) fn of(file: &'c str, finding: &'c Finding) -> Self {
         Self { finding, file: Some(file).filter(|_| finding.location.is_none()), others: 0 }
     }
 
@@ -138,7 +138,7 @@ fn fingerprint(parts: &[&str]) -> String {
 }
 
 /// Returns a finding in one line. `flag` is its location, if that is no file.
-fn message(finding: &Diagnostic, flag: Option<&Location>) -> String {
+fn message(finding: &Finding, flag: Option<&Location>) -> String {
     let mut text = flag.map_or_else(String::new, |at| format!("{}:{}:{}: ", at.source, at.line, at.column));
     if !finding.path.is_empty() {
         text.push_str(&format!("{}: ", finding.dotted_path()));

@@ -1,13 +1,13 @@
 //! `-o json`: findings for programs.
 
-use rqchart_core::diagnostic::{Diagnostic, Severity};
+use rqchart_core::diagnostic::{Finding, Severity};
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::checked::Checked;
 
 /// Returns findings as JSON.
-pub(crate) fn report(findings: &[Diagnostic]) -> String {
+pub(crate) fn report(findings: &[Finding]) -> String {
     let count = |severity| findings.iter().filter(|finding| finding.severity == severity).count();
     let report = json!({
         "diagnostics": findings,

@@ -60,6 +60,9 @@ fn result(annotation: &Annotation<'_>) -> Value {
         "message": { "text": message },
         "partialFingerprints": { "rqchart/v1": fingerprint },
     });
+    if let Some(rule) = finding.rule {
+        result["properties"] = json!({ "rule": rule.id });
+    }
     if let Some(path) = path {
         let region = match location {
             None => json!({ "startLine": 1 }),

@@ -3,6 +3,7 @@
 use std::io::{self, IsTerminal};
 
 use rqchart_core::diagnostic::printable;
+use rqchart_core::rules;
 
 use super::checked::Unique;
 
@@ -76,6 +77,11 @@ fn describe(unique: &Unique<'_>, style: &Style) -> String {
     }
     if let Some(hint) = &finding.hint {
         text.push_str(&format!("  {}: {}\n", style.paint(BLUE, "hint"), printable(hint)));
+    }
+    // `--allow CODE` would also hide the warnings of the other rules.
+    let is_shared = || rules::all().filter(|rule| rule.codes.contains(&finding.code)).count() > 1;
+    if let Some(rule) = finding.rule.filter(|_| !finding.is_error() && is_shared()) {
+        text.push_str(&format!("  {}: {}\n", style.paint(BLUE, "rule"), rule.id));
     }
     text
 }

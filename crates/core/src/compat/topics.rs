@@ -32,7 +32,7 @@ pub fn search(query: &str) -> Vec<(Topic, &'static str)> {
             IdKind::Consequence => {
                 ConsequenceKind::ALL.iter().copied().find(|it| it.name() == id.name).map(Topic::Consequence)
             }
-            IdKind::Problem | IdKind::Obstacle => None,
+            IdKind::Rule | IdKind::Problem | IdKind::Obstacle => None,
         },
     };
     search::search(query).into_iter().filter_map(|(topic, text)| Some((convert(topic)?, text))).collect()

@@ -1,21 +1,16 @@
-//! The types of [`settings`] with the fields of the first release.
+//! The types of [`settings`] with the fields of 1b64549. Their successors are frozen too, so this file never changes.
 //!
-//! A new field breaks programs that name all fields of a struct. So each struct with a new field has a frozen copy here, as do the
-//! structs that contain it. All other types are those of [`settings`].
-//!
-//! [`Values`] keep the settings that they have no field for in an entry of `annotations`, which is never rendered. A program that
-//! replaces all annotations resets these settings.
-
-#[macro_use]
-mod frozen;
+//! [`Values`] keep the settings of 06189c1 that they have no field for in an entry of `annotations`, which is never rendered. A program
+//! that replaces all annotations resets these settings.
 
 use serde::{Deserialize, Serialize};
 
+use super::frozen::Frozen;
 use crate::settings;
 pub use crate::settings::*;
-use frozen::Frozen;
 
 frozen! {
+    settings, "use the struct in `settings::latest`";
     Values: Default {
         shared {
             replicas: Int<1, 999>, max_voters: Int<1, 31>, formation: Formation, membership: Membership,
@@ -59,7 +54,7 @@ frozen! {
     }
     Issuer {
         shared { name: DnsName, kind: IssuerKind }
-        without { extra_dns_names, extra_ip_addresses, duration, renew_before }
+        rest { settings::Issuer::freeze(latest::Issuer::new(DnsName::known("any"))) }
     }
     Backup: Default {
         shared { automatic: AutomaticBackup }
@@ -72,11 +67,26 @@ frozen! {
             active_deadline_seconds: Int<60, 604_800>, successful_jobs_history_limit: Int<0, 100>,
             failed_jobs_history_limit: Int<0, 100>,
         }
-        without { s3 }
     }
 }
 
-convert_parts!(Tls, ClientTls, NodeTls, Issuer, Backup, ScheduledBackup);
+thaw_into!(settings: Tls, ClientTls, NodeTls, Issuer, Backup, ScheduledBackup);
+
+macro_rules! freeze_from {
+    ($($name:ident),*) => {$(
+        impl From<settings::$name> for $name {
+            fn from(next: settings::$name) -> Self {
+                Self::freeze(next)
+            }
+        }
+    )*};
+}
+freeze_from!(Tls, ClientTls, NodeTls, Issuer, Backup, ScheduledBackup);
+
+/// Unlike [`Frozen::freeze`], this keeps the newer settings of [`Values`].
+fn narrow<T: Frozen + From<T::Successor>>(next: T::Successor) -> T {
+    next.into()
+}
 
 /// The key of the annotation with [`NewerSettings`].
 const NEWER_SETTINGS: &str = "rqchart/newer-settings";

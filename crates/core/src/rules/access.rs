@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use super::routes::rendered_routes;
 use super::services::services;
 use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::{Auth, CommonName, DnsName, Duration, Issuer, Permission, ServiceType};
+use crate::settings::latest::Issuer;
+use crate::settings::{Auth, CommonName, DnsName, Duration, Permission, ServiceType};
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
 /// Users must come either from values or from an existing Secret.
@@ -122,10 +123,11 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic
 }
 
 pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for side in topology.access.tls_settings.sides() {
+    for side in topology.access.tls_values.sides() {
         let path = format!("/tls/{}", side.name);
         certificate_source(&path, side.secret_name, side.issuer, findings);
         if let Some(issuer) = side.issuer {
+            issuer_kind(&format!("{path}/issuer/kind"), issuer, findings);
             certificate_times(&format!("{path}/issuer"), issuer, findings);
         }
         common_name(&path, side.common_name, side.mutual, findings);
@@ -144,6 +146,14 @@ fn certificate_source(path: &str, secret: Option<&DnsName>, issuer: Option<&Issu
             findings.push(finding.with_hint("keep one of them"));
         }
         (Some(_), None) | (None, Some(_)) => {}
+    }
+}
+
+/// cert-manager refuses other kinds in its own group (`validateIssuerRef` in its webhook).
+fn issuer_kind(path: &str, issuer: &Issuer, findings: &mut Vec<Diagnostic>) {
+    if !issuer.is_external() && !matches!(issuer.kind.as_str(), "Issuer" | "ClusterIssuer") {
+        let finding = Diagnostic::error(Code::InvalidValue, path, format!("cert-manager has no kind {}", issuer.kind));
+        findings.push(finding.with_hint("write Issuer or ClusterIssuer; for an external issuer, also set group"));
     }
 }
 

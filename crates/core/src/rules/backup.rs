@@ -17,7 +17,7 @@ const HTTPS: i64 = 443;
 /// rqlited uploads to one place and restores from one place.
 pub(super) fn stores(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let (backup, settings) = (&topology.backup, &topology.settings);
-    let has_upload_settings = settings.backups.automatic != AutomaticBackup::default();
+    let has_upload_settings = settings.backup_values.automatic != AutomaticBackup::default();
     let has_restore_settings = settings.restore != Restore::default();
     for (group, places, has_settings, hint) in [
         ("/backup/automatic", &backup.uploads, has_upload_settings, "set one of s3, gcs and file"),
@@ -50,7 +50,7 @@ pub(super) fn folder_support(topology: &Topology, findings: &mut Vec<Diagnostic>
 pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let (backup, settings) = (&topology.backup, &topology.settings);
     for (is_used, duration, path) in [
-        (!backup.uploads.is_empty(), &settings.backups.automatic.interval, "/backup/automatic/interval"),
+        (!backup.uploads.is_empty(), &settings.backup_values.automatic.interval, "/backup/automatic/interval"),
         (!backup.begins_with.is_empty(), &settings.restore.timeout, "/restore/timeout"),
     ] {
         if is_used && duration.as_millis() == 0 {
@@ -145,7 +145,7 @@ pub(super) fn restored_upload(topology: &Topology, findings: &mut Vec<Diagnostic
         let message = "if the download fails, the cluster starts empty and then overwrites this backup";
         Diagnostic::error(Code::RestoreOwnBackup, "/restore/continueOnFailure", message)
             .with_hint("set it to false, or restore another object")
-    } else if topology.settings.backups.automatic.timestamp {
+    } else if topology.settings.backup_values.automatic.timestamp {
         let message = "this object will never exist, because the names of uploads contain their time";
         Diagnostic::error(Code::RestoreOwnBackup, *setting, message)
             .with_hint("use the full name of an upload, or set backup.automatic.timestamp to false")
@@ -158,7 +158,7 @@ pub(super) fn restored_upload(topology: &Topology, findings: &mut Vec<Diagnostic
 
 /// Finds other settings that use the objects of the scheduled backups.
 pub(super) fn scheduled_copies(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let (backup, settings) = (&topology.backup, &topology.settings.backups.scheduled);
+    let (backup, settings) = (&topology.backup, &topology.settings.backup_values.scheduled);
     let Some(Place::S3(copies)) = backup.scheduled.as_ref().and_then(|job| job.copies.as_ref()) else { return };
     let rest = |long: &S3, short: &S3| {
         let is_same_bucket = (&long.bucket, &long.endpoint) == (&short.bucket, &short.endpoint);
@@ -199,7 +199,7 @@ pub(super) fn startup_probe(topology: &Topology, findings: &mut Vec<Diagnostic>)
 /// rqlited writes each backup to the local disk first: an upload to `/tmp`, and a scheduled one to the volume for backups.
 pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let database = &topology.voters.storage.size;
-    let settings = &topology.settings.backups.scheduled;
+    let settings = &topology.settings.backup_values.scheduled;
     let uploads = topology.backup.uploads.iter().any(|(_, place)| !matches!(place, Place::File(_)));
     let job = topology.backup.scheduled.as_ref();
     let volume = job.and_then(|job| job.claim.as_ref()).map(|claim| &claim.size);

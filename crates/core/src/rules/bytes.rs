@@ -32,7 +32,7 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         check(&|| set.setting("/storage/size"), &set.storage.size);
         resources.push((set.setting("/resources"), set.pod.resources.amounts()));
     }
-    resources.push(("/backup/scheduled/resources".to_owned(), settings.backups.scheduled.resources.amounts()));
+    resources.push(("/backup/scheduled/resources".to_owned(), settings.backup_values.scheduled.resources.amounts()));
     resources.push(("/metrics/exporter/resources".to_owned(), settings.metrics.exporter.resources.amounts()));
     for (group, amounts) in resources {
         for (resource, request, limit) in amounts.into_iter().filter(|(resource, ..)| *resource != "cpu") {
@@ -43,7 +43,7 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             }
         }
     }
-    check(&|| "/backup/scheduled/volume/size".to_owned(), &settings.backups.scheduled.volume.size);
+    check(&|| "/backup/scheduled/volume/size".to_owned(), &settings.backup_values.scheduled.volume.size);
     check(&|| "/metrics/alerts/thresholds/walSize".to_owned(), &settings.metrics.alerts.thresholds.wal_size);
     if let Some(size) = &settings.raft.snapshot_wal_size {
         check(&|| "/rqlite/raft/snapshotWalSize".to_owned(), size);

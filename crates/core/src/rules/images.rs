@@ -33,7 +33,7 @@ pub(super) fn registries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 /// Finds a digest beside a tag that has another one.
 pub(super) fn digests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let (image, exporter) = (&topology.settings.image, &topology.settings.metrics.exporter.image);
-    let uploader = topology.settings.backups.scheduled.s3.as_ref().map(|store| &store.image);
+    let uploader = topology.settings.backup_values.scheduled.s3.as_ref().map(|store| &store.image);
     for (group, tag, digest) in [
         ("image", image.tag.as_ref(), image.digest.as_ref()),
         ("metrics/exporter/image", Some(&exporter.tag), exporter.digest.as_ref()),

@@ -63,7 +63,7 @@ pub(super) fn backup_age(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         return;
     }
     let age = &topology.settings.metrics.alerts.thresholds.backup_age;
-    let interval = &topology.settings.backups.automatic.interval;
+    let interval = &topology.settings.backup_values.automatic.interval;
     if age.as_millis() == 0 {
         let finding = Diagnostic::error(Code::InvalidValue, PATH, "Prometheus rejects a duration of 0");
         findings.push(finding.with_hint("remove it, or add RqliteBackupOld to metrics.alerts.disabled"));

@@ -77,7 +77,7 @@ pub(super) fn resources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         amounts(&set.setting("/resources"), set.pod.resources.amounts(), findings);
     }
     let settings = &topology.settings;
-    amounts("/backup/scheduled/resources", settings.backups.scheduled.resources.amounts(), findings);
+    amounts("/backup/scheduled/resources", settings.backup_values.scheduled.resources.amounts(), findings);
     amounts("/metrics/exporter/resources", settings.metrics.exporter.resources.amounts(), findings);
 }
 

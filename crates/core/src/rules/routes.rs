@@ -51,7 +51,7 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic
 
 /// With `tls.client` the pods only accept HTTPS, but most controllers connect with plain HTTP by default.
 pub(super) fn https_backend(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(tls) = &topology.access.tls_settings.client else { return };
+    let Some(tls) = &topology.access.tls_values.client else { return };
     let mut warn = |path: &str, message: &str, hint: &str| {
         findings.push(Diagnostic::warning(Code::Contradiction, path, message).with_hint(hint));
     };

@@ -2,14 +2,15 @@
 
 use crate::compat;
 use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::{BackupVolume, CronSchedule, ScheduledBackup, TimeZone};
+use crate::settings::latest::ScheduledBackup;
+use crate::settings::{BackupVolume, CronSchedule, TimeZone};
 use crate::topology::Topology;
 
 const GROUP: &str = "/backup/scheduled";
 const SCHEDULE: &str = "/backup/scheduled/schedule";
 
 pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let settings = &topology.settings.backups.scheduled;
+    let settings = &topology.settings.backup_values.scheduled;
     if settings.schedule.is_none() {
         if ![ScheduledBackup::default(), compat::released_backup_job()].contains(settings) {
             let finding = Diagnostic::error(Code::MissingKey, GROUP, "there are no backups without a schedule");
@@ -69,7 +70,7 @@ pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 fn schedule(topology: &Topology) -> Option<&str> {
-    topology.settings.backups.scheduled.schedule.as_ref().map(CronSchedule::as_str)
+    topology.settings.backup_values.scheduled.schedule.as_ref().map(CronSchedule::as_str)
 }
 
 /// Splits a field into its ranges, without their steps.
@@ -112,7 +113,7 @@ const ZONES: &str = include_str!("time_zones.txt");
 
 /// Checks the time zone. An unknown one is only a warning, because the API server may have a newer list.
 pub(super) fn time_zone(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(zone) = topology.settings.backups.scheduled.time_zone.as_ref().map(TimeZone::as_str) else { return };
+    let Some(zone) = topology.settings.backup_values.scheduled.time_zone.as_ref().map(TimeZone::as_str) else { return };
     let path = format!("{GROUP}/timeZone");
     let finding = if zone.eq_ignore_ascii_case("Local") {
         Diagnostic::error(Code::InvalidValue, path, "Kubernetes rejects the time zone Local")

@@ -26,7 +26,7 @@ pub(super) fn size(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn access_modes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (path, modes) in [
         ("/storage/accessModes", &topology.voters.storage.access_modes),
-        ("/backup/scheduled/volume/accessModes", &topology.settings.backups.scheduled.volume.access_modes),
+        ("/backup/scheduled/volume/accessModes", &topology.settings.backup_values.scheduled.volume.access_modes),
     ] {
         if modes.len() > 1 && modes.contains(&AccessMode::ReadWriteOncePod) {
             let message = "ReadWriteOncePod can't be combined with other access modes";

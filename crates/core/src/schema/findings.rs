@@ -9,36 +9,22 @@ use serde_json::Value;
 use super::mistakes::{self, Mistake, Problem};
 use super::validator::VALUES;
 use super::{Reference, document};
-use crate::diagnostic::{Code, Diagnostic, closest, dotted};
+use crate::diagnostic::{Code, Correction, Diagnostic, Finding, closest, dotted};
 use crate::settings::Quantity;
 use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 
 /// Checks values against the schema and returns the findings, in the order of the values.
-pub(super) fn all(values: &Value) -> Vec<Diagnostic> {
+pub(super) fn all(values: &Value) -> Vec<Finding> {
     let findings = mistakes::find(VALUES, values).into_iter().map(|mistake| finding(&mistake));
-    findings.map(|finding| with_external_issuer(with_split_registry(finding, values), values)).collect()
+    findings.map(|finding| with_split_registry(finding, values)).collect()
 }
 
-/// An external issuer of cert-manager has a group and a kind of its own, for which there are no settings.
-fn with_external_issuer(finding: Diagnostic, values: &Value) -> Diagnostic {
-    let issuer = ["/group", "/kind"].iter().find_map(|key| finding.path.strip_suffix(key));
-    let issuer = issuer.filter(|path| path.ends_with("/issuer")).and_then(|path| values.pointer(path));
-    let Some((issuer, group)) = issuer.and_then(|issuer| Some((issuer, issuer.get("group")?))) else { return finding };
-    if group == "cert-manager.io" {
-        return if finding.code == Code::UnknownKey {
-            finding.with_hint("remove it: this is the default")
-        } else {
-            finding
-        };
-    }
-    let kind = issuer.get("kind").map_or_else(String::new, |kind| format!(", kind: {kind}"));
-    finding.with_hint(format!(
-        "keep only the name here, and add patches: [{{kind: Certificate, merge: {{spec: {{issuerRef: {{group: {group}{kind}}}}}}}}}]"
-    ))
+fn error(code: Code, path: &str, message: String) -> Finding {
+    Diagnostic::error(code, path, message).into()
 }
 
 /// Mirrors often have a path, which belongs to the repository.
-fn with_split_registry(finding: Diagnostic, values: &Value) -> Diagnostic {
+fn with_split_registry(finding: Finding, values: &Value) -> Finding {
     let split = || {
         let image = finding.path.strip_suffix("/registry")?;
         let address = values.pointer(&finding.path)?.as_str()?;
@@ -57,34 +43,32 @@ fn with_split_registry(finding: Diagnostic, values: &Value) -> Diagnostic {
 }
 
 /// Explains a mistake.
-pub(super) fn finding(mistake: &Mistake<'_>) -> Diagnostic {
+pub(super) fn finding(mistake: &Mistake<'_>) -> Finding {
     let Mistake { path, value, schema, root, problem } = mistake;
     match problem {
         Problem::UnknownKey(key) => unknown_key(mistake, key),
-        Problem::MissingKey(key) => Diagnostic::error(Code::MissingKey, path, format!("the key {key:?} is missing")),
+        Problem::MissingKey(key) => error(Code::MissingKey, path, format!("the key {key:?} is missing")),
         Problem::Type => wrong_type(mistake),
         Problem::Word => not_allowed(path, value, &mistakes::allowed_words(schema, root)),
         Problem::Range => out_of_range(path, value, schema),
         Problem::Form => wrong_form(mistake),
         Problem::TooFew(min) => {
             let entries = if *min == 1 { "entry" } else { "entries" };
-            Diagnostic::error(Code::InvalidValue, path, format!("needs at least {min} {entries}"))
+            error(Code::InvalidValue, path, format!("needs at least {min} {entries}"))
         }
     }
 }
 
-fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Diagnostic {
+fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Finding {
     let Mistake { path, schema, value, .. } = mistake;
     let group = path.rsplit_once('/').map_or("", |(group, _)| group);
-    let finding = Diagnostic::error(Code::UnknownKey, path, format!("there is no setting {key:?} here"));
+    let finding = error(Code::UnknownKey, path, format!("there is no setting {key:?} here"));
     let known = properties(schema);
     if known.is_empty() {
         // Labels and annotations allow any key of the right form.
         return match schema.get("patternProperties") {
-            Some(_) => {
-                Diagnostic { message: format!("{key:?} is not a qualified name"), code: Code::InvalidName, ..finding }
-                    .with_hint("write letters, digits, `-`, `_` and `.`, such as \"example.com/team\"")
-            }
+            Some(_) => error(Code::InvalidName, path, format!("{key:?} is not a qualified name"))
+                .with_hint("write letters, digits, `-`, `_` and `.`, such as \"example.com/team\""),
             None => finding,
         };
     }
@@ -103,7 +87,7 @@ fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Diagnostic {
         return finding.with_hint(format!("write {key:?} at the top level"));
     }
     if let Some(similar) = closest(key, known.iter().copied()) {
-        return finding.with_hint(format!("did you mean {similar:?}?"));
+        return finding.with_correction(Correction::Key(similar.to_owned()));
     }
     // In other charts, nearly every group has a switch named `enabled`, so it says nothing about the group that was meant.
     match find_elsewhere(key).filter(|_| key != "enabled") {
@@ -130,21 +114,22 @@ fn find_elsewhere(key: &str) -> Option<String> {
     found.next().is_none().then_some(first).or_else(|| properties.contains_key(key).then(|| key.to_owned()))
 }
 
-fn wrong_type(mistake: &Mistake<'_>) -> Diagnostic {
+fn wrong_type(mistake: &Mistake<'_>) -> Finding {
     let Mistake { path, value, schema, .. } = mistake;
     let types = schema["type"].as_array().map_or(std::slice::from_ref(&schema["type"]), Vec::as_slice);
     let types: Vec<&str> = types.iter().filter_map(Value::as_str).filter(|name| *name != "null").collect();
     let expected = types.iter().map(|name| type_in_words(name)).collect::<Vec<_>>().join(" or ");
     let message = format!("expected {expected}, got {}", describe(mistake));
-    let finding = Diagnostic::error(Code::WrongType, path, message);
+    let finding = error(Code::WrongType, path, message);
     match (value, types.as_slice()) {
         (Value::Null, _) => finding.with_hint("leave the key out to get the default"),
-        (Value::String(text), ["integer"]) if text.parse::<i64>().is_ok() => {
-            finding.with_hint(format!("write {text} without quotes"))
-        }
+        (Value::String(text), ["integer"]) => match text.parse::<i64>() {
+            Ok(number) => finding.with_correction(Correction::Value(number.into())),
+            Err(_) => with_example(finding, schema),
+        },
         (Value::String(text), ["boolean"]) => match text.to_ascii_lowercase().as_str() {
-            "true" | "yes" | "on" => finding.with_hint("write true without quotes"),
-            "false" | "no" | "off" => finding.with_hint("write false without quotes"),
+            "true" | "yes" | "on" => finding.with_correction(Correction::Value(true.into())),
+            "false" | "no" | "off" => finding.with_correction(Correction::Value(false.into())),
             _ => finding.with_hint("write true or false"),
         },
         (Value::Number(_) | Value::Bool(_), types) if types.contains(&"string") => {
@@ -179,32 +164,32 @@ fn wrong_type(mistake: &Mistake<'_>) -> Diagnostic {
     }
 }
 
-fn not_allowed(path: &str, value: &Value, words: &[&str]) -> Diagnostic {
+fn not_allowed(path: &str, value: &Value, words: &[&str]) -> Finding {
     let message = format!("{} is not one of {}", shortened(value), words.join(", "));
-    let finding = Diagnostic::error(Code::InvalidValue, path, message);
+    let finding = error(Code::InvalidValue, path, message);
     if value == CDC_PERMISSION {
         return finding.with_hint(format!("remove it: only {MEMBER_USER} needs it, and has it already"));
     }
     match value.as_str().and_then(|word| closest(word, words.iter().copied())) {
-        Some(similar) => finding.with_hint(format!("did you mean {similar:?}?")),
+        Some(similar) => finding.with_correction(Correction::Value(similar.into())),
         None => finding,
     }
 }
 
-fn out_of_range(path: &str, value: &Value, schema: &Value) -> Diagnostic {
+fn out_of_range(path: &str, value: &Value, schema: &Value) -> Finding {
     let limit = |keyword| schema.get(keyword).and_then(Value::as_i64);
-    let finding = Diagnostic::error(Code::OutOfRange, path, format!("{} is out of range", shortened(value)));
+    let finding = error(Code::OutOfRange, path, format!("{} is out of range", shortened(value)));
     match (limit("minimum"), limit("maximum")) {
         (Some(min), Some(max)) => finding.with_hint(format!("write a number from {min} to {max}")),
         _ => finding,
     }
 }
 
-fn wrong_form(mistake: &Mistake<'_>) -> Diagnostic {
+fn wrong_form(mistake: &Mistake<'_>) -> Finding {
     let Mistake { path, value, schema, .. } = mistake;
     let form = schema.get("x-form").and_then(Value::as_str).unwrap_or("valid here");
     let subject = if holds_secret(mistake) { "this".to_owned() } else { shortened(value) };
-    let finding = Diagnostic::error(Code::InvalidValue, path, format!("{subject} is not {form}"));
+    let finding = error(Code::InvalidValue, path, format!("{subject} is not {form}"));
     let length = value.as_str().map_or(0, |text| text.chars().count() as u64);
     match schema.get("maxLength").and_then(Value::as_u64) {
         Some(max) if length > max => finding.with_hint(format!("it has {length} characters, {max} are allowed")),
@@ -212,7 +197,7 @@ fn wrong_form(mistake: &Mistake<'_>) -> Diagnostic {
             finding.with_hint("values are no templates: write the text itself")
         }
         _ => match value.as_str().filter(|_| form == "a quantity").and_then(meant_quantity) {
-            Some(meant) => finding.with_hint(format!("did you mean {meant:?}?")),
+            Some(meant) => finding.with_correction(Correction::Value(meant.into())),
             None => with_example(finding, schema),
         },
     }
@@ -235,7 +220,7 @@ fn example(schema: &Value) -> Option<&Value> {
 }
 
 /// Adds the schema's example as a hint, if it has one.
-fn with_example(finding: Diagnostic, schema: &Value) -> Diagnostic {
+fn with_example(finding: Finding, schema: &Value) -> Finding {
     match example(schema) {
         Some(example) => finding.with_hint(format!("write it like {example}")),
         None => finding,
@@ -308,6 +293,32 @@ mod tests {
             assert!(finding.to_string().contains(expected), "{finding}");
             let text = format!("{finding:?}");
             assert!(!["hi:den", "hidden", "4711", "true"].iter().any(|secret| text.contains(secret)), "{text}");
+        }
+    }
+
+    #[test]
+    fn only_a_single_key_or_value_is_a_correction() {
+        let size = |text: &str| json!({ "storage": { "size": text } });
+        let value = |value| Some(Correction::Value(value));
+        for (values, expected) in [
+            (json!({ "storage": { "sise": "1Gi" } }), Some(Correction::Key("size".into()))),
+            (json!({ "replica/": 3 }), Some(Correction::Key("replicas".into()))),
+            (json!({ "services": { "client": { "type": "nodeport" } } }), value(json!("NodePort"))),
+            (json!({ "replicas": "3" }), value(json!(3))),
+            (json!({ "storage": { "ephemeral": "yes" } }), value(json!(true))),
+            (size("1.5 tb"), value(json!("1.5Ti"))),
+            (size("512MiB"), value(json!("512Mi"))),
+            (size("50 G"), value(json!("50G"))),
+            (size("50 bananas"), None),
+            (size("GB"), None),
+            (json!({ "existingSecret": "people" }), None), // it belongs below auth
+            (json!({ "replicas": 0 }), None),
+        ] {
+            let finding = all(&values).remove(0);
+            assert_eq!(finding.correction, expected, "{values}");
+            #[expect(deprecated, reason = "released programs get the same from the hint")]
+            let parsed = finding.diagnostic.correction();
+            assert_eq!(parsed, expected, "{values}");
         }
     }
 }

@@ -4,14 +4,12 @@
 //! here. `kubernetes.json` of `rqchart-schema` has the schemas, taken from Kubernetes 1.37 and the Prometheus Operator 0.92. They are limited to what
 //! people write into values: deeper fields aren't checked.
 
-use std::sync::OnceLock;
-
 use serde_json::{Value, json};
 
 use super::findings;
 use super::mistakes::{self, Mistake, Problem};
 use super::validator::KUBERNETES;
-use crate::diagnostic::{Code, Diagnostic, closest};
+use crate::diagnostic::{Code, Correction, Diagnostic, Finding, Severity, closest};
 use crate::kinds;
 
 /// The settings to check, as JSON pointers, with the names of their schemas in `kubernetes.json`.
@@ -43,23 +41,16 @@ const POD_PARTS: &[(&str, &str)] = &[
     ("/spec/volumes", "Volumes"),
 ];
 
-/// Returns the parsed `kubernetes.json`.
-pub(super) fn document() -> &'static Value {
-    static DOCUMENT: OnceLock<Value> = OnceLock::new();
-    DOCUMENT
-        .get_or_init(|| serde_json::from_str(rqchart_schema::KUBERNETES.text).expect("the validator was made of it"))
-}
-
 /// Warns about fields that Kubernetes would refuse, in containers, volumes, an affinity and similar settings.
 ///
 /// ```
 /// # use rqchart_core::schema;
 /// let values = serde_json::json!({ "extraContainers": [{ "name": "proxy", "image": "envoy", "arg": [] }] });
-/// let findings = schema::lint(&values);
+/// let findings = schema::check_parts(&values);
 /// assert_eq!(findings[0].path, "/extraContainers/0/arg");
 /// assert_eq!(findings[0].hint.as_deref(), Some(r#"did you mean "args"?"#));
 /// ```
-pub fn lint(values: &Value) -> Vec<Diagnostic> {
+pub fn check_parts(values: &Value) -> Vec<Finding> {
     PARTS.iter().flat_map(|(path, form)| lint_part(values, path, form)).collect()
 }
 
@@ -81,11 +72,11 @@ pub fn lint_object(kind: &str, object: &Value) -> Vec<Diagnostic> {
     let scaling = [("/spec/behavior", "Behavior"), ("/spec/metrics", "Metrics")].into_iter();
     let scaling = scaling.filter(|_| kind == "HorizontalPodAutoscaler").map(|(path, form)| (path.to_owned(), form));
     let parts = pod_parts.chain(claims).chain(scaling);
-    parts.flat_map(|(path, form)| lint_part(object, &path, form)).collect()
+    parts.flat_map(|(path, form)| lint_part(object, &path, form)).map(Into::into).collect()
 }
 
 /// Compares a part with its schema. A part that is missing is fine.
-fn lint_part(whole: &Value, path: &str, form: &str) -> Vec<Diagnostic> {
+fn lint_part(whole: &Value, path: &str, form: &str) -> Vec<Finding> {
     let Some(part) = whole.pointer(path).filter(|part| !part.is_null()) else { return Vec::new() };
     let named = json!({ form: part });
     let finding = |mistake: Mistake<'_>| {
@@ -94,21 +85,22 @@ fn lint_part(whole: &Value, path: &str, form: &str) -> Vec<Diagnostic> {
     mistakes::find(KUBERNETES, &named).into_iter().map(finding).collect()
 }
 
-fn finding(mistake: &Mistake<'_>) -> Diagnostic {
-    let warning = |message| Diagnostic::warning(Code::KubernetesField, &mistake.path, message);
+fn finding(mistake: &Mistake<'_>) -> Finding {
+    let warning = |message| Finding::from(Diagnostic::warning(Code::KubernetesField, &mistake.path, message));
     match &mistake.problem {
         Problem::UnknownKey(key) => {
             let finding = warning(format!("Kubernetes has no field {key:?} here"));
             let fields = findings::properties(mistake.schema);
-            finding.with_hint(match closest(key, fields.iter().copied()) {
-                Some(similar) => format!("did you mean {similar:?}?"),
-                None => format!("the fields here are {}", fields.join(", ")),
-            })
+            match closest(key, fields.iter().copied()) {
+                Some(similar) => finding.with_correction(Correction::Key(similar.to_owned())),
+                None => finding.with_hint(format!("the fields here are {}", fields.join(", "))),
+            }
         }
         Problem::MissingKey(key) => warning(format!("Kubernetes needs the field {key:?} here")),
         _ => {
-            let Diagnostic { message, hint, .. } = findings::finding(mistake);
-            Diagnostic { hint, ..warning(message) }
+            let mut finding = findings::finding(mistake);
+            (finding.diagnostic.code, finding.diagnostic.severity) = (Code::KubernetesField, Severity::Warning);
+            finding
         }
     }
 }
@@ -122,7 +114,7 @@ mod tests {
     #[test]
     fn every_form_is_there_and_belongs_to_a_setting() {
         for (path, form) in PARTS {
-            assert!(document()["properties"].get(form).is_some(), "{form}");
+            assert!((KUBERNETES.schema)()["properties"].get(form).is_some(), "{form}");
             assert!(Reference::built_in().find(&dotted(path)).is_ok(), "{path}");
         }
     }
@@ -178,7 +170,7 @@ mod tests {
             ),
             (json!({ "affinity": null, "extraVolumes": [{ "name": "scratch", "emptyDir": {} }] }), &[]),
         ] {
-            let findings: Vec<String> = lint(&values).iter().map(ToString::to_string).collect();
+            let findings: Vec<String> = check_parts(&values).iter().map(ToString::to_string).collect();
             let expected: Vec<_> = expected.iter().map(|text| format!("warning[kubernetes-field]: {text}")).collect();
             assert_eq!(findings, expected);
         }

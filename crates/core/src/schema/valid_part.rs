@@ -3,13 +3,13 @@
 use serde_json::Value;
 
 use super::validator::VALUES;
-use super::{mistakes, parse_if_valid};
+use super::{mistakes, read_if_valid};
 use crate::diagnostic::{Diagnostic, is_within, pointer_keys};
-use crate::settings::Values;
+use crate::settings::latest::Values;
 
 /// Values without their mistakes.
 #[derive(Debug, Clone)]
-pub struct ValidPart {
+pub struct PartlyValid {
     /// The values. Settings with a mistake have their defaults.
     pub values: Values,
     /// The JSON pointers of what was removed.
@@ -19,12 +19,12 @@ pub struct ValidPart {
 /// Removing one mistake can reveal another: a mapping that now lacks a required key.
 const MAX_ROUNDS: usize = 4;
 
-impl ValidPart {
+impl PartlyValid {
     /// Returns the valid part of values, or `None` if there is none.
-    pub fn of(values: &Value) -> Option<Self> {
+    pub fn new(values: &Value) -> Option<Self> {
         let (mut rest, mut removed) = (values.clone(), Vec::new());
         for _ in 0..MAX_ROUNDS {
-            if let Some(values) = parse_if_valid(&rest) {
+            if let Some(values) = read_if_valid(&rest) {
                 return Some(Self { values, removed });
             }
             let paths: Vec<_> = mistakes::find(VALUES, &rest).iter().map(|it| outside_lists(&it.path)).collect();
@@ -77,15 +77,15 @@ mod tests {
             "replicas": 5, "replica": 3, "labels": { "a/b/c": "d" }, "storage": { "siz": "1Gi", "size": "2Gi" },
             "tls": { "client": { "secretName": 5 } }, "extraArgs": ["-fk", 7], "backup": { "automatic": { "s3": { "bucket": "b" } } },
         });
-        let part = ValidPart::of(&values).unwrap();
+        let part = PartlyValid::new(&values).unwrap();
         assert_eq!((part.values.replicas.get(), part.values.storage.size.as_str()), (5, "2Gi"));
         assert!(part.values.extra_args.is_empty() && part.values.backup.automatic.s3.is_none());
-        assert!(ValidPart::of(&json!([3])).is_none());
+        assert!(PartlyValid::new(&json!([3])).is_none());
     }
 
     #[test]
     fn findings_about_a_group_with_a_mistake_are_not_supported() {
-        let part = ValidPart::of(&json!({ "replica": 3, "tls": { "client": { "secretNam": "a" } } })).unwrap();
+        let part = PartlyValid::new(&json!({ "replica": 3, "tls": { "client": { "secretNam": "a" } } })).unwrap();
         let supports = |path: &str| part.supports(&Diagnostic::error(Code::MissingKey, path, ""));
         assert!(supports("/replicas") && supports("/tls/node"));
         assert!(

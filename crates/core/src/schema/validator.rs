@@ -3,6 +3,7 @@
 //! One that is compiled at run time would take longer to start than all the rest of a command.
 
 use std::ops::Range;
+use std::sync::OnceLock;
 
 use jsonschema::{ErrorIterator, ValidationError};
 use serde_json::Value;
@@ -20,7 +21,14 @@ pub(super) const VALUES: Validator = Validator { schema: super::document, genera
 
 /// For parts of Kubernetes objects. Its input has the name of the part's type as the only key.
 pub(super) const KUBERNETES: Validator =
-    Validator { schema: super::kubernetes::document, generated: &rqchart_schema::KUBERNETES };
+    Validator { schema: kubernetes_schema, generated: &rqchart_schema::KUBERNETES };
+
+/// Returns the parsed `kubernetes.json`.
+fn kubernetes_schema() -> &'static Value {
+    static DOCUMENT: OnceLock<Value> = OnceLock::new();
+    DOCUMENT
+        .get_or_init(|| serde_json::from_str(rqchart_schema::KUBERNETES.text).expect("the validator was made of it"))
+}
 
 /// How many values of a large document are validated at once.
 const WINDOW: usize = 10_000;

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{CommonName, DnsName, Duration, HostPattern, Ip, Password, Username};
+use super::{CommonName, DnsName, Duration, HostPattern, Ip, Kind, Password, Username};
 
 /// Users of the HTTP API.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -78,6 +78,7 @@ pub enum Permission {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[derive(Default)]
+#[non_exhaustive]
 pub struct Tls {
     /// TLS between clients and nodes (HTTPS). null means plain HTTP.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "docs": "https://rqlite.io/docs/guides/security/" }))]
@@ -125,6 +126,7 @@ impl Tls {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[derive(Default)]
+#[non_exhaustive]
 pub struct ClientTls {
     /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names, such as `*.rqdb-headless.default.svc.cluster.local`, and for the names that clients use, such as `rqdb-client` and `localhost`: see docs/certificates.md. null uses the certificate of `issuer`. rqlited picks up a renewed certificate by itself; after a change of the CA, restart the pods (`revision`).
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-http-cert" }))]
@@ -147,6 +149,7 @@ pub struct ClientTls {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[derive(Default)]
+#[non_exhaustive]
 pub struct NodeTls {
     /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names in the headless Service, or for serverName. null uses the certificate of `issuer`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-node-cert" }))]
@@ -171,12 +174,17 @@ pub struct NodeTls {
 /// An issuer of cert-manager.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Issuer {
     /// Its name. It must sign with a CA that stays the same, so a self-signed or ACME issuer doesn't work: see docs/certificates.md.
     pub name: DnsName,
-    /// Whether the issuer belongs to its namespace or to the whole cluster.
-    #[serde(default)]
-    pub kind: IssuerKind,
+    /// `Issuer` for one of the release's namespace, or `ClusterIssuer`. External issuers have their own kinds, such as `AWSPCAClusterIssuer`.
+    #[serde(default = "default_issuer_kind")]
+    pub kind: Kind,
+    /// The API group of an external issuer, such as `awspca.cert-manager.io`.
+    #[serde(default = "default_issuer_group")]
+    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "access", "effect": "none" }))]
+    pub group: DnsName,
     /// Extra names that the certificate is valid for. It always has those of the pods and Services.
     #[serde(default)]
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "access", "effect": "none" }))]
@@ -195,12 +203,30 @@ pub struct Issuer {
     pub renew_before: Option<Duration>,
 }
 
-/// The kind of an issuer.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub enum IssuerKind {
-    /// An issuer of one namespace.
-    #[default]
-    Issuer,
-    /// An issuer of the whole cluster.
-    ClusterIssuer,
+impl Issuer {
+    /// Returns an `Issuer` of cert-manager in the release's namespace.
+    pub fn new(name: DnsName) -> Self {
+        Self {
+            name,
+            kind: default_issuer_kind(),
+            group: default_issuer_group(),
+            extra_dns_names: Vec::new(),
+            extra_ip_addresses: Vec::new(),
+            duration: None,
+            renew_before: None,
+        }
+    }
+
+    /// Whether another program than cert-manager signs the certificates.
+    pub(crate) fn is_external(&self) -> bool {
+        self.group != default_issuer_group()
+    }
+}
+
+fn default_issuer_kind() -> Kind {
+    Kind::known("Issuer")
+}
+
+fn default_issuer_group() -> DnsName {
+    DnsName::known("cert-manager.io")
 }

@@ -11,6 +11,7 @@ use super::{
 /// Backups of the database.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Backup {
     /// Uploads by rqlited itself: the leader writes the whole database to one place if it has changed. This is active if s3, gcs or file is set. The copy is made in /tmp, so resources.limits.ephemeral-storage must have room for it.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll", "docs": "https://rqlite.io/docs/guides/backup/#automatic-backups", "also": ["config.backup"] }))]
@@ -171,6 +172,7 @@ pub struct FileStore {
 /// A job that makes backups and checks them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct ScheduledBackup {
     /// When the job runs, in cron format: minute, hour, day of the month, month, day of the week.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none", "docs": "https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/#schedule-syntax", "also": ["nightly", "daily"] }))]

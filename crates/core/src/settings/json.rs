@@ -2,22 +2,22 @@
 
 use serde_json::Value;
 
-use super::Values;
+use super::latest::Values;
 use crate::schema::Reference;
 
 impl Values {
     /// Returns the values as JSON, with all defaults.
     ///
-    /// [`schema::parse`](crate::schema::parse) reads the same values from it. serde's `to_value` leaves out what has no
+    /// [`schema::read`](crate::schema::read) reads the same values from it. serde's `to_value` leaves out what has no
     /// value, as manifests need it. Read again, such a setting would have its default.
     ///
     /// ```
-    /// use rqchart_core::{schema, settings::Values};
+    /// use rqchart_core::{schema, settings::latest::Values};
     ///
     /// let mut values = Values::default();
     /// values.resources.limits.memory = None;
     /// assert!(values.to_json()["resources"]["limits"]["memory"].is_null());
-    /// assert_eq!(schema::parse(&values.to_json()), Ok(values));
+    /// assert_eq!(schema::read(&values.to_json()), Ok(values));
     /// ```
     pub fn to_json(&self) -> Value {
         let mut json = serde_json::to_value(self).expect("all keys are text");

@@ -3,9 +3,10 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::latest::Values;
 use super::{
     Annotations, AntiAffinity, AutomaticBackup, Cdc, ClientService, DnsName, EvictionPolicy, Formation, Int, Labels,
-    Object, Quantity, Resources, Restore, Retention, Share, Toleration, TopologySpread, UpdateStrategy, Values,
+    Object, Quantity, Resources, Restore, Retention, Share, Toleration, TopologySpread, UpdateStrategy,
 };
 
 /// A second StatefulSet, whose pods hold all data and serve reads, but never vote.

@@ -3,17 +3,19 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::latest::{Backup, Tls};
 use super::{
-    Annotations, AntiAffinity, Auth, Backup, Cdc, ClaimTemplate, Container, ContainerSecurity, DisruptionBudget,
-    DnsConfig, DnsName, DnsPolicy, EnvFrom, EnvVar, ExtraObject, Flag, Formation, Gateway, HostAlias, Image, Ingress,
-    Int, LabelValue, Labels, Lifecycle, Membership, Metrics, NamedObject, NetworkPolicy, Object, Patch, PodSecurity,
-    Probe, Readers, ReadinessGate, Resources, Restore, Rqlite, Seconds, ServiceAccount, ServiceName, Services, Storage,
-    TerminationMessagePolicy, Tls, Toleration, TopologySpread, UpdateStrategy, VolumeMount,
+    Annotations, AntiAffinity, Auth, Cdc, ClaimTemplate, Container, ContainerSecurity, DisruptionBudget, DnsConfig,
+    DnsName, DnsPolicy, EnvFrom, EnvVar, ExtraObject, Flag, Formation, Gateway, HostAlias, Image, Ingress, Int,
+    LabelValue, Labels, Lifecycle, Membership, Metrics, NamedObject, NetworkPolicy, Object, Patch, PodSecurity, Probe,
+    Readers, ReadinessGate, Resources, Restore, Rqlite, Seconds, ServiceAccount, ServiceName, Services, Storage,
+    TerminationMessagePolicy, Toleration, TopologySpread, UpdateStrategy, VolumeMount,
 };
 
 /// Values of the rqlite chart.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[non_exhaustive]
 pub struct Values {
     /// Number of pods. Use 3 or 5: the cluster works as long as more than half of its voters run. Pods beyond maxVoters hold all data and serve reads, but don't vote.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "cluster", "effect": "none", "unit": "pods", "docs": "https://rqlite.io/docs/clustering/general-guidelines/", "also": ["replicaCount", "HA", "high availability"] }))]
@@ -297,7 +299,7 @@ mod tests {
     }
 
     fn read(values: &Value) -> Value {
-        serde_json::to_value(schema::parse(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"))).unwrap()
+        serde_json::to_value(schema::read(values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"))).unwrap()
     }
 
     #[test]

@@ -26,11 +26,11 @@ const STEP_KEYS: [&str; 5] = ["at", "what", "which", "for", "replicas"];
 ///
 /// ```
 /// # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
-/// # use rqchart_core::{simulate::{self, Simulator}, topology::Topology, settings::Values};
+/// # use rqchart_core::{simulate::{self, Simulator}, topology::Topology, settings::latest::Values};
 /// # use serde_json::json;
 /// # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
 /// # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
-/// # let topology = Topology::new(Values::default(), &release);
+/// # let topology = Topology::from_values(Values::default(), &release);
 /// let scenario = json!({ "name": "mine", "steps": [{ "at": "-5s", "what": "kill", "which": "leader" }] });
 /// let findings = simulate::read(&scenario, &Simulator::of(&topology)).unwrap_err();
 /// assert_eq!(findings[0].path, "/steps/0/at");

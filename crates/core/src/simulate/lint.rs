@@ -3,7 +3,7 @@
 use super::builtin::builtin;
 use super::simulator::Simulator;
 use super::trace::Verdict;
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Finding};
 use crate::quorum::tolerated_losses;
 
 /// The built-in scenarios with one fault or operation, each with the setting that influences its outcome the most.
@@ -24,7 +24,7 @@ const SCENARIOS: [(&str, &str); 11] = [
 /// Runs these scenarios and reports failures: no leader, lost rows, or no writes for long. Each setting gets one finding.
 ///
 /// A cluster with a single voter isn't checked, because a rule already reports it.
-pub fn lint(simulator: &Simulator) -> Vec<Diagnostic> {
+pub fn single_faults(simulator: &Simulator) -> Vec<Finding> {
     let settings = &simulator.settings;
     if settings.voters < 2 {
         return Vec::new();
@@ -33,7 +33,7 @@ pub fn lint(simulator: &Simulator) -> Vec<Diagnostic> {
     // With two voters, no other setting helps.
     let needs_voters = tolerated_losses(u32::try_from(settings.voters).unwrap_or(u32::MAX)) == 0;
     let scenarios = builtin(simulator);
-    let mut failures: Vec<(&str, &str, &str)> = Vec::new();
+    let mut failures: Vec<(&str, &'static str, &str)> = Vec::new();
     for (name, setting) in SCENARIOS {
         let Some(scenario) = scenarios.iter().find(|scenario| scenario.name == name) else { continue };
         if let Some(consequence) = consequence(simulator.verdict(scenario, 1)) {
@@ -41,7 +41,7 @@ pub fn lint(simulator: &Simulator) -> Vec<Diagnostic> {
             failures.push((setting, name, consequence));
         }
     }
-    let mut findings: Vec<Diagnostic> = Vec::new();
+    let mut findings: Vec<Finding> = Vec::new();
     for (setting, name, consequence) in &failures {
         if findings.iter().any(|finding| finding.path == *setting) {
             continue;
@@ -53,7 +53,8 @@ pub fn lint(simulator: &Simulator) -> Vec<Diagnostic> {
         };
         let message = format!("a single fault {consequence}: scenario {name}{others}");
         let hint = format!("play it with these values: rqchart simulate --scenario {name} --output timeline");
-        findings.push(Diagnostic::warning(Code::SingleFault, *setting, message).with_hint(hint));
+        let finding = Diagnostic::warning(Code::SingleFault, *setting, message).with_hint(hint);
+        findings.push(Finding { scenario: Some(name), ..finding.into() });
     }
     findings
 }

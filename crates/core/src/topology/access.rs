@@ -7,8 +7,10 @@ use super::certificates::{issued_secret, tls_mount};
 use super::container::secret_source;
 use super::metadata::checksum;
 use super::{Certificate, Member, Mount, Names, certificates};
+use crate::compat;
 use crate::release::Release;
-use crate::settings::{Auth, Password, Permission, Text, Tls, User, Values};
+use crate::settings::latest::{Tls, Values};
+use crate::settings::{Auth, Password, Permission, Text, User};
 
 /// The folder with the Secret of users. It is outside the scripts' folder, because that is a `ConfigMap` volume, in which
 /// nothing else can be mounted.
@@ -48,9 +50,14 @@ pub struct Access {
     pub auth: Auth,
     /// The settings of `tls`.
     #[serde(skip)]
-    pub tls_settings: Tls,
+    pub tls_values: Tls,
     #[doc(hidden)]
-    #[deprecated(note = "use `tls_settings`")]
+    #[deprecated(note = "use `tls_values`")]
+    #[expect(deprecated)]
+    #[serde(skip)]
+    pub tls_settings: crate::settings::Tls,
+    #[doc(hidden)]
+    #[deprecated(note = "use `tls_values`")]
     #[expect(deprecated)]
     #[serde(skip)]
     pub tls: crate::values::Tls,
@@ -90,15 +97,17 @@ impl Access {
             certificates: certificates::resolve(values, names, release, members),
             users,
             auth: auth.clone(),
-            tls_settings: tls.clone(),
+            tls_values: tls.clone(),
             #[expect(deprecated)]
-            tls: tls.clone().into(),
+            tls_settings: compat::freeze(tls),
+            #[expect(deprecated)]
+            tls: compat::freeze_twice(tls),
         }
     }
 
     /// Returns the names of Secrets that users must create themselves.
     pub fn existing_secrets(&self) -> Vec<&str> {
-        let tls = self.tls_settings.sides().flat_map(|side| [side.secret_name, side.ca_secret_name]);
+        let tls = self.tls_values.sides().flat_map(|side| [side.secret_name, side.ca_secret_name]);
         tls.chain([self.auth.existing_secret.as_ref()]).flatten().map(Text::as_str).collect()
     }
 

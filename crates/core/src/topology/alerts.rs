@@ -6,7 +6,8 @@ use serde_json::{Map, Value, json};
 
 use super::{Argument, Names};
 use crate::quorum::tolerated_losses;
-use crate::settings::{AlertName, Duration, Values};
+use crate::settings::latest::Values;
+use crate::settings::{AlertName, Duration};
 
 /// The parts of an alerting rule that depend on the alert.
 struct Alert {

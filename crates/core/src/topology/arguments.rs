@@ -8,7 +8,8 @@ use super::certificates::tls_mount;
 use super::{Access, Backup, Cdc, extensions, otlp};
 use crate::diagnostic::pointer;
 use crate::rqlited::{Flag, Version};
-use crate::settings::{Duration, Membership, Otlp, Quantity, Rqlite, Tls, Values};
+use crate::settings::latest::{Tls, Values};
+use crate::settings::{Duration, Membership, Otlp, Quantity, Rqlite};
 
 /// An argument of rqlited.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -11,9 +11,10 @@ use serde_json::{Value, json};
 use super::container::{MountPoint, secret_source};
 use super::metadata::checksum;
 use super::{Mount, Names, Uploader};
+use crate::settings::latest::Values;
 use crate::settings::{
     AccessMode, AutomaticBackup, EnvName, EnvVar, FileStore, Gcs, JobResources, NamedObject, Quantity, Restore, S3,
-    S3Credentials, Values, VolumeMount,
+    S3Credentials, VolumeMount,
 };
 
 /// The folder with rqlited's backup files in each pod.
@@ -347,7 +348,7 @@ mod tests {
         {
             let mut s3 = json!({ "bucket": "b", "path": "p" });
             s3[setting] = value.into();
-            assert!(schema::parse(&json!({ "restore": { "s3": s3 } })).is_err(), "{setting}: {value}");
+            assert!(schema::read(&json!({ "restore": { "s3": s3 } })).is_err(), "{setting}: {value}");
         }
     }
 }

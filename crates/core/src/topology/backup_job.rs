@@ -7,9 +7,8 @@ use super::container::cpu_limit;
 use super::uploader::connection_variables;
 use super::{Mount, Names, Place, PodSet, Uploader};
 use crate::release::Release;
-use crate::settings::{
-    BackupVolume, Int, JobResources, NamedObject, ObjectKey, S3, S3Folder, ScheduledBackup, Values, VolumeMount,
-};
+use crate::settings::latest::{ScheduledBackup, Values};
+use crate::settings::{BackupVolume, Int, JobResources, NamedObject, ObjectKey, S3, S3Folder, VolumeMount};
 
 /// The folder of the job's volume for backups.
 const BACKUPS_PATH: &str = "/backups";
@@ -173,7 +172,7 @@ mod tests {
     #[test]
     fn the_schema_accepts_exactly_the_schedules_that_kubernetes_accepts() {
         let is_accepted =
-            |schedule: &str| schema::parse(&json!({ "backup": { "scheduled": { "schedule": schedule } } })).is_ok();
+            |schedule: &str| schema::read(&json!({ "backup": { "scheduled": { "schedule": schedule } } })).is_ok();
         for schedule in ["0 3 * * *", "*/15 0-6/2,22 1,15 jan-MAR mon-fri", "@daily", "5/20 * 31 12 0", "59 23 * * 6"] {
             assert!(is_accepted(schedule), "{schedule}");
         }

@@ -4,7 +4,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::Cluster;
-use crate::settings::{EvictionPolicy, ReaderBudget, Share, Values};
+use crate::settings::latest::Values;
+use crate::settings::{EvictionPolicy, ReaderBudget, Share};
 
 /// A PodDisruptionBudget.
 #[derive(Debug, Clone, PartialEq, Eq)]

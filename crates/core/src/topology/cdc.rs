@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use super::metadata::checksum;
 use super::{Mount, Names};
-use crate::settings::{self, DnsName, Duration, RetryPolicy, Values};
+use crate::settings::latest::Values;
+use crate::settings::{self, DnsName, Duration, RetryPolicy};
 
 /// The folder with rqlited's configuration file in each pod.
 const CONFIG_PATH: &str = "/etc/rqlite-cdc";

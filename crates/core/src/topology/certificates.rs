@@ -7,8 +7,10 @@ use serde::Serialize;
 
 use super::container::MountPoint;
 use super::{Member, Names, placeholder};
+use crate::compat;
 use crate::release::Release;
-use crate::settings::{IssuerKind, TlsSide, Values};
+use crate::settings::TlsSide;
+use crate::settings::latest::Values;
 
 /// A `Certificate` of cert-manager.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -18,8 +20,15 @@ pub struct Certificate {
     pub name: String,
     /// The name of the issuer.
     pub issuer: String,
-    /// Whether the issuer serves its namespace or the whole cluster.
-    pub issuer_kind: IssuerKind,
+    /// The API group of the issuer.
+    pub issuer_group: String,
+    /// The kind of the issuer, such as `ClusterIssuer`.
+    #[serde(rename = "issuer_kind")]
+    pub issuer_kind_name: String,
+    #[doc(hidden)]
+    #[deprecated(note = "use `issuer_kind_name`: external issuers have other kinds")]
+    #[serde(skip)]
+    pub issuer_kind: compat::ReleasedIssuerKind,
     /// The common name, if peers check one.
     pub common_name: Option<String>,
     /// The DNS names that the certificate is valid for.
@@ -41,7 +50,10 @@ pub(super) fn resolve(values: &Values, names: &Names, release: &Release, members
         Some(Certificate {
             name: issued_secret(&side, names),
             issuer: issuer.name.to_string(),
-            issuer_kind: issuer.kind,
+            issuer_group: issuer.group.to_string(),
+            issuer_kind_name: issuer.kind.to_string(),
+            #[expect(deprecated)]
+            issuer_kind: compat::freeze(&issuer.kind),
             common_name: side.common_name.map(ToString::to_string),
             dns_names,
             ip_addresses,

@@ -5,7 +5,8 @@ use std::borrow::Cow;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::settings::{Digest, Quantity, Registry, Repository, Values};
+use crate::settings::latest::Values;
+use crate::settings::{Digest, Quantity, Registry, Repository};
 
 /// The folder with the chart's scripts in each pod.
 pub(super) const SCRIPTS: &str = "/etc/rqlite";

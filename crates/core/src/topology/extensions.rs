@@ -3,7 +3,8 @@
 use serde_json::json;
 
 use super::Mount;
-use crate::settings::{Extension, Values};
+use crate::settings::Extension;
+use crate::settings::latest::Values;
 
 /// The folder with the extensions of rqlite's image.
 const BUILTIN_PATH: &str = "/opt/extensions";

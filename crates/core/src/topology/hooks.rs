@@ -5,7 +5,8 @@
 
 use serde_json::{Value, json};
 
-use crate::settings::{Lifecycle, Object, Values};
+use crate::settings::latest::Values;
+use crate::settings::{Lifecycle, Object};
 
 /// How long rqlited keeps serving after its pod was deleted, in seconds.
 pub(crate) const PAUSE_SECONDS: i64 = 3;

@@ -7,7 +7,8 @@ use sha2::{Digest as _, Sha256};
 
 use super::Names;
 use crate::release::Release;
-use crate::settings::{Annotations, Labels, QualifiedName, Values};
+use crate::settings::latest::Values;
+use crate::settings::{Annotations, Labels, QualifiedName};
 
 /// Labels or annotations as plain text.
 type TextMap = BTreeMap<String, String>;

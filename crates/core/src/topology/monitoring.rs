@@ -10,7 +10,8 @@ use super::exporter::{PORT_NAME, target_url};
 use super::{Access, Argument, Exporter, Metadata, Names};
 use crate::metrics::Source;
 use crate::release::Release;
-use crate::settings::{Object, Values};
+use crate::settings::Object;
+use crate::settings::latest::Values;
 
 /// The objects for monitoring the cluster.
 #[derive(Debug, Clone, PartialEq, Serialize)]

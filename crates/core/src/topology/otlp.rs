@@ -2,7 +2,8 @@
 
 use super::Mount;
 use super::container::secret_source;
-use crate::settings::{DnsName, Values};
+use crate::settings::DnsName;
+use crate::settings::latest::Values;
 
 /// The folder with the collector's CA in the rqlite container.
 pub(super) const CA_PATH: &str = "/etc/rqlite-otlp-ca";

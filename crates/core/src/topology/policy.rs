@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::Metadata;
-use crate::settings::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, Protocol, Values};
+use crate::settings::latest::Values;
+use crate::settings::{EgressRule, IngressRule, NetworkPeer, NetworkPort, Port, Protocol};
 
 /// The NetworkPolicy for all pods of the release.
 ///

@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use super::Access;
 use super::container::SCRIPTS;
-use crate::settings::{self, Formation, Int, Object, Values};
+use crate::settings::latest::Values;
+use crate::settings::{self, Formation, Int, Object};
 
 /// The probes of the rqlite container.
 #[derive(Debug, Clone, PartialEq, Serialize)]

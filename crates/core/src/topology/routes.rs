@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use super::Metadata;
 use super::metadata::to_text;
-use crate::settings::{self, IngressPath, IngressTls, ParentRef, PathType, RoutePath, UrlPath, Values};
+use crate::settings::latest::Values;
+use crate::settings::{self, IngressPath, IngressTls, ParentRef, PathType, RoutePath, UrlPath};
 
 /// An Ingress for the Service for clients.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -170,7 +171,7 @@ mod tests {
         let release = release::example();
         let annotations = |own: serde_json::Value, https| {
             let ingress = json!({ "ingress": { "hosts": [{ "host": "db.example.com" }], "annotations": own } });
-            let values = crate::schema::parse(&ingress).unwrap();
+            let values = crate::schema::read(&ingress).unwrap();
             let names = Names::resolve(&values, &release);
             let metadata = Metadata::resolve(&values, &release, &names);
             Ingress::resolve(&values, &metadata, https).unwrap().annotations

@@ -2,7 +2,8 @@
 
 use serde::Serialize;
 
-use crate::settings::{Labels, Object, Spread, Toleration, TopologySpread, Values};
+use crate::settings::latest::Values;
+use crate::settings::{Labels, Object, Spread, Toleration, TopologySpread};
 
 /// The fields of a pod template that decide on which nodes pods run.
 #[derive(Debug, Clone, PartialEq, Serialize)]

@@ -8,7 +8,8 @@ use super::metadata::{self, merge, to_text};
 use super::shared::SharedParts;
 use super::{Argument, Budget, Component, Headless, Member, Pod, Storage, arguments, members};
 use crate::diagnostic::is_within;
-use crate::settings::{Formation, Int, UpdateStrategy, Values};
+use crate::settings::latest::Values;
+use crate::settings::{Formation, Int, UpdateStrategy};
 
 /// A StatefulSet with its pods, volumes, headless Service and disruption budget.
 #[derive(Debug, Clone, PartialEq)]

@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 
 use super::Member;
 use super::metadata::{claim_annotations, merge};
-use crate::settings::{AccessMode, ClaimTemplate, DataSource, LabelSelector, Quantity, Retention, Values};
+use crate::settings::latest::Values;
+use crate::settings::{AccessMode, ClaimTemplate, DataSource, LabelSelector, Quantity, Retention};
 
 /// The volumes of a pod set.
 #[derive(Debug, Clone, PartialEq, Serialize)]

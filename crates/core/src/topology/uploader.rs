@@ -8,7 +8,8 @@ use serde_json::{Value, json};
 use super::Mount;
 use super::backup::key_variables;
 use super::container::{SCRIPTS, image_reference};
-use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, S3Folder, Values, VolumeMount};
+use crate::settings::latest::Values;
+use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, S3Folder, VolumeMount};
 
 /// The container that uploads each scheduled backup. The rest of it is as in the container that makes the backup.
 #[derive(Debug, Clone, PartialEq, Serialize)]

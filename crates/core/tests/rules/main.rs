@@ -58,8 +58,8 @@ fn findings_for(kube_version: KubeVersion, values: &Value) -> Vec<Diagnostic> {
     // Without users, many cases would also get warnings about open access.
     let has_own_users = values.get("auth").is_some();
     values.as_object_mut().unwrap().entry("auth").or_insert_with(|| json!({ "existingSecret": "users" }));
-    let values = schema::parse(&values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
-    let mut findings = rules::check(&Topology::new(values, &release));
+    let values = schema::read(&values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
+    let mut findings = rules::check(&Topology::from_values(values, &release));
     // With these users, each case with an external Service would get this warning.
     findings.retain(|it| has_own_users || it.code != Code::PlainPasswords || !it.path.contains("service"));
     findings
@@ -172,14 +172,14 @@ fn an_unsupported_field_is_an_error_and_one_behind_a_feature_gate_a_warning() {
 
 #[test]
 fn missing_apis_are_reported_only_if_the_available_ones_are_known() {
-    let values = schema::parse(&json!({ "auth": { "existingSecret": "users" }, "gateway": {
+    let values = schema::read(&json!({ "auth": { "existingSecret": "users" }, "gateway": {
         "httpRoute": { "parentRefs": [{ "name": "g" }] },
         "tlsRoute": { "parentRefs": [{ "name": "g" }], "hostnames": ["a.example"] },
     } }));
     let values = values.unwrap();
     let found = |available: &[&str]| {
         let available: ApiVersions = available.iter().map(|text| ApiVersion::new(*text).unwrap()).collect();
-        let findings = rules::check(&Topology::new(values.clone(), &release().with_api_versions(available)));
+        let findings = rules::check(&Topology::from_values(values.clone(), &release().with_api_versions(available)));
         findings.iter().map(|found| format!("{} {}", found.code, found.path)).collect::<Vec<_>>()
     };
     let (http, tls) = ("api-missing /gateway/httpRoute/parentRefs", "api-missing /gateway/tlsRoute/parentRefs");

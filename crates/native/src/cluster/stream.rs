@@ -1,10 +1,11 @@
 //! Replaces `RqliteCluster` objects in a stream of manifests, such as Helm's, and leaves everything else byte for byte.
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use serde_json::Value;
 
 use super::annotate::{annotated, tool_annotations};
 use super::{Clusters, GROUP, RenderedCluster, is_cluster};
+use crate::compat::diagnostics;
 use crate::objects::documents::{self, Part, parts};
 use crate::objects::list_items;
 use crate::render::bundle;
@@ -14,11 +15,13 @@ use crate::{Document, Error};
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Replaced {
-    /// The stream with the manifests of the clusters. Useless if there is an error among the diagnostics.
+    /// The stream with the manifests of the clusters. Useless if there is an error among the findings.
     pub text: String,
     /// The clusters that were found.
     pub clusters: Vec<RenderedCluster>,
     /// The findings about all objects.
+    pub findings: Vec<Finding>,
+    /// The same, without their rules and corrections.
     pub diagnostics: Vec<Diagnostic>,
 }
 
@@ -46,8 +49,12 @@ pub struct Replaced {
 /// # Ok::<(), rqchart::Error>(())
 /// ```
 pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replaced, Error> {
-    let mut replaced =
-        Replaced { text: String::with_capacity(text.len()), clusters: Vec::new(), diagnostics: Vec::new() };
+    let mut replaced = Replaced {
+        text: String::with_capacity(text.len()),
+        clusters: Vec::new(),
+        findings: Vec::new(),
+        diagnostics: Vec::new(),
+    };
     let mut copied = 0;
     // Escapes and the tag `!!binary` can spell the group, too.
     for part in parts(text).filter(|part| part.text.contains(GROUP) || part.text.contains(['\\', '!'])) {
@@ -55,12 +62,13 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
         let (source, document) = with_source(name, &part);
         let Ok(object) = object else {
             // Read again, so that the finding has the line of its source.
-            replaced.diagnostics.extend(cluster_object(&document).err().map(|finding| named(*finding, &source)));
+            replaced.findings.extend(cluster_object(&document).err().map(|finding| named(*finding, &source).into()));
             continue;
         };
         let mut cluster = clusters.render(&source, &document)?;
-        replaced.diagnostics.append(&mut cluster.diagnostics);
-        replaced.diagnostics.extend(duplicate(&replaced.clusters, &cluster));
+        cluster.diagnostics.clear();
+        replaced.findings.append(&mut cluster.findings);
+        replaced.findings.extend(duplicate(&replaced.clusters, &cluster).map(Finding::from));
         let annotations = tool_annotations(&object);
         let documents: Vec<_> = cluster
             .documents
@@ -75,6 +83,7 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
         replaced.clusters.push(cluster);
     }
     replaced.text.push_str(&text[copied..]);
+    replaced.diagnostics = diagnostics(&replaced.findings);
     Ok(replaced)
 }
 

@@ -168,7 +168,7 @@ fn setting(argument: &str) -> Option<(String, Value)> {
 }
 
 fn is_valid((path, value): &(String, Value)) -> bool {
-    schema::parse(&path.rsplit('.').fold(value.clone(), |value, key| json!({ key: value }))).is_ok()
+    schema::read(&path.rsplit('.').fold(value.clone(), |value, key| json!({ key: value }))).is_ok()
 }
 
 /// Returns the setting for a flag that tunes rqlite, with its value.

@@ -108,6 +108,8 @@ fn invalid_settings(draft: &Draft<'_>) -> Vec<Diagnostic> {
     });
     let settings = [&draft.new, &draft.later].into_iter().filter(|settings| !settings.is_empty());
     let all = settings.map(|settings| settings.clone().into()).chain(users);
-    let findings = all.filter_map(|values| schema::parse(&values).err()).flatten();
-    findings.map(|finding| Diagnostic { path: draft::origin(&draft.origins, &finding.path), ..finding }).collect()
+    let findings = all.filter_map(|values| schema::read(&values).err()).flatten();
+    findings
+        .map(|finding| Diagnostic { path: draft::origin(&draft.origins, &finding.path), ..finding.into() })
+        .collect()
 }

@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 pub(super) fn without_defaults(values: Value, reference: &Reference) -> Value {
     let mut short = values.clone();
     remove_defaults(reference.root(), &mut short);
-    if schema::parse_if_valid(&short) == schema::parse_if_valid(&values) { short } else { values }
+    if schema::read_if_valid(&short) == schema::read_if_valid(&values) { short } else { values }
 }
 
 fn remove_defaults(setting: Setting<'_>, values: &mut Value) {

@@ -184,7 +184,7 @@ proptest! {
         let text = open(&shared(&values).link).unwrap().text();
         let merged = merge(&[Layer::File { name: "f", text: text.as_bytes() }]);
         prop_assert_eq!(merged.diagnostics(), &[]);
-        prop_assert_eq!(schema::parse_if_valid(merged.values()), schema::parse_if_valid(&values));
+        prop_assert_eq!(schema::read_if_valid(merged.values()), schema::read_if_valid(&values));
     }
 
     #[test]

@@ -9,27 +9,28 @@ mod flags;
 mod index;
 mod issuers;
 mod object;
+mod old_chart;
 mod outside;
 mod pods;
 mod policies;
 mod references;
 mod renamed;
 mod selectors;
-mod uploader;
 pub(crate) mod workloads;
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use rqchart_core::topology::Topology;
 
 use crate::objects::Manifest;
 use checker::Checker;
 use outside::{ExternalNames, Outside};
 
+pub use crate::compat::check;
 pub(crate) use finished::check_objects;
 pub use finished::{Finished, check_files};
 
 /// Checks the objects of a release. `topology` is what they were rendered from.
-pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
+pub fn findings(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
     let outside = Outside::Release { topology, names: ExternalNames::new(topology) };
     let mut checker = Checker::new(manifests, outside);
     checker.check_duplicates(manifests);
@@ -37,9 +38,8 @@ pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
         checker.check_namespace(manifest, &topology.namespace);
         checker.check_manifest(manifest);
     }
-    checker.findings.extend(issuers::check(manifests));
-    checker.findings.extend(uploader::check(manifests, topology));
-    checker.findings
+    let findings = checker.findings.into_iter().map(Finding::from);
+    findings.chain(issuers::check(manifests)).chain(old_chart::check(manifests, topology)).collect()
 }
 
 #[cfg(test)]

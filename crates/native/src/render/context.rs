@@ -224,7 +224,7 @@ mod tests {
     fn context(values: &Value) -> Value {
         let chart = Chart::embedded();
         let release = Release::new("rqdb", "default", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-        let topology = Topology::new(schema::parse(values).unwrap(), &release);
+        let topology = Topology::from_values(schema::read(values).unwrap(), &release);
         serde_json::to_value(build(&topology, &chart)).unwrap()
     }
 

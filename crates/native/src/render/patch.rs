@@ -9,7 +9,7 @@ mod operations;
 
 use std::collections::HashMap;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, closest};
+use rqchart_core::diagnostic::{Code, Correction, Diagnostic, Finding, closest};
 use rqchart_core::settings::Patch;
 use rqchart_core::topology::Topology;
 use serde_json::Value;
@@ -25,10 +25,10 @@ struct PatchError {
 }
 
 /// Applies all patches in their order.
-pub(crate) fn apply(documents: &mut [Document], topology: &Topology) -> Vec<Diagnostic> {
+pub(crate) fn apply(documents: &mut [Document], topology: &Topology) -> Vec<Finding> {
     let mut manifests = match objects::parse(documents) {
         Ok(manifests) => manifests,
-        Err(findings) => return findings,
+        Err(findings) => return findings.into_iter().map(Finding::from).collect(),
     };
     let findings = if apply_all(&mut manifests, topology) { Vec::new() } else { apply_each(&mut manifests, topology) };
     for (manifest, document) in manifests.iter().zip(documents).filter(|(manifest, _)| !manifest.path.is_empty()) {
@@ -74,7 +74,7 @@ fn apply_all(manifests: &mut Vec<Manifest>, topology: &Topology) -> bool {
 }
 
 /// Applies patches one after the other, and returns what is wrong with each.
-fn apply_each(manifests: &mut [Manifest], topology: &Topology) -> Vec<Diagnostic> {
+fn apply_each(manifests: &mut [Manifest], topology: &Topology) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, patch) in topology.patches.iter().enumerate() {
         let patch_path = format!("/patches/{index}");
@@ -86,13 +86,17 @@ fn apply_each(manifests: &mut [Manifest], topology: &Topology) -> Vec<Diagnostic
             let mut object = manifest.object.clone();
             match change(&mut object, patch) {
                 Ok(()) => {
-                    findings.extend(identity::check(&manifest.object, &object, patch, &patch_path, topology));
+                    findings.extend(
+                        identity::check(&manifest.object, &object, patch, &patch_path, topology)
+                            .into_iter()
+                            .map(Finding::from),
+                    );
                     manifest.object = object;
                     manifest.path.clone_from(&patch_path);
                 }
                 Err(PatchError { path, message }) => {
                     let message = format!("{} {}: {message}", manifest.kind, manifest.name);
-                    findings.push(Diagnostic::error(Code::PatchFailed, format!("{patch_path}{path}"), message));
+                    findings.push(Diagnostic::error(Code::PatchFailed, format!("{patch_path}{path}"), message).into());
                 }
             }
         }
@@ -119,7 +123,7 @@ fn change(object: &mut Value, patch: &Patch) -> Result<(), PatchError> {
 }
 
 /// Returns the finding for a patch that matches no object. The hint names similar or possible targets.
-fn missing_target(patch: &Patch, manifests: &[Manifest], patch_path: &str) -> Diagnostic {
+fn missing_target(patch: &Patch, manifests: &[Manifest], patch_path: &str) -> Finding {
     /// The most names that a hint lists.
     const MAX_NAMES: usize = 20;
     let kind = patch.kind.as_str();
@@ -134,14 +138,15 @@ fn missing_target(patch: &Patch, manifests: &[Manifest], patch_path: &str) -> Di
         }
     };
     possible.dedup();
+    let finding = Finding::from(Diagnostic::error(Code::PatchTarget, format!("{patch_path}/{key}"), message));
     let hint = match closest(wrong, possible.iter().copied()) {
-        Some(similar) => format!("did you mean {similar:?}?"),
+        Some(similar) => return finding.with_correction(Correction::Value(similar.into())),
         None if possible.len() > MAX_NAMES => {
             format!("use one of {} and {} more", possible[..MAX_NAMES].join(", "), possible.len() - MAX_NAMES)
         }
         None => format!("use one of {}", possible.join(", ")),
     };
-    Diagnostic::error(Code::PatchTarget, format!("{patch_path}/{key}"), message).with_hint(hint)
+    finding.with_hint(hint)
 }
 
 #[cfg(test)]

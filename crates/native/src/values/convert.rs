@@ -1,7 +1,7 @@
 //! Conversions into [`Merged`], for callers with a single source of values.
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
-use rqchart_core::settings::Values;
+use rqchart_core::settings::latest::Values;
 use serde_json::Value;
 
 use super::node::MAX_DEPTH;

@@ -3,7 +3,7 @@
 use rqchart::diff::Difference;
 use rqchart::origins::Origins;
 use rqchart::{diff, input, origins, values};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -90,9 +90,9 @@ pub(super) fn difference(request: &DiffRequest) -> Result<Option<Difference>, St
 }
 
 /// Returns the warnings that only the new values have.
-pub(super) fn new_warnings(request: &DiffRequest) -> Result<Vec<Diagnostic>, String> {
-    let old = render(&request.release, &request.from)?.diagnostics;
-    let mut new = render(&request.release, &request.to)?.diagnostics;
+pub(super) fn new_warnings(request: &DiffRequest) -> Result<Vec<Finding>, String> {
+    let old = render(&request.release, &request.from)?.findings;
+    let mut new = render(&request.release, &request.to)?.findings;
     new.retain(|new| !new.is_error() && !old.iter().any(|old| (&old.path, &old.message) == (&new.path, &new.message)));
     Ok(new)
 }

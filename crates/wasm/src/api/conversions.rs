@@ -97,7 +97,7 @@ fn convert_official(merged: &Merged<'_>, release: &str, pods: &PodPasswords) -> 
 
 /// Whether values are meant for the official chart. `official_errors` are its findings, if it refuses them.
 fn fits_official_better(values: &Value, official_errors: Option<&[Diagnostic]>) -> bool {
-    let mut own_errors = schema::parse(values).err().unwrap_or_default();
+    let mut own_errors: Vec<Diagnostic> = schema::read(values).err().into_iter().flatten().map(Into::into).collect();
     // The conversion takes `rqlite` for the key of an umbrella chart, and reads nothing else.
     if values["rqlite"].is_object() {
         own_errors.retain(|error| error.path.starts_with("/rqlite/"));

@@ -1,7 +1,6 @@
 //! The manifests as files to download, with the same text as the program prints.
 
 use rqchart::bundle;
-use rqchart_core::diagnostic::Diagnostic;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +27,7 @@ pub(super) struct Entry {
 pub(super) fn manifests(input: &Input) -> Result<Manifests, String> {
     let rendering = render(&input.release, &input.text)?;
     let errors: Vec<_> =
-        rendering.diagnostics.iter().filter(|finding| finding.is_error()).map(Diagnostic::to_string).collect();
+        rendering.findings.iter().filter(|finding| finding.is_error()).map(ToString::to_string).collect();
     if !errors.is_empty() {
         return Err(errors.join("\n"));
     }

@@ -1,8 +1,8 @@
 //! The preview: findings, manifests and picture of a text of values.
 
 use rqchart::values::{self, Merged};
-use rqchart::{Document, Rendering, input};
-use rqchart_core::diagnostic::{Correction, Diagnostic, Severity};
+use rqchart::{Document, Operation, Rendered, input};
+use rqchart_core::diagnostic::{self, Correction, Diagnostic, Severity};
 use rqchart_core::picture::Picture;
 use rqchart_core::summary::Summary;
 use schemars::JsonSchema;
@@ -47,6 +47,9 @@ pub(super) struct Finding {
     /// The correction that the hint proposes.
     #[serde(skip_serializing_if = "Option::is_none")]
     correction: Option<Correction>,
+    /// The built-in scenario that shows the problem.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scenario: Option<&'static str>,
     /// The line in the text, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     line: Option<usize>,
@@ -79,31 +82,37 @@ pub(super) struct File {
 }
 
 /// Renders a text of values.
-pub(super) fn render(release: &Release, text: &str) -> Result<Rendering, String> {
+pub(super) fn render(release: &Release, text: &str) -> Result<Rendered, String> {
     render_merged(release, &values::file(FILE, text.as_bytes()))
 }
 
-fn render_merged(release: &Release, values: &Merged<'_>) -> Result<Rendering, String> {
+fn render_merged(release: &Release, values: &Merged<'_>) -> Result<Rendered, String> {
     let input = rqchart::Input { renderer: &RENDERER, target: &release.clone().into(), values };
-    input.render().map_err(|error| error.to_string())
+    input.run(Operation::Render).map_err(|error| error.to_string())
 }
 
 impl Preview {
     /// Renders a text that was parsed before.
     pub(super) fn of(release: &Release, merged: &Merged<'_>) -> Result<Self, String> {
-        let rendering = render_merged(release, merged)?;
+        let rendered = render_merged(release, merged)?;
         Ok(Self {
-            findings: rendering.diagnostics.into_iter().map(Finding::from).collect(),
+            findings: rendered.findings.into_iter().map(Finding::from).collect(),
             values: if input::is_readable(merged) { merged.values().clone() } else { Value::Null },
-            topology: rendering.topology.as_deref().map(Picture::of),
-            summary: rendering.topology.as_deref().map(Summary::of),
-            files: rendering.documents.into_iter().map(File::from).collect(),
+            topology: rendered.topology.as_deref().map(Picture::of),
+            summary: rendered.topology.as_deref().map(Summary::of),
+            files: rendered.documents.into_iter().map(File::from).collect(),
         })
     }
 }
 
 impl From<Diagnostic> for Finding {
     fn from(finding: Diagnostic) -> Self {
+        diagnostic::Finding::from(finding).into()
+    }
+}
+
+impl From<diagnostic::Finding> for Finding {
+    fn from(diagnostic::Finding { diagnostic: finding, correction, scenario, .. }: diagnostic::Finding) -> Self {
         let at = finding.location.as_ref();
         Self {
             code: finding.code.name(),
@@ -111,7 +120,8 @@ impl From<Diagnostic> for Finding {
                 Severity::Warning => Level::Warning,
                 Severity::Error => Level::Error,
             },
-            correction: finding.correction(),
+            correction,
+            scenario,
             line: at.map(|at| at.line),
             column: at.map(|at| at.column),
             length: at.map(|at| at.length),

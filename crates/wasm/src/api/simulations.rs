@@ -62,7 +62,7 @@ pub(super) struct FaultsRequest {
 
 pub(super) fn faults(request: &FaultsRequest) -> Vec<Finding> {
     let merged = values::file(super::preview::FILE, request.text.as_bytes());
-    let found = simulate::lint(&request.simulator).into_iter().map(|finding| input::place(finding, &merged));
+    let found = simulate::single_faults(&request.simulator).into_iter().map(|finding| input::locate(finding, &merged));
     found.map(Finding::from).collect()
 }
 

@@ -38,14 +38,14 @@ pub(super) fn check(
                 let name = release.map_or_else(|| release_name(name), |name| Some(name.to_owned()));
                 let release = ReleaseArgs { name, place: args.place.clone() };
                 let mut uploads = Vec::new();
-                let lint = |input: &Input<'_>| Operation::Lint.run_with_uploads(input, &mut uploads);
-                let rendering = render::run_prepared(&release, &renderer, &sources, files, lint)?;
-                Ok((rendering.diagnostics, uploads, None))
+                let lint = |input: &Input<'_>| render::run_with_uploads(Operation::Lint, input, &mut uploads);
+                let rendered = render::run_prepared(&release, &renderer, &sources, files, lint)?;
+                Ok((rendered.findings, uploads, None))
             }
             Content::Manifests(files, _) => {
                 let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
                 let mut finished = check_files(&texts, &api_versions);
-                let mut findings = std::mem::take(&mut finished.findings);
+                let mut findings = std::mem::take(&mut finished.detailed);
                 let mut uploads = std::mem::take(&mut finished.uploads);
                 if finished.clusters > 0 {
                     let clusters = ClusterObjects::render(files, &renderer, &args.place)?;

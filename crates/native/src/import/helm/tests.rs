@@ -268,7 +268,7 @@ fn no_value_is_converted_to_an_invalid_one() {
             let merged = values::file("old.yaml", text.as_bytes());
             if let Ok(imported) = convert(&merged) {
                 let new = imported.values("COMMAND");
-                assert!(schema::parse(&read(&new)).is_ok(), "{old}:\n{new}");
+                assert!(schema::read(&read(&new)).is_ok(), "{old}:\n{new}");
                 imported.secrets(&passwords(["a", "b", "c"]));
             }
         }

@@ -86,7 +86,7 @@ fn manifest(secret: &Secret, passwords: &PodPasswords) -> Value {
             json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": secret.name }, "stringData": texts })
         }
         Content::Users(auth) => {
-            let values = schema::parse(&json!({ "auth": auth })).expect("convert has checked the users");
+            let values = schema::read(&json!({ "auth": auth })).expect("convert has checked the users");
             let PodPasswords { probe, member, backup } = passwords.clone();
             let auth = Auth {
                 probe_password: Some(probe),

@@ -55,7 +55,7 @@ fn read_certificate(draft: &mut Draft, source: Source<'_>, side: &str) {
         return draft.set(&format!("{group}.secretName"), projected(0));
     };
     let (spec, issuer) = (&certificate.object["spec"], format!("{group}.issuer"));
-    draft.copy(&issuer, &spec["issuerRef"], "name kind");
+    draft.copy(&issuer, &spec["issuerRef"], "name kind group");
     draft.copy(&issuer, spec, "duration renewBefore");
     // `shorten` removes those that the chart adds anyway.
     draft.set(&format!("{issuer}.extraDnsNames"), spec["dnsNames"].clone());

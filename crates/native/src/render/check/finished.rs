@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::release::ApiVersions;
 use rqchart_core::schema;
 use rqchart_core::topology::OPTIONAL_APIS;
@@ -11,6 +11,7 @@ use super::checker::Checker;
 use super::issuers;
 use super::outside::{Cluster, Outside};
 use crate::cluster::is_cluster;
+use crate::compat::diagnostics;
 use crate::findings::sort_by_location;
 use crate::objects::{self, Manifest, release_namespace, text};
 use crate::uploads::Upload;
@@ -22,6 +23,8 @@ use crate::values::yaml_text::ManifestFile;
 pub struct Finished {
     /// What is wrong, with the object's first line.
     pub findings: Vec<Diagnostic>,
+    /// The same findings, with their rules.
+    pub detailed: Vec<Finding>,
     /// Objects that the manifests use but don't contain, such as `Secret/users`. They must be in the cluster already.
     pub needed: BTreeSet<String>,
     /// How many objects were checked: none if a file can't be read.
@@ -62,7 +65,10 @@ pub struct Finished {
 pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finished {
     let (mut manifests, lines) = match objects::read_files(files.iter().copied()) {
         Ok(found) => found,
-        Err(findings) => return Finished { findings, ..Finished::default() },
+        Err(findings) => {
+            let detailed = findings.iter().cloned().map(Finding::from).collect();
+            return Finished { findings, detailed, ..Finished::default() };
+        }
     };
     let clusters = manifests.iter().filter(|manifest| is_cluster(&manifest.object)).count();
     let mut result = Finished { objects: manifests.len(), clusters, ..Finished::default() };
@@ -77,7 +83,7 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
         }
     }
     result.uploads = Upload::from_manifests(&manifests);
-    result.findings = issuers::check(&manifests);
+    result.detailed = issuers::check(&manifests);
     for manifest in manifests {
         namespaces.entry(manifest.namespace.clone()).or_default().push(manifest);
     }
@@ -85,12 +91,13 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
         result.add(manifests, api_versions);
     }
     let files: HashMap<_, _> = files.iter().map(|(name, text)| (*name, ManifestFile::new(name, text))).collect();
-    for finding in result.findings.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
+    for finding in result.detailed.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
         let (file, line) = &places[finding.path.parse::<usize>().expect("it was written above")];
         finding.location = files.get(file.as_str()).map(|file| file.line(*line));
         finding.path.clear(); // it is for settings
     }
-    result.findings = sort_by_location(result.findings);
+    result.detailed = sort_by_location(result.detailed);
+    result.findings = diagnostics(&result.detailed);
     result
 }
 
@@ -99,9 +106,9 @@ pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, Diagnos
     for (index, manifest) in manifests.iter_mut().enumerate() {
         manifest.path = index.to_string();
     }
-    let mut result = Finished { findings: issuers::check(&manifests), ..Finished::default() };
+    let mut result = Finished { detailed: issuers::check(&manifests), ..Finished::default() };
     result.add(&manifests, &ApiVersions::default());
-    result.findings.into_iter().map(|finding| (finding.path.parse().expect("it was written above"), finding)).collect()
+    result.detailed.into_iter().map(|it| (it.path.parse().expect("it was written above"), it.diagnostic)).collect()
 }
 
 impl Finished {
@@ -131,7 +138,7 @@ impl Finished {
                 Diagnostic { path: manifest.path.clone(), message, ..finding }
             }));
         }
-        self.findings.append(&mut checker.findings);
+        self.detailed.extend(checker.findings.drain(..).map(Finding::from));
         self.needed.append(&mut checker.needed());
     }
 }

@@ -2,8 +2,9 @@
 
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::ids::MANUAL;
+use rqchart_core::rules::elsewhere::UNUSABLE_ISSUER;
 
 use crate::objects::{Manifest, list, needed_objects};
 
@@ -14,7 +15,7 @@ const UNUSABLE: [(&str, &str); 2] = [
 ];
 
 /// Reports each such issuer among the manifests that signs a certificate for rqlited.
-pub(super) fn check(manifests: &[Manifest]) -> Vec<Diagnostic> {
+pub(super) fn check(manifests: &[Manifest]) -> Vec<Finding> {
     let own = || manifests.iter().filter(|manifest| manifest.api_group() == "cert-manager.io");
     let mut unusable = HashMap::new();
     for issuer in own().filter(|manifest| manifest.kind.ends_with("Issuer")) {
@@ -34,7 +35,8 @@ pub(super) fn check(manifests: &[Manifest]) -> Vec<Diagnostic> {
         let (issuer, why) =
             unusable.get(&(kind, namespace.filter(|_| kind == "Issuer"), field("/spec/issuerRef/name")?))?;
         let message = format!("{kind} {} signs the Certificate {}, but {why}", issuer.name, certificate.name);
-        let finding = Diagnostic::warning(Code::Contradiction, issuer.path.clone(), message);
+        let finding = Finding::from(Diagnostic::warning(Code::Contradiction, issuer.path.clone(), message))
+            .with_rule(&UNUSABLE_ISSUER);
         Some(finding.with_hint(format!("use an issuer with a CA of your own: see {MANUAL}/certificates.md")))
     });
     findings.collect()

@@ -50,7 +50,7 @@ fn findings(from: &str, to: &str) -> Vec<String> {
     let manifests = objects::parse(&documents.collect::<Vec<_>>()).unwrap();
     let release = Release::new("db", "default", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
     let values = json!({ "extraVolumes": [{ "name": "users", "secret": { "secretName": "users" } }] });
-    let topology = Topology::new(schema::parse(&values).unwrap(), &release);
+    let topology = Topology::from_values(schema::read(&values).unwrap(), &release);
     check(&manifests, &topology).iter().map(ToString::to_string).collect()
 }
 

@@ -1,0 +1,158 @@
+//! [`Finding`]: a diagnostic with all that programs need to act on it.
+
+use std::fmt;
+use std::ops::{Deref, DerefMut};
+
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::Value;
+
+use super::{Code, Diagnostic};
+
+/// A finding about the user's input. It has the fields and methods of [`Diagnostic`], which is released and can't get new ones.
+///
+/// # Example
+///
+/// ```
+/// use rqchart_core::diagnostic::{Code, Correction};
+///
+/// let findings = rqchart_core::schema::read(&serde_json::json!({ "replica": 3 })).unwrap_err();
+/// assert_eq!(findings[0].code, Code::UnknownKey);
+/// assert_eq!(findings[0].correction, Some(Correction::Key("replicas".into())));
+/// ```
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Finding {
+    /// What is wrong, where, and what to write instead.
+    #[serde(flatten)]
+    pub diagnostic: Diagnostic,
+    /// The rule that reports it. `None` where the code says all, as for mistakes in the text or in a single value.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rule: Option<&'static Rule>,
+    /// What the user probably meant.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub correction: Option<Correction>,
+    /// The name of a built-in scenario of the simulator that shows the problem.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scenario: Option<&'static str>,
+}
+
+/// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Rule {
+    /// The stable name, such as `recovery-foreign-keys`. No code has the same.
+    pub id: &'static str,
+    /// The codes of its findings.
+    pub codes: &'static [Code],
+    /// What it finds, in a sentence or two.
+    pub summary: &'static str,
+}
+
+/// What the user probably meant at a finding's path.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Correction {
+    /// Another name for the key, in the same mapping.
+    Key(String),
+    /// Another value.
+    Value(Value),
+}
+
+impl Finding {
+    /// Whether `id` is the name of its code or the id of its rule.
+    pub fn has_id(&self, id: &str) -> bool {
+        self.code.name() == id || self.rule.is_some_and(|rule| rule.id == id)
+    }
+
+    /// Adds the rule that reports it.
+    #[must_use]
+    pub fn with_rule(mut self, rule: &'static Rule) -> Self {
+        debug_assert!(rule.codes.contains(&self.code), "the rule {} doesn't list the code {}", rule.id, self.code);
+        self.rule = Some(rule);
+        self
+    }
+
+    /// Adds a correction, and a hint that proposes it.
+    #[must_use]
+    pub fn with_correction(mut self, correction: Correction) -> Self {
+        self.diagnostic.hint = Some(match &correction {
+            Correction::Key(key) => format!("did you mean {key:?}?"),
+            Correction::Value(text @ Value::String(_)) => format!("did you mean {text}?"),
+            Correction::Value(other) => format!("write {other} without quotes"),
+        });
+        self.correction = Some(correction);
+        self
+    }
+
+    /// Adds a hint: what to write instead. It replaces a correction.
+    #[must_use]
+    pub fn with_hint(self, hint: impl Into<String>) -> Self {
+        Self { diagnostic: self.diagnostic.with_hint(hint), correction: None, ..self }
+    }
+}
+
+impl From<Diagnostic> for Finding {
+    fn from(diagnostic: Diagnostic) -> Self {
+        Self { diagnostic, rule: None, correction: None, scenario: None }
+    }
+}
+
+impl From<Finding> for Diagnostic {
+    fn from(finding: Finding) -> Self {
+        finding.diagnostic
+    }
+}
+
+impl Deref for Finding {
+    type Target = Diagnostic;
+
+    fn deref(&self) -> &Diagnostic {
+        &self.diagnostic
+    }
+}
+
+impl DerefMut for Finding {
+    fn deref_mut(&mut self) -> &mut Diagnostic {
+        &mut self.diagnostic
+    }
+}
+
+// For code that works on both types.
+impl AsRef<Diagnostic> for Finding {
+    fn as_ref(&self) -> &Diagnostic {
+        self
+    }
+}
+
+impl AsMut<Diagnostic> for Finding {
+    fn as_mut(&mut self) -> &mut Diagnostic {
+        self
+    }
+}
+
+impl AsRef<Self> for Diagnostic {
+    fn as_ref(&self) -> &Self {
+        self
+    }
+}
+
+impl AsMut<Self> for Diagnostic {
+    fn as_mut(&mut self) -> &mut Self {
+        self
+    }
+}
+
+impl fmt::Display for Finding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.diagnostic.fmt(f)
+    }
+}
+
+/// Writes the id.
+impl Serialize for Rule {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.id)
+    }
+}

@@ -1,0 +1,47 @@
+//! Finds settings that a copy of an older chart ignores. Its templates still render, so nothing else would notice.
+
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::rules::elsewhere::OLD_CHART;
+use rqchart_core::topology::Topology;
+
+use super::workloads::containers;
+use crate::objects::{Manifest, text};
+
+/// Returns a finding for each such setting.
+pub(super) fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
+    let own: Vec<_> = manifests.iter().filter(|manifest| !manifest.is_extra()).collect();
+    let findings = [uploader(&own, topology), issuer_group(&own, topology)];
+    findings.into_iter().flatten().map(|finding| Finding::from(finding).with_rule(&OLD_CHART)).collect()
+}
+
+fn update(files: &str) -> String {
+    format!("take {files} from a new copy of the chart (rqchart create)")
+}
+
+/// Without its uploader, the backup job would succeed and keep nothing.
+fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+    topology.backup.scheduled.as_ref()?.uploader.as_ref()?;
+    let jobs = manifests.iter().filter(|manifest| manifest.kind == "CronJob");
+    let mut containers = jobs.filter_map(|job| job.pod_template()).flat_map(containers);
+    if containers.any(|container| text(container, "/name") == Some("upload")) {
+        return None;
+    }
+    let message = "the chart's backup job has no container \"upload\", so no backup reaches the bucket";
+    let hint = update("templates/cronjob-backup.yaml.tera and scripts/");
+    Some(Diagnostic::warning(Code::InvalidManifest, "/backup/scheduled/s3", message).with_hint(hint))
+}
+
+fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+    const DEFAULT: &str = "cert-manager.io";
+    let has_default = |name: &str| {
+        let mut all = manifests.iter().filter(|it| it.kind == "Certificate" && it.name == name);
+        all.any(|it| it.text("/spec/issuerRef/group") == Some(DEFAULT))
+    };
+    let mut certificates = topology.access.certificates.iter();
+    let certificate = certificates.find(|it| it.issuer_group != DEFAULT && has_default(&it.name))?;
+    let message =
+        format!("the chart ignores the issuer's group, so nothing signs the Certificate {}", certificate.name);
+    Some(
+        Diagnostic::error(Code::InvalidManifest, "/tls", message).with_hint(update("templates/certificates.yaml.tera")),
+    )
+}
