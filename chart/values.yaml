@@ -13,6 +13,10 @@ maxVoters: 5
 # One of: ordered, parallel.
 formation: ordered
 
+# Stops all pods and scheduled backups, and silences the alerts. Volumes and members stay, and false starts the pods
+# again. With ephemeral storage, all data is lost.
+paused: false
+
 # How members whose pods are gone leave the cluster.
 membership:
   # How long a member may be away before the leader removes it. It joins again by itself when it returns. The time must
@@ -481,8 +485,8 @@ backup:
     # Gives each copy its own name, with the time and `_` before the last part. Otherwise each copy overwrites the one
     # before. rqlited never deletes old copies: use a lifecycle rule of the bucket.
     timestamp: false
-  # A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket or on a
-  # volume. It is rendered if it has a schedule.
+  # A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket, in
+  # another store or on a volume. It is rendered if it has a schedule.
   scheduled:
     # When the job runs, in cron format: minute, hour, day of the month, month, day of the week.
     schedule: null
@@ -494,7 +498,13 @@ backup:
     keep: 7
     # Keeps backups in a bucket of Amazon S3 or a compatible store, not on a volume.
     s3: null
-    # Where backups are kept without s3, as uncompressed files `<fullname>-<UTC time>.sqlite`.
+    # Keeps backups in any other store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV
+    # or B2.
+    remote: null
+    # Encrypts each copy for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends
+    # with `.bin`.
+    encryption: null
+    # Where backups are kept without s3 or remote, as uncompressed files `<fullname>-<UTC time>.sqlite`.
     volume:
       # Size of the volume. Allow for `keep` + 2 copies of the database.
       size: "10Gi"
@@ -504,8 +514,8 @@ backup:
       accessModes: [ReadWriteOnce]
       # An existing PersistentVolumeClaim to use instead of a rendered one.
       existingClaim: null
-    # CPU, memory and local disk of the job. It checks each backup in /tmp, so limits.ephemeral-storage must be three
-    # times the database, and five times with s3.
+    # CPU, memory and local disk of the job. It checks each backup in /tmp, so it needs ephemeral-storage for three
+    # times the database, and five times with s3 or remote.
     resources:
       # What must be free on a node to run the container.
       requests:
@@ -514,7 +524,7 @@ backup:
         # Memory in bytes. null sets none.
         memory: "64Mi"
         # Local disk in bytes, for logs and temporary files such as uploads in /tmp. null sets none.
-        ephemeral-storage: "64Mi"
+        ephemeral-storage: "1Gi"
       # What the container may use at most. Above the memory limit it is killed. A CPU limit slows a Raft leader down.
       limits:
         # CPU in cores. null sets none.
@@ -543,6 +553,18 @@ restore:
   timeout: "5m"
   # Starts the cluster empty if the download fails for any reason, even if the store is only unreachable for a moment.
   continueOnFailure: false
+
+# SQL that runs once, before a new cluster starts: the schema and first rows. It never runs on a cluster that has data
+# or restores a backup. If it fails, nothing of it is kept, and the cluster waits until you correct it.
+initSql:
+  # The statements, separated by semicolons, up to 100 kB. Everyone who can read ConfigMaps can read them.
+  text: null
+  # A ConfigMap with the statements.
+  configMapName: null
+  # A Secret with the statements.
+  secretName: null
+  # Their key in that ConfigMap or Secret.
+  key: init.sql
 
 # CPU and memory of each rqlite container.
 resources:

@@ -49,6 +49,15 @@ copies() {
   done
 }
 
+# own_copies: lists those that this release may delete. A file COPY.keep protects that copy and all before it: they are
+# those of an earlier release with this name.
+own_copies() {
+  copies | sort -r | while read -r file; do
+    [ ! -e "$file.keep" ] || break
+    echo "$file"
+  done | sort
+}
+
 rm -f "$folder/.$NAME".*.part # left by a stopped job
 name=$NAME-$(date -u +%Y%m%dT%H%M%SZ).sqlite
 part=$folder/.$NAME.$$.part
@@ -97,7 +106,7 @@ echo "backup.sh: $name has $size bytes and $tables tables, and can be restored"
 
 # A copy with a later date comes from a wrong clock, and counts as the oldest.
 # shellcheck disable=SC2046 # the names contain no spaces
-set -- $(copies | sed -n "/$name/,\$p" | sed 1d) $(copies | sed "/$name/q")
+set -- $(own_copies | sed -n "/$name/,\$p" | sed 1d) $(own_copies | sed "/$name/q")
 while [ $# -gt "$KEEP" ] && [ $# -gt 1 ]; do
   rm -f "$1"
   echo "backup.sh: removed ${1##*/}"

@@ -6,6 +6,8 @@ set -eu
 . "${0%/*}/env.sh"
 . "${0%/*}/snapshots.sh"
 . "${0%/*}/space.sh"
+# shellcheck source=init.sh
+[ ! -f "$scripts/init.sh" ] || . "$scripts/init.sh"
 
 # list_peers: sets seeds (their Raft addresses), other_seeds (their hosts, without this one) and non_voters (the hosts
 # that the values ask for, of this StatefulSet and of the readers).
@@ -171,6 +173,14 @@ try_to_decide() {
   fi
 }
 
+# has_init_sql FLAG...: whether this pod runs initSql. A cluster that restores a backup doesn't.
+has_init_sql() {
+  for flag; do
+    case $flag in -auto-restore=*) return 1 ;; esac
+  done
+  [ "$ordinal" = 0 ] && [ -f "$scripts/init.sh" ]
+}
+
 # decide_without_data FLAG...: waits until it can set decision to join or bootstrap. A voter without data votes for any
 # node, even one that lacks acknowledged rows, so the Raft port stays closed meanwhile.
 decide_without_data() {
@@ -187,6 +197,9 @@ decide_without_data() {
       exit 1
     fi
     try_to_decide
+    if [ "$decision" = bootstrap ] && has_init_sql "$@"; then
+      run_init_sql "$@" || decision=''
+    fi
     [ -z "$decision" ] || break
     sleep 1
   done

@@ -1,12 +1,11 @@
 //! `backup` and `restore`, and the same work with kubectl alone.
 
-use std::fs;
 use std::time::Instant;
 
 use rqchart_tests::drill::Outcome;
-use serde_json::json;
 
 use crate::release::{Release, documented, setting};
+use crate::stores::serve;
 
 pub fn back_up_and_restore(release: &Release) -> Outcome {
     release.execute("CREATE TABLE \"a\"\"; \u{1b}[2J\n--\" (a)")?;
@@ -87,7 +86,7 @@ pub fn kill_restore(release: &Release) -> Outcome {
 }
 
 pub fn scheduled_copies(release: &Release) -> Outcome {
-    release.expect("rqchart restore --from-copy latest --yes", 2, &["there is no such copy"])?;
+    release.expect("rqchart restore --from-copy latest --yes", 2, &["no such copy"])?;
     release.expect("rqchart backup --job", 0, &["can be restored"])?;
     release.execute("DELETE FROM t WHERE id > 500")?;
     release.ok("rqchart backup --job")?;
@@ -102,23 +101,8 @@ pub fn scheduled_copies(release: &Release) -> Outcome {
 
 /// The same with a bucket, which rclone serves in a pod.
 pub fn copies_in_a_bucket(release: &Release) -> Outcome {
-    let image = release.ok("kubectl get cronjob -o jsonpath='{..containers[0].image}'")?;
-    let security = json!({
-        "runAsNonRoot": true, "runAsUser": 1000, "allowPrivilegeEscalation": false,
-        "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
-    });
-    let serve = "mkdir -p /store/copies && exec rclone serve s3 /store --addr :9000 --auth-key test-access,test-secret";
-    let container = json!({
-        "name": "store", "image": image, "command": ["sh", "-c", serve], "securityContext": security,
-        "volumeMounts": [{ "name": "store", "mountPath": "/store" }], "readinessProbe": { "tcpSocket": { "port": 9000 } },
-    });
-    let spec = json!({ "containers": [container], "volumes": [{ "name": "store", "emptyDir": {} }] });
-    let metadata = json!({ "name": "store", "labels": { "app": "store" } });
-    let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
-    fs::write(release.path("store.json"), pod.to_string())?;
-    release.ok("kubectl create -f store.json; kubectl expose pod store --port 9000
-         kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret
-         kubectl wait pod store --for=condition=Ready --timeout=3m")?;
+    serve(release, "s3 --auth-key test-access,test-secret")?;
+    release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
     scheduled_copies(release)?;
     // The log of a job that fails shows while Kubernetes tries again.
     release.ok(r#"kubectl patch secret keys -p '{"stringData": {"secret-access-key": "other-secret"}}'"#)?;

@@ -7,9 +7,12 @@ mod connection;
 mod data;
 mod moves;
 mod others;
+mod pause;
 mod recovery;
 mod release;
+mod sql;
 mod status;
+mod stores;
 mod trial;
 
 use std::process::ExitCode;
@@ -21,6 +24,7 @@ use rqchart_tests::proxy::Fault;
 use rqchart_tests::skip::{self, When};
 
 use release::Release;
+use stores::Kind;
 
 type Test = fn(&Release) -> Outcome;
 
@@ -32,6 +36,9 @@ const SMALL_DISK: &str = "{storage: {ephemeral: true}, patches: [{kind: Stateful
     volumes: [{name: data, emptyDir: {medium: Memory, sizeLimit: 100Mi}}]}}}}}]}";
 const BUCKET: &str = "{backup: {scheduled: {schedule: '0 0 1 1 *', s3: {
     bucket: copies, endpoint: 'http://store:9000', forcePathStyle: true, credentialsSecret: {name: keys}}}}}";
+
+const TO_PAUSE: &str = "{replicas: 5, readers: {replicas: 1}, membership: {grace: 30s, prune: true},
+    backup: {scheduled: {schedule: '0 0 1 1 *'}}}";
 
 /// The name, the values and the function of each test.
 const TESTS: &[(&str, &str, Test)] = &[
@@ -48,6 +55,8 @@ const TESTS: &[(&str, &str, Test)] = &[
     ("scheduled", "{backup: {scheduled: {schedule: '0 0 1 1 *'}}}", data::scheduled_copies),
     ("bucket", BUCKET, data::copies_in_a_bucket),
     ("by-hand", "{}", data::with_kubectl_alone),
+    ("command", "{}", sql::one_command),
+    ("init-sql", "{}", sql::runs_only_in_a_new_cluster),
     ("lost-disks", "{}", recovery::lost_disks),
     ("waiting", "{}", recovery::waiting_pod),
     ("move", "{}", recovery::move_the_leader),
@@ -84,6 +93,13 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("from-set", "{replicas: 1}", moves::from_a_stateful_set)),
     ("open", ("from-deployment", "{replicas: 1}", moves::from_a_deployment)),
     ("open", ("apply-smaller", "{storage: {size: 1Gi}}", apply::smaller_disks)),
+    ("open", ("store-sftp", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::Sftp, false))),
+    ("open", ("store-sftp-key", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::Sftp, true))),
+    ("open", ("store-webdav", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::WebDav, false))),
+    ("open", ("store-webdav-key", "{}", |it| stores::copies_in_a_store(it, Kind::WebDav, true))),
+    ("open", ("pause", TO_PAUSE, pause::pause_and_resume)),
+    ("open", ("init-killed", "{}", sql::runs_once_if_killed)),
+    ("open", ("init-killed-parallel", "{formation: parallel}", sql::runs_once_if_killed)),
     ("secured", ("expired", "{}", status::expired_certificate)),
 ];
 

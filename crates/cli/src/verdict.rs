@@ -1,6 +1,6 @@
 //! The result of a command that could run.
 
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::Finding;
 
 /// The exit code of a command that could run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub(crate) enum Verdict {
 
 impl Verdict {
     /// Returns the verdict for findings. With `strict`, warnings count as errors.
-    pub(crate) fn from_findings(findings: &[impl AsRef<Diagnostic>], strict: bool) -> Self {
-        if findings.iter().any(|finding| strict || finding.as_ref().is_error()) { Self::Findings } else { Self::Fine }
+    pub(crate) fn from_findings(findings: &[Finding], strict: bool) -> Self {
+        if findings.iter().any(|finding| finding.fails(strict)) { Self::Findings } else { Self::Fine }
     }
 }

@@ -77,8 +77,11 @@ impl Metadata {
 }
 
 /// Returns the defaults of the backup job that copies of released charts repeat in their `values.yaml`.
-pub(crate) fn released_backup_job() -> ScheduledBackup {
-    let mut job = ScheduledBackup::default();
-    job.resources.limits.ephemeral_storage = Some(Quantity::known("10Gi"));
-    job
+pub(crate) fn released_backup_jobs() -> [ScheduledBackup; 2] {
+    ["10Gi", "50Gi"].map(|limit| {
+        let mut job = ScheduledBackup::default();
+        job.resources.requests.ephemeral_storage = Some(Quantity::known("64Mi"));
+        job.resources.limits.ephemeral_storage = Some(Quantity::known(limit));
+        job
+    })
 }

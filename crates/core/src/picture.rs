@@ -228,12 +228,13 @@ impl Picture {
             sets,
             tls: topology.access.https,
             users: topology.access.authenticates,
-            backups: backups(&topology.backup),
+            backups: backups(topology),
         }
     }
 }
 
-fn backups(backup: &topology::Backup) -> Vec<Backup> {
+fn backups(topology: &Topology) -> Vec<Backup> {
+    let (backup, remote) = (&topology.backup, &topology.settings.backup_values.scheduled.remote);
     // rqlited uses the first place only.
     let name = |place: &Place| match place {
         Place::S3(s3) => s3.bucket.to_string(),
@@ -243,7 +244,8 @@ fn backups(backup: &topology::Backup) -> Vec<Backup> {
     let automatic = backup.uploads.first().map(|(_, place)| Backup { place: name(place), schedule: None });
     let scheduled = backup.scheduled.as_ref().and_then(|job| {
         let claim = |mount: &Mount| mount.source["persistentVolumeClaim"]["claimName"].as_str().map(str::to_owned);
-        let place = job.copies.as_ref().map(name).or_else(|| job.mounts.iter().find_map(claim))?;
+        let place = job.copies.as_ref().map(name).or_else(|| remote.as_ref().map(|remote| remote.kind.to_string()));
+        let place = place.or_else(|| job.mounts.iter().find_map(claim))?;
         Some(Backup { place, schedule: Some(job.spec.schedule.clone()) })
     });
     automatic.into_iter().chain(scheduled).collect()

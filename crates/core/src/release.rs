@@ -78,6 +78,11 @@ impl FromStr for KubeVersion {
 pub struct ApiVersions(Vec<ApiVersion>);
 
 impl ApiVersions {
+    /// Whether the list has any version of an API group. An empty list has none.
+    pub(crate) fn names_group(&self, group: &str) -> bool {
+        self.0.iter().any(|listed| listed.as_str().split('/').next() == Some(group))
+    }
+
     /// Whether the cluster has a kind of objects.
     ///
     /// A version without a kind, such as `apps/v1`, includes all its kinds, unless the list also names some of them.

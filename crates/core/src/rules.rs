@@ -11,10 +11,12 @@ mod cdc;
 mod cluster;
 mod container;
 mod disruption;
+mod exposure;
 mod extensions;
 mod go_regex;
 mod health_checks;
 mod images;
+mod init_sql;
 mod ip_range;
 mod kubernetes;
 mod mesh;
@@ -27,6 +29,7 @@ mod policy;
 mod probes;
 mod proxy;
 mod readers;
+mod remote;
 mod routes;
 mod rqlited;
 mod schedule;
@@ -36,6 +39,8 @@ mod services;
 mod storage;
 mod table;
 
+#[doc(hidden)] // for reports and links, which hide secrets
+pub use remote::is_secret_option;
 pub use rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
 
 pub use crate::compat::findings::check;

@@ -29,6 +29,7 @@ mod dns;
 mod extensions;
 mod forms;
 mod image;
+mod init_sql;
 mod int;
 mod json;
 mod membership;
@@ -38,6 +39,7 @@ mod objects;
 mod pod;
 mod policy;
 mod readers;
+mod remote;
 mod resources;
 mod root;
 mod routes;
@@ -83,6 +85,7 @@ pub use forms::{
     SysctlName, Tag, TaintKey, TimeZone, Url, UrlPath, Username,
 };
 pub use image::{ExporterImage, Image, PullPolicy, UploaderImage};
+pub use init_sql::InitSql;
 pub use int::{Id, Int, Port, Seconds};
 pub use membership::{Formation, Membership, Recovery};
 pub use metrics::{AlertName, Alerts, Dashboard, Exporter, Metrics, Otlp, PodMonitor, Thresholds};
@@ -90,6 +93,7 @@ pub use objects::{ExtraMetadata, ExtraObject, JsonOp, JsonOperation, Patch};
 pub use pod::{Object, Probe, ReadinessGate, Strategy, UpdateStrategy};
 pub use policy::{Egress, EgressRule, IngressRule, IpBlock, NetworkPeer, NetworkPolicy, NetworkPort, Protocol};
 pub use readers::{Autoscaling, Metric, MetricType, ReaderBudget, ReaderStorage, Readers};
+pub use remote::{Encryption, Remote};
 pub use resources::{
     ExporterLimits, ExporterRequests, ExporterResources, JobLimits, JobRequests, JobResources, Limits, Requests,
     Resources,

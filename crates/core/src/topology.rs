@@ -21,6 +21,7 @@ mod container;
 mod exporter;
 mod extensions;
 mod hooks;
+mod init_sql;
 mod members;
 mod metadata;
 mod monitoring;
@@ -54,7 +55,7 @@ pub use cdc::Cdc;
 pub use certificates::Certificate;
 pub use container::{Mount, PodVolume, VolumeMount};
 pub use exporter::{Exporter, SideCar};
-pub(crate) use hooks::PAUSE_SECONDS;
+pub(crate) use hooks::{PAUSE_SECONDS, mentions_pre_stop};
 pub use members::{Cluster, Member, Role};
 pub use metadata::{Metadata, checksum};
 pub use monitoring::{Alerts, Dashboard, Monitoring, PodMonitor};
@@ -81,7 +82,7 @@ use crate::compat;
 use crate::release::{ApiVersions, KubeVersion, Release};
 use crate::rqlited::Version;
 use crate::settings::latest::Values;
-use crate::settings::{self, Duration, Extension, Metrics, Patch, Raft, Readers, Recovery, Restore};
+use crate::settings::{self, Duration, Extension, InitSql, Metrics, Patch, Raft, Readers, Recovery, Restore};
 
 use shared::SharedParts;
 
@@ -107,6 +108,8 @@ pub struct Topology {
     pub metadata: Metadata,
     /// The size of the cluster and its quorum.
     pub cluster: Cluster,
+    /// Whether no pods run. Everything else describes the cluster as it is when they run again.
+    pub paused: bool,
     /// The StatefulSet with the voters.
     pub voters: PodSet,
     /// The reader pool, if there is one.
@@ -167,6 +170,8 @@ pub struct Settings {
     pub backup: crate::values::Backup,
     /// The settings of `restore`.
     pub restore: Restore,
+    /// The settings of `initSql`.
+    pub init_sql: InitSql,
     /// The settings of `rqlite.extensions`.
     pub extensions: Vec<Extension>,
     /// The settings of `rqlite.raft`.
@@ -227,6 +232,7 @@ impl Topology {
             kube_version: release.kube_version,
             api_versions: release.api_versions.clone(),
             autoscaler: values.readers.autoscaling.as_ref().map(|settings| Autoscaler::resolve(settings, &names)),
+            paused: values.paused,
             prune: values.membership.prune,
             recovery: values.membership.recovery.clone(),
             grace_millis: values.membership.grace.as_ref().map(Duration::as_millis),
@@ -253,6 +259,7 @@ impl Topology {
                 backup: compat::freeze_twice(&values.backup),
                 backup_values: values.backup,
                 restore: values.restore,
+                init_sql: values.init_sql,
                 extensions: values.rqlite.extensions,
                 raft: values.rqlite.raft,
                 cdc: values.cdc,
@@ -283,7 +290,8 @@ impl Topology {
             let name = mount.source.pointer("/configMap/name").and_then(Value::as_str);
             name.is_some_and(|name| rendered.iter().any(|rendered| *rendered == name) && !mount.is_extension())
         };
-        let mounts = self.voters.pod.mounts.iter();
+        let of_job = self.backup.scheduled.iter().flat_map(|job| &job.uploader).flat_map(|uploader| &uploader.secret);
+        let mounts = self.voters.pod.mounts.iter().chain(of_job);
         let foreign = mounts.filter(|mount| !is_rendered(mount) && !self.access.mounts.contains(mount));
         foreign.map(|mount| &mount.source).collect()
     }

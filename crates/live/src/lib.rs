@@ -65,6 +65,7 @@ mod rqlite;
 mod scheduled;
 mod scheduling;
 mod shell;
+mod sql;
 mod status;
 mod templates;
 mod trial;
@@ -88,11 +89,12 @@ pub use options::{Login, Options, Progress};
 pub use owner::Owner;
 pub use recover::{DiskState, Recovery};
 pub use release::Release;
-pub use restore::{Restore, Source};
+pub use restore::{FirstCopy, Restore, Source};
 pub use revision::{Revision, RevisionStatus};
 pub use rows::{Comparison, Difference, NotCompared, TableDifference};
 pub use scheduled::ScheduledCopy;
 pub use shell::Shell;
+pub use sql::{SqlAnswer, StatementResult};
 pub use status::{PodStatus, Problem, ProblemKind, Role, Status};
 pub use trial::{CaseResult, Outcome, Trial};
 
@@ -105,6 +107,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     check((release.back_up(file), release.run_backup_job(|_| {}), release.scheduled_copies(), release.prepare_shell()));
     check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
     check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
+    check(release.run_sql(""));
     check((release.prepare_node_loss(&[]), release.prepare_move(""), release.back_up_newest(file)));
 }
 
@@ -116,6 +119,7 @@ fn _changes_are_send(
 ) {
     fn check(_: impl Send) {}
     let options = &ApplyOptions::default();
+    check(async { cluster.load_first_copy(&cluster.download_first_copy(change.0, None).await?).await });
     check((cluster.prepare_apply(change.0, options), cluster.apply(change.1), cluster.finish(change.2, options)));
     check((
         cluster.unfinished(change.0),

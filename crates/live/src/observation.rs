@@ -39,6 +39,7 @@ pub(crate) struct Observation {
 }
 
 #[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(crate) struct SeenSet {
     pub(crate) name: String,
     pub(crate) replicas: u32,
@@ -48,6 +49,8 @@ pub(crate) struct SeenSet {
     pub(crate) is_ordered: bool,
     /// Whether the database is on a claim, and not in the pod.
     pub(crate) has_claims: bool,
+    /// Whether it has no pods because of the setting `paused`.
+    pub(crate) is_paused: bool,
     pub(crate) replicas_before_restore: Option<u32>,
     pub(crate) recovering: Option<String>,
 }
@@ -125,6 +128,8 @@ pub(crate) enum Fault {
     FullDisk,
     /// rqlited can't open its Raft log or its snapshots.
     DamagedData,
+    /// The SQL for the first start fails, with this message.
+    InitSql(String),
 }
 
 /// A claim from a template of a StatefulSet.
@@ -176,6 +181,9 @@ pub struct Backups {
     pub has_failed: bool,
     /// Whether it is suspended.
     pub is_suspended: bool,
+    /// The local disk that the job requests, in bytes, and how many copies of the database it holds there.
+    #[serde(skip)]
+    pub(crate) room: Option<(u64, u64)>,
 }
 
 /// A certificate that the pods use.
@@ -199,6 +207,11 @@ impl Certificate {
 impl Observation {
     pub(crate) fn pod(&self, name: &str) -> Option<&SeenPod> {
         self.pods.iter().find(|pod| pod.name == name)
+    }
+
+    /// Whether the setting `paused` has stopped the pods.
+    pub(crate) fn is_paused(&self) -> bool {
+        self.sets.first().is_some_and(|voters| voters.is_paused)
     }
 
     pub(crate) fn set_of(&self, pod: &SeenPod) -> &SeenSet {

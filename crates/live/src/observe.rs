@@ -3,7 +3,7 @@
 mod answers;
 mod faults;
 mod machines;
-mod objects;
+pub(crate) mod objects;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

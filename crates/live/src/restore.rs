@@ -1,6 +1,7 @@
 //! Replaces the data of a running cluster by a copy.
 
 mod damaged;
+mod first;
 mod single;
 mod source;
 
@@ -14,6 +15,7 @@ use crate::observe::{Depth, Look};
 use crate::release::Release;
 use source::Checked;
 
+pub use first::FirstCopy;
 pub use source::Source;
 
 /// A copy that passes through the Raft log is in each node's memory several times, and must arrive within the time limit

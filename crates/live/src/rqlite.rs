@@ -127,10 +127,15 @@ impl Connection<'_> {
         Ok(self.sql("/db/query?level=none", "query", statement).await?["values"].take())
     }
 
+    /// Sends statements to an endpoint, and returns the whole answer.
+    pub(crate) async fn statements(&mut self, path: &str, permission: &str, statements: &[&str]) -> Result<Value> {
+        let answer = self.ask(Method::POST, path, permission, json!(statements).to_string()).await?;
+        Ok(serde_json::from_slice(&answer).unwrap_or_default())
+    }
+
     async fn sql(&mut self, path: &str, permission: &str, statement: &str) -> Result<Value> {
-        let answer = self.ask(Method::POST, path, permission, json!([statement]).to_string()).await?;
         // Errors also come with the status 200.
-        let answer: Value = serde_json::from_slice(&answer).unwrap_or_default();
+        let answer = self.statements(path, permission, &[statement]).await?;
         let result = &answer["results"][0];
         match answer["error"].as_str().or(result["error"].as_str()) {
             None if result.is_object() => Ok(result.clone()),

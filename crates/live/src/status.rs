@@ -27,6 +27,8 @@ pub struct Status {
     pub time: Timestamp,
     /// Whether it has a leader, and no problem is an error.
     pub is_healthy: bool,
+    /// Whether the setting `paused` has stopped its pods. It has no leader then, and no problems.
+    pub is_paused: bool,
     /// The pod that leads, if there is exactly one.
     pub leader: Option<String>,
     /// How many voters the leader knows.
@@ -123,7 +125,8 @@ impl Release {
             release: self.name().to_owned(),
             namespace: self.namespace().to_owned(),
             time: seen.time,
-            is_healthy: leader.is_some() && !problems.iter().any(|problem| problem.is_error),
+            is_paused: seen.is_paused(),
+            is_healthy: leader.is_some() && !seen.is_paused() && !problems.iter().any(|problem| problem.is_error),
             leader: leader
                 .map(|(pod, _)| pod.name.clone())
                 .or_else(|| seen.pods.iter().find_map(|pod| pod.leader_while_busy.clone())),

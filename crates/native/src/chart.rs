@@ -30,6 +30,7 @@ files! {
     "scripts/ask.sh"
     "scripts/backup.sh"
     "scripts/env.sh"
+    "scripts/init.sh"
     "scripts/prune.sh"
     "scripts/ready.sh"
     "scripts/snapshots.sh"
@@ -66,8 +67,10 @@ files! {
 files! {
     /// Values files for common cases.
     EXAMPLES:
+    "examples/azure-backup.yaml"
     "examples/development.yaml"
     "examples/gitops.yaml"
+    "examples/gke-autopilot.yaml"
     "examples/many-readers.yaml"
     "examples/monitoring.yaml"
     "examples/openshift.yaml"

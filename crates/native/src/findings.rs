@@ -150,6 +150,9 @@ mod tests {
             vec![Layer::SetJson("auth={\"probePassword\":\"hidden\",}")],
             vec![Layer::SetJson("auth.probePassword=hidden")],
             vec![Layer::Set("auth.probePassword[0=hidden")],
+            vec![file(
+                "backup: {scheduled: {schedule: '@daily', remote: {type: b2, path: a, options: {key: hidden}}}}\n",
+            )],
             // What was replaced is shown, too.
             vec![file("auth: {probePassword: hidden}\n"), Layer::SetString("auth.probePassword=hid:den")],
             vec![file(

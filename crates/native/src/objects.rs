@@ -23,6 +23,9 @@ pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::{needed_objects, used_objects};
 
+/// The annotation of a StatefulSet whose values say `paused: true`.
+pub(crate) const PAUSED: &str = "rqchart/paused";
+
 pub(crate) const BINDER_LABEL: &str = "rqchart/binds-claim";
 
 /// A Kubernetes object, with its source.
@@ -114,6 +117,11 @@ impl Manifest {
     /// Returns the release that the object belongs to, by its label `app.kubernetes.io/instance`.
     pub fn release(&self) -> Option<&str> {
         self.text("/metadata/labels/app.kubernetes.io~1instance")
+    }
+
+    /// Returns whether it is a StatefulSet that has no pods because of the setting `paused`.
+    pub fn is_paused(&self) -> bool {
+        self.object["metadata"]["annotations"][PAUSED] == "true" && self.object["spec"]["replicas"] == 0
     }
 
     /// Returns whether it is the Job that binds the claim of scheduled backups.

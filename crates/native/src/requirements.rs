@@ -115,7 +115,7 @@ fn volume_use(volume: &str) -> Option<(&'static str, &'static [&'static str])> {
         "auth" => ("users and passwords", &[USERS_FILE, "probe-password", "member-password"]),
         "client-tls" => ("certificate for clients (TLS)", CERTIFICATE),
         "node-tls" => ("certificate for the nodes (TLS)", CERTIFICATE),
-        "backup-key" => (BACKUPS, &[]),
+        "backup-key" | "remote" => (BACKUPS, &[]),
         "restore-key" => (RESTORE, &[]),
         _ => return None,
     })
@@ -126,7 +126,10 @@ fn variable_use(variable: &str) -> Option<&'static str> {
     if variable.starts_with("RQCHART_RESTORE_") {
         return Some(RESTORE);
     }
-    ["RQCHART_BACKUP_", "RCLONE_S3_"].iter().any(|prefix| variable.starts_with(prefix)).then_some(BACKUPS)
+    ["RQCHART_BACKUP_", "RCLONE_S3_", "ENCRYPTION_KEY"]
+        .iter()
+        .any(|prefix| variable.starts_with(prefix))
+        .then_some(BACKUPS)
 }
 
 struct Search<'a> {

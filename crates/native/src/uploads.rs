@@ -52,8 +52,14 @@ impl Destination {
 
     /// Returns the place of scheduled copies. `variable` returns a variable of the container that uploads them.
     fn from_variables<'v>(variable: impl Fn(&str) -> Option<&'v str>, name: &str, namespace: &str) -> Option<Self> {
-        let path = format!("{}/{name}.{namespace}-*", variable("FOLDER")?.strip_prefix(":s3:")?);
-        Some(Self::new(variable("RCLONE_S3_ENDPOINT").unwrap_or_default(), path, namespace))
+        let (remote, folder) = variable("FOLDER")?.trim_start_matches(':').split_once(':')?;
+        let path = format!("{folder}/{name}.{namespace}-*");
+        if remote == "s3" {
+            return Some(Self::new(variable("RCLONE_S3_ENDPOINT").unwrap_or_default(), path, namespace));
+        }
+        let options = ["TYPE", "HOST", "PORT", "USER", "URL", "ACCOUNT", "ENDPOINT"];
+        let options = options.map(|option| variable(&format!("RCLONE_CONFIG_STORE_{option}")).unwrap_or_default());
+        Some(Self { store: options.join(" "), path })
     }
 }
 
@@ -124,7 +130,8 @@ impl Upload {
             let variables = &job.uploader.as_ref()?.env;
             let variable = |name: &str| variables.iter().find(|it| it.name.as_str() == name)?.value.as_deref();
             let destination = Destination::from_variables(variable, &topology.names.fullname, namespace)?;
-            Some(Self::new(destination, "/backup/scheduled/s3/bucket"))
+            let setting = if job.copies.is_some() { "s3/bucket" } else { "remote/path" };
+            Some(Self::new(destination, &format!("/backup/scheduled/{setting}")))
         });
         let located = automatic.into_iter().chain(scheduled).map(|Self { destination, finding }| {
             let mut finding = locate(finding, values);

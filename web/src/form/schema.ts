@@ -15,6 +15,8 @@ export interface ValueType {
   kind: Kind;
   nullable: boolean;
   isSecret: boolean;
+  /** Whether it is a text that usually has several lines, such as SQL. */
+  isDocument: boolean;
   description: string;
   default: Json | undefined;
   example: string | undefined;
@@ -122,6 +124,7 @@ class SchemaReader {
       kind: "any",
       nullable,
       isSecret: schema["writeOnly"] === true,
+      isDocument: schema["contentMediaType"] !== undefined,
       description: textOr(schema["description"], ""),
       default: schema["default"],
       example: textOr(arrayOf(schema["examples"])[0], undefined),

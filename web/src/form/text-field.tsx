@@ -66,7 +66,7 @@ export function TextField(props: ValueProps) {
   const [, redraw] = useState(0);
   const hasLines = useRef(false);
   // A focused field with several lines keeps them until it loses the focus: replacing the element would lose the focus.
-  hasLines.current = valueText.includes("\n") || (hasLines.current && document.activeElement?.id === id);
+  hasLines.current = type.isDocument || valueText.includes("\n") || (hasLines.current && document.activeElement?.id === id);
   const common = {
     ...aria(props),
     "aria-label": label,

@@ -36,6 +36,10 @@ pub(crate) struct ApplyArgs {
     /// Create the namespace if it doesn't exist
     #[arg(long)]
     create_namespace: bool,
+    /// Start a new release with a copy from the store of backup.scheduled: its name, RELEASE.NAMESPACE for the newest copy of that
+    /// release, or latest
+    #[arg(long, value_name = "COPY", conflicts_with_all = ["reuse_values", "dry_run", "create_namespace"])]
+    from_copy: Option<String>,
     /// Folder or archive of a chart to render instead of the built-in one
     #[arg(long, value_name = "PATH")]
     chart: Option<PathBuf>,
@@ -56,6 +60,12 @@ pub(crate) fn run(args: &ApplyArgs) -> Result<Verdict, Failure> {
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
     connection.run(async |cluster| {
+        if let Some(copy) = &args.from_copy {
+            let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
+                return Ok(Verdict::Findings);
+            };
+            return Box::pin(args.change.install_from_copy(&cluster, &desired, copy)).await;
+        }
         if !args.reuse_values {
             let may_be_mistake = !args.reset_values && !sources.has_file_with_content();
             let drops_values =

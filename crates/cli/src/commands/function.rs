@@ -29,5 +29,5 @@ pub(crate) fn run(args: &FunctionArgs) -> Result<Verdict, Failure> {
     // kustomize doesn't show the findings in the list.
     report::findings(&result.diagnostics);
     output::print(&result.text)?;
-    Ok(Verdict::from_findings(&result.diagnostics, false))
+    Ok(if rqchart::input::has_error(&result.diagnostics) { Verdict::Findings } else { Verdict::Fine })
 }

@@ -17,7 +17,8 @@ pub(crate) struct RestoreArgs {
     /// SQLite file to restore; it may be compressed with gzip
     #[arg(long, value_name = "FILE", group = "source")]
     from: Option<PathBuf>,
-    /// Copy of backup.scheduled to restore: a name from rqchart backup --list, or latest
+    /// Copy of backup.scheduled to restore: a name from rqchart backup --list, RELEASE.NAMESPACE for the newest copy of another
+    /// release, or latest
     #[arg(long, value_name = "COPY", group = "source")]
     from_copy: Option<String>,
     /// New file for the present data [default: one with the time, in the current folder]

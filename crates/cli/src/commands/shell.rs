@@ -1,26 +1,67 @@
 //! `rqchart shell`: rqlite's shell in a running cluster.
 
-use clap::Args;
+use clap::{Args, ValueEnum};
+use rqchart_live::SqlAnswer;
+use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::live::ClusterArgs;
 use crate::verdict::Verdict;
+use crate::{output, report};
 
 /// The shell runs in the leader's pod, with its certificates. Without --user, it logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
-#[command(after_help = "The exit code is 0 also after a statement has failed.")]
+#[command(after_help = "With -c, the exit code is 1 if a statement fails. Without it, the exit code is 0 also then.")]
 pub(crate) struct ShellArgs {
+    /// Run this SQL, and print only its rows. It stops at the first statement that fails
+    #[arg(short, long, value_name = "SQL", allow_hyphen_values = true)]
+    command: Option<String>,
+    /// Output format of -c
+    #[arg(short, long, value_enum, default_value_t = Format::Text, requires = "command")]
+    output: Format,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// A line for each row, with tabs between its values
+    Text,
+    /// The columns and rows of each statement
+    Json,
+}
+
 pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
     args.cluster.run_on_release(async |release| {
+        if let Some(sql) = &args.command {
+            return print(&release.run_sql(sql).await?, args.output);
+        }
         let shell = release.prepare_shell().await?;
         let terminal = RawTerminal::enter();
         shell.run(tokio::io::stdin(), tokio::io::stdout(), terminal.as_ref().map(|terminal| terminal.size)).await?;
         Ok(Verdict::Fine)
     })
+}
+
+fn print(answer: &SqlAnswer, format: Format) -> Result<Verdict, Failure> {
+    let line = |row: &Vec<Value>| row.iter().map(field).collect::<Vec<_>>().join("\t") + "\n";
+    output::print(&match format {
+        Format::Text => answer.results.iter().flat_map(|result| &result.rows).map(line).collect(),
+        Format::Json => report::json::indented(answer),
+    })?;
+    let Some(error) = &answer.error else { return Ok(Verdict::Fine) };
+    report::failure(&Failure::new(error));
+    Ok(Verdict::Findings)
+}
+
+/// Returns a value without tabs and line breaks. NULL is empty.
+fn field(value: &Value) -> String {
+    let escape = |c: char| if c == '\\' || c.is_control() { c.escape_default().to_string() } else { c.to_string() };
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.chars().map(escape).collect(),
+        other => other.to_string(),
+    }
 }
 
 /// A terminal that passes each key on at once, until this is dropped.

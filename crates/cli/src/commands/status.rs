@@ -98,7 +98,7 @@ async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verd
     let comparisons = || reports.iter().filter_map(|report| report.rows.as_ref());
     if !failures.is_empty() {
         Err(Failure::list(&failures))
-    } else if reports.iter().any(|report| !report.status.is_healthy)
+    } else if reports.iter().any(|report| !(report.status.is_healthy || report.status.is_paused))
         || comparisons().any(|rows| !rows.different.is_empty())
     {
         Ok(Verdict::Findings)

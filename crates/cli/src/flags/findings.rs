@@ -29,7 +29,7 @@ impl FindingArgs {
 
     /// Returns the exit code for findings. Allowed warnings don't count.
     pub(crate) fn verdict(&self, findings: &[Finding]) -> Verdict {
-        let is_bad = |finding: &Finding| finding.is_error() || (self.strict && !self.names(finding));
+        let is_bad = |finding: &Finding| finding.fails(self.strict && !self.names(finding));
         if findings.iter().any(is_bad) { Verdict::Findings } else { Verdict::Fine }
     }
 

@@ -36,6 +36,54 @@ pub(crate) struct ChangeArgs {
 }
 
 impl ChangeArgs {
+    /// Installs a release, and loads a copy into it. `copy` is the argument of `--from-copy`.
+    pub(crate) async fn install_from_copy(
+        &self,
+        cluster: &Cluster,
+        desired: &Desired,
+        copy: &str,
+    ) -> Result<Verdict, Failure> {
+        name_cluster(cluster);
+        let copy = cluster.download_first_copy(desired, Some(copy).filter(|name| *name != "latest")).await?;
+        end_bar();
+        print(&format!(
+            "{} is good: {}. The new release starts with it.\n",
+            copy.name,
+            super::text::content(&copy.content)
+        ))?;
+        let options = self.options(false);
+        let change = cluster.prepare_apply(desired, &options).await?;
+        if let Some(verdict) = show(cluster, desired, &change)? {
+            return Ok(verdict);
+        }
+        print("")?;
+        confirm(self.yes).await?;
+        let restore = format!(
+            "Once it runs, load the copy: rqchart restore {} -n {} --from-copy {}",
+            desired.release(),
+            cluster.namespace(),
+            copy.name
+        );
+        let revision = cluster.apply(&change).await.map_err(|error| Failure::new(format!("{error}\n{restore}")))?;
+        cluster.load_first_copy(&copy).await?;
+        end_bar();
+        print(&format!("Restored: each node has the rows of {}.", copy.name))?;
+        done(desired, &revision)
+    }
+
+    fn options(&self, create_namespace: bool) -> ApplyOptions {
+        let mut options = ApplyOptions::default();
+        options.allow = allow::obstacles(&self.allow);
+        options.take_over = self.take_over;
+        options.backup_folder.clone_from(&self.backup_dir);
+        options.create_namespace = create_namespace;
+        options.accept_stranded_pods = true;
+        if !self.yes {
+            options.confirm = |_| ask();
+        }
+        options
+    }
+
     /// Returns the warnings about values that `--allow` leaves out.
     pub(crate) fn allowed_warnings(&self) -> Vec<&'static str> {
         allow::warnings(&self.allow)
@@ -60,15 +108,7 @@ impl ChangeArgs {
         offers_keep: bool,
     ) -> Result<Option<Verdict>, Failure> {
         name_cluster(cluster);
-        let mut options = ApplyOptions::default();
-        options.allow = allow::obstacles(&self.allow);
-        options.take_over = self.take_over;
-        options.backup_folder.clone_from(&self.backup_dir);
-        options.create_namespace = create_namespace;
-        options.accept_stranded_pods = true;
-        if !self.yes {
-            options.confirm = |_| ask();
-        }
+        let options = self.options(create_namespace);
         if let Some(unfinished) = cluster.unfinished(desired).await? {
             let steps: String = unfinished.steps.iter().map(|step| format!("  - {step}\n")).collect();
             let first = if unfinished.is_desired { "" } else { " They come before any other change." };
@@ -145,6 +185,10 @@ fn done(desired: &Desired, revision: &Revision) -> Result<Verdict, Failure> {
         return print(&format!(
             "{release} has revision {number} and a quorum, but isn't healthy:\n  {pods}\nrqchart status says what to do next."
         )).map(|()| Verdict::Fine);
+    }
+    if desired.objects().iter().any(rqchart::Manifest::is_paused) {
+        return print(&format!("Done: {} has revision {}, and is paused.", desired.release(), revision.number))
+            .map(|()| Verdict::Fine);
     }
     let mut text = format!(
         "Done: {} has revision {}, and all its pods are working members.\n",

@@ -8,7 +8,10 @@ use super::text::{count, size, table};
 
 pub(crate) fn screen(status: &Status) -> String {
     let head = ["POD", "ROLE", "READY", "LAG", "VERSION", "DISK", "RESTARTS", "NODE", "ZONE"];
-    let mut text = format!("{}\n\n{}\n", printable(&answer(status)), table(head, status.pods.iter().map(row)));
+    let mut text = format!("{}\n\n", printable(&answer(status)));
+    if !(status.is_paused && status.pods.is_empty()) {
+        text.push_str(&format!("{}\n", table(head, status.pods.iter().map(row))));
+    }
     let mut fact =
         |name: &str, value: Option<String>| text.extend(value.map(|it| format!("{name:14}{}\n", printable(&it))));
     fact("Database:", status.database_bytes.map(size));
@@ -38,6 +41,12 @@ pub(crate) fn screen(status: &Status) -> String {
 }
 
 fn answer(status: &Status) -> String {
+    if status.is_paused {
+        return format!(
+            "{} in {} is paused. To start it again, set paused to false.",
+            status.release, status.namespace
+        );
+    }
     let health = if status.is_healthy { "healthy" } else { "NOT healthy" };
     let leader = match (&status.leader, status.may_fail.zip(status.voters)) {
         (Some(leader), Some((_, 1))) => format!("{leader} leads, and is the only voter"),

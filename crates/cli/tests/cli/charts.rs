@@ -108,13 +108,15 @@ fn a_package_has_one_folder_with_readable_files() {
     workdir.run("rqchart create chart && rqchart package").success();
     assert_snapshot!(workdir.session(&[
         "tar -tvzf rqlite-0.1.0.tgz --utc | awk '{print $1, $2, $4, $6}'",
-    ]), @"
+    ]), @r"
     $ tar -tvzf rqlite-0.1.0.tgz --utc | awk '{print $1, $2, $4, $6}'
     -rw-r--r-- 0/0 1970-01-01 rqlite/Chart.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/README.md
     -rw-r--r-- 0/0 1970-01-01 rqlite/dashboards/rqlite.json
+    -rw-r--r-- 0/0 1970-01-01 rqlite/examples/azure-backup.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/development.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/gitops.yaml
+    -rw-r--r-- 0/0 1970-01-01 rqlite/examples/gke-autopilot.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/many-readers.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/monitoring.yaml
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/openshift.yaml
@@ -129,6 +131,7 @@ fn a_package_has_one_folder_with_readable_files() {
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/ask.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/backup.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/env.sh
+    -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/init.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/prune.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/ready.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/snapshots.sh

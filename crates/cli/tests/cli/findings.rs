@@ -356,6 +356,7 @@ fn several_mistakes_are_reported_at_once_from_every_stage_and_layer() {
     ! --set:1:30: warning[ephemeral-storage]: storage.ephemeral: a pod that is deleted or moved loses its data; if most voters do at once, all data is lost
     !  1 | replicas=2,storage.ephemeral=true
     !    |                              ^^^^
+    !   rule: ephemeral-voters
     exit 1
     "#);
 }
@@ -383,7 +384,8 @@ fn json_findings_have_the_same_exit_code() {
             "textStart": 1
           },
           "message": "with 2 voters, 0 may fail, the same as with 1",
-          "hint": "use 1 or 3"
+          "hint": "use 1 or 3",
+          "rule": "voter-count"
         },
         {
           "code": "unknown-key",
@@ -398,7 +400,10 @@ fn json_findings_have_the_same_exit_code() {
             "textStart": 1
           },
           "message": "there is no setting \"siz\" here",
-          "hint": "did you mean \"size\"?"
+          "hint": "did you mean \"size\"?",
+          "correction": {
+            "key": "size"
+          }
         }
       ],
       "errors": 1,

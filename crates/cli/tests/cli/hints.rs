@@ -21,13 +21,6 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "set registry to mirror.example.net and repository to rqlite",
     ),
     ("image: { repository: docker.io/rqlite/rqlite }", "", "set registry to docker.io and repository to rqlite/rqlite"),
-    (
-        "tls: { node: { issuer: { name: pca, kind: AWSPCAIssuer, group: awspca.cert-manager.io } } }",
-        "",
-        "keep only the name here, and add patches: [{kind: Certificate, merge: {spec: {issuerRef: {group: \"awspca.cert-manager.io\", \
-         kind: \"AWSPCAIssuer\"}}}}]",
-    ),
-    ("tls: { node: { issuer: { name: ca, group: cert-manager.io } } }", "", "remove it: this is the default"),
     ("auth: { anonymous: [cdc-hwm-update] }", "", "remove it: only rqchart-member needs it"),
     ("{}", "--set podAnnotations.a=x,b", "write b=VALUE, or `\\,` for a comma in the text before"),
     (

@@ -28,6 +28,7 @@ fn each_file_is_a_cluster_over_the_shared_values() {
     !    |                       ^^^^
     !   note: found with clusters/a.yaml
     !   hint: use soft to spread pods only where possible
+    !   rule: required-anti-affinity
     ! clusters/b.yaml:1:1: error[unknown-key]: storag: there is no setting "storag" here
     !  1 | storag: { size: 1Gi }
     !    | ^^^^^^
@@ -37,6 +38,7 @@ fn each_file_is_a_cluster_over_the_shared_values() {
     !    |                       ^^^^
     !   note: found with clusters/b.yaml and 1 more
     !   hint: use soft to spread pods only where possible
+    !   rule: required-anti-affinity
     exit 1
     "#);
 }
@@ -129,7 +131,7 @@ fn allowed_warnings_are_left_out_but_errors_stay() {
     ! note: --allow even-voters: there is no such finding, so the flag isn't needed
     exit 1
     $ rqchart lint clusters/a.yaml --allow even-voter
-    ! error: invalid value 'even-voter' for '--allow <CODE>': there is no such finding; similar ones are even-voters, single-voter
+    ! error: invalid value 'even-voter' for '--allow <ID>': there is no such finding; similar ones are even-voters, single-voter
     ! 
     ! For more information, try '--help'.
     exit 2
@@ -138,6 +140,47 @@ fn allowed_warnings_are_left_out_but_errors_stay() {
     $ rqchart plan clusters/c.yaml clusters/a.yaml --strict --allow even-voters | head -1
     Verdict: safe
     "#);
+}
+
+#[test]
+fn a_rule_hides_less_than_its_code() {
+    let workdir = Workdir::new();
+    let values = "{membership: {recovery: {survivor: 0, attempt: a}}, rqlite: {foreignKeys: true}}";
+    workdir.write("a.yaml", values);
+    let object = "apiVersion: rqchart.github.io/v1\nkind: RqliteCluster\nmetadata: {name: a}\nspec:";
+    workdir.write("object.yaml", format!("{object} {values}\n"));
+    for file in ["a.yaml", "object.yaml"] {
+        let rules = |flags: &str| {
+            let report: Value =
+                serde_json::from_str(workdir.run(&format!("rqchart lint {file} -o json {flags}")).stdout()).unwrap();
+            let findings = report["diagnostics"].as_array().unwrap().iter();
+            findings
+                .map(|finding| format!("{} {}", finding["code"], finding["rule"]).replace('"', ""))
+                .collect::<Vec<_>>()
+        };
+        assert_eq!(rules("").len(), 2, "{file}");
+        assert_eq!(rules("--allow recovery-request"), ["recovery-asked recovery-foreign-keys"], "{file}");
+        assert_eq!(rules("--allow recovery-asked"), [""; 0], "{file}");
+    }
+    assert_snapshot!(workdir.session(&["rqchart lint a.yaml 2>&1 | grep rule:", "rqchart explain recovery-foreign-keys"]), @r"
+    $ rqchart lint a.yaml 2>&1 | grep rule:
+      rule: recovery-request
+      rule: recovery-foreign-keys
+    $ rqchart explain recovery-foreign-keys
+    recovery-foreign-keys
+
+    This version of rqlite recovers without foreign keys, so deletes don't cascade.
+
+    Reported as recovery-asked.
+    ");
+}
+
+#[test]
+fn a_newer_rqlite_fails_strict_only_with_another_major_version() {
+    let run = |tag: &str| Workdir::new().run(&format!("rqchart lint --strict --set-string image.tag={tag}"));
+    let newer = run("10.99.0");
+    assert!(newer.code == 0 && newer.to_string().contains("rqchart test --set-string image.tag=10.99.0"), "{newer}");
+    assert_eq!(run("11.0.0").code, 1);
 }
 
 #[test]

@@ -56,3 +56,21 @@ fn a_chart_that_cannot_upload_backups_gets_a_warning() {
         assert_eq!(run.to_string().contains("no backup reaches the bucket"), commit == "1b64549", "{commit}: {run}");
     }
 }
+
+#[test]
+fn released_charts_refuse_the_settings_that_they_would_ignore() {
+    let scheduled = "backup.scheduled.schedule=@daily,backup.scheduled";
+    for (commit, archive) in RELEASES {
+        let workdir = unpack(archive);
+        for setting in [
+            "paused=true".to_owned(),
+            "initSql.text=VACUUM".to_owned(),
+            "tls.node.issuer.name=a,tls.node.issuer.group=example.com".to_owned(),
+            format!("{scheduled}.remote.type=b2,backup.scheduled.remote.path=a"),
+            format!("{scheduled}.s3.bucket=abc,backup.scheduled.encryption.secretName=a"),
+        ] {
+            let run = workdir.run(&format!("rqchart template rqdb --chart chart --set {setting}"));
+            assert!(run.code == 1 && run.to_string().contains("from a new copy of the chart"), "{commit}: {run}");
+        }
+    }
+}

@@ -186,6 +186,7 @@ fn release_names_and_versions_are_checked() {
     !  1 | gateway.httpRoute.parentRefs[0].name=public
     !    |         ^^^^^^^^^
     !   hint: set auth.users or auth.existingSecret
+    !   rule: anonymous-access
     ! --set:1:19: error[api-missing]: gateway.httpRoute.parentRefs: the cluster has no HTTPRoute of gateway.networking.k8s.io/v1, according to --api-versions
     !  1 | gateway.httpRoute.parentRefs[0].name=public
     !    |                   ^^^^^^^^^^

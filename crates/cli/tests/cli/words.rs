@@ -115,7 +115,7 @@ fn words_are_searched() {
     backup.scheduled.s3.folder          The folder in the bucket, such as `rqlite`.
     backup.scheduled.s3.region          The bucket's region.
     backup.scheduled.s3.forcePathStyle  Puts the bucket's name into the path of the URL instead of the host name.
-    backup.scheduled                    A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket or on a volume.
+    backup.scheduled                    A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket, in another store or on a volume.
     $ rqchart explain volume-change
     volume-change
 
@@ -200,10 +200,12 @@ fn show_prints_files_of_the_chart() {
 fn every_example_is_listed_and_renders() {
     let workdir = Workdir::new();
     let list = workdir.run("rqchart show examples");
-    assert_snapshot!(list, @"
+    assert_snapshot!(list, @r"
     $ rqchart show examples
+    azure-backup            Encrypted nightly backups in Azure Blob Storage
     development             One small pod for development on kind, minikube or k3s, not for data that you need to keep
     gitops                  For Argo CD and Flux: reproducible manifests, and users in a Secret that you create yourself
+    gke-autopilot           For GKE Autopilot, which limits local disks to their requests
     many-readers            Three voters for writes and an autoscaled pool of two to ten read-only pods
     monitoring              Metrics, alerts and a dashboard, for kube-prometheus-stack with release `prometheus` in namespace `monitoring`
     openshift               For OpenShift, which chooses the user and groups of the pods itself (restricted-v2)
@@ -230,12 +232,12 @@ fn every_example_is_listed_and_renders() {
     !   note: replaces --preset three-zones:3:11
     !   hint: use 3 or 5
     $ rqchart lint --preset a
-    ! error: there is no example "a"; there are development, gitops, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
+    ! error: there is no example "a"; there are azure-backup, development, gitops, gke-autopilot, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
     exit 2
     "#);
     assert_snapshot!(workdir.session(&["rqchart show examples nonsense"]), @r#"
     $ rqchart show examples nonsense
-    ! error: there is no example "nonsense"; there are development, gitops, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
+    ! error: there is no example "nonsense"; there are azure-backup, development, gitops, gke-autopilot, many-readers, monitoring, openshift, production, s3-backup, seed, seed-local-volumes, single-node, three-zones, users-and-tls
     exit 2
     "#);
 }
@@ -336,7 +338,7 @@ fn help_and_version_go_to_standard_output() {
           --fleet <FOLDER>        Render many releases: each YAML file below this folder describes one, with the values.yaml of its folders
       -o, --output <OUTPUT>       Output format [default: yaml] [possible values: yaml, json]
           --strict                Treat warnings as errors
-          --allow <CODE>          Leave out warnings with this code, such as even-voters. Errors can't be left out
+          --allow <ID>            Leave out warnings with this code or rule, such as even-voters. Errors can't be left out
       -h, --help                  Print help (see more with '--help')
       -V, --version               Print version
 

@@ -47,6 +47,8 @@ pub struct Rule {
     pub codes: &'static [Code],
     /// What it finds, in a sentence or two.
     pub summary: &'static str,
+    /// Whether its warnings are only advice, which doesn't fail `--strict`.
+    pub is_advice: bool,
 }
 
 /// What the user probably meant at a finding's path.
@@ -64,6 +66,11 @@ impl Finding {
     /// Whether `id` is the name of its code or the id of its rule.
     pub fn has_id(&self, id: &str) -> bool {
         self.code.name() == id || self.rule.is_some_and(|rule| rule.id == id)
+    }
+
+    /// Whether it fails a command. With `strict`, warnings do too, unless they are only advice.
+    pub fn fails(&self, strict: bool) -> bool {
+        self.is_error() || strict && !self.rule.is_some_and(|rule| rule.is_advice)
     }
 
     /// Adds the rule that reports it.

@@ -6,6 +6,11 @@ const NEXT: &str = "Follow the advice that `status` prints after `next:`.";
 
 pub(super) const ERRORS: &[Row] = &[
     (
+        "init-sql-failed",
+        "The SQL of initSql fails, so the new cluster hasn't started. Nothing of the SQL was kept.",
+        "Correct it, and apply the values again. Pod 0 tries the new SQL within two minutes.",
+    ),
+    (
         "node-down",
         "The node of a pod or of its local volume is NotReady or gone.",
         "Bring the node back. If it won't return, run `rqchart recover --lost-node NODE`: docs/nodes.md.",
@@ -159,6 +164,11 @@ pub(super) const WARNINGS: &[Row] = &[
         "Most of them need a certain feature or statement. See which concern you: docs/rqlite-bugs.md.",
     ),
     ("backup-failed", "The last job of backup.scheduled has failed.", "`rqchart backup --job` runs it again."),
+    (
+        "backup-disk",
+        "The backup job needs more local disk for its copies of the database than it requests. A node may evict it, and GKE Autopilot does.",
+        "Raise backup.scheduled.resources.requests.ephemeral-storage, and its limit if that is lower.",
+    ),
     ("backup-suspended", "The schedule of backup.scheduled is paused.", "Set backup.scheduled.suspend to false."),
     ("certificate-expires", "A certificate expires within a week.", "Renew it: docs/certificates.md."),
     (

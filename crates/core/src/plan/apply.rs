@@ -143,6 +143,8 @@ fn wait_for_pods(draft: &mut Draft<'_>) {
         draft.step(Phase::ByHand, text, replace);
     }
     if !actions.is_empty() {
-        draft.step(Phase::Wait, "Wait until all pods are Ready", actions);
+        let are_stopped = draft.new.sets.iter().all(|set| set.replicas == Some(0));
+        let text = if are_stopped { "Wait until all pods have stopped" } else { "Wait until all pods are Ready" };
+        draft.step(Phase::Wait, text, actions);
     }
 }

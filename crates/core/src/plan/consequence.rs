@@ -156,6 +156,9 @@ kinds! {
     OtherManager "other-manager" Safe "Another tool or controller manages an object that changes. It may undo the change."
     BackupStore "backup-store" NeedsSteps "Scheduled backups go to another bucket or volume, or use other keys. Only a job shows whether that works."
     AccessChange "access-change" NeedsSteps "Clients outside the cluster lose a way to the database, or must meet other conditions."
+    ResizedWhilePaused "resized-while-paused" Dangerous "The pods or voters change while the release is paused. The members stay the same, so the new pods may be no quorum."
+    BackupKey "backup-key" NeedsSteps "Scheduled backups are encrypted with another key. Earlier copies need the earlier key."
+    InitSqlIgnored "init-sql-ignored" NeedsSteps "initSql changes. It only runs in a new cluster, so a database that exists stays as it is."
 }
 
 impl ConsequenceKind {

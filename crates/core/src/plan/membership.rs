@@ -63,7 +63,12 @@ fn scale_out(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32)
     } else {
         String::new()
     };
-    draft.add_for_set(ConsequenceKind::ScaleOut, new, format!("from {from} to {to} pods{votes}"));
+    let message = if from == 0 && old.has_claims() {
+        format!("{to} pods start again")
+    } else {
+        format!("from {from} to {to} pods{votes}")
+    };
+    draft.add_for_set(ConsequenceKind::ScaleOut, new, message);
     if let Some((kind, why)) = obstacle(draft, old, new) {
         draft.add_for_set(kind, new, format!("{why}. Add the pods first, then apply the new manifests"));
         let actions = vec![old.scale(to), old.with_replicas(Some(to)).wait_until_ready()];
@@ -83,6 +88,9 @@ fn scale_in<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &Set, (from, to): (u32
     let voters = old.voting();
     if to == 0 && voters > 0 {
         return scale_to_zero(draft, old, deletes_volumes);
+    }
+    if to == 0 && old.is_rqlite() && draft.new.voters().is_some_and(|voters| voters.replicas == Some(0)) {
+        return draft.add_for_set(ConsequenceKind::ScaleIn, old, "the readers stop with the voters".to_owned());
     }
     let remaining = to.min(voters);
     let (removed, tolerated) = (voters - remaining, tolerated_losses(voters));

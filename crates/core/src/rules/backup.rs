@@ -204,7 +204,7 @@ pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let job = topology.backup.scheduled.as_ref();
     let volume = job.and_then(|job| job.claim.as_ref()).map(|claim| &claim.size);
     // The job restores the copy, takes a snapshot and copies it again. For a bucket, the copy and its gzip file are local, too.
-    let job_copies = if settings.s3.is_some() { 5 } else { 3 };
+    let job_copies = if settings.store().is_some() { 5 } else { 3 };
     for (room, copies, path, purpose, effect) in [
         (
             topology.voters.pod.resources.limits.ephemeral_storage.as_ref().filter(|_| uploads),
@@ -253,6 +253,9 @@ pub(super) fn egress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let mut ports = std::iter::once(store_port).chain(google_port);
         let blocked = |port| blocked_egress(topology, setting, std::iter::once(port).chain(proxy::ports(topology)));
         findings.extend(ports.find_map(blocked));
+    }
+    if topology.settings.backup_values.scheduled.remote.is_some() {
+        findings.extend(blocked_egress(topology, "/backup/scheduled/remote", [None]));
     }
 }
 

@@ -1,5 +1,7 @@
 //! Rules about how pods resolve names.
 
+use std::collections::BTreeSet;
+
 use crate::diagnostic::{Code, Diagnostic};
 use crate::settings::DnsPolicy;
 use crate::topology::Topology;
@@ -30,6 +32,19 @@ pub(super) fn host_aliases(topology: &Topology, findings: &mut Vec<Diagnostic>) 
                 let message = format!("{name} is a pod of this cluster, and its address changes");
                 findings.push(Diagnostic::error(Code::ReservedName, path, message).with_hint("remove it to use DNS"));
             }
+        }
+    }
+}
+
+/// The address is the key of this list, and server-side apply refuses a key twice.
+pub(super) fn same_alias(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let mut addresses = BTreeSet::new();
+    for (index, alias) in topology.voters.pod.surroundings.host_aliases.iter().enumerate() {
+        if !addresses.insert(alias.ip.as_str()) {
+            let message =
+                format!("{} is listed twice, which rqchart apply, Flux and server-side apply refuse", alias.ip);
+            let finding = Diagnostic::warning(Code::NameClash, format!("/hostAliases/{index}/ip"), message);
+            findings.push(finding.with_hint("list all its hostnames in one entry"));
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::diagnostic::{Code, Diagnostic};
 use crate::settings::{Object, Quantity, Strategy};
-use crate::topology::{PAUSE_SECONDS, Topology};
+use crate::topology::{PAUSE_SECONDS, Topology, mentions_pre_stop};
 
 /// How long rqlited may need to store its snapshot when it stops.
 const MIN_STOP_SECONDS: i64 = 30;
@@ -38,6 +38,19 @@ pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     };
     let message = "rqlited closes its port while Services still send to it, so requests fail at each restart";
     findings.push(Diagnostic::warning(Code::TerminationTooShort, "/lifecycle/preStop", message).with_hint(hint));
+}
+
+/// The chart leaves its pause out if a patch mentions `preStop`, because a handler can have only one action.
+pub(super) fn patched_pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    if topology.voters.pod.conduct.lifecycle.pre_stop.as_ref().and_then(sleep_seconds).is_some() {
+        return;
+    }
+    if let Some(index) = topology.patches.iter().position(mentions_pre_stop) {
+        let message = "this patch mentions preStop, so the chart leaves out its pause. Without one, requests fail at each restart";
+        let finding = Diagnostic::warning(Code::TerminationTooShort, format!("/patches/{index}"), message);
+        findings
+            .push(finding.with_hint("set lifecycle.preStop instead, or put a sidecar's handler into extraContainers"));
+    }
 }
 
 pub(super) fn lifecycle(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -77,7 +90,12 @@ pub(super) fn resources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         amounts(&set.setting("/resources"), set.pod.resources.amounts(), findings);
     }
     let settings = &topology.settings;
-    amounts("/backup/scheduled/resources", settings.backup_values.scheduled.resources.amounts(), findings);
+    if let Some(job) = &topology.backup.scheduled {
+        // Only the resolved request for the disk fits every limit.
+        let mut resources = settings.backup_values.scheduled.resources.clone();
+        resources.requests.ephemeral_storage.clone_from(&job.resources.requests.ephemeral_storage);
+        amounts("/backup/scheduled/resources", resources.amounts(), findings);
+    }
     amounts("/metrics/exporter/resources", settings.metrics.exporter.resources.amounts(), findings);
 }
 

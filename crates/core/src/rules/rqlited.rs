@@ -70,7 +70,7 @@ const MIN_TESTED_VERSION: Version = Version { major: 10, minor: 0, patch: 0 };
 const NEWEST_KNOWN_VERSION: Version = Version { major: 10, minor: 3, patch: u32::MAX };
 
 pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let is_tried = |version: &Version| (MIN_TESTED_VERSION..=NEWEST_KNOWN_VERSION).contains(version);
+    let is_tried = |version: &Version| *version >= MIN_TESTED_VERSION && version.major <= NEWEST_KNOWN_VERSION.major;
     let Some(version) = topology.rqlite_version.filter(|version| !is_tried(version)) else { return };
     let message = if version > NEWEST_KNOWN_VERSION {
         format!("the chart knows rqlite up to {NEWEST_KNOWN_VERSION}, and this is {version}")
@@ -81,6 +81,15 @@ pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     };
     let finding = Diagnostic::warning(Code::UntriedVersion, "/image/tag", message);
     findings.push(finding.with_hint("see rqchart explain untried-version"));
+}
+
+pub(super) fn newer_version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let is_newer = |version: &Version| *version > NEWEST_KNOWN_VERSION && version.major == NEWEST_KNOWN_VERSION.major;
+    let Some(version) = topology.rqlite_version.filter(is_newer) else { return };
+    let message = format!("the chart knows rqlite up to {NEWEST_KNOWN_VERSION}, and this is {version}");
+    let tag = topology.settings.image.tag.as_ref().map_or_else(|| version.to_string(), ToString::to_string);
+    let finding = Diagnostic::warning(Code::UntriedVersion, "/image/tag", message);
+    findings.push(finding.with_hint(format!("try it in your cluster: rqchart test --set-string image.tag={tag}")));
 }
 
 /// Whether an argument of rqlited sets a flag that the start script decides for each pod.

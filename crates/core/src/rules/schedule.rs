@@ -12,7 +12,7 @@ const SCHEDULE: &str = "/backup/scheduled/schedule";
 pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.backup_values.scheduled;
     if settings.schedule.is_none() {
-        if ![ScheduledBackup::default(), compat::released_backup_job()].contains(settings) {
+        if *settings != ScheduledBackup::default() && !compat::released_backup_jobs().contains(settings) {
             let finding = Diagnostic::error(Code::MissingKey, GROUP, "there are no backups without a schedule");
             findings.push(finding.with_hint("set schedule, such as \"@daily\""));
         }
@@ -20,11 +20,11 @@ pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
     let volume = &settings.volume;
     let only_claim = BackupVolume { existing_claim: volume.existing_claim.clone(), ..BackupVolume::default() };
-    if settings.s3.is_some() {
+    if let Some((store, _)) = settings.store() {
         if *volume != BackupVolume::default() {
-            let message = "backups go to the bucket of s3, so there is no volume";
+            let message = format!("backups go to the store of {store}, so there is no volume");
             let finding = Diagnostic::error(Code::UnusedValue, format!("{GROUP}/volume"), message);
-            findings.push(finding.with_hint("remove it, or remove s3"));
+            findings.push(finding.with_hint(format!("remove it, or remove {store}")));
         }
     } else if volume.existing_claim.is_some() && *volume != only_claim {
         let message = "with an existing claim, the other settings of the volume have no effect";

@@ -92,3 +92,19 @@ pub(super) fn strict_spread(topology: &Topology, findings: &mut Vec<Diagnostic>)
         findings.push(finding.with_hint("set formation to parallel, or use ScheduleAnyway"));
     }
 }
+
+/// Kubernetes evicts the pods of a dead node through taints, also through `out-of-service`, and cordons a node with one.
+pub(super) fn all_taints(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    for set in topology.sets() {
+        for (index, toleration) in set.pod.scheduling.tolerations.iter().enumerate() {
+            let is_for_all = toleration.key.is_none() && toleration.operator == Some(TolerationOperator::Exists);
+            let prevents_eviction = toleration.effect.is_none_or(|effect| effect == TaintEffect::NoExecute);
+            if is_for_all && prevents_eviction && toleration.toleration_seconds.is_none() {
+                let message = "this tolerates every taint, so a pod stays on a dead node forever";
+                let finding =
+                    Diagnostic::warning(Code::InvalidValue, set.setting(&format!("/tolerations/{index}")), message);
+                findings.push(finding.with_hint("add the key of the taint that you mean"));
+            }
+        }
+    }
+}

@@ -170,3 +170,17 @@ pub(super) fn service_account(topology: &Topology, findings: &mut Vec<Diagnostic
         findings.push(finding.with_hint("annotate it yourself, or set serviceAccount.create to true"));
     }
 }
+
+/// `OpenShift` gives each namespace a range of IDs, and its default constraint `restricted-v2` refuses others.
+pub(super) fn openshift(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    /// The ranges of namespaces begin here. Whoever sets such an ID has looked it up.
+    const FIRST_ID: i64 = 1_000_000_000;
+    let (user, path) = user(topology);
+    let group = topology.voters.pod.security.pod.fs_group.map(Id::get);
+    let mut fixed = [(user, path), (group, "/podSecurityContext/fsGroup")].into_iter();
+    let fixed = fixed.find_map(|(id, path)| Some((id.filter(|id| *id < FIRST_ID)?, path)));
+    if let Some((id, path)) = fixed.filter(|_| topology.api_versions.names_group("security.openshift.io")) {
+        let message = format!("OpenShift chooses the user and groups itself, and refuses pods with the ID {id}");
+        findings.push(Diagnostic::warning(Code::InvalidValue, path, message).with_hint("add --preset openshift"));
+    }
+}

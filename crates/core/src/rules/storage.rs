@@ -1,7 +1,7 @@
 //! Rules about volumes and their claims.
 
 use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::{AccessMode, LabelCondition, LabelOperator, LabelSelector};
+use crate::settings::{AccessMode, LabelCondition, LabelOperator, LabelSelector, RetentionPolicy};
 use crate::topology::{Topology, contains_parent};
 
 pub(super) fn ephemeral(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -122,5 +122,19 @@ pub(super) fn selector(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             }
             (true, false) | (false, true) => continue,
         });
+    }
+}
+
+/// A pause deletes all pods.
+pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let storage = &topology.voters.storage;
+    if topology.paused && storage.ephemeral {
+        let finding =
+            Diagnostic::warning(Code::EphemeralStorage, "/paused", "the data is in the pods, so a pause deletes it");
+        findings.push(finding.with_hint("take a backup first"));
+    } else if topology.paused && storage.retention.when_scaled == RetentionPolicy::Delete {
+        let finding =
+            Diagnostic::error(Code::Contradiction, "/paused", "Kubernetes would delete the volumes with the pods");
+        findings.push(finding.with_hint("first apply storage.retention.whenScaled: Retain"));
     }
 }

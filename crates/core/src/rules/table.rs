@@ -1,4 +1,4 @@
-//! The table of all rules: function, id, codes, and what it finds. `explain` and docs/codes.md show it.
+//! The table of all rules: function, id, codes, `advice` if it never fails a command, and what it finds. `explain` and docs/codes.md show it.
 
 use crate::diagnostic::{Code, Diagnostic, Rule};
 use crate::topology::Topology;
@@ -6,10 +6,10 @@ use crate::topology::Topology;
 type Check = fn(&Topology, &mut Vec<Diagnostic>);
 
 macro_rules! rules {
-    ($($module:ident::$function:ident $id:literal [$($code:ident),+] $summary:literal)*) => {
+    ($($module:ident::$function:ident $id:literal [$($code:ident),+] $($advice:ident)? $summary:literal)*) => {
         /// The rules about values, in the order in which their findings are shown.
         pub(super) static RULES: &[(Rule, Check)] = &[$(
-            (Rule { id: $id, codes: &[$(Code::$code),+], summary: $summary }, super::$module::$function),
+            (Rule { id: $id, codes: &[$(Code::$code),+], summary: $summary, is_advice: !stringify!($($advice)?).is_empty() }, super::$module::$function),
         )*];
     };
 }
@@ -35,6 +35,8 @@ rules! {
         "This version of rqlite recovers without foreign keys, so deletes don't cascade."
     storage::ephemeral "ephemeral-voters" [EphemeralStorage]
         "Voters lose their data when their pods are deleted."
+    storage::pause "pause-deletes-data" [EphemeralStorage, Contradiction]
+        "A pause would delete the data with the pods."
     storage::size "storage-size" [InvalidQuantity]
         "A volume has the size 0."
     storage::access_modes "access-modes" [InvalidValue]
@@ -129,10 +131,14 @@ rules! {
         "Kubernetes rejects the settings of DNS."
     network::host_aliases "host-aliases" [ReservedName]
         "A host alias hides the name of a member."
+    network::same_alias "same-host-alias" [NameClash]
+        "Two host aliases have the same address, which server-side apply refuses."
     pod::termination "termination-time" [TerminationTooShort]
         "A pod may be killed before it has stored its snapshot."
     pod::pause "pre-stop-pause" [TerminationTooShort]
         "A preStop handler replaces the chart's pause by a shorter one, or by none."
+    pod::patched_pause "patched-pre-stop" [TerminationTooShort]
+        "A patch mentions preStop, so the chart's pause is left out."
     pod::lifecycle "lifecycle-handlers" [InvalidValue, OutOfRange]
         "Kubernetes rejects a postStart or preStop handler."
     pod::update_strategy "update-strategy" [UnusedValue]
@@ -153,12 +159,16 @@ rules! {
         "Pods stay Pending if there are fewer nodes or zones than pods."
     scheduling::tolerations "toleration-fields" [InvalidValue]
         "Kubernetes rejects a toleration."
+    scheduling::all_taints "tolerates-all-taints" [InvalidValue]
+        "A toleration for every taint keeps a pod on a dead node."
     scheduling::topology_spread "spread-fields" [UnusedValue, ReservedName, NameClash]
         "Kubernetes rejects a topology spread constraint."
     scheduling::strict_spread "strict-spread" [HardAntiAffinity]
         "One ordered pod that can't be scheduled keeps all later ones from being created."
     security::non_root_user "non-root-user" [InvalidValue, MissingKey]
         "The kubelet won't start the pods while runAsNonRoot is true."
+    security::openshift "openshift-ids" [InvalidValue]
+        "The cluster has OpenShift's APIs, and OpenShift refuses pods with a fixed user or group."
     security::root_containers "root-containers" [Contradiction]
         "An extra container runs as root while runAsNonRoot is true."
     security::user_namespace "user-namespace" [OutOfRange]
@@ -177,6 +187,8 @@ rules! {
         "The users and the passwords of the pods are incomplete, or contradict each other."
     access::open_access "anonymous-access" [OpenAccess]
         "The database can be changed, or read from outside of the cluster, without a password."
+    exposure::without_users "exposed-without-users" [OpenAccess]
+        "An extra object or a patch opens a cluster without users to the outside."
     access::plain_passwords "service-passwords" [PlainPasswords]
         "A Service carries passwords out of the cluster without TLS."
     access::certificates "tls-certificates" [MissingKey, Contradiction, InvalidValue, OutOfRange, UnusedValue]
@@ -207,6 +219,10 @@ rules! {
         "The local disk or the volume for backups is too small for copies of the database."
     schedule::job "backup-job" [MissingKey, UnusedValue, InvalidQuantity]
         "The settings of scheduled backups are incomplete, or have no effect."
+    remote::store "backup-remote" [Contradiction, InvalidValue]
+        "The store of rclone has a wrong type, path or option, or a secret among its options."
+    remote::encryption "backup-encryption" [UnusedValue]
+        "There is a key for encryption, but copies stay on a volume, where they aren't encrypted."
     backup::extensions "backup-extensions" [DanglingReference]
         "The backup job can't reach an extension that it needs to check a backup."
     schedule::fields "schedule-fields" [InvalidValue]
@@ -215,6 +231,10 @@ rules! {
         "The schedule is for a day that never comes, such as 30 February."
     schedule::time_zone "schedule-time-zone" [InvalidValue]
         "The time zone of the schedule is unknown or not allowed."
+    init_sql::source "init-sql-source" [Contradiction, UnusedValue, OutOfRange]
+        "The SQL for the first start comes from several places, or is too long."
+    init_sql::with_restore "init-sql-with-restore" [UnusedValue]
+        "The SQL for the first start never runs, because a new cluster restores a backup."
     pod::resources "resource-amounts" [InvalidQuantity]
         "A request is larger than its limit, or Kubernetes rejects an amount."
     pod::memory "memory-limit" [InvalidQuantity]
@@ -225,8 +245,12 @@ rules! {
         "A repository begins with a registry, which is a setting of its own."
     images::digests "image-digest" [Contradiction]
         "An image has two different digests."
+    images::mirrors "public-registry" [Contradiction]
+        "rqlite comes from a private registry, but another image of the release from a public one."
     rqlited::version "rqlite-version" [UntriedVersion]
-        "The version of rqlite is older or newer than those that the chart knows."
+        "The version of rqlite is too old for the chart, or has a newer major version."
+    rqlited::newer_version "newer-rqlite" [UntriedVersion] advice
+        "rqlite is newer than the chart knows, but has the same major version. This doesn't fail `--strict`."
     rqlited::reserved_flags "reserved-flags" [ReservedArgument]
         "extraArgs has a flag that the start script sets."
     rqlited::flags_of_settings "flags-of-settings" [ReservedArgument]
@@ -302,15 +326,18 @@ pub mod elsewhere {
         id: "unusable-issuer",
         codes: &[Code::Contradiction],
         summary: "A self-signed or ACME issuer signs the certificates of the pods.",
+        is_advice: false,
     };
     pub static OLD_CHART: Rule = Rule {
         id: "old-chart",
         codes: &[Code::InvalidManifest],
         summary: "A copy of the chart is older than a setting, and ignores it.",
+        is_advice: false,
     };
     pub static SHARED_BACKUPS: Rule = Rule {
         id: "shared-backups",
         codes: &[Code::NameClash],
         summary: "Two releases upload to the same place, so each overwrites or deletes the other's backups.",
+        is_advice: false,
     };
 }

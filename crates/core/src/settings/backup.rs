@@ -4,8 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    AbsolutePath, AccessMode, Bucket, CronSchedule, DnsName, Duration, Endpoint, FileName, Int, JobResources,
-    ObjectKey, Quantity, Region, SecretKey, TimeZone, UploaderImage,
+    AbsolutePath, AccessMode, Bucket, CronSchedule, DnsName, Duration, Encryption, Endpoint, FileName, Int,
+    JobResources, ObjectKey, Quantity, Region, Remote, SecretKey, TimeZone, UploaderImage,
 };
 
 /// Backups of the database.
@@ -16,7 +16,7 @@ pub struct Backup {
     /// Uploads by rqlited itself: the leader writes the whole database to one place if it has changed. This is active if s3, gcs or file is set. The copy is made in /tmp, so resources.limits.ephemeral-storage must have room for it.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll", "docs": "https://rqlite.io/docs/guides/backup/#automatic-backups", "also": ["config.backup"] }))]
     pub automatic: AutomaticBackup,
-    /// A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket or on a volume. It is rendered if it has a schedule.
+    /// A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket, in another store or on a volume. It is rendered if it has a schedule.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none" }))]
     pub scheduled: ScheduledBackup,
 }
@@ -189,10 +189,16 @@ pub struct ScheduledBackup {
     /// Keeps backups in a bucket of Amazon S3 or a compatible store, not on a volume.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none" }))]
     pub s3: Option<S3Folder>,
-    /// Where backups are kept without s3, as uncompressed files `<fullname>-<UTC time>.sqlite`.
+    /// Keeps backups in any other store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV or B2.
+    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none", "docs": "https://rclone.org/overview/", "also": ["rclone", "Azure", "SFTP", "WebDAV"] }))]
+    pub remote: Option<Remote>,
+    /// Encrypts each copy for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends with `.bin`.
+    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none", "docs": "https://rclone.org/crypt/" }))]
+    pub encryption: Option<Encryption>,
+    /// Where backups are kept without s3 or remote, as uncompressed files `<fullname>-<UTC time>.sqlite`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none" }))]
     pub volume: BackupVolume,
-    /// CPU, memory and local disk of the job. It checks each backup in /tmp, so limits.ephemeral-storage must be three times the database, and five times with s3.
+    /// CPU, memory and local disk of the job. It checks each backup in /tmp, so it needs ephemeral-storage for three times the database, and five times with s3 or remote.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none" }))]
     pub resources: JobResources,
     /// How late a job may still start. null means at any time.
@@ -217,6 +223,8 @@ impl Default for ScheduledBackup {
             suspend: false,
             keep: Int::known::<7>(),
             s3: None,
+            remote: None,
+            encryption: None,
             volume: BackupVolume::default(),
             resources: JobResources::default(),
             starting_deadline_seconds: None,
@@ -224,6 +232,14 @@ impl Default for ScheduledBackup {
             successful_jobs_history_limit: Int::known::<3>(),
             failed_jobs_history_limit: Int::known::<3>(),
         }
+    }
+}
+
+impl ScheduledBackup {
+    /// Returns the name of the setting with the store, and the image that uploads to it. `None` if copies stay on a volume.
+    pub(crate) fn store(&self) -> Option<(&'static str, &UploaderImage)> {
+        let s3 = self.s3.as_ref().map(|store| ("s3", &store.image));
+        s3.or(self.remote.as_ref().map(|store| ("remote", &store.image)))
     }
 }
 

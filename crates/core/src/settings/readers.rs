@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use super::latest::Values;
 use super::{
-    Annotations, AntiAffinity, AutomaticBackup, Cdc, ClientService, DnsName, EvictionPolicy, Formation, Int, Labels,
-    Object, Quantity, Resources, Restore, Retention, Share, Toleration, TopologySpread, UpdateStrategy,
+    Annotations, AntiAffinity, AutomaticBackup, Cdc, ClientService, DnsName, EvictionPolicy, Formation, InitSql, Int,
+    Labels, Object, Quantity, Resources, Restore, Retention, Share, Toleration, TopologySpread, UpdateStrategy,
 };
 
 /// A second StatefulSet, whose pods hold all data and serve reads, but never vote.
@@ -119,6 +119,7 @@ impl Readers {
         merged.cdc = Cdc::default();
         merged.backup.automatic = AutomaticBackup::default();
         merged.restore = Restore::default();
+        merged.init_sql = InitSql::default();
         // These volumes are for the voters only: copies of a voter's data, and PersistentVolumes rendered for them.
         storage.data_source_ref = None;
         storage.local_volumes = None;

@@ -103,7 +103,7 @@ resources! {
 }
 resource_list! {
     /// What must be free on a node to run a job.
-    JobRequests, "backup", "none", ["advanced", "advanced"], { cpu: Some("50m"), memory: "64Mi", disk: "64Mi" }
+    JobRequests, "backup", "none", ["advanced", "advanced"], { cpu: Some("50m"), memory: "64Mi", disk: "1Gi" }
 }
 resource_list! {
     /// What a job may use at most. Without a CPU limit of its own, it has that of rqlite.

@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use super::latest::{Backup, Tls};
 use super::{
     Annotations, AntiAffinity, Auth, Cdc, ClaimTemplate, Container, ContainerSecurity, DisruptionBudget, DnsConfig,
-    DnsName, DnsPolicy, EnvFrom, EnvVar, ExtraObject, Flag, Formation, Gateway, HostAlias, Image, Ingress, Int,
-    LabelValue, Labels, Lifecycle, Membership, Metrics, NamedObject, NetworkPolicy, Object, Patch, PodSecurity, Probe,
-    Readers, ReadinessGate, Resources, Restore, Rqlite, Seconds, ServiceAccount, ServiceName, Services, Storage,
+    DnsName, DnsPolicy, EnvFrom, EnvVar, ExtraObject, Flag, Formation, Gateway, HostAlias, Image, Ingress, InitSql,
+    Int, LabelValue, Labels, Lifecycle, Membership, Metrics, NamedObject, NetworkPolicy, Object, Patch, PodSecurity,
+    Probe, Readers, ReadinessGate, Resources, Restore, Rqlite, Seconds, ServiceAccount, ServiceName, Services, Storage,
     TerminationMessagePolicy, Toleration, TopologySpread, UpdateStrategy, VolumeMount,
 };
 
@@ -26,6 +26,9 @@ pub struct Values {
     /// The order in which pods start.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "cluster", "effect": "immutable" }))]
     pub formation: Formation,
+    /// Stops all pods and scheduled backups, and silences the alerts. Volumes and members stay, and false starts the pods again. With ephemeral storage, all data is lost.
+    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "cluster", "effect": "data", "also": ["hibernate", "suspend", "stop"] }))]
+    pub paused: bool,
     /// How members whose pods are gone leave the cluster.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "cluster", "effect": "roll" }))]
     pub membership: Membership,
@@ -62,6 +65,9 @@ pub struct Values {
     /// Loads a backup into a new cluster. An existing cluster is never changed. Pod 0 restarts until it finds the backup, so for the first install it must exist. It is held in memory; rqlite advises against more than 100 MB.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "roll", "docs": "https://rqlite.io/docs/guides/backup/", "also": ["config.backup.autoRestore"] }))]
     pub restore: Restore,
+    /// SQL that runs once, before a new cluster starts: the schema and first rows. It never runs on a cluster that has data or restores a backup. If it fails, nothing of it is kept, and the cluster waits until you correct it.
+    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none", "also": ["initdb", "bootstrap", "seed", "schema"] }))]
+    pub init_sql: InitSql,
     /// CPU and memory of each rqlite container.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "pods", "effect": "roll" }))]
     pub resources: Resources,
@@ -217,6 +223,7 @@ impl Default for Values {
             replicas: Int::known::<3>(),
             max_voters: Int::known::<5>(),
             formation: Formation::default(),
+            paused: false,
             membership: Membership::default(),
             readers: Readers::default(),
             rqlite: Rqlite::default(),
@@ -229,6 +236,7 @@ impl Default for Values {
             storage: Storage::default(),
             backup: Backup::default(),
             restore: Restore::default(),
+            init_sql: InitSql::default(),
             resources: Resources::default(),
             services: Services::default(),
             ingress: Ingress::default(),

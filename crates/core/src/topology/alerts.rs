@@ -23,6 +23,9 @@ struct Alert {
 
 /// Returns the enabled alerts that make sense for these values, followed by the rules that users add.
 pub(super) fn rules(values: &Values, names: &Names, namespace: &str, arguments: &[Argument]) -> Vec<Value> {
+    if values.paused {
+        return Vec::new(); // the object stays, because `kubectl apply` wouldn't delete it
+    }
     let settings = &values.metrics.alerts;
     let uploads = arguments.iter().any(|argument| argument.flag() == "auto-backup");
     let series = Series { values, namespace, set: &names.fullname, volume: &names.volume, job: &names.backup, uploads };

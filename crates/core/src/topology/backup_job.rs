@@ -22,18 +22,18 @@ pub(super) fn resolve(values: &Values, release: &Release, names: &Names, voters:
     let extensions = voters.arguments.iter().filter(|argument| argument.flag() == "extensions-path");
     let extension_paths = extensions.clone().flat_map(|argument| argument.value().unwrap_or_default().split(','));
     // Variables such as SSL_CERT_FILE name files that the upload needs.
-    let variables = settings.s3.iter().flat_map(|_| connection_variables(values));
+    let variables = settings.store().into_iter().flat_map(|_| connection_variables(values));
     let files = variables.filter_map(|variable| variable.value.as_deref());
     let (extra_volumes, extra_mounts) = shared_volumes(extension_paths.chain(files), voters);
     let resources = resources(values);
     let mounts = mounts(settings, names, &voters.pod.mounts);
     Some(Scheduled {
-        uploader: settings.s3.as_ref().map(|store| Uploader::resolve(values, store, &mounts, &extra_mounts)),
+        uploader: Uploader::resolve(values, &mounts, &extra_mounts),
         copies: settings.s3.as_ref().and_then(|store| copies(store, release, names)),
         spec: ScheduleSpec {
             schedule: schedule.to_string(),
             time_zone: settings.time_zone.as_ref().map(ToString::to_string),
-            suspend: settings.suspend,
+            suspend: settings.suspend || values.paused,
             starting_deadline_seconds: settings.starting_deadline_seconds.map(Int::get),
             successful_jobs_history_limit: settings.successful_jobs_history_limit.get(),
             failed_jobs_history_limit: settings.failed_jobs_history_limit.get(),
@@ -45,7 +45,7 @@ pub(super) fn resolve(values: &Values, release: &Release, names: &Names, voters:
         mounts,
         extra_volumes,
         extra_mounts,
-        claim: (settings.s3.is_none() && existing_claim.is_none()).then(|| BackupClaim {
+        claim: (settings.store().is_none() && existing_claim.is_none()).then(|| BackupClaim {
             size: size.clone(),
             storage_class_name: storage_class_name.as_ref().map(ToString::to_string),
             access_modes: access_modes.clone(),
@@ -63,8 +63,16 @@ fn copies(store: &S3Folder, release: &Release, names: &Names) -> Option<Place> {
 
 fn resources(values: &Values) -> JobResources {
     let mut resources = values.backup.scheduled.resources.clone();
+    let JobResources { requests, limits } = &mut resources;
+    // Kubernetes refuses a request above the limit, and the default request must fit any limit.
+    let is_default = requests.ephemeral_storage == JobResources::default().requests.ephemeral_storage;
+    if let Some((request, limit)) = requests.ephemeral_storage.as_mut().zip(limits.ephemeral_storage.as_ref())
+        && is_default
+        && limit.millis() < request.millis()
+    {
+        request.clone_from(limit);
+    }
     if let Some(usual) = &values.resources.limits.cpu {
-        let JobResources { requests, limits } = &mut resources;
         limits.cpu = cpu_limit(values, limits.cpu.as_ref(), requests.cpu.as_ref(), usual);
     }
     resources
@@ -83,7 +91,7 @@ fn mounts(settings: &ScheduledBackup, names: &Names, pod_mounts: &[Mount]) -> Ve
         _ => mount.clone(),
     });
     let claim = settings.volume.existing_claim.as_ref().map_or_else(|| names.backup.clone(), ToString::to_string);
-    let backups = match settings.s3 {
+    let backups = match settings.store() {
         Some(_) => tmp_source.clone(),
         None => json!({ "persistentVolumeClaim": { "claimName": claim } }),
     };

@@ -6,7 +6,7 @@
 use serde_json::{Value, json};
 
 use crate::settings::latest::Values;
-use crate::settings::{Lifecycle, Object};
+use crate::settings::{Lifecycle, Object, Patch};
 
 /// How long rqlited keeps serving after its pod was deleted, in seconds.
 pub(crate) const PAUSE_SECONDS: i64 = 3;
@@ -17,11 +17,15 @@ pub(super) fn resolve(values: &Values) -> Lifecycle {
     let seconds = PAUSE_SECONDS.min(values.termination_grace_period_seconds.get() / 3);
     let mut hooks = values.lifecycle.clone();
     // Merged with the pause, the handler of a patch would be a second one, which Kubernetes refuses.
-    let is_patched = || values.patches.iter().any(|patch| json!(patch).to_string().contains("preStop"));
+    let is_patched = || values.patches.iter().any(mentions_pre_stop);
     if seconds > 0 && !is_patched() {
         hooks.pre_stop = Some(with_pause(hooks.pre_stop, seconds));
     }
     hooks
+}
+
+pub(crate) fn mentions_pre_stop(patch: &Patch) -> bool {
+    json!(patch).to_string().contains("preStop")
 }
 
 /// A container has only one such hook, so only a command can be combined with the pause. A rule reports other handlers.

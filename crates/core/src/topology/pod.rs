@@ -233,5 +233,6 @@ fn mounts(values: &Values, parts: SharedParts<'_>) -> Vec<Mount> {
         .chain(parts.access.mounts.iter().chain(backup).chain(cdc).cloned())
         .chain(extensions::mounts(values))
         .chain(otlp::mounts(values))
+        .chain(super::init_sql::mount(values))
         .collect()
 }

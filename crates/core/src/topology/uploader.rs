@@ -1,4 +1,4 @@
-//! The container that uploads a scheduled backup to S3. It runs after the one that makes and checks the backup.
+//! The container that uploads a scheduled backup to S3 or another store. It runs after the one that makes and checks the backup.
 //!
 //! It has an image of its own, because rqlite's image has no client that can list and delete objects.
 
@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 
 use super::Mount;
 use super::backup::key_variables;
-use super::container::{SCRIPTS, image_reference};
+use super::container::{SCRIPTS, image_reference, secret_source};
 use crate::settings::latest::Values;
-use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, S3Folder, VolumeMount};
+use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, Remote, S3Folder, VolumeMount};
 
 /// The container that uploads each scheduled backup. The rest of it is as in the container that makes the backup.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -21,28 +21,55 @@ pub struct Uploader {
     pub pull_policy: PullPolicy,
     /// The path of its script.
     pub script: String,
-    /// The variables with the settings of rclone's S3 client.
+    /// The variables with the settings of rclone, and the key for encryption.
     pub env: Vec<EnvVar>,
     /// The variables of `extraEnvFrom`.
     pub env_from: Vec<EnvFrom>,
     /// The mounts of the scripts, of the backup, and of files that the variables name.
     pub volume_mounts: Vec<Value>,
+    /// The Secret with options of `remote`. No other container mounts it.
+    #[serde(skip)] // templates get all volumes of a pod in one list
+    pub secret: Option<Mount>,
 }
 
 impl Uploader {
-    pub(super) fn resolve(values: &Values, store: &S3Folder, mounts: &[Mount], extra_mounts: &[VolumeMount]) -> Self {
-        let image = &store.image;
-        let own_mounts = mounts.iter().filter(|mount| ["scripts", "backups"].contains(&&*mount.name));
+    /// Returns `None` if the copies stay on a volume.
+    pub(super) fn resolve(values: &Values, mounts: &[Mount], extra_mounts: &[VolumeMount]) -> Option<Self> {
+        let settings = &values.backup.scheduled;
+        let (_, image) = settings.store()?;
+        let remote = settings.remote.as_ref().filter(|_| settings.s3.is_none());
+        let secret = remote.and_then(|remote| remote.secret_name.as_ref());
+        let secret = secret.map(|name| Mount::read_only("remote", "/etc/rqlite-remote", secret_source(name.as_str())));
+        let own_mounts = mounts.iter().filter(|mount| ["scripts", "backups"].contains(&&*mount.name)).chain(&secret);
         let own_mounts = own_mounts.map(|mount| json!(mount.volume_mount()));
-        Self {
+        let store = settings.s3.iter().flat_map(client_settings).chain(remote.into_iter().flat_map(remote_settings));
+        let key = settings.encryption.iter().map(|encryption| {
+            let source = json!({ "secretKeyRef": { "name": encryption.secret_name, "key": encryption.key } });
+            EnvVar { name: EnvName::known("ENCRYPTION_KEY"), value: None, value_from: source.as_object().cloned() }
+        });
+        Some(Self {
             image: image_reference(&image.registry, &image.repository, image.tag.as_str(), image.digest.as_ref()),
             pull_policy: image.pull_policy,
             script: format!("{SCRIPTS}/upload.sh"),
-            env: client_settings(store).chain(connection_variables(values).cloned()).collect(),
+            env: store.chain(key).chain(connection_variables(values).cloned()).collect(),
             env_from: values.extra_env_from.clone(),
             volume_mounts: own_mounts.chain(extra_mounts.iter().map(|mount| json!(mount))).collect(),
-        }
+            secret,
+        })
     }
+}
+
+/// Defines a remote of rclone with the name `store`. A rule reports options that can't be variables.
+fn remote_settings(remote: &Remote) -> impl Iterator<Item = EnvVar> {
+    let options = remote.options.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+    let options = [("type", remote.kind.as_str())].into_iter().chain(options);
+    let options =
+        options.map(|(name, value)| (format!("RCLONE_CONFIG_STORE_{}", name.to_ascii_uppercase()), value.to_owned()));
+    let folder = ("FOLDER".to_owned(), format!("store:{}", remote.path.trim_end_matches('/')));
+    [folder].into_iter().chain(options).filter_map(|(name, value)| {
+        // Kubernetes would replace `$(NAME)`, and turns `$$` into `$`.
+        Some(EnvVar { name: EnvName::new(name)?, value: Some(value.replace('$', "$$")), value_from: None })
+    })
 }
 
 fn client_settings(store: &S3Folder) -> impl Iterator<Item = EnvVar> {

@@ -3,22 +3,22 @@
 //! Each module has a table of such values. A new rule needs a case there.
 
 #![expect(clippy::unwrap_used, reason = "a test that panics has failed")]
-#![expect(clippy::disallowed_methods, reason = "it reads the rules' own sources")]
 
 mod backup;
 mod cluster;
+mod first_start;
+mod later;
 mod monitoring;
 mod network;
 mod pods;
+mod remote;
 mod rqlited;
 mod security;
 mod storage;
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::Path;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, pointer_keys};
+use rqchart_core::diagnostic::{Code, Finding, pointer_keys};
 use rqchart_core::release::{ApiVersions, ChartInfo, KubeVersion, Release};
 use rqchart_core::schema::{self, Dialect};
 use rqchart_core::settings::ApiVersion;
@@ -32,17 +32,20 @@ fn cases() -> Vec<Case> {
     let modules = [
         backup::cases(),
         cluster::cases(),
+        first_start::cases(),
+        later::cases(),
         monitoring::cases(),
         network::cases(),
         pods::cases(),
         rqlited::cases(),
+        remote::cases(),
         security::cases(),
         storage::cases(),
     ];
     modules.into_iter().flatten().chain([(json!({}), Vec::new())]).collect()
 }
 
-fn findings(values: &Value) -> Vec<Diagnostic> {
+fn findings(values: &Value) -> Vec<Finding> {
     findings_for(KubeVersion::DEFAULT, values)
 }
 
@@ -51,7 +54,7 @@ fn release() -> Release {
     Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap()
 }
 
-fn findings_for(kube_version: KubeVersion, values: &Value) -> Vec<Diagnostic> {
+fn findings_for(kube_version: KubeVersion, values: &Value) -> Vec<Finding> {
     let mut release = release();
     release.kube_version = kube_version;
     let mut values = values.clone();
@@ -59,7 +62,7 @@ fn findings_for(kube_version: KubeVersion, values: &Value) -> Vec<Diagnostic> {
     let has_own_users = values.get("auth").is_some();
     values.as_object_mut().unwrap().entry("auth").or_insert_with(|| json!({ "existingSecret": "users" }));
     let values = schema::read(&values).unwrap_or_else(|findings| panic!("{values}: {findings:?}"));
-    let mut findings = rules::check(&Topology::from_values(values, &release));
+    let mut findings = rules::findings(&Topology::from_values(values, &release));
     // With these users, each case with an external Service would get this warning.
     findings.retain(|it| has_own_users || it.code != Code::PlainPasswords || !it.path.contains("service"));
     findings
@@ -165,7 +168,7 @@ fn an_unsupported_field_is_an_error_and_one_behind_a_feature_gate_a_warning() {
     }
     let codes = |minor| {
         let found = findings_for(KubeVersion { major: 1, minor }, &json!({ "lifecycle": { "postStart": sleep(0) } }));
-        found.iter().map(Diagnostic::is_error).collect::<Vec<_>>()
+        found.iter().map(|finding| finding.is_error()).collect::<Vec<_>>()
     };
     assert_eq!([codes(31), codes(32), codes(33)], [vec![true], vec![false], vec![]]);
 }
@@ -179,7 +182,7 @@ fn missing_apis_are_reported_only_if_the_available_ones_are_known() {
     let values = values.unwrap();
     let found = |available: &[&str]| {
         let available: ApiVersions = available.iter().map(|text| ApiVersion::new(*text).unwrap()).collect();
-        let findings = rules::check(&Topology::from_values(values.clone(), &release().with_api_versions(available)));
+        let findings = rules::findings(&Topology::from_values(values.clone(), &release().with_api_versions(available)));
         findings.iter().map(|found| format!("{} {}", found.code, found.path)).collect::<Vec<_>>()
     };
     let (http, tls) = ("api-missing /gateway/httpRoute/parentRefs", "api-missing /gateway/tlsRoute/parentRefs");
@@ -211,16 +214,27 @@ fn inner<'a>(schema: &'a Value, key: &str, root: &'a Value) -> Option<&'a Value>
 }
 
 #[test]
-fn every_code_of_the_rules_has_a_test_case() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/rules");
-    let sources: Vec<_> =
-        fs::read_dir(folder).unwrap().map(|file| fs::read_to_string(file.unwrap().path()).unwrap()).collect();
-    let variants = sources.iter().flat_map(|source| source.split("Code::").skip(1));
-    let variants = variants.map(|rest| rest.split(|c: char| !c.is_alphanumeric()).next().unwrap_or_default());
-    let used: BTreeSet<String> = variants.map(str::to_owned).collect();
-    let produced: BTreeSet<String> =
-        cases().iter().flat_map(|(values, _)| findings(values)).map(|finding| format!("{:?}", finding.code)).collect();
-    let elsewhere = BTreeSet::from(["ApiMissing", "KubernetesTooOld"].map(str::to_owned)); // tested above
-    assert_eq!(used, produced.union(&elsewhere).cloned().collect());
-    assert!(used.len() < Code::ALL.len());
+fn every_rule_has_a_test_case() {
+    let findings = cases().into_iter().flat_map(|(values, _)| findings(&values));
+    let tested: BTreeSet<_> = findings.map(|finding| finding.rule.unwrap().id).collect();
+    let untested: Vec<_> = rules::all().map(|rule| rule.id).filter(|id| !tested.contains(id)).collect();
+    // These need another release or Kubernetes, or manifests. They have tests of their own.
+    let elsewhere =
+        ["traffic-distribution", "missing-apis", "openshift-ids", "unusable-issuer", "old-chart", "shared-backups"];
+    assert_eq!(untested, elsewhere);
+}
+
+#[test]
+fn openshift_refuses_ids_outside_of_its_ranges() {
+    let paths = |security: Value, api: &str| {
+        let values = schema::read(&json!({ "podSecurityContext": security })).unwrap();
+        let release = release().with_api_versions(ApiVersion::new(api).into_iter().collect());
+        let findings = rules::findings(&Topology::from_values(values, &release));
+        findings.iter().map(|finding| finding.path.clone()).collect::<Vec<_>>()
+    };
+    let openshift = "security.openshift.io/v1/SecurityContextConstraints";
+    assert_eq!(paths(json!({}), openshift), ["/podSecurityContext/runAsUser"]);
+    assert_eq!(paths(json!({ "runAsUser": 1_000_800_000 }), openshift), ["/podSecurityContext/fsGroup"]);
+    assert_eq!(paths(json!({ "runAsUser": null, "runAsGroup": null, "fsGroup": null }), openshift), [""; 0]);
+    assert_eq!([paths(json!({}), "apps/v1"), paths(json!({}), "")], [[""; 0]; 2]);
 }

@@ -29,10 +29,18 @@ impl Release {
                     fault_in_events(&self.api.all::<Event>().list_with(&params).await.ok()?)
                 }
                 Phase::Failing => fault_in_log(&self.api.end_of_log(self.container_of(&pod.name)).await.ok()?),
+                Phase::Running if pod.name.ends_with("-0") && pod.unready.is_some() => {
+                    self.init_sql_failure(&pod.name).await.map(Fault::InitSql)
+                }
                 _ => None,
             }
         };
         tokio::time::timeout(PATIENCE, find).await.ok()?
+    }
+
+    /// Returns why the last attempt of a pod to run `initSql` has failed.
+    pub(crate) async fn init_sql_failure(&self, pod: &str) -> Option<String> {
+        init_sql_failure(&self.api.end_of_log(self.container_of(pod)).await.ok()?)
     }
 }
 
@@ -46,6 +54,13 @@ fn fault_in_events(events: &[Manifest]) -> Option<Fault> {
     last("SuccessfulAttachVolume")
         .is_none_or(|(success, _)| success < time)
         .then(|| Fault::NotAttached(message.to_owned()))
+}
+
+/// `start.sh` prints its decision when the SQL has run, or is no longer wanted.
+fn init_sql_failure(log: &str) -> Option<String> {
+    let mut since_decision =
+        log.lines().rev().take_while(|line| !["start.sh: bootstrap", "start.sh: join"].contains(line));
+    Some(since_decision.find_map(|line| line.strip_prefix("init.sh: failed: "))?.chars().take(300).collect())
 }
 
 fn fault_in_log(log: &str) -> Option<Fault> {
@@ -88,5 +103,12 @@ mod tests {
         ] {
             assert_eq!(fault_in_log(log), expected, "{log}");
         }
+    }
+
+    #[test]
+    fn a_failure_of_the_first_sql_counts_until_the_pod_goes_on() {
+        let log = "init.sh: failed: a\ninit.sh: running the SQL\ninit.sh: failed: b\ninit.sh: running the SQL\n";
+        assert_eq!(init_sql_failure(log).as_deref(), Some("b"));
+        assert_eq!(init_sql_failure(&format!("{log}start.sh: bootstrap\n")), None);
     }
 }

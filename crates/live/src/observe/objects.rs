@@ -34,6 +34,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
             && strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) == 0,
         is_ordered: is_ordered(set),
         has_claims: template.is_some(),
+        is_paused: set.is_paused(),
         replicas_before_restore: replicas_before_restore(set),
         recovering: annotations[RECOVERING].as_str().map(str::to_owned),
     });
@@ -133,7 +134,7 @@ fn may_have_data(claim: &Manifest) -> bool {
     claim.text("/status/phase") != Some("Lost") && sources.iter().any(|field| !claim.object["spec"][field].is_null())
 }
 
-fn bytes(value: &Value) -> Option<u64> {
+pub(crate) fn bytes(value: &Value) -> Option<u64> {
     (quantity(value)?.millis() / 1000).try_into().ok()
 }
 

@@ -9,6 +9,7 @@ use tempfile::TempPath;
 
 use crate::content::Content;
 use crate::error::{Error, Result};
+use crate::options::Options;
 use crate::release::Release;
 
 const GZIP: [u8; 2] = [0x1f, 0x8b];
@@ -19,7 +20,7 @@ const GZIP: [u8; 2] = [0x1f, 0x8b];
 pub enum Source<'a> {
     /// A SQLite file, which may be compressed with gzip.
     File(&'a Path),
-    /// A copy of `backup.scheduled`, by its name.
+    /// A copy in the store of `backup.scheduled`, by its name. The start of names, `RELEASE.NAMESPACE`, means the newest such copy.
     Scheduled(&'a str),
     /// The newest copy of `backup.scheduled`.
     LatestScheduled,
@@ -56,12 +57,18 @@ impl Release {
             Source::Scheduled(name) => download(Some(name)).await?,
             Source::LatestScheduled => download(None).await?,
         };
-        self.options.step(&format!("Checking {name}"));
-        let unpacked = tokio::task::spawn_blocking(move || unpack(file)).await.expect("it returns its errors");
-        let file = unpacked.map_err(|error| Error::refused(format!("{name} {error}")))?;
-        let content = Content::read(file.path(), &name).await?;
+        let (file, content) = check(file, &name, &self.options).await?;
         Ok((name, file, content))
     }
+}
+
+/// Decompresses a copy if necessary, and reads all of it.
+pub(super) async fn check(file: Checked, name: &str, options: &Options) -> Result<(Checked, Content)> {
+    options.step(&format!("Checking {name}"));
+    let unpacked = tokio::task::spawn_blocking(move || unpack(file)).await.expect("it returns its errors");
+    let file = unpacked.map_err(|error| Error::refused(format!("{name} {error}")))?;
+    let content = Content::read(file.path(), name).await?;
+    Ok((file, content))
 }
 
 /// A database that is open, or wasn't closed, has changes in another file.
@@ -102,7 +109,7 @@ fn unpack(file: Checked) -> Result<Checked, String> {
     }
 }
 
-fn temporary() -> Result<tempfile::NamedTempFile> {
+pub(super) fn temporary() -> Result<tempfile::NamedTempFile> {
     tempfile::NamedTempFile::with_prefix("rqchart-").map_err(|error| Error::cannot("create a temporary file", error))
 }
 

@@ -145,6 +145,12 @@ impl Access {
         }
     }
 
+    /// Returns the access in which all requests have the [user for a person](Self::personal_login).
+    pub(crate) fn for_person(&self) -> Self {
+        let users = self.personal_login().cloned().map_or_else(|| self.users.clone(), Users::Given);
+        Self { tls: self.tls.clone(), users }
+    }
+
     /// Explains the status 401.
     pub(super) fn explain_refusal(&self, pod: &str, permission: &str) -> String {
         match &self.users {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use http_body_util::combinators::UnsyncBoxBody;
-use http_body_util::{BodyExt as _, Full, Limited, StreamBody};
+use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited, StreamBody};
 use hyper::body::{Bytes, Frame, Incoming};
 use hyper::client::conn::http1::{self, SendRequest};
 use hyper::{Method, Request, StatusCode, header};
@@ -138,7 +138,12 @@ impl<'a> Connection<'a> {
 
     async fn read(&self, body: Incoming) -> Result<Bytes> {
         let read = timeout(SILENCE, Limited::new(body, MAX_ANSWER).collect()).await.map_err(|_| self.node.silent())?;
-        Ok(read.map_err(|error| self.broken(error))?.to_bytes())
+        match read {
+            Err(error) if error.is::<LengthLimitError>() => {
+                Err(Error::refused(format!("the answer of {} has more than {} MB", self.node.pod, MAX_ANSWER >> 20)))
+            }
+            read => Ok(read.map_err(|error| self.broken(error))?.to_bytes()),
+        }
     }
 
     fn broken(&self, error: impl Into<Cause>) -> Error {

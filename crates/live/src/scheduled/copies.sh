@@ -1,18 +1,34 @@
 # shellcheck shell=sh
-# `list` prints SIZE;NAME for each scheduled copy, and `read NAME` prints one. It runs in a container of the backup job.
+# Reaches the scheduled copies from a container of the backup job.
+# `list` prints how the names of this release's copies begin, and then SIZE;NAME for the copies of all releases.
+# `read NAME` prints a copy, and `keep NAME` protects it and the older ones from the job.
 set -eu
 time='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z'
 if [ -n "${FOLDER-}" ]; then
   # The start of upload.sh sets up rclone.
   eval "$(sed '/^fail()/,$d' "${0%/*}/upload.sh")"
-  case $1 in
-  list) rclone lsf --files-only --format sp --include "/$NAME.$NAMESPACE-$time.sqlite.gz" "$FOLDER/" ;;
-  read) rclone cat "$FOLDER/$2" ;;
+  case $1:${2-} in
+  list:*)
+    echo "$NAME.$NAMESPACE"
+    # Exit code 3 means that the folder doesn't exist yet.
+    rclone lsf --files-only --format sp --include "/*-$time.sqlite.gz{,.bin}" "$FOLDER/" || [ $? = 3 ]
+    ;;
+  read:*.bin)
+    : "${ENCRYPTION_KEY:?the copy is encrypted: set backup.scheduled.encryption}"
+    rclone cat --retries 1 --low-level-retries 2 ":crypt:${2%.bin}"
+    ;;
+  read:*) rclone cat "$FOLDER/$2" ;;
+  keep:*) echo 'The backup job keeps this copy and the older ones.' | rclone rcat "$FOLDER/$2.keep" ;;
   esac
 else
   cd /backups
   case $1 in
-  list) for file in "$NAME"-$time.sqlite; do [ ! -f "$file" ] || echo "$(stat -c %s "$file");$file"; done ;;
+  list)
+    echo "$NAME"
+    # shellcheck disable=SC2231 # it is a pattern
+    for file in ./*-$time.sqlite; do [ ! -f "$file" ] || echo "$(stat -c %s "$file");${file#./}"; done
+    ;;
   read) cat "./$2" ;;
+  keep) : >"./$2.keep" && sync ;;
   esac
 fi

@@ -83,6 +83,8 @@ pub enum ProblemKind {
     OneZone,
     LeaderSilent,
     Busy,
+    InitSqlFailed,
+    BackupDisk,
 }
 
 impl Problem {
@@ -115,6 +117,9 @@ impl Problem {
 
 /// Returns all problems. Errors come first, and causes before their effects.
 pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: &[Certificate]) -> Vec<Problem> {
+    if seen.is_paused() {
+        return Vec::new();
+    }
     let causes = pods::causes(seen);
     // Unfinished work needs the machines, and `apply` enlarges no disk before it is finished.
     let first_disk = causes.iter().position(|cause| cause.id == ProblemKind::DiskNearlyFull);
@@ -137,6 +142,7 @@ pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: 
     problems.extend(seen.pods.iter().filter_map(|pod| machines::threat(seen, pod)));
     problems.extend(disks::small_claims(seen));
     problems.extend(backups.and_then(|backups| missing_backups(seen, backups)));
+    problems.extend(backups.and_then(|backups| small_backup_disk(seen, backups)));
     problems.extend([machines::single_point(seen), known_bugs(seen)].into_iter().flatten());
     let mut messages = BTreeSet::new();
     problems.retain(|problem| messages.insert(problem.message.clone()));
@@ -183,6 +189,7 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
             let next = commands.kubectl(&format!("describe pod {pod}"));
             (ProblemKind::LeaderSilent, message, next)
         }
+        Outage::Forming if cause.is_some_and(|cause| cause.id == ProblemKind::InitSqlFailed) => return None,
         Outage::Forming => (ProblemKind::NoLeader, "no pod has data: they are starting a new cluster".to_owned(), log),
         Outage::NoElection => {
             let message = "a majority of the voters runs, but has elected no leader. If that lasts, they can't reach each other \
@@ -286,6 +293,17 @@ fn missing_backups(seen: &Observation, backups: &Backups) -> Option<Problem> {
     let (message, next) =
         (format!("the last job of CronJob/{job} has failed"), seen.commands.rqchart("backup", "--job"));
     backups.has_failed.then(|| Problem::warning(ProblemKind::BackupFailed, message, next))
+}
+
+fn small_backup_disk(seen: &Observation, backups: &Backups) -> Option<Problem> {
+    let (requested, copies) = backups.room?;
+    let needed = seen.leader()?.1.database_bytes.saturating_mul(copies);
+    (needed > requested).then(|| {
+        let (requested, needed) = (requested >> 20, needed.div_ceil(1 << 20));
+        let message = format!("the backup job requests {requested}Mi of local disk, but its {copies} copies of the database need {needed}Mi");
+        let setting = format!("backup.scheduled.resources.requests.ephemeral-storage={}Gi", (needed * 3 / 2).div_ceil(1024));
+        Problem::warning(ProblemKind::BackupDisk, message, seen.commands.rqchart("apply", &format!("--reuse-values --set {setting}")))
+    })
 }
 
 fn expiring(seen: &Observation, certificate: &Certificate) -> Option<Problem> {

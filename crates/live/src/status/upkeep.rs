@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use serde_json::Value;
 
 use crate::error::Result;
-use crate::kubernetes::items;
+use crate::kubernetes::{items, named};
 use crate::observation::{Backups, Certificate};
+use crate::observe::objects::bytes;
 use crate::pem::expiry;
 use crate::release::Release;
 
@@ -18,7 +20,12 @@ impl Release {
         let Some(job) = self.cron_job().await? else { return Ok(Backups::default()) };
         let time = |pointer| job.text(pointer)?.parse::<Timestamp>().ok();
         let last_copy = time("/status/lastSuccessfulTime");
+        let pod = job.pod_template().map_or(&Value::Null, |template| &template["spec"]);
+        let request = bytes(&pod["containers"][0]["resources"]["requests"]["ephemeral-storage"]);
+        // With an upload, the copy and its gzip file are on the local disk, too.
+        let copies = if named(&pod["containers"], "upload").is_null() { 3 } else { 5 };
         Ok(Backups {
+            room: request.map(|request| (request, copies)),
             cron_job: Some(job.name.clone()),
             last_copy,
             has_failed: time("/status/lastScheduleTime") > last_copy

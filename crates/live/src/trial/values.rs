@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 use crate::error::{Error, Result};
 use crate::kubernetes::{items, of_kind, reference};
 
-/// Settings that reach the outside, or name something that the real release has.
-const LEFT_OUT: [&str; 22] = [
+/// Settings that stop the pods, reach the outside, or name something that the real release has.
+const LEFT_OUT: [&str; 23] = [
+    "/paused",
     "/backup",
     "/restore",
     "/cdc",

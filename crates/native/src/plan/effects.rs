@@ -39,6 +39,8 @@ enum Effect {
     Loss(ConsequenceKind, String),
     /// The same, and the change is tried on one pod first.
     Risk(ConsequenceKind, String),
+    /// A consequence without safe steps, with its message and what to do instead.
+    Stop(ConsequenceKind, String, &'static str),
     /// The sum of the effects of the fields in it.
     Parts,
 }
@@ -130,8 +132,8 @@ struct Account<'a> {
     path: Vec<String>,
     /// The fields with an unknown effect, by the consequences that would explain them.
     open: Vec<(&'static [ConsequenceKind], Vec<String>)>,
-    /// Each with whether it is a [`Effect::Risk`].
-    losses: Vec<(ConsequenceKind, String, bool)>,
+    /// Each with its remedy, unless a person only has to confirm it.
+    losses: Vec<(ConsequenceKind, String, Option<Remedy>)>,
     /// The fields that running pods don't get.
     late: Vec<String>,
 }
@@ -160,8 +162,9 @@ impl Account<'_> {
         match effect {
             Effect::Harmless => {}
             Effect::Rule(kinds) => self.add_open(kinds),
-            Effect::Loss(kind, message) => self.add_loss((kind, message, false)),
-            Effect::Risk(kind, message) => self.add_loss((kind, message, true)),
+            Effect::Loss(kind, message) => self.add_loss((kind, message, None)),
+            Effect::Risk(kind, message) => self.add_loss((kind, message, Some(Remedy::OnePodFirst))),
+            Effect::Stop(kind, message, way) => self.add_loss((kind, message, Some(Remedy::Stop(way.to_owned())))),
             Effect::Parts if place == ["rqlited", "args"] => match flags::split(difference) {
                 Some(flags) => self.judge_parts(&flags, place),
                 None => self.add_unknown(),
@@ -193,7 +196,7 @@ impl Account<'_> {
         }
     }
 
-    fn add_loss(&mut self, loss: (ConsequenceKind, String, bool)) {
+    fn add_loss(&mut self, loss: (ConsequenceKind, String, Option<Remedy>)) {
         if !self.losses.contains(&loss) {
             self.losses.push(loss);
         }
@@ -216,9 +219,9 @@ impl Account<'_> {
     fn concerns(self) -> Vec<Concern> {
         let object = self.changed.change.reference();
         let concern = |kind, message, remedy| Concern::new(kind, object.clone(), message, remedy);
-        let losses = self.losses.into_iter().map(|(kind, message, is_risk)| {
-            let confirm = Remedy::confirm_intent(&object, &message);
-            concern(kind, message, if is_risk { Remedy::OnePodFirst } else { confirm })
+        let losses = self.losses.into_iter().map(|(kind, message, remedy)| {
+            let remedy = remedy.unwrap_or_else(|| Remedy::confirm_intent(&object, &message));
+            concern(kind, message, remedy)
         });
         let late = (!self.late.is_empty()).then(|| {
             let message = format!("pods get {} only when they start, and no pod restarts by itself", named(&self.late));

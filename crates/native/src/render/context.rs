@@ -31,6 +31,8 @@ pub struct Context<'a> {
     /// The name of the release.
     release: &'a str,
     namespace: &'a str,
+    /// Whether no pods run.
+    paused: bool,
     /// The names of the objects, volumes and containers.
     names: &'a topology::Names,
     /// The selector that matches all pods of the release.
@@ -117,12 +119,13 @@ struct Certificate<'a> {
 /// Builds the context for the templates of a chart.
 pub fn build<'a>(topology: &'a Topology, chart: &'a Chart) -> Context<'a> {
     let metadata = MetadataBuilder::new(topology);
-    let sets: Vec<_> = topology.sets().map(|set| StatefulSet::new(set, &metadata)).collect();
+    let sets: Vec<_> = topology.sets().map(|set| StatefulSet::new(set, topology.paused, &metadata)).collect();
     // In the order of the sets: the voters' Service, then the readers'.
     let clients = [&topology.services.client, &topology.services.readers].into_iter().zip(topology.sets());
     Context {
         release: &topology.release,
         namespace: &topology.namespace,
+        paused: topology.paused,
         names: &topology.names,
         metadata: &topology.metadata,
         access: &topology.access,
@@ -173,10 +176,11 @@ fn script_path(topology: &Topology, name: &str) -> String {
     format!("{}/{name}", topology.voters.pod.scripts_path)
 }
 
-/// Returns `cluster.env` and the chart's scripts, without those that nothing runs in this release.
+/// Returns `cluster.env`, the chart's scripts that something runs in this release, and the SQL for the first start.
 fn scripts<'a>(topology: &'a Topology, chart: &'a Chart) -> Vec<File<'a>> {
     let is_used = |name: &str| match name {
         "prune.sh" => topology.prune,
+        "init.sh" => topology.settings.init_sql.sources() > 0,
         "backup.sh" => topology.backup.scheduled.is_some(),
         "upload.sh" => topology.backup.scheduled.as_ref().is_some_and(|job| job.uploader.is_some()),
         _ => true,
@@ -184,7 +188,8 @@ fn scripts<'a>(topology: &'a Topology, chart: &'a Chart) -> Vec<File<'a>> {
     let env = File { name: cluster_env::FILE_NAME, text: ClusterEnv::from_topology(topology).to_string().into() };
     let scripts =
         chart.scripts().filter(|(name, _)| is_used(name)).map(|(name, text)| File { name, text: text.into() });
-    std::iter::once(env).chain(scripts).collect()
+    let sql = topology.settings.init_sql.text.as_ref().map(|text| File { name: "init.sql", text: text.into() });
+    std::iter::once(env).chain(scripts).chain(sql).collect()
 }
 
 fn service_account<'a>(topology: &'a Topology, metadata: &MetadataBuilder<'a>) -> Option<ServiceAccount<'a>> {

@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 
 use rqchart_core::diagnostic::pointer;
+use rqchart_core::rules::is_secret_option;
 use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
 
@@ -53,6 +54,7 @@ fn remove_from_object(setting: Option<Setting<'_>>, map: &mut Map<String, Value>
             && (is_unknown && *is_beside_secrets
                 || is_instead_of_secrets(child, value)
                 || child.is_some_and(|child| child.is_secret())
+                || path == "/backup/scheduled/remote/options" && is_secret_option(key)
                 || is_kubernetes_secret && SECRET_CONTENT.contains(&key.as_str())
                 || value.is_string() && (is_unknown && is_secret_name(key) || is_value_secret && key == "value")
                 || value.as_str().is_some_and(contains_secret));

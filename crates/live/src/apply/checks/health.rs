@@ -69,10 +69,16 @@ impl Cluster {
             return Ok(found);
         };
         let size = || async { Ok(self.release(Some(name)).await?.look().await?.leader()?.1.database_bytes) };
+        let has_init_sql =
+            of_kind(&change.found.objects, "ConfigMap").iter().any(|it| it.object["data"]["init.sh"].is_string());
         let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
         let restore = self.commands(name).rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
         match answered(self.options.retry_for(PATIENCE, size).await)? {
             Ok(0..=EMPTY) => found.add(BACKUP_NOT_LOADED, format!("{failure}, and the database is empty. This loads it: {restore}")),
+            Ok(_) if has_init_sql => found.add(
+                BACKUP_NOT_LOADED,
+                format!("{failure}, and the database may only have the rows of initSql. This loads it: {restore}"),
+            ),
             Ok(_) => found.warnings.push(format!("{failure}. This change doesn't load it")),
             Err(_) => found.add(
                 BACKUP_NOT_LOADED,

@@ -52,6 +52,7 @@ impl Cluster {
             }
             found.warnings.append(&mut unchecked);
             let Some(nodes) = &place.nodes else { continue };
+            found.warnings.extend(windows_node(set, nodes));
             match lack_of_nodes(set, nodes).map_or_else(|| Choices::new(set, &place, &staying), Err) {
                 Ok(choices) => found.warnings.extend(choices.single_point(voters).filter(|_| is_new)),
                 Err(reason) => found.add(NO_NODE, format!("the pods of {} would stay Pending: {reason}", set.name)),
@@ -59,6 +60,17 @@ impl Cluster {
         }
         Ok(found)
     }
+}
+
+/// The scheduler doesn't look at the system of an image.
+fn windows_node(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
+    let is_windows = |node: &&Manifest| node.object["metadata"]["labels"]["kubernetes.io/os"] == "windows";
+    let node =
+        nodes.iter().filter(is_windows).find(|node| misfit(&set.object["spec"]["template"]["spec"], node).is_none())?;
+    Some(format!(
+        "the pods of {} could land on the Windows node {}, where they can't start. Set nodeSelector to {{kubernetes.io/os: linux}}",
+        set.name, node.name
+    ))
 }
 
 fn lack_of_nodes(set: &Manifest, nodes: &[Manifest]) -> Option<String> {

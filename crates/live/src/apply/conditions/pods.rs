@@ -154,6 +154,11 @@ impl Run<'_> {
         {
             error = error.and(&format!("Kubernetes reports: {message}"));
         }
+        if let Ok(release) = self.release_of(name).await
+            && let Some(reason) = release.init_sql_failure(&format!("{name}-0")).await
+        {
+            return error.and(&format!("The SQL of initSql fails: {reason}\nCorrect it, and run this again"));
+        }
         match broken.first() {
             Some(pod) if self.journal.previous.is_empty() => error.and(&format!(
                 "Its log: {}",

@@ -23,6 +23,10 @@ pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
                 format!("rqlited can't open the Raft log or the snapshots of {name}, and ends at every start");
             Some(Problem::error(ProblemKind::DataDamaged, message, next))
         }
+        Fault::InitSql(reason) => {
+            let next = format!("correct it, and run {}", commands.rqchart("apply", "-f VALUES"));
+            Some(Problem::error(ProblemKind::InitSqlFailed, format!("the SQL of initSql fails: {reason}"), next))
+        }
         Fault::NotAttached(_) => None,
     }
 }

@@ -67,6 +67,15 @@ fn read_job(draft: &mut Draft, source: Source<'_>, spec: &Value) {
     }
     let uploader = named(&pod["containers"], "upload");
     let Some(place) = variable(uploader, "FOLDER") else { return };
+    let key = &named(&uploader["env"], "ENCRYPTION_KEY")["valueFrom"]["secretKeyRef"];
+    draft.copy(
+        "backup.scheduled.encryption",
+        &json!({ "secretName": key["name"], "key": key["key"] }),
+        "secretName key",
+    );
+    if let Some(path) = place.strip_prefix("store:") {
+        return read_remote(draft, uploader, path, named(&pod["volumes"], "remote"));
+    }
     let place = place.trim_start_matches(":s3:");
     let (bucket, folder) = place.split_once('/').map_or((place, None), |(bucket, folder)| (bucket, Some(folder)));
     let store = json!({
@@ -79,4 +88,17 @@ fn read_job(draft: &mut Draft, source: Source<'_>, spec: &Value) {
     draft.copy("backup.scheduled.s3", &store, "bucket folder region endpoint forcePathStyle");
     read_keys(draft, "backup.scheduled.s3", &uploader["env"], "RCLONE_S3_");
     draft.set_image("backup.scheduled.s3.image", uploader);
+}
+
+fn read_remote(draft: &mut Draft, uploader: &Value, path: &str, volume: &Value) {
+    let options = list(uploader, "/env").filter_map(|variable| {
+        let name = variable["name"].as_str()?.strip_prefix("RCLONE_CONFIG_STORE_")?;
+        Some((name.to_ascii_lowercase(), variable["value"].as_str().unwrap_or_default().replace("$$", "$").into()))
+    });
+    let mut options: serde_json::Map<_, _> = options.collect();
+    let (kind, path) = (options.shift_remove("type"), path.replace("$$", "$"));
+    let remote =
+        json!({ "type": kind, "path": path, "options": options, "secretName": volume["secret"]["secretName"] });
+    draft.copy("backup.scheduled.remote", &remote, "type path options secretName");
+    draft.set_image("backup.scheduled.remote.image", uploader);
 }

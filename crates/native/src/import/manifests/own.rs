@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::draft::{Draft, Source, except};
 use super::{Imported, access, backups, monitoring, network, patches, pods, shorten};
-use crate::objects::{list, rqlite_container};
+use crate::objects::{PAUSED, list, rqlite_container};
 use crate::render::cluster_env::ClusterEnv;
 use crate::{Manifest, Target, plan};
 
@@ -103,6 +103,18 @@ fn propose(source: Source<'_>, env: &ClusterEnv<'_>, target: &Target) -> Result<
     }
 }
 
+fn read_init_sql(draft: &mut Draft, source: Source<'_>) {
+    let volume = source.volume("init-sql");
+    let (config_map, secret) = (&volume["configMap"], &volume["secret"]);
+    draft.set(
+        "initSql.text",
+        source.find("ConfigMap", "-scripts").map(|files| files.object["data"]["init.sql"].clone()),
+    );
+    draft.set("initSql.configMapName", config_map["name"].clone());
+    draft.set("initSql.secretName", secret["secretName"].clone());
+    draft.set("initSql.key", config_map["items"][0]["key"].as_str().or(secret["items"][0]["key"].as_str()));
+}
+
 fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String]) -> Draft {
     let (mut draft, voters) = (Draft::new(), &source.voters.object);
     draft.copy("", &voters["spec"], "replicas");
@@ -117,12 +129,25 @@ fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String])
     draft.set("fullnameOverride", source.voters.name.as_str());
     draft.set("labels", except(&voters["metadata"]["labels"], |key| CHART_LABELS.contains(&key)));
     draft.copy("", &voters["metadata"], "annotations");
+    read_init_sql(&mut draft, source);
     draft.set("clusterDomain", cluster_domain(source));
     pods::read(&mut draft, source);
     access::read(&mut draft, source, arguments);
     backups::read(&mut draft, source);
     network::read(&mut draft, source);
     monitoring::read(&mut draft, source);
+    if source.voters.is_paused() {
+        draft.set("paused", true);
+        draft.set("replicas", env.replicas.unwrap_or(env.voters));
+        draft.put("annotations", except(&voters["metadata"]["annotations"], |key| key == PAUSED));
+        if let Some(readers) = &env.readers {
+            draft.set("readers.replicas", if draft.get("readers.autoscaling").is_null() { readers.count } else { 0 });
+        }
+        // The manifests don't tell whether it was suspended before.
+        if !draft.get("backup.scheduled.suspend").is_null() {
+            draft.set("backup.scheduled.suspend", false);
+        }
+    }
     let name = &source.pod()["serviceAccountName"];
     let is_own = |it: &&Manifest| it.kind == "ServiceAccount" && *name == it.name && it.release().is_some();
     let account = source.objects.iter().find(is_own);

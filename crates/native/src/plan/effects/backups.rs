@@ -76,7 +76,9 @@ pub(super) fn job_ends(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn suspended(field: &Field<'_>) -> Effect {
+    let voters = |copier| field.new_object("StatefulSet", variable(copier, "NAME")?);
     match copier(field.manifest) {
+        Some(copier) if voters(copier).is_some_and(Manifest::is_paused) => Effect::Harmless,
         Some(_) if field.values()[1] == true => fewer("scheduled backups are suspended"),
         copier => harmless_if(copier.is_some()),
     }

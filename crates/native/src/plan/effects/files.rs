@@ -47,6 +47,9 @@ pub(super) fn removed(field: &Field<'_>) -> Effect {
 
 /// A ConfigMap that no pod uses, such as the dashboard.
 pub(super) fn unused_config(field: &Field<'_>) -> Effect {
+    if let Some(effect) = super::backups::store::key_in_secret(field) {
+        return effect;
+    }
     harmless_if(field.manifest.kind == "ConfigMap" && field.scope.new.users(field.manifest).is_empty())
 }
 

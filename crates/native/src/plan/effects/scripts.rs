@@ -1,9 +1,12 @@
 //! Judges the ConfigMap of the pods' scripts.
 
-use rqchart_core::plan::ConsequenceKind::{Recovery, RecoveryWhileStopped, ScriptsChange};
+use rqchart_core::plan::ConsequenceKind::{
+    InitSqlIgnored, Recovery, RecoveryWhileStopped, ResizedWhilePaused, ScriptsChange,
+};
 use rqchart_core::topology::checksum;
 
 use super::{Effect, Field, harmless_if, rule};
+use crate::Manifest;
 use crate::chart::embedded_files;
 use crate::render::check::workloads::{Labels, map};
 use crate::render::cluster_env::ClusterEnv;
@@ -49,7 +52,7 @@ const RELEASED: &[&[(&str, &str)]] = &[
 ];
 
 /// Scripts that a release has only if something runs them.
-const OPTIONAL: &[&str] = &["backup.sh", "prune.sh", "upload.sh"];
+const OPTIONAL: &[&str] = &["backup.sh", "init.sh", "prune.sh", "upload.sh"];
 
 /// The highest `MAX_VOTERS` that the settings allow.
 const MAX_VOTERS: u32 = 31;
@@ -68,8 +71,27 @@ fn are_scripts(files: &Labels, version: &[(&str, &str)], is_same: fn(&str, &str)
         Some(text) => text.as_str().is_some_and(|text| is_same(text, known)),
         None => OPTIONAL.contains(name),
     };
-    files.keys().all(|name| name == "cluster.env" || version.iter().any(|(known, _)| known == name))
+    files
+        .keys()
+        .all(|name| ["cluster.env", "init.sql"].contains(&&**name) || version.iter().any(|(known, _)| known == name))
         && version.iter().all(is_there)
+}
+
+pub(super) fn init_sql(field: &Field<'_>) -> Effect {
+    let message = "initSql only runs in a new cluster. If this one has started, its database stays as it is";
+    if field.new.is_none() { Effect::Harmless } else { Effect::Loss(InitSqlIgnored, message.to_owned()) }
+}
+
+/// Without pods, nobody can add or remove members, and the rules don't see how many there are.
+fn while_paused(field: &Field<'_>, old: &ClusterEnv<'_>, new: &ClusterEnv<'_>) -> Effect {
+    let size = |env: &ClusterEnv<'_>| (env.voters, env.max_voters, env.replicas);
+    if size(old) != size(new) {
+        let message = "replicas or maxVoters changes, but a paused cluster keeps its members, so it may find no quorum"
+            .to_owned();
+        return Effect::Stop(ResizedWhilePaused, message, "change them in a step of their own, while the release runs");
+    }
+    let with_old_readers = ClusterEnv { readers: old.readers.clone(), ..new.clone() };
+    harmless_if(with_old_readers == *old && field.new_text() == Some(&new.to_string()))
 }
 
 /// Each line of `cluster.env` must describe the new StatefulSets. The rules read their changes from there.
@@ -80,6 +102,9 @@ pub(super) fn cluster_env(field: &Field<'_>) -> Effect {
     };
     let new = &release.env;
     let Some(voters) = field.new_object("StatefulSet", &release.voters()) else { return Effect::Unknown };
+    if voters.is_paused() || field.old_object("StatefulSet", &voters.name).is_some_and(Manifest::is_paused) {
+        return while_paused(field, &old, new);
+    }
     let replicas = voters.object["spec"]["replicas"].as_u64().and_then(|count| count.try_into().ok()).unwrap_or(1_u32);
     let voting = replicas.min(new.max_voters);
     let has_readers = new.readers.as_ref().zip(release.readers()).is_none_or(|(pool, name)| {

@@ -126,6 +126,13 @@ pub(super) fn pruner(field: &Field<'_>) -> Effect {
     }))
 }
 
+/// The pruner stops and starts with the voters.
+pub(super) fn paused_pruner(field: &Field<'_>) -> Effect {
+    harmless_if(
+        helper(field, "prune.sh").is_some_and(|(_, voters)| *field.values()[1] == u8::from(!voters.is_paused())),
+    )
+}
+
 /// A new claim or volume is empty, unless it has the name or the folder of one that exists.
 pub(super) fn new_volume(field: &Field<'_>) -> Effect {
     let manifest = field.manifest;

@@ -10,7 +10,8 @@ use crate::objects::{Manifest, text};
 /// Returns a finding for each such setting.
 pub(super) fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
     let own: Vec<_> = manifests.iter().filter(|manifest| !manifest.is_extra()).collect();
-    let findings = [uploader(&own, topology), issuer_group(&own, topology)];
+    let findings =
+        [uploader(&own, topology), issuer_group(&own, topology), pause(&own, topology), scripts(&own, topology)];
     findings.into_iter().flatten().map(|finding| Finding::from(finding).with_rule(&OLD_CHART)).collect()
 }
 
@@ -21,6 +22,7 @@ fn update(files: &str) -> String {
 /// Without its uploader, the backup job would succeed and keep nothing.
 fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
     topology.backup.scheduled.as_ref()?.uploader.as_ref()?;
+    let store = if topology.settings.backup_values.scheduled.s3.is_some() { "s3" } else { "remote" };
     let jobs = manifests.iter().filter(|manifest| manifest.kind == "CronJob");
     let mut containers = jobs.filter_map(|job| job.pod_template()).flat_map(containers);
     if containers.any(|container| text(container, "/name") == Some("upload")) {
@@ -28,7 +30,7 @@ fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> 
     }
     let message = "the chart's backup job has no container \"upload\", so no backup reaches the bucket";
     let hint = update("templates/cronjob-backup.yaml.tera and scripts/");
-    Some(Diagnostic::warning(Code::InvalidManifest, "/backup/scheduled/s3", message).with_hint(hint))
+    Some(Diagnostic::warning(Code::InvalidManifest, format!("/backup/scheduled/{store}"), message).with_hint(hint))
 }
 
 fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
@@ -44,4 +46,29 @@ fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnost
     Some(
         Diagnostic::error(Code::InvalidManifest, "/tls", message).with_hint(update("templates/certificates.yaml.tera")),
     )
+}
+
+fn pause(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+    let mut workloads =
+        manifests.iter().filter(|it| topology.paused && ["StatefulSet", "Deployment"].contains(&&*it.kind));
+    let is_own = |name: &str| name == topology.names.prune || topology.sets().any(|set| set.name == name);
+    let running = workloads.find(|it| is_own(&it.name) && it.object["spec"]["replicas"] != 0)?;
+    let message = format!("the chart ignores this, so the pods of {} {} keep running", running.kind, running.name);
+    let hint = update("templates/statefulset.yaml.tera and templates/deployment-prune.yaml.tera");
+    Some(Diagnostic::error(Code::InvalidManifest, "/paused", message).with_hint(hint))
+}
+
+/// An older `upload.sh` would upload plain copies in spite of a key.
+fn scripts(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+    let files = manifests.iter().find(|it| it.kind == "ConfigMap" && it.name == topology.names.scripts)?;
+    let (scheduled, init_sql) = (&topology.settings.backup_values.scheduled, &topology.settings.init_sql);
+    let needs = [
+        (scheduled.encryption.is_some(), "/backup/scheduled/encryption", "upload.sh", "ENCRYPTION_KEY"),
+        (scheduled.remote.is_some(), "/backup/scheduled/remote", "upload.sh", "/etc/rqlite-remote"),
+        (init_sql.sources() > 0, "/initSql", "start.sh", "init.sh"),
+    ];
+    let lacks = |script: &str, name| !files.object["data"][script].as_str().is_some_and(|text| text.contains(name));
+    let (_, path, script, _) = needs.into_iter().find(|(is_set, _, script, name)| *is_set && lacks(script, *name))?;
+    let message = format!("the chart's {script} ignores this setting");
+    Some(Diagnostic::error(Code::InvalidManifest, path, message).with_hint(update("scripts/")))
 }

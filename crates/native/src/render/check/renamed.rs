@@ -85,7 +85,7 @@ impl Checker<'_> {
         let Some(release) = cluster.releases.get(&manifest.name) else { return };
         let rendered = u64::from(release.env.replicas.unwrap_or(release.env.voters));
         let replicas = manifest.object.pointer("/spec/replicas").and_then(Value::as_u64).unwrap_or(1);
-        if replicas != rendered {
+        if replicas != rendered && !manifest.is_paused() {
             let message = format!("has {replicas} replicas, but the scripts of its pods were rendered for {rendered}");
             self.error(Code::PatchIdentity, manifest, &message);
             self.add_hint("set replicas in the values and render again");

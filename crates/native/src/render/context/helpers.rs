@@ -65,6 +65,8 @@ impl<'a> HelperPod<'a> {
     /// Returns the pod that takes scheduled backups, with the volumes that users add to it.
     pub(super) fn copier(topology: &'a Topology, job: &'a topology::Scheduled) -> Self {
         let mut pod = Self::new(topology, "backup", ChartOrUser::User(&job.resources), job.mounts.iter());
+        let secret = job.uploader.iter().flat_map(|uploader| &uploader.secret);
+        pod.volumes.extend(secret.map(|mount| ChartOrUser::Chart(mount.volume())));
         pod.volumes.extend(job.extra_volumes.iter().map(ChartOrUser::User));
         pod.volume_mounts.extend(job.extra_mounts.iter().map(ChartOrUser::User));
         pod

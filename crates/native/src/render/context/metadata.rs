@@ -32,6 +32,12 @@ impl ObjectMeta<'_> {
         Self { labels: Cow::Owned(labels), ..self }
     }
 
+    /// Tells a paused StatefulSet from one that somebody has scaled to zero.
+    pub(super) fn paused(mut self) -> Self {
+        self.annotations.to_mut().insert(crate::objects::PAUSED.to_owned(), "true".to_owned());
+        self
+    }
+
     fn with_annotations(self, annotations: StringMap) -> Self {
         Self { annotations: Cow::Owned(annotations), ..self }
     }

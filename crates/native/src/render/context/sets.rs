@@ -49,7 +49,7 @@ pub(super) struct StatefulSet<'a> {
 }
 
 impl<'a> StatefulSet<'a> {
-    pub(super) fn new(set: &'a PodSet, metadata: &MetadataBuilder<'a>) -> Self {
+    pub(super) fn new(set: &'a PodSet, is_paused: bool, metadata: &MetadataBuilder<'a>) -> Self {
         let PodSet { headless, pod, .. } = set;
         let own_side_cars = pod.side_cars.iter().map(ChartOrUser::Chart);
         Self {
@@ -61,7 +61,7 @@ impl<'a> StatefulSet<'a> {
             rollout: &set.rollout,
             pod,
             storage: &set.storage,
-            meta: metadata.plain(&set.name),
+            meta: if is_paused { metadata.plain(&set.name).paused() } else { metadata.plain(&set.name) },
             service_meta: metadata.build(&headless.name, &headless.labels, &headless.annotations),
             families: &headless.families,
             pod_management_policy: match set.formation {

@@ -1,6 +1,6 @@
 //! Judges changes of the place that scheduled backups go to. The plan can see neither a bucket nor its keys.
 
-use rqchart_core::plan::ConsequenceKind::{BackupStore, VolumeExpansion, VolumeReplaced};
+use rqchart_core::plan::ConsequenceKind::{BackupKey, BackupStore, VolumeExpansion, VolumeReplaced};
 use serde_json::Value;
 
 use super::{copier, kept};
@@ -8,7 +8,7 @@ use crate::Manifest;
 use crate::objects::{list, text};
 use crate::plan::effects::pods::{self, amount};
 use crate::plan::effects::sets::{runs, variable};
-use crate::plan::effects::{Effect, Field, rule};
+use crate::plan::effects::{Effect, Field, rule, unprotected};
 use crate::render::check::workloads::containers;
 
 const TRY: &str = "Try it afterwards with rqchart backup --job";
@@ -21,13 +21,17 @@ fn uploader(job: &Manifest) -> Option<&Value> {
 fn place(job: &Manifest) -> Option<String> {
     copier(job)?;
     if let Some(container) = uploader(job) {
-        return Some(format!("the bucket {}", variable(container, "FOLDER")?.trim_start_matches(":s3:")));
+        let folder = variable(container, "FOLDER")?;
+        return Some(match (folder.strip_prefix("store:"), variable(container, "RCLONE_CONFIG_STORE_TYPE")) {
+            (Some(folder), Some(kind)) => format!("the folder {folder} of the {kind} store"),
+            _ => format!("the bucket {}", folder.trim_start_matches(":s3:")),
+        });
     }
     let volume = list(job.pod_template()?, "/spec/volumes").find(|volume| volume["name"] == "backups")?;
     Some(format!("the claim {}", text(volume, "/persistentVolumeClaim/claimName")?))
 }
 
-pub(super) fn change(field: &Field<'_>) -> Effect {
+pub(in crate::plan::effects) fn change(field: &Field<'_>) -> Effect {
     let Some(new) = place(field.manifest) else { return Effect::Unknown };
     let message = match field.old_manifest().map(place) {
         None => format!("backups go to {new}, and the job deletes the release's oldest copies there. {TRY}"),
@@ -48,6 +52,29 @@ fn moves(field: &Field<'_>) -> bool {
 
 pub(in crate::plan::effects) fn bucket(field: &Field<'_>) -> Effect {
     if uploader(field.manifest).is_some() { change(field) } else { Effect::Unknown }
+}
+
+/// The key with which copies are encrypted.
+pub(in crate::plan::effects) fn key(field: &Field<'_>) -> Effect {
+    let Some(old) = field.old else { return bucket(field) };
+    let secret = text(old, "/valueFrom/secretKeyRef/name").unwrap_or_default();
+    let earlier = format!("Earlier copies can only be read with the present key, so keep the Secret {secret}");
+    match field.new {
+        Some(_) => Effect::Loss(BackupKey, format!("backups are encrypted with another key. {earlier}")),
+        None => unprotected(format!("backups are no longer encrypted. {earlier}")),
+    }
+}
+
+/// Returns the effect of a change in a Secret, if a job encrypts its copies with that entry.
+pub(in crate::plan::effects) fn key_in_secret(field: &Field<'_>) -> Option<Effect> {
+    let is_key = |variable: &Value| {
+        let source = &variable["valueFrom"]["secretKeyRef"];
+        variable["name"] == "ENCRYPTION_KEY" && source["name"] == field.manifest.name && source["key"] == field.key
+    };
+    let users = field.scope.old.users(field.manifest);
+    let is_used = users.iter().filter_map(|job| uploader(job)).any(|container| list(container, "/env").any(is_key));
+    let message = "backups are encrypted with another key. Earlier copies can only be read with the present one, so save it first";
+    (is_used && field.manifest.kind == "Secret").then(|| Effect::Loss(BackupKey, message.to_owned()))
 }
 
 pub(in crate::plan::effects) fn volume(field: &Field<'_>) -> Effect {

@@ -1,0 +1,23 @@
+//! The SQL for the first start, and a pause.
+
+use serde_json::json;
+
+use crate::{Case, bucket};
+
+pub(crate) fn cases() -> Vec<Case> {
+    vec![
+        (json!({ "initSql": { "secretName": "a", "key": "b" }, "paused": true }), vec![]),
+        (json!({ "initSql": { "text": "", "secretName": "a" } }), vec!["error contradiction /initSql"]),
+        (json!({ "initSql": { "text": "", "key": "a" } }), vec!["error unused-value /initSql/key"]),
+        (json!({ "initSql": { "text": "a".repeat(100_001) } }), vec!["error out-of-range /initSql/text"]),
+        (json!({ "initSql": { "text": "" }, "restore": { "s3": bucket() } }), vec!["warning unused-value /initSql"]),
+        (
+            json!({ "paused": true, "storage": { "ephemeral": true } }),
+            vec!["warning ephemeral-storage /storage/ephemeral", "warning ephemeral-storage /paused"],
+        ),
+        (
+            json!({ "paused": true, "storage": { "retention": { "whenScaled": "Delete" } } }),
+            vec!["error contradiction /paused"],
+        ),
+    ]
+}

@@ -1,0 +1,58 @@
+//! Stores of rclone, encryption, and the job's image and disk.
+
+use serde_json::{Value, json};
+
+use crate::Case;
+
+fn scheduled(mut settings: Value) -> Value {
+    settings["schedule"] = json!("@daily");
+    json!({ "backup": { "scheduled": settings } })
+}
+
+pub(crate) fn cases() -> Vec<Case> {
+    let remote = |options: Value| json!({ "type": "sftp", "path": "a", "options": options });
+    let key = json!({ "secretName": "key" });
+    let mut mirrored = scheduled(json!({ "remote": remote(json!({})) }));
+    mirrored["image"] = json!({ "registry": "mirror.example.com" });
+    let mut with_exporter = mirrored.clone();
+    with_exporter["backup"]["scheduled"]["remote"]["image"] = mirrored["image"].clone();
+    with_exporter["metrics"] = json!({ "exporter": { "enabled": true } });
+    with_exporter["auth"] = json!({});
+    let disk = |requests: Value| json!({ "requests": requests, "limits": { "ephemeral-storage": "500Mi" } });
+    let small = |requests| {
+        let mut values = scheduled(json!({ "resources": disk(requests) }));
+        values["storage"] = json!({ "size": "100Mi" });
+        values
+    };
+    vec![
+        (scheduled(json!({ "remote": remote(json!({ "host": "a", "key_file": "b" })), "encryption": key })), vec![]),
+        (scheduled(json!({ "encryption": key })), vec!["error unused-value /backup/scheduled/encryption"]),
+        (
+            scheduled(json!({ "remote": remote(json!({ "pass": "a", "key-file": "b", "type": "c" })) })),
+            vec![
+                "error invalid-value /backup/scheduled/remote/options/key-file",
+                "error invalid-value /backup/scheduled/remote/options/pass",
+                "error invalid-value /backup/scheduled/remote/options/type",
+            ],
+        ),
+        (
+            scheduled(json!({ "remote": { "type": "local", "path": "/" }, "s3": { "bucket": "abc" } })),
+            vec![
+                "error contradiction /backup/scheduled/remote",
+                "error invalid-value /backup/scheduled/remote/type",
+                "error invalid-value /backup/scheduled/remote/path",
+            ],
+        ),
+        (
+            scheduled(json!({ "remote": remote(json!({})), "volume": { "size": "20Gi" } })),
+            vec!["error unused-value /backup/scheduled/volume"],
+        ),
+        (mirrored, vec!["warning contradiction /backup/scheduled/remote/image/registry"]),
+        (with_exporter, vec!["warning contradiction /metrics/exporter/image/registry"]),
+        (small(json!({})), vec![]),
+        (
+            small(json!({ "ephemeral-storage": "2Gi" })),
+            vec!["error invalid-quantity /backup/scheduled/resources/requests/ephemeral-storage"],
+        ),
+    ]
+}

@@ -1,0 +1,40 @@
+//! The setting `paused`.
+
+use std::thread::sleep;
+use std::time::Duration;
+
+use rqchart_tests::drill::Outcome;
+
+use crate::release::Release;
+
+/// The release has five voters, readers, a pruner, scheduled backups and a grace of 30 s.
+pub fn pause_and_resume(release: &Release) -> Outcome {
+    let apply = |flags: &str| format!("rqchart apply rqdb -f values.yaml --yes {flags}");
+    let paused = release.expect(&apply("--set paused=true"), 0, &["write-pause", "is paused"])?;
+    assert!(!paused.contains("unknown-effect") && !paused.contains("fewer-backups"), "{paused}");
+    release.wait_for("kubectl get pods -l 'app.kubernetes.io/component!=backup'", 0, &["No resources"])?;
+    release.expect("kubectl get cronjob -o jsonpath='{..spec.suspend}'", 0, &["true"])?;
+    release.expect("rqchart status", 0, &["is paused"])?;
+    release.expect(
+        "rqchart import manifests --from-cluster -r rqdb -n $NAMESPACE",
+        0,
+        &["paused: true", "replicas: 5"],
+    )?;
+    release.expect(&apply("--set replicas=1"), 1, &["resized-while-paused", "Nothing was changed"])?;
+    sleep(Duration::from_secs(40));
+
+    release.expect("rqchart plan --from-cluster values.yaml -r rqdb -n $NAMESPACE", 0, &["5 pods start again"])?;
+    release.ok(&apply(""))?;
+    release.expect("rqchart status", 0, &["2 of 5 voters may fail"])?;
+    release.expect_rows(&[1000])?;
+
+    // The same with kubectl, as for GitOps.
+    release.ok("rqchart template rqdb -n $NAMESPACE -f values.yaml --set paused=true | kubectl apply -f -")?;
+    release.ok("kubectl wait pod -l app.kubernetes.io/component=database --for=delete --timeout=5m")?;
+    release.apply()?;
+    release.wait_for("rqchart status", 0, &["2 of 5 voters may fail"])?;
+    release.expect_rows(&[1000])?;
+
+    release.ok("kubectl scale statefulset rqdb --replicas 0")?;
+    release.wait_for("rqchart status", 1, &["[stopped]"])
+}

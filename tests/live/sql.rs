@@ -1,0 +1,90 @@
+//! SQL for the first start, and `shell -c`.
+
+use std::fs;
+use std::hash::{BuildHasher as _, RandomState};
+use std::thread::sleep;
+use std::time::Duration;
+
+use rqchart_tests::drill::Outcome;
+use serde_json::json;
+
+use crate::release::{Release, setting};
+
+/// A second run would add 1000 more rows, and a node that ran it itself would have other ones. The count takes some time.
+const SQL: &str =
+    "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY, content DEFAULT CURRENT_TIMESTAMP); -- the schema
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 500) INSERT INTO t (content) SELECT random() FROM n;
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 3000000) SELECT count(*) FROM n;
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 500) INSERT INTO t (content) SELECT random() FROM n";
+const DELETE: &str = "rqchart delete rqdb --delete-volumes --yes";
+const APPLY: &str = "rqchart apply rqdb -f values.yaml -f init.yaml --yes";
+
+fn write_sql(release: &Release, sql: &str) -> Outcome {
+    Ok(fs::write(release.path("init.yaml"), json!({ "initSql": { "text": sql } }).to_string())?)
+}
+
+/// Installs `$RQCHART_INSTALLS` times, and kills pod 0 within the seconds in which it runs the SQL.
+pub fn runs_once_if_killed(release: &Release) -> Outcome {
+    write_sql(release, SQL)?;
+    for round in 0..setting("RQCHART_INSTALLS", 2) {
+        release.ok(DELETE)?;
+        release.ok("rqchart template rqdb -n $NAMESPACE -f values.yaml -f init.yaml | kubectl apply -f -")?;
+        release.ok("until kubectl logs rqdb-0 | grep -q 'init.sh: running'; do sleep 0.2; done")?;
+        let delay = Duration::from_millis(RandomState::new().hash_one(round) % 6000);
+        sleep(delay);
+        let log = release.ok("kubectl logs rqdb-0 | grep init.sh; kubectl delete pod rqdb-0 --now")?;
+        eprintln!("     killed after {delay:?}, {} the end", if log.contains("has run") { "after" } else { "before" });
+        release.wait_until_healthy()?;
+        release.expect_rows(&[1000])?;
+    }
+    Ok(())
+}
+
+pub fn runs_only_in_a_new_cluster(release: &Release) -> Outcome {
+    write_sql(release, SQL)?;
+    release.execute("DELETE FROM t WHERE id > 10")?;
+    release.expect(&format!("{APPLY} --set revision=b"), 0, &["init-sql-ignored"])?;
+    release.expect_rows(&[10])?;
+    release.ok("rqchart backup -o copy.sqlite")?;
+
+    release.ok(DELETE)?;
+    write_sql(release, &format!("{SQL}; INSERT INTO missing VALUES (1)"))?;
+    release.expect(&format!("{APPLY} --timeout 60"), 2, &["no such table: missing"])?;
+    release.expect("rqchart status", 1, &["[init-sql-failed]", "no such table: missing"])?;
+    write_sql(release, SQL)?;
+    release.ok(APPLY)?;
+    release.expect_rows(&[1000])?;
+
+    release.ok("rqchart restore --from copy.sqlite --yes")?;
+    release.lose_disks(&[0, 1])?;
+    release.wait_for("rqchart status", 1, &["[disks-lost]"])?;
+    release.ok("rqchart recover --yes")?;
+    release.wait_until_healthy()?;
+    release.expect_rows(&[10])?;
+
+    // From a Secret, which a cluster that has started doesn't need.
+    release.ok(DELETE)?;
+    fs::write(release.path("schema.sql"), format!("\u{feff}{}", SQL.replace('\n', "\r\n")))?;
+    release.ok("kubectl create secret generic schema --from-file init.sql=schema.sql
+         rqchart apply rqdb -f values.yaml --set initSql.secretName=schema --yes
+         kubectl delete secret schema; kubectl delete pod rqdb-0")?;
+    release.wait_until_healthy()?;
+    release.expect_rows(&[1000])
+}
+
+pub fn one_command(release: &Release) -> Outcome {
+    let run = |sql: &str, flags: &str, code| release.expect(&format!("rqchart shell -c \"{sql}\" {flags}"), code, &[]);
+    assert_eq!(run("SELECT count(*), NULL, 'a;' || char(9, 10, 27) FROM t", "", 0)?, "1000\t\ta;\\t\\n\\u{1b}\n");
+    let output = run("DELETE FROM t WHERE id > 10; SELECT max(id) AS last FROM t;", "-o json", 0)?;
+    let results = json!([{ "columns": [], "rows": [], "rowsAffected": 990 }, { "columns": ["last"], "rows": [[10]] }]);
+    assert_eq!(serde_json::from_str::<serde_json::Value>(&output)?, json!({ "results": results }));
+    assert_eq!(
+        run("DELETE FROM t; DELETE FROM missing; SELECT 1", "", 1)?,
+        "error: statement 2: no such table: missing\n"
+    );
+    assert_eq!(run("VACUUM", "", 0)?, "");
+    assert_eq!(run("SELECT * FROM missing; DELETE FROM t", "", 1)?, "error: statement 1: no such table: missing\n");
+    run("-- nothing", "", 2)?;
+    run("BEGIN; DELETE FROM t", "", 2)?;
+    release.expect_rows(&[10])
+}

@@ -1,0 +1,117 @@
+//! Scheduled backups in stores of rclone, and new clusters that start from them.
+
+use std::fs;
+
+use rqchart_tests::drill::Outcome;
+use serde_json::{Value, json};
+
+use crate::data::scheduled_copies;
+use crate::release::{Release, documented};
+
+const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";
+/// A row that must not be readable in the store of encrypted copies.
+const SECRET_ROW: &str = "a row that nobody may read";
+
+#[derive(Clone, Copy)]
+pub enum Kind {
+    Sftp,
+    WebDav,
+}
+
+/// Starts a pod in which rclone serves the folder `/store` on port 9000, with the Service `store`. `serve` has rclone's arguments.
+pub fn serve(release: &Release, serve: &str) -> Outcome {
+    let image = "docker.io/rclone/rclone:".to_owned() + rqchart_core::settings::UploaderImage::default().tag.as_str();
+    let security = json!({
+        "runAsNonRoot": true, "runAsUser": 1000, "allowPrivilegeEscalation": false,
+        "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
+    });
+    let serve = format!(
+        "mkdir -p /store/copies && exec rclone serve {serve} /store --addr :9000 --dir-cache-time 1s --cache-dir /store/.cache"
+    );
+    let container = json!({
+        "name": "store", "image": image, "command": ["sh", "-c", serve], "securityContext": security,
+        "volumeMounts": [{ "name": "store", "mountPath": "/store" }], "readinessProbe": { "tcpSocket": { "port": 9000 } },
+    });
+    let spec = json!({ "containers": [container], "volumes": [{ "name": "store", "emptyDir": {} }] });
+    let metadata = json!({ "name": "store", "labels": { "app": "store" } });
+    let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
+    fs::write(release.path("store.json"), pod.to_string())?;
+    let wait = "kubectl wait pod store --for=condition=Ready --timeout=3m";
+    release.ok(&format!("kubectl create -f store.json; kubectl expose pod store --port 9000; {wait}")).map(drop)
+}
+
+/// The store is in the namespace of `other`, which outlives that of the release.
+pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> Outcome {
+    let other = Release::new(&format!("{}-other", release.namespace), "{replicas: 1}", false)?;
+    let host = format!("store.{}", other.namespace);
+    let (name, options) = match kind {
+        Kind::Sftp => ("sftp", json!({ "host": host, "port": "9000", "user": "backups" })),
+        Kind::WebDav => ("webdav", json!({ "url": format!("http://{host}:9000"), "user": "backups" })),
+    };
+    serve(&other, &format!("{name} --user backups --pass 'pa$s word'"))?;
+    let remote = json!({ "type": name, "path": "copies/new", "options": options, "secretName": "store" });
+    let encryption = is_encrypted.then(|| json!({ "secretName": "backup-key" }));
+    let values = json!({ "backup": { "scheduled": { "schedule": "0 0 1 1 *", "keep": 2, "remote": remote, "encryption": encryption } } });
+    prepare(release, &values)?;
+    release.ok(APPLY)?;
+    release.execute(&format!("CREATE TABLE secret AS SELECT '{SECRET_ROW}'"))?;
+    scheduled_copies(release)?;
+
+    let in_store = |lines: &str| other.ok(&format!("kubectl exec store -- sh -ec 'cd /store/copies/new; {lines}'"));
+    let count_plain =
+        format!("for file in *; do gunzip -c <$file 2>/dev/null || cat $file; done | grep -c \"{SECRET_ROW}\" || :");
+    assert_eq!(in_store(&count_plain)?.trim(), if is_encrypted { "0" } else { "2" });
+    let old_copies = in_store("ls")?;
+    let (oldest, newest) = old_copies.trim().split_once('\n').expect("there are two copies");
+    if is_encrypted {
+        open_as_documented(&other, oldest)?;
+        release.ok("kubectl create secret generic other-key --from-literal key=other")?;
+        let change = format!("{APPLY} --set backup.scheduled.encryption.secretName=other-key");
+        release.expect(&change, 0, &["backup-key]", "Earlier copies can only be read with the present key"])?;
+        release.expect("rqchart restore --from-copy latest --yes", 2, &["doesn't name the key"])?;
+    }
+
+    // Another namespace, after that of the release is gone.
+    release.ok("kubectl delete namespace $NAMESPACE --timeout 5m")?;
+    prepare(&other, &values)?;
+    let cut = oldest.replacen("rqdb.", "cut.", 1);
+    in_store(&format!("head -c 900 {oldest} >{cut}; sleep 1"))?;
+    other.expect(&format!("{APPLY} --from-copy {cut}"), 2, &["cut off"])?;
+    other.expect(&format!("{APPLY} --from-copy latest"), 2, &["no such copy", newest])?;
+    other.ok(
+        "test -z \"$(kubectl get statefulsets,configmaps,serviceaccounts -l app.kubernetes.io/instance=rqdb -o name)\"",
+    )?;
+    other.expect(&format!("{APPLY} --from-copy rqdb.{}", release.namespace), 0, &["Restored"])?;
+    other.expect_rows(&[500])?;
+    other.expect(&format!("{APPLY} --from-copy {oldest}"), 2, &["exists already"])?;
+
+    // The same name and namespace, as in another Kubernetes cluster. Three jobs would delete both old copies.
+    release.ok("kubectl create namespace $NAMESPACE")?;
+    prepare(release, &values)?;
+    release.expect(&format!("{APPLY} --from-copy {oldest}"), 0, &["Restored"])?;
+    release.expect_rows(&[1000])?;
+    release.ok("rqchart backup --job; rqchart backup --job")?;
+    release.expect("rqchart backup --job", 0, &["upload.sh: removed"])?;
+    let copies = release.expect("rqchart backup --list", 0, &[oldest, newest])?;
+    assert_eq!(copies.lines().filter(|line| line.starts_with("rqdb.")).count(), 4, "{copies}");
+    Ok(())
+}
+
+/// Creates the Secrets, whose files end with a line break, and `backup.yaml`.
+fn prepare(release: &Release, values: &Value) -> Outcome {
+    fs::write(release.path("backup.yaml"), values.to_string())?;
+    release
+        .ok("echo 'pa$s word' >pass; kubectl create secret generic store --from-file pass
+             echo 0123456789abcdef >backup.key; kubectl create secret generic backup-key --from-file key=backup.key")
+        .map(drop)
+}
+
+/// Opens a copy with the command of the manual, in the store's pod, which has rclone.
+fn open_as_documented(store: &Release, copy: &str) -> Outcome {
+    let block = documented("backups.md", "### Encrypt the copies", "sh").pop().expect("the section has commands");
+    let block = block.replace("rqdb.db-20260102T020000Z.sqlite.gz", copy.trim_end_matches(".bin"));
+    let setup =
+        format!("mkdir /store/try; cd /store/try; cp ../copies/new/{copy} .; echo 0123456789abcdef >backup.key");
+    fs::write(store.path("open.sh"), format!("{setup}\n{block}\ngrep -c '{SECRET_ROW}' rqdb.sqlite\nexit\n"))?;
+    store.ok("kubectl exec -i store -- sh -e <open.sh").map(drop)
+}
