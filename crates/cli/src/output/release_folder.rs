@@ -140,7 +140,8 @@ impl<'a> ReleaseFolder<'a> {
     /// Returns the release and the namespace of the first object in a file, if rqchart wrote it for this chart. Objects such as
     /// a `PersistentVolume` have no namespace.
     fn labels(&self, path: &str) -> Option<(String, Option<String>)> {
-        let text = fs::read_to_string(self.dir.join(&self.path).join(path)).ok()?;
+        // Git for Windows changes the line ends in a checkout.
+        let text = fs::read_to_string(self.dir.join(&self.path).join(path)).ok()?.replace("\r\n", "\n");
         if !text.starts_with(&format!("---\n# Source: {}/{path}\n", self.chart)) {
             return None;
         }

@@ -229,6 +229,17 @@ fn files_that_a_release_no_longer_has_are_removed() {
 }
 
 #[test]
+fn files_are_recognized_with_the_line_ends_of_windows() {
+    let workdir = Workdir::new();
+    workdir.run(&format!("{TEMPLATE} --set services.perPod.enabled=true")).success();
+    for (path, text) in workdir.files("out").into_iter().filter(|(path, _)| !path.ends_with('/')) {
+        workdir.write(&format!("out/{path}"), String::from_utf8(text).unwrap().replace('\n', "\r\n"));
+    }
+    workdir.run(&format!("{TEMPLATE} && rqchart template rqdb --output-dir fresh")).success();
+    assert!(workdir.files("out") == workdir.files("fresh"), "{}", workdir.listing("out"));
+}
+
+#[test]
 fn files_that_do_not_change_keep_their_time() {
     let workdir = Workdir::new();
     let old = "touch -d 2020-01-01 out/rqlite/Kustomization out/rqlite/templates/*";
