@@ -55,15 +55,18 @@ impl<'a> Sources<'a> {
     }
 
     /// Puts values below all others.
+    #[cfg_attr(not(feature = "live"), expect(dead_code))]
     pub(crate) fn reuse(&mut self, values: &Value) {
         self.reused = Some(rqchart::yaml_document(values));
     }
 
+    #[cfg_attr(not(feature = "live"), expect(dead_code))]
     pub(crate) fn reuses(&self) -> bool {
         self.reused.is_some()
     }
 
     /// Returns whether a file of `-f` sets a value, or tries to.
+    #[cfg_attr(not(feature = "live"), expect(dead_code))]
     pub(crate) fn has_file_with_content(&self) -> bool {
         self.files.iter().any(|text| {
             let merged = values::merge(&[Layer::File { name: "", text }]);

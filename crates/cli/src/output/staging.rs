@@ -18,7 +18,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tempfile::TempDir;
 
 use crate::failure::Failure;
-use crate::report;
 use moves::{Folders, Moves};
 
 /// Start of the names of temporary folders.
@@ -200,7 +199,7 @@ fn lock(dir: &Path) -> Option<fs::File> {
         Err(rustix::io::Errno::WOULDBLOCK) => {}
         Err(_) => return None,
     }
-    report::warning(&format!("waiting until another program has written to {}", dir.display()));
+    crate::report::warning(&format!("waiting until another program has written to {}", dir.display()));
     flock(&folder, FlockOperation::LockExclusive).ok()?;
     Some(folder)
 }
