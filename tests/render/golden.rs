@@ -22,6 +22,8 @@ pub(crate) struct Case {
     pub(crate) name: String,
     pub(crate) values: Value,
     pub(crate) release: Release,
+    /// The API versions of the release, as `--api-versions` takes them.
+    pub(crate) api_versions: Vec<ApiVersion>,
     /// The folder of the accepted file.
     pub(crate) folder: PathBuf,
 }
@@ -35,13 +37,15 @@ impl Case {
         let version = file["kubeVersion"].as_str().map_or(KubeVersion::DEFAULT, |v| KubeVersion::parse(v).unwrap());
         let text_of = |key: &str| file[key].as_str().unwrap();
         let api_versions = file["apiVersions"].as_array().into_iter().flatten();
-        let api_versions = api_versions.map(|version| ApiVersion::new(version.as_str().unwrap()).unwrap()).collect();
+        let api_versions: Vec<_> =
+            api_versions.map(|version| ApiVersion::new(version.as_str().unwrap()).unwrap()).collect();
         let chart = Chart::embedded().info().clone();
         let release = Release::new(text_of("name"), text_of("namespace"), chart, version).unwrap();
         Self {
             name: folder.file_name().unwrap().to_str().unwrap().to_owned(),
             values: serde_yaml::from_str(&text).unwrap(),
-            release: release.with_api_versions(api_versions),
+            release: release.with_api_versions(api_versions.iter().cloned().collect()),
+            api_versions,
             folder: folder.to_owned(),
         }
     }
@@ -60,12 +64,13 @@ impl Case {
             name: name.to_owned(),
             values: serde_yaml::from_str(text).unwrap(),
             release: crate::release("rqdb", "default"),
+            api_versions: Vec::new(),
             folder: Path::new(env!("CARGO_MANIFEST_DIR")).join("examples"),
         }
     }
 
     /// Compares the result with the accepted file.
-    fn assert_accepted(&self, file: &str) {
+    pub(crate) fn assert_accepted(&self, file: &str) {
         let mut settings = insta::Settings::clone_current();
         settings.set_snapshot_path(&self.folder);
         settings.set_prepend_module_to_snapshot(false);

@@ -24,6 +24,7 @@ mod policy;
 mod prometheus_operator;
 mod reach;
 mod server;
+mod systems;
 mod templates;
 
 use std::sync::LazyLock;

@@ -22,6 +22,8 @@ cargo xtask drills [NAME...]    run all drills as processes, for hours; or those
     --kubernetes                run them on the cluster of $KUBECONFIG; see tests/README.md first
     --sample                    run each drill once for each formation, and a few with each other kind of release
     --strict                    fail if a drill is skipped for an unexpected reason
+cargo xtask systems [NAME...]   compile for arm64, windows and macos, also with the oldest Rust; run the first two in QEMU and Wine
+    --strict                    fail if one is skipped
 cargo xtask codegen [--check]   write the generated files, or fail if one is not up to date
 cargo xtask serve [--port N]    build the page if needed, then serve it on this machine
 cargo xtask dev                 serve the page, and update it when its sources or those of its engine change
@@ -45,6 +47,7 @@ fn main() -> ExitCode {
         ["setup"] => setup::install(),
         ["test", options @ ..] => test::test(options),
         ["drills", options @ ..] => test::drills(options),
+        ["systems", options @ ..] => test::systems::systems(options),
         ["codegen"] => codegen(&[]),
         ["codegen", "--check"] => codegen(&["--check"]),
         ["serve"] => web::serve("8080"),

@@ -47,7 +47,8 @@ fn all(results: impl IntoIterator<Item = Result<(), String>>) -> Result<(), Stri
     if failures.is_empty() { Ok(()) } else { Err(failures.join("\n")) }
 }
 
-fn install_programs(programs: &[(&str, &str)]) -> Result<(), String> {
+/// Installs the Debian package of each program that is missing.
+pub(crate) fn install_programs(programs: &[(&str, &str)]) -> Result<(), String> {
     // Browser tests can use another Chromium than Debian's.
     let has = |program| exists(program) || (program == CHROMIUM && env::var_os("CHROMIUM").is_some());
     let missing: Vec<_> = programs.iter().filter(|(program, _)| !has(program)).map(|(_, package)| *package).collect();

@@ -4,6 +4,7 @@
 
 mod session;
 mod summary;
+pub(crate) mod systems;
 
 use std::env;
 use std::thread;
