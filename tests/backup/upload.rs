@@ -205,7 +205,7 @@ fn earlier_copies_stay_in_the_bucket_if_a_step_fails() {
     let copy = copy();
     uploader.add(&OLD);
     for (failing, message) in [
-        ("[ $1 != lsf ] || exit 1", "cannot list the bucket"),
+        ("[ $1 != lsf ] || exit 1", "cannot list the store"),
         ("[ $1 != copyto ] || exit 1", "cannot upload"),
         ("[ $1 != cat ] || exit 1", "cannot read"),
         ("[ $1 != cat ] || { echo other | gzip; exit; }", "cannot read"),
