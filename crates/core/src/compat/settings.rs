@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::frozen::Frozen;
-#[expect(clippy::wildcard_imports, reason = "the structs name most types of settings")]
+#[allow(clippy::wildcard_imports, reason = "the structs name most types of settings")]
 use crate::settings::*;
 
 frozen! {

@@ -1,6 +1,7 @@
 //! Rules about stores of rclone, and about encrypted copies.
 
 use crate::diagnostic::{Code, Diagnostic, pointer};
+use crate::settings::Text;
 use crate::topology::Topology;
 
 const REMOTE: &str = "/backup/scheduled/remote";
@@ -45,7 +46,7 @@ pub(super) fn store(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             Diagnostic::error(Code::InvalidValue, format!("{REMOTE}/path"), "this isn't the name of a folder");
         findings.push(finding.with_hint("write it like \"backups/rqlite\""));
     }
-    for name in remote.options.keys().map(|name| name.as_str()) {
+    for name in remote.options.keys().map(Text::as_str) {
         let (message, hint) = if !name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_')) {
             (
                 "rclone has no option with such a name",
