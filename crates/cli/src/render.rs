@@ -58,7 +58,7 @@ pub(crate) fn run_prepared(
     layers.extend(files.iter().map(|(name, text)| Layer::File { name: display_name(name), text }));
     let values = renderer.merge(&layers);
     let link_finding = sources.link_finding(values.values());
-    if let Some(finding) = link_finding.clone().filter(|finding| finding.is_error()) {
+    if let Some(finding) = link_finding.clone().filter(rqchart::Diagnostic::is_error) {
         return Ok(Rendered::failed(
             values.diagnostics().iter().cloned().chain([finding]).map(Finding::from).collect(),
         ));
