@@ -1,4 +1,4 @@
-//! From arguments to a rendered: read the files, merge the values, render.
+//! From arguments to manifests: read the files, merge the values, render.
 
 pub(crate) mod cluster_objects;
 pub(crate) mod parallel;

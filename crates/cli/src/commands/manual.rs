@@ -2,7 +2,7 @@
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Args, Command};
-use rqchart::{Chart, Renderer, chart, values};
+use rqchart::{Chart, Operation, Renderer, chart, values};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::simulate::Simulator;
 
@@ -53,7 +53,7 @@ fn scenarios() -> Result<Vec<(String, String)>, Failure> {
     let release = release.expect("the names are valid");
     let mut scenarios: Vec<(String, String)> = Vec::new();
     for (name, text) in [("", "{}")].into_iter().chain(chart::examples()) {
-        let rendered = renderer.render(values::file(name, text.as_bytes()).values(), &release)?;
+        let rendered = renderer.run(Operation::Render, values::file(name, text.as_bytes()).values(), &release)?;
         for scenario in rendered.topology.iter().flat_map(|topology| named(&Simulator::of(topology))) {
             if !scenarios.iter().any(|(known, _)| *known == scenario.name) {
                 scenarios.push((scenario.name, scenario.about));

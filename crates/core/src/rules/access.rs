@@ -94,11 +94,13 @@ pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         external.map(|(service, path)| (format!("{path}/type"), format!("a Service of type {:?}", service.spec.kind)));
     let routes = rendered_routes(topology)
         .map(|(kind, setting)| (setting.trim_end_matches("/parentRefs").to_owned(), kind.to_owned()));
-    for (path, entry) in services.chain(routes) {
-        let message = format!("{entry} lets anyone who can reach it read and change all data");
-        let finding = Diagnostic::warning(Code::OpenAccess, path, message);
-        findings.push(finding.with_hint("set auth.users or auth.existingSecret"));
-    }
+    findings.extend(services.chain(routes).map(|(path, entrance)| open_entrance(path, &entrance)));
+}
+
+/// Returns the warning about a way from the outside into a cluster without users.
+pub(super) fn open_entrance(path: String, entrance: &str) -> Diagnostic {
+    let message = format!("{entrance} lets anyone who can reach it read and change all data");
+    Diagnostic::warning(Code::OpenAccess, path, message).with_hint("set auth.users or auth.existingSecret")
 }
 
 /// Finds Services that carry passwords out of the cluster without TLS.

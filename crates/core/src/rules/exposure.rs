@@ -2,11 +2,12 @@
 
 use serde_json::{Value, json};
 
+use super::access::open_entrance;
 use super::services::services;
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::Diagnostic;
 use crate::topology::Topology;
 
-/// Kinds that lead to a Service from the outside, besides those whose names end with `Route`: Contour's, Istio's, Emissary's and NGINX's.
+/// Kinds that lead to a Service from the outside, besides those with `Route` in their names: Contour's, Istio's, Emissary's and NGINX's.
 const ENTRANCES: [&str; 6] = ["Ingress", "HTTPProxy", "VirtualService", "Mapping", "VirtualServer", "TransportServer"];
 
 pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -25,10 +26,7 @@ pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Diagnostic>)
         patch.kind.as_str() == "Service" && operations.chain(merged).any(|spec| is_external(&spec))
     });
     for (path, kind) in objects.chain(patches.map(|(index, _)| (format!("/patches/{index}"), "patch"))) {
-        let message = format!("this {kind} lets anyone who can reach it read and change all data");
-        findings.push(
-            Diagnostic::warning(Code::OpenAccess, path, message).with_hint("set auth.users or auth.existingSecret"),
-        );
+        findings.push(open_entrance(path, &format!("this {kind}")));
     }
 }
 

@@ -73,7 +73,7 @@ pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let is_tried = |version: &Version| *version >= MIN_TESTED_VERSION && version.major <= NEWEST_KNOWN_VERSION.major;
     let Some(version) = topology.rqlite_version.filter(|version| !is_tried(version)) else { return };
     let message = if version > NEWEST_KNOWN_VERSION {
-        format!("the chart knows rqlite up to {NEWEST_KNOWN_VERSION}, and this is {version}")
+        too_new(version)
     } else if version < MIN_VERSION {
         format!("the chart needs rqlite {} or newer, and this looks like {version}", MIN_VERSION.major)
     } else {
@@ -86,10 +86,13 @@ pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn newer_version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let is_newer = |version: &Version| *version > NEWEST_KNOWN_VERSION && version.major == NEWEST_KNOWN_VERSION.major;
     let Some(version) = topology.rqlite_version.filter(is_newer) else { return };
-    let message = format!("the chart knows rqlite up to {NEWEST_KNOWN_VERSION}, and this is {version}");
     let tag = topology.settings.image.tag.as_ref().map_or_else(|| version.to_string(), ToString::to_string);
-    let finding = Diagnostic::warning(Code::UntriedVersion, "/image/tag", message);
+    let finding = Diagnostic::warning(Code::UntriedVersion, "/image/tag", too_new(version));
     findings.push(finding.with_hint(format!("try it in your cluster: rqchart test --set-string image.tag={tag}")));
+}
+
+fn too_new(version: Version) -> String {
+    format!("the chart knows rqlite up to {NEWEST_KNOWN_VERSION}, and this is {version}")
 }
 
 /// Whether an argument of rqlited sets a flag that the start script decides for each pod.

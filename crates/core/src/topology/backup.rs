@@ -229,10 +229,14 @@ impl Purpose {
 /// Returns variables with the ID of the access key and the secret access key.
 pub(super) fn key_variables(names: [EnvName; 2], secret: &S3Credentials) -> [EnvVar; 2] {
     let [id, key] = names;
-    [(id, &secret.access_key_id_key), (key, &secret.secret_access_key_key)].map(|(name, key)| {
-        let source = json!({ "secretKeyRef": { "name": secret.name, "key": key } });
-        EnvVar { name, value: None, value_from: source.as_object().cloned() }
-    })
+    [(id, &secret.access_key_id_key), (key, &secret.secret_access_key_key)]
+        .map(|(name, key)| secret_variable(name, secret.name.as_str(), key.as_str()))
+}
+
+/// Returns a variable whose value is a key of a Secret.
+pub(super) fn secret_variable(name: EnvName, secret: &str, key: &str) -> EnvVar {
+    let source = json!({ "secretKeyRef": { "name": secret, "key": key } });
+    EnvVar { name, value: None, value_from: source.as_object().cloned() }
 }
 
 impl Place {

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::Mount;
-use super::backup::key_variables;
+use super::backup::{key_variables, secret_variable};
 use super::container::{SCRIPTS, image_reference, secret_source};
 use crate::settings::latest::Values;
 use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, Remote, S3Folder, VolumeMount};
@@ -44,8 +44,7 @@ impl Uploader {
         let own_mounts = own_mounts.map(|mount| json!(mount.volume_mount()));
         let store = settings.s3.iter().flat_map(client_settings).chain(remote.into_iter().flat_map(remote_settings));
         let key = settings.encryption.iter().map(|encryption| {
-            let source = json!({ "secretKeyRef": { "name": encryption.secret_name, "key": encryption.key } });
-            EnvVar { name: EnvName::known("ENCRYPTION_KEY"), value: None, value_from: source.as_object().cloned() }
+            secret_variable(EnvName::known("ENCRYPTION_KEY"), encryption.secret_name.as_str(), encryption.key.as_str())
         });
         Some(Self {
             image: image_reference(&image.registry, &image.repository, image.tag.as_str(), image.digest.as_ref()),
