@@ -49,11 +49,11 @@ copies() {
   done
 }
 
-# own_copies: lists those that this release may delete. A file COPY.keep protects that copy and all before it: they are
-# those of an earlier release with this name.
+# own_copies: lists those that this release may delete. A file COPY.rqchart-keep protects that copy and all before it:
+# they are those of an earlier release with this name.
 own_copies() {
   copies | sort -r | while read -r file; do
-    [ ! -e "$file.keep" ] || break
+    [ ! -e "$file.rqchart-keep" ] || break
     echo "$file"
   done | sort
 }

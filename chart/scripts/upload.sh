@@ -50,7 +50,7 @@ if [ -n "${ENCRYPTION_KEY+set}" ]; then
   place=:crypt:$new new=$new.bin # rclone adds that ending
 fi
 two='[0-9][0-9]' # the pattern excludes other files, also those of other releases
-pattern="/$release-$two$two$two${two}T$two$two${two}Z.sqlite.gz{,.bin}{,.keep}"
+pattern="/$release-$two$two$two${two}T$two$two${two}Z.sqlite.gz{,.bin}{,.rqchart-keep}"
 # Without the slash, rclone first asks for an object with the folder's name, which keys for this folder may not read.
 # Exit code 3 means that the folder doesn't exist yet.
 earlier=$(rclone lsf --files-only --include "$pattern" "$FOLDER/") || [ $? = 3 ] ||
@@ -74,8 +74,8 @@ if ! rclone cat "$place" | gunzip | cmp - "$copy"; then
 fi
 echo "upload.sh: $new is in the store"
 
-# A file COPY.keep protects that copy and all before it: they are those of an earlier release with this name.
-own=$(echo "$earlier" | sort -r | sed '/\.keep$/,$d')
+# A file COPY.rqchart-keep protects that copy and all before it: they are those of an earlier release with this name.
+own=$(echo "$earlier" | sort -r | sed '/\.rqchart-keep$/,$d')
 # A copy with a later date comes from a wrong clock, and counts as the oldest.
 all=$(printf '%s\n' "$own" "$new" | sort -u)
 # shellcheck disable=SC2046 # the names contain no spaces

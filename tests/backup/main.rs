@@ -166,6 +166,22 @@ fn a_copy_that_can_be_restored_replaces_the_oldest() {
 }
 
 #[test]
+fn copies_of_an_earlier_release_stay() {
+    let Some(rqlited) = or_skip(programs::rqlited()) else { return };
+    let node = start_leader();
+    node.execute("CREATE TABLE t (id INTEGER PRIMARY KEY)");
+    let Some(job) = Job::new(&rqlited, node.address) else { return };
+    let mark = format!("{}.rqchart-keep", OLD[1]);
+    job.add_files(&OLD);
+    job.add_files(&[&mark]);
+    let output = job.run(1);
+    assert!(output.status.success(), "{}", text(&output));
+    let mut files = job.files();
+    assert!(files.pop().is_some_and(|new| new.as_str() > OLD[2]), "{}", text(&output));
+    assert_eq!(files, [OLD[0], OLD[1], &mark]);
+}
+
+#[test]
 fn old_copies_stay_if_there_is_no_new_one() {
     let Some(rqlited) = or_skip(programs::rqlited()) else { return };
     let Some(job) = Job::new(&rqlited, reserve_port()) else { return };

@@ -172,6 +172,17 @@ fn a_new_copy_replaces_the_oldest_in_the_bucket() {
 }
 
 #[test]
+fn copies_of_an_earlier_release_stay_in_the_bucket() {
+    let Some(uploader) = Uploader::new() else { return };
+    let mark = format!("{}.rqchart-keep", OLD[1]);
+    uploader.add(&OLD);
+    uploader.add(&[&mark]);
+    let output = uploader.run(copy().path(), 1);
+    assert!(output.status.success(), "{}", text(&output));
+    assert_eq!(uploader.names(), [OLD[0], OLD[1], &mark, NEW], "{}", text(&output));
+}
+
+#[test]
 fn keys_that_are_limited_to_the_folder_are_enough() {
     let Some((_server, address)) = store::start() else { return };
     let relay = Relay::start(address);

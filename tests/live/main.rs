@@ -5,6 +5,7 @@
 mod apply;
 mod connection;
 mod data;
+mod manual;
 mod moves;
 mod others;
 mod pause;
@@ -97,9 +98,24 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("store-sftp-key", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::Sftp, true))),
     ("open", ("store-webdav", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::WebDav, false))),
     ("open", ("store-webdav-key", "{}", |it| stores::copies_in_a_store(it, Kind::WebDav, true))),
+    (
+        "open",
+        (
+            "from-volume",
+            "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *', keep: 1}}}",
+            stores::copies_on_a_volume,
+        ),
+    ),
     ("open", ("pause", TO_PAUSE, pause::pause_and_resume)),
     ("open", ("init-killed", "{}", sql::runs_once_if_killed)),
     ("open", ("init-killed-parallel", "{formation: parallel}", sql::runs_once_if_killed)),
+    ("open", ("init-helm", "{}", sql::runs_with_helm)),
+    ("open", ("manual-tutorial", "{replicas: 1}", manual::tutorial)),
+    ("open", ("manual-rescue", "{replicas: 1, rqlite: {raft: {snapshotThreshold: 8}}}", manual::rescue_a_single_node)),
+    ("open", ("manual-git", "{}", manual::recover_through_git)),
+    ("open", ("manual-bucket", "{}", manual::start_from_a_bucket)),
+    ("open", ("manual-ca", "{}", manual::replace_a_ca)),
+    ("secured", ("manual-passwords", "{}", manual::rotate_passwords)),
     ("secured", ("expired", "{}", status::expired_certificate)),
 ];
 
@@ -115,7 +131,7 @@ fn main() -> ExitCode {
             When::Always,
             missing.clone().or_else(|| match name {
                 "others-fields" => others::growing_class().err(),
-                "others-helm" => programs::find("HELM", "helm").err(),
+                "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),
                 _ => None,
             }),
             move || {

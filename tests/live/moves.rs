@@ -16,8 +16,7 @@ const PARENTS: &str = "CREATE TABLE parent (id INTEGER PRIMARY KEY); INSERT INTO
 /// Runs the first commands below a heading, in this test's namespace. Somebody answers each question with yes.
 fn follow(release: &Release, heading: &str) -> Outcome<String> {
     let commands = documented("migrating.md", heading, "sh")[0].replace("-n db", "-n $NAMESPACE");
-    fs::write(release.path("printed.sh"), commands)?;
-    release.ok(&format!("yes yes | RQLITE_LOGIN={LOGIN} script -qec 'sh -e printed.sh' /dev/null"))
+    release.answer_yes(&format!("export RQLITE_LOGIN={LOGIN}\n{commands}"))
 }
 
 /// Runs statements in rqlite's shell in an old pod.

@@ -125,6 +125,12 @@ impl Release {
         Err(Failure::new(format!("{lines}\nexit code {found}, expected {code}; missing: {missing:?}\n{output}")))
     }
 
+    /// Runs shell commands that must succeed in a terminal, where somebody answers each question with yes.
+    pub fn answer_yes(&self, lines: &str) -> Outcome<String> {
+        fs::write(self.path("printed.sh"), lines)?;
+        self.ok("yes yes | script -qec 'sh -e printed.sh' /dev/null")
+    }
+
     pub fn wait_for(&self, lines: &str, code: i32, texts: &[&str]) -> Outcome {
         eventually(LIMIT, || self.expect(lines, code, texts).map(drop))
     }

@@ -5,7 +5,8 @@ use std::hash::{BuildHasher as _, RandomState};
 use std::thread::sleep;
 use std::time::Duration;
 
-use rqchart_tests::drill::Outcome;
+use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::programs;
 use serde_json::json;
 
 use crate::release::{Release, setting};
@@ -49,7 +50,8 @@ pub fn runs_only_in_a_new_cluster(release: &Release) -> Outcome {
 
     release.ok(DELETE)?;
     write_sql(release, &format!("{SQL}; INSERT INTO missing VALUES (1)"))?;
-    release.expect(&format!("{APPLY} --timeout 60"), 2, &["no such table: missing"])?;
+    let output = release.expect(&format!("{APPLY} --timeout 180"), 2, &["no such table: missing"])?;
+    assert!(!output.contains("after 18"), "it has waited for its timeout: {output}");
     release.expect("rqchart status", 1, &["[init-sql-failed]", "no such table: missing"])?;
     write_sql(release, SQL)?;
     release.ok(APPLY)?;
@@ -70,6 +72,21 @@ pub fn runs_only_in_a_new_cluster(release: &Release) -> Outcome {
          kubectl delete secret schema; kubectl delete pod rqdb-0")?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1000])
+}
+
+pub fn runs_with_helm(release: &Release) -> Outcome {
+    let helm = programs::find("HELM", "helm").map_err(Failure::new)?;
+    write_sql(release, SQL)?;
+    release.ok(DELETE)?;
+    for revision in ["a", "b"] {
+        release.ok(&format!(
+            "rqchart export helm rqdb -n $NAMESPACE -f values.yaml -f init.yaml --set revision={revision} -d chart-{revision}
+            {} upgrade --install rqdb chart-{revision} --wait --timeout 5m; kubectl rollout status statefulset rqdb --timeout 5m",
+            helm.display()
+        ))?;
+        release.expect_rows(&[1000])?;
+    }
+    Ok(())
 }
 
 pub fn one_command(release: &Release) -> Outcome {

@@ -97,6 +97,22 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
     Ok(())
 }
 
+/// Only the volume with the copies is left of a release, and one with the same name starts from it.
+pub fn copies_on_a_volume(release: &Release) -> Outcome {
+    release.ok("rqchart backup --job")?;
+    let old = release.ok("rqchart backup --list | grep -o '^rqdb[^ ]*'")?;
+    let old = old.lines().last().expect("there is a copy");
+    release.ok("rqchart delete rqdb --yes")?;
+    let apply = "rqchart apply rqdb -f values.yaml --set backup.scheduled.volume.existingClaim=rqdb-backup --from-copy latest --yes";
+    release.expect(apply, 2, &["the claim data-rqdb-0 may have data"])?;
+    release.ok("kubectl delete pvc data-rqdb-0")?;
+    release.expect(apply, 0, &["Restored"])?;
+    release.expect_rows(&[1000])?;
+    release.ok("rqchart backup --job")?;
+    release.expect("rqchart backup --job", 0, &["backup.sh: removed"])?;
+    release.expect("rqchart backup --list", 0, &[old]).map(drop)
+}
+
 /// Creates the Secrets, whose files end with a line break, and `backup.yaml`.
 fn prepare(release: &Release, values: &Value) -> Outcome {
     fs::write(release.path("backup.yaml"), values.to_string())?;

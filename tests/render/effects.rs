@@ -197,7 +197,16 @@ fn with_others() -> Vec<(&'static str, Value, Value)> {
         "backup": { "automatic": { "s3": { "bucket": "b", "path": "p" } } },
     });
     let per_pod = json!({ "services": { "perPod": { "enabled": true } } });
+    let remote = json!({ "type": "sftp", "path": "copies", "options": { "host": "a.example" }, "secretName": "store" });
+    let remote = json!({ "backup": { "scheduled": { "schedule": "@daily", "remote": remote } } });
     vec![
+        ("/backup/scheduled/remote/image/digest", remote.clone(), json!(format!("sha256:{}", "a".repeat(64)))),
+        ("/backup/scheduled/remote/image/pullPolicy", remote.clone(), json!("Always")),
+        ("/backup/scheduled/remote/image/registry", remote.clone(), json!("mirror.example.com")),
+        ("/backup/scheduled/remote/image/repository", remote.clone(), json!("own/rclone")),
+        ("/backup/scheduled/remote/image/tag", remote, json!("1.99.0")),
+        ("/initSql/key", json!({ "initSql": { "secretName": "schema" } }), json!("schema.sql")),
+        ("/paused", json!({ "storage": { "ephemeral": true } }), json!(true)),
         ("/clusterDomain", issued.clone(), json!("other.local")),
         ("/metrics/alerts/thresholds/backupAge", alerts.clone(), json!("48h")),
         ("/metrics/alerts/thresholds/restarts", alerts, json!(5)),

@@ -34,12 +34,10 @@ fn plans(setting: &Setting) -> Vec<Plan> {
     let Some(base) = objects(&effects::base(&setting.pointer)) else { return Vec::new() };
     let with = |value: &Value| Some(plan(&base, &objects(&setting.alone(value))?, &Sources::default()));
     let alone: Vec<_> = setting.candidates.iter().filter_map(with).collect();
-    if alone.iter().any(|plan| !plan.objects.is_empty()) {
-        return alone;
-    }
-    let golden = effects::in_golden_cases(&setting.pointer);
+    let changes_alone = alone.iter().any(|plan| !plan.objects.is_empty());
+    let golden = if changes_alone { Vec::new() } else { effects::in_golden_cases(&setting.pointer) };
     let pairs = golden.into_iter().chain(effects::with_other_settings(&setting.pointer));
-    pairs.filter_map(|(with, without)| between(&without, &with)).collect()
+    alone.into_iter().chain(pairs.filter_map(|(with, without)| between(&without, &with))).collect()
 }
 
 #[test]

@@ -144,7 +144,8 @@ impl Pod {
         }
         let here = pod.folder.path().to_str().unwrap();
         let programs = Image::programs().to_str().unwrap();
-        for (name, text) in scripts() {
+        // The chart has `init.sh` only with `initSql`.
+        for (name, text) in scripts().into_iter().filter(|(name, _)| name != "init.sh") {
             let mut text = text.replace("/tmp/", &format!("{here}/tmp/"));
             text = text.replace("/rqlite/file/data", &format!("{here}/data"));
             text = text.replace("/etc/rqlite-", &format!("{here}/etc/rqlite-"));

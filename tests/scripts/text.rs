@@ -1,12 +1,14 @@
 //! Tests the syntax of the scripts, and runs shellcheck on them.
 
+use std::fs;
 use std::process::{Command, Output};
 
 use libtest_mimic::Completion;
 use rqchart_tests::programs;
+use tempfile::TempDir;
 
 use crate::Test;
-use crate::pod::{Image, Pod, scripts};
+use crate::pod::{Image, scripts};
 
 pub fn tests() -> Vec<Test> {
     let mut tests = crate::tests![busybox_can_parse_each_script];
@@ -14,10 +16,18 @@ pub fn tests() -> Vec<Test> {
     tests
 }
 
+fn folder_with_scripts() -> TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    for (name, text) in scripts() {
+        fs::write(folder.path().join(name), text).unwrap();
+    }
+    folder
+}
+
 fn busybox_can_parse_each_script() {
-    let pod = Pod::new("rqdb-0");
+    let folder = folder_with_scripts();
     for (name, _) in scripts() {
-        let check = Command::new(Image::programs().join("sh")).arg("-n").arg(pod.path("scripts").join(&name)).output();
+        let check = Command::new(Image::programs().join("sh")).arg("-n").arg(folder.path().join(&name)).output();
         assert_no_output(&name, &check.unwrap());
     }
 }
@@ -26,9 +36,9 @@ fn shellcheck_finds_nothing() -> Completion {
     let Some(shellcheck) = programs::on_path("shellcheck") else {
         return Completion::ignored_with("shellcheck is not on PATH");
     };
-    let pod = Pod::new("rqdb-0");
+    let folder = folder_with_scripts();
     let mut check = Command::new(shellcheck);
-    check.args(["-x", "-s", "sh", "-P"]).arg(pod.path("scripts")).current_dir(pod.path("scripts"));
+    check.args(["-x", "-s", "sh", "-P"]).arg(folder.path()).current_dir(folder.path());
     check.args(scripts().into_iter().map(|(name, _)| name));
     // The program runs these in pods.
     let live = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/live/src");

@@ -1,5 +1,6 @@
 //! The commands for a running cluster, as far as they need only an API server. `tests/live` has those that need pods.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
@@ -71,7 +72,9 @@ fn copies_in_a_bucket_are_listed_and_read_with_rclone() {
     let Some(rclone) = or_skip(programs::find("RCLONE", "rclone")) else { return };
     let bucket = tempfile::tempdir().unwrap();
     let own = "rqdb.db-20260102T020000Z.sqlite.gz";
-    for name in [own, "rqdb.other-20260102T020000Z.sqlite.gz", "rqdb.db-2-20260102T020000Z.sqlite.gz", "notes"] {
+    let (other_namespace, longer_name) =
+        ("rqdb.other-20260102T020000Z.sqlite.gz", "rqdb.db-2-20260102T020000Z.sqlite.gz");
+    for name in [own, other_namespace, longer_name, "notes"] {
         fs::write(bucket.path().join(name), "rows").unwrap();
     }
     let run = |arguments: &[&str]| {
@@ -84,5 +87,11 @@ fn copies_in_a_bucket_are_listed_and_read_with_rclone() {
         shell.env("RCLONE", &rclone).env("NAME", "rqdb").env("NAMESPACE", "db").env("FOLDER", bucket.path());
         stdout(&shell.output().unwrap())
     };
-    assert_eq!([run(&["list"]), run(&["read", own])], [format!("4;{own}\n"), "rows".to_owned()]);
+    run(&["keep", own]);
+    assert!(bucket.path().join(format!("{own}.rqchart-keep")).is_file());
+    // The list has the copies of all releases, and its first line says which are those of this one.
+    let list = format!("rqdb.db\n4;{own}\n4;{longer_name}\n4;{other_namespace}\n");
+    let lines =
+        |text: &str| (text.lines().next().map(str::to_owned), text.lines().map(str::to_owned).collect::<BTreeSet<_>>());
+    assert_eq!((lines(&run(&["list"])), run(&["read", own])), (lines(&list), "rows".to_owned()));
 }

@@ -128,6 +128,11 @@ pub(crate) fn replicas(set: &Manifest) -> Option<u32> {
     set.object["spec"]["replicas"].as_u64()?.try_into().ok()
 }
 
+/// Whether an object is the ConfigMap with the scripts of a release that has `initSql`.
+pub(crate) fn has_init_sql(object: &Value) -> bool {
+    object["kind"] == "ConfigMap" && object["data"]["init.sh"].is_string()
+}
+
 pub(crate) fn is_deleted(object: &Manifest) -> bool {
     object.text("/metadata/deletionTimestamp").is_some()
 }

@@ -119,7 +119,7 @@ fn _changes_are_send(
 ) {
     fn check(_: impl Send) {}
     let options = &ApplyOptions::default();
-    check(async { cluster.load_first_copy(&cluster.download_first_copy(change.0, None).await?).await });
+    check(async { cluster.install_from_copy(change.1, cluster.download_first_copy(change.0, None).await?).await });
     check((cluster.prepare_apply(change.0, options), cluster.apply(change.1), cluster.finish(change.2, options)));
     check((
         cluster.unfinished(change.0),

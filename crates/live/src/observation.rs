@@ -181,9 +181,17 @@ pub struct Backups {
     pub has_failed: bool,
     /// Whether it is suspended.
     pub is_suspended: bool,
-    /// The local disk that the job requests, in bytes, and how many copies of the database it holds there.
     #[serde(skip)]
-    pub(crate) room: Option<(u64, u64)>,
+    pub(crate) disk: Option<JobDisk>,
+}
+
+/// The local disk of the backup job, in bytes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct JobDisk {
+    pub(crate) request: u64,
+    pub(crate) limit: Option<u64>,
+    /// How many copies of the database the job holds there.
+    pub(crate) copies: u64,
 }
 
 /// A certificate that the pods use.

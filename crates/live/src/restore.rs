@@ -53,6 +53,10 @@ impl Release {
     /// its users lack a permission.
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
         let (name, file, content) = self.check_source(source).await?;
+        self.prepare_checked(name, file, content).await
+    }
+
+    async fn prepare_checked(&self, name: String, file: Checked, content: Content) -> Result<Restore> {
         let look = self.look_before_restore().await?;
         if look.seen.only_pod_if_damaged().is_some() {
             return Ok(Restore { name, content, replaced_bytes: 0, scales_in: false, starts_empty: true, file });

@@ -101,12 +101,6 @@ impl Release {
         self.jobs().download(&self.required_cron_job().await?, wanted, path).await
     }
 
-    /// Keeps the job from deleting the copies that have this release's name now.
-    pub(crate) async fn protect_copies(&self) -> Result<()> {
-        let cron_job = self.required_cron_job().await?;
-        self.jobs().with_store(&cron_job, |store| async move { store.protect_copies().await }).await
-    }
-
     fn jobs(&self) -> Jobs<'_> {
         Jobs { api: &self.api, options: &self.options, commands: self.commands() }
     }
@@ -131,6 +125,11 @@ impl Jobs<'_> {
     /// Downloads a copy from the store of a CronJob: one with a name, or the newest one of a release. Returns its name.
     pub(crate) async fn download(&self, cron_job: &Manifest, wanted: Option<&str>, path: &Path) -> Result<String> {
         self.with_store(cron_job, |store| async move { store.download(wanted, path).await }).await
+    }
+
+    /// Keeps a CronJob from deleting the copies that have its release's name now.
+    pub(crate) async fn protect_copies(&self, cron_job: &Manifest) -> Result<()> {
+        self.with_store(cron_job, |store| async move { store.protect_copies().await }).await
     }
 
     /// Returns the pods of a Job, the oldest first.

@@ -25,7 +25,7 @@ fn argo_cd_deploys_a_release_and_keeps_its_data() {
     let Some(argocd) = or_skip(controller("ARGOCD", "argocd", "applications.argoproj.io")) else { return };
     let Some(redis_server) = or_skip(programs::find("REDIS_SERVER", "redis-server")) else { return };
     let Some(busybox) = or_skip(programs::busybox()) else { return };
-    let site = Site::new(&busybox);
+    let site = Site::new(&busybox, &["--set", "initSql.text=CREATE TABLE first AS SELECT 7"]);
 
     let (redis, repo_server) = (reserve_port(), reserve_port());
     let _redis =
@@ -64,6 +64,8 @@ fn argo_cd_deploys_a_release_and_keeps_its_data() {
     };
     wait("{.status.sync.status}=Synced");
     wait("{.status.health.status}=Healthy");
+    let rqchart = programs::rqchart_folder().join("rqchart");
+    assert_eq!(site.shell(&format!("{} shell -n db -c 'SELECT * FROM first'", rqchart.display())), "7\n");
     // Compare again, now that the API server has added its defaults. Argo CD removes the annotation when it has done so.
     site.shell("kubectl -n argocd annotate application/rqdb argocd.argoproj.io/refresh=hard");
     site.shell("until [ -z \"$(kubectl -n argocd get application/rqdb -o jsonpath='{.metadata.annotations.argocd\\.argoproj\\.io/refresh}')\" ]; do sleep 1; done");

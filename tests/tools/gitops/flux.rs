@@ -13,7 +13,7 @@ fn flux_deploys_a_release_and_keeps_its_data_and_scripts() {
     let Some(source) = or_skip(controller("SOURCE_CONTROLLER", "source-controller", crds[0])) else { return };
     let Some(kustomize) = or_skip(controller("KUSTOMIZE_CONTROLLER", "kustomize-controller", crds[1])) else { return };
     let Some(busybox) = or_skip(programs::busybox()) else { return };
-    let site = Site::new(&busybox);
+    let site = Site::new(&busybox, &[]);
 
     let start = |program, name, arguments: &str| {
         let arguments = format!("--metrics-addr={} --health-addr={} {arguments}", reserve_port(), reserve_port());

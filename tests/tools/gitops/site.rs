@@ -31,16 +31,19 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// Renders the release `rqdb` for the namespace `db`, and commits it.
-    pub(super) fn new(busybox: &Path) -> Self {
+    /// Renders the release `rqdb` for the namespace `db`, with more flags, and commits it.
+    pub(super) fn new(busybox: &Path, flags: &[&str]) -> Self {
         let namespace = NAMESPACE.lock().unwrap_or_else(PoisonError::into_inner);
         let folder = TempDir::new().unwrap();
         let path = folder.path();
         for part in ["git/databases/deploy", "web/cgi-bin"] {
             fs::create_dir_all(path.join(part)).unwrap();
         }
-        fs::write(path.join("git/databases/deploy/rqdb.yaml"), documented::template(path, &["rqdb", "-n", "db"]))
-            .unwrap();
+        fs::write(
+            path.join("git/databases/deploy/rqdb.yaml"),
+            documented::template(path, &[&["rqdb", "-n", "db"], flags].concat()),
+        )
+        .unwrap();
         documented::write(&path.join("git/databases/rqdb"), &documented::files(documented::PAGE)[..1]);
         fs::write(path.join("web/cgi-bin/git"), GIT_SCRIPT.replace('@', &path.display().to_string())).unwrap();
         let address = reserve_port();

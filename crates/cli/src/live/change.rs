@@ -58,16 +58,10 @@ impl ChangeArgs {
         }
         print("")?;
         confirm(self.yes).await?;
-        let restore = format!(
-            "Once it runs, load the copy: rqchart restore {} -n {} --from-copy {}",
-            desired.release(),
-            cluster.namespace(),
-            copy.name
-        );
-        let revision = cluster.apply(&change).await.map_err(|error| Failure::new(format!("{error}\n{restore}")))?;
-        cluster.load_first_copy(&copy).await?;
+        let restored = format!("Restored: each node has the rows of {}.", copy.name);
+        let revision = cluster.install_from_copy(&change, copy).await?;
         end_bar();
-        print(&format!("Restored: each node has the rows of {}.", copy.name))?;
+        print(&restored)?;
         done(desired, &revision)
     }
 

@@ -183,7 +183,6 @@ pub struct Issuer {
     pub kind: Kind,
     /// The API group of an external issuer, such as `awspca.cert-manager.io`.
     #[serde(default = "default_issuer_group")]
-    #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "access", "effect": "none" }))]
     pub group: DnsName,
     /// Extra names that the certificate is valid for. It always has those of the pods and Services.
     #[serde(default)]

@@ -52,7 +52,7 @@ pub(crate) fn cases() -> Vec<Case> {
         (small(json!({})), vec![]),
         (
             small(json!({ "ephemeral-storage": "2Gi" })),
-            vec!["error invalid-quantity /backup/scheduled/resources/requests/ephemeral-storage"],
+            vec!["error invalid-quantity /backup/scheduled/resources/limits/ephemeral-storage"],
         ),
     ]
 }

@@ -9,13 +9,13 @@ use rqchart::Manifest;
 use rqchart::plan::scripts_of;
 use rqchart_core::plan::quoted;
 
-use super::Source;
 use super::source::{Checked, check, temporary};
-use crate::apply::Desired;
+use crate::apply::{Change, Desired};
 use crate::cluster::Cluster;
 use crate::content::Content;
 use crate::error::{Error, Result};
 use crate::kubernetes::{named, of_kind};
+use crate::revision::Revision;
 use crate::scheduled::Jobs;
 
 /// The kinds of the release's objects that the pod with the download needs.
@@ -29,55 +29,78 @@ pub struct FirstCopy {
     pub name: String,
     /// What it contains.
     pub content: Content,
-    release: String,
     file: Checked,
+    job: NewJob,
+}
+
+/// The backup job of a release that isn't installed yet.
+#[derive(Debug)]
+struct NewJob {
+    release: String,
+    cron_job: Manifest,
+    /// The objects of the release that its pod needs.
+    needed: Vec<Manifest>,
 }
 
 impl Cluster {
     /// Downloads a copy from the store that `backup.scheduled` of a new release names, and checks it. Leaves nothing in the cluster.
     ///
-    /// `copy` is as in [`Source::Scheduled`]. `None` means the newest copy with the release's own name and namespace.
+    /// `copy` is as in [`Source::Scheduled`](super::Source::Scheduled). `None` means the newest copy with the release's own name and namespace.
     ///
     /// # Errors
     /// If the release exists or has no scheduled backups, or if the copy is missing, damaged, or encrypted with another key.
     pub async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
-        let (release, cron_job) = (desired.release.clone(), self.backup_job_of_new(desired, copy).await?);
-        let jobs = Jobs { api: &self.api, options: &self.options, commands: self.commands(&release) };
-        let (path, mut created) = (temporary()?.into_temp_path(), Vec::new());
-        let download = async {
-            for object in desired.objects.iter().filter(|object| NEEDED.contains(&object.kind.as_str())) {
+        let cron_job = self.backup_job_of_new(desired, copy).await?.clone();
+        let is_needed = |it: &&Manifest| NEEDED.contains(&it.kind.as_str()) && it.namespace == cron_job.namespace;
+        let needed = desired.objects.iter().filter(is_needed).cloned().collect();
+        let job = NewJob { release: desired.release.clone(), cron_job, needed };
+        let (jobs, path) = (self.jobs(&job), temporary()?.into_temp_path());
+        let name = self.with_objects(&job.needed, jobs.download(&job.cron_job, copy, &path)).await?;
+        let (file, content) = check(Checked::Temporary(path), &name, &self.options).await?;
+        Ok(FirstCopy { name, content, file, job })
+    }
+
+    /// Applies the change that installs a release, and loads the copy. The release's job never deletes the copies that exist now.
+    ///
+    /// # Errors
+    /// As for [`apply`](Self::apply) and [`Release::restore`](crate::Release::restore). The release may be empty then, and the
+    /// error names the command that loads the copy.
+    pub async fn install_from_copy(&self, change: &Change, copy: FirstCopy) -> Result<Revision> {
+        let FirstCopy { name, content, file, job } = copy;
+        // First, because the job can run as soon as it is installed, also if this is interrupted.
+        self.with_objects(&job.needed, self.jobs(&job).protect_copies(&job.cron_job)).await?;
+        let restore = self.commands(&job.release).rqchart("restore", &format!("--from-copy {}", quoted(&name)));
+        let install = async {
+            let revision = self.apply(change).await?;
+            let release = self.release(Some(&job.release)).await?;
+            let restore = release.prepare_checked(name, file, content).await?;
+            release.lock().hold(release.replace_data(&restore)).await.map(|()| revision)
+        };
+        let advice = format!("The release may be empty. Once it runs, this loads the copy: {restore}");
+        Box::pin(install).await.map_err(|error| error.and(&advice))
+    }
+
+    fn jobs(&self, job: &NewJob) -> Jobs<'_> {
+        Jobs { api: &self.api, options: &self.options, commands: self.commands(&job.release) }
+    }
+
+    /// Creates the objects that don't exist, does some work, and deletes them again.
+    async fn with_objects<T>(&self, needed: &[Manifest], work: impl Future<Output = Result<T>>) -> Result<T> {
+        let mut created = Vec::new();
+        let create_and_work = async {
+            for object in needed {
                 let Some(objects) = self.api.like(object).await? else { continue };
-                if object.namespace == cron_job.namespace && objects.get(&object.name).await?.is_none() {
+                if objects.get(&object.name).await?.is_none() {
                     created.push((objects.create(&object.object).await?, objects));
                 }
             }
-            jobs.download(cron_job, copy, &path).await
+            work.await
         };
-        let name = download.await;
+        let result = Box::pin(create_and_work).await;
         for (object, objects) in created {
             objects.delete_exactly(&object, DeleteParams::background()).await?;
         }
-        let name = name?;
-        let (file, content) = check(Checked::Temporary(path), &name, &self.options).await?;
-        Ok(FirstCopy { name, content, release, file })
-    }
-
-    /// Loads the copy into the release that was installed for it. The release's job never deletes the copies that exist now.
-    ///
-    /// # Errors
-    /// As for [`Release::restore`](crate::Release::restore). The release may be empty then, and the error names the command that loads the copy.
-    pub async fn load_first_copy(&self, copy: &FirstCopy) -> Result<()> {
-        let load = async {
-            let release = self.release(Some(&copy.release)).await?;
-            release.protect_copies().await?;
-            let mut restore = release.prepare_restore(Source::File(copy.file.path())).await?;
-            restore.name.clone_from(&copy.name);
-            release.lock().hold(release.replace_data(&restore)).await
-        };
-        let restore = self.commands(&copy.release).rqchart("restore", &format!("--from-copy {}", quoted(&copy.name)));
-        Box::pin(load)
-            .await
-            .map_err(|error| error.and(&format!("The release may be empty. This loads the copy: {restore}")))
+        result
     }
 
     /// Returns the CronJob of a release that can start from a copy.

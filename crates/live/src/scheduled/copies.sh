@@ -18,7 +18,7 @@ if [ -n "${FOLDER-}" ]; then
     rclone cat --retries 1 --low-level-retries 2 ":crypt:${2%.bin}"
     ;;
   read:*) rclone cat "$FOLDER/$2" ;;
-  keep:*) echo 'The backup job keeps this copy and the older ones.' | rclone rcat "$FOLDER/$2.keep" ;;
+  keep:*) echo 'The backup job keeps this copy and the older ones.' | rclone rcat "$FOLDER/$2.rqchart-keep" ;;
   esac
 else
   cd /backups
@@ -29,6 +29,6 @@ else
     for file in ./*-$time.sqlite; do [ ! -f "$file" ] || echo "$(stat -c %s "$file");${file#./}"; done
     ;;
   read) cat "./$2" ;;
-  keep) : >"./$2.keep" && sync ;;
+  keep) : >"./$2.rqchart-keep" && sync ;;
   esac
 fi

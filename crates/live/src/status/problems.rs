@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::error::Error;
 use crate::kubernetes::ordinal;
-use crate::observation::{Backups, Certificate, Observation, Phase, SeenPod};
+use crate::observation::{Backups, Certificate, JobDisk, Observation, Phase, SeenPod};
 use crate::outage::{self, Outage};
 
 /// Pods are asked at slightly different times, so a small lag is normal while clients write.
@@ -296,13 +296,24 @@ fn missing_backups(seen: &Observation, backups: &Backups) -> Option<Problem> {
 }
 
 fn small_backup_disk(seen: &Observation, backups: &Backups) -> Option<Problem> {
-    let (requested, copies) = backups.room?;
+    let JobDisk { request, limit, copies } = backups.disk?;
     let needed = seen.leader()?.1.database_bytes.saturating_mul(copies);
-    (needed > requested).then(|| {
-        let (requested, needed) = (requested >> 20, needed.div_ceil(1 << 20));
-        let message = format!("the backup job requests {requested}Mi of local disk, but its {copies} copies of the database need {needed}Mi");
-        let setting = format!("backup.scheduled.resources.requests.ephemeral-storage={}Gi", (needed * 3 / 2).div_ceil(1024));
-        Problem::warning(ProblemKind::BackupDisk, message, seen.commands.rqchart("apply", &format!("--reuse-values --set {setting}")))
+    (needed > request).then(|| {
+        let (request, needed) = (request >> 20, needed.div_ceil(1 << 20));
+        let message = format!(
+            "the backup job requests {request}Mi of local disk, but its {copies} copies of the database need {needed}Mi"
+        );
+        let gibibytes = (needed * 3 / 2).div_ceil(1024);
+        // A request above the limit is refused.
+        let keys = ["requests"].into_iter().chain(limit.filter(|limit| limit >> 30 < gibibytes).map(|_| "limits"));
+        let flags: String = keys
+            .map(|key| format!(" --set backup.scheduled.resources.{key}.ephemeral-storage={gibibytes}Gi"))
+            .collect();
+        Problem::warning(
+            ProblemKind::BackupDisk,
+            message,
+            seen.commands.rqchart("apply", &format!("--reuse-values{flags}")),
+        )
     })
 }
 

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::error::Result;
 use crate::kubernetes::{items, named};
-use crate::observation::{Backups, Certificate};
+use crate::observation::{Backups, Certificate, JobDisk};
 use crate::observe::objects::bytes;
 use crate::pem::expiry;
 use crate::release::Release;
@@ -21,11 +21,11 @@ impl Release {
         let time = |pointer| job.text(pointer)?.parse::<Timestamp>().ok();
         let last_copy = time("/status/lastSuccessfulTime");
         let pod = job.pod_template().map_or(&Value::Null, |template| &template["spec"]);
-        let request = bytes(&pod["containers"][0]["resources"]["requests"]["ephemeral-storage"]);
+        let disk = |key: &str| bytes(&pod["containers"][0]["resources"][key]["ephemeral-storage"]);
         // With an upload, the copy and its gzip file are on the local disk, too.
         let copies = if named(&pod["containers"], "upload").is_null() { 3 } else { 5 };
         Ok(Backups {
-            room: request.map(|request| (request, copies)),
+            disk: disk("requests").map(|request| JobDisk { request, limit: disk("limits"), copies }),
             cron_job: Some(job.name.clone()),
             last_copy,
             has_failed: time("/status/lastScheduleTime") > last_copy

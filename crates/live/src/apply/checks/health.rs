@@ -12,7 +12,7 @@ use crate::apply::actions::for_server;
 use crate::apply::quorum::check_pods;
 use crate::cluster::Cluster;
 use crate::error::{Error, ErrorKind, Result, answered};
-use crate::kubernetes::{manifest, of_kind, ordinal, replicas};
+use crate::kubernetes::{has_init_sql, manifest, of_kind, ordinal, replicas};
 use crate::observation::{Observation, SeenPod};
 use crate::release::Release;
 use crate::revision::RevisionStatus;
@@ -69,8 +69,7 @@ impl Cluster {
             return Ok(found);
         };
         let size = || async { Ok(self.release(Some(name)).await?.look().await?.leader()?.1.database_bytes) };
-        let has_init_sql =
-            of_kind(&change.found.objects, "ConfigMap").iter().any(|it| it.object["data"]["init.sh"].is_string());
+        let has_init_sql = change.found.objects.iter().any(|it| has_init_sql(&it.object));
         let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
         let restore = self.commands(name).rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
         match answered(self.options.retry_for(PATIENCE, size).await)? {

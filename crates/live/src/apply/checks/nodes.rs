@@ -103,6 +103,20 @@ mod tests {
     use crate::kubernetes::manifest;
 
     #[test]
+    fn a_windows_node_matters_only_if_pods_fit_on_it() {
+        let warning = |values: &str, system: &str, taints: Value| {
+            let metadata = json!({ "name": "a", "labels": { "kubernetes.io/os": system } });
+            let node = manifest(json!({ "metadata": metadata, "spec": { "taints": taints } }));
+            let objects = render(values, &Target::default()).unwrap().objects();
+            windows_node(of_kind(&objects, "StatefulSet")[0], &[node])
+        };
+        assert!(warning("", "windows", json!([])).unwrap().contains("Windows node a"));
+        assert_eq!(warning("", "linux", json!([])), None);
+        assert_eq!(warning("", "windows", json!([{ "key": "os", "effect": "NoSchedule" }])), None);
+        assert_eq!(warning("nodeSelector: {kubernetes.io/os: linux}", "windows", json!([])), None);
+    }
+
+    #[test]
     fn the_reason_why_no_node_fits_is_named() {
         let node = |name: &str, pool: &str, taints: Value| {
             let metadata = json!({ "name": name, "labels": { "kubernetes.io/hostname": name, "pool": pool } });

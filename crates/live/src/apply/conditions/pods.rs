@@ -1,5 +1,6 @@
 //! Waits for pods, and says why they don't come up.
 
+use std::ops::ControlFlow::{Break, Continue};
 use std::time::Duration;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
@@ -12,7 +13,7 @@ use serde_json::Value;
 use crate::apply::quorum::check_pods;
 use crate::apply::run::Run;
 use crate::error::{Error, ErrorKind, Result};
-use crate::kubernetes::{items, ordinal, replicas, uid};
+use crate::kubernetes::{has_init_sql, items, ordinal, replicas, uid};
 
 /// A liveness probe needs half a minute to restart a container.
 const WATCH: Duration = Duration::from_mins(1);
@@ -60,8 +61,12 @@ impl Run<'_> {
             let attempt = || async {
                 let error = match check().await {
                     Err(error) if error.may_pass() => error,
-                    result => return result.map(|()| None),
+                    result => return result.map(|()| Break(Ok(()))),
                 };
+                // In a later change, a failure may be that of the old SQL: ConfigMaps take a minute to reach a pod.
+                if self.journal.previous.is_empty() && self.init_sql_failure(name).await.is_some() {
+                    return Ok(Break(Err(error)));
+                }
                 let status = self
                     .cluster
                     .api
@@ -70,11 +75,12 @@ impl Run<'_> {
                     .map(|set| set.object["status"].clone())
                     .unwrap_or_default();
                 let stage = ["observedGeneration", "replicas", "updatedReplicas"].map(|key| status[key].as_u64());
-                if stages.contains(&stage) { Err(error) } else { Ok(Some(stage)) }
+                if stages.contains(&stage) { Err(error) } else { Ok(Continue(stage)) }
             };
             match self.cluster.options.retry(attempt).await {
-                Ok(None) => return Ok(()),
-                Ok(Some(stage)) => stages.push(stage),
+                Ok(Break(Ok(()))) => return Ok(()),
+                Ok(Continue(stage)) => stages.push(stage),
+                Ok(Break(Err(error))) => return Err(self.with_causes(name, Error::failed(error.to_string())).await),
                 Err(error) if error.kind() == ErrorKind::Failed => return Err(self.with_causes(name, error).await),
                 Err(error) => return Err(error),
             }
@@ -116,6 +122,12 @@ impl Run<'_> {
         Ok((set, pods))
     }
 
+    /// Returns why pod 0 of a StatefulSet can't run `initSql`.
+    async fn init_sql_failure(&self, set: &str) -> Option<String> {
+        self.revision.objects.iter().find(|object| has_init_sql(object))?;
+        self.release_of(set).await.ok()?.init_sql_failure(&format!("{set}-0")).await
+    }
+
     /// Adds what only events tell: a volume that can't be made or mounted, or a pod that can't be created.
     async fn with_causes(&self, name: &str, mut error: Error) -> Error {
         let Ok((set, pods)) = self.set_with_pods(name).await else { return error };
@@ -154,9 +166,7 @@ impl Run<'_> {
         {
             error = error.and(&format!("Kubernetes reports: {message}"));
         }
-        if let Ok(release) = self.release_of(name).await
-            && let Some(reason) = release.init_sql_failure(&format!("{name}-0")).await
-        {
+        if let Some(reason) = self.init_sql_failure(name).await {
             return error.and(&format!("The SQL of initSql fails: {reason}\nCorrect it, and run this again"));
         }
         match broken.first() {

@@ -52,6 +52,20 @@ fn each_state_has_its_cause_first() {
 }
 
 #[test]
+fn the_advice_for_a_small_backup_disk_raises_a_limit_that_is_too_low() {
+    let seen = healthy(1, 0).with_state(&[0], |state| state.database_bytes = 400 << 20);
+    let advice = |request: u64, limit: Option<u64>| {
+        let disk = JobDisk { request: request << 30, limit: limit.map(|limit| limit << 30), copies: 5 };
+        let problem = small_backup_disk(&seen, &Backups { disk: Some(disk), ..Backups::default() })?;
+        Some(problem.next.split(" --set backup.scheduled.resources.").skip(1).collect::<Vec<_>>().join(" "))
+    };
+    assert_eq!(advice(2, None), None);
+    assert_eq!(advice(1, None).unwrap(), "requests.ephemeral-storage=3Gi");
+    assert_eq!(advice(1, Some(3)).unwrap(), "requests.ephemeral-storage=3Gi");
+    assert_eq!(advice(1, Some(2)).unwrap(), "requests.ephemeral-storage=3Gi limits.ephemeral-storage=3Gi");
+}
+
+#[test]
 fn the_margin_counts_voters_that_follow_the_leader() {
     assert_eq!(
         [healthy(1, 0), healthy(3, 2), healthy(4, 0), healthy(5, 0)].map(|seen| seen.margin()),
