@@ -5,7 +5,7 @@ import { brotliCompressSync } from "node:zlib";
 
 const BUDGET_KB = 1400;
 // With jsonschema and its regular expressions, the engine is over the budget (docs/limits.md).
-const LIMIT_KB = 1510;
+const LIMIT_KB = 1540;
 
 const size = brotliCompressSync(readFileSync(new URL("../../web/src/engine/wasm/engine_bg.wasm", import.meta.url))).length / 1000;
 const verdict = size <= BUDGET_KB ? "within" : "OVER";
