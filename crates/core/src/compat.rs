@@ -5,7 +5,7 @@
 #![expect(deprecated)]
 
 #[macro_use]
-mod frozen;
+pub(crate) mod frozen;
 pub(crate) mod findings;
 pub(crate) mod schema;
 pub(crate) mod settings;
@@ -21,10 +21,6 @@ use crate::release::Release;
 use crate::settings::Quantity;
 use crate::settings::latest::ScheduledBackup;
 use crate::topology::{Metadata, Topology};
-use frozen::Frozen;
-
-/// Derived code names the type of a deprecated field, and would get a warning for it.
-pub(crate) type ReleasedIssuerKind = settings::IssuerKind;
 
 pub(crate) mod plan {
     pub use crate::plan::{ConsequenceKind as Kind, PlanVerdict as Verdict};
@@ -34,18 +30,6 @@ pub(crate) mod simulate {
     pub use crate::simulate::{
         Action as What, FailedCombination as Found, MAX_PODS as MOST_PODS, MAX_STEPS as MOST_STEPS,
     };
-}
-
-/// Returns settings for a deprecated field of the topology. The field beside it has all of them.
-pub(crate) fn freeze<T: Frozen<Successor: Clone>>(latest: &T::Successor) -> T {
-    T::freeze(latest.clone())
-}
-
-/// The same, for a field with a type of 1b64549.
-pub(crate) fn freeze_twice<T: Frozen<Successor: Frozen<Successor: Clone>>>(
-    latest: &<T::Successor as Frozen>::Successor,
-) -> T {
-    T::freeze(freeze(latest))
 }
 
 impl Topology {

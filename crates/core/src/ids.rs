@@ -1,6 +1,6 @@
 //! One table of everything that has an id. `rqchart explain` and docs/codes.md show it.
 //!
-//! Texts name a page of the manual as `docs/PAGE.md`. [`with_links`] turns that into a link.
+//! Texts name a page of the manual as `docs/PAGE.md`. [`crate::manual::with_links`] turns that into a link.
 
 pub mod obstacles;
 mod problems;
@@ -8,9 +8,6 @@ mod problems;
 use crate::diagnostic::{Code, Example};
 use crate::plan::ConsequenceKind;
 use crate::rules;
-
-/// The address of the manual's folder. An installed program doesn't have its pages.
-pub const MANUAL: &str = concat!(env!("CARGO_PKG_REPOSITORY"), "/blob/main/docs");
 
 /// Pairs of released names for one state. Each explains both.
 const SAME_STATE: [[&str; 2]; 2] = [["no-quorum", "quorum-lost"], ["pods-not-ready", "pod-not-ready"]];
@@ -86,18 +83,6 @@ pub fn other_name(name: &str) -> Option<&'static str> {
     SAME_STATE.iter().find(|pair| pair.contains(&name))?.iter().copied().find(|other| *other != name)
 }
 
-/// Replaces each `docs/PAGE` in a text by the result of `link` for `PAGE`, which may have an anchor.
-pub fn with_links(text: &str, link: impl Fn(&str) -> String) -> String {
-    let replace = |word: &str| match word.strip_prefix("docs/") {
-        Some(rest) => {
-            let page = rest.trim_end_matches(['.', ',']);
-            link(page) + &rest[page.len()..]
-        }
-        None => word.to_owned(),
-    };
-    text.split(' ').map(replace).collect::<Vec<_>>().join(" ")
-}
-
 /// The name, meaning and advice of an id.
 type Row = (&'static str, &'static str, &'static str);
 
@@ -133,10 +118,5 @@ mod tests {
             let names = |name| find(name).iter().map(|id| id.name).collect::<Vec<_>>();
             assert_eq!((names(one), names(other)), (vec![one, other], vec![other, one]));
         }
-    }
-
-    #[test]
-    fn a_link_ends_before_the_full_stop() {
-        assert_eq!(with_links("See docs/a.md#b. Or docs/c.md", |page| format!("<{page}>")), "See <a.md#b>. Or <c.md>");
     }
 }

@@ -22,6 +22,8 @@ pub mod ids;
 #[doc(hidden)]
 pub mod kinds;
 #[doc(hidden)]
+pub mod manual;
+#[doc(hidden)]
 pub mod metrics;
 pub mod picture;
 pub mod plan;

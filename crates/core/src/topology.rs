@@ -78,7 +78,7 @@ pub use uploader::Uploader;
 
 pub use crate::kinds::is_cluster_scoped;
 
-use crate::compat;
+use crate::compat::frozen::{freeze, freeze_twice};
 use crate::release::{ApiVersions, KubeVersion, Release};
 use crate::rqlited::Version;
 use crate::settings::latest::Values;
@@ -254,9 +254,9 @@ impl Topology {
             settings: Settings {
                 readers: values.readers,
                 #[expect(deprecated)]
-                backups: compat::freeze(&values.backup),
+                backups: freeze(&values.backup),
                 #[expect(deprecated)]
-                backup: compat::freeze_twice(&values.backup),
+                backup: freeze_twice(&values.backup),
                 backup_values: values.backup,
                 restore: values.restore,
                 init_sql: values.init_sql,

@@ -2,6 +2,7 @@
 
 use rqchart_core::diagnostic::{Example, Input, Rule};
 use rqchart_core::ids::{self, Id, IdKind};
+use rqchart_core::manual;
 use rqchart_core::rules;
 
 const HEAD: &str = "\
@@ -65,7 +66,7 @@ fn entry(id: &Id) -> String {
     let mut text = format!("\n### {}\n", id.name);
     for paragraph in [id.meaning, &advice, format!("{} {}", id.reported, other.unwrap_or_default()).trim()] {
         if !paragraph.is_empty() {
-            text.push_str(&format!("\n{}\n", ids::with_links(paragraph, |page| format!("[{page}]({page})"))));
+            text.push_str(&format!("\n{}\n", manual::with_links(paragraph, |page| format!("[{page}]({page})"))));
         }
     }
     for Example { severity, input } in id.examples {

@@ -11,7 +11,7 @@ use rqchart::cluster::parameters::{self, Parameter};
 use rqchart::cluster::{Clusters, KIND, stream};
 use rqchart::{Chart, Renderer, Target, objects};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::ids::MANUAL;
+use rqchart_core::manual::MANUAL;
 use serde_json::Value;
 
 use crate::failure::Failure;

@@ -3,6 +3,7 @@
 use clap::Args;
 use rqchart_core::diagnostic::{self, Example, Input};
 use rqchart_core::ids::{self, Id, IdKind};
+use rqchart_core::manual;
 use rqchart_core::schema::{Reference, Setting};
 use rqchart_core::search::{Topic, search};
 use serde_json::Value;
@@ -91,7 +92,7 @@ fn describe_id(id: &Id) -> String {
 }
 
 fn with_addresses(text: &str) -> String {
-    ids::with_links(text, |page| format!("{}/{page}", ids::MANUAL))
+    manual::with_links(text, |page| format!("{}/{page}", manual::MANUAL))
 }
 
 fn unknown(query: &str) -> Failure {

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use rqchart::cluster::stream;
-use rqchart_core::ids::MANUAL;
+use rqchart_core::manual::MANUAL;
 
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;

@@ -23,6 +23,18 @@ impl<T: Frozen> Frozen for Option<T> {
     }
 }
 
+/// Returns settings for a deprecated field of the topology. The field beside it has all of them.
+pub(crate) fn freeze<T: Frozen<Successor: Clone>>(latest: &T::Successor) -> T {
+    T::freeze(latest.clone())
+}
+
+/// The same, for a field with a type of 1b64549.
+pub(crate) fn freeze_twice<T: Frozen<Successor: Frozen<Successor: Clone>>>(
+    latest: &<T::Successor as Frozen>::Successor,
+) -> T {
+    T::freeze(freeze(latest))
+}
+
 /// Declares structs whose successors have the same names in the module `$next`.
 ///
 /// `shared` fields have the successor's types, and `frozen` fields have frozen ones. Newer fields come from the successor's default,

@@ -10,6 +10,9 @@ use super::frozen::Frozen;
 #[allow(clippy::wildcard_imports, reason = "the structs name most types of settings")]
 use crate::settings::*;
 
+/// Derived code names the type of a deprecated field, and would get a warning for it.
+pub(crate) type ReleasedIssuerKind = IssuerKind;
+
 frozen! {
     latest, "use the struct in `settings::latest`";
     Values: Default {

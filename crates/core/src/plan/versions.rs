@@ -3,7 +3,7 @@
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method};
 use super::upgrade;
-use crate::ids::MANUAL;
+use crate::manual::MANUAL;
 use crate::rqlited::Version;
 
 /// The last version 9. Version 10 can read its databases.

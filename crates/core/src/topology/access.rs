@@ -7,7 +7,7 @@ use super::certificates::{issued_secret, tls_mount};
 use super::container::secret_source;
 use super::metadata::checksum;
 use super::{Certificate, Member, Mount, Names, certificates};
-use crate::compat;
+use crate::compat::frozen::{freeze, freeze_twice};
 use crate::release::Release;
 use crate::settings::latest::{Tls, Values};
 use crate::settings::{Auth, Password, Permission, Text, User};
@@ -99,9 +99,9 @@ impl Access {
             auth: auth.clone(),
             tls_values: tls.clone(),
             #[expect(deprecated)]
-            tls_settings: compat::freeze(tls),
+            tls_settings: freeze(tls),
             #[expect(deprecated)]
-            tls: compat::freeze_twice(tls),
+            tls: freeze_twice(tls),
         }
     }
 

@@ -7,7 +7,8 @@ use serde::Serialize;
 
 use super::container::MountPoint;
 use super::{Member, Names, placeholder};
-use crate::compat;
+use crate::compat::frozen::freeze;
+use crate::compat::settings::ReleasedIssuerKind;
 use crate::release::Release;
 use crate::settings::TlsSide;
 use crate::settings::latest::Values;
@@ -28,7 +29,7 @@ pub struct Certificate {
     #[doc(hidden)]
     #[deprecated(note = "use `issuer_kind_name`: external issuers have other kinds")]
     #[serde(skip)]
-    pub issuer_kind: compat::ReleasedIssuerKind,
+    pub issuer_kind: ReleasedIssuerKind,
     /// The common name, if peers check one.
     pub common_name: Option<String>,
     /// The DNS names that the certificate is valid for.
@@ -53,7 +54,7 @@ pub(super) fn resolve(values: &Values, names: &Names, release: &Release, members
             issuer_group: issuer.group.to_string(),
             issuer_kind_name: issuer.kind.to_string(),
             #[expect(deprecated)]
-            issuer_kind: compat::freeze(&issuer.kind),
+            issuer_kind: freeze(&issuer.kind),
             common_name: side.common_name.map(ToString::to_string),
             dns_names,
             ip_addresses,

@@ -13,11 +13,11 @@ use std::fmt;
 
 use rqchart::Manifest;
 use rqchart::plan::inventory::is_claim_of;
-use rqchart_core::ids::MANUAL;
 use rqchart_core::ids::obstacles::{
     self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_SAFE_STEPS, QUOTA,
     REJECTED, UNHEALTHY,
 };
+use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate};
 use serde::Serialize;
 

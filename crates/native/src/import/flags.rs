@@ -1,6 +1,6 @@
 //! Turns the flags of an old rqlited into settings of a new release. The schema knows the flag of each setting that tunes rqlite.
 
-use rqchart_core::ids::MANUAL;
+use rqchart_core::manual::MANUAL;
 use rqchart_core::rqlited::{Flag, Kind, Version};
 use rqchart_core::rules::is_reserved_argument;
 use rqchart_core::schema::{self, Reference, Setting};

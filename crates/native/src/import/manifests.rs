@@ -19,7 +19,7 @@ mod shorten;
 mod tests;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Findings};
-use rqchart_core::ids::MANUAL;
+use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! Finds what a cluster of another chart has, and the release that replaces it lacks.
 
-use rqchart_core::ids::MANUAL;
+use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, is_rqlite_image};
 
 use super::{flag, scripts_of};

@@ -1,6 +1,6 @@
 //! Writes the converted values with comments, and the Secrets that they name.
 
-use rqchart_core::ids::MANUAL;
+use rqchart_core::manual::MANUAL;
 use rqchart_core::schema;
 use rqchart_core::settings::{Auth, Password};
 use serde_json::{Value, json};

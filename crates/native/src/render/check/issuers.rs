@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
-use rqchart_core::ids::MANUAL;
+use rqchart_core::manual::MANUAL;
 use rqchart_core::rules::elsewhere::UNUSABLE_ISSUER;
 
 use crate::objects::{Manifest, list, needed_objects};
