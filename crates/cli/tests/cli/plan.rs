@@ -57,6 +57,13 @@ fn a_plan_lists_consequences_and_steps() {
 }
 
 #[test]
+fn the_restart_of_a_single_pod_is_in_the_singular() {
+    let run =
+        Workdir::with_values("replicas: 1\n").run("rqchart plan values.yaml values.yaml -r rqdb --set revision=b");
+    assert!(run.stdout().contains("StatefulSet/rqdb: rqdb-0 restarts. Too few voters stay up"), "{run}");
+}
+
+#[test]
 fn the_exit_code_is_the_verdict() {
     let session = plan_inputs().session(&[
         "rqchart plan values.yaml values.yaml",

@@ -42,7 +42,7 @@ fn every_scenario_is_played_on_the_default_cluster() {
       Run `rqchart recover rqdb --namespace default`. It shows what may be lost, and asks first.
 
     What to do in whole-restart, disk-lost-cold:
-      Scale the StatefulSet up again. The disks keep all data.
+      Scale the StatefulSet up again.
 
     What to do in two-down:
       Start or reconnect the machine. If it is gone for good, run `rqchart recover rqdb --namespace default --lost-node NODE`. If the only copy was on its local disk, restore a backup.

@@ -119,13 +119,17 @@ impl<'a> RestartingSet<'a> {
             [restart] => restart.pod.clone(),
             [first, .., last] => format!("{} to {}", first.pod, last.pod),
         };
+        let verb = |one, many| if restarts.len() == 1 { one } else { many };
         if stops {
-            let message = format!("{names} stop, and start again together. Reads and writes fail meanwhile");
+            let stop = verb("stops, and starts again", "stop, and start again together");
+            let message = format!("{names} {stop}. Reads and writes fail meanwhile");
             return draft.add_for_set(ConsequenceKind::WritePause, new, message);
         }
         match new.strategy {
             Strategy::OnDelete => {
-                let message = format!("{names} aren't updated until somebody deletes them");
+                let wait =
+                    verb("isn't updated until somebody deletes it", "aren't updated until somebody deletes them");
+                let message = format!("{names} {wait}");
                 draft.add_for_set(ConsequenceKind::RestartByHand, new, message);
                 // New pods start only when the existing ones have all their claims.
                 let action = if new.has_more_claims(old) {
@@ -147,18 +151,14 @@ impl<'a> RestartingSet<'a> {
         if lowest >= pods && pods > 0 {
             return; // no pod restarts
         }
+        let restart = verb("restarts", "restart one after the other");
         if restarts.iter().any(|restart| restart.standing.is_some_and(|standing| !standing.writes)) {
-            let message =
-                format!("{names} restart one after the other. Too few voters stay up, so writes fail each time");
+            let message = format!("{names} {restart}. Too few voters stay up, so writes fail each time");
             draft.add_for_set(ConsequenceKind::WritePause, new, message);
         } else {
             let leader =
                 if new.voting() > 0 { ". When the leader restarts, writes fail for about two seconds" } else { "" };
-            draft.add_for_set(
-                ConsequenceKind::RollingRestart,
-                new,
-                format!("{names} restart one after the other{leader}"),
-            );
+            draft.add_for_set(ConsequenceKind::RollingRestart, new, format!("{names} {restart}{leader}"));
         }
     }
 }

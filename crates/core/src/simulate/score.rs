@@ -71,7 +71,7 @@ fn repair(verdict: Verdict, writes: bool, until: Option<Until>, steps: &[Step]) 
             "Restore a backup with `rqchart restore RELEASE --from FILE`. Rows that are newer than the backup are gone."
         }
         Verdict::Led | Verdict::Split => INSPECT,
-        _ if matches!(until, Some(Until::ScaleUp)) => "Scale the StatefulSet up again. The disks keep all data.",
+        _ if matches!(until, Some(Until::ScaleUp)) => "Scale the StatefulSet up again.",
         _ if waits_for_return && cuts.is_empty() && has(Action::Drain) => {
             "Finish the maintenance, and run `kubectl uncordon NODE`."
         }
