@@ -58,9 +58,9 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
     scheduled_copies(release)?;
 
     let in_store = |lines: &str| other.ok(&format!("kubectl exec store -- sh -ec 'cd /store/copies/new; {lines}'"));
-    let count_plain =
-        format!("for file in *; do gunzip -c <$file 2>/dev/null || cat $file; done | grep -c \"{SECRET_ROW}\" || :");
-    assert_eq!(in_store(&count_plain)?.trim(), if is_encrypted { "0" } else { "2" });
+    let search = format!("(gunzip -c <$file 2>/dev/null || cat $file) | grep -q \"{SECRET_ROW}\"");
+    let copies = in_store(&format!("for file in *; do if {search}; then echo plain; else echo hidden; fi; done"))?;
+    assert_eq!(copies, if is_encrypted { "hidden\nhidden\n" } else { "plain\nplain\n" });
     let old_copies = in_store("ls")?;
     let (oldest, newest) = old_copies.trim().split_once('\n').expect("there are two copies");
     if is_encrypted {
