@@ -8,8 +8,17 @@ use rqchart_tests::skip::or_skip;
 
 use super::site::{Site, controller};
 
-/// Argo CD's API server, which doesn't run here, creates this project.
-const PROJECT: &str = r#"
+/// The controller needs these objects. They come from Argo CD's installation and from its API server, which doesn't run here.
+const SETTINGS: &str = r#"
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: argocd-cm, namespace: argocd, labels: { app.kubernetes.io/part-of: argocd } }
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: argocd-secret, namespace: argocd, labels: { app.kubernetes.io/part-of: argocd } }
+stringData: { server.secretkey: unused }
+---
 apiVersion: argoproj.io/v1alpha1
 kind: AppProject
 metadata: { name: default, namespace: argocd }
@@ -26,6 +35,7 @@ fn argo_cd_deploys_a_release_and_keeps_its_data() {
     let Some(redis_server) = or_skip(programs::find("REDIS_SERVER", "redis-server")) else { return };
     let Some(busybox) = or_skip(programs::busybox()) else { return };
     let site = Site::new(&busybox, &["--set", "initSql.text=CREATE TABLE first AS SELECT 7"]);
+    site.apply(SETTINGS);
 
     let (redis, repo_server) = (reserve_port(), reserve_port());
     let _redis =
@@ -49,7 +59,10 @@ fn argo_cd_deploys_a_release_and_keeps_its_data() {
     let component = |name, arguments: &str| {
         start(name, &format!("--redis {redis} --metrics-port {} {arguments}", reserve_port().port()))
     };
-    let arguments = "--address 127.0.0.1 --metrics-address 127.0.0.1 --disable-tls --client-ca-path ''";
+    // Argo CD 3.5 needs this flag to run without TLS, and 3.4 refuses it.
+    let help = site.shell(&format!("ARGOCD_BINARY_NAME=argocd-repo-server {} --help", argocd.display()));
+    let no_ca = if help.contains("--client-ca-path") { "--client-ca-path ''" } else { "" };
+    let arguments = format!("--address 127.0.0.1 --metrics-address 127.0.0.1 --disable-tls {no_ca}");
     let _server = component("argocd-repo-server", &format!("--port {} {arguments}", repo_server.port()));
     let arguments = format!("--repo-server {repo_server} --repo-server-plaintext --namespace argocd");
     let _controller = component("argocd-application-controller", &arguments);
@@ -57,7 +70,6 @@ fn argo_cd_deploys_a_release_and_keeps_its_data() {
     let plugin = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/argocd-plugin");
     let _plugin = start("argocd-cmp-server", &format!("--config-dir-path '{plugin}'"));
 
-    site.apply(PROJECT);
     site.apply_example("argocd.yaml");
     let wait = |condition: &str| {
         site.shell(&format!("kubectl -n argocd wait application/rqdb --timeout=5m --for='jsonpath={condition}'"));
