@@ -1,6 +1,9 @@
 //! All code that exists only for programs written against a released version. docs/stability.md has the promise.
 //!
 //! Each module here is re-exported at its older path. Only deprecated fields must stay in their structs, in `topology`.
+//!
+//! Put `#[doc(hidden)]` on the re-export of a type, not on the type. rustdoc lists no auto traits of a hidden type, so
+//! `cargo semver-checks` would report that it has lost `Send`.
 
 #![expect(deprecated)]
 

@@ -63,6 +63,7 @@ pub mod latest {
     pub use super::root::Values;
 }
 
+#[doc(hidden)]
 #[expect(deprecated)]
 pub use crate::compat::settings::{Backup, ClientTls, Issuer, IssuerKind, NodeTls, ScheduledBackup, Tls, Values};
 

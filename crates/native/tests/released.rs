@@ -161,3 +161,11 @@ fn typed_values_are_written_as_literals() {
     assert_eq!(topology.access.certificates[0].issuer, "ca");
     assert_eq!((topology.access.tls, topology.settings.backup), (typed.tls, typed.backup));
 }
+
+#[test]
+fn frozen_settings_can_move_between_threads() {
+    let both = (values::Values::default(), rqchart_core::settings::Values::default());
+    let copy = both.clone();
+    let moved = std::thread::spawn(move || copy).join().unwrap();
+    assert!(std::thread::scope(|scope| scope.spawn(|| moved == both).join().unwrap()));
+}

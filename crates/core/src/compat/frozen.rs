@@ -45,8 +45,8 @@ macro_rules! frozen {
         $(frozen { $($frozen:ident: $frozen_type:ty),* })?
         $(rest { $rest:expr })?
     })*) => {$(
-        #[doc(hidden)]
         #[deprecated(note = $note)]
+        #[allow(missing_docs, reason = "the successor has them")]
         #[derive(Debug, Clone, PartialEq)]
         pub struct $name {
             $($(pub $shared: $shared_type,)*)?

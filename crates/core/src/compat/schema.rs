@@ -50,20 +50,22 @@ fn find_lost(all: &Value, kept: &Value, path: &str, findings: &mut Vec<Diagnosti
 }
 
 /// The valid part of invalid values.
-#[doc(hidden)]
 #[deprecated(note = "`rqchart::render` reports the findings about the valid part, too")]
 #[derive(Debug, Clone)]
 pub struct ValidPart {
+    /// The values, with defaults in place of the mistakes.
     pub values: Values,
     part: PartlyValid,
 }
 
 impl ValidPart {
+    /// Returns the valid part of values, or `None` if there is none.
     pub fn of(values: &Value) -> Option<Self> {
         let part = PartlyValid::new(values)?;
         Some(Self { values: without_loss(&part.values).ok()?, part })
     }
 
+    /// Returns whether a finding about these values also holds for the original ones.
     pub fn supports(&self, finding: &Diagnostic) -> bool {
         self.part.supports(finding)
     }

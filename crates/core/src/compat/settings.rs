@@ -92,8 +92,8 @@ impl Values {
     }
 }
 
-#[doc(hidden)]
 #[deprecated(note = "`settings::latest::Issuer` has any kind")]
+#[expect(missing_docs)]
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum IssuerKind {
     #[default]
