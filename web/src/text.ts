@@ -246,7 +246,8 @@ export const TEXT = {
     access: (users: boolean, tls: boolean): string =>
       (users ? "Clients log in with a password." : "No password: whoever may connect can read and change all data.") + (tls ? " They use HTTPS." : ""),
     anonymous: "Clients without a password may reach the data: see auth.anonymous.",
-    pausedBackup: "The scheduled backups are paused.",
+    paused: "The release is paused: no pod runs, and clients can’t connect until you turn paused off.",
+    pausedBackup: (place: string): string => `Backups to ${place} are paused.`,
     noBackup: "No backups: a mistaken DELETE can’t be undone.",
   },
   diagram: {

@@ -179,6 +179,16 @@ test("the first view says what the user gets, and which risks remain", async (pa
   await risks.getByText("paused").waitFor();
 }, { isNew: true });
 
+test("a paused release promises neither a working database nor backups", async (page) => {
+  await importValues(page, `${PROTECTED}paused: true\n`);
+  const risks = page.locator(".overview .risk");
+  await expectCount(risks, 2);
+  assert.match((await risks.allTextContents()).join("\n"), /^The release is paused.*\nBackups to .* are paused\.$/);
+  await show(page, "Install");
+  await page.locator(".install .banner", { hasText: "no pod runs" }).waitFor();
+  await expectSteps(page, ["Create what the cluster needs", "Download both files", "Apply the manifests, and wait for the pods"]);
+}, { isNew: true });
+
 test("a pasted cluster replaces the user's own values only on request", async (page) => {
   await importValues(page, "replicas: 5\n");
   await paste(page, asRunning(render("prod", PROTECTED, "--namespace", "data")));

@@ -93,6 +93,7 @@ describe("the form", () => {
     assert.equal(titleOf("storageClassName"), "Storage class name");
     assert.equal(titleOf("ephemeral-storage"), "Ephemeral storage");
     assert.equal(titleOf("targetCPUUtilizationPercentage"), "Target CPU utilization percentage");
+    assert.equal(titleOf("initSql"), "Init SQL");
     assert.equal(titleOf("externalIPs"), "External IPs");
     assert.equal(titleOf("users-and-tls"), "Users and TLS");
   });

@@ -3,7 +3,7 @@ import type { Backup, Picture, Summary } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
 import { isRunning } from "../state/existing.ts";
 import { valueAt } from "../state/json.ts";
-import { findings, picture, summary, values } from "../state/results.ts";
+import { findings, isPaused, picture, summary, values } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { describeBackup } from "./backup.ts";
 
@@ -18,13 +18,13 @@ function factsOf({ sets, users, tls, backups }: Picture, { voters, mayLose }: Su
   const volume = sets[0]?.pods[0]?.volumes[0];
   const isEphemeral = volume?.ephemeral !== false;
   const isOpen = findings.value.some(({ path }) => path === "/auth/anonymous");
-  const isPaused = valueAt(values.value, "/backup/scheduled/suspend") === true;
+  const isSuspended = valueAt(values.value, "/backup/scheduled/suspend") === true;
   const backupFact = ({ place, schedule }: Backup): Fact =>
-    isPaused && schedule !== null
-      ? { text: overview.pausedBackup, isRisk: true }
+    isPaused.value || (isSuspended && schedule !== null)
+      ? { text: overview.pausedBackup(place), isRisk: true }
       : { text: `${TEXT.diagram.backupPlace(place, describeBackup(schedule))}.`, isRisk: false };
   return [
-    { text: overview.copies(voters, mayLose), isRisk: mayLose === 0 },
+    isPaused.value ? { text: overview.paused, isRisk: true } : { text: overview.copies(voters, mayLose), isRisk: mayLose === 0 },
     { text: isEphemeral ? overview.noDisk : overview.disk(volume.size), isRisk: isEphemeral },
     { text: users && isOpen ? overview.anonymous : overview.access(users, tls), isRisk: !users || isOpen },
     ...(backups.length === 0 ? [{ text: overview.noBackup, isRisk: true }] : backups.map(backupFact)),

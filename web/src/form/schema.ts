@@ -66,7 +66,7 @@ const numberOr = (value: Json | undefined, otherwise: number): number => (typeof
 const arrayOf = (value: Json | undefined): Json[] => (Array.isArray(value) ? value : []);
 const objectOf = (value: Json | undefined): JsonObject => (isObject(value) ? value : {});
 
-const ACRONYMS = /\b(api|ca|cdc|cidr|cpu|dns|gcs|http|id|ip|json|otlp|tls|url|wal)\b/gi;
+const ACRONYMS = /\b(api|ca|cdc|cidr|cpu|dns|gcs|http|id|ip|json|otlp|sql|tls|url|wal)\b/gi;
 
 /** Makes a title of a key: `storageClassName` → `Storage class name`, `httpPort` → `HTTP port`. */
 export function titleOf(key: string): string {

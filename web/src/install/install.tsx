@@ -6,7 +6,7 @@ import { commandsOf } from "../state/answers.ts";
 import { hasPastedManifests, pastedManifests } from "../state/comparison.ts";
 import { type Draft, release } from "../state/draft.ts";
 import { move, needsPastedManifests, setRunning } from "../state/existing.ts";
-import { errors, picture } from "../state/results.ts";
+import { errors, isPaused, picture } from "../state/results.ts";
 import { showFinding } from "../state/views.ts";
 import { ApplyCommand } from "../steps/apply-command.tsx";
 import { downloadManifests, obstacle, stateOf } from "../steps/downloads.ts";
@@ -38,6 +38,7 @@ export function Install() {
     <div class="install">
       {failure !== null && <p class="empty">{failure}</p>}
       {isNew && <NewClusterNote />}
+      {isPaused.value && <p class="banner warning">{TEXT.overview.paused}</p>}
       {needsPastedManifests.value ? <WithoutObjects guide={guide} /> : <Checklist guide={guide} />}
       {isNew && answer !== undefined && <OtherTools commands={answer.commands.commands} />}
       <OtherFiles />
@@ -82,9 +83,9 @@ function Checklist({ guide }: { guide: Guide | undefined }) {
       <ErrorsStep />
       <Prerequisites installation={guide?.installation} />
       {isPasted ? <ValuesStep /> : <FilesStep />}
-      {guide !== undefined && (
+      {guide !== undefined && (isPasted ? <PlanStep /> : <ApplyStep {...guide} />)}
+      {guide !== undefined && !isPaused.value && (
         <>
-          {isPasted ? <PlanStep /> : <ApplyStep {...guide} />}
           <ConnectStep routes={guide.installation.routes} />
           <BackupStep test={guide.installation.backupTest ?? null} />
         </>

@@ -7,7 +7,7 @@ import type { File, Finding, Json, Picture, Preview, Summary } from "../engine/t
 import { about } from "./about.ts";
 import { type Draft, draft, EMPTY, isOpeningLink } from "./draft.ts";
 import { pendingEdits, previewOfEdit } from "./edits.ts";
-import { applyEdit, isWithin, reuse } from "./json.ts";
+import { applyEdit, isWithin, reuse, valueAt } from "./json.ts";
 
 const previewFindings = signal<readonly Finding[]>([]);
 /** Findings about single faults that the cluster doesn't survive. They come later, from the simulator. */
@@ -27,6 +27,7 @@ export const errors = computed(() => findings.value.filter((finding) => finding.
 const parsedValues = signal<Json>({});
 /** The values with all pending edits. The form shows and changes these. */
 export const values = computed(() => pendingEdits.value.reduce((all, edit) => applyEdit(all, edit) ?? {}, parsedValues.value));
+export const isPaused = computed(() => valueAt(values.value, "/paused") === true);
 export const hasSyntaxError = signal(false);
 
 export const files = signal<readonly File[]>([]);
