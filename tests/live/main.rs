@@ -109,6 +109,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("pause", TO_PAUSE, pause::pause_and_resume)),
     ("open", ("init-killed", "{}", sql::runs_once_if_killed)),
     ("open", ("init-killed-parallel", "{formation: parallel}", sql::runs_once_if_killed)),
+    ("open", ("init-mistakes", "{}", sql::mistakes_can_be_corrected)),
     ("open", ("init-helm", "{}", sql::runs_with_helm)),
     ("open", ("manual-tutorial", "{replicas: 1}", manual::tutorial)),
     ("open", ("manual-rescue", "{replicas: 1, rqlite: {raft: {snapshotThreshold: 8}}}", manual::rescue_a_single_node)),

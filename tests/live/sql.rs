@@ -49,10 +49,6 @@ pub fn runs_only_in_a_new_cluster(release: &Release) -> Outcome {
     release.ok("rqchart backup -o copy.sqlite")?;
 
     release.ok(DELETE)?;
-    write_sql(release, &format!("{SQL}; INSERT INTO missing VALUES (1)"))?;
-    let output = release.expect(&format!("{APPLY} --timeout 180"), 2, &["no such table: missing"])?;
-    assert!(!output.contains("after 18"), "it has waited for its timeout: {output}");
-    release.expect("rqchart status", 1, &["[init-sql-failed]", "no such table: missing"])?;
     write_sql(release, SQL)?;
     release.ok(APPLY)?;
     release.expect_rows(&[1000])?;
@@ -72,6 +68,34 @@ pub fn runs_only_in_a_new_cluster(release: &Release) -> Outcome {
          kubectl delete secret schema; kubectl delete pod rqdb-0")?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1000])
+}
+
+/// Each `apply` reports the mistake in its own SQL without waiting for its timeout, wherever that SQL is.
+pub fn mistakes_can_be_corrected(release: &Release) -> Outcome {
+    let from_secret = "rqchart apply rqdb -f values.yaml --set initSql.secretName=schema --yes";
+    let write = |apply: &str, sql: &str| {
+        if apply == APPLY {
+            return write_sql(release, sql);
+        }
+        fs::write(release.path("init.sql"), sql)?;
+        release.ok("kubectl create secret generic schema --from-file init.sql --dry-run=client -o yaml | kubectl apply -f -").map(drop)
+    };
+    for (applies, last) in
+        [([APPLY, APPLY], APPLY), ([from_secret, from_secret], from_secret), ([APPLY, from_secret], APPLY)]
+    {
+        release.ok(DELETE)?;
+        for (apply, table) in applies.into_iter().zip(["first", "second"]) {
+            write(apply, &format!("{SQL}; INSERT INTO {table} VALUES (1)"))?;
+            let message = format!("no such table: {table}");
+            let output = release.expect(&format!("{apply} --timeout 180"), 2, &[&message])?;
+            assert!(!output.contains("after 18"), "it has waited for its timeout: {output}");
+            release.expect("rqchart status", 1, &["[init-sql-failed]", &message])?;
+        }
+        write(last, SQL)?;
+        release.expect(last, 0, &["starts over"])?;
+        release.expect_rows(&[1000])?;
+    }
+    Ok(())
 }
 
 pub fn runs_with_helm(release: &Release) -> Outcome {

@@ -183,12 +183,10 @@ impl Cluster {
         let mut kept =
             if is_ours { self.hide_fields_of_others(&mut found.objects, objects, version).await? } else { Vec::new() };
         let changes = plan_direct(&found.objects, objects, version).objects;
-        let leftovers = fresh::take_leftovers(&mut found, &history, &changes);
+        let (leftovers, reason) = Box::pin(self.take_leftovers(&mut found, &history, &changes)).await?;
         if !leftovers.is_empty() {
             let names = leftovers.iter().map(reference).collect::<Vec<_>>().join(", ");
-            warnings.push(format!(
-                "no claim has a volume, so there is no data. The install starts over, and first deletes {names}"
-            ));
+            warnings.push(format!("{reason}, so there is no data. The install starts over, and first deletes {names}"));
             kept.clear();
         }
         let mut plan = self.plan_from(&found, desired, version, &mut warnings).await?;

@@ -194,7 +194,7 @@ impl Release {
             let runs = pod.phase == Phase::Running && !pod.has_lost_its_kubelet;
             if runs && is_wanted { self.disk(self.container_of(&pod.name), PATIENCE).await } else { Ok(None) }
         }));
-        let faults = join_all(seen.pods.iter().map(|pod| self.find_fault(pod)));
+        let faults = join_all(seen.pods.iter().map(|pod| self.find_fault(seen, pod)));
         let (disks, faults, nodes, volumes) = tokio::join!(disks, faults, self.read_nodes(), self.read_volumes(seen));
         Details { disks, faults, nodes, volumes }
     }

@@ -1,4 +1,7 @@
-//! Starts a first install over if none of its claims has ever got a volume. It has no data, and a claim's class can't change.
+//! Starts an install over that has no data yet, so that any value can be corrected.
+//!
+//! - None of its claims has ever got a volume. The claims are deleted too, because their class can't change.
+//! - Its SQL for the first start fails. New pods get the present SQL at once; running ones would try the old one for a minute.
 
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::{DeleteParams, Preconditions};
@@ -8,16 +11,16 @@ use rqchart_core::plan::{Fate, ObjectChange};
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::inventory::Inventory;
-use crate::kubernetes::{named, of_kind, uid};
+use crate::kubernetes::{has_init_sql, named, of_kind, uid};
+use crate::observation::{Observation, SeenPod};
 use crate::revision::{Revision, last_success};
 
-/// Takes the objects out of the inventory that are deleted before the install, and returns them.
-pub(super) fn take_leftovers(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
+/// Takes the StatefulSets and their claims if no claim has a volume.
+fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
     let fate = |object: &Manifest| super::fate(changes, object);
     let sets = of_kind(&found.objects, "StatefulSet");
     let needs_claim = |set: &&Manifest| {
-        rqchart::plan::scripts_of(set).is_some()
-            && named(&set.object["spec"]["template"]["spec"]["volumes"], "data").is_null()
+        runs_rqlite(set) && named(&set.object["spec"]["template"]["spec"]["volumes"], "data").is_null()
     };
     let has_never_run = last_success(history).is_none()
         && sets.iter().all(needs_claim)
@@ -25,7 +28,7 @@ pub(super) fn take_leftovers(found: &mut Inventory, history: &[Revision], change
         && found.pods.iter().all(|pod| pod.text("/status/phase") == Some("Pending"));
     // Without a StatefulSet, an earlier run was interrupted between the deletions.
     let is_corrected = if sets.is_empty() { !history.is_empty() } else { sets.iter().any(|set| fate(set).is_some()) };
-    if !(has_never_run && is_corrected) || found.owner.is_some() {
+    if !(has_never_run && is_corrected) {
         return Vec::new();
     }
     let is_leftover = |object: &mut Manifest| {
@@ -44,7 +47,46 @@ fn is_unbound(claim: &Manifest) -> bool {
         && ["volumeName", "dataSource", "dataSourceRef"].iter().all(|field| claim.object["spec"][field].is_null())
 }
 
+/// Whether no data is lost with the StatefulSets and their pods. Every voter must have said that it is empty.
+fn is_empty(seen: &Observation, sets: &[&Manifest]) -> bool {
+    let may_have_data = |pod: &SeenPod| pod.has_data() || pod.may_vote && pod.state.is_none();
+    let deletes_claims =
+        sets.iter().any(|set| set.text("/spec/persistentVolumeClaimRetentionPolicy/whenDeleted") == Some("Delete"));
+    !seen.pods.iter().any(may_have_data) && (seen.kept_claims.is_empty() || !deletes_claims)
+}
+
+fn runs_rqlite(object: &Manifest) -> bool {
+    object.kind == "StatefulSet" && rqchart::plan::scripts_of(object).is_some()
+}
+
 impl Cluster {
+    /// Takes the objects out of the inventory that are deleted before the install. Returns them, and why there is no data.
+    pub(super) async fn take_leftovers(
+        &self,
+        found: &mut Inventory,
+        history: &[Revision],
+        changes: &[ObjectChange],
+    ) -> Result<(Vec<Manifest>, &'static str)> {
+        if found.owner.is_some() {
+            return Ok(Default::default());
+        }
+        if self.is_stopped_by_init_sql(found).await? {
+            found.pods.clear();
+            return Ok((found.objects.extract_if(.., |it| runs_rqlite(it)).collect(), "initSql hasn't succeeded yet"));
+        }
+        Ok((take_without_volumes(found, history, changes), "no claim has a volume"))
+    }
+
+    async fn is_stopped_by_init_sql(&self, found: &Inventory) -> Result<bool> {
+        let sets: Vec<_> = found.objects.iter().filter(|object| runs_rqlite(object)).collect();
+        if sets.is_empty() || !found.objects.iter().any(|it| has_init_sql(&it.object)) {
+            return Ok(false);
+        }
+        let Some(release) = self.release_of(&sets[0].name).await? else { return Ok(false) };
+        let fails = release.init_sql_failure(&format!("{}-0", release.voters().name)).await.is_some();
+        Ok(fails && is_empty(&release.look().await?.seen, &sets))
+    }
+
     pub(super) async fn delete_leftovers(&self, leftovers: &[Manifest]) -> Result<()> {
         let (sets, claims): (Vec<_>, Vec<_>) =
             leftovers.iter().cloned().partition(|object| object.kind == "StatefulSet");
@@ -78,7 +120,23 @@ mod tests {
 
     use super::*;
     use crate::kubernetes::manifest;
+    use crate::observation::Phase;
+    use crate::observation::examples::healthy;
     use crate::revision::{RevisionStatus, examples};
+
+    #[test]
+    fn failing_sql_starts_an_install_over_only_if_all_pods_are_empty() {
+        let empty = || healthy(3, 0).with_state(&[0, 1, 2], |state| state.members.clear());
+        assert!(is_empty(&empty(), &[]));
+        assert!(!is_empty(&healthy(3, 0).with_state(&[0, 1], |state| state.members.clear()), &[]));
+        assert!(!is_empty(&healthy(3, 1).with_state(&[0, 1, 2], |state| state.members.clear()), &[]));
+        assert!(!is_empty(&empty().with_down(&[2], Phase::Failing, ""), &[]));
+
+        let scaled_in = Observation { kept_claims: vec!["a-3".to_owned()], ..empty() };
+        let set =
+            |policy| manifest(json!({ "spec": { "persistentVolumeClaimRetentionPolicy": { "whenDeleted": policy } } }));
+        assert_eq!(["Retain", "Delete"].map(|policy| is_empty(&scaled_in, &[&set(policy)])), [true, false]);
+    }
 
     #[test]
     fn nothing_is_deleted_if_the_release_may_have_data() {
@@ -88,7 +146,7 @@ mod tests {
             let claim = json!({ "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec, "status": { "phase": "Pending" } });
             let mut found = Inventory { objects, pods: Vec::new(), claims: vec![manifest(claim)], owner: None };
             let change = ObjectChange::new("StatefulSet", None, "rqlite", Fate::Replaced);
-            take_leftovers(&mut found, &examples(&[status]), &[change]).len()
+            take_without_volumes(&mut found, &examples(&[status]), &[change]).len()
         };
         assert_eq!(count("", json!({}), RevisionStatus::Failed), 2);
         assert_eq!(count("", json!({}), RevisionStatus::Succeeded), 0);

@@ -1,5 +1,4 @@
-//! Recognizes the changes that need no healthy cluster: larger volumes, the parallel formation during an outage, and corrected SQL for
-//! the first start.
+//! Recognizes the changes that need no healthy cluster: larger volumes, and the parallel formation during an outage.
 //!
 //! Their steps neither check nor delete pods. `settle` then waits for the pods that can run.
 
@@ -15,8 +14,7 @@ use crate::kubernetes::{is_deleted, named, of_kind};
 use crate::observation::{RECOVERING, REPLICAS_BEFORE_RESTORE};
 
 /// The consequences that these changes can have, apart from safe ones.
-const EXPECTED: [ConsequenceKind; 5] = [
-    ConsequenceKind::InitSqlIgnored,
+const EXPECTED: [ConsequenceKind; 4] = [
     ConsequenceKind::VolumeExpansion,
     ConsequenceKind::ClaimsDiffer,
     ConsequenceKind::ImmutableField,
@@ -44,11 +42,7 @@ pub(super) fn is_rescue(plan: &Plan, found: &Inventory) -> bool {
             let is_formation = is_parallel(field) || field.path.contains(".readinessProbe");
             // `kubectl scale` leaves the budget as it was.
             let follows_replicas = object.kind == "PodDisruptionBudget";
-            is_size
-                || is_sql(field)
-                || follows_replicas
-                || is_formation && ends_order(object)
-                || is_upkeep(object, field)
+            is_size || follows_replicas || is_formation && ends_order(object) || is_upkeep(object, field)
         };
         matches!(object.change, Fate::Changed | Fate::Replaced) && object.fields.iter().all(helps)
     };
@@ -56,15 +50,10 @@ pub(super) fn is_rescue(plan: &Plan, found: &Inventory) -> bool {
     let grows =
         has(ConsequenceKind::VolumeExpansion) || sets.iter().any(|set| !small_volumes(set, &found.claims).is_empty());
     let may_lose_disk = !plan.restarts.is_empty() && found.claims.iter().any(is_deleted);
-    let corrects_sql = BROKEN.into_iter().any(has) && plan.objects.iter().flat_map(|it| &it.fields).any(is_sql);
-    (grows || corrects_sql || plan.objects.iter().any(ends_order))
+    (grows || plan.objects.iter().any(ends_order))
         && plan.objects.iter().all(only_helps)
         && plan.consequences.iter().all(|it| it.verdict == PlanVerdict::Safe || is_expected(it.id))
         && !(may_lose_disk || found.owner.is_some() || sets.iter().any(is_busy))
-}
-
-fn is_sql(field: &FieldChange) -> bool {
-    field.path == "data[init.sql]"
 }
 
 fn is_parallel(field: &FieldChange) -> bool {

@@ -5,7 +5,7 @@ use kube::api::ListParams;
 use rqchart::Manifest;
 
 use super::PATIENCE;
-use crate::observation::{Fault, Phase, SeenPod};
+use crate::observation::{Fault, Observation, Phase, SeenPod};
 use crate::release::Release;
 
 const FULL: [&str; 3] = ["the volume is full", "no space left on device", "database or disk is full"];
@@ -21,7 +21,7 @@ const MISCONFIGURED: [&str; 2] = ["permission denied", "read-only file system"];
 
 impl Release {
     /// Returns `None` also if the user may not read events or logs.
-    pub(super) async fn find_fault(&self, pod: &SeenPod) -> Option<Fault> {
+    pub(super) async fn find_fault(&self, seen: &Observation, pod: &SeenPod) -> Option<Fault> {
         let find = async {
             match pod.phase {
                 Phase::Pending if pod.node.is_some() => {
@@ -29,7 +29,8 @@ impl Release {
                     fault_in_events(&self.api.all::<Event>().list_with(&params).await.ok()?)
                 }
                 Phase::Failing => fault_in_log(&self.api.end_of_log(self.container_of(&pod.name)).await.ok()?),
-                Phase::Running if pod.name.ends_with("-0") && pod.unready.is_some() => {
+                // Pod 0 itself is Ready for a while, so that Kubernetes creates the others.
+                Phase::Running if pod.name.ends_with("-0") && seen.pods.iter().any(|it| it.unready.is_some()) => {
                     self.init_sql_failure(&pod.name).await.map(Fault::InitSql)
                 }
                 _ => None,

@@ -63,8 +63,7 @@ impl Run<'_> {
                     Err(error) if error.may_pass() => error,
                     result => return result.map(|()| Break(Ok(()))),
                 };
-                // In a later change, a failure may be that of the old SQL: ConfigMaps take a minute to reach a pod.
-                if self.journal.previous.is_empty() && self.init_sql_failure(name).await.is_some() {
+                if self.init_sql_failure(name).await.is_some() {
                     return Ok(Break(Err(error)));
                 }
                 let status = self
