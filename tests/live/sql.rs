@@ -92,7 +92,8 @@ pub fn mistakes_can_be_corrected(release: &Release) -> Outcome {
             release.expect("rqchart status", 1, &["[init-sql-failed]", &message])?;
         }
         write(last, SQL)?;
-        release.expect(last, 0, &["starts over"])?;
+        let output = release.expect(last, 0, &["starts over"])?;
+        assert!(!output.contains("starts with their data"), "{output}");
         release.expect_rows(&[1000])?;
     }
     Ok(())

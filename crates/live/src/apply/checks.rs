@@ -175,11 +175,18 @@ fn check_names(change: &Change) -> Findings {
     for set in
         of_kind(&change.desired.objects, "StatefulSet").into_iter().filter(|set| change.found.find(set).is_none())
     {
+        // An install starts over only if its pods are empty.
+        let empty_pods =
+            change.leftovers.iter().find(|old| old.kind == set.kind && old.name == set.name).and_then(replicas);
+        let is_empty = |claim: &Manifest| {
+            let ordinal = claim.name.rsplit('-').next().and_then(|end| end.parse::<u32>().ok());
+            ordinal.zip(empty_pods).is_some_and(|(ordinal, count)| ordinal < count)
+        };
         let claims: Vec<_> = change
             .found
             .claims
             .iter()
-            .filter(|claim| is_claim_of(set, claim))
+            .filter(|claim| is_claim_of(set, claim) && !is_empty(claim))
             .map(|claim| claim.name.as_str())
             .collect();
         if !claims.is_empty() {
