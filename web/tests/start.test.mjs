@@ -186,7 +186,7 @@ test("a paused release promises neither a working database nor backups", async (
   assert.match((await risks.allTextContents()).join("\n"), /^The release is paused.*\nBackups to .* are paused\.$/);
   await show(page, "Install");
   await page.locator(".install .banner", { hasText: "no pod runs" }).waitFor();
-  await expectSteps(page, ["Create what the cluster needs", "Download both files", "Apply the manifests, and wait for the pods"]);
+  await expectSteps(page, ["Create a user", "Download both files", "Apply the manifests, and wait for the pods"]);
 }, { isNew: true });
 
 test("a pasted cluster replaces the user's own values only on request", async (page) => {
