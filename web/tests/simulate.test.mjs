@@ -165,6 +165,16 @@ describe("a run", () => {
     await outcome(page).getByText("No data was lost").waitFor();
   });
 
+  test("starts although the browser has aborted one download of the engine", async (page, { context, url }) => {
+    let requests = 0;
+    await context.route(/engine_bg/, (route) => (++requests === 2 ? route.abort() : route.continue()));
+    await page.goto(url);
+    await ready(page);
+    await show(page, "Simulate");
+    await outcome(page).getByText("No data was lost").waitFor();
+    assert.equal(requests, 3);
+  }, { serviceWorkers: "block", isReady: false });
+
   test("starts when its files could be loaded at last", async (page, { context, url }) => {
     // Only the first worker gets the wasm file.
     let requests = 0;

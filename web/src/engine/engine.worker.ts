@@ -19,8 +19,17 @@ function answer({ id, call, request }: CallRequest): void {
   }
 }
 
+/**
+ * Both workers and the service worker may download the file at once. If Chromium can't store it in its cache, as in a private window, it
+ * aborts all downloads but one. So the second try doesn't use the cache.
+ */
+async function load(): Promise<void> {
+  const url = new URL("wasm/engine_bg.wasm", import.meta.url);
+  await init({ module_or_path: url }).catch(async () => init({ module_or_path: fetch(url, { cache: "no-store" }) }));
+}
+
 try {
-  await init({ module_or_path: new URL("wasm/engine_bg.wasm", import.meta.url) });
+  await load();
   self.addEventListener("message", (event: MessageEvent<CallRequest>) => answer(event.data));
   reply({ ready: true });
 } catch (error) {
