@@ -49,7 +49,6 @@ pub fn runs_only_in_a_new_cluster(release: &Release) -> Outcome {
     release.ok("rqchart backup -o copy.sqlite")?;
 
     release.ok(DELETE)?;
-    write_sql(release, SQL)?;
     release.ok(APPLY)?;
     release.expect_rows(&[1000])?;
 

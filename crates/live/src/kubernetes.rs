@@ -128,6 +128,11 @@ pub(crate) fn replicas(set: &Manifest) -> Option<u32> {
     set.object["spec"]["replicas"].as_u64()?.try_into().ok()
 }
 
+/// Whether an object is a StatefulSet that runs rqlite with the chart's scripts.
+pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
+    object.kind == "StatefulSet" && rqchart::plan::scripts_of(object).is_some()
+}
+
 /// Whether an object is the ConfigMap with the scripts of a release that has `initSql`.
 pub(crate) fn has_init_sql(object: &Value) -> bool {
     object["kind"] == "ConfigMap" && object["data"]["init.sh"].is_string()

@@ -12,7 +12,7 @@ mod spread;
 use std::fmt;
 
 use rqchart::Manifest;
-use rqchart::plan::inventory::is_claim_of;
+use rqchart::plan::inventory::{is_claim_of, split_ordinal};
 use rqchart_core::ids::obstacles::{
     self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_SAFE_STEPS, QUOTA,
     REJECTED, UNHEALTHY,
@@ -179,8 +179,7 @@ fn check_names(change: &Change) -> Findings {
         let empty_pods =
             change.leftovers.iter().find(|old| old.kind == set.kind && old.name == set.name).and_then(replicas);
         let is_empty = |claim: &Manifest| {
-            let ordinal = claim.name.rsplit('-').next().and_then(|end| end.parse::<u32>().ok());
-            ordinal.zip(empty_pods).is_some_and(|(ordinal, count)| ordinal < count)
+            split_ordinal(&claim.name).zip(empty_pods).is_some_and(|((_, ordinal), count)| ordinal < count)
         };
         let claims: Vec<_> = change
             .found

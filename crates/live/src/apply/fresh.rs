@@ -11,7 +11,7 @@ use rqchart_core::plan::{Fate, ObjectChange};
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::inventory::Inventory;
-use crate::kubernetes::{has_init_sql, named, of_kind, uid};
+use crate::kubernetes::{has_init_sql, named, of_kind, runs_rqlite, uid};
 use crate::observation::{Observation, SeenPod};
 use crate::revision::{Revision, last_success};
 
@@ -53,10 +53,6 @@ fn is_empty(seen: &Observation, sets: &[&Manifest]) -> bool {
     let deletes_claims =
         sets.iter().any(|set| set.text("/spec/persistentVolumeClaimRetentionPolicy/whenDeleted") == Some("Delete"));
     !seen.pods.iter().any(may_have_data) && (seen.kept_claims.is_empty() || !deletes_claims)
-}
-
-fn runs_rqlite(object: &Manifest) -> bool {
-    object.kind == "StatefulSet" && rqchart::plan::scripts_of(object).is_some()
 }
 
 impl Cluster {

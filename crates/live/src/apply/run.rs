@@ -10,7 +10,7 @@ use rqchart_core::plan::Action;
 use super::ApplyOptions;
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::kubernetes::{manifest, replicas, uid};
+use crate::kubernetes::{manifest, replicas, runs_rqlite, uid};
 use crate::revision::{Journal, Revision, RevisionStatus};
 
 pub(super) struct Run<'a> {
@@ -108,9 +108,7 @@ impl<'a> Run<'a> {
     /// Returns the StatefulSets that run rqlite after the steps.
     pub(super) fn running_sets(&self) -> Vec<Manifest> {
         let mut sets = self.objects();
-        sets.retain(|set| {
-            set.kind == "StatefulSet" && rqchart::plan::scripts_of(set).is_some() && replicas(set) != Some(0)
-        });
+        sets.retain(|set| runs_rqlite(set) && replicas(set) != Some(0));
         sets
     }
 

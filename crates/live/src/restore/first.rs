@@ -6,7 +6,6 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
-use rqchart::plan::scripts_of;
 use rqchart_core::plan::quoted;
 
 use super::source::{Checked, check, temporary};
@@ -14,7 +13,7 @@ use crate::apply::{Change, Desired};
 use crate::cluster::Cluster;
 use crate::content::Content;
 use crate::error::{Error, Result};
-use crate::kubernetes::{named, of_kind};
+use crate::kubernetes::{named, of_kind, runs_rqlite};
 use crate::revision::Revision;
 use crate::scheduled::Jobs;
 
@@ -106,7 +105,7 @@ impl Cluster {
     /// Returns the CronJob of a release that can start from a copy.
     async fn backup_job_of_new<'d>(&self, desired: &'d Desired, copy: Option<&str>) -> Result<&'d Manifest> {
         let (release, commands) = (&desired.release, self.commands(&desired.release));
-        for set in of_kind(&desired.objects, "StatefulSet").into_iter().filter(|set| scripts_of(set).is_some()) {
+        for set in desired.objects.iter().filter(|object| runs_rqlite(object)) {
             let claim = format!("data-{}-0", set.name);
             if self.api.get::<StatefulSet>(&set.name).await?.is_some() {
                 let restore = commands.rqchart("restore", &format!("--from-copy {}", quoted(copy.unwrap_or("latest"))));

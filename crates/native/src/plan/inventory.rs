@@ -8,13 +8,13 @@ use rqchart_core::kinds;
 use rqchart_core::plan::GitOps;
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::live::{is_live, split_ordinal};
+use super::live::is_live;
 use super::owners::{gitops, has_helm_mark};
 use super::running::scripts_of;
 use crate::Manifest;
 use crate::objects::Identity;
 
-pub use super::live::{claim_prefixes, generated};
+pub use super::live::{claim_prefixes, generated, split_ordinal};
 pub use super::observed::{needs_classes, needs_volumes};
 pub use super::running::is_database;
 

@@ -133,7 +133,7 @@ pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
 }
 
 /// Splits the name of a StatefulSet's pod or claim: `data-rqdb-2` into `data-rqdb` and 2.
-pub(super) fn split_ordinal(name: &str) -> Option<(&str, u32)> {
+pub fn split_ordinal(name: &str) -> Option<(&str, u32)> {
     let (prefix, ordinal) = name.rsplit_once('-')?;
     Some((prefix, ordinal.parse().ok()?))
 }

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use rqchart::Manifest;
-use rqchart::plan::scripts_of;
 use rqchart_core::plan::{Action, quoted};
 
 use super::{BACKUP_NOT_LOADED, FORBIDDEN, Findings, UNHEALTHY};
@@ -12,7 +11,7 @@ use crate::apply::actions::for_server;
 use crate::apply::quorum::check_pods;
 use crate::cluster::Cluster;
 use crate::error::{Error, ErrorKind, Result, answered};
-use crate::kubernetes::{has_init_sql, manifest, of_kind, ordinal, replicas};
+use crate::kubernetes::{has_init_sql, manifest, of_kind, ordinal, replicas, runs_rqlite};
 use crate::observation::{Observation, SeenPod};
 use crate::release::Release;
 use crate::revision::RevisionStatus;
@@ -26,8 +25,8 @@ const EMPTY: u64 = 4096;
 impl Cluster {
     pub(super) async fn check_health(&self, change: &Change) -> Result<Findings> {
         let mut found = Findings::default();
-        let mut sets = of_kind(&change.found.objects, "StatefulSet");
-        sets.retain(|set| scripts_of(set).is_some() && replicas(set) != Some(0));
+        let mut sets: Vec<_> =
+            change.found.objects.iter().filter(|set| runs_rqlite(set) && replicas(set) != Some(0)).collect();
         sets.sort_by_key(|set| change.desired.objects.iter().all(|new| new.name != set.name));
         let Some(set) = sets.first() else { return Ok(found) };
         let Some(release) = self.release_of(&set.name).await? else { return Ok(found) };
