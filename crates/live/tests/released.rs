@@ -159,3 +159,27 @@ fn ids_keep_their_names() {
         assert_eq!(json!(kind), id);
     }
 }
+
+/// What commit 2432175 has added.
+mod since_2432175 {
+    use rqchart_live::{CurrentValues, FirstCopy, NewestCopy, SqlAnswer, StatementResult};
+
+    use super::{Change, Cluster, Content, Desired, Error, Path, Recovery, Release, Revision, Value};
+
+    fields! {
+        CurrentValues { values: Value, origin: String }
+        FirstCopy { name: String, content: Content }
+        NewestCopy { pod: String, content: Content, gaps: Vec<String> }
+        SqlAnswer { results: Vec<StatementResult>, error: Option<String> }
+        StatementResult { columns: Vec<String>, rows: Vec<Vec<Value>>, rows_affected: Option<u64> }
+    }
+
+    async fn _operations(cluster: &Cluster, release: &Release, new: (&Desired, &Change)) -> Result<Revision, Error> {
+        let _: CurrentValues = cluster.current_values("rqdb").await?;
+        let _: SqlAnswer = release.run_sql("SELECT 1").await?;
+        let _: NewestCopy = release.back_up_newest(Path::new("copy.sqlite")).await?;
+        let _: Recovery = release.prepare_node_loss(&["node".to_owned()]).await?;
+        let _: Recovery = release.prepare_move("rqdb-0").await?;
+        cluster.install_from_copy(new.1, cluster.download_first_copy(new.0, None).await?).await
+    }
+}

@@ -8,12 +8,19 @@
 //!     chart ':!chart/README.md' ':!chart/values.schema.json' tests/golden/everything_is_set/values.yaml
 //! ```
 
+use std::collections::BTreeSet;
+
+use rqchart_core::topology::checksum;
+use serde::Deserialize as _;
+use serde_json::Value;
+
 use crate::workdir::Workdir;
 
-const RELEASES: [(&str, &[u8]); 3] = [
+const RELEASES: [(&str, &[u8]); 4] = [
     ("1b64549", include_bytes!("released_charts/1b64549.tgz")),
     ("06189c1", include_bytes!("released_charts/06189c1.tgz")),
     ("c343ead", include_bytes!("released_charts/c343ead.tgz")),
+    ("2432175", include_bytes!("released_charts/2432175.tgz")),
 ];
 
 fn unpack(archive: &[u8]) -> Workdir {
@@ -28,7 +35,7 @@ fn released_charts_render_all_their_examples() {
     for (commit, archive) in RELEASES {
         let workdir = unpack(archive);
         let examples = workdir.files("chart/examples");
-        assert_eq!(examples.len(), 11, "{commit}");
+        assert_eq!(examples.len(), if commit == "2432175" { 14 } else { 11 }, "{commit}");
         let examples = examples.into_keys().map(|name| format!("chart/examples/{name}"));
         for values in examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()]) {
             let run = workdir.run(&format!("rqchart template rqdb --chart chart -f {values}"));
@@ -70,7 +77,60 @@ fn released_charts_refuse_the_settings_that_they_would_ignore() {
             format!("{scheduled}.s3.bucket=abc,backup.scheduled.encryption.secretName=a"),
         ] {
             let run = workdir.run(&format!("rqchart template rqdb --chart chart --set {setting}"));
-            assert!(run.code == 1 && run.to_string().contains("from a new copy of the chart"), "{commit}: {run}");
+            let is_refused = run.code == 1 && run.to_string().contains("from a new copy of the chart");
+            assert!(if commit == "2432175" { run.code == 0 } else { is_refused }, "{commit}: {run}");
         }
     }
+}
+
+/// The fields that restart database pods, or that Kubernetes refuses to change.
+const FIXED_FIELDS: [(&str, &[&str]); 5] = [
+    ("StatefulSet", &["template", "selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates"]),
+    ("Deployment", &["selector"]),
+    ("Service", &["clusterIP"]),
+    ("PersistentVolumeClaim", &["accessModes", "storageClassName", "volumeMode", "selector"]),
+    ("PersistentVolume", &["local", "hostPath", "nodeAffinity", "volumeMode"]),
+];
+
+/// Settings of 2432175 that its values files don't have.
+const MORE_VALUES: [&str; 4] = [
+    "--set paused=true,readers.replicas=1",
+    "--set initSql.text=VACUUM,backup.automatic.s3.bucket=abc,backup.automatic.s3.path=a",
+    "--set initSql.secretName=schema,formation=parallel",
+    "--set initSql.configMapName=schema,initSql.key=a,storage.ephemeral=true",
+];
+
+/// Returns a checksum of the [`FIXED_FIELDS`] that some values render with the built-in chart.
+fn fixed_fields(workdir: &Workdir, flags: &str) -> String {
+    let run = workdir.run(&format!("rqchart template rqdb {flags}"));
+    assert_eq!(run.code, 0, "{run}");
+    let mut fields = BTreeSet::new();
+    for document in serde_yaml::Deserializer::from_str(run.stdout()) {
+        let mut object = Value::deserialize(document).unwrap();
+        object.sort_all_objects();
+        for (kind, keys) in FIXED_FIELDS.iter().filter(|(kind, _)| object["kind"] == *kind) {
+            let name = &object["metadata"]["name"];
+            fields.extend(keys.iter().map(|key| format!("{kind} {name} {key} {}", object["spec"][key])));
+        }
+    }
+    checksum(fields.iter().map(String::as_str))
+}
+
+/// The program of 2432175 has made `fixed_fields.txt`. Never update it: the golden cases show which field has changed.
+#[test]
+fn released_values_render_the_same_database_pods_and_immutable_fields() {
+    let (mut known, mut lines) = (BTreeSet::new(), Vec::new());
+    for (commit, archive) in RELEASES {
+        let workdir = unpack(archive);
+        let examples = workdir.files("chart/examples").into_keys().map(|name| format!("chart/examples/{name}"));
+        for file in examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()]) {
+            if known.insert(workdir.read(&file)) {
+                lines.push(format!("{} {commit} {file}", fixed_fields(&workdir, &format!("-f {file}"))));
+            }
+        }
+    }
+    lines.extend(MORE_VALUES.map(|flags| format!("{} {flags}", fixed_fields(&Workdir::new(), flags))));
+    let expected: Vec<_> = include_str!("released_charts/fixed_fields.txt").lines().collect();
+    let changed: Vec<_> = lines.iter().map(String::as_str).filter(|line| !expected.contains(line)).collect();
+    assert!(changed.is_empty() && lines.len() == expected.len(), "these differ:\n{}", changed.join("\n"));
 }

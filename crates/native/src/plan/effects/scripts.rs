@@ -49,6 +49,20 @@ const RELEASED: &[&[(&str, &str)]] = &[
         ("start.sh", "6fb0b95bad25b77467a0686e9c62022d549e9585c4da7f45310702bf458a611a"),
         ("upload.sh", "f9c2fa6b670292ad957eb9f0f6f11f9b89271c5c2a3a9ba39de2cf6998545178"),
     ],
+    // Commit 2432175
+    &[
+        ("alive.sh", "ab420dd4ad779985960e6362956c705751a2d5a377e185185ce65fc24b011f32"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "e8e0c6450a8f2403a3e0c163218a70a5e241a2aa64fe9205796f059c4bf7246e"),
+        ("env.sh", "f75f4526772e13ee02c40dce921d9fe56da2b102d3ef1c65b9ec26f710ccfac3"),
+        ("init.sh", "5f8ce5cef2cf56985bbecf84b553628eb07d06727f39fc45afe5a04842173e6d"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "48e40aa7be917b910d916dcca4806759063099bfab61c691c8bcc3e1da302896"),
+        ("snapshots.sh", "b58e0974255652e395f3499b5f3186d43622db82eaf75dd9f9d9a10f8169370e"),
+        ("space.sh", "9df0a6162abeef733f576c6bb6dc633bed1964c05e8077abb2403292facd9359"),
+        ("start.sh", "a00d3f82933bf5f9b2431d4624433254fc59c6aad80e04e7b7538cb491d44143"),
+        ("upload.sh", "4b3b1002513969d4163c6e2636ed2cb1c31c5af91c48b9f50d3245e1c00fb7aa"),
+    ],
 ];
 
 /// Scripts that a release has only if something runs them.
