@@ -6,6 +6,7 @@ mod cert_manager;
 mod chart_files;
 mod conformance;
 mod effects;
+mod feature_pairs;
 mod gateway_api;
 mod generated;
 mod golden;

@@ -17,6 +17,8 @@
 
 mod compat;
 pub mod diagnostic;
+#[doc(hidden)]
+pub mod features;
 #[doc(hidden)] // tables for the program and the docs
 pub mod ids;
 #[doc(hidden)]

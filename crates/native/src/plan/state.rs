@@ -112,8 +112,12 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
     Set {
         name: set.name.clone(),
         namespace: set.namespace.clone(),
-        // Without a number Kubernetes uses 1, unless an autoscaler has set one.
-        replicas: if surroundings.scaled.contains(&name) { None } else { number("/spec/replicas").or(Some(1)) },
+        // Without a number Kubernetes uses 1, unless an autoscaler has set one. That leaves a paused StatefulSet alone.
+        replicas: if surroundings.scaled.contains(&name) && !set.is_paused() {
+            None
+        } else {
+            number("/spec/replicas").or(Some(1))
+        },
         role,
         service: text(object, "/spec/serviceName").unwrap_or_default().to_owned(),
         selector: labels(object.pointer("/spec/selector/matchLabels")),

@@ -68,7 +68,8 @@ impl Checker<'_> {
                 let message = format!("scales a {kind} {name:?} that is not rendered");
                 self.error_unless_extra(Code::DanglingReference, manifest, &message);
             }
-            Some(target) if target.object.pointer("/spec/replicas").is_some() => {
+            // An autoscaler leaves a StatefulSet without pods alone.
+            Some(target) if target.object.pointer("/spec/replicas").is_some() && !target.is_paused() => {
                 let message = format!(
                     "{kind} {name} sets spec.replicas, so each apply undoes the number that the autoscaler chose"
                 );
