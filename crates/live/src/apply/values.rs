@@ -87,7 +87,11 @@ fn choose(
     let imported = convert(live, Some(&target.name)).ok().filter(|imported| imported.is_own);
     let imported = imported.ok_or("its objects aren't a complete release of this chart")?;
     let rendered = render(&yaml_document(&imported.values), target).map_err(|_| "they aren't valid")?;
-    let current = CurrentValues { values: imported.values, origin: "the objects in the cluster".to_owned() };
+    let origin = imported
+        .notes
+        .iter()
+        .fold("the objects in the cluster".to_owned(), |text, note| format!("{}. {note}", text.trim_end_matches('.')));
+    let current = CurrentValues { values: imported.values, origin };
     changes(&rendered.objects()).iter().find_map(difference).map_or(Ok(current), Err)
 }
 

@@ -12,6 +12,7 @@ mod monitoring;
 mod network;
 mod own;
 mod patches;
+mod pause;
 mod pods;
 mod shorten;
 

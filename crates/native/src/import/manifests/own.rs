@@ -5,8 +5,8 @@ use rqchart_core::plan::{Fate, ObjectChange};
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Source, except};
-use super::{Imported, access, backups, monitoring, network, patches, pods, shorten};
-use crate::objects::{PAUSED, list, rqlite_container};
+use super::{Imported, access, backups, monitoring, network, patches, pause, pods, shorten};
+use crate::objects::{list, rqlite_container};
 use crate::render::cluster_env::ClusterEnv;
 use crate::{Manifest, Target, plan};
 
@@ -71,14 +71,15 @@ pub(super) fn convert(
     }
     patches::add(&mut draft, &read, &target)?;
     let differences = plan::differences(&read, &draft.render(&target)?.objects()).iter().flat_map(describe).collect();
-    let notes = users.map(|_| {
+    let about_users = users.map(|_| {
         let name = format!("{}-auth", voters.name);
         format!(
             "The passwords stay in Secret/{name}, and the annotation rqchart/auth-checksum keeps the pods from restarting. So that no tool \
              deletes that Secret: kubectl label secret {name} -n {namespace} app.kubernetes.io/instance- app.kubernetes.io/managed-by-"
         )
     });
-    Ok(Imported { values: draft.0, target, is_own: true, differences, notes: notes.into_iter().collect() })
+    let notes = about_users.into_iter().chain(pause::notes(source)).collect();
+    Ok(Imported { values: draft.0, target, is_own: true, differences, notes })
 }
 
 fn voters_in<'a>(objects: &'a [Manifest], voters: &'a Manifest) -> &'a Manifest {
@@ -136,18 +137,7 @@ fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String])
     backups::read(&mut draft, source);
     network::read(&mut draft, source);
     monitoring::read(&mut draft, source);
-    if source.voters.is_paused() {
-        draft.set("paused", true);
-        draft.set("replicas", env.replicas.unwrap_or(env.voters));
-        draft.put("annotations", except(&voters["metadata"]["annotations"], |key| key == PAUSED));
-        if let Some(readers) = &env.readers {
-            draft.set("readers.replicas", if draft.get("readers.autoscaling").is_null() { readers.count } else { 0 });
-        }
-        // The manifests don't tell whether it was suspended before.
-        if !draft.get("backup.scheduled.suspend").is_null() {
-            draft.set("backup.scheduled.suspend", false);
-        }
-    }
+    pause::read(&mut draft, source, env);
     let name = &source.pod()["serviceAccountName"];
     let is_own = |it: &&Manifest| it.kind == "ServiceAccount" && *name == it.name && it.release().is_some();
     let account = source.objects.iter().find(is_own);

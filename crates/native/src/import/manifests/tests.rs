@@ -39,6 +39,16 @@ fn passwords_stay_in_their_secret_and_no_pod_restarts() {
 }
 
 #[test]
+fn settings_that_a_pause_hides_are_noted() {
+    let values = "backup: {scheduled: {schedule: '0 2 * * *', suspend: true}}\n\
+        metrics: {exporter: {enabled: true}, alerts: {enabled: true, thresholds: {restarts: 9}}}";
+    let running = convert(&rendered(values), None).unwrap();
+    assert!(running.notes.is_empty() && running.values["backup"]["scheduled"]["suspend"] == true, "{running:?}");
+    let notes = convert(&rendered(&format!("{values}\npaused: true")), None).unwrap().notes;
+    assert!(notes[0].contains("backup.scheduled.suspend") && notes[1].contains("metrics.alerts"), "{notes:?}");
+}
+
+#[test]
 fn a_server_adds_nothing_to_the_values() {
     let mut objects = rendered("{replicas: 5, readinessProbe: {periodSeconds: 10}}");
     for Manifest { kind, object, .. } in &mut objects {
