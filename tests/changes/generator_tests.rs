@@ -2,7 +2,7 @@
 
 mod generator;
 
-use generator::{Pair, excluded, objects_of, render, settings};
+use generator::{Pair, excluded, objects_of, render, sequences, settings};
 use serde_json::json;
 
 #[test]
@@ -53,5 +53,21 @@ fn both_sides_of_each_listed_change_render() {
     assert_eq!(pairs.len(), rqchart_tests::listed::CHANGES.len());
     for pair in pairs {
         assert!(!pair.base.manifests().is_empty() && !pair.changed.manifests().is_empty(), "{pair}");
+    }
+}
+
+#[test]
+fn the_first_sequences_start_from_all_pairs_of_features_and_use_all_commands() {
+    let first: Vec<_> = sequences::generate(1).take(25).collect();
+    for pair in sequences::valid_pairs() {
+        assert!(first.iter().any(|sequence| pair.0.is_subset(&sequence.base.0)), "{pair:?}");
+    }
+    for sequence in &first {
+        assert!((3..=6).contains(&sequence.commands.len()), "{sequence}");
+        let (text, values) = (sequence.to_string(), sequence.base.values().to_string());
+        assert!(!text.contains("gcs") && values.matches("bucket").count() == values.matches("//s3:").count(), "{text}");
+    }
+    for kind in ["apply", "pause", "resume", "rollback", "reinstall", "backup", "restore"] {
+        assert!(first.iter().flat_map(|sequence| &sequence.commands).any(|it| it.kind() == kind), "{kind}");
     }
 }

@@ -1,6 +1,7 @@
 //! Prints a line for each change as it ends, and the counts at the end. The same text is appended to a file.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::fs::File;
 use std::io::Write as _;
 use std::path::Path;
@@ -30,6 +31,12 @@ pub enum Ending {
     Refused,
     /// `plan` found errors in the new state.
     Invalid,
+    /// A command has failed as expected, and its advice has led to a healthy release.
+    Repaired,
+    /// A command has passed its checks, and then failed. Its advice has led to a healthy release.
+    Failed,
+    /// Neither the advice after a failure nor a resume has led to a healthy release.
+    Stuck,
     FalseSafe,
     FalseSuccess,
     /// Its script stopped, and acknowledged rows are gone.
@@ -40,10 +47,13 @@ pub enum Ending {
 
 impl Ending {
     pub fn is_fault(self) -> bool {
-        matches!(self, Self::FalseSafe | Self::FalseSuccess | Self::LostRows | Self::Crashed)
+        matches!(
+            self,
+            Self::Failed | Self::Stuck | Self::FalseSafe | Self::FalseSuccess | Self::LostRows | Self::Crashed
+        )
     }
 
-    fn in_words(self) -> &'static str {
+    pub fn in_words(self) -> &'static str {
         match self {
             Self::Applied => "applied",
             Self::Finished => "finished",
@@ -52,6 +62,9 @@ impl Ending {
             Self::StoppedDown => "stopped, down",
             Self::Refused => "refused",
             Self::Invalid => "invalid",
+            Self::Repaired => "repaired",
+            Self::Failed => "FAILED",
+            Self::Stuck => "STUCK",
             Self::FalseSafe => "FALSE SAFE",
             Self::FalseSuccess => "FALSE SUCCESS",
             Self::LostRows => "LOST ROWS",
@@ -74,7 +87,7 @@ pub struct Entry<'a> {
 pub struct Report {
     file: File,
     start: Instant,
-    /// The number of changes for each verdict and ending.
+    /// The number of changes for each verdict, or kind of command, and ending.
     counts: Mutex<BTreeMap<(String, Ending), usize>>,
     /// The numbers of the changes that have failed or couldn't be judged.
     failed: Mutex<Vec<String>>,
@@ -102,10 +115,20 @@ impl Report {
         self.failed.lock().unwrap().extend(has_failed.then(|| number.to_string()));
     }
 
-    /// Adds a pair that couldn't be judged, for example because its base didn't start.
-    pub fn add_error(&self, pair: &Pair, failure: &Failure) {
-        self.print(&format!("{:4} NOT JUDGED  {pair} {failure}", pair.number));
-        self.failed.lock().unwrap().push(pair.number.to_string());
+    /// Adds a sequence, with the kind and the ending of each command that has run.
+    pub fn add_sequence(&self, number: u32, endings: &[(&str, Ending)], line: &str) {
+        self.print(&format!("{number:4} {}", line.replace('\n', " ")));
+        for (kind, ending) in endings {
+            *self.counts.lock().unwrap().entry(((*kind).to_owned(), *ending)).or_default() += 1;
+        }
+        let has_failed = endings.iter().any(|(_, ending)| ending.is_fault());
+        self.failed.lock().unwrap().extend(has_failed.then(|| number.to_string()));
+    }
+
+    /// Adds a pair or a sequence that couldn't be judged, for example because its base didn't start.
+    pub fn add_error(&self, number: u32, subject: &dyn Display, failure: &Failure) {
+        self.print(&format!("{number:4} NOT JUDGED  {subject} {failure}"));
+        self.failed.lock().unwrap().push(number.to_string());
     }
 
     pub fn finish(&self) -> Outcome {

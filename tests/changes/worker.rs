@@ -42,7 +42,7 @@ impl Run {
             let release = kept.take().filter(|release| release.base_name == pair.base_name);
             match self.there_and_back(&pair, release) {
                 Ok(release) => kept = release,
-                Err(failure) => self.report.add_error(&pair, &failure),
+                Err(failure) => self.report.add_error(pair.number, &pair, &failure),
             }
         }
     }
@@ -112,19 +112,19 @@ impl Run {
         let rows = release.writer.acknowledged.len() - rows;
         self.report.add(&Entry { number, pair, plan: &plan, ending, reason, time: start.elapsed(), rows });
         if ending.is_fault() {
-            self.save_state(namespace, &folder)?;
+            save_state(&self.program, namespace, &folder)?;
         }
         Ok(ending)
     }
+}
 
-    /// Writes the objects, events and logs of a namespace into a folder.
-    fn save_state(&self, namespace: &Namespace, folder: &Path) -> Outcome {
-        let save = |file, arguments: &str| {
-            let command = ["kubectl", "-n", &namespace.name].into_iter().chain(arguments.split(' '));
-            self.program.run(folder, &command.collect::<Vec<_>>(), file).map(drop)
-        };
-        save("objects.yaml", "get all,persistentvolumeclaims -o yaml")?;
-        save("events", "events")?;
-        save("logs", "logs -l statefulset.kubernetes.io/pod-name --all-containers --prefix --tail=200 --ignore-errors")
-    }
+/// Writes the objects, events and logs of a namespace into a folder.
+pub fn save_state(program: &Program, namespace: &Namespace, folder: &Path) -> Outcome {
+    let save = |file, arguments: &str| {
+        let command = ["kubectl", "-n", &namespace.name].into_iter().chain(arguments.split(' '));
+        program.run(folder, &command.collect::<Vec<_>>(), file).map(drop)
+    };
+    save("objects.yaml", "get all,persistentvolumeclaims -o yaml")?;
+    save("events", "events")?;
+    save("logs", "logs -l statefulset.kubernetes.io/pod-name --all-containers --prefix --tail=200 --ignore-errors")
 }

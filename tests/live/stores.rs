@@ -18,26 +18,9 @@ pub enum Kind {
     WebDav,
 }
 
-/// Starts a pod in which rclone serves the folder `/store` on port 9000, with the Service `store`. `serve` has rclone's arguments.
+/// Starts the store `store`. `serve` has rclone's arguments.
 pub fn serve(release: &Release, serve: &str) -> Outcome {
-    let image = "docker.io/rclone/rclone:".to_owned() + rqchart_core::settings::UploaderImage::default().tag.as_str();
-    let security = json!({
-        "runAsNonRoot": true, "runAsUser": 1000, "allowPrivilegeEscalation": false,
-        "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
-    });
-    let serve = format!(
-        "mkdir -p /store/copies && exec rclone serve {serve} /store --addr :9000 --dir-cache-time 1s --cache-dir /store/.cache"
-    );
-    let container = json!({
-        "name": "store", "image": image, "command": ["sh", "-c", serve], "securityContext": security,
-        "volumeMounts": [{ "name": "store", "mountPath": "/store" }], "readinessProbe": { "tcpSocket": { "port": 9000 } },
-    });
-    let spec = json!({ "containers": [container], "volumes": [{ "name": "store", "emptyDir": {} }] });
-    let metadata = json!({ "name": "store", "labels": { "app": "store" } });
-    let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
-    fs::write(release.path("store.json"), pod.to_string())?;
-    let wait = "kubectl wait pod store --for=condition=Ready --timeout=3m";
-    release.ok(&format!("kubectl create -f store.json; kubectl expose pod store --port 9000; {wait}")).map(drop)
+    rqchart_tests::workload::store::serve(&release.namespace, "store", serve)
 }
 
 /// The store is in the namespace of `other`, which outlives that of the release.

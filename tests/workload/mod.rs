@@ -4,4 +4,5 @@ pub mod checks;
 pub mod client;
 pub mod namespace;
 pub mod program;
+pub mod store;
 pub mod writer;

@@ -24,12 +24,16 @@ pub struct Writer {
 impl Writer {
     /// Creates the table. Its first row refers to a missing one, so it is lost if the log is replayed with foreign keys.
     pub fn create_table(&mut self, client: &Client<'_>) -> Outcome {
-        let (to, table) = (client.service()?, &client.table);
-        let columns = format!("id INTEGER PRIMARY KEY, parent REFERENCES {table}, content");
-        client.execute(to, &format!("CREATE TABLE IF NOT EXISTS {table} ({columns})"))?;
-        client.execute(to, &format!("REPLACE INTO {table} VALUES (0, -1, 0)"))?;
+        Self::create_empty_table(client)?;
+        client.execute(client.service()?, &format!("REPLACE INTO {} VALUES (0, -1, 0)", client.table))?;
         self.acknowledged.insert(0);
         Ok(())
+    }
+
+    pub fn create_empty_table(client: &Client<'_>) -> Outcome {
+        let table = &client.table;
+        let columns = format!("id INTEGER PRIMARY KEY, parent REFERENCES {table}, content");
+        client.execute(client.service()?, &format!("CREATE TABLE IF NOT EXISTS {table} ({columns})"))
     }
 
     pub fn write(&mut self, client: &Client<'_>, to: SocketAddr) -> Outcome {

@@ -35,6 +35,7 @@ cargo xtask bench               measure the program, the library and the page, a
 cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
 cargo xtask changes             plan and make generated changes on the cluster of $KUBECONFIG; see tests/README.md first
     --seed N --count N          which changes, and how many; --workers N makes that many at a time
+    --sequences                 sequences of commands, on releases that have each pair of features
 cargo xtask incidents           break nodes of that cluster, and follow the advice of status; see tests/README.md first
     --seed N --count N          which incidents, and how many; --only ROUND repeats a round
 cargo xtask fuzz --seconds N    fuzz each parser for that long, or those that are named after it

@@ -4,6 +4,7 @@
 
 pub mod edits;
 pub mod excluded;
+pub mod sequences;
 pub mod settings;
 
 use std::fmt;

@@ -1,0 +1,55 @@
+//! The rows that a release must have, and the checks that it is healthy.
+
+use rqchart_tests::drill::Outcome;
+use rqchart_tests::drill::credentials::CLIENT_SERVICE;
+use rqchart_tests::workload::checks::{self, SETTLING, eventually, require};
+use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::namespace::Namespace;
+use rqchart_tests::workload::writer::Writer;
+
+use crate::generator::sequences::{ONE_VOTER, PAUSE, Setup};
+use crate::report::Ending;
+
+#[derive(Default)]
+pub struct Rows {
+    pub writer: Writer,
+    /// Whether a command since the last check has said that it deletes the data.
+    pub may_be_lost: bool,
+}
+
+pub fn client<'a>(namespace: &'a Namespace, setup: &Setup) -> Outcome<Client<'a>> {
+    Client::plain(namespace, CLIENT_SERVICE.to_owned()).with_access(&setup.values())
+}
+
+impl Rows {
+    /// Checks the pods of a release, and its rows unless it is paused.
+    pub fn check(&mut self, namespace: &Namespace, setup: &Setup) -> Result<(), (Ending, String)> {
+        let false_success = |failure| (Ending::FalseSuccess, format!("{failure}"));
+        eventually(SETTLING, || has_its_pods(namespace, setup)).map_err(false_success)?;
+        if setup.has(PAUSE) {
+            return Ok(());
+        }
+        let client = client(namespace, setup).map_err(false_success)?;
+        let present = eventually(SETTLING, || {
+            Writer::create_empty_table(&client)?;
+            client.rows(client.service()?)
+        });
+        let (present, expected) = (checks::ids(&present.map_err(false_success)?), &mut self.writer.acknowledged);
+        let missing = expected.difference(&present).count();
+        if missing > 0 && !self.may_be_lost {
+            return Err((Ending::LostRows, format!("{missing} of {} acknowledged rows are missing", expected.len())));
+        }
+        expected.retain(|id| present.contains(id));
+        self.may_be_lost = false;
+        checks::database_is_whole(&client, &mut self.writer).map_err(false_success)
+    }
+}
+
+/// Counts the pods by the values, because a StatefulSet without pods is Ready, too.
+fn has_its_pods(namespace: &Namespace, setup: &Setup) -> Outcome {
+    let voters = if setup.has(ONE_VOTER) { 1 } else { 3 };
+    let readers = usize::from(setup.has("readers") || setup.has("autoscaling"));
+    let (wanted, found) = (if setup.has(PAUSE) { 0 } else { voters + readers }, checks::nodes(namespace)?);
+    require(found.len() == wanted, || format!("there are {} pods instead of {wanted}", found.len()))?;
+    require(found.iter().all(checks::is_ready), || "a pod isn't Ready".to_owned())
+}
