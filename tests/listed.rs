@@ -22,6 +22,11 @@ pub const CHANGES: &[(&str, &str, &str)] = &[
         "{auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: b, memberPassword: c}}",
         "{replicas: 5, auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: b, memberPassword: d}}",
     ),
+    (
+        "own-passwords",
+        "{auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: b, memberPassword: c}}",
+        "{auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: d, memberPassword: e}}",
+    ),
     ("ephemeral", "{storage: {ephemeral: true}}", "{storage: {ephemeral: true}, revision: a}"),
     ("foreign-keys", "{storage: {ephemeral: true}}", "{storage: {ephemeral: true}, rqlite: {foreignKeys: true}}"),
     ("user", "{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}"),

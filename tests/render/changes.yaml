@@ -104,7 +104,8 @@ changes:
   - {is: safe, both: {membership: {prune: true}}, old: *users, new: {auth: {probePassword: p, memberPassword: m, users: [*app, {username: b, password: b, permissions: [all]}]}}}
   - {is: protection-removed, says: a user is removed, both: *users, new: {auth: {users: [*app]}}}
   - {is: protection-removed, says: without a password, both: *users, new: {auth: {anonymous: [query]}}}
-  - {is: unknown-effect, both: *users, new: {auth: {memberPassword: other}}}
+  - {is: password-change, says: can't join, both: *users, new: {auth: {memberPassword: other}}}
+  - {is: password-change, says: in any order, both: *users, new: {auth: {memberPassword: other, probePassword: another}}}
   - {is: unknown-effect, both: *users, old: {auth: {users: [*app]}}, new: {auth: {users: [{username: app, password: hunter2, permissions: [query]}]}}}
   - {is: unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/probe-password, hunter2]]}
   - {is: restart-needed unknown-effect, both: *users, edit: [[Secret/a-auth, /stringData/users.json, hunter2]]}

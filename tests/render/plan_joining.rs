@@ -48,6 +48,35 @@ fn pods_with_other_passwords_cannot_join() {
 }
 
 #[test]
+fn no_step_spares_pods_whose_probes_get_another_password() {
+    let side = |probe: &str, member: &str, values: &str| {
+        let users = "[{username: a, password: user1, permissions: [all]}]";
+        render("a", &format!("auth: {{users: {users}, probePassword: {probe}, memberPassword: {member}}}\n{values}"))
+    };
+    for (probe, member, values, stops) in [
+        ("p2", "m2", "", true),
+        ("p2", "m1", "updateStrategy: {partition: 2}", true),
+        ("p2", "m1", "updateStrategy: {type: OnDelete}", true),
+        ("p2", "m1", "podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}", false),
+        ("p1", "m2", "", false),
+    ] {
+        let plan = between(&side("p1", "m1", ""), &side(probe, member, values));
+        let has_step = |words: &str| plan.steps.iter().any(|step| step.text.contains(words));
+        assert_eq!((has_step("Stop all pods"), has_step("alone")), (stops, false), "{probe} {member} {values}");
+    }
+}
+
+#[test]
+fn a_pause_and_a_resume_wait_for_autoscaled_readers() {
+    let readers = "readers: {autoscaling: {targetCPUUtilizationPercentage: 80}}";
+    let (running, paused) = (render("a", readers), render("a", &format!("{readers}\npaused: true")));
+    for plan in [between(&running, &paused), between(&paused, &running)] {
+        let waits = &plan.steps.last().unwrap().commands;
+        assert!(summary(&plan).starts_with("safe") && waits.concat().contains("statefulset/a-readers"), "{plan:?}");
+    }
+}
+
+#[test]
 fn a_backup_replaces_what_pods_replay_with_other_foreign_keys() {
     let steps = |values: &str| {
         between(&render("a", ""), &render("a", &format!("rqlite: {{foreignKeys: true}}\n{values}"))).steps

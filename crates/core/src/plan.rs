@@ -148,7 +148,7 @@ const RULES: &[fn(&mut Draft<'_>)] = &[
     access::node_tls,
     access::ca,
     access::clients,
-    access::probe_password,
+    access::own_passwords,
     volumes::ephemeral,
     membership::recovery,
     objects::refused,

@@ -110,13 +110,41 @@ pub(super) fn clients(draft: &mut Draft<'_>) {
     }
 }
 
-/// The password that the probes send.
-pub(super) fn probe_password(draft: &mut Draft<'_>) {
-    for object in draft.objects.iter().filter(|object| object.changes_secret("probe-password")) {
-        let message = "probes send the new password within two minutes. They fail in all pods that haven't restarted by then, so \
-                       writes may stop until Kubernetes has restarted those";
-        draft.add_for(ConsequenceKind::WritePause, object, message.to_owned());
-    }
+/// The passwords with which pods probe and join each other. Running pods get them in their files within two minutes, while their
+/// rqlited keeps the old ones until it restarts.
+pub(super) fn own_passwords(draft: &mut Draft<'_>) {
+    let changed = |key| draft.objects.iter().find(|object| object.changes_secret(key));
+    let (probe, member) = (changed("probe-password"), changed("member-password"));
+    let (Some(secret), Some((old, new))) = (probe.or(member), voters(draft)) else { return };
+    let is_upgrade = draft.has(ConsequenceKind::MajorUpgrade) || draft.has(ConsequenceKind::UpgradeSkips);
+    let spares_pods = is_upgrade || !draft.new.sets.iter().all(Set::updates_all_pods);
+    let (kind, message) = match (probe, member) {
+        (None, _) => (
+            ConsequenceKind::PasswordChange,
+            "pods with the new member password can't join pods with the old one, so no pod may lose its disk or its membership until \
+             all have restarted",
+        ),
+        // Pods without claims would lose their data in a stop. `volumes` plans their restart.
+        _ if (member.is_some() || spares_pods) && old.has_claims() && new.has_claims() => {
+            draft.require(Method::StopPods);
+            (
+                ConsequenceKind::PasswordChange,
+                "probes send the new password within two minutes, and fail in all pods that haven't restarted by then. Kubernetes \
+                 would restart those pods in any order",
+            )
+        }
+        _ => (
+            ConsequenceKind::WritePause,
+            "probes send the new password within two minutes. They fail in all pods that haven't restarted by then, so writes may \
+             stop until Kubernetes has restarted those",
+        ),
+    };
+    draft.add_for(kind, secret, message.to_owned());
+}
+
+/// Whether Kubernetes restarts the pods that a partition holds back, because their probes get a password that they don't know.
+pub(super) fn breaks_probes(draft: &Draft<'_>) -> bool {
+    draft.objects.iter().any(|object| object.changes_secret("probe-password"))
 }
 
 /// The voters of both states, if they are the same cluster.

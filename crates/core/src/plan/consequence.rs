@@ -159,6 +159,7 @@ kinds! {
     ResizedWhilePaused "resized-while-paused" Dangerous "The pods or voters change while the release is paused. The members stay the same, so the new pods may be no quorum."
     BackupKey "backup-key" NeedsSteps "Scheduled backups are encrypted with another key. Earlier copies need the earlier key."
     InitSqlIgnored "init-sql-ignored" NeedsSteps "initSql changes. It only runs in a new cluster, so a database that exists stays as it is."
+    PasswordChange "password-change" NeedsSteps "The password of rqchart-probe or rqchart-member changes. Pods refuse the new one until they have restarted."
 }
 
 impl ConsequenceKind {

@@ -114,7 +114,8 @@ fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool) {
     if !draft.has(ConsequenceKind::NoQuorum) && !draft.has(ConsequenceKind::Recovery) {
         draft.back_up(old);
     }
-    let keeps_running = draft.method < Method::StopPods && draft.broken_pods(old).is_none();
+    let keeps_running =
+        draft.method < Method::StopPods && draft.broken_pods(old).is_none() && !super::access::breaks_probes(draft);
     let mut updated = draft.common_sets();
     updated.retain(|(old, new)| new.is_rqlite() && draft.changes_pods(old));
     for (old, new) in &updated {

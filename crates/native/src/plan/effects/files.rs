@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rqchart_core::plan::ConsequenceKind::{StillUsed, WritePause};
-use rqchart_core::topology::{BACKUP_USER, PROBE_USER, checksum};
+use rqchart_core::plan::ConsequenceKind::{PasswordChange, StillUsed, WritePause};
+use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, checksum};
 use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, rule, unprotected};
@@ -93,7 +93,8 @@ pub(super) fn users(field: &Field<'_>) -> Effect {
     if !anonymous(&new).is_subset(&anonymous(&old)) {
         return unprotected("more is allowed without a password");
     }
-    let has_own_key = |name: &str| [PROBE_USER, BACKUP_USER].contains(&name) && has_password_of(field.manifest, name);
+    let has_own_key =
+        |name: &str| [PROBE_USER, MEMBER_USER, BACKUP_USER].contains(&name) && has_password_of(field.manifest, name);
     let removed =
         old.keys().filter(|name| !new.contains_key(*name) && *name != ANONYMOUS && !has_own_key(name)).count();
     if removed > 0 {
@@ -117,10 +118,11 @@ fn has_password_of(secret: &Manifest, user: &str) -> bool {
     })
 }
 
-/// Probes and jobs read their password each time.
+/// Scripts and jobs read their password each time.
 pub(super) fn password(field: &Field<'_>) -> Effect {
     match field.key {
-        "probe-password" if has_password_of(field.manifest, PROBE_USER) => rule![WritePause],
+        "probe-password" if has_password_of(field.manifest, PROBE_USER) => rule![WritePause, PasswordChange],
+        "member-password" if has_password_of(field.manifest, MEMBER_USER) => rule![WritePause, PasswordChange],
         key => harmless_if(key == "backup-password" && has_password_of(field.manifest, BACKUP_USER)),
     }
 }

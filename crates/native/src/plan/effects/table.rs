@@ -158,7 +158,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("ConfigMap", "data restore.json", By(flags::removed)),
     (FILES, "data|stringData backup.json", AtStart(backups::uploads)),
     ("Secret", "data|stringData users.json", AtStart(files::users)),
-    ("Secret", "data|stringData probe-password|backup-password", By(files::password)),
+    ("Secret", "data|stringData probe-password|member-password|backup-password", By(files::password)),
     (FILES, "data|stringData|binaryData *", AtStart(files::unused_config)),
     ("Certificate", ADDED, Always(rule![NodeTlsChange, ClientTlsChange, CaChange])),
     ("Certificate", REMOVED, Always(rule![NodeTlsChange, ClientTlsChange, CaChange])),
