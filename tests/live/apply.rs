@@ -55,7 +55,7 @@ pub fn from_takeover_to_deletion(release: &Release) -> Outcome {
 
     release.expect("rqchart delete rqdb --yes", 0, &["These stay:\n  PersistentVolumeClaim/data-rqdb-0"])?;
     release.expect("kubectl get pods,sts,svc,lease 2>&1; kubectl get configmap extra", 1, &["No resources found"])?;
-    release.expect(&format!("{APPLY} --yes"), 0, &["starts with their data", "has revision 1"])?;
+    release.expect(&format!("{APPLY} --yes"), 0, &["claims-reused", "has revision 1"])?;
     release.expect_rows(&[1000])?;
     for number in 2..=12 {
         release.expect(

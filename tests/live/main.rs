@@ -5,6 +5,7 @@
 mod apply;
 mod connection;
 mod data;
+mod disks;
 mod manual;
 mod moves;
 mod others;
@@ -89,6 +90,12 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
+    (
+        "open",
+        ("disks-paused", "{replicas: 1, storage: {retention: {whenDeleted: Delete}}}", disks::changes_during_a_pause),
+    ),
+    ("open", ("disks-deleted", "{}", disks::install_after_a_deletion)),
+    ("open", ("disks-unknown", "{}", disks::install_on_claims_without_a_note)),
     ("open", ("others-fields", "{replicas: 1}", others::fields_of_others)),
     ("open", ("others-unbound", "{replicas: 1}", others::claim_that_never_binds)),
     ("open", ("others-helm", "{replicas: 1}", others::helm_with_backups)),

@@ -143,7 +143,7 @@ changes:
   - {is: safe, both: *users, new: {auth: {backupPassword: b}, backup: {scheduled: {schedule: "@daily"}}}}
   - {is: backup-key, says: keep the Secret one, both: {backup: {scheduled: {schedule: "@daily", s3: {bucket: abc}}}}, old: {backup: {scheduled: {encryption: {secretName: one}}}}, new: {backup: {scheduled: {encryption: {secretName: two}}}}}
   - {is: init-sql-ignored, old: {initSql: {text: VACUUM}}, new: {initSql: {text: ANALYZE}}}
-  - {is: resized-while-paused, both: {paused: true}, new: {maxVoters: 7}}
+  - {is: resized-while-paused role-change, both: {paused: true, replicas: 7}, new: {maxVoters: 7}}
   - {is: fewer-backups, says: automatic backups end, old: *uploads}
   - {is: fewer-backups, says: less often, both: *uploads, new: {backup: {automatic: {interval: 1h}}}}
   - {is: fewer-backups, says: only one, both: *uploads, old: {backup: {automatic: {timestamp: true}}}}

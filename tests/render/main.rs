@@ -21,6 +21,7 @@ mod plan_everyday;
 mod plan_joining;
 mod plan_played;
 mod plan_steps;
+mod plan_stopped;
 mod policy;
 mod prometheus_operator;
 mod reach;

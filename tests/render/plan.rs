@@ -9,10 +9,10 @@ use rqchart_core::schema;
 use serde_json::Value;
 
 use crate::effects::{self, Setting};
-use crate::{golden, plan_accounted, plan_edited, release, render};
+use crate::{golden, plan_accounted, plan_edited, plan_stopped, release, render};
 
 /// Returns the manifests of valid values.
-fn objects(values: &Value) -> Option<Vec<Manifest>> {
+pub(crate) fn objects(values: &Value) -> Option<Vec<Manifest>> {
     schema::read(values).ok()?;
     let documents = render(values, &release("shop", "default")).documents;
     (!documents.is_empty()).then(|| objects::parse(&documents).unwrap())
@@ -29,15 +29,20 @@ const WITHOUT_LOSS: &[&str] = &["/readers/storage/retention/whenDeleted", "/read
 /// The consequences that mean a restart of pods.
 const RESTARTS: &[Kind] = &[Kind::RollingRestart, Kind::WritePause, Kind::RestartByHand];
 
-/// Returns plans that change only this setting.
-fn plans(setting: &Setting) -> Vec<Plan> {
-    let Some(base) = objects(&effects::base(&setting.pointer)) else { return Vec::new() };
-    let with = |value: &Value| Some(plan(&base, &objects(&setting.alone(value))?, &Sources::default()));
-    let alone: Vec<_> = setting.candidates.iter().filter_map(with).collect();
-    let changes_alone = alone.iter().any(|plan| !plan.objects.is_empty());
+/// Returns old and new values that differ only in this setting, and in those that it requires.
+pub(crate) fn examples(setting: &Setting) -> Vec<(Value, Value)> {
+    let base = effects::base(&setting.pointer);
+    let Some(base_objects) = objects(&base) else { return Vec::new() };
+    let alone: Vec<_> = setting.candidates.iter().map(|value| (base.clone(), setting.alone(value))).collect();
+    let changes_alone = alone.iter().any(|(_, with)| objects(with).is_some_and(|with| with != base_objects));
     let golden = if changes_alone { Vec::new() } else { effects::in_golden_cases(&setting.pointer) };
     let pairs = golden.into_iter().chain(effects::with_other_settings(&setting.pointer));
-    alone.into_iter().chain(pairs.filter_map(|(with, without)| between(&without, &with))).collect()
+    alone.into_iter().chain(pairs.map(|(with, without)| (without, with))).collect()
+}
+
+/// Returns plans that change only this setting.
+fn plans(setting: &Setting) -> Vec<Plan> {
+    examples(setting).iter().filter_map(|(old, new)| between(old, new)).collect()
 }
 
 #[test]
@@ -216,6 +221,7 @@ pub(crate) const CONSEQUENCES: &[(&str, &str, &str)] = &[
         "storage: {ephemeral: true}\ntls: {node: {secretName: a, serverName: b}}",
         "dangerous: data-lost node-tls-change write-pause",
     ),
+    ("paused: true", "paused: true\nrevision: a", "safe: changed-while-paused"),
     ("{}", "formation: parallel", "needs steps: immutable-field rolling-restart"),
     ("{}", "nameOverride: other", "needs steps: selector-change immutable-field write-pause"),
     ("{}", "fullnameOverride: other", "dangerous: data-left-behind"),
@@ -435,7 +441,7 @@ fn each_kind_of_consequence_has_a_test() {
     }
     let tested = CONSEQUENCES.iter().map(|(_, _, summary)| *summary).chain(whole.map(|(_, expected)| expected));
     let accounted = plan_accounted::ids();
-    let tested: Vec<&str> = tested.chain(plan_edited::summaries()).collect();
+    let tested: Vec<&str> = tested.chain(plan_edited::summaries()).chain(plan_stopped::ids()).collect();
     let tested = tested.into_iter().chain(accounted.iter().map(String::as_str));
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
     let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();

@@ -7,8 +7,9 @@
 //! steps are the safe way, if there is one.
 //!
 //! Each rule in `RULES` adds consequences and steps to a `Draft`, and may require a more careful method of applying the
-//! manifests. `remedies` adds what the caller has found, and `apply` the steps for that method. A step consists of typed
-//! [`Action`]s, which `shell` prints as commands or as a [`script()`].
+//! manifests. `remedies` adds what the caller has found, and `apply` the steps for that method. The rules see every release with
+//! its pods; `stopped` fits their draft to one that has none. A step consists of typed [`Action`]s, which `shell` prints as commands
+//! or as a [`script()`].
 
 mod access;
 mod action;
@@ -34,6 +35,7 @@ mod source;
 mod sqlite;
 mod state;
 mod step;
+mod stopped;
 mod target;
 mod unknown;
 mod upgrade;
@@ -62,6 +64,7 @@ pub use versions::LAST_OF_9;
 pub use volumes::COPIES_ON_DISK;
 
 use draft::Draft;
+use stopped::Actual;
 
 /// The consequences of a change, and the steps that apply it.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
@@ -114,14 +117,18 @@ pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: 
             steps: Vec::new(),
         };
     }
-    let mut draft = Draft::new(old, new, &objects, sources, context);
+    let actual = Actual { old, new };
+    let (old, new) = actual.as_running(&context.old_members, &context.new_members);
+    let mut draft = Draft::new((&old, &new), actual, &objects, sources, context);
     for rule in RULES {
         rule(&mut draft);
     }
     let restarts = restarts::restarts(&mut draft);
     remedies::add(&mut draft);
-    apply::add_steps(&mut draft);
-    gitops::add_steps(&mut draft);
+    if stopped::adapt(&mut draft) {
+        apply::add_steps(&mut draft);
+        gitops::add_steps(&mut draft);
+    }
     let (consequences, mut steps) = draft.finish();
     for step in &mut steps {
         step.use_context(KubeContext::CURRENT);
@@ -141,6 +148,7 @@ const RULES: &[fn(&mut Draft<'_>)] = &[
     unknown::foreign_clusters,
     hazards::hazards,
     versions::versions,
+    stopped::stop_or_return,
     membership::scaling,
     membership::votes,
     volumes::refused_fields,

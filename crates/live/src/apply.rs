@@ -189,7 +189,10 @@ impl Cluster {
             warnings.push(format!("{reason}, so there is no data. The install starts over, and first deletes {names}"));
             kept.clear();
         }
+        // An install that starts over knows that its claims are empty. The plan would warn of their data.
+        let claims = if leftovers.is_empty() { Vec::new() } else { std::mem::take(&mut found.claims) };
         let mut plan = self.plan_from(&found, desired, version, &mut warnings).await?;
+        found.claims.extend(claims);
         for other in plan.consequences.iter().filter(|it| is_ours && it.id == ConsequenceKind::OtherManager) {
             warnings.push(format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message));
         }

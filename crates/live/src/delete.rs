@@ -59,6 +59,7 @@ impl Cluster {
         let (sets, others): (Vec<_>, Vec<_>) = deleted.into_iter().partition(|object| object.kind == "StatefulSet");
         if !with_volumes {
             self.keep_claims(release, &sets).await?;
+            self.write_notes(&[sets.as_slice(), &others].concat(), &kept).await?;
         }
         // Pods need their scripts and addresses while they stop.
         self.options.step("Stopping the pods");

@@ -4,6 +4,7 @@ use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use rqchart::Manifest;
 use rqchart::plan::inventory::{self, is_claim_of, is_database, split_ordinal};
+use rqchart::plan::left_claims::has_note;
 use rqchart_core::kinds::is_cluster_scoped;
 
 use crate::cluster::Cluster;
@@ -99,5 +100,7 @@ pub(crate) fn is_same(one: &Manifest, other: &Manifest) -> bool {
 
 /// Whether a claim comes from a StatefulSet of the release that is gone.
 fn is_left_behind(claim: &Manifest, release: &str) -> bool {
-    split_ordinal(&claim.name).is_some() && claim.release() == Some(release) && claim.has_rqlite_label()
+    split_ordinal(&claim.name).is_some()
+        && claim.release() == Some(release)
+        && (claim.has_rqlite_label() || has_note(claim))
 }

@@ -47,6 +47,7 @@ mod error;
 mod inventory;
 mod json;
 mod kubernetes;
+mod left_claims;
 mod lock;
 mod observation;
 mod observe;

@@ -6,7 +6,8 @@
 //! `immutable` knows which changes Kubernetes refuses, `hazards` which ones break the pods, `backups` which ones
 //! overwrite a backup, `scope` which objects can reach a cluster, `effects` accounts for each of their differences, `lint`
 //! finds new mistakes, `moves` what a cluster of another chart loses, `owners` who else manages it,
-//! `inventory` what belongs to a release, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
+//! `inventory` what belongs to a release, `members` how many pods a stopped one returns with, `left_claims` what a deleted one has
+//! left, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
 //! cluster, and `releases` plans the change of each release. The consequences for a cluster are decided by [`rqchart_core::plan`].
 
 mod applied;
@@ -18,8 +19,11 @@ mod hazards;
 mod immutable;
 #[doc(hidden)] // for rqchart-live and the program
 pub mod inventory;
+#[doc(hidden)] // for rqchart-live and the program
+pub mod left_claims;
 mod lint;
 mod live;
+mod members;
 mod missing;
 mod moves;
 mod observed;
@@ -32,7 +36,7 @@ mod scope;
 mod state;
 pub mod text;
 
-use rqchart_core::plan::{Context, Fate};
+use rqchart_core::plan::Fate;
 use rqchart_core::release::KubeVersion;
 
 use crate::Manifest;
@@ -96,7 +100,7 @@ pub fn plan_for(
     plan_with(old, new, version, Options::default(), sources)
 }
 
-/// Plans a change whose steps `rqchart apply` runs: see [`Context::is_direct`].
+/// Plans a change whose steps `rqchart apply` runs: see [`Options::is_direct`].
 #[doc(hidden)] // for rqchart-live
 pub fn plan_direct(old: &[Manifest], new: &[Manifest], version: KubeVersion) -> Plan {
     plan_with(old, new, version, Options { is_direct: true, ..Options::default() }, |_| Sources::default())
@@ -130,7 +134,7 @@ pub(crate) fn without_server(objects: &[Manifest]) -> Vec<Manifest> {
 #[doc(hidden)] // for rqchart-live and the program
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Options {
-    /// See [`Context::is_direct`].
+    /// See [`rqchart_core::plan::Context::is_direct`].
     pub is_direct: bool,
     /// Whether the old objects include all storage classes of the cluster, which may have none.
     pub has_all_classes: bool,
@@ -168,9 +172,14 @@ pub fn plan_with(
     concerns.extend(lint::concerns(read, &new, &changes, &scope));
     concerns.extend(effects::concerns(&changes, &scope));
     concerns.extend(changes.iter().filter_map(|changed| Some((changed.manifest, owners.concern(changed)?))));
-    let mut context = Context::default();
-    context.is_direct = options.is_direct;
-    releases::plan(&old, &new, changes, concerns, &owners, &context, sources)
+    let left = left_claims::LeftClaims::read(read, old_namespace.or(new_namespace), &new);
+    let facts = releases::Facts {
+        owners,
+        members: [&old, &new].map(|side| members::Members::read(side)),
+        left,
+        is_direct: options.is_direct,
+    };
+    releases::plan(&old, &new, changes, concerns, &facts, sources)
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! Objects are looked for by the release's label, and by the names of the new objects: other tools overwrite labels. If nothing
 //! is found, the release may have another name or namespace, so the other rqlite releases are looked for, too.
 
-use rqchart::plan::inventory;
+use rqchart::plan::{inventory, left_claims};
 use rqchart::{Manifest, objects as manifests};
 use rqchart_core::kinds;
 
@@ -156,11 +156,15 @@ impl LiveObjects {
     fn check_first_install(&self, release: &Release<'_>) -> Result<(), Failure> {
         let Release { kubectl, name, namespace, is_given } = release;
         let confirm = "If this is a first install, confirm it with --first-install";
+        if self.objects.iter().any(left_claims::has_note) {
+            return Ok(()); // the plan compares the new manifests with the note
+        }
         let is_rest = |object: &&Manifest| matches!(object.kind.as_str(), "PersistentVolumeClaim" | "ConfigMap");
         let rest: Vec<_> = self.objects.iter().filter(is_rest).map(|it| format!("{}/{}", it.kind, it.name)).collect();
         if !rest.is_empty() {
             let message = format!(
-                "{namespace} has no StatefulSet of the release {name}, but {}. New pods would use them. {confirm}",
+                "{namespace} has no StatefulSet of the release {name}, but {}. New pods would use them, and no note says which \
+                 voters, addresses and version of rqlite they had. {confirm}",
                 rest.join(", ")
             );
             return Err(Failure::new(message));

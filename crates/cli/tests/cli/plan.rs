@@ -744,7 +744,7 @@ fn what_is_left_of_a_release_is_no_first_install() {
     let session = workdir.session(&[&format!("{path}rqchart plan --from-cluster values.yaml -r rqdb -n db")]);
     assert_snapshot!(session, @"
     $ PATH=$PWD/bin:$PATH; rqchart plan --from-cluster values.yaml -r rqdb -n db
-    ! error: db has no StatefulSet of the release rqdb, but PersistentVolumeClaim/data-rqdb-0. New pods would use them. If this is a first install, confirm it with --first-install
+    ! error: db has no StatefulSet of the release rqdb, but PersistentVolumeClaim/data-rqdb-0. New pods would use them, and no note says which voters, addresses and version of rqlite they had. If this is a first install, confirm it with --first-install
     exit 2
     ");
 }

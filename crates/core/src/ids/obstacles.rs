@@ -47,5 +47,6 @@ obstacles! {
 
 /// Returns whether a consequence of the plan is an obstacle, which `--allow` accepts.
 pub const fn is_obstacle(kind: ConsequenceKind) -> bool {
-    kind.may_lose_data() || matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady)
+    kind.may_lose_data()
+        || matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady | ConsequenceKind::NoBackup)
 }

@@ -27,11 +27,12 @@ pub(super) fn add_steps(draft: &mut Draft<'_>) {
 
 /// Applies the manifests. StatefulSets are replaced if they must be, while their pods run or while all are stopped.
 fn apply(draft: &mut Draft<'_>) {
-    let stops = draft.method == Method::StopPods;
+    let (stops, actual) = (draft.method == Method::StopPods, draft.actual);
     let (mut stop, mut actions, mut start) = (Vec::new(), Vec::new(), Vec::new());
     for (old, new) in draft.common_sets() {
         let is_replaced = draft.change_of(old).is_some_and(ObjectChange::is_refused);
-        let is_stopped = stops && old.is_rqlite();
+        // For a pause, the new manifests stop the pods, unless their StatefulSet is replaced.
+        let is_stopped = stops && old.is_rqlite() && actual.old.has_pods(old) && (actual.runs_after() || is_replaced);
         if is_replaced && old.deletes_with_set {
             keep_volumes(draft, old, "whenDeleted", "deletes the StatefulSet");
         }
@@ -40,8 +41,10 @@ fn apply(draft: &mut Draft<'_>) {
         }
         if is_stopped {
             stop.extend([old.scale(0), old.wait_for_count(0)]);
-            // An autoscaler leaves a StatefulSet without pods alone.
-            start.extend(new.replicas.is_none().then(|| new.scale(1)));
+        }
+        // An autoscaler leaves a StatefulSet without pods alone.
+        if actual.new.find(new).is_some_and(|new| new.replicas.is_none()) && (is_stopped || !actual.old.has_pods(old)) {
+            start.push(new.scale(1));
         }
         if is_replaced {
             actions.push(Action::OrphanPods { set: old.object() });
@@ -115,13 +118,16 @@ fn create_new_cluster(draft: &mut Draft<'_>) {
 /// Waits until all pods that start are Ready, and those that are deleted are gone.
 fn wait_for_pods(draft: &mut Draft<'_>) {
     let (mut replace, mut actions) = (Vec::new(), Vec::new());
-    for set in &draft.new.sets {
-        let Some(old) = draft.old.find(set) else {
+    for set in &draft.actual.new.sets {
+        let Some(old) = draft.actual.old.find(set) else {
             actions.extend(set.is_rqlite().then(|| set.wait_until_ready()));
             continue;
         };
         let is_replaced = draft.change_of(set).is_some_and(ObjectChange::is_refused);
         let is_stopped = draft.method == Method::StopPods && old.is_rqlite();
+        if [old, set].iter().all(|set| set.replicas == Some(0)) {
+            continue;
+        }
         if !(set.replicas != old.replicas || draft.changes_pods(set) || is_replaced || is_stopped) {
             continue;
         }
@@ -143,7 +149,7 @@ fn wait_for_pods(draft: &mut Draft<'_>) {
         draft.step(Phase::ByHand, text, replace);
     }
     if !actions.is_empty() {
-        let are_stopped = draft.new.sets.iter().all(|set| set.replicas == Some(0));
+        let are_stopped = draft.actual.new.sets.iter().all(|set| set.replicas == Some(0));
         let text = if are_stopped { "Wait until all pods have stopped" } else { "Wait until all pods are Ready" };
         draft.step(Phase::Wait, text, actions);
     }

@@ -11,12 +11,13 @@ pub(super) fn check_manifests(draft: &mut Draft<'_>) {
     if !draft.needs_apply() {
         return;
     }
+    let needs_steps = draft.method != Method::Apply && !draft.actual.is_ever_stopped();
     let dry_run = if draft.objects.iter().any(|object| object.change == Fate::Added && object.holds_objects()) {
         DryRun::Parse
-    } else if draft.method == Method::Apply && !draft.objects.iter().any(|object| object.change == Fate::Replaced) {
-        DryRun::Apply
-    } else {
+    } else if needs_steps || draft.objects.iter().any(|object| object.change == Fate::Replaced) {
         DryRun::Create
+    } else {
+        DryRun::Apply
     };
     let accepted = Condition::Accepted { manifests: draft.new_manifests(), dry_run };
     draft.step(Phase::Manifests, "Check that Kubernetes accepts the new manifests", vec![accepted.check()]);
@@ -28,13 +29,15 @@ pub(super) fn check_manifests(draft: &mut Draft<'_>) {
 
 /// Checks that the cluster is as the plan assumes: its size, and that its pods are Ready.
 pub(super) fn check_pods(draft: &mut Draft<'_>) {
-    if draft.has(ConsequenceKind::Recovery) {
-        return; // it is for a cluster whose pods aren't Ready
+    // A recovery is for a cluster whose pods aren't Ready.
+    if draft.has(ConsequenceKind::Recovery) || !draft.actual.runs_before() {
+        return;
     }
     let restarts_all = draft.method == Method::StopPods || draft.backup.source.is_some();
     let (mut actions, mut text) = (Vec::new(), "Check that all pods are Ready");
     let mut sizes = String::new();
-    for (old, new) in draft.common_sets() {
+    for old in &draft.actual.old.sets {
+        let Some(new) = draft.actual.new.find(old) else { continue };
         if draft.change_of(old).is_none() && !(restarts_all && old.is_rqlite()) {
             continue;
         }

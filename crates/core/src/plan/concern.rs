@@ -1,5 +1,6 @@
 //! Consequences that the caller of [`plan_with`](super::plan_with) has found, because they need whole objects or a cluster.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use super::consequence::ConsequenceKind;
@@ -19,6 +20,12 @@ pub struct Context {
     /// Whether `rqchart apply` runs the steps. It knows that no other tool manages the release, finds the users of rqlite itself,
     /// and can load a backup of any size.
     pub is_direct: bool,
+    /// For each old StatefulSet without pods, by its name: how many pods it returns with. They are still members.
+    pub old_members: BTreeMap<String, u32>,
+    /// The same for the new StatefulSets.
+    pub new_members: BTreeMap<String, u32>,
+    /// If only the claims of the old release are left: the settings that it had, for people.
+    pub earlier_settings: Option<String>,
 }
 
 /// A controller that keeps a release equal to a repository.
@@ -61,6 +68,8 @@ pub struct Concern {
     pub remedy: Remedy,
     /// The concern is dropped if a rule reports one of these kinds, because that rule explains the change.
     pub explained_by: &'static [ConsequenceKind],
+    /// Whether it is only about users, certificates or labels. A release without pods needs no backup for those.
+    pub leaves_disks_alone: bool,
 }
 
 /// What the steps do about a [`Concern`].
@@ -88,6 +97,13 @@ pub enum Remedy {
     },
     /// Remove a partition of the StatefulSet that the new manifests would leave in place.
     RemovePartition,
+    /// Remove an annotation from these claims of the StatefulSet, after its pods have started.
+    RemoveAnnotation {
+        /// The names of the claims.
+        claims: Vec<String>,
+        /// The key of the annotation.
+        key: String,
+    },
 }
 
 impl Remedy {
@@ -105,13 +121,19 @@ pub(super) fn intent_question(object: &str, message: &str) -> String {
 impl Concern {
     /// Creates a concern about an object such as `StatefulSet/rqdb`.
     pub fn new(kind: ConsequenceKind, object: String, message: String, remedy: Remedy) -> Self {
-        Self { kind, object, message, remedy, explained_by: &[] }
+        Self { kind, object, message, remedy, explained_by: &[], leaves_disks_alone: false }
     }
 
     /// Drops the concern if a rule reports one of these kinds.
     #[must_use]
     pub fn unless(self, explained_by: &'static [ConsequenceKind]) -> Self {
         Self { explained_by, ..self }
+    }
+
+    /// Says whether it is only about users, certificates or labels.
+    #[must_use]
+    pub fn leaving_disks_alone(self, leaves_disks_alone: bool) -> Self {
+        Self { leaves_disks_alone, ..self }
     }
 
     pub(super) fn is_about(&self, set: &Set) -> bool {

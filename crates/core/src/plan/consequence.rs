@@ -156,10 +156,15 @@ kinds! {
     OtherManager "other-manager" Safe "Another tool or controller manages an object that changes. It may undo the change."
     BackupStore "backup-store" NeedsSteps "Scheduled backups go to another bucket or volume, or use other keys. Only a job shows whether that works."
     AccessChange "access-change" NeedsSteps "Clients outside the cluster lose a way to the database, or must meet other conditions."
-    ResizedWhilePaused "resized-while-paused" Dangerous "The pods or voters change while the release is paused. The members stay the same, so the new pods may be no quorum."
+    ResizedWhilePaused "resized-while-paused" Dangerous "The pods or voters change while the release has no pods. The members stay the same, so the new pods may be no quorum."
     BackupKey "backup-key" NeedsSteps "Scheduled backups are encrypted with another key. Earlier copies need the earlier key."
     InitSqlIgnored "init-sql-ignored" NeedsSteps "initSql changes. It only runs in a new cluster, so a database that exists stays as it is."
     PasswordChange "password-change" NeedsSteps "The password of rqchart-probe or rqchart-member changes. Pods refuse the new one until they have restarted."
+    ChangedWhilePaused "changed-while-paused" Safe "The pod template changes while no pod runs. The pods get it when they start again."
+    NeedsRunningPods "needs-running-pods" Dangerous "The steps need running pods, but the release is paused, scaled to zero or deleted. Resume first."
+    NoBackup "no-backup" Dangerous "The change calls for a backup, but no pod runs that could give one. Resume first."
+    ClaimsReused "claims-reused" Safe "The release starts on the claims that rqchart delete has left. The plan compares it with the note on them."
+    UnknownClaims "unknown-claims" NeedsSteps "A new release starts on claims that exist, and nothing says which cluster their data belongs to."
 }
 
 impl ConsequenceKind {

@@ -9,6 +9,7 @@ use super::consequence::{Consequence, ConsequenceKind, PlanVerdict};
 use super::source::Sources;
 use super::state::{Set, State};
 use super::step::Step;
+use super::stopped::Actual;
 use super::target::{HelmRelease, Manifests};
 
 /// When a step is done. No data is lost in this order.
@@ -58,6 +59,8 @@ pub(super) enum Phase {
     Load,
     /// Try a change with an unknown effect.
     Verify,
+    /// Switch clients to other Services.
+    Switch,
     /// Restart pods that need it, or replace their disks.
     Restart,
     /// Let members join again.
@@ -96,8 +99,11 @@ pub(super) struct Backup<'a> {
 
 /// A plan that the rules are writing. Rules read the states and their differences, and add consequences and steps.
 pub(super) struct Draft<'a> {
+    /// The old state, with the pods that it returns with if it has none.
     pub(super) old: &'a State,
+    /// The new state, in the same way.
     pub(super) new: &'a State,
+    pub(super) actual: Actual<'a>,
     pub(super) objects: &'a [ObjectChange],
     pub(super) sources: &'a Sources,
     pub(super) context: &'a Context,
@@ -111,14 +117,15 @@ pub(super) struct Draft<'a> {
 
 impl<'a> Draft<'a> {
     pub(super) fn new(
-        old: &'a State,
-        new: &'a State,
+        (old, new): (&'a State, &'a State),
+        actual: Actual<'a>,
         objects: &'a [ObjectChange],
         sources: &'a Sources,
         context: &'a Context,
     ) -> Self {
-        let (method, backup, held) = (Method::Apply, Backup::default(), Vec::new());
-        Self { old, new, objects, sources, context, method, backup, held, steps: Vec::new(), consequences: Vec::new() }
+        let method = if actual.is_ever_stopped() { Method::StopPods } else { Method::Apply };
+        let (backup, held, steps, consequences) = (Backup::default(), Vec::new(), Vec::new(), Vec::new());
+        Self { old, new, actual, objects, sources, context, method, backup, held, steps, consequences }
     }
 
     /// Adds a consequence for the whole release.
@@ -144,6 +151,10 @@ impl<'a> Draft<'a> {
         self.consequences.iter().any(|consequence| consequence.id == kind)
     }
 
+    pub(super) fn remove_consequence(&mut self, kind: ConsequenceKind) {
+        self.consequences.retain(|consequence| consequence.id != kind);
+    }
+
     pub(super) fn is_safe(&self) -> bool {
         self.consequences.iter().all(|consequence| consequence.verdict == PlanVerdict::Safe)
     }
@@ -154,6 +165,18 @@ impl<'a> Draft<'a> {
         if !self.steps.contains(&step) {
             self.steps.push(step);
         }
+    }
+
+    pub(super) fn has_steps(&self, phase: Phase) -> bool {
+        self.steps.iter().any(|(other, _)| *other == phase)
+    }
+
+    pub(super) fn actions(&self) -> impl Iterator<Item = &Action> {
+        self.steps.iter().flat_map(|(_, step)| &step.actions)
+    }
+
+    pub(super) fn remove_steps(&mut self, is_removed: impl Fn(Phase) -> bool) {
+        self.steps.retain(|(phase, _)| !is_removed(*phase));
     }
 
     /// Adds a step that a person does.
@@ -194,7 +217,7 @@ impl<'a> Draft<'a> {
 
     /// Removes the steps that change the old cluster.
     pub(super) fn remove_changes(&mut self) {
-        self.steps.retain(|(phase, _)| *phase <= Phase::Guard);
+        self.remove_steps(|phase| phase > Phase::Guard);
         self.backup = Backup::default();
     }
 

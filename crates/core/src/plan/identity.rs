@@ -1,11 +1,14 @@
 //! Rules about the identity of the cluster: name, namespace and addresses.
 
-use super::consequence::ConsequenceKind;
+use super::concern::Concern;
+use super::consequence::ConsequenceKind::{self, DataLeftBehind, UnknownClaims};
 use super::draft::{Draft, Method};
 use super::state::Set;
 
 pub(super) fn first_install(draft: &mut Draft<'_>) {
-    let Some(new) = draft.new.voters().filter(|_| draft.old.sets.is_empty()) else { return };
+    let is_about_claims = |concern: &Concern| [UnknownClaims, DataLeftBehind].contains(&concern.kind);
+    let is_new = draft.old.sets.is_empty() && !draft.context.concerns.iter().any(is_about_claims);
+    let Some(new) = draft.new.voters().filter(|_| is_new) else { return };
     let place = new.namespace.as_ref().map_or_else(String::new, |namespace| format!(" in {namespace}"));
     let voters = match new.voting() {
         1 => "one voter creates the cluster".to_owned(),
@@ -54,7 +57,7 @@ pub(super) fn removed_cluster(draft: &mut Draft<'_>) {
                 None => set.name.clone(),
             };
             let message = format!("{} is another cluster than {}. It starts without data", name(new), name(old));
-            draft.add_for_set(ConsequenceKind::DataLeftBehind, old, message);
+            draft.add_for_set(DataLeftBehind, old, message);
             draft.require(Method::NewCluster);
         }
         Some(_) => {}

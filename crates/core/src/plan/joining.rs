@@ -7,7 +7,9 @@ use super::state::Set;
 /// Why a pod with the new configuration can't join nodes with the old one; `None` if it can. TLS between nodes isn't checked,
 /// because all pods stop when it changes.
 pub(super) fn obstacle(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<(ConsequenceKind, String)> {
-    if is_major_change(old, new) {
+    if draft.actual.is_ever_stopped() {
+        None // no pod has the old configuration when the new ones start
+    } else if is_major_change(old, new) {
         let why = format!("a pod with {} can't join before all pods have that version", new.image);
         Some((ConsequenceKind::ScaleWithUpgrade, why))
     } else if old.clients.tls != new.clients.tls {

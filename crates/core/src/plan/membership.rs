@@ -63,12 +63,7 @@ fn scale_out(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32)
     } else {
         String::new()
     };
-    let message = if from == 0 && old.has_claims() {
-        format!("{to} pods start again")
-    } else {
-        format!("from {from} to {to} pods{votes}")
-    };
-    draft.add_for_set(ConsequenceKind::ScaleOut, new, message);
+    draft.add_for_set(ConsequenceKind::ScaleOut, new, format!("from {from} to {to} pods{votes}"));
     if let Some((kind, why)) = obstacle(draft, old, new) {
         draft.add_for_set(kind, new, format!("{why}. Add the pods first, then apply the new manifests"));
         let actions = vec![old.scale(to), old.with_replicas(Some(to)).wait_until_ready()];
@@ -86,12 +81,6 @@ fn scale_in<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &Set, (from, to): (u32
         draft.back_up(old);
     }
     let voters = old.voting();
-    if to == 0 && voters > 0 {
-        return scale_to_zero(draft, old, deletes_volumes);
-    }
-    if to == 0 && old.is_rqlite() && draft.new.voters().is_some_and(|voters| voters.replicas == Some(0)) {
-        return draft.add_for_set(ConsequenceKind::ScaleIn, old, "the readers stop with the voters".to_owned());
-    }
     let remaining = to.min(voters);
     let (removed, tolerated) = (voters - remaining, tolerated_losses(voters));
     if removed > tolerated {
@@ -120,7 +109,7 @@ fn scale_in<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &Set, (from, to): (u32
 /// A scale-in that the quorum survives. The deleted pods stay members until somebody removes them.
 fn members_after_scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32), volumes: &str) {
     let change = format!("from {from} to {to} pods");
-    if let Some(voters) = draft.new.voters().filter(|voters| old.is_rqlite() && voters.voting() > 0) {
+    if let Some(voters) = draft.new.voters().filter(|_| old.is_rqlite()) {
         let action = voters.remove_members(pods(old, to, from));
         draft.step(
             Phase::Departed,
@@ -149,17 +138,6 @@ fn members_after_scale_in(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to
 /// The pods with these ordinals, the highest first.
 fn pods(set: &Set, first: u32, end: u32) -> Vec<String> {
     (first..end).rev().map(|ordinal| set.pod(ordinal)).collect()
-}
-
-/// Without pods, nobody removes members. So all of them are members again after a scale-out.
-fn scale_to_zero<'a>(draft: &mut Draft<'a>, set: &'a Set, deletes_volumes: bool) {
-    if deletes_volumes || !set.has_claims() {
-        draft.add_for_set(ConsequenceKind::DataLost, set, "all pods are deleted, and their disks with them".to_owned());
-        draft.back_up(set);
-    } else {
-        let message = "all pods are deleted. Reads and writes fail until they are back. Their volumes are kept";
-        draft.add_for_set(ConsequenceKind::WritePause, set, message.to_owned());
-    }
 }
 
 /// Adds steps that never delete more voters at once than the quorum can lose.
@@ -195,7 +173,7 @@ pub(super) fn recovery(draft: &mut Draft<'_>) {
         let recovery = new.recovery.as_ref().filter(|_| old.recovery != new.recovery);
         let Some(Recovery { survivor, attempt }) = recovery else { continue };
         let survivor = new.pod(*survivor);
-        if draft.method < Method::StopPods && old.voting() > 0 && new.voting() > 0 {
+        if draft.method < Method::StopPods {
             let message = format!(
                 "recovery {attempt}: {survivor} becomes the only member if it starts while there is no leader. Rows that it lacks \
                  are lost then. While another pod knows a leader, nothing happens"

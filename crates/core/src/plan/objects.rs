@@ -47,7 +47,7 @@ pub(super) fn services(draft: &mut Draft<'_>) {
         draft.add_for(ConsequenceKind::ServiceGone, object, format!("clients can't resolve {name} any more"));
         let text = format!("Switch the clients of {name} to another address before the Service is deleted");
         // Helm deletes it in the upgrade; otherwise the clients can switch to a Service that the change adds.
-        draft.confirm(if draft.helm().is_some() { Phase::Prepare } else { Phase::Verify }, &text);
+        draft.confirm(if draft.helm().is_some() { Phase::Prepare } else { Phase::Switch }, &text);
     }
 }
 

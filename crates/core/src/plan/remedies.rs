@@ -1,6 +1,6 @@
 //! The consequences and steps for the concerns of the caller.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::action::{Action, Condition};
 use super::change::{Fate, ObjectChange};
@@ -49,6 +49,11 @@ pub(super) fn add(draft: &mut Draft<'_>) {
         for concern in concerns.iter().filter(|concern| concern.is_about(old)) {
             match &concern.remedy {
                 Remedy::EnlargeClaims { claims, size } => enlarge_claims(draft, old, claims, size),
+                Remedy::RemoveAnnotation { claims, key } => {
+                    let patch = json!({ "metadata": { "annotations": { key: null } } });
+                    let text = format!("Remove the annotation {key} from the claims, because later changes outdate it");
+                    draft.step(Phase::CleanUp, text, vec![patch_claims(old, claims, patch)]);
+                }
                 Remedy::RemovePartition if draft.method == Method::Apply => {
                     let text = format!("Remove the partition of {}, which holds back its update", old.name);
                     draft.step(Phase::Release, text, vec![new.remove_partition(), new.wait_until_ready()]);
@@ -60,7 +65,8 @@ pub(super) fn add(draft: &mut Draft<'_>) {
     let unknown: Vec<_> = concerns.iter().filter(|concern| concern.remedy == Remedy::OnePodFirst).collect();
     if !unknown.is_empty() {
         let is_beside_pods = |object: &str| object.split_once('/').is_some_and(|(kind, _)| BESIDE_PODS.contains(&kind));
-        one_pod_first(draft, unknown.iter().any(|concern| !is_beside_pods(&concern.object)));
+        let needs_backup = draft.actual.runs_before() || !unknown.iter().all(|concern| concern.leaves_disks_alone);
+        one_pod_first(draft, unknown.iter().any(|concern| !is_beside_pods(&concern.object)), needs_backup);
     }
     if concerns.iter().any(|concern| concern.remedy == Remedy::RestartPods) {
         restart_pods(draft);
@@ -68,10 +74,13 @@ pub(super) fn add(draft: &mut Draft<'_>) {
 }
 
 fn enlarge_claims(draft: &mut Draft<'_>, set: &Set, claims: &[String], size: &str) {
-    let objects = claims.iter().map(|claim| set.claim_object(claim.clone())).collect();
     let patch = json!({ "spec": { "resources": { "requests": { "storage": size } } } });
     let text = format!("Enlarge the claims to the {size} of their template");
-    draft.step(Phase::Prepare, text, vec![Action::Patch { objects, patch }]);
+    draft.step(Phase::Prepare, text, vec![patch_claims(set, claims, patch)]);
+}
+
+fn patch_claims(set: &Set, claims: &[String], patch: Value) -> Action {
+    Action::Patch { objects: claims.iter().map(|claim| set.claim_object(claim.clone())).collect(), patch }
 }
 
 /// Replaces pods that aren't Ready. Kubernetes would wait for them, whatever the new manifests say.
@@ -106,12 +115,12 @@ fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
 }
 
 /// The careful steps for a change with an unknown effect.
-fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool) {
+fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool, needs_backup: bool) {
     let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else {
         return draft.confirm(Phase::Guard, "Check the changes whose effect rqchart can't tell");
     };
     // Only a leader gives a backup.
-    if !draft.has(ConsequenceKind::NoQuorum) && !draft.has(ConsequenceKind::Recovery) {
+    if needs_backup && !draft.has(ConsequenceKind::NoQuorum) && !draft.has(ConsequenceKind::Recovery) {
         draft.back_up(old);
     }
     let keeps_running =

@@ -64,7 +64,7 @@ struct RestartingSet<'a> {
 
 /// Adds the consequences of restarts, and returns the pods that restart, in order.
 pub(super) fn restarts(draft: &mut Draft<'_>) -> Vec<Restart> {
-    if draft.makes_new_cluster() {
+    if draft.makes_new_cluster() || draft.actual.is_ever_stopped() {
         return Vec::new();
     }
     let mut restarts = Vec::new();

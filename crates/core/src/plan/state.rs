@@ -249,6 +249,11 @@ impl State {
         self.voters().or_else(|| self.sets.iter().find(|set| set.is_foreign_rqlite()))
     }
 
+    /// Whether it has a StatefulSet with the same name and namespace that asks for pods.
+    pub(super) fn has_pods(&self, set: &Set) -> bool {
+        self.find(set).is_some_and(|set| set.replicas != Some(0))
+    }
+
     /// The StatefulSet with the same name and namespace.
     pub(super) fn find(&self, set: &Set) -> Option<&Set> {
         self.sets.iter().find(|other| other.is_same(set))

@@ -63,9 +63,12 @@ fn database_claim<'a>(draft: &mut Draft<'a>, old: &'a Set, new: &'a Set) {
     }
     draft.require(Method::ReplaceSets);
     let voters = new.voting();
-    if voters == 0 {
-        let message = "the readers start with empty disks, and get all data from the leader again".to_owned();
-        return draft.add_for_set(ConsequenceKind::DisksStartEmpty, old, message);
+    if voters == 0 || draft.actual.has_lost_data() {
+        let message = match voters {
+            0 => "the readers start with empty disks, and get all data from the leader again",
+            _ => "the pods start with new volumes. Their data was lost when they stopped",
+        };
+        return draft.add_for_set(ConsequenceKind::DisksStartEmpty, old, message.to_owned());
     }
     draft.back_up(old);
     if cannot_rejoin(draft, old, new) {
@@ -227,20 +230,30 @@ pub(super) fn retention(draft: &mut Draft<'_>) {
     }
 }
 
-/// Restarts of pods that store data in themselves.
+/// Restarts of pods that store data in themselves, before or after the change.
 pub(super) fn ephemeral(draft: &mut Draft<'_>) {
+    if draft.makes_new_cluster() || draft.has(ConsequenceKind::DataLost) || draft.actual.has_lost_data() {
+        return;
+    }
     for (old, new) in draft.common_sets() {
-        let stops = draft.method == Method::StopPods;
-        let restarts = stops || draft.changes_pods(old);
-        if old.has_claims() || new.has_claims() || new.voting() == 0 || !restarts || draft.makes_new_cluster() {
+        if old.has_claims() && new.has_claims() || new.voting() == 0 {
             continue;
         }
-        if !stops && (cannot_rejoin(draft, old, new) || tolerated_losses(new.voting()) > 0) {
-            continue;
-        }
-        let why = if stops { "all voters stop at once" } else { "too few voters stay up for a quorum" };
-        let message = format!("{why}, and their data is stored in the pods (storage.ephemeral)");
-        draft.add_for_set(ConsequenceKind::DataLost, old, message);
+        let message = if draft.method == Method::StopPods {
+            draft.remove_consequence(ConsequenceKind::DisksStartEmpty); // no pod is left to copy the data from
+            if old.has_claims() {
+                "all voters start at once without their claims, so the database is empty"
+            } else {
+                "all voters stop at once, and their data is stored in the pods (storage.ephemeral)"
+            }
+        } else {
+            let restarts = !old.has_claims() && !new.has_claims() && draft.changes_pods(old);
+            if !restarts || cannot_rejoin(draft, old, new) || tolerated_losses(new.voting()) > 0 {
+                continue;
+            }
+            "too few voters stay up for a quorum, and their data is stored in the pods (storage.ephemeral)"
+        };
+        draft.add_for_set(ConsequenceKind::DataLost, old, message.to_owned());
         draft.back_up(old);
         start_again(draft, new);
     }

@@ -12,7 +12,6 @@ mod spread;
 use std::fmt;
 
 use rqchart::Manifest;
-use rqchart::plan::inventory::{is_claim_of, split_ordinal};
 use rqchart_core::ids::obstacles::{
     self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_SAFE_STEPS, QUOTA,
     REJECTED, UNHEALTHY,
@@ -24,7 +23,7 @@ use serde::Serialize;
 use super::Change;
 use crate::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::kubernetes::{of_kind, reference, replicas};
+use crate::kubernetes::{reference, replicas};
 use crate::revision::RevisionStatus;
 
 /// A reason not to apply a change. `rqchart explain ID` explains each.
@@ -154,6 +153,8 @@ fn check_plan(change: &Change) -> Findings {
     for consequence in &change.plan.consequences {
         if consequence.id.may_lose_data() {
             found.add(consequence.id.name(), format!("data can be lost or left behind: {}", consequence.message));
+        } else if consequence.id == ConsequenceKind::NoBackup {
+            found.add(consequence.id.name(), consequence.message.clone());
         } else if obstacles::is_obstacle(consequence.id) && !change.rescues && !change.follows_failure() {
             found.add(consequence.id.name(), format!("the cluster isn't healthy: {}", consequence.message));
         }
@@ -161,7 +162,7 @@ fn check_plan(change: &Change) -> Findings {
     found
 }
 
-/// Finds objects of others that have the names of new ones, and claims that new pods would get.
+/// Finds objects of others that have the names of new ones.
 fn check_names(change: &Change) -> Findings {
     let mut found = Findings::default();
     for new in change.desired.objects.iter().filter(|new| !new.is_extra() && new.release().is_some()) {
@@ -170,30 +171,6 @@ fn check_names(change: &Change) -> Findings {
                 .release()
                 .map_or_else(|| "isn't a part of this release".to_owned(), |it| format!("belongs to the release {it}"));
             found.add(NAME_TAKEN, format!("{} exists and {other}: choose another name", reference(new)));
-        }
-    }
-    for set in
-        of_kind(&change.desired.objects, "StatefulSet").into_iter().filter(|set| change.found.find(set).is_none())
-    {
-        // An install starts over only if its pods are empty.
-        let empty_pods =
-            change.leftovers.iter().find(|old| old.kind == set.kind && old.name == set.name).and_then(replicas);
-        let is_empty = |claim: &Manifest| {
-            split_ordinal(&claim.name).zip(empty_pods).is_some_and(|((_, ordinal), count)| ordinal < count)
-        };
-        let claims: Vec<_> = change
-            .found
-            .claims
-            .iter()
-            .filter(|claim| is_claim_of(set, claim) && !is_empty(claim))
-            .map(|claim| claim.name.as_str())
-            .collect();
-        if !claims.is_empty() {
-            found.warnings.push(format!(
-                "these claims exist, so {} starts with their data, and needs as many voters as they had: {}",
-                set.name,
-                claims.join(", ")
-            ));
         }
     }
     found

@@ -131,11 +131,11 @@ struct Account<'a> {
     /// The path of the field that is being judged.
     path: Vec<String>,
     /// The fields with an unknown effect, by the consequences that would explain them.
-    open: Vec<(&'static [ConsequenceKind], Vec<String>)>,
+    open: Vec<(&'static [ConsequenceKind], Vec<Vec<String>>)>,
     /// Each with its remedy, unless a person only has to confirm it.
     losses: Vec<(ConsequenceKind, String, Option<Remedy>)>,
     /// The fields that running pods don't get.
-    late: Vec<String>,
+    late: Vec<Vec<String>>,
 }
 
 impl Account<'_> {
@@ -152,7 +152,7 @@ impl Account<'_> {
             Lookup::Entry(Judge::By(judge)) => judge(&field),
             Lookup::Entry(Judge::AtStart(judge)) => {
                 if scope.keeps_pods_that_use(manifest) {
-                    self.late.push(field_path(&self.path));
+                    self.late.push(self.path.clone());
                 }
                 judge(&field)
             }
@@ -209,7 +209,7 @@ impl Account<'_> {
     }
 
     fn add_open(&mut self, kinds: &'static [ConsequenceKind]) {
-        let path = field_path(&self.path);
+        let path = self.path.clone();
         match self.open.iter_mut().find(|(known, _)| *known == kinds) {
             Some((_, paths)) => paths.push(path),
             None => self.open.push((kinds, vec![path])),
@@ -221,7 +221,7 @@ impl Account<'_> {
         let concern = |kind, message, remedy| Concern::new(kind, object.clone(), message, remedy);
         let losses = self.losses.into_iter().map(|(kind, message, remedy)| {
             let remedy = remedy.unwrap_or_else(|| Remedy::confirm_intent(&object, &message));
-            concern(kind, message, remedy)
+            concern(kind, message, remedy).leaving_disks_alone(kind.is_lost_protection())
         });
         let late = (!self.late.is_empty()).then(|| {
             let message = format!("pods get {} only when they start, and no pod restarts by itself", named(&self.late));
@@ -233,13 +233,22 @@ impl Account<'_> {
                 (_, None) => "rqchart can't tell the effect of removing it".to_owned(),
                 _ => format!("rqchart can't tell the effect of changing {}", named(paths)),
             };
-            concern(ConsequenceKind::UnknownEffect, message, Remedy::OnePodFirst).unless(kinds)
+            concern(ConsequenceKind::UnknownEffect, message, Remedy::OnePodFirst)
+                .unless(kinds)
+                .leaving_disks_alone(self.changed.manifest.kind == "Certificate" || paths.iter().all(|it| is_about_access(it)))
         });
         losses.chain(late).chain(open).collect()
     }
 }
 
-fn named(paths: &[String]) -> String {
+/// Returns whether a field is about users, certificates or labels.
+fn is_about_access(path: &[String]) -> bool {
+    let keys = "labels|users.json|*-password|rqchart/auth-checksum|auth|client-tls|node-tls|*-verify-*";
+    path.iter().any(|key| matches(keys, key.trim_matches(['[', ']'])))
+}
+
+fn named(paths: &[Vec<String>]) -> String {
+    let paths: Vec<_> = paths.iter().map(|path| field_path(path)).collect();
     match paths.split_at_checked(MAX_NAMED) {
         Some((first, rest)) if !rest.is_empty() => format!("{} and {} more", first.join(", "), rest.len()),
         _ => paths.join(", "),

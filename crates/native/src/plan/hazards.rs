@@ -4,11 +4,13 @@
 
 use std::cell::LazyCell;
 use std::collections::HashSet;
+use std::fmt;
 
 use rqchart_core::plan::{Fate, Hazard};
 use rqchart_core::rqlited::is_true;
 use rqchart_core::rules::is_reserved_argument;
 use rqchart_core::topology::{Probe, flag_name, lies_in};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::compare::Changed;
@@ -89,12 +91,13 @@ fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
         (Hazard::OtherUser, loses_file_access(old, new)),
         (Hazard::ParallelRestarts, restarts_in_parallel(new)),
         (Hazard::ReadyTooEarly, !after["readinessProbe"].as_object().is_some_and(Probe::waits_for_cluster)),
-        (Hazard::ForeignKeys, enforces_foreign_keys(before) != enforces_foreign_keys(after)),
-        (Hazard::ExtensionRemoved, has_more_extensions(before, after)),
-        (Hazard::ExtensionAdded, has_more_extensions(after, before)),
         (Hazard::CdcPermission, has_own_secret && flag(before, "cdc-as").is_none() && flag(after, "cdc-as").is_some()),
     ];
-    hazards.into_iter().filter_map(|(hazard, is_present)| is_present.then_some(hazard)).collect()
+    present(hazards).chain(Sqlite::read(before).hazards(&Sqlite::read(after))).collect()
+}
+
+fn present<const N: usize>(hazards: [(Hazard, bool); N]) -> impl Iterator<Item = Hazard> {
+    hazards.into_iter().filter_map(|(hazard, is_present)| is_present.then_some(hazard))
 }
 
 /// Returns whether only the start script sets an argument. The other reserved ones have settings.
@@ -135,12 +138,36 @@ fn restarts_in_parallel(set: &Value) -> bool {
     !count.is_null() && *count != 1
 }
 
-fn enforces_foreign_keys(container: &Value) -> bool {
-    flag(container, "fk").is_some_and(is_true)
+/// The settings of SQLite that decide what a statement does. They are stored in the notes on claims.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Sqlite {
+    foreign_keys: bool,
+    extensions: Vec<String>,
 }
 
-fn has_more_extensions(container: &Value, other: &Value) -> bool {
-    extensions(container).any(|path| extensions(other).all(|known| known != path))
+impl Sqlite {
+    pub(super) fn read(container: &Value) -> Self {
+        let foreign_keys = flag(container, "fk").is_some_and(is_true);
+        Self { foreign_keys, extensions: extensions(container).map(str::to_owned).collect() }
+    }
+
+    /// Returns the hazards of a change to other settings.
+    pub(super) fn hazards(&self, new: &Self) -> impl Iterator<Item = Hazard> + use<> {
+        let has_more = |one: &Self, other: &Self| one.extensions.iter().any(|path| !other.extensions.contains(path));
+        present([
+            (Hazard::ForeignKeys, self.foreign_keys != new.foreign_keys),
+            (Hazard::ExtensionRemoved, has_more(self, new)),
+            (Hazard::ExtensionAdded, has_more(new, self)),
+        ])
+    }
+}
+
+impl fmt::Display for Sqlite {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "rqlite.foreignKeys {}", self.foreign_keys)?;
+        self.extensions.iter().try_for_each(|path| write!(f, ", the extension {path}"))
+    }
 }
 
 /// Returns the paths of the extensions, without the folders that the chart numbers in their order.

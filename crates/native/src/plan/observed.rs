@@ -13,6 +13,7 @@ use rqchart_core::plan::{Concern, Set, SetRole};
 use serde_json::Value;
 
 use super::live::{is_live, split_ordinal};
+use super::members::Members;
 use super::{rollout, state};
 use crate::Manifest;
 use crate::objects::by_identity;
@@ -28,6 +29,7 @@ struct Cluster<'a> {
     objects: Vec<&'a Manifest>,
     /// The pods and claims that have a status, by kind, namespace, and name without the ordinal.
     series: HashMap<(&'a str, Option<&'a str>, String), Series<'a>>,
+    members: Members<'a>,
 }
 
 /// A StatefulSet of this chart that runs in the cluster, and is among the new objects.
@@ -80,6 +82,7 @@ fn sets(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
 
 impl<'a> Cluster<'a> {
     fn new(objects: &'a [Manifest], namespace: Option<&'a str>) -> Self {
+        let members = Members::read(objects);
         let objects: Vec<_> = objects.iter().filter(|object| is_live(object)).collect();
         let mut series = HashMap::<_, Series<'_>>::new();
         for object in objects.iter().filter(|object| object.object["status"].is_object()) {
@@ -88,12 +91,17 @@ impl<'a> Cluster<'a> {
                 series.entry(key).or_default().insert(ordinal, *object);
             }
         }
-        Self { objects, series }
+        Self { objects, series, members }
     }
 
     /// Returns the pods of a StatefulSet, if any were read.
     fn pods(&self, set: &'a Manifest) -> Option<&Series<'a>> {
         self.series.get(&("Pod", set.namespace.as_deref(), set.name.clone()))
+    }
+
+    /// Returns how many pods of a StatefulSet in the cluster have disks, also if they are stopped.
+    fn disks(&self, set: &Manifest) -> u32 {
+        self.members.count(set).unwrap_or(1)
     }
 
     /// Returns the claims that a StatefulSet has made from a template, with their ordinals.

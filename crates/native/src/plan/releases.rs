@@ -3,9 +3,11 @@
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 
-use rqchart_core::plan::{Concern, Context, Fate, Plan, PlanVerdict, SetRole, Source, Sources, State, Step};
+use rqchart_core::plan::{Concern, Context, Fate, Plan, PlanVerdict, Set, SetRole, Source, Sources, State, Step};
 
 use super::compare::Changed;
+use super::left_claims::{DeletedRelease, LeftClaims};
+use super::members::Members;
 use super::owners::Owners;
 use super::state;
 use crate::Manifest;
@@ -17,6 +19,16 @@ type Instance<'a> = (Option<&'a str>, Option<&'a str>);
 
 /// What identifies a release: its label, and the name of its voters if several clusters have that label.
 type ReleaseName<'a> = (Instance<'a>, Option<String>);
+
+/// What is known about all releases, besides their states.
+pub(super) struct Facts<'a> {
+    pub(super) owners: Owners<'a>,
+    /// Those of the old and of the new objects.
+    pub(super) members: [Members<'a>; 2],
+    pub(super) left: LeftClaims<'a>,
+    /// See [`Context::is_direct`].
+    pub(super) is_direct: bool,
+}
 
 /// What a plan needs to know about one release.
 #[derive(Default)]
@@ -33,19 +45,18 @@ pub(super) fn plan<'a>(
     new: &'a [Manifest],
     changes: Vec<Changed<'a>>,
     concerns: Vec<(&'a Manifest, Concern)>,
-    owners: &Owners<'_>,
-    shared: &Context,
+    facts: &Facts<'_>,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
     let (old_state, new_state) = (state::read(old), state::read(new));
     if clusters(&old_state).max(clusters(&new_state)) < 2 {
         let sources = sources(&applied(&changes));
-        let mut context = shared.clone();
+        let mut context = Context::default();
         context.concerns = concerns.into_iter().map(|(_, concern)| concern).collect();
         for object in old {
-            owners.add(object, &mut context);
+            facts.owners.add(object, &mut context);
         }
-        return Release { old: old_state, new: new_state, changes, context }.plan(&sources);
+        return Release { old: old_state, new: new_state, changes, context }.plan(facts, &sources);
     }
     let objects = changes.iter().map(|changed| changed.change.clone()).collect();
     let mut plan = rqchart_core::plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default());
@@ -53,15 +64,14 @@ pub(super) fn plan<'a>(
     // What the steps of the releases so far apply.
     let (mut applied_files, mut is_all_applied) = (HashSet::new(), false);
     let mut is_applied_early = false;
-    let releases = split((old, old_state), (new, new_state), changes, concerns, owners);
-    for (((namespace, label), voters), mut release) in releases {
-        release.context.is_direct = shared.is_direct;
+    let releases = split((old, old_state), (new, new_state), changes, concerns, &facts.owners);
+    for (((namespace, label), voters), release) in releases {
         if release.changes.is_empty() && release.context.concerns.is_empty() {
             continue;
         }
         let objects = applied(&release.changes);
         let sources = sources(&objects);
-        let mut part = release.plan(&sources);
+        let mut part = release.plan(facts, &sources);
         let files = objects.iter().map(|object| object.template.as_str());
         is_applied_early |= part.verdict > PlanVerdict::Safe
             && files.clone().any(|file| is_all_applied || applied_files.contains(file));
@@ -91,9 +101,29 @@ pub(super) fn plan<'a>(
 }
 
 impl Release<'_> {
-    fn plan(self, sources: &Sources) -> Plan {
+    fn plan(mut self, facts: &Facts<'_>, sources: &Sources) -> Plan {
+        self.context.is_direct = facts.is_direct;
+        self.context.old_members = facts.members[0].without_pods(&self.old);
+        self.context.new_members = facts.members[1].without_pods(&self.new);
+        self.add_left_claims(&facts.left);
         let changes = self.changes.into_iter().map(|changed| changed.change).collect();
         rqchart_core::plan::plan_with(&self.old, &self.new, changes, sources, &self.context)
+    }
+
+    /// Makes the claims that a first install finds its old state.
+    fn add_left_claims(&mut self, left: &LeftClaims<'_>) {
+        let is_voters = |set: &&Set| matches!(set.role, SetRole::Voters { .. });
+        let Some(new) = self.new.sets.iter().find(is_voters).filter(|_| self.old.sets.is_empty()) else { return };
+        let found = left.judge(new);
+        self.context.concerns.extend(found.concerns);
+        let Some(DeletedRelease { voters, replicas, settings, hazards }) = found.release else { return };
+        let is_new_set = |it: &&mut Changed<'_>| it.change.kind == "StatefulSet" && it.change.name == voters.name;
+        if let Some(set) = self.changes.iter_mut().find(is_new_set) {
+            set.change.hazards.extend(hazards);
+        }
+        self.context.old_members.insert(voters.name.clone(), replicas);
+        self.context.earlier_settings = Some(settings);
+        self.old.sets.push(voters);
     }
 }
 

@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use serde_json::Value;
 
 use super::compare::{Changed, Difference};
+use super::members::Members;
 use crate::Manifest;
 use crate::objects::{list, rqlite_container, text, used_objects};
 use crate::render::check::workloads::{ADDED_TO_PODS, Workloads, has_labels, map, pod_labels};
@@ -53,6 +54,7 @@ fn release_labels(manifest: &Manifest) -> Option<ReleaseLabels<'_>> {
 #[derive(Default)]
 pub(super) struct Side<'a> {
     objects: HashMap<Name<'a>, &'a Manifest>,
+    pub(super) members: Members<'a>,
     /// The StatefulSets of the clusters that run before and after, by namespace.
     nodes: HashMap<Option<&'a str>, Workloads<'a>>,
     /// The voters' StatefulSet for each of these, and how many of its own pods vote.
@@ -88,8 +90,7 @@ impl<'a> Side<'a> {
     }
 
     fn add_set(&mut self, set: &'a Manifest, voters: &'a Manifest, max_voters: u32) {
-        let replicas = set.object["spec"]["replicas"].as_u64().unwrap_or(1);
-        self.roles.insert(name(set), (voters, u32::try_from(replicas).unwrap_or(u32::MAX).min(max_voters)));
+        self.roles.insert(name(set), (voters, self.members.count(set).unwrap_or(1).min(max_voters)));
         self.nodes.entry(set.namespace.as_deref()).or_default().add(set);
     }
 }
@@ -129,6 +130,7 @@ impl<'a> Scope<'a> {
         }
         scope.old.objects = old.iter().map(|manifest| (name(manifest), manifest)).collect();
         scope.new.objects = new.iter().map(|manifest| (name(manifest), manifest)).collect();
+        (scope.old.members, scope.new.members) = (Members::read(old), Members::read(new));
         for (is_new, objects) in [(false, old), (true, new)] {
             for scripts in objects.iter().filter(|manifest| manifest.kind == "ConfigMap") {
                 scope.add_release(scripts, is_new);

@@ -14,6 +14,7 @@ use crate::apply::quorum::check_pods;
 use crate::apply::run::Run;
 use crate::error::{Error, ErrorKind, Result};
 use crate::kubernetes::{has_init_sql, items, ordinal, replicas, uid};
+use crate::left_claims::dead_end;
 
 /// A liveness probe needs half a minute to restart a container.
 const WATCH: Duration = Duration::from_mins(1);
@@ -63,7 +64,7 @@ impl Run<'_> {
                     Err(error) if error.may_pass() => error,
                     result => return result.map(|()| Break(Ok(()))),
                 };
-                if self.init_sql_failure(name).await.is_some() {
+                if self.init_sql_failure(name).await.is_some() || self.dead_end(name).await.is_some() {
                     return Ok(Break(Err(error)));
                 }
                 let status = self
@@ -127,6 +128,12 @@ impl Run<'_> {
         self.release_of(set).await.ok()?.init_sql_failure(&format!("{set}-0")).await
     }
 
+    /// Returns why an install can never elect a leader with the data that it has found, and the way out.
+    async fn dead_end(&self, set: &str) -> Option<String> {
+        self.journal.previous.is_empty().then_some(())?;
+        dead_end(&self.release_of(set).await.ok()?.look().await.ok()?.seen)
+    }
+
     /// Adds what only events tell: a volume that can't be made or mounted, or a pod that can't be created.
     async fn with_causes(&self, name: &str, mut error: Error) -> Error {
         let Ok((set, pods)) = self.set_with_pods(name).await else { return error };
@@ -167,6 +174,9 @@ impl Run<'_> {
         }
         if let Some(reason) = self.init_sql_failure(name).await {
             return error.and(&format!("The SQL of initSql fails: {reason}\nCorrect it, and run this again"));
+        }
+        if let Some(advice) = self.dead_end(name).await {
+            return error.and(&advice);
         }
         match broken.first() {
             Some(pod) if self.journal.previous.is_empty() => error.and(&format!(

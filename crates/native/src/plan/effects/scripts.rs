@@ -1,12 +1,9 @@
 //! Judges the ConfigMap of the pods' scripts.
 
-use rqchart_core::plan::ConsequenceKind::{
-    InitSqlIgnored, Recovery, RecoveryWhileStopped, ResizedWhilePaused, ScriptsChange,
-};
+use rqchart_core::plan::ConsequenceKind::{InitSqlIgnored, Recovery, RecoveryWhileStopped, ScriptsChange};
 use rqchart_core::topology::checksum;
 
 use super::{Effect, Field, harmless_if, rule};
-use crate::Manifest;
 use crate::chart::embedded_files;
 use crate::render::check::workloads::{Labels, map};
 use crate::render::cluster_env::ClusterEnv;
@@ -96,18 +93,6 @@ pub(super) fn init_sql(field: &Field<'_>) -> Effect {
     if field.new.is_none() { Effect::Harmless } else { Effect::Loss(InitSqlIgnored, message.to_owned()) }
 }
 
-/// Without pods, nobody can add or remove members, and the rules don't see how many there are.
-fn while_paused(field: &Field<'_>, old: &ClusterEnv<'_>, new: &ClusterEnv<'_>) -> Effect {
-    let size = |env: &ClusterEnv<'_>| (env.voters, env.max_voters, env.replicas);
-    if size(old) != size(new) {
-        let message = "replicas or maxVoters changes, but a paused cluster keeps its members, so it may find no quorum"
-            .to_owned();
-        return Effect::Stop(ResizedWhilePaused, message, "change them in a step of their own, while the release runs");
-    }
-    let with_old_readers = ClusterEnv { readers: old.readers.clone(), ..new.clone() };
-    harmless_if(with_old_readers == *old && field.new_text() == Some(&new.to_string()))
-}
-
 /// Each line of `cluster.env` must describe the new StatefulSets. The rules read their changes from there.
 pub(super) fn cluster_env(field: &Field<'_>) -> Effect {
     let Some((old, release)) = field.old_text().and_then(ClusterEnv::parse).zip(RenderedRelease::find(field.manifest))
@@ -116,15 +101,13 @@ pub(super) fn cluster_env(field: &Field<'_>) -> Effect {
     };
     let new = &release.env;
     let Some(voters) = field.new_object("StatefulSet", &release.voters()) else { return Effect::Unknown };
-    if voters.is_paused() || field.old_object("StatefulSet", &voters.name).is_some_and(Manifest::is_paused) {
-        return while_paused(field, &old, new);
-    }
-    let replicas = voters.object["spec"]["replicas"].as_u64().and_then(|count| count.try_into().ok()).unwrap_or(1_u32);
+    let members = &field.scope.new.members;
+    let replicas = members.count(voters).unwrap_or(1);
     let voting = replicas.min(new.max_voters);
     let has_readers = new.readers.as_ref().zip(release.readers()).is_none_or(|(pool, name)| {
         field.new_object("StatefulSet", &name).is_some_and(|set| {
             set.text("/spec/serviceName") == Some(&release.affixes.added_to(pool.headless))
-                && set.object["spec"].get("replicas").is_none_or(|count| *count == pool.count)
+                && members.count(set).is_none_or(|count| count as usize == pool.count)
         })
     });
     // The scripts run the file, so any other line is a command.

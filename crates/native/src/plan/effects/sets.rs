@@ -69,7 +69,7 @@ pub(super) fn scales_readers(field: &Field<'_>) -> Effect {
 pub(super) fn budget(field: &Field<'_>) -> Effect {
     let spec = &field.manifest.object["spec"];
     let [set] = field.scope.new.selected(field.manifest, &spec["selector"])[..] else { return Effect::Unknown };
-    let (voting, replicas) = (field.scope.new.voting(set), set.object["spec"]["replicas"].as_u64());
+    let (voting, replicas) = (field.scope.new.voting(set), field.scope.new.members.count(set).map(u64::from));
     let away = match (spec["maxUnavailable"].as_u64(), spec["minAvailable"].as_u64().zip(replicas)) {
         (Some(away), None) => away,
         (None, Some((needed, replicas))) => replicas.saturating_sub(needed),
@@ -122,7 +122,8 @@ pub(super) fn pruner(field: &Field<'_>) -> Effect {
         );
     }
     harmless_if(helper(field, "prune.sh").is_some_and(|(container, voters)| {
-        variable(container, "REPLICAS") == Some(&voters.object["spec"]["replicas"].to_string())
+        variable(container, "REPLICAS").and_then(|count| count.parse().ok())
+            == field.scope.new.members.count(voters).or(Some(1))
     }))
 }
 

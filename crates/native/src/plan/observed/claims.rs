@@ -7,7 +7,7 @@ use rqchart_core::settings::Quantity;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::{Cluster, RunningSet, listed, reference, replicas, shortened};
+use super::{Cluster, RunningSet, listed, reference, shortened};
 use crate::Manifest;
 use crate::objects::{list, text};
 
@@ -41,7 +41,7 @@ pub(super) fn concerns<'a>(set: &RunningSet<'a>, cluster: &Cluster<'a>) -> Vec<C
         // If the template grows, the steps for that enlarge the claims of the present pods.
         let grows = old.is_some_and(|old| is_smaller(old, template));
         let smaller = |ordinal, claim: &Value| {
-            let is_covered = grows && ordinal < replicas(set.live);
+            let is_covered = grows && ordinal < cluster.disks(set.live);
             request(claim).filter(|_| is_smaller(claim, template) && !is_covered).map(|size| size.to_string())
         };
         if let (Some((claims, text)), Some(size)) = (found(&smaller), request(template)) {

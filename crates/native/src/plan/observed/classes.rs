@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
 
 use super::claims::{class, is_smaller, templates, templates_by_name};
-use super::{Cluster, reference, replicas, shortened};
+use super::{Cluster, number, reference, shortened};
 use crate::Manifest;
 use crate::objects::{Identity, text};
 
@@ -78,8 +78,13 @@ pub(super) fn concerns<'a: 'c, 'c>(
 
 fn needs_of_set<'a>(cluster: &Cluster<'a>, old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a> {
     let old_templates = old.map(templates_by_name).unwrap_or_default();
-    let old_pods = old.map_or(0, replicas);
-    let pods = if new.object["spec"]["replicas"].is_null() { old_pods.max(1) } else { replicas(new) };
+    let old_pods = old.map_or(0, |old| cluster.disks(old));
+    // Stopped pods keep their disks.
+    let pods = match number(new, "/spec/replicas") {
+        None => old_pods.max(1),
+        Some(0) => old_pods,
+        Some(pods) => pods,
+    };
     let mut needs = Needs::default();
     for template in templates(new) {
         let old = old_templates.get(&text(template, "/metadata/name")).copied();
