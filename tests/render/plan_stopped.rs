@@ -94,9 +94,12 @@ impl Detour {
     }
 }
 
-/// Whether a setting leaves the disks alone, so that it needs no backup while no pod runs.
+/// Whether a setting leaves the disks alone, so that it needs no backup while no pod runs. Only certificates have the
+/// cluster's domain.
 fn is_allowed_without_pods(pointer: &str) -> bool {
-    ["/auth/", "/tls/", "/formation", "/labels", "/podLabels"].iter().any(|start| pointer.starts_with(start))
+    ["/auth/", "/tls/", "/clusterDomain", "/formation", "/labels", "/podLabels"]
+        .iter()
+        .any(|start| pointer.starts_with(start))
 }
 
 #[test]

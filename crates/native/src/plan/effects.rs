@@ -39,8 +39,6 @@ enum Effect {
     Loss(ConsequenceKind, String),
     /// The same, and the change is tried on one pod first.
     Risk(ConsequenceKind, String),
-    /// A consequence without safe steps, with its message and what to do instead.
-    Stop(ConsequenceKind, String, &'static str),
     /// The sum of the effects of the fields in it.
     Parts,
 }
@@ -164,7 +162,6 @@ impl Account<'_> {
             Effect::Rule(kinds) => self.add_open(kinds),
             Effect::Loss(kind, message) => self.add_loss((kind, message, None)),
             Effect::Risk(kind, message) => self.add_loss((kind, message, Some(Remedy::OnePodFirst))),
-            Effect::Stop(kind, message, way) => self.add_loss((kind, message, Some(Remedy::Stop(way.to_owned())))),
             Effect::Parts if place == ["rqlited", "args"] => match flags::split(difference) {
                 Some(flags) => self.judge_parts(&flags, place),
                 None => self.add_unknown(),
@@ -233,9 +230,9 @@ impl Account<'_> {
                 (_, None) => "rqchart can't tell the effect of removing it".to_owned(),
                 _ => format!("rqchart can't tell the effect of changing {}", named(paths)),
             };
-            concern(ConsequenceKind::UnknownEffect, message, Remedy::OnePodFirst)
-                .unless(kinds)
-                .leaving_disks_alone(self.changed.manifest.kind == "Certificate" || paths.iter().all(|it| is_about_access(it)))
+            concern(ConsequenceKind::UnknownEffect, message, Remedy::OnePodFirst).unless(kinds).leaving_disks_alone(
+                self.changed.manifest.kind == "Certificate" || paths.iter().all(|it| is_about_access(it)),
+            )
         });
         losses.chain(late).chain(open).collect()
     }

@@ -113,7 +113,9 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         name: set.name.clone(),
         namespace: set.namespace.clone(),
         // Without a number Kubernetes uses 1. An autoscaler replaces any number but 0.
-        replicas: number("/spec/replicas").or(Some(1)).filter(|count| *count == 0 || !surroundings.scaled.contains(&name)),
+        replicas: number("/spec/replicas")
+            .or(Some(1))
+            .filter(|count| *count == 0 || !surroundings.scaled.contains(&name)),
         role,
         service: text(object, "/spec/serviceName").unwrap_or_default().to_owned(),
         selector: labels(object.pointer("/spec/selector/matchLabels")),
