@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::findings::{hide_secrets, limited, locate_all, sort_by_location};
 use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
-use crate::{Error, Operation, Rendered, Renderer};
+use crate::{Error, Operation, Rendered, Renderer, unfinished_values};
 
 pub use crate::compat::input::*;
 pub use crate::findings::{has_error, is_readable, locate};
@@ -92,6 +92,7 @@ pub fn run(
     let is_new = |finding: &Finding| finding.path.is_empty() || !ambiguous.contains(&finding.path);
     let found = release_findings.into_iter().map(Finding::from).chain(limited(std::mem::take(&mut rendered.findings)));
     findings.extend(found.filter(is_new).map(|finding| locate(finding, merged)));
+    unfinished_values::explain(&mut findings, merged);
     let mut findings = limited(findings);
     hide_secrets(&mut findings, merged);
     if has_error(&findings) {

@@ -81,6 +81,7 @@ pub mod plan;
 mod render;
 pub mod requirements;
 mod target;
+mod unfinished_values;
 pub mod users;
 pub mod values;
 mod yaml_writer;

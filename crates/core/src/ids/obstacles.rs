@@ -23,7 +23,7 @@ obstacles! {
         "The namespace doesn't exist."
         "Create it, or add `--create-namespace`."
     FORBIDDEN "forbidden"
-        "You lack a right in Kubernetes. Or the change needs a backup, and no user of rqlite may take or load one."
+        "You lack an RBAC permission in Kubernetes. Or the change needs a backup, and no user of rqlite may take or load one."
         "Ask for the rights of docs/apply.md#rights. `--allow` doesn't accept this."
     REJECTED "rejected"
         "The API server's dry run refuses an object, a change of a claim, or the revision, which may be too large. Or the cluster lacks a CustomResourceDefinition. Or Pod Security, a LimitRange, a quota or another policy refuses a sample of the pods and claims that the StatefulSet would create."

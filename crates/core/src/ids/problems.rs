@@ -141,6 +141,11 @@ pub(super) const ERRORS: &[Row] = &[
 
 pub(super) const WARNINGS: &[Row] = &[
     ("claims-too-small", "Volumes are smaller than their claim template.", NEXT),
+    (
+        "unfinished-revision",
+        "The newest revision is unfinished: `apply` or `rollback` is still running, or was interrupted.",
+        "If it was interrupted, run the same command again: docs/apply.md#when-it-is-interrupted.",
+    ),
     ("update-held", "A partition or OnDelete keeps pods on an older template.", NEXT),
     (
         "lagging",

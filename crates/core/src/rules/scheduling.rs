@@ -108,3 +108,20 @@ pub(super) fn all_taints(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         }
     }
 }
+
+/// Such a toleration replaces the default one, which ends after five minutes.
+pub(super) fn unreachable_node(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    for set in topology.sets() {
+        for (index, toleration) in set.pod.scheduling.tolerations.iter().enumerate() {
+            let matches = toleration.key.as_ref().is_some_and(|key| key.as_str() == "node.kubernetes.io/unreachable")
+                && toleration.value.as_ref().is_none_or(|value| value.as_str().is_empty());
+            let prevents_eviction = toleration.effect.is_none_or(|effect| effect == TaintEffect::NoExecute);
+            if matches && prevents_eviction && toleration.toleration_seconds.is_none() {
+                let message = "this toleration has no time limit, so a pod stays on a dead node forever";
+                let finding =
+                    Diagnostic::warning(Code::InvalidValue, set.setting(&format!("/tolerations/{index}")), message);
+                findings.push(finding.with_hint("set tolerationSeconds, with the effect NoExecute"));
+            }
+        }
+    }
+}

@@ -161,6 +161,8 @@ rules! {
         "Kubernetes rejects a toleration."
     scheduling::all_taints "tolerates-all-taints" [InvalidValue]
         "A toleration for every taint keeps a pod on a dead node."
+    scheduling::unreachable_node "tolerates-unreachable" [InvalidValue]
+        "A toleration of the taint `unreachable` without a time limit keeps a pod on a dead node."
     scheduling::topology_spread "spread-fields" [UnusedValue, ReservedName, NameClash]
         "Kubernetes rejects a topology spread constraint."
     scheduling::strict_spread "strict-spread" [HardAntiAffinity]
@@ -315,13 +317,32 @@ rules! {
         "A patch is incomplete, or has fields that its operation doesn't use."
 }
 
-/// The rules that need manifests or several releases. The crate `rqchart` has their functions.
+/// The rules that need the text of values, manifests or several releases. Other crates have their functions.
 #[expect(missing_docs, reason = "each has a summary")]
 pub mod elsewhere {
     use super::{Code, Rule};
 
-    pub(in crate::rules) static ALL: [&Rule; 3] = [&UNUSABLE_ISSUER, &OLD_CHART, &SHARED_BACKUPS];
+    pub(in crate::rules) static ALL: [&Rule; 6] =
+        [&EMPTY_INPUT, &ENCRYPTED_VALUES, &SECRET_PLACEHOLDER, &UNUSABLE_ISSUER, &OLD_CHART, &SHARED_BACKUPS];
 
+    pub static EMPTY_INPUT: Rule = Rule {
+        id: "empty-input",
+        codes: &[Code::MissingKey],
+        summary: "A pipe with values is empty, so the command that writes into it has probably failed.",
+        is_advice: false,
+    };
+    pub static ENCRYPTED_VALUES: Rule = Rule {
+        id: "encrypted-values",
+        codes: &[Code::InvalidValue],
+        summary: "Values are still encrypted with SOPS, or are references of vals.",
+        is_advice: false,
+    };
+    pub static SECRET_PLACEHOLDER: Rule = Rule {
+        id: "secret-placeholder",
+        codes: &[Code::InvalidValue],
+        summary: "A secret looks like a variable or a template that nothing has replaced, such as `${PASSWORD}`.",
+        is_advice: false,
+    };
     pub static UNUSABLE_ISSUER: Rule = Rule {
         id: "unusable-issuer",
         codes: &[Code::Contradiction],

@@ -25,6 +25,15 @@ pub(crate) fn cases() -> Vec<Case> {
             vec![],
         ),
         (json!({ "tolerations": [{ "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 60 }] }), vec![]),
+        (
+            json!({ "tolerations": [
+                { "key": "node.kubernetes.io/unreachable", "operator": "Exists" },
+                { "key": "node.kubernetes.io/unreachable", "effect": "NoExecute" },
+                { "key": "node.kubernetes.io/unreachable", "effect": "NoExecute", "tolerationSeconds": 30 },
+                { "key": "node.kubernetes.io/unreachable", "effect": "NoSchedule" },
+            ] }),
+            vec!["warning invalid-value /tolerations/0", "warning invalid-value /tolerations/1"],
+        ),
         (json!({ "hostAliases": [alias, alias] }), vec!["warning name-clash /hostAliases/1/ip"]),
         (
             json!({ "patches": [{ "kind": "StatefulSet", "json": [pre_stop] }] }),

@@ -219,8 +219,17 @@ fn every_rule_has_a_test_case() {
     let tested: BTreeSet<_> = findings.map(|finding| finding.rule.unwrap().id).collect();
     let untested: Vec<_> = rules::all().map(|rule| rule.id).filter(|id| !tested.contains(id)).collect();
     // These need another release or Kubernetes, or manifests. They have tests of their own.
-    let elsewhere =
-        ["traffic-distribution", "missing-apis", "openshift-ids", "unusable-issuer", "old-chart", "shared-backups"];
+    let elsewhere = [
+        "traffic-distribution",
+        "missing-apis",
+        "openshift-ids",
+        "empty-input",
+        "encrypted-values",
+        "secret-placeholder",
+        "unusable-issuer",
+        "old-chart",
+        "shared-backups",
+    ];
     assert_eq!(untested, elsewhere);
 }
 

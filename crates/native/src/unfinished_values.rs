@@ -1,0 +1,103 @@
+//! Finds values that a pipeline hasn't finished: encrypted ones, references to a secret store, and placeholders in secrets.
+
+use std::cell::LazyCell;
+
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, pointer};
+use rqchart_core::rules::elsewhere::{ENCRYPTED_VALUES, SECRET_PLACEHOLDER};
+use rqchart_core::schema::Reference;
+use serde_json::Value;
+
+use crate::findings::locate;
+use crate::values::{Merged, secrets};
+
+/// The key in which SOPS keeps its own data.
+const SOPS: &str = "/sops";
+
+/// Replaces the errors about such values by their cause, and adds a warning for each placeholder in a secret.
+///
+/// A valid value never becomes an error: a later tool may decrypt an extra object.
+pub(crate) fn explain(findings: &mut Vec<Finding>, merged: &Merged<'_>) {
+    let mut texts = Vec::new();
+    collect(merged.values(), "", &mut texts);
+    let secrets = LazyCell::new(|| secrets::find(merged.values(), Reference::built_in()));
+    let is_encrypted = |path: &str| is_within(path, SOPS) || texts.iter().any(|it| it.0 == path && is_sops(it.1));
+    let mut causes = Vec::new();
+    let first_encrypted = texts.iter().find(|(_, text)| is_sops(text));
+    let is_undecrypted = findings.iter().any(|it| it.is_error() && is_encrypted(&it.path));
+    if let Some((path, _)) = first_encrypted.filter(|_| is_undecrypted) {
+        findings.retain(|finding| !is_encrypted(&finding.path));
+        causes.push(encrypted(path));
+    }
+    for (path, text) in texts.iter().filter(|(_, text)| !(is_undecrypted && is_sops(text))) {
+        let has_error = findings.iter().any(|it| it.is_error() && it.path == *path);
+        if has_error && is_vals(text) {
+            findings.retain(|finding| finding.path != *path);
+            causes.push(reference(path));
+        } else if is_placeholder_at(path, text) && secrets.iter().any(|secret| is_within(path, secret)) {
+            causes.push(placeholder(path));
+        }
+    }
+    findings.extend(causes.into_iter().map(|finding| locate(finding, merged)));
+}
+
+/// Collects the texts that look unfinished, with their JSON pointers.
+fn collect<'a>(value: &'a Value, path: &str, found: &mut Vec<(String, &'a str)>) {
+    match value {
+        Value::String(text) if is_placeholder(text) => found.push((path.to_owned(), text)),
+        Value::Object(map) => map.iter().for_each(|(key, value)| collect(value, &pointer(path, key), found)),
+        Value::Array(items) => {
+            items.iter().enumerate().for_each(|(index, item)| collect(item, &format!("{path}/{index}"), found));
+        }
+        _ => {}
+    }
+}
+
+fn is_within(path: &str, parent: &str) -> bool {
+    path.strip_prefix(parent).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+fn is_sops(text: &str) -> bool {
+    text.starts_with("ENC[AES256_GCM,")
+}
+
+fn is_vals(text: &str) -> bool {
+    (text.starts_with("ref+") || text.starts_with("secretref+")) && text.contains("://")
+}
+
+/// Whether a text has the syntax of a shell, a template or a secret store. Random passwords rarely do.
+fn is_placeholder(text: &str) -> bool {
+    let is_name = |name: &str| name.len() > 1 && name.bytes().all(|it| it.is_ascii_uppercase() || it == b'_');
+    let contains = |open: &str, close: &str| text.split_once(open).is_some_and(|(_, rest)| rest.contains(close));
+    let is_between = |open: &str, close: &str| text.strip_prefix(open).is_some_and(|rest| rest.ends_with(close));
+    contains("${", "}")
+        || contains("{{", "}}")
+        || [("$(", ")"), ("<", ">"), ("#{", "}#"), ("__", "__")].iter().any(|(open, close)| is_between(open, close))
+        || text.strip_prefix('$').is_some_and(is_name)
+        || is_sops(text)
+        || is_vals(text)
+}
+
+/// Kubernetes, shells and operators expand variables and templates in containers and extra objects. There, only a variable that is
+/// the whole value counts.
+fn is_placeholder_at(path: &str, text: &str) -> bool {
+    let is_setting = ["/auth/", "/backup/scheduled/remote/", "/cdc/"].iter().any(|parent| path.starts_with(parent));
+    is_setting || text.starts_with("${") && text.ends_with('}')
+}
+
+fn encrypted(path: &str) -> Finding {
+    let finding = Diagnostic::error(Code::InvalidValue, path, "these values are still encrypted with SOPS");
+    Finding::from(finding.with_hint("decrypt them first: sops decrypt FILE | rqchart … -f -"))
+        .with_rule(&ENCRYPTED_VALUES)
+}
+
+fn reference(path: &str) -> Finding {
+    let finding = Diagnostic::error(Code::InvalidValue, path, "this is a reference of vals, and not its value");
+    Finding::from(finding.with_hint("resolve it first: vals eval -f FILE | rqchart … -f -"))
+        .with_rule(&ENCRYPTED_VALUES)
+}
+
+fn placeholder(path: &str) -> Finding {
+    let message = "this secret looks like a placeholder, but rqchart uses it as it is";
+    let hint = "replace it before rqchart reads the values, or keep the secret in a Secret of your own";
+    Finding::from(Diagnostic::warning(Code::InvalidValue, path, message).with_hint(hint)).with_rule(&SECRET_PLACEHOLDER)
+}
