@@ -20,7 +20,7 @@ use crate::documented::write_file;
 const DOCS: &str = include_str!("../../docs/helm.md");
 
 /// Returns the versions of Helm on this machine.
-fn helms() -> Vec<PathBuf> {
+pub fn helms() -> Vec<PathBuf> {
     [("HELM", "helm"), ("HELM3", "helm3")]
         .into_iter()
         .filter_map(|(key, name)| or_skip(programs::find(key, name)))
@@ -111,6 +111,22 @@ fn helm_refuses_another_release_and_values() {
             );
             assert!(error.as_ref().is_err_and(|error| error.contains(expected)), "{arguments:?}: {error:?}");
         }
+    }
+}
+
+#[test]
+fn a_parent_chart_turns_the_export_on_and_off() {
+    let folder = tempfile::tempdir().unwrap();
+    export(&folder.path().join("charts"), "db", &json!({}));
+    let parent = "{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: rqlite, version: '*', condition: rqlite.enabled}]}";
+    write_file(folder.path(), "Chart.yaml", parent);
+    for helm in helms() {
+        let template = |chart, value| {
+            run(Command::new(&helm), folder.path(), &["template", "rqdb", chart, "-n=db", "--set", value])
+        };
+        assert!(template(".", "rqlite.enabled=true").unwrap().contains("kind: StatefulSet"));
+        assert_eq!(template(".", "rqlite.enabled=false").unwrap().trim(), "");
+        assert!(template("charts/chart", "enabled=false").unwrap_err().contains("only a parent chart"));
     }
 }
 

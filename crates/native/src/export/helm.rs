@@ -87,7 +87,7 @@ fn description(topology: &Topology, chart: &ChartInfo) -> String {
     let version = topology.rqlite_version.map(|version| format!("appVersion: \"{version}\"\n")).unwrap_or_default();
     format!(
         "{WRITTEN_BY}{release} in the namespace {namespace}\n\
-         # Your changes here will be lost: change your values, and export the chart again.\n\
+         # Your changes here will be lost, except for the version: change your values, and export the chart again.\n\
          apiVersion: v2\n\
          name: {}\n\
          description: The rqlite cluster {release} in the namespace {namespace}\n\
@@ -99,7 +99,8 @@ fn description(topology: &Topology, chart: &ChartInfo) -> String {
     )
 }
 
-/// Returns a template that stops Helm with a message if it installs another release, or sets values.
+/// Returns a template that stops Helm with a message if it installs another release, or sets values. A subchart also gets `global`,
+/// and the `enabled` of its `condition`.
 ///
 /// `helm lint` always uses the release `test-release`, but neither installs nor upgrades.
 fn release_check(topology: &Topology) -> String {
@@ -109,7 +110,10 @@ fn release_check(topology: &Topology) -> String {
 {{{{- if or (ne .Release.Name "{release}") (ne .Release.Namespace "{namespace}") }}}}
 {{{{- fail "this chart installs only the release {release} in the namespace {namespace}. For another one, export a chart with: rqchart export helm RELEASE -n NAMESPACE" }}}}
 {{{{- end }}}}
-{{{{- with omit .Values "global" }}}}
+{{{{- if eq (toString .Values.enabled) "false" }}}}
+{{{{- fail "enabled is false, but only a parent chart can leave this chart out: give its dependency a condition" }}}}
+{{{{- end }}}}
+{{{{- with omit .Values "global" "enabled" }}}}
 {{{{- fail (printf "this chart has no values, but %s is set. Change your values for rqchart, and export the chart again" (keys . | sortAlpha | join ", ")) }}}}
 {{{{- end }}}}
 {{{{- end }}}}
