@@ -20,7 +20,8 @@ use crate::lock::Lock;
 use crate::options::Options;
 use crate::release::{Commands, Release};
 
-/// A Kubernetes cluster.
+/// A Kubernetes cluster. Clones share the connection.
+#[derive(Clone)]
 pub struct Cluster {
     /// For the namespace.
     pub(crate) api: Api,
@@ -95,6 +96,20 @@ impl Cluster {
         Lock::new(&self.api, &self.options, release)
     }
 
+    /// Returns the releases that operations of this cluster have locked, also if those were dropped.
+    pub fn locked_releases(&self) -> Vec<String> {
+        self.api.connection.locks().keys().cloned().collect()
+    }
+
+    /// Releases the lock of an operation in this namespace, so that the next run needn't wait for the Lease to expire.
+    /// Drop the operation first.
+    ///
+    /// # Errors
+    /// If the API server doesn't answer soon.
+    pub async fn unlock(&self, release: &str) -> Result<()> {
+        self.lock(release).release_dropped().await
+    }
+
     pub(crate) fn commands(&self, release: &str) -> Commands {
         Commands::new(release, &self.namespace, &self.options)
     }
@@ -136,7 +151,7 @@ impl Cluster {
     }
 
     /// Other tools overwrite labels, so a release is recognized by the ConfigMap of its scripts.
-    async fn find(&self, namespace: Option<&str>) -> Result<Vec<Release>> {
+    pub(crate) async fn find(&self, namespace: Option<&str>) -> Result<Vec<Release>> {
         let sets = self.api.in_namespace(namespace).list::<StatefulSet>("").await?;
         let names: BTreeSet<_> = sets.iter().filter_map(scripts).collect();
         let read = |name @ (namespace, config_map)| {

@@ -5,6 +5,7 @@ mod credentials;
 mod kubeconfig;
 mod proxy;
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -25,6 +26,8 @@ pub(crate) struct Connection {
     /// Is held while credentials are renewed.
     renewal: Mutex<()>,
     has_worked: AtomicBool,
+    /// The holder of each Lease that was taken through this connection, by release.
+    locks: Mutex<BTreeMap<String, String>>,
     /// The longest silence that the caller accepts.
     pub(crate) timeout: Duration,
 }
@@ -60,6 +63,7 @@ impl Connection {
             session: session.into(),
             renewal: ().into(),
             has_worked: false.into(),
+            locks: Mutex::default(),
             timeout: options.timeout,
         }
     }
@@ -109,6 +113,10 @@ impl Connection {
             *self.session() = session;
         }
         Ok(self.session().client.clone())
+    }
+
+    pub(crate) fn locks(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, String>> {
+        self.locks.lock().expect("no holder panics")
     }
 
     fn session(&self) -> std::sync::MutexGuard<'_, Session> {

@@ -22,7 +22,7 @@ use tokio_tungstenite::WebSocketStream;
 
 use crate::connection::Connection;
 use crate::error::{Error, Result};
-use calls::{Built, Right, Tries};
+use calls::{Built, Right, Tries, logged};
 
 pub(crate) use crate::json::{items, named};
 pub(crate) use objects::{MANAGER, Objects, manifest};
@@ -99,10 +99,16 @@ impl Api {
             tail_lines,
             ..LogParams::default()
         };
+        self.log_with(pod, &params).await
+    }
+
+    pub(crate) async fn log_with(&self, pod: &str, params: &LogParams) -> Result<String> {
         let right = Right { group: "", resource: "pods/log", verbs: "get" };
-        let request = self.all::<Pod>().path().logs(pod, &params);
-        self.call((right, Tries::Two), request, |client, request| async move { client.request_text(request).await })
-            .await
+        let request = self.all::<Pod>().path().logs(pod, params);
+        self.call((right, Tries::Two), request, |client, request| async move {
+            logged(request, |it| client.request_text(it)).await
+        })
+        .await
     }
 
     async fn upgrade(
@@ -113,7 +119,7 @@ impl Api {
     ) -> Result<WebSocketStream<TokioIo<Upgraded>>> {
         // A WebSocket begins with a GET request, and newer servers also ask for `create`.
         let right = Right { group: "", resource, verbs: "get, create" };
-        let connect = |client: kube::Client, request| async move { client.connect(request).await };
+        let connect = |client: kube::Client, request| async move { logged(request, |it| client.connect(it)).await };
         Ok(self.call((right, tries), request, connect).await?.into_stream())
     }
 }

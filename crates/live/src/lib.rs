@@ -17,21 +17,24 @@
 //! # }
 //! ```
 //!
+//! Each request is an event of [`tracing`](https://docs.rs/tracing) at the level `DEBUG`, with the target `rqchart_live::request_log`. It has no
+//! query, header or body.
+//!
 //! A module uses only those in the lines below its own:
 //!
 //! 1. `trial` tests values with a throwaway release.
-//! 2. `apply` runs the steps of a plan; `delete` removes a release.
-//! 3. `inventory` and `owner` read its objects; `revision` keeps its history.
+//! 2. `apply` runs the steps of a plan; `delete` removes a release; `list` sums up all releases; `users` edits their Secret.
+//! 3. `inventory` and `owner` read its objects; `revision` keeps its history, of which `status` reads the newest.
 //! 4. `cluster` finds releases.
 //! 5. `restore` and `recover` change data; `shell` lets a person do that.
-//! 6. `status`, `rows`, `backup` and `scheduled` only read it.
+//! 6. `status`, `rows`, `backup` and `scheduled` only read it; `pods` reads logs.
 //! 7. `outage` tells why a cluster has no leader, and `placement` where its pods can run; `volume` reads the files of a broken pod.
 //! 8. `release` and `observe` ask Kubernetes and all pods, and return an `observation`.
 //! 9. `lock` keeps other runs out.
 //! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later;
 //!     `scheduling` has the rules of Kubernetes' scheduler, and `templates` those of its StatefulSet controller.
 //! 11. `connection` reads the kubeconfig, and renews credentials; `pem` reads certificates, `json` lists, and `refusal`
-//!     the errors of the API server.
+//!     the errors of the API server; `request_log` logs requests.
 //!
 //! Decisions are pure functions of an observation: `outage`, `placement`, `status/problems`, `recover/decide` and `apply/quorum`.
 
@@ -48,6 +51,7 @@ mod inventory;
 mod json;
 mod kubernetes;
 mod left_claims;
+mod list;
 mod lock;
 mod observation;
 mod observe;
@@ -56,9 +60,11 @@ mod outage;
 mod owner;
 mod pem;
 mod placement;
+mod pods;
 mod recover;
 mod refusal;
 mod release;
+mod request_log;
 mod restore;
 mod revision;
 mod rows;
@@ -70,6 +76,7 @@ mod sql;
 mod status;
 mod templates;
 mod trial;
+mod users;
 mod volume;
 mod waiting;
 
@@ -85,9 +92,11 @@ pub use cluster::Cluster;
 pub use content::{Content, Table};
 pub use delete::Deletion;
 pub use error::{Error, ErrorKind};
+pub use list::ReleaseSummary;
 pub use observation::{Backups, Certificate, Disk};
 pub use options::{Login, Options, Progress};
 pub use owner::Owner;
+pub use pods::{LogLine, LogOptions, Logs};
 pub use recover::{DiskState, Recovery};
 pub use release::Release;
 pub use restore::{FirstCopy, Restore, Source};
@@ -98,6 +107,7 @@ pub use shell::Shell;
 pub use sql::{SqlAnswer, StatementResult};
 pub use status::{PodStatus, Problem, ProblemKind, Role, Status};
 pub use trial::{CaseResult, Outcome, Trial};
+pub use users::{UserEdit, UsersChange};
 
 /// Fails to compile unless each operation can run in a task of its own.
 #[cfg(test)]

@@ -63,24 +63,41 @@ impl<'a> Lock<'a> {
         let release = self.release;
         let holder = format!("process {} since {:.3}", std::process::id(), Timestamp::now());
         let abandoned = self.watch(DURATION).await?;
-        let renewed = Mutex::new(SystemTime::now());
-        let lock = HeldLease { leases: self.api.all::<Lease>(), name: lease_name(release), holder, renewed };
+        let lock = self.lease(holder);
         match lock.write(abandoned.as_ref()).await {
             // A repeated request conflicts with itself if only the answer was lost.
             Err(error) if error.kind() == ErrorKind::Conflict => _ = lock.own().await?.ok_or_else(|| busy(release))?,
             result => result?,
         }
+        self.api.connection.locks().insert(release.to_owned(), lock.holder.clone());
         // A renewal wakes this task, so paused work needs no waker.
         let work = std::future::poll_fn(
             |context| if lock.age() < DEADLINE { work.poll_unpin(context) } else { Poll::Pending },
         );
         let result = tokio::select! {
             biased;
-            () = lock.keep() => return Err(lost()),
-            result = work => result,
+            () = lock.keep() => None,
+            result = work => Some(result),
         };
-        _ = timeout(RENEWAL, lock.release()).await; // otherwise it ends by itself
-        result
+        if result.is_some() {
+            _ = timeout(RENEWAL, lock.release()).await; // otherwise it ends by itself
+        }
+        self.api.connection.locks().remove(release);
+        result.unwrap_or_else(|| Err(lost()))
+    }
+
+    fn lease(self, holder: String) -> HeldLease {
+        let renewed = Mutex::new(SystemTime::now());
+        HeldLease { leases: self.api.all::<Lease>(), name: lease_name(self.release), holder, renewed }
+    }
+
+    /// Deletes the Lease of work that was dropped, unless another run has taken it.
+    pub(crate) async fn release_dropped(self) -> Result<()> {
+        let Some(holder) = self.api.connection.locks().remove(self.release) else { return Ok(()) };
+        let lease = self.lease(holder);
+        // A renewal that was under way can still change the Lease.
+        let release = async { if lease.release().await.is_ok() { Ok(()) } else { lease.release().await } };
+        timeout(2 * RENEWAL, release).await.unwrap_or_else(|_| Err(Error::failed("the API server doesn't answer")))
     }
 
     /// Fails if a run is seen at work. A state that it has half changed would mislead a plan.

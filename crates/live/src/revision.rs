@@ -13,7 +13,7 @@ use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::kubernetes::{MANAGER, manifest};
 
-pub(crate) use format::{Journal, Task, secret_name};
+pub(crate) use format::{Journal, LABEL, Task, secret_name};
 
 /// How many revisions are kept.
 const KEPT: usize = 10;
@@ -78,6 +78,12 @@ pub(crate) fn last_success(history: &[Revision]) -> Option<&Revision> {
     history.iter().rfind(|revision| revision.status == RevisionStatus::Succeeded)
 }
 
+/// Returns the newest revision among the Secrets of one release, unless it is damaged.
+pub(crate) fn newest<'a>(secrets: impl IntoIterator<Item = &'a Manifest>) -> Option<Revision> {
+    let number = |secret: &&Manifest| secret.name.rsplit_once(".v").and_then(|(_, it)| it.parse::<u32>().ok());
+    format::read(secrets.into_iter().max_by_key(number)?).ok()
+}
+
 impl Cluster {
     /// Returns the revisions of a release, the oldest first. A release that another tool has installed has none.
     ///
@@ -93,7 +99,7 @@ impl Cluster {
         if DnsLabel::new(release).is_none() {
             return Err(Error::refused(format!("{release:?} can't be the name of a release")));
         }
-        self.api.list::<Secret>(&format!("{}={release}", format::LABEL)).await
+        self.api.list::<Secret>(&format!("{LABEL}={release}")).await
     }
 
     pub(crate) async fn save_revision(&self, release: &str, revision: &Revision) -> Result<()> {

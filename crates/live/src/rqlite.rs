@@ -16,7 +16,7 @@ use tokio::time::{Instant, timeout};
 use crate::error::{Cause, Error, Result};
 use crate::kubernetes::{Api, Tunnel, items};
 
-pub(crate) use access::{Access, Mounted};
+pub(crate) use access::{Access, Mounted, parse_users};
 pub(crate) use http::{Connection, Download};
 #[cfg(test)]
 pub(crate) use state::Member;

@@ -1,6 +1,7 @@
 //! The state of a release: whether it is healthy, its pods, and its problems.
 
 mod problems;
+mod unfinished;
 mod upkeep;
 
 use k8s_openapi::jiff::Timestamp;
@@ -120,6 +121,7 @@ impl Release {
         }
         let mut problems = problems::find(&seen, backups.as_ref(), &certificates);
         problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
+        problems.extend(self.unfinished_revision().await);
         let leader = seen.leader();
         Ok(Status {
             release: self.name().to_owned(),

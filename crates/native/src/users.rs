@@ -1,7 +1,7 @@
 //! The Secret with users that `auth.existingSecret` names.
 
 use rqchart_core::settings::Auth;
-use rqchart_core::topology::UsersSecret;
+use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, UsersSecret};
 use serde_json::{Value, json};
 
 /// Returns the manifest of a Secret with these users and with those of the pods.
@@ -28,4 +28,25 @@ pub fn opaque_secret(name: &str, namespace: Option<&str>, texts: &Value) -> Valu
         metadata["namespace"] = json!(namespace);
     }
     json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": "Opaque", "stringData": texts })
+}
+
+/// The key with the URL of the client Service.
+#[doc(hidden)] // for the other crates
+pub const ADDRESS_KEY: &str = "address";
+
+/// Returns the keys for a user's name and password, which an application reads with `secretKeyRef`.
+///
+/// Other keys of the Secret don't begin with `user.`. A character that a key can't have, or a dot, becomes a dot and its hexadecimal
+/// code. `None` for everybody, for the pods' own users, and for a name that is too long for a key.
+#[doc(hidden)] // for the other crates
+pub fn client_keys(user: &str) -> Option<[String; 2]> {
+    const MAX_KEY: usize = 253;
+    let escape = |byte: u8| match byte {
+        b'-' | b'_' | b'0'..=b'9' | b'a'..=b'z' | b'A'..=b'Z' => char::from(byte).to_string(),
+        _ => format!(".{byte:02x}"),
+    };
+    let name: String = user.bytes().map(escape).collect();
+    let keys = ["username", "password"].map(|field| format!("user.{name}.{field}"));
+    let is_client = !["", "*", PROBE_USER, MEMBER_USER, BACKUP_USER].contains(&user);
+    (is_client && keys[0].len() <= MAX_KEY).then_some(keys)
 }

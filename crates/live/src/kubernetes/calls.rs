@@ -7,6 +7,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::Api;
 use crate::error::{Error, Result};
 use crate::refusal::Refusal;
+use crate::request_log::RequestLog;
 
 /// How long the first try may take. Later ones get three times as long.
 const FIRST_TRY: Duration = Duration::from_secs(10);
@@ -36,6 +37,21 @@ pub(super) enum Tries {
     Two,
     /// It runs a command.
     One,
+}
+
+/// Sends a request once, and logs it.
+pub(super) async fn logged<T, F: Future<Output = kube::Result<T>>>(
+    request: Request,
+    send: impl FnOnce(Request) -> F,
+) -> kube::Result<T> {
+    let log = RequestLog::begin("API server", &request);
+    let answer = send(request).await;
+    match &answer {
+        Ok(_) => log.end("ok"),
+        Err(kube::Error::Api(status)) => log.end(status.code),
+        Err(_) => log.end("failed"),
+    }
+    answer
 }
 
 impl Api {

@@ -10,7 +10,7 @@ use rqchart::Manifest;
 use rqchart_core::kinds;
 use serde_json::{Value, json};
 
-use super::calls::{Built, Right, Tries};
+use super::calls::{Built, Right, Tries, logged};
 use super::{Api, items, reference, uid};
 use crate::error::{Error, ErrorKind, Result};
 
@@ -77,7 +77,7 @@ impl Api {
     /// Returns `None` if there is no such object.
     async fn send(&self, right: Right<'_>, request: Built) -> Result<Option<Value>> {
         let send = |client: kube::Client, request| async move {
-            match client.request(request).await {
+            match logged(request, |it| client.request(it)).await {
                 Err(kube::Error::Api(status)) if status.code == 404 => Ok(None),
                 answer => answer.map(Some),
             }

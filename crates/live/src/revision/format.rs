@@ -17,7 +17,7 @@ use super::Revision;
 use crate::error::{Error, Result};
 
 /// The label with the name of the release. It isn't `app.kubernetes.io/instance`, or plans would take revisions for its objects.
-pub(super) const LABEL: &str = "rqchart/revision-of";
+pub(crate) const LABEL: &str = "rqchart/revision-of";
 const TYPE: &str = "rqchart.github.io/revision.v1";
 const KEY: &str = "revision.json.gz";
 /// Kubernetes' limit for a Secret.

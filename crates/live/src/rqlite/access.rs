@@ -167,7 +167,7 @@ impl Access {
 }
 
 /// As in rqlited, a key that is missing has the value of the entry before.
-fn parse_users(file: &[u8]) -> Result<Vec<(Login, Vec<String>)>> {
+pub(crate) fn parse_users(file: &[u8]) -> Result<Vec<(Login, Vec<String>)>> {
     // The parser's error can quote a password.
     let entries: Vec<Value> = serde_json::from_slice(file).map_err(|_| Error::failed("users.json is no JSON list"))?;
     let mut user = (Login::new("", ""), Vec::new());

@@ -19,6 +19,7 @@ use super::Node;
 use crate::error::{Cause, Error, Result};
 use crate::kubernetes::Tunnel;
 use crate::options::{Options, Progress};
+use crate::request_log::RequestLog;
 
 /// How long a node may be silent. A snapshot of a large database takes that long.
 const SILENCE: Duration = Duration::from_mins(2);
@@ -113,11 +114,14 @@ impl<'a> Connection<'a> {
             request = request.header(header::AUTHORIZATION, format!("Basic {encoded}"));
         }
         let request = request.body(body).expect("paths are constants, and the header is base64");
+        let log = RequestLog::begin(pod, &request);
         let exchange = async {
             self.sender.ready().await?;
             self.sender.send_request(request).await
         };
-        let response = match exchange.await {
+        let response = exchange.await;
+        log.end(response.as_ref().map(hyper::Response::status).as_ref().map_or("failed", StatusCode::as_str));
+        let response = match response {
             Ok(response) => response,
             Err(error) if std::error::Error::source(&error).is_some() && !error.is_canceled() => {
                 return Err(self.broken(error));

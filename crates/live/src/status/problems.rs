@@ -85,6 +85,7 @@ pub enum ProblemKind {
     Busy,
     InitSqlFailed,
     BackupDisk,
+    UnfinishedRevision,
 }
 
 impl Problem {
@@ -92,7 +93,7 @@ impl Problem {
         Self { id, is_error: true, message, next, if_lost: None, node: None }
     }
 
-    fn warning(id: ProblemKind, message: String, next: String) -> Self {
+    pub(super) fn warning(id: ProblemKind, message: String, next: String) -> Self {
         Self { is_error: false, ..Self::error(id, message, next) }
     }
 
