@@ -6,6 +6,7 @@ mod apply;
 mod connection;
 mod data;
 mod disks;
+mod habits;
 mod manual;
 mod moves;
 mod others;
@@ -118,6 +119,9 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("init-killed", "{}", sql::runs_once_if_killed)),
     ("open", ("init-killed-parallel", "{formation: parallel}", sql::runs_once_if_killed)),
     ("open", ("init-helm", "{}", sql::runs_with_helm)),
+    ("open", ("helm-pipeline", "{replicas: 1}", habits::helm_pipeline)),
+    ("open", ("client-library", "{}", habits::client_library)),
+    ("secured", ("interrupt", "{replicas: 1}", habits::watch_and_interrupt)),
     ("open", ("manual-tutorial", "{replicas: 1}", manual::tutorial)),
     ("open", ("manual-rescue", "{replicas: 1, rqlite: {raft: {snapshotThreshold: 8}}}", manual::rescue_a_single_node)),
     ("open", ("manual-git", "{}", manual::recover_through_git)),
@@ -140,6 +144,7 @@ fn main() -> ExitCode {
             missing.clone().or_else(|| match name {
                 "others-fields" => others::growing_class().err(),
                 "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),
+                "client-library" => habits::client().err(),
                 _ => None,
             }),
             move || {

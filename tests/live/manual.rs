@@ -29,7 +29,11 @@ pub fn tutorial(release: &Release) -> Outcome {
             script.push_str("trap 'kill $! || :' EXIT; until curl -s localhost:4001; do kill -0 $!; sleep 1; done\n");
         }
     }
-    let output = release.expect(&script, 0, &["401 Unauthorized", "and can be restored", "Restored", "is healthy"]);
+    let output = release.expect(
+        &script,
+        0,
+        &["401 Unauthorized", "and can be restored", "Restored", "is healthy", r#"[["fiona"]]"#],
+    );
     release.ok("kubectl delete namespace tutorial --ignore-not-found")?;
     let output = output?;
     assert_eq!(output.matches(r#"[[1,"fiona"]]"#).count(), 2, "{output}");

@@ -7,6 +7,7 @@ mod connect;
 mod documented;
 mod gitops;
 mod helm;
+mod helm_flags;
 mod krm_function;
 mod kubeconfig;
 mod kubernetes_fields;

@@ -1,23 +1,25 @@
 //! The command line: the list of subcommands. Each declares its own arguments in `commands`.
 
+mod helm;
 mod help;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 #[cfg(feature = "live")]
-use crate::commands::{apply, backup, delete, history, recover, restore, rollback, shell, status, test};
+use crate::commands::{apply, backup, delete, history, list, logs, recover, restore, rollback, shell, status, test};
 use crate::commands::{
     argocd, create, explain, export, function, import, lint, manual, package, plan, post_render, schema, serve, show,
     simulate, template, users,
 };
 use crate::failure::Failure;
+use crate::output;
 use crate::verdict::Verdict;
 
 /// Runs rqlite on Kubernetes: checks values, and installs and changes a release safely with `rqchart apply`.
 #[derive(Debug, Parser)]
 #[command(name = "rqchart", version, propagate_version = true, disable_help_subcommand = true)]
 #[command(
-    after_help = "Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.\nFor apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.\nFor plan: 3 needs steps, 4 dangerous."
+    after_help = "As in Helm, install, upgrade, uninstall and version work too.\n\nExit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.\nFor apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.\nFor plan: 3 needs steps, 4 dangerous."
 )]
 pub(crate) struct Cli {
     /// The subcommand.
@@ -41,10 +43,23 @@ enum Command {
     /// Install or change a release: check everything first, and then run the safe steps
     #[cfg(feature = "live")]
     Apply(apply::ApplyArgs),
+    /// Apply a release that doesn't exist yet
+    #[cfg(feature = "live")]
+    #[command(hide = true)]
+    Install(apply::ApplyArgs),
+    /// Apply a release that exists. Without any values, it keeps the stored ones
+    #[cfg(feature = "live")]
+    #[command(hide = true)]
+    Upgrade(apply::UpgradeArgs),
+    /// List the releases
+    #[cfg(feature = "live")]
+    #[command(alias = "ls")]
+    List(list::ListArgs),
     /// List the revisions of a release
     #[cfg(feature = "live")]
+    #[command(alias = "hist")]
     History(history::HistoryArgs),
-    /// Print a part of a revision: its values
+    /// Print a part of a revision: its values or its manifests
     #[cfg(feature = "live")]
     Get(history::GetArgs),
     /// Return to the manifests of an earlier revision; the rows stay as they are
@@ -53,12 +68,19 @@ enum Command {
     /// Delete a release, and keep its volumes
     #[cfg(feature = "live")]
     Delete(delete::DeleteArgs),
+    /// Delete a release, and keep its volumes
+    #[cfg(feature = "live")]
+    #[command(hide = true, aliases = ["un", "del"])]
+    Uninstall(delete::DeleteArgs),
     /// Try values on a cluster, with failures and scaling of a throwaway release
     #[cfg(feature = "live")]
     Test(test::TestArgs),
     /// Show whether a running cluster is healthy, who leads, and what is wrong
     #[cfg(feature = "live")]
     Status(status::StatusArgs),
+    /// Print the logs of all pods of a release, by time
+    #[cfg(feature = "live")]
+    Logs(logs::LogsArgs),
     /// Save a checked copy of a running database, or use the scheduled copies
     #[cfg(feature = "live")]
     Backup(backup::BackupArgs),
@@ -85,7 +107,7 @@ enum Command {
     Export(export::ExportArgs),
     /// Make values from what you have: manifests, a running cluster, or values of the official Helm chart
     Import(import::ImportArgs),
-    /// Make a Secret with users and passwords, for auth.existingSecret
+    /// Make a Secret with users and passwords, for auth.existingSecret, or edit its users
     Users(users::UsersArgs),
     /// Serve the web configurator on this machine
     Serve(serve::ServeArgs),
@@ -100,12 +122,17 @@ enum Command {
     /// Print the manual page
     #[command(hide = true)]
     Man,
+    /// Print the version
+    #[command(hide = true)]
+    Version,
 }
 
 impl Cli {
-    /// Parses the program's arguments. The error can also be the help text.
-    pub(crate) fn from_arguments() -> Result<Self, clap::Error> {
-        Self::from_arg_matches(&help::grouped(Self::command()).try_get_matches()?)
+    /// Parses the program's arguments. The outer error refuses habits of Helm. The inner one can also be the help text.
+    pub(crate) fn from_arguments() -> Result<Result<Self, clap::Error>, Failure> {
+        let program = help::grouped(Self::command());
+        let arguments = helm::translate(&program, std::env::args_os())?;
+        Ok(program.try_get_matches_from(arguments).and_then(|matches| Self::from_arg_matches(&matches)))
     }
 
     /// Runs the subcommand.
@@ -118,6 +145,14 @@ impl Cli {
             #[cfg(feature = "live")]
             Command::Apply(args) => apply::run(&args),
             #[cfg(feature = "live")]
+            Command::Install(args) => apply::install(&args),
+            #[cfg(feature = "live")]
+            Command::Upgrade(args) => apply::upgrade(&args),
+            #[cfg(feature = "live")]
+            Command::List(args) => list::run(&args),
+            #[cfg(feature = "live")]
+            Command::Logs(args) => logs::run(&args),
+            #[cfg(feature = "live")]
             Command::History(args) => history::history(&args),
             #[cfg(feature = "live")]
             Command::Get(args) => history::get(&args),
@@ -125,6 +160,8 @@ impl Cli {
             Command::Rollback(args) => rollback::run(&args),
             #[cfg(feature = "live")]
             Command::Delete(args) => delete::run(&args),
+            #[cfg(feature = "live")]
+            Command::Uninstall(args) => delete::uninstall(&args),
             #[cfg(feature = "live")]
             Command::Test(args) => test::run(&args),
             #[cfg(feature = "live")]
@@ -151,6 +188,7 @@ impl Cli {
             Command::Argocd(args) => argocd::run(&args),
             Command::Completion(args) => manual::completion(&args, Self::command()),
             Command::Man => manual::man(Self::command()),
+            Command::Version => output::print(&Self::command().render_version()).map(|()| Verdict::Fine),
         }
     }
 }

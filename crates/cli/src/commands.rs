@@ -15,6 +15,10 @@ pub(crate) mod function;
 pub(crate) mod history;
 pub(crate) mod import;
 pub(crate) mod lint;
+#[cfg(feature = "live")]
+pub(crate) mod list;
+#[cfg(feature = "live")]
+pub(crate) mod logs;
 pub(crate) mod manual;
 pub(crate) mod package;
 pub(crate) mod plan;

@@ -1,6 +1,7 @@
 //! The flags that several commands share: values, the release, the cluster, and how findings count.
 
 mod findings;
+pub(crate) mod helm_variables;
 
 use std::path::PathBuf;
 
@@ -84,7 +85,7 @@ pub(crate) struct PlaceArgs {
 #[command(next_help_heading = "Cluster")]
 pub(crate) struct ContextArgs {
     /// Context of the kubeconfig [default: the current one]
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, alias = "kube-context", value_name = "NAME")]
     pub(crate) context: Option<String>,
     /// File to read instead of $KUBECONFIG or ~/.kube/config
     #[arg(long, value_name = "FILE")]

@@ -2,11 +2,13 @@
 
 pub(crate) mod allow;
 pub(crate) mod change;
+mod debug;
 pub(crate) mod status_text;
 pub(crate) mod text;
+mod watch;
 
 use std::io::{self, IsTerminal as _, Write as _};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use clap::Args;
@@ -15,7 +17,7 @@ use rqchart_live::{Cluster, Login, Options, Progress, Release};
 use tokio::signal;
 
 use crate::failure::Failure;
-use crate::flags::ContextArgs;
+use crate::flags::{ContextArgs, helm_variables};
 use crate::report;
 use crate::verdict::Verdict;
 
@@ -23,7 +25,7 @@ use crate::verdict::Verdict;
 const PASSWORD: &str = "RQLITE_PASSWORD";
 
 /// A release in a cluster.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Cluster")]
 pub(crate) struct ClusterArgs {
     /// Name of the release [default: the only one in the namespace]
@@ -48,9 +50,15 @@ pub(crate) struct ConnectionArgs {
     /// Limit for each wait or silence: seconds, or a time such as 90s or 5m
     #[arg(long, value_name = "TIME", default_value_t = 600, value_parser = parse_seconds)]
     timeout: u32,
+    /// Log each request to the API server and to rqlited, without bodies and credentials
+    #[arg(long)]
+    debug: bool,
+    /// Whether to refuse instead of warn if a variable of Helm names another target.
+    #[arg(skip)]
+    is_strict: bool,
 }
 
-fn parse_seconds(text: &str) -> Result<u32, &'static str> {
+pub(crate) fn parse_seconds(text: &str) -> Result<u32, &'static str> {
     const UNITS: [(char, u32); 3] = [('h', 3600), ('m', 60), ('s', 1)];
     let add = |sum: u32, part: &str| {
         let (number, factor) = UNITS.iter().find_map(|(unit, factor)| Some((part.strip_suffix(*unit)?, *factor)))?;
@@ -61,9 +69,23 @@ fn parse_seconds(text: &str) -> Result<u32, &'static str> {
 }
 
 impl ConnectionArgs {
-    /// Connects, and does some work. Ctrl-C ends it, and removes its temporary files.
+    /// Returns the same for a command that refuses to run if a variable of Helm names another target. Released commands only warn.
+    pub(crate) fn strict(&self) -> Self {
+        Self { is_strict: true, ..self.clone() }
+    }
+
+    /// Connects, and does some work. Ctrl-C ends it, removes its temporary files, and releases its lock.
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
-        self.run_with(show, async |cluster| until_interrupted(work(cluster)).await?)
+        self.run_with(show, async |cluster| {
+            let result = tokio::select! {
+                result = until_interrupted(work(cluster.clone())) => result,
+                never = Box::pin(watch::show_pods(&cluster, !self.debug)) => match never {},
+            };
+            match result {
+                Ok(result) => result,
+                Err(failure) => Err(watch::after_interruption(&cluster, &failure).await),
+            }
+        })
     }
 
     /// Connects, and does some work that handles Ctrl-C itself.
@@ -79,16 +101,46 @@ impl ConnectionArgs {
         options.login = self.user.as_deref().map(login).transpose()?;
         options.timeout = Duration::from_secs(self.timeout.into());
         options.progress = progress;
+        if self.debug {
+            debug::enable();
+        }
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| Failure::new(format!("cannot start: {error}")))?;
-        let result = runtime.block_on(async { Box::pin(work(Cluster::connect(options).await?)).await });
+        let result = runtime.block_on(async {
+            let cluster = Cluster::connect(options).await?;
+            self.check_target(&cluster)?;
+            Box::pin(work(cluster)).await
+        });
         runtime.shutdown_background(); // a thread may be waiting for input
         end_bar();
         result
     }
+
+    /// Refuses or warns if a variable of Helm names another target, and no flag decides.
+    fn check_target(&self, cluster: &Cluster) -> Result<(), Failure> {
+        let mut conflicts = Vec::new();
+        if self.cluster.context.as_deref().is_none_or(str::is_empty) {
+            conflicts.extend(helm_variables::other_context(cluster.context()));
+            conflicts.extend(helm_variables::other_access());
+        }
+        if self.namespace.is_none() {
+            conflicts.extend(helm_variables::other_namespace(cluster.namespace()));
+        }
+        if self.is_strict && !conflicts.is_empty() {
+            conflicts.push("This command refuses to guess, so nothing was done".to_owned());
+            return Err(Failure::list(&conflicts));
+        }
+        conflicts.iter().for_each(|conflict| report::warning(conflict));
+        Ok(())
+    }
 }
 
 impl ClusterArgs {
+    /// See [`ConnectionArgs::strict`].
+    pub(crate) fn strict(&self) -> Self {
+        Self { connection: self.connection.strict(), ..self.clone() }
+    }
+
     pub(crate) fn run(&self, work: impl AsyncFnOnce(Cluster) -> Result<Verdict, Failure>) -> Result<Verdict, Failure> {
         self.connection.run(work)
     }
@@ -162,6 +214,8 @@ fn login(name: &str) -> Result<Login, Failure> {
 
 /// The megabytes that the progress bar shows, or 0 if there is none.
 static SHOWN: AtomicU64 = AtomicU64::new(0);
+/// Whether a question waits for its answer.
+static IS_ASKING: AtomicBool = AtomicBool::new(false);
 
 pub(crate) fn show(progress: Progress<'_>) {
     match progress {
@@ -173,6 +227,7 @@ pub(crate) fn show(progress: Progress<'_>) {
         Progress::Copied { bytes, total, .. } => {
             let [done, all] = [bytes, total].map(|bytes| bytes / 1_000_000);
             if done > 0 && SHOWN.swap(done, Ordering::Relaxed) != done {
+                report::clear_status();
                 report::Progress::new("MB").show(done, all);
             }
         }
@@ -180,8 +235,9 @@ pub(crate) fn show(progress: Progress<'_>) {
     }
 }
 
-/// Clears the line of the progress bar.
+/// Clears the progress bar and the states of the pods.
 pub(crate) fn end_bar() {
+    report::clear_status();
     if SHOWN.swap(0, Ordering::Relaxed) > 0 {
         report::Progress::new("MB").end();
     }
@@ -205,8 +261,12 @@ pub(crate) fn ask() -> bool {
 }
 
 fn answer(question: &str) -> String {
+    IS_ASKING.store(true, Ordering::Relaxed);
+    report::clear_status();
     _ = write!(io::stderr().lock(), "{question}");
-    io::stdin().lines().next().and_then(Result::ok).unwrap_or_default().trim().to_owned()
+    let line = io::stdin().lines().next().and_then(Result::ok).unwrap_or_default();
+    IS_ASKING.store(false, Ordering::Relaxed);
+    line.trim().to_owned()
 }
 
 impl From<rqchart_live::Error> for Failure {

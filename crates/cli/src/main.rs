@@ -6,8 +6,9 @@
 //! 2. [`fleet`] handles many releases; [`plan`] reads the two sides of a change; `live` works with a running release.
 //! 3. [`render`] turns flags into manifests and findings.
 //! 4. [`input`] reads; [`output`] writes results.
-//! 5. [`report`] prints findings; [`flags`] has the flags that commands share.
-//! 6. [`verdict`] and [`failure`] decide the exit code.
+//! 5. [`flags`] has the flags that commands share.
+//! 6. [`report`] prints findings.
+//! 7. [`verdict`] and [`failure`] decide the exit code.
 
 #![expect(clippy::disallowed_methods, reason = "this is the crate that touches files")]
 
@@ -32,12 +33,13 @@ use verdict::Verdict;
 
 fn main() -> ExitCode {
     let result = match Cli::from_arguments() {
-        Ok(cli) => cli.run(),
-        Err(error) if error.use_stderr() => {
+        Ok(Ok(cli)) => cli.run(),
+        Ok(Err(error)) if error.use_stderr() => {
             report::usage(&error.to_string());
             return ExitCode::from(2);
         }
-        Err(help) => output::print(&help.to_string()).map(|()| Verdict::Fine),
+        Ok(Err(help)) => output::print(&help.to_string()).map(|()| Verdict::Fine),
+        Err(failure) => Err(failure),
     };
     match result {
         Ok(Verdict::Fine) => ExitCode::SUCCESS,

@@ -18,6 +18,7 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
 
 /// Copies everything to standard output, as [`print()`] does.
 pub(crate) fn copy(source: &mut impl io::Read) -> Result<(), Failure> {
+    crate::report::clear_status();
     let mut stdout = io::stdout().lock();
     match io::copy(source, &mut stdout).and_then(|_| stdout.flush()) {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(Failure::stdout(&error)),

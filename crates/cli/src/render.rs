@@ -70,6 +70,7 @@ pub(crate) fn run_prepared(
     let input = Input { renderer, target: &target, values: &values };
     let mut rendered = operation(&input)?;
     rendered.findings.extend(link_finding.map(Finding::from));
+    rendered.findings.extend(sources.pipe_findings());
     Ok(rendered)
 }
 

@@ -19,7 +19,9 @@ use crate::failure::Failure;
 use text::{BLUE, RED, Style, YELLOW};
 
 pub(crate) use checked::{Checked, Repository};
-pub(crate) use progress::{Progress, while_working};
+#[cfg(feature = "live")]
+pub(crate) use progress::show_status;
+pub(crate) use progress::{Progress, clear_status, while_working};
 pub(crate) use text::printable_lines;
 
 /// Prints findings to standard error, with the line and a caret where there is one.
@@ -59,12 +61,14 @@ pub(crate) fn error(id: &str, text: &str) {
 
 /// Prints a warning about the program's work, not about values.
 pub(crate) fn warning(text: &str) {
+    clear_status();
     let style = Style::for_stderr();
     let _ = write!(io::stderr().lock(), "{}: {}", style.paint(YELLOW, "warning"), printable_lines(text));
 }
 
 /// Prints what is good to know about a result.
 pub(crate) fn note(text: &str) {
+    clear_status();
     let style = Style::for_stderr();
     let _ = write!(io::stderr().lock(), "{}: {}", style.paint(BLUE, "note"), printable_lines(text));
 }

@@ -3,8 +3,8 @@
 use clap::Command;
 
 const GROUPS: &[(&str, &[&str])] = &[
-    ("Install and change", &["apply", "plan", "history", "get", "rollback", "delete"]),
-    ("Watch, back up and repair", &["status", "shell", "backup", "restore", "recover"]),
+    ("Install and change", &["apply", "plan", "list", "history", "get", "rollback", "delete"]),
+    ("Watch, back up and repair", &["status", "logs", "shell", "backup", "restore", "recover"]),
     ("Write values", &["serve", "explain", "show", "schema", "import", "users"]),
     ("Check values", &["lint", "simulate", "test"]),
     ("Render for other tools", &["template", "export", "fn", "post-render", "argocd"]),

@@ -1,10 +1,10 @@
-//! `rqchart apply`: installs or changes a release.
+//! `rqchart apply`: installs or changes a release. `install` and `upgrade` only add the refusals of Helm.
 
 use std::path::PathBuf;
 
 use clap::Args;
 use rqchart::Renderer;
-use rqchart_live::{Cluster, Desired, RevisionStatus};
+use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 use serde_json::Value;
 
 use crate::failure::Failure;
@@ -28,7 +28,7 @@ pub(crate) struct ApplyArgs {
     #[command(flatten)]
     change: ChangeArgs,
     /// Start with the values that the release has now, and change only those that are given
-    #[arg(long, conflicts_with = "reset_values")]
+    #[arg(long, alias = "reset-then-reuse-values", conflicts_with = "reset_values")]
     reuse_values: bool,
     /// Start with the defaults, and don't warn about stored values that are left out
     #[arg(long)]
@@ -53,20 +53,51 @@ pub(crate) struct ApplyArgs {
     connection: ConnectionArgs,
 }
 
+#[derive(Debug, Args)]
+pub(crate) struct UpgradeArgs {
+    /// Install the release if it doesn't exist
+    #[arg(short, long)]
+    install: bool,
+    #[command(flatten)]
+    apply: ApplyArgs,
+}
+
+/// The command that the user has typed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verb {
+    Apply,
+    Install,
+    Upgrade { may_install: bool },
+}
+
 pub(crate) fn run(args: &ApplyArgs) -> Result<Verdict, Failure> {
+    run_as(Verb::Apply, args)
+}
+
+pub(crate) fn install(args: &ApplyArgs) -> Result<Verdict, Failure> {
+    run_as(Verb::Install, args)
+}
+
+pub(crate) fn upgrade(args: &UpgradeArgs) -> Result<Verdict, Failure> {
+    run_as(Verb::Upgrade { may_install: args.install }, &args.apply)
+}
+
+fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     let renderer = watchdog::renderer(chart::load(args.chart.as_deref())?)?;
     let mut sources = Sources::read(&args.values, &mut files::read)?;
-    let (link, mut connection) = (sources.target(), args.connection.clone());
+    let mut connection = if verb == Verb::Apply { args.connection.clone() } else { args.connection.strict() };
+    let link = sources.target();
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
     connection.run(async |cluster| {
+        let reuses_values = Box::pin(args.check_verb(verb, &cluster, &name, &sources)).await?;
         if let Some(copy) = &args.from_copy {
             let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
                 return Ok(Verdict::Findings);
             };
             return Box::pin(args.change.install_from_copy(&cluster, &desired, copy)).await;
         }
-        if !args.reuse_values {
+        if !reuses_values {
             let may_be_mistake = !args.reset_values && !sources.has_file_with_content();
             let drops_values =
                 may_be_mistake && warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
@@ -89,6 +120,30 @@ pub(crate) fn run(args: &ApplyArgs) -> Result<Verdict, Failure> {
 }
 
 impl ApplyArgs {
+    /// Refuses a release that exists or is missing, as Helm does. Returns whether to start with the stored values.
+    async fn check_verb(
+        &self,
+        verb: Verb,
+        cluster: &Cluster,
+        name: &str,
+        sources: &Sources<'_>,
+    ) -> Result<bool, Failure> {
+        let namespace = cluster.namespace();
+        match verb {
+            Verb::Install if cluster.has_release(name).await? && !is_first_install(&cluster.history(name).await?) => {
+                Err(Failure::new(format!("{name} exists already in {namespace}. To change it, run rqchart upgrade")))
+            }
+            Verb::Apply | Verb::Install => Ok(self.reuse_values),
+            Verb::Upgrade { .. } if cluster.has_release(name).await? => {
+                Ok(self.reuse_values || !self.reset_values && !sources.has_values())
+            }
+            Verb::Upgrade { may_install: true } => Ok(false),
+            Verb::Upgrade { may_install: false } => Err(Failure::new(format!(
+                "the namespace {namespace} has no release {name}. To install it, add --install"
+            ))),
+        }
+    }
+
     /// Renders the release, and prints the findings. Returns `None` if they forbid the change.
     async fn render(
         &self,
@@ -116,6 +171,12 @@ impl ApplyArgs {
         let source = template_command(&release, all.as_ref().unwrap_or(&self.values));
         Ok(Some(Desired::new(name, &manifests, values).with_source(source)))
     }
+}
+
+/// Whether no install has succeeded yet. Such a release stays, and the same command must be able to finish or correct it.
+fn is_first_install(history: &[Revision]) -> bool {
+    history.first().is_some_and(|first| first.description == "install")
+        && history.iter().all(|revision| revision.status != RevisionStatus::Succeeded)
 }
 
 /// Warns of stored values that the new ones leave out. Returns whether there are any.

@@ -1,6 +1,7 @@
 //! `rqchart delete`: deletes a release, and keeps its volumes unless told otherwise.
 
 use clap::Args;
+use rqchart_live::ErrorKind;
 
 use crate::failure::Failure;
 use crate::live::{self, ConnectionArgs};
@@ -9,6 +10,7 @@ use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(after_help = "If the command is interrupted, run it again.")]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct DeleteArgs {
     /// Name of the release
     #[arg(value_name = "RELEASE")]
@@ -22,14 +24,35 @@ pub(crate) struct DeleteArgs {
     /// Show what would be deleted, but change nothing
     #[arg(long)]
     dry_run: bool,
+    /// Succeed if there is no such release
+    #[arg(long)]
+    ignore_not_found: bool,
     #[command(flatten)]
     connection: ConnectionArgs,
 }
 
 pub(crate) fn run(args: &DeleteArgs) -> Result<Verdict, Failure> {
-    args.connection.run(async |cluster| {
+    delete(args, &args.connection)
+}
+
+pub(crate) fn uninstall(args: &DeleteArgs) -> Result<Verdict, Failure> {
+    delete(args, &args.connection.strict())
+}
+
+fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Failure> {
+    connection.run(async |cluster| {
         live::name_cluster(&cluster);
-        let deletion = cluster.prepare_delete(&args.release, args.delete_volumes).await?;
+        let deletion = match cluster.prepare_delete(&args.release, args.delete_volumes).await {
+            Err(error)
+                if args.ignore_not_found
+                    && error.kind() == ErrorKind::Refused
+                    && !cluster.has_release(&args.release).await? =>
+            {
+                report::note(&error.to_string());
+                return Ok(Verdict::Fine);
+            }
+            deletion => deletion?,
+        };
         let list = |objects: &[String]| objects.iter().map(|object| format!("  {object}\n")).collect::<String>();
         let kept = if deletion.kept.is_empty() {
             "Nothing of it stays, and so no data.\n".to_owned()

@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use rqchart::export::helm;
 
 use crate::failure::Failure;
-use crate::flags::{ReleaseArgs, ValueArgs};
+use crate::flags::{ReleaseArgs, ValueArgs, helm_variables};
 use crate::input::sources::Sources;
 use crate::input::{chart, files};
 use crate::output::{self, Changes};
@@ -32,6 +32,9 @@ pub(crate) struct HelmArgs {
     /// Folder for the chart. An earlier chart of the same release in it is replaced; your own files stay
     #[arg(short, long, value_name = "DIR")]
     pub(crate) destination: PathBuf,
+    /// Version of the exported chart, such as 1.4.0 [default: that of --chart, or else the one in DIR, or else the built-in one]
+    #[arg(long, value_name = "VERSION", value_parser = parse_version)]
+    pub(crate) chart_version: Option<String>,
     /// Treat warnings as errors
     #[arg(long)]
     pub(crate) strict: bool,
@@ -45,7 +48,10 @@ pub(crate) struct HelmArgs {
 pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     let Format::Helm(args) = &args.format;
     let chart = chart::load(args.release.place.chart.as_deref())?;
-    let info = chart.info().clone();
+    let mut info = chart.info().clone();
+    // The manifests keep the version in their labels, so a new number alone restarts nothing.
+    let kept = || earlier_version(&args.destination).filter(|_| args.release.place.chart.is_none());
+    info.version = args.chart_version.clone().or_else(kept).unwrap_or(info.version);
     let sources = Sources::read(&args.values, &mut files::read)?;
     let rendered = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
     let mut findings = rendered.findings;
@@ -54,6 +60,7 @@ pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     report::findings(&findings);
     let verdict = Verdict::from_findings(&findings, args.strict);
     let Some(topology) = rendered.topology.filter(|_| verdict == Verdict::Fine) else { return Ok(verdict) };
+    helm_variables::warn_of_namespace(args.release.place.namespace.as_deref(), &topology.namespace);
     let files = helm::chart_files(&topology, &rendered.documents, &info);
     check_folder(&args.destination, &files)?;
     output::change_files(&args.destination, |dir| Changes {
@@ -62,6 +69,32 @@ pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
         notes: Vec::new(),
     })?;
     Ok(verdict)
+}
+
+/// Helm and Flux need a semantic version.
+fn parse_version(text: &str) -> Result<String, &'static str> {
+    let (rest, build) = text.split_once('+').unwrap_or((text, "0"));
+    let (numbers, pre_release) = rest.split_once('-').unwrap_or((rest, "0"));
+    let numbers: Vec<_> = numbers.split('.').collect();
+    let is_number = |part: &str| part.parse::<u64>().is_ok_and(|number| number.to_string() == part);
+    let is_word = |part: &str| !part.is_empty() && part.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+    let is_valid = numbers.len() == 3
+        && numbers.into_iter().all(is_number)
+        && pre_release
+            .split('.')
+            .all(|part| is_number(part) || is_word(part) && part.contains(|c: char| !c.is_ascii_digit()))
+        && build.split('.').all(is_word);
+    if is_valid { Ok(text.to_owned()) } else { Err("write a semantic version, such as 1.4.0 or 1.4.0-rc.1") }
+}
+
+/// Returns the version of the chart in a folder.
+fn earlier_version(dir: &Path) -> Option<String> {
+    #[derive(serde::Deserialize)]
+    struct Description {
+        version: String,
+    }
+    let description: Description = serde_yaml::from_str(&fs::read_to_string(dir.join("Chart.yaml")).ok()?).ok()?;
+    Some(description.version).filter(|version| !version.is_empty())
 }
 
 /// Returns an error if the folder has files that the new chart would overwrite, unless they are an earlier chart of the release.

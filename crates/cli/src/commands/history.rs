@@ -1,4 +1,6 @@
-//! `rqchart history` and `rqchart get values`: the revisions of a release.
+//! `rqchart history` and `rqchart get`: the revisions of a release.
+
+use std::num::NonZeroUsize;
 
 use clap::{Args, Subcommand, ValueEnum};
 use rqchart::plan::state;
@@ -15,6 +17,9 @@ pub(crate) struct HistoryArgs {
     /// Output format
     #[arg(short, long, value_enum, default_value_t = Format::Text)]
     output: Format,
+    /// Show only the newest revisions
+    #[arg(long, value_name = "NUMBER")]
+    max: Option<NonZeroUsize>,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
@@ -22,6 +27,7 @@ pub(crate) struct HistoryArgs {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
     /// For reading
+    #[value(alias = "table")]
     Text,
     /// For programs
     Json,
@@ -37,17 +43,37 @@ pub(crate) struct GetArgs {
 enum Part {
     /// Print the values of a revision, with any passwords among them
     Values {
-        /// Number from rqchart history [default: the newest that wasn't reverted]
-        #[arg(long, value_name = "NUMBER")]
-        revision: Option<u32>,
+        /// Output format
+        #[arg(short, long, value_enum, default_value_t = ValuesFormat::Yaml)]
+        output: ValuesFormat,
         #[command(flatten)]
-        cluster: ClusterArgs,
+        revision: RevisionArgs,
     },
+    /// Print the manifests of a revision, with any Secrets among them
+    Manifest(RevisionArgs),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum ValuesFormat {
+    #[value(alias = "table")]
+    Yaml,
+    Json,
+}
+
+#[derive(Debug, Args)]
+struct RevisionArgs {
+    /// Number from rqchart history [default: the newest that wasn't reverted]
+    #[arg(long, value_name = "NUMBER")]
+    revision: Option<u32>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 }
 
 pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
     args.cluster.run(async |cluster| {
-        let rows = read(&cluster, &args.cluster).await?.into_iter().map(|revision| {
+        let history = read(&cluster, &args.cluster).await?;
+        let hidden = args.max.map_or(0, |max| history.len().saturating_sub(max.get()));
+        let rows = history.into_iter().skip(hidden).map(|revision| {
             let voters = state(&revision.objects()).sets.into_iter().find(|set| set.voting() > 0);
             let (replicas, image) = voters.map(|set| (set.replicas, set.image)).unzip();
             let Revision { number, time, status, description, failure, .. } = revision;
@@ -67,9 +93,19 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
     })
 }
 
-pub(crate) fn get(
-    GetArgs { part: Part::Values { revision: number, cluster: args } }: &GetArgs,
-) -> Result<Verdict, Failure> {
+pub(crate) fn get(args: &GetArgs) -> Result<Verdict, Failure> {
+    match &args.part {
+        Part::Values { output, revision } => print_part(&revision.cluster, revision.revision, |it| match output {
+            ValuesFormat::Yaml => rqchart::yaml_document(&it.values),
+            ValuesFormat::Json => report::json::indented(&it.values),
+        }),
+        Part::Manifest(revision) => print_part(&revision.cluster.strict(), revision.revision, |it| {
+            it.objects().iter().map(|manifest| format!("---\n{}", rqchart::yaml_document(&manifest.object))).collect()
+        }),
+    }
+}
+
+fn print_part(args: &ClusterArgs, number: Option<u32>, part: impl Fn(&Revision) -> String) -> Result<Verdict, Failure> {
     args.run(async |cluster| {
         let is_meant = |revision: &Revision| {
             number.map_or(revision.status != RevisionStatus::Reverted, |it| it == revision.number)
@@ -79,7 +115,7 @@ pub(crate) fn get(
         if revision.status != RevisionStatus::Succeeded {
             report::warning(&format!("revision {} hasn't succeeded", revision.number));
         }
-        output::print(&rqchart::yaml_document(&revision.values)).map(|()| Verdict::Fine)
+        output::print(&part(&revision)).map(|()| Verdict::Fine)
     })
 }
 

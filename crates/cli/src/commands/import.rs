@@ -10,7 +10,7 @@ use rqchart_core::plan::quoted;
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::flags::ContextArgs;
+use crate::flags::{ContextArgs, helm_variables};
 use crate::input::{files, random};
 use crate::plan::kubectl::Kubectl;
 use crate::plan::live;
@@ -43,9 +43,9 @@ pub(crate) struct ManifestArgs {
     /// Name of the release or of its StatefulSet or Deployment [default: the only one in FILE]
     #[arg(short, long, value_name = "RELEASE")]
     release: Option<String>,
-    /// Namespace of the release in the cluster
-    #[arg(short, long, default_value = "default", requires = "from_cluster")]
-    namespace: String,
+    /// Namespace of the release in the cluster [default: default]
+    #[arg(short, long, requires = "from_cluster")]
+    namespace: Option<String>,
     #[command(flatten)]
     cluster: ContextArgs,
 }
@@ -111,7 +111,9 @@ fn read_cluster(name: &str, args: &ManifestArgs) -> Result<Vec<Manifest>, Failur
     // A hand-written StatefulSet has no label of a release, so it is looked for by its name, too.
     let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name } });
     let set = objects::parse_text("--release", &set.to_string()).map_err(|findings| Failure::findings(&findings))?;
-    let (kubectl, namespace) = (Kubectl(&args.cluster), args.namespace.clone());
+    let (kubectl, namespace) = (Kubectl(&args.cluster), args.namespace.as_deref().unwrap_or("default").to_owned());
+    kubectl.warn_of_helm_variables();
+    helm_variables::warn_of_namespace(args.namespace.as_deref(), &namespace);
     let release = live::Release { kubectl, name: name.to_owned(), namespace, is_given: true };
     let mut found = report::while_working("Asking the cluster", || live::objects(&release, &set, true))?;
     if found.objects.iter().all(|object| scripts_of(object).is_none()) {

@@ -7,7 +7,7 @@ use rqchart_core::plan::{KubeContext, Plan, Source, Sources, Verdict as PlanVerd
 use rqchart_core::release::KubeVersion;
 
 use crate::failure::Failure;
-use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs};
+use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs, helm_variables};
 use crate::plan::kubectl::Kubectl;
 use crate::plan::live::{self, Forbidden, LiveObjects};
 use crate::plan::observed;
@@ -190,6 +190,8 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
                 "the plan looks into the namespace default, but the context has {other}. Choose one with -n"
             ));
         }
+        Kubectl(&args.cluster).warn_of_helm_variables();
+        helm_variables::warn_of_namespace(release.place.namespace.as_deref(), &namespace);
         let release = live::Release { kubectl: Kubectl(&args.cluster), name, namespace, is_given };
         let Some(live) = load_live(args, &release, &new)? else { return Ok(None) };
         options.has_all_classes = live.has_all_classes;

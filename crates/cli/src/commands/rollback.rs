@@ -28,6 +28,7 @@ pub(crate) fn run(args: &RollbackArgs) -> Result<Verdict, Failure> {
         (Some(Ok(number)), None) => (None, Some(number)),
         _ => (args.release.as_deref(), args.revision),
     };
+    let revision = revision.filter(|number| *number > 0); // Helm's number for the previous one
     args.connection.run(async |cluster| {
         let desired = cluster.earlier_state(&crate::live::release_name(&cluster, release).await?, revision).await?;
         Box::pin(args.change.make(&cluster, &desired, false)).await

@@ -36,6 +36,7 @@ pub(crate) struct StatusArgs {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
     /// For reading
+    #[value(alias = "table")]
     Text,
     /// For programs: an object, or with -A a list
     Json,

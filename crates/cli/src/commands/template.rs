@@ -8,7 +8,7 @@ use rqchart::{Document, objects};
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::flags::{FindingArgs, ReleaseArgs, ValueArgs};
+use crate::flags::{FindingArgs, ReleaseArgs, ValueArgs, helm_variables};
 use crate::fleet::{self, Fleet, Options};
 use crate::input::sources::Sources;
 use crate::input::{chart, files as input_files};
@@ -59,6 +59,9 @@ pub(crate) fn run(args: &TemplateArgs) -> Result<Verdict, Failure> {
     let chart_name = chart.info().name.clone();
     let sources = Sources::read(&args.values, &mut input_files::read)?;
     let rendered = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
+    if let Some(topology) = &rendered.topology {
+        helm_variables::warn_of_namespace(args.release.place.namespace.as_deref(), &topology.namespace);
+    }
     let findings = args.findings.filter(rendered.findings);
     report::findings(&findings);
     let verdict = args.findings.verdict(&findings);

@@ -2,11 +2,15 @@
 //!
 //! Passwords come from a file, standard input or the operating system's random numbers. No message contains one.
 
+#[cfg(feature = "live")]
+mod edit;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use clap::Args;
+use rqchart::users::{ADDRESS_KEY, client_keys};
 use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
 use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
@@ -21,13 +25,17 @@ use crate::{output, report};
 /// The Secret also has the users of the pods themselves: rqchart-probe, rqchart-member and rqchart-backup.
 #[derive(Debug, Args)]
 #[command(after_help = "Example: rqchart users app=execute,query admin=all -n db -o - | kubectl create -f -")]
+#[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub(crate) struct UsersArgs {
+    #[cfg(feature = "live")]
+    #[command(subcommand)]
+    command: Option<Command>,
     /// Users and what they may do. The user * stands for everyone without a password
     #[arg(value_name = "USER=PERMISSION,...", required = true)]
     pub(crate) users: Vec<String>,
     /// New file for the Secret, readable for you only, or - for standard output
-    #[arg(short, long, value_name = "FILE")]
-    pub(crate) output: String,
+    #[arg(short, long, value_name = "FILE", required = true)]
+    pub(crate) output: Option<String>,
     /// File with passwords, one USER:PASSWORD a line, or - for standard input; the others are random
     #[arg(long, value_name = "FILE")]
     pub(crate) passwords: Option<String>,
@@ -37,9 +45,23 @@ pub(crate) struct UsersArgs {
     /// Namespace of the Secret [default: that of the command that applies it]
     #[arg(short, long)]
     pub(crate) namespace: Option<String>,
+    /// URL of the release, for the key `address` that applications read, such as `http://rqdb-client.db:4001`
+    #[arg(long, value_name = "URL")]
+    pub(crate) address: Option<String>,
+}
+
+#[cfg(feature = "live")]
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    /// Add or remove users of a running release, or change their passwords, and keep the others
+    Edit(edit::EditArgs),
 }
 
 pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
+    #[cfg(feature = "live")]
+    if let Some(Command::Edit(args)) = &args.command {
+        return edit::run(args);
+    }
     let mut problems = Vec::new();
     if DnsName::new(&args.secret).is_none() {
         problems.push(format!(
@@ -51,18 +73,7 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
         problems
             .push(format!("{namespace:?} can't be the name of a namespace: use lower-case letters, digits and dashes"));
     }
-    let mut permissions = BTreeMap::new();
-    for (index, argument) in args.users.iter().enumerate() {
-        match read_user(argument) {
-            Ok((name, allowed)) => {
-                if permissions.insert(name.clone(), allowed).is_some() {
-                    problems.push(format!("the user {name} is named twice"));
-                }
-            }
-            // The argument may contain a password by mistake.
-            Err(problem) => problems.push(format!("user {}: {problem}", index + 1)),
-        }
-    }
+    let mut permissions = read_users(&args.users, &mut problems);
     let names: BTreeSet<&str> =
         permissions.keys().map(String::as_str).chain(POD_USERS).filter(|name| *name != "*").collect();
     let mut passwords = match &args.passwords {
@@ -73,6 +84,7 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
         return Err(Failure::list(&problems));
     }
     let has_random = permissions.keys().any(|name| name != "*" && !passwords.contains_key(name));
+    let renews_any = names.iter().any(|name| !passwords.contains_key(*name));
     let mut password = |name: &str| passwords.remove(name).map_or_else(random::password, Ok);
     let mut auth = Auth {
         probe_password: Some(password(PROBE_USER)?),
@@ -85,8 +97,13 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
         let password = password(&name)?;
         auth.users.push(User { username: Username::new(name).expect("it was checked"), password, permissions });
     }
-    let secret = rqchart::users::secret(&args.secret, args.namespace.as_deref(), &auth);
-    write(args, &rqchart::yaml_document(&secret))?;
+    write(args.output.as_deref().expect("it is required"), &rqchart::yaml_document(&secret(args, &auth)))?;
+    if renews_any {
+        report::note(
+            "this Secret has new random passwords. If it replaces one that is in use, clients and pods can't log in: \
+             change the users of a running release with rqchart users edit",
+        );
+    }
     if has_random {
         let namespace = args.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
         let template = r#"'{{index .data "users.json" | base64decode}}'"#;
@@ -96,8 +113,37 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     Ok(Verdict::Fine)
 }
 
+/// Returns the Secret, with the keys that applications read.
+fn secret(args: &UsersArgs, auth: &Auth) -> Value {
+    let mut secret = rqchart::users::secret(&args.secret, args.namespace.as_deref(), auth);
+    let of_users = auth.users.iter().flat_map(|User { username, password, .. }| {
+        client_keys(username.as_str()).into_iter().flatten().zip([username.as_str(), password.as_str()])
+    });
+    for (key, text) in of_users.chain(args.address.as_deref().map(|address| (ADDRESS_KEY.to_owned(), address))) {
+        secret["stringData"][key] = text.into();
+    }
+    secret
+}
+
 /// The users that pods log in as.
 const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];
+
+/// Returns the permissions by user.
+fn read_users(arguments: &[String], problems: &mut Vec<String>) -> BTreeMap<String, Vec<Permission>> {
+    let mut permissions = BTreeMap::new();
+    for (index, argument) in arguments.iter().enumerate() {
+        match read_user(argument) {
+            Ok((name, allowed)) => {
+                if permissions.insert(name.clone(), allowed).is_some() {
+                    problems.push(format!("the user {name} is named twice"));
+                }
+            }
+            // The argument may contain a password by mistake.
+            Err(problem) => problems.push(format!("user {}: {problem}", index + 1)),
+        }
+    }
+    permissions
+}
 
 /// Reads `app=execute,query`.
 fn read_user(argument: &str) -> Result<(String, Vec<Permission>), String> {
@@ -148,8 +194,8 @@ fn read_passwords(
     passwords
 }
 
-fn write(args: &UsersArgs, text: &str) -> Result<(), Failure> {
-    if args.output == "-" {
+fn write(file: &str, text: &str) -> Result<(), Failure> {
+    if file == "-" {
         if io::stdout().is_terminal() {
             return Err(Failure::new(
                 "a terminal shows passwords to others: write to a file, or add `| kubectl create -f -`",
@@ -157,7 +203,7 @@ fn write(args: &UsersArgs, text: &str) -> Result<(), Failure> {
         }
         return output::print(text);
     }
-    let path = Path::new(&args.output);
+    let path = Path::new(file);
     if path.exists() {
         return Err(Failure::new(format!(
             "{} exists already, and its passwords would be lost: write to another file",

@@ -116,6 +116,8 @@ impl Shared<'_> {
         let values = self.renderer.merge(&layers);
         let target = self.target(release);
         let input = Input { renderer: &self.renderer, target: &target, values: &values };
-        Ok(run_with_uploads(operation, &input, uploads)?)
+        let mut rendered = run_with_uploads(operation, &input, uploads)?;
+        rendered.findings.extend(self.sources.pipe_findings());
+        Ok(rendered)
     }
 }

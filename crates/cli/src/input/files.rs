@@ -66,3 +66,12 @@ pub(crate) fn read_text(name: &str) -> Result<String, Failure> {
 pub(crate) fn display_name(name: &str) -> &str {
     if name == "-" { "<stdin>" } else { name }
 }
+
+/// Returns whether a name is standard input or a pipe, such as that of `<(command)`.
+pub(crate) fn is_pipe(name: &str) -> bool {
+    #[cfg(unix)]
+    if fs::metadata(name).is_ok_and(|it| std::os::unix::fs::FileTypeExt::is_fifo(&it.file_type())) {
+        return true;
+    }
+    name == "-"
+}

@@ -4,12 +4,14 @@ use rqchart::Target;
 use rqchart::chart::examples;
 use rqchart::link::{self, State};
 use rqchart::values::{self, Layer};
-use rqchart_core::diagnostic::Diagnostic;
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::rules::elsewhere::EMPTY_INPUT;
 use serde_json::Value;
 
-use super::files::display_name;
+use super::files::{display_name, is_pipe};
 use crate::failure::Failure;
 use crate::flags::ValueArgs;
+use crate::report;
 
 /// Everything that the value flags name, read into memory.
 pub(crate) struct Sources<'a> {
@@ -22,6 +24,8 @@ pub(crate) struct Sources<'a> {
     files: Vec<Vec<u8>>,
     /// For each `--set-file` the files that it names.
     set_files: Vec<Vec<Vec<u8>>>,
+    /// The names of the pipes that were empty.
+    empty_pipes: Vec<String>,
 }
 
 impl<'a> Sources<'a> {
@@ -30,12 +34,16 @@ impl<'a> Sources<'a> {
         args: &'a ValueArgs,
         read_file: &mut dyn FnMut(&str) -> Result<Vec<u8>, Failure>,
     ) -> Result<Self, Failure> {
-        let mut failures = Vec::new();
+        let (mut failures, mut empty_pipes) = (Vec::new(), Vec::new());
         let mut read = |name: &str| {
-            read_file(name).unwrap_or_else(|failure| {
-                failures.push(failure.to_string());
-                Vec::new()
-            })
+            let content = read_file(name);
+            match &content {
+                Err(failure) => failures.push(failure.to_string()),
+                Ok(bytes) if bytes.trim_ascii().is_empty() && is_pipe(name) => empty_pipes.push(name.to_owned()),
+                Ok(bytes) if bytes.is_empty() => report::note(&format!("{name} is empty")),
+                Ok(_) => {}
+            }
+            content.unwrap_or_default()
         };
         let files = args.files.iter().map(|name| read(name)).collect();
         let preset = |name: &String| Ok((format!("--preset {name}"), example(name)?));
@@ -49,7 +57,7 @@ impl<'a> Sources<'a> {
         };
         let link = args.from_link.as_ref().map(open);
         if failures.is_empty() {
-            return Ok(Self { args, reused: None, presets, link, files, set_files });
+            return Ok(Self { args, reused: None, presets, link, files, set_files, empty_pipes });
         }
         Err(Failure::list(&failures))
     }
@@ -68,10 +76,21 @@ impl<'a> Sources<'a> {
     /// Returns whether a file of `-f` sets a value, or tries to.
     #[cfg_attr(not(feature = "live"), expect(dead_code))]
     pub(crate) fn has_file_with_content(&self) -> bool {
-        self.files.iter().any(|text| {
-            let merged = values::merge(&[Layer::File { name: "", text }]);
-            merged.values().as_object().is_some_and(|map| !map.is_empty())
-                || merged.diagnostics().iter().any(Diagnostic::is_error)
+        self.files.iter().any(|text| has_content(&[Layer::File { name: "", text }]))
+    }
+
+    /// Returns whether any source sets a value, or tries to.
+    #[cfg_attr(not(feature = "live"), expect(dead_code))]
+    pub(crate) fn has_values(&self) -> bool {
+        has_content(&self.layers())
+    }
+
+    /// Returns a warning for each empty pipe. A shell doesn't notice if the command in `<(…)` fails.
+    pub(crate) fn pipe_findings(&self) -> impl Iterator<Item = Finding> {
+        self.empty_pipes.iter().map(|name| {
+            let message = format!("{} is empty, so the command that writes it has probably failed", display_name(name));
+            let hint = "check that command, and add --strict to stop here. For no values, write `{}`";
+            Finding::from(Diagnostic::warning(Code::MissingKey, "", message).with_hint(hint)).with_rule(&EMPTY_INPUT)
         })
     }
 
@@ -90,7 +109,7 @@ impl<'a> Sources<'a> {
 
     /// Returns the layers of values, from the lowest to the highest.
     pub(crate) fn layers(&self) -> Vec<Layer<'_>> {
-        let Self { args, reused, presets, link, files, set_files } = self;
+        let Self { args, reused, presets, link, files, set_files, .. } = self;
         let mut layers: Vec<Layer<'_>> = Vec::new();
         layers.extend(reused.iter().map(|text| Layer::File { name: "--reuse-values", text: text.as_bytes() }));
         layers.extend(presets.iter().map(|(name, text)| Layer::File { name, text: text.as_bytes() }));
@@ -106,6 +125,13 @@ impl<'a> Sources<'a> {
         layers.extend(args.set_literal.iter().map(|set| Layer::SetLiteral(set)));
         layers
     }
+}
+
+#[cfg_attr(not(feature = "live"), allow(dead_code))]
+fn has_content(layers: &[Layer<'_>]) -> bool {
+    let merged = values::merge(layers);
+    merged.values().as_object().is_some_and(|map| !map.is_empty())
+        || merged.diagnostics().iter().any(Diagnostic::is_error)
 }
 
 /// Returns the text of an example.

@@ -11,7 +11,8 @@ use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 
 use crate::failure::Failure;
-use crate::flags::ContextArgs;
+use crate::flags::{ContextArgs, helm_variables};
+use crate::report;
 
 /// How long kubectl may print nothing.
 const MAX_SILENCE: Duration = Duration::from_secs(30);
@@ -70,6 +71,18 @@ impl Kubectl<'_> {
         let output = self.run(&["config", "view", "--minify", "-o", "json"]).ok()?;
         let config: Value = serde_json::from_str(&output.stdout).ok()?;
         config["contexts"][0]["context"]["namespace"].as_str().map(str::to_owned)
+    }
+
+    /// Warns if no flag names the context, and Helm would use another one.
+    pub(crate) fn warn_of_helm_variables(self) {
+        if self.0.context.is_some() {
+            return;
+        }
+        let current =
+            helm_variables::read("HELM_KUBECONTEXT").and_then(|_| self.run(&["config", "current-context"]).ok());
+        let current = current.as_ref().filter(|output| output.succeeded).map(|output| output.stdout.trim());
+        let conflicts = helm_variables::other_context(current).into_iter().chain(helm_variables::other_access());
+        conflicts.for_each(|conflict| report::warning(&conflict));
     }
 
     fn run(self, arguments: &[&str]) -> Result<Output, Failure> {

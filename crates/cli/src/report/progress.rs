@@ -1,6 +1,7 @@
 //! Progress on terminals, while the program works.
 
 use std::io::{self, IsTerminal, Write};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
@@ -54,4 +55,25 @@ pub(crate) fn while_working<T>(what: &str, work: impl FnOnce() -> T) -> T {
         drop(end);
         result
     })
+}
+
+/// Whether the lines of `show_status` are on the terminal.
+static HAS_STATUS: AtomicBool = AtomicBool::new(false);
+
+/// Shows a few lines below the cursor of a terminal, until other text is printed. Long lines are cut.
+#[cfg(feature = "live")]
+pub(crate) fn show_status(lines: &[String]) {
+    const MAX_LINES: usize = 12;
+    let lines: Vec<_> = lines.iter().take(MAX_LINES).map(|line| rqchart_core::diagnostic::printable(line)).collect();
+    // Erase below the cursor, turn wrapping off and on again, and move back up.
+    let text = format!("\r\x1b[J\x1b[?7l{}\n\x1b[?7h\x1b[{}A", lines.join("\n"), lines.len().max(1));
+    let _ = io::stderr().lock().write_all(text.as_bytes());
+    HAS_STATUS.store(true, Ordering::Relaxed);
+}
+
+/// Erases these lines.
+pub(crate) fn clear_status() {
+    if HAS_STATUS.swap(false, Ordering::Relaxed) {
+        let _ = write!(io::stderr().lock(), "\r\x1b[J");
+    }
 }

@@ -92,3 +92,24 @@ fn a_chart_for_helm_is_not_parsed_as_one_for_rqchart() {
     exit 2
     ");
 }
+
+#[test]
+fn the_version_of_a_chart_stays_until_a_flag_changes_it() {
+    let workdir = Workdir::new();
+    let version = |flags: &str| {
+        workdir
+            .run(&format!("rqchart export helm rqdb -d out {flags} && grep ^version out/Chart.yaml"))
+            .success()
+            .to_owned()
+    };
+    workdir.run("rqchart create own").success();
+    assert_eq!(version(""), "version: \"0.1.0\"\n");
+    let manifests = workdir.files("out/manifests");
+    assert_eq!([version("--chart-version 1.4.0-rc.1"), version("")], ["version: \"1.4.0-rc.1\"\n"; 2]);
+    assert_eq!(workdir.files("out/manifests"), manifests);
+    workdir.run("sed -i 's/^version.*/version: 1.10 # by hand/' out/Chart.yaml").success();
+    assert_eq!([version(""), version("--chart own")], ["version: \"1.10\"\n", "version: \"0.1.0\"\n"]);
+    assert!(
+        workdir.run("rqchart export helm rqdb -d out --chart-version main").failure(2).contains("semantic version")
+    );
+}

@@ -12,7 +12,7 @@ const ACCEPTED: &str = "the namespace default has no release a";
 const DELETE: &str = "rqchart delete a";
 
 /// Starts a server without objects, which wants the token `good`. It also acts as a proxy for itself. Returns its URL.
-fn start_server() -> String {
+pub(crate) fn start_server() -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let url = format!("http://{}", listener.local_addr().expect("it is bound"));
     std::thread::spawn(move || {
@@ -39,7 +39,7 @@ fn start_server() -> String {
     url
 }
 
-fn kubeconfig(server: &str, user: &Value) -> String {
+pub(crate) fn kubeconfig(server: &str, user: &Value) -> String {
     let file = json!({
         "current-context": "prod",
         "contexts": [{ "name": "prod", "context": { "cluster": "a", "user": "a", "namespace": "" } }],

@@ -13,6 +13,7 @@ mod findings;
 mod flags;
 mod fleet;
 mod functions;
+mod helm_habits;
 mod hints;
 mod import;
 mod interrupted;

@@ -27,7 +27,8 @@ backup: { scheduled: { schedule: "@daily" } }
     assert!(text.starts_with("apiVersion: v1\nkind: Secret\nmetadata:\n  name: users\n  namespace: db\n"), "{text}");
     let rendered = workdir.run("rqchart template -f values.yaml -s secret-auth.yaml").stdout().to_owned();
     let data = |text: &str| text.split_once("stringData:\n").unwrap().1.to_owned();
-    assert_eq!(data(&text), data(&rendered));
+    let for_clients = data(&text).strip_prefix(&data(&rendered)).unwrap().to_owned();
+    assert_eq!(for_clients, "  user.app.username: app\n  user.app.password: \"it's \\\"$HOME\\\" #1\"\n");
     let piped = workdir.run(&format!("{users} - -n db --secret users -o - < passwords"));
     assert_eq!(piped.success(), text);
 }
@@ -37,6 +38,7 @@ fn missing_passwords_are_random() {
     let workdir = Workdir::new();
     let run = workdir.run("rqchart users app=all -o a/one.yaml && rqchart users app=all -o two.yaml");
     assert!(run.failure(0).contains("shows the generated passwords: kubectl get secret rqlite-users -o"), "{run}");
+    assert!(run.failure(0).contains("If it replaces one that is in use"), "{run}");
     let passwords = |path: &str| {
         let line = workdir.read(path).lines().find_map(|line| Some(line.split_once("users.json: ")?.1.to_owned()));
         let users: Value = serde_json::from_str(&serde_json::from_str::<String>(&line.unwrap()).unwrap()).unwrap();
@@ -82,4 +84,33 @@ fn mistakes_are_reported_without_passwords() {
     passwords
     ! error: mine.yaml exists already, and its passwords would be lost: write to another file
     "#);
+}
+
+#[test]
+fn the_keys_of_a_user_clash_with_no_others() {
+    let line = "rqchart users backup=all a.b=all a@b=all a.40b=all --address http://db:4001 -o - 2>/dev/null";
+    let run =
+        Workdir::new().run(&format!(r"{line} | sed -n '/^stringData/,$s/^  \([^:]*\):.*/\1/p' | grep -v username"));
+    assert_snapshot!(run.success(), @r"
+    users.json
+    probe-password
+    member-password
+    backup-password
+    user.a.2e40b.password
+    user.a.2eb.password
+    user.a.40b.password
+    user.backup.password
+    address
+    ");
+}
+
+#[test]
+fn mistakes_in_an_edit_are_reported_before_it_connects() {
+    let run = Workdir::new()
+        .run("KUBECONFIG=missing rqchart users edit a=all --remove a --new-password b:hidden --passwords - 2>&1");
+    assert_snapshot!(run.stdout(), @r"
+    error: --new-password takes a name without spaces or a colon; passwords belong into the file of --passwords
+           the user a can't be both changed and removed
+           --passwords is empty; for random passwords, leave it out
+    ");
 }

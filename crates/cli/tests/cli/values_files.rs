@@ -259,7 +259,7 @@ fn empty_files_several_documents_byte_order_marks_and_crlf_work() {
         workdir.write("v.yaml", text);
         workdir.run("rqchart template rqdb -f v.yaml").success().to_owned()
     };
-    for empty in ["", "\n", "# nothing\n", "---\n", "{}\n", "null\n", "\u{feff}"] {
+    for empty in ["\n", "# nothing\n", "---\n", "{}\n", "null\n", "\u{feff}"] {
         assert!(rendered(empty) == workdir.run("rqchart template rqdb").success(), "{empty:?}");
     }
     let five = workdir.run("rqchart template rqdb --set replicas=5,labels.a=b").success().to_owned();

@@ -281,13 +281,15 @@ fn help_and_version_go_to_standard_output() {
     Install and change:
       apply        Install or change a release: check everything first, and then run the safe steps
       plan         Show what a change does to a running cluster, and the safe steps
+      list         List the releases
       history      List the revisions of a release
-      get          Print a part of a revision: its values
+      get          Print a part of a revision: its values or its manifests
       rollback     Return to the manifests of an earlier revision; the rows stay as they are
       delete       Delete a release, and keep its volumes
 
     Watch, back up and repair:
       status       Show whether a running cluster is healthy, who leads, and what is wrong
+      logs         Print the logs of all pods of a release, by time
       shell        Open rqlite's shell in a running cluster
       backup       Save a checked copy of a running database, or use the scheduled copies
       restore      Replace the data of a running cluster by a copy
@@ -299,7 +301,7 @@ fn help_and_version_go_to_standard_output() {
       show         Print a part of the chart
       schema       Print the JSON Schema of values
       import       Make values from what you have: manifests, a running cluster, or values of the official Helm chart
-      users        Make a Secret with users and passwords, for auth.existingSecret
+      users        Make a Secret with users and passwords, for auth.existingSecret, or edit its users
 
     Check values:
       lint         Check values or finished manifests, and print errors and warnings
@@ -323,6 +325,8 @@ fn help_and_version_go_to_standard_output() {
     Options:
       -h, --help     Print help
       -V, --version  Print version
+
+    As in Helm, install, upgrade, uninstall and version work too.
 
     Exit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.
     For apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.

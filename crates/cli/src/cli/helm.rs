@@ -1,0 +1,233 @@
+//! Translates the habits of Helm in a command line before clap reads it, so that no command's help has to list them.
+//!
+//! Messages never repeat the value of a flag, because it can be a password.
+
+mod table;
+
+use std::collections::VecDeque;
+use std::ffi::OsString;
+use std::path::Path;
+
+use clap::{Arg, Command};
+
+use crate::failure::Failure;
+use crate::report;
+use table::Treatment;
+
+const NO_VERSIONS: &str = "--version can't choose a chart, because rqchart has one built in. Leave it out, and pin the version of \
+    rqchart or use --chart PATH. The setting image.tag chooses the version of rqlite, and export helm has --chart-version";
+
+/// A command line while it is translated.
+struct Translation<'a> {
+    /// The innermost subcommand, and the name of the outermost one.
+    command: &'a Command,
+    name: &'a str,
+    rest: VecDeque<OsString>,
+    done: Vec<OsString>,
+    /// Whether the command has any other argument than a `--version` without a value.
+    has_others: bool,
+    positionals: usize,
+    notes: Vec<String>,
+    refusals: Vec<String>,
+}
+
+/// Returns the arguments for clap, or all refusals. The first argument is the program.
+pub(super) fn translate(
+    program: &Command,
+    arguments: impl Iterator<Item = OsString>,
+) -> Result<Vec<OsString>, Failure> {
+    let mut rest: VecDeque<_> = arguments.collect();
+    let mut done: Vec<_> = rest.pop_front().into_iter().collect();
+    let path = take_subcommands(program, &mut rest);
+    done.extend(path.iter().map(|command| command.get_name().into()));
+    let (command, name) = (path.last().copied().unwrap_or(program), path.first().map_or("", |it| it.get_name()));
+    let (has_others, notes, refusals) = (rest.len() > 1, Vec::new(), Vec::new());
+    let mut translation = Translation { command, name, rest, done, has_others, positionals: 0, notes, refusals };
+    while let Some(argument) = translation.rest.pop_front() {
+        match argument.to_str() {
+            Some("--") => translation.done.extend([argument].into_iter().chain(translation.rest.drain(..))),
+            Some(flag) if flag.starts_with('-') && flag != "-" => translation.flag(flag),
+            _ => translation.positional(argument),
+        }
+    }
+    if !translation.refusals.is_empty() {
+        return Err(Failure::list(&translation.refusals));
+    }
+    translation.notes.iter().for_each(|note| report::note(note));
+    Ok(translation.done)
+}
+
+/// Removes the names of the subcommands. So the flags that Helm takes before them come after them.
+fn take_subcommands<'a>(program: &'a Command, arguments: &mut VecDeque<OsString>) -> Vec<&'a Command> {
+    let (mut path, mut index) = (Vec::<&Command>::new(), 0);
+    while let Some(argument) = arguments.get(index).and_then(|it| it.to_str()) {
+        let (name, value) = split(argument);
+        if let Some(command) = path.last().unwrap_or(&program).find_subcommand(argument) {
+            path.push(command);
+            arguments.remove(index);
+        } else if let Some((needs_value, _)) = table::find_global(name) {
+            index += 1 + usize::from(needs_value && value.is_none());
+        } else {
+            break;
+        }
+    }
+    path
+}
+
+/// Splits `--name=value` and `-nvalue`.
+fn split(flag: &str) -> (&str, Option<&str>) {
+    if flag.starts_with("--") {
+        return flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value)));
+    }
+    match flag.split_at_checked(2) {
+        Some((name, rest)) if !rest.is_empty() => (name, Some(rest.strip_prefix('=').unwrap_or(rest))),
+        _ => (flag, None),
+    }
+}
+
+fn has_name(argument: &Arg, name: &str) -> bool {
+    match name.strip_prefix("--") {
+        Some(long) => {
+            argument.get_long() == Some(long) || argument.get_all_aliases().is_some_and(|it| it.contains(&long))
+        }
+        None => argument.get_short().is_some_and(|short| name == format!("-{short}")),
+    }
+}
+
+impl Translation<'_> {
+    fn flag(&mut self, flag: &str) {
+        let (name, mut value) = split(flag);
+        let own = self.command.get_arguments().find(|it| has_name(it, name)).map(|it| it.get_action().takes_values());
+        let row = table::find(self.name, name).filter(|_| own.is_none());
+        let Some(needs_value) = own.or(row.map(|row| row.0)) else {
+            if name == "--version" {
+                self.version(value);
+            }
+            return self.done.push(flag.into());
+        };
+        // `-Aq` is `-A -q`.
+        if !needs_value && !name.starts_with("--") && !flag[name.len()..].starts_with('=') {
+            value.take().into_iter().for_each(|others| self.rest.push_front(format!("-{others}").into()));
+        }
+        let next = if needs_value && value.is_none() { self.rest.pop_front() } else { None };
+        match row {
+            Some((_, treatment)) => {
+                let next = next.as_ref().map(|it| it.to_string_lossy());
+                self.treat(name, value.or(next.as_deref()), needs_value, treatment);
+            }
+            None if needs_value => self.done.extend([flag.into()].into_iter().chain(next)),
+            None => self.switch(name, value),
+        }
+    }
+
+    fn treat(&mut self, name: &str, value: Option<&str>, needs_value: bool, treatment: Treatment) {
+        match (treatment, value) {
+            (_, None) if needs_value => self.refusals.push(format!("{name} needs a value")),
+            (Treatment::Always(..), None | Some("true")) => {}
+            (Treatment::Always(values, _), Some(value)) if values.contains(&value) => {}
+            (Treatment::Refuse(_), Some("false")) if !needs_value => {}
+            (Treatment::Note(text), _) => self.notes.push(format!("{name} {text}")),
+            (Treatment::Always(_, text) | Treatment::Refuse(text), _) => self.refusals.push(format!("{name}: {text}")),
+        }
+    }
+
+    /// In Helm, a flag without a value can have one after `=`.
+    fn switch(&mut self, name: &str, value: Option<&str>) {
+        match (name, value) {
+            (_, Some("false")) | ("--dry-run", Some("none")) => {}
+            (_, None | Some("true")) | ("--dry-run", Some("server")) => self.done.push(name.into()),
+            ("--dry-run", Some("client")) => {
+                self.notes.push("--dry-run=client also asks the cluster; rqchart template doesn't".to_owned());
+                self.done.push(name.into());
+            }
+            _ => self.refusals.push(format!("{name} takes no value, or true or false")),
+        }
+    }
+
+    /// clap prints the program's version for this flag, and ignores all other arguments.
+    fn version(&mut self, value: Option<&str>) {
+        let is_value = |next: &OsString| {
+            !next.as_encoded_bytes().starts_with(b"-") && self.command.find_subcommand(next).is_none()
+        };
+        let has_next = value.is_none() && self.rest.front().is_some_and(is_value);
+        if has_next {
+            self.rest.pop_front();
+        }
+        if has_next || value.is_some() || self.has_others && ["install", "upgrade"].contains(&self.name) {
+            self.refusals.push(NO_VERSIONS.to_owned());
+        } else if self.has_others {
+            self.notes.push("--version prints the version of rqchart, and nothing else is done".to_owned());
+        }
+    }
+
+    fn positional(&mut self, argument: OsString) {
+        let (text, index) = (argument.to_string_lossy().into_owned(), self.positionals);
+        self.positionals += 1;
+        let is_archive = text.ends_with(".tgz") || text.ends_with(".tar.gz");
+        let is_path = is_archive || text.starts_with(['.', '/']) || Path::new(&text).is_dir();
+        match (self.name, index) {
+            ("apply" | "install" | "upgrade" | "template", 1) | ("package", 0) => {
+                if text.ends_with(".yaml") || text.ends_with(".yml") {
+                    self.refusals.push(format!("for a values file, write -f {text}"));
+                } else if is_path && !text.contains("://") {
+                    self.done.extend(["--chart".into(), argument]);
+                } else if text.contains('/') || text == "rqlite" {
+                    self.refusals.push(remote_chart(&text));
+                } else {
+                    self.done.push(argument);
+                }
+            }
+            ("show", 0) if ["values", "chart", "readme"].contains(&self.command.get_name()) => {
+                self.refusals.push("show prints only the built-in chart. Leave the chart out".to_owned());
+            }
+            ("test", 0) => {
+                self.refusals.push("test takes no release. To check a running one, use rqchart status".to_owned())
+            }
+            ("", 0) if ["repo", "registry", "dependency", "dep", "pull", "search"].contains(&&*text) => {
+                self.refusals
+                    .push(format!("rqchart has its chart built in, so it needs no `{text}`. Leave this command out"));
+            }
+            _ => self.done.push(argument),
+        }
+    }
+}
+
+/// Returns the refusal of a chart in a repository. Its URL can have a password.
+fn remote_chart(reference: &str) -> String {
+    let refusal =
+        "rqchart downloads no chart. Leave the chart out to use the built-in one, or name a folder or an archive";
+    if reference.rsplit('/').next().is_some_and(|name| name.starts_with("rqlite")) {
+        return format!(
+            "{refusal}. The official chart has other values; convert them first: rqchart import helm values.yaml"
+        );
+    }
+    refusal.to_owned()
+}
+
+#[cfg(all(test, feature = "live"))]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::*;
+    use crate::cli::Cli;
+
+    #[test]
+    fn only_the_habits_of_helm_are_translated() {
+        for (line, expected) in [
+            (
+                "-n db --kube-context=a upgrade -i rqdb ./chart --wait",
+                "upgrade -n db --kube-context=a -i rqdb --chart ./chart",
+            ),
+            ("get -n list values", "get values -n list"),
+            ("ls -aAq", "list -A -q"),
+            ("apply a --dry-run=server --create-namespace=false --force=false", "apply a --dry-run"),
+            ("upgrade a --server-side auto --history-max 10 -ndb", "upgrade a -ndb"),
+            ("shell -c --version -- --wait", "shell -c --version -- --wait"),
+            ("package --version 1.2.3 chart.tgz", "package --version 1.2.3 --chart chart.tgz"),
+            ("explain --wait é -é", "explain --wait é -é"),
+        ] {
+            let found = translate(&Cli::command(), ["rqchart"].into_iter().chain(line.split(' ')).map(OsString::from));
+            assert_eq!(found.unwrap()[1..].join(" ".as_ref()), expected);
+        }
+    }
+}

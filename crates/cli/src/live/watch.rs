@@ -1,0 +1,71 @@
+//! Accompanies work that changes a release: shows the pods while it takes long, and releases its lock after Ctrl-C.
+
+use std::collections::BTreeMap;
+use std::io::{self, IsTerminal as _};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use rqchart_live::Cluster;
+use tokio::time::{Instant, sleep};
+
+use super::{IS_ASKING, SHOWN};
+use crate::failure::Failure;
+use crate::report;
+
+const PAUSE: Duration = Duration::from_secs(2);
+
+/// On a terminal, shows the time and the pods while a release is locked. It never returns.
+pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> std::convert::Infallible {
+    if !is_wanted || !io::stderr().is_terminal() || std::env::var_os("TERM").is_some_and(|name| name == "dumb") {
+        return std::future::pending().await;
+    }
+    let mut start = Instant::now();
+    loop {
+        sleep(PAUSE).await;
+        let Some(name) = cluster.locked_releases().pop() else {
+            start = Instant::now();
+            continue;
+        };
+        // A step may have deleted the StatefulSet, and the work itself reports failures.
+        let states = async { cluster.release(Some(&name)).await?.pod_states().await }.await.unwrap_or_default();
+        let is_free = !IS_ASKING.load(Ordering::Relaxed) && SHOWN.load(Ordering::Relaxed) == 0;
+        if is_free && !cluster.locked_releases().is_empty() {
+            report::show_status(&lines(start.elapsed().as_secs(), states));
+        }
+    }
+}
+
+/// Returns the time, and a line for each state with its pods.
+fn lines(seconds: u64, states: Vec<(String, Option<String>)>) -> Vec<String> {
+    let mut pods: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (pod, state) in states {
+        pods.entry(state).or_default().push(pod);
+    }
+    let line = |(state, pods): (Option<String>, Vec<String>)| {
+        format!("  {}: {}", pods.join(", "), state.as_deref().unwrap_or("Ready"))
+    };
+    [format!("  {}:{:02} elapsed", seconds / 60, seconds % 60)].into_iter().chain(pods.into_iter().map(line)).collect()
+}
+
+/// Releases the locks of work that was interrupted, and adds how to go on.
+pub(super) async fn after_interruption(cluster: &Cluster, failure: &Failure) -> Failure {
+    let mut lines = vec![failure.to_string()];
+    for release in cluster.locked_releases() {
+        let lock = match cluster.unlock(&release).await {
+            Ok(()) => "Its lock is released".to_owned(),
+            Err(error) => format!("The next run must wait for its lock ({error})"),
+        };
+        lines.push(format!("{release} may be half changed. {lock}: run the same command again to go on"));
+    }
+    Failure::list(&lines)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn pods_with_the_same_state_share_a_line() {
+        let states = [("a-0", None), ("a-1", Some("Pending")), ("a-2", None)];
+        let states = states.map(|(pod, state)| (pod.to_owned(), state.map(str::to_owned)));
+        assert_eq!(super::lines(65, states.into()), ["  1:05 elapsed", "  a-0, a-2: Ready", "  a-1: Pending"]);
+    }
+}

@@ -1,0 +1,129 @@
+//! What users of Helm type, and what their pipelines feed the program. `tests/tools/helm_flags.rs` tries each flag.
+
+use serde_json::json;
+
+use crate::kubeconfig::{kubeconfig, start_server};
+use crate::workdir::Workdir;
+
+/// Runs commands against a server without objects. Checks the exit code, a text, and that nothing prints `hidden`.
+#[track_caller]
+fn check(workdir: &Workdir, cases: &[(&str, i32, &str)]) {
+    workdir.write("config", kubeconfig(&start_server(), &json!({ "token": "good" })));
+    for (line, code, expected) in cases {
+        let run = workdir.run(&format!("export KUBECONFIG=config; exec 2>&1; {line}"));
+        assert!(run.code == *code && run.stdout().contains(expected) && !run.stdout().contains("hidden"), "{run}");
+    }
+}
+
+#[test]
+fn a_version_with_a_value_is_never_a_success() {
+    let refusal = "--version can't choose a chart";
+    check(
+        &Workdir::new(),
+        &[
+            ("rqchart apply rqdb --yes --version 2.0.0", 2, refusal),
+            ("rqchart lint --version=2.0.0", 2, refusal),
+            ("rqchart plan --version '' a b", 2, refusal),
+            ("rqchart export helm --version 2.0.0 -d chart", 2, refusal),
+            ("rqchart --version 2.0.0 apply rqdb", 2, refusal),
+            ("rqchart upgrade rqdb --yes --version", 2, refusal),
+            ("rqchart template rqdb --version", 0, "nothing else is done\nrqchart-template 0.1.0"),
+            ("rqchart package --version 2.0.0", 0, "rqlite-2.0.0.tgz"),
+            ("rqchart version --short", 0, "rqchart 0.1.0"),
+        ],
+    );
+}
+
+#[test]
+fn flags_and_charts_work_or_are_refused_with_advice() {
+    check(
+        &Workdir::new(),
+        &[
+            ("rqchart install a --password hidden --kube-token=hidden", 2, "--chart PATH\n       --kube-token: "),
+            ("rqchart install a rqlite/rqlite", 2, "rqchart import helm"),
+            ("rqchart install a https://a:hidden@example.com/b.tgz", 2, "downloads no chart"),
+            ("rqchart install a values.yaml", 2, "write -f values.yaml"),
+            ("rqchart upgrade a --wait=false", 2, "always waits"),
+            ("rqchart upgrade a --wait --atomic --timeout 5m0s", 2, "a failed first install stays"),
+            ("rqchart upgrade a", 2, "has no release a. To install it, add --install"),
+            ("rqchart uninstall a", 2, "has no release a"),
+            ("rqchart uninstall a --ignore-not-found", 0, "has no release a"),
+            ("rqchart -n db list -o json", 0, "[]"),
+            ("rqchart repo add a b", 2, "Leave this command out"),
+            ("rqchart package --version 7.0.0 && rqchart template a rqlite-7.0.0.tgz", 0, "rqlite-7.0.0\n"),
+        ],
+    );
+}
+
+#[test]
+fn new_commands_refuse_another_target_of_helm_and_released_ones_warn() {
+    let other = "HELM_KUBECONTEXT is staging, but rqchart ignores it and uses the context prod";
+    check(
+        &Workdir::new(),
+        &[
+            ("HELM_KUBECONTEXT=staging rqchart delete a --ignore-not-found", 0, &format!("warning: {other}")),
+            ("HELM_KUBECONTEXT=staging rqchart uninstall a --ignore-not-found", 2, &format!("error: {other}")),
+            ("HELM_KUBECONTEXT=staging rqchart list --kube-context prod", 0, "NAME"),
+            ("HELM_KUBECONTEXT=prod HELM_NAMESPACE=default rqchart list", 0, "NAME"),
+            ("HELM_NAMESPACE=db rqchart upgrade -i a", 2, "error: HELM_NAMESPACE is db"),
+            ("HELM_NAMESPACE=db rqchart list -A", 0, "NAME"),
+            ("HELM_NAMESPACE=db rqchart template", 0, "warning: HELM_NAMESPACE is db"),
+            ("HELM_KUBETOKEN=hidden rqchart install a", 2, "error: HELM_KUBETOKEN is set"),
+        ],
+    );
+}
+
+#[test]
+fn debug_logs_each_request_without_credentials() {
+    let request = "API server: GET /apis/apps/v1/namespaces/default/statefulsets: 404 after ";
+    check(
+        &Workdir::new(),
+        &[("rqchart list --debug", 0, request), ("rqchart list --debug 2>&1 | grep -c good", 1, "0")],
+    );
+}
+
+#[test]
+fn an_empty_pipe_is_a_warning_and_an_empty_file_a_note() {
+    let workdir = Workdir::new();
+    check(
+        &workdir,
+        &[
+            ("false | rqchart template -f - --strict", 1, "warning[missing-key]: <stdin> is empty"),
+            ("mkfifo pipe; : >pipe & rqchart lint -f pipe", 0, "warning[missing-key]: pipe is empty"),
+            (": >empty; rqchart lint -f empty --strict", 0, "note: empty is empty"),
+        ],
+    );
+    workdir.run("echo '# nothing' | rqchart lint -f - && false | rqchart lint -f - --allow empty-input").success();
+}
+
+/// Returns the first line of each finding for a password, and more values.
+fn findings(password: &str, more: &str) -> Vec<String> {
+    let users = json!([{ "username": "app", "password": password, "permissions": ["all"] }]);
+    let auth = json!({ "users": users, "probePassword": "p", "memberPassword": "m" });
+    let run = Workdir::with_values(format!("auth: {auth}\n{more}")).run("rqchart lint -f values.yaml 2>&1");
+    assert!(!run.stdout().contains(password), "{run}");
+    run.stdout()
+        .lines()
+        .filter_map(|line| Some(line.strip_prefix("values.yaml")?.split_once(' ')?.1.to_owned()))
+        .collect()
+}
+
+#[test]
+fn secrets_that_a_pipeline_has_not_replaced_are_named() {
+    let about = |severity: &str, text: &str| [format!("{severity}[invalid-value]: auth.users[0].password: {text}")];
+    for password in ["${DB_PASSWORD}", "x-{{ .Values.a }}", "$DB_PASSWORD", "<no value>", "$(cat a)"] {
+        let expected = about("warning", "this secret looks like a placeholder, but rqchart uses it as it is");
+        assert_eq!(findings(password, ""), expected);
+    }
+    let sops =
+        "replicas: 'ENC[AES256_GCM,data:Mw==]'\nsops: {lastmodified: '2026-01-01', mac: 'ENC[AES256_GCM,data:a]'}";
+    assert_eq!(
+        findings("ENC[AES256_GCM,data:YQ==]", sops),
+        about("error", "these values are still encrypted with SOPS")
+    );
+    assert_eq!(findings("ref+vault://db#/app", ""), about("error", "this is a reference of vals, and not its value"));
+    // Kubernetes and later tools replace these.
+    let later =
+        "extraEnv: [{name: API_TOKEN, value: $(OTHER)}]\npodAnnotations: {a: 'ENC[AES256_GCM,data:a]', b: '${B}'}";
+    assert_eq!(findings("a$B{c}$", later), [""; 0]);
+}
