@@ -27,6 +27,9 @@ fn findings_name_standard_input() {
     !   hint: write a number from 1 to 999
     exit 1
     $ rqchart lint rqdb -f - <&-
+    ! warning[missing-key]: <stdin> is empty, so the command that writes it has probably failed
+    !   hint: check that command, and add --strict to stop here. For no values, write `{}`
+    !   rule: empty-input
     $ echo replicas: 3 | rqchart lint rqdb -f - -f -
     ! error: standard input can be read only once, but `-` names it twice
     exit 2
