@@ -59,6 +59,7 @@ const TESTS: &[(&str, &str, Test)] = &[
     ("bucket", BUCKET, data::copies_in_a_bucket),
     ("by-hand", "{}", data::with_kubectl_alone),
     ("command", "{}", sql::one_command),
+    ("pipe", "{replicas: 1}", sql::from_a_pipe),
     ("init-sql", "{}", sql::runs_only_in_a_new_cluster),
     ("init-mistakes", "{}", sql::mistakes_can_be_corrected),
     ("lost-disks", "{}", recovery::lost_disks),

@@ -129,3 +129,12 @@ pub fn one_command(release: &Release) -> Outcome {
     run("BEGIN; DELETE FROM t", "", 2)?;
     release.expect_rows(&[10])
 }
+
+pub fn from_a_pipe(release: &Release) -> Outcome {
+    let run = |sql: &str, code, text| release.expect(&format!("printf '{sql}' | rqchart shell"), code, &[text]);
+    run(r"DELETE FROM t\nWHERE id = 1;\nSELECT count(*)\nFROM t", 0, "999\n")?;
+    run(r"DELETE FROM t\nWHRE id = 2;\n", 1, "syntax error")?;
+    run(r"DELETE FROM t;\nSELECT * FROM t\nVACUUM\n", 2, "line 2 ")?;
+    run(r".mode csv\nDELETE FROM missing\nDELETE FROM t WHERE id = 2\n", 0, "1 row affected")?;
+    release.expect_rows(&[998])
+}

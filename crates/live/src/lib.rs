@@ -104,7 +104,7 @@ pub use revision::{Revision, RevisionStatus};
 pub use rows::{Comparison, Difference, NotCompared, TableDifference};
 pub use scheduled::ScheduledCopy;
 pub use shell::Shell;
-pub use sql::{SqlAnswer, StatementResult};
+pub use sql::{PipedInput, SqlAnswer, StatementResult};
 pub use status::{PodStatus, Problem, ProblemKind, Role, Status};
 pub use trial::{CaseResult, Outcome, Trial};
 pub use users::{UserEdit, UsersChange};

@@ -55,6 +55,8 @@ impl Release {
 impl Shell<'_> {
     /// Runs it until it or its input ends. `terminal` has the columns and rows, if the input is a terminal in raw mode.
     ///
+    /// Each line runs as a statement of its own. Use [`Release::run_sql`] for SQL whose statements may span lines.
+    ///
     /// # Errors
     /// If the connection breaks. The shell reports errors of statements only in its output.
     pub async fn run(

@@ -1,6 +1,8 @@
 //! Runs SQL on the leader, for scripts.
 
+mod piped;
 mod split;
+mod syntax;
 
 use serde::Serialize;
 use serde_json::Value;
@@ -9,6 +11,8 @@ use crate::error::{Error, ErrorKind, Result};
 use crate::kubernetes::items;
 use crate::release::Release;
 use crate::rqlite::Node;
+
+pub use piped::PipedInput;
 
 /// The answer of the cluster to some SQL.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -49,7 +53,7 @@ impl Release {
     /// If there is no statement or no leader, or an answer doesn't arrive within two minutes or has more than 4 MB. No request is
     /// repeated. A statement that fails is no error, but a part of the answer.
     pub async fn run_sql(&self, sql: &str) -> Result<SqlAnswer> {
-        let statements = split::statements(sql);
+        let statements = split::statements(sql.trim_start_matches('\u{feff}'));
         if statements.is_empty() {
             return Err(Error::refused("there is no SQL statement"));
         }

@@ -1,7 +1,9 @@
 //! `rqchart shell`: rqlite's shell in a running cluster.
 
+use std::io::IsTerminal as _;
+
 use clap::{Args, ValueEnum};
-use rqchart_live::SqlAnswer;
+use rqchart_live::{PipedInput, Release, SqlAnswer};
 use serde_json::Value;
 
 use crate::failure::Failure;
@@ -11,7 +13,7 @@ use crate::{output, report};
 
 /// The shell runs in the leader's pod, with its certificates. Without --user, it logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
-#[command(after_help = "With -c, the exit code is 1 if a statement fails. Without it, the exit code is 0 also then.")]
+#[command(after_help = "With -c, the exit code is 1 if a statement fails. Piped input runs as with -c, unless each of its lines is a dot command or a whole statement: then the exit code is 0 even if one fails.")]
 pub(crate) struct ShellArgs {
     /// Run this SQL, and print only its rows. It stops at the first statement that fails
     #[arg(short, long, value_name = "SQL", allow_hyphen_values = true)]
@@ -36,11 +38,30 @@ pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
         if let Some(sql) = &args.command {
             return print(&release.run_sql(sql).await?, args.output);
         }
+        if !std::io::stdin().is_terminal() {
+            return run_piped(&release).await;
+        }
         let shell = release.prepare_shell().await?;
         let terminal = RawTerminal::enter();
         shell.run(tokio::io::stdin(), tokio::io::stdout(), terminal.as_ref().map(|terminal| terminal.size)).await?;
         Ok(Verdict::Fine)
     })
+}
+
+async fn run_piped(release: &Release) -> Result<Verdict, Failure> {
+    match PipedInput::read(tokio::io::stdin()).await? {
+        PipedInput::Lines(lines) => {
+            release.prepare_shell().await?.run(lines.as_slice(), tokio::io::stdout(), None).await?;
+            Ok(Verdict::Fine)
+        }
+        PipedInput::Sql(sql) => {
+            let answer = release.run_sql(&sql).await?;
+            if answer.error.as_ref().is_some_and(|error| error.ends_with("syntax error")) {
+                report::note("not each line is a whole statement, so the input runs as with -c: statements need semicolons, and dot commands don't work");
+            }
+            print(&answer, Format::Text)
+        }
+    }
 }
 
 fn print(answer: &SqlAnswer, format: Format) -> Result<Verdict, Failure> {

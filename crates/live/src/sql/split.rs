@@ -9,7 +9,7 @@ pub(super) fn statements(sql: &str) -> Vec<&str> {
         if token == ";" && !is_in_trigger(&words) {
             statements.extend((!words.is_empty()).then(|| sql[start..at].trim_end()));
             words.clear();
-        } else if !(token.trim().is_empty() || token.starts_with("--") || token.starts_with("/*")) {
+        } else if is_word(token) {
             if words.is_empty() {
                 start = at;
             }
@@ -21,6 +21,20 @@ pub(super) fn statements(sql: &str) -> Vec<&str> {
     statements
 }
 
+/// Returns the words, quoted texts and operators of a statement, without white space and comments.
+pub(super) fn words(mut statement: &str) -> impl Iterator<Item = &str> {
+    let tokens = std::iter::from_fn(move || {
+        let token = next_token(statement);
+        statement = &statement[token.len()..];
+        (!token.is_empty()).then_some(token)
+    });
+    tokens.filter(|token| is_word(token))
+}
+
+fn is_word(token: &str) -> bool {
+    !(token.trim().is_empty() || token.starts_with("--") || token.starts_with("/*"))
+}
+
 /// Whether the first word of a statement is one of some keywords.
 pub(super) fn begins_with(statement: &str, keywords: &[&str]) -> bool {
     keywords.iter().any(|keyword| next_token(statement).eq_ignore_ascii_case(keyword))
@@ -29,10 +43,10 @@ pub(super) fn begins_with(statement: &str, keywords: &[&str]) -> bool {
 /// Returns the comment, quoted text, word or other character at the start of a text.
 fn next_token(text: &str) -> &str {
     const PAIRS: [(&str, &str); 6] = [("--", "\n"), ("/*", "*/"), ("'", "'"), ("\"", "\""), ("`", "`"), ("[", "]")];
-    let is_word = |c: char| c.is_alphanumeric() || c == '_' || c == '$';
+    let is_letter = |c: char| c.is_alphanumeric() || c == '_' || c == '$';
     let length = match PAIRS.iter().find(|(open, _)| text.starts_with(open)) {
         Some((open, close)) => text[open.len()..].find(close).map(|end| open.len() + end + close.len()),
-        None if text.starts_with(is_word) => text.find(|c| !is_word(c)),
+        None if text.starts_with(is_letter) => text.find(|c| !is_letter(c)),
         None => text.chars().next().map(char::len_utf8),
     };
     &text[..length.unwrap_or(text.len())]
