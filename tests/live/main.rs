@@ -117,6 +117,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
         ),
     ),
     ("open", ("pause", TO_PAUSE, pause::pause_and_resume)),
+    ("open", ("pause-commands", "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *'}}}", pause::commands_without_pods)),
     ("open", ("init-killed", "{}", sql::runs_once_if_killed)),
     ("open", ("init-killed-parallel", "{formation: parallel}", sql::runs_once_if_killed)),
     ("open", ("init-helm", "{}", sql::runs_with_helm)),

@@ -38,3 +38,40 @@ pub fn pause_and_resume(release: &Release) -> Outcome {
     release.ok("kubectl scale statefulset rqdb --replicas 0")?;
     release.wait_for("rqchart status", 1, &["[stopped]"])
 }
+
+/// The release has scheduled backups. Each command names the way out, which works.
+pub fn commands_without_pods(release: &Release) -> Outcome {
+    release.ok("rqchart backup -o copy.sqlite; rqchart backup --job")?;
+    for (stop, state, before_advice) in [
+        ("rqchart apply rqdb -f values.yaml --set paused=true --yes", "is paused", "or run: "),
+        ("kubectl scale statefulset rqdb --replicas 0", "has 0 replicas", "This starts it: "),
+    ] {
+        release.ok(stop)?;
+        release.wait_for("kubectl get pods -l app.kubernetes.io/component=database", 0, &["No resources"])?;
+        let (jobs, mut output) = (release.ok("kubectl get jobs -o name | grep now")?, String::new());
+        for command in [
+            "backup -o new.sqlite",
+            "backup -o new.sqlite --without-leader",
+            "backup --job",
+            "restore --from copy.sqlite --yes",
+            "restore --from-copy latest --yes",
+            "shell -c 'SELECT 1'",
+            "shell </dev/null",
+            "recover --yes",
+            "recover --rebuild rqdb-0 --yes",
+            "recover --move rqdb-0 --yes",
+            "recover --lost-node gone --yes",
+        ] {
+            output = release.expect(&format!("rqchart {command}"), 2, &[state])?;
+            assert!(!output.contains("error: after "), "{command} has waited: {output}");
+        }
+        assert_eq!(release.ok("kubectl get jobs -o name | grep now")?, jobs);
+        release.expect("rqchart backup --list", 0, &["rqdb-"])?;
+        release.answer_yes(output.split_once(before_advice).unwrap().1)?;
+        release.wait_until_healthy()?;
+        release.expect_rows(&[1000])?;
+    }
+    let history = release.expect("rqchart history", 0, &["paused"])?;
+    assert!(!history.contains("null"), "{history}");
+    Ok(())
+}

@@ -38,9 +38,8 @@ impl Release {
             .retry_for(RETRIES, || async {
                 let look = self.look().await?;
                 let hint = "With --without-leader, rqchart backup saves the newest data that a pod has";
-                let (leader, state) = look
-                    .leader()
-                    .map_err(|error| if look.seen.leaders().count() == 0 { error.and(hint) } else { error })?;
+                let can_help = look.seen.leaders().count() == 0 && !look.seen.pods.is_empty();
+                let (leader, state) = look.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
                 self.save(leader, state, true, file).await
             })
             .await
@@ -64,6 +63,7 @@ impl Release {
             }
             let keeps_ending = |pod: &SeenPod| pod.phase == Phase::Failing && pod.restarts > 0;
             let Some(pod) = look.pods.iter().find(|pod| look.seen.pod(&pod.name).is_some_and(keeps_ending)) else {
+                look.seen.check_not_stopped()?;
                 return Err(Error::failed(format!(
                     "no pod with data answers. This says why: {}",
                     self.commands().rqchart("status", "")

@@ -58,6 +58,7 @@ mod observe;
 mod options;
 mod outage;
 mod owner;
+mod pause;
 mod pem;
 mod placement;
 mod pods;

@@ -83,6 +83,7 @@ impl Look {
 
     pub(crate) fn leader(&self) -> Result<(&Node, &NodeState)> {
         let Some((pod, state)) = self.seen.leader() else {
+            self.seen.check_not_stopped()?;
             self.check_none_is_busy()?;
             let problem = if self.seen.leaders().count() > 1 { "several leaders" } else { "no leader" };
             let status = self.seen.commands.rqchart("status", "");

@@ -105,6 +105,7 @@ impl Release {
     /// # Errors
     /// If no pod waits and there is a leader, if the quorum can return by itself, or if a pod that doesn't answer may have newer rows.
     pub async fn prepare_recovery(&self, survivor: Option<&str>) -> Result<Recovery> {
+        self.check_not_stopped().await?;
         let decide = || async { decide::recovery(&self.look_closely().await?.seen, survivor) };
         // An interrupted recovery has restarted a pod, which can take long.
         let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
@@ -117,6 +118,7 @@ impl Release {
     /// # Errors
     /// Unless a majority of the voters is without it and has equal rows. Also if the pod works and has those rows.
     pub async fn prepare_rebuild(&self, pod: &str) -> Result<Recovery> {
+        self.check_not_stopped().await?;
         let look = self.options.retry_for(SETTLING, || async {
             let look = self.look_closely().await?;
             decide::check_rebuild(&look.seen, pod).map(|()| look)
@@ -138,6 +140,7 @@ impl Release {
     /// # Errors
     /// If no other node can run it, or the cluster can't spare it or its disk.
     pub async fn prepare_move(&self, pod: &str) -> Result<Recovery> {
+        self.check_not_stopped().await?;
         let (look, plan) = self.plan_move(pod).await?;
         let rows = if plan.keeps_disk { None } else { Some(self.compare(&look).await?) };
         decide::propose_move(&look.seen, plan, rows.as_ref())

@@ -52,6 +52,7 @@ impl Release {
     /// If the copy is empty, cut off, damaged or no SQLite file, if the cluster has no leader or too little disk space, or if
     /// its users lack a permission.
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
+        self.check_not_stopped().await?;
         let (name, file, content) = self.check_source(source).await?;
         self.prepare_checked(name, file, content).await
     }

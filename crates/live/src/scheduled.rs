@@ -56,9 +56,10 @@ impl Release {
     /// Runs the job of `backup.scheduled` now, and waits for its end. `show` gets each line of its log as it appears.
     ///
     /// # Errors
-    /// If the release has no such job, another one runs, or it fails.
+    /// If the release has no such job or is paused, another one runs, or it fails.
     pub async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
+        self.check_not_stopped().await?;
         let uid = &cron_job.object["metadata"]["uid"];
         let is_running =
             |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && ending(job).is_none();

@@ -33,8 +33,10 @@ impl Release {
     /// If no pod answers.
     pub async fn prepare_shell(&self) -> Result<Shell<'_>> {
         let look = self.look().await?;
-        let (pod, _) =
-            look.seen.leader().or(look.seen.states().next()).ok_or_else(|| Error::failed("no pod answers"))?;
+        let Some((pod, _)) = look.seen.leader().or(look.seen.states().next()) else {
+            look.seen.check_not_stopped()?;
+            return Err(Error::failed("no pod answers"));
+        };
         let login_file = match look.node(&pod.name)?.access.personal_login() {
             Some(login) => self.keep_login(self.container_of(&pod.name), login).await?,
             None => String::new(),

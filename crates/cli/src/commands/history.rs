@@ -3,7 +3,9 @@
 use std::num::NonZeroUsize;
 
 use clap::{Args, Subcommand, ValueEnum};
+use rqchart::Manifest;
 use rqchart::plan::state;
+use rqchart_core::plan::SetRole;
 use rqchart_live::{Cluster, Revision, RevisionStatus};
 use serde_json::json;
 
@@ -74,11 +76,13 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
         let history = read(&cluster, &args.cluster).await?;
         let hidden = args.max.map_or(0, |max| history.len().saturating_sub(max.get()));
         let rows = history.into_iter().skip(hidden).map(|revision| {
-            let voters = state(&revision.objects()).sets.into_iter().find(|set| set.voting() > 0);
-            let (replicas, image) = voters.map(|set| (set.replicas, set.image)).unzip();
+            let objects = revision.objects();
+            let is_paused = objects.iter().any(Manifest::is_paused);
+            let voters = state(&objects).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
+            let (replicas, image) = voters.map(|set| (if is_paused { Some(0) } else { set.replicas }, set.image)).unzip();
             let Revision { number, time, status, description, failure, .. } = revision;
             let time = time.strftime("%FT%TZ").to_string();
-            json!({ "revision": number, "time": time, "status": status, "replicas": replicas, "image": image, "description": description, "failure": failure })
+            json!({ "revision": number, "time": time, "status": status, "replicas": replicas, "image": image, "description": description, "failure": failure, "paused": is_paused })
         });
         if args.output == Format::Json {
             return output::print(&report::json::indented(&rows.collect::<Vec<_>>())).map(|()| Verdict::Fine);
@@ -86,6 +90,9 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
         let cells = rows.map(|row| {
             let cell = |key: &str| row[key].as_str().map_or_else(|| row[key].to_string(), str::to_owned);
             let mut cells = ["revision", "time", "status", "replicas", "image", "description"].map(cell);
+            if row["paused"] == true {
+                "paused".clone_into(&mut cells[3]);
+            }
             cells[5].extend(row["failure"].as_str().and_then(|text| text.lines().next()).map(|line| format!(": {line}")));
             cells
         });

@@ -20,6 +20,10 @@ impl Release {
     pub(super) async fn plan_loss(&self, machines: &[String]) -> Result<(Look, Recovery)> {
         let plan = || async {
             let look = self.look_closely().await?;
+            // A pod on a dead node outlasts a pause, and can still be given up.
+            if !look.seen.pods.iter().any(|pod| pod.has_lost_its_kubelet) {
+                look.seen.check_not_stopped()?;
+            }
             // A node is also NotReady if only its kubelet has failed.
             let reachable = match outage::newest(&look.seen) {
                 Some((witness, _)) => look.node(&witness.name)?.reachable_members().await?,

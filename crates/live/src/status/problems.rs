@@ -11,7 +11,6 @@ use rqchart_core::rqlited::{BUGS, Remedy, Version};
 use serde::Serialize;
 
 use crate::error::Error;
-use crate::kubernetes::ordinal;
 use crate::observation::{Backups, Certificate, JobDisk, Observation, Phase, SeenPod};
 use crate::outage::{self, Outage};
 
@@ -181,9 +180,7 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
     let log = commands.kubectl(&format!("logs {}-0", voters.name));
     let (id, message, next) = match outage::explain(seen) {
         Outage::Stopped => {
-            let disks = seen.kept_claims.iter().filter_map(|pod| ordinal(&voters.name, pod)).max();
-            let replicas = disks.map_or_else(|| "NUMBER".to_owned(), |last| last.saturating_add(1).to_string());
-            (ProblemKind::Stopped, format!("{} has 0 replicas", voters.name), scale(&replicas))
+            (ProblemKind::Stopped, format!("{} has 0 replicas", voters.name), seen.scale_up_command(voters))
         }
         Outage::SilentLeader(pod) => {
             let message = format!("other pods still follow {pod}, which doesn't answer here. Writes may work");
