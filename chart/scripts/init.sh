@@ -9,9 +9,57 @@ tried=''
 
 # tell TEXT COMMAND: runs COMMAND in the private node's shell. Its exit status is 0 even on errors, so TEXT must be in the output.
 tell() {
-  reason=$(echo "$2" | within 3600 rqlite -H 127.0.0.2 -p 14001 -t 1h 2>&1) || return 1
-  case $reason in *"$1"*) return 0 ;; esac
-  reason=$(echo "$reason" | sed -n '/ERR!\|Error:/,$p' | sed 's/.*ERR! *//; s/.*Error: *//' | head -n 1)
+  output=$(echo "$2" | within 3600 rqlite -H 127.0.0.2 -p 14001 -t 1h 2>&1) || return 1
+  reason=$(echo "$output" | grep -m 1 -o '\(ERR!\|Error:\) .*' | cut -d ' ' -f 2-)
+  [ -z "$reason" ] && echo "$output" | grep -qF "$1"
+}
+
+# hide_sql: removes the SQL from reason, because it may come from a Secret. Only names of tables and columns stay.
+hide_sql() {
+  case $reason in
+  'near "'*) reason='syntax error' ;;
+  'no such table: '* | 'UNIQUE constraint failed: '* | 'NOT NULL constraint failed: '* | 'rqlited does not start: '*) ;;
+  *) reason=${reason%%[:\"\']*} ;;
+  esac
+}
+
+# without_storage_pragmas: prints the SQL without the pragmas at its start that say how the file is written. rqlite decides
+# that itself, and refuses SQL that begins with one.
+without_storage_pragmas() {
+  awk '!in_body {
+    while (match(tolower($0), /^[ \t]*pragma[^;]*;/)) {
+      pragma = substr($0, 1, RLENGTH)
+      $0 = substr($0, RLENGTH + 1)
+      if (tolower(pragma) !~ /[ \t.](journal_mode|synchronous|wal_autocheckpoint|wal_checkpoint)[ \t=(;]/) printf "%s", pragma
+    }
+    in_body = $0 !~ /^[ \t\r]*(--.*)?$/
+  }
+  { print }' "$init_file"
+}
+
+# upload_exists FLAG...: whether there is an upload that backup.automatic would overwrite.
+upload_exists() {
+  config=''
+  for flag; do
+    case $flag in -auto-backup=*) config=${flag#*=} ;; esac
+  done
+  if [ -z "$config" ] || grep -q '"timestamp": *true' "$config"; then return 1; fi
+  if grep -q '"type": *"file"' "$config"; then
+    [ -s "$(sed -n 's/.*"dir": *"\([^"]*\)".*/\1/p' "$config")/$(sed -n 's/.*"name": *"\([^"]*\)".*/\1/p' "$config")" ]
+    return
+  fi
+  # Only rqlited can ask the store. It stops the download at 2 MB, and exits after a shorter one because its list of users is invalid.
+  answer=$(
+    strip_line_breaks
+    ulimit -f 4096
+    TMPDIR=$draft timeout 60 rqlited -http-addr=127.0.0.2:14001 -raft-addr=127.0.0.2:14002 -auth=/dev/null \
+      -auto-restore="$config" "$draft/probe" 2>&1
+  ) || :
+  case $(echo "$answer" | grep 'auto-restore file') in
+  *'file downloaded'* | *'file too large'*) return 0 ;;
+  *NoSuchKey* | *NoSuchBucket* | *'No such object'* | *'Not Found'*) ;;
+  *) echo 'init.sh: warning: the store of backup.automatic cannot be read. If it has an upload, the rows of initSql replace it' ;;
+  esac
   return 1
 }
 
@@ -25,19 +73,33 @@ fill_draft() {
     sleep 1
   done
   # The added statements fail if the SQL has left a transaction open.
-  { cat "$init_file" && printf '\n;BEGIN;COMMIT;\n'; } >"$draft/sql" || return 1
+  { without_storage_pragmas && printf '\n;BEGIN;COMMIT;\n'; } >"$draft/sql" || return 1
+  if ! tell 'restored successfully' ".restore $draft/sql"; then
+    case $reason in 'unexpected results length'*) reason='rqlite refuses the PRAGMA at the start of the SQL' ;; esac
+    return 1
+  fi
+  if tell 'tables=0' "SELECT 'tables=' || count(*) FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*'"; then
+    echo 'init.sh: warning: the SQL of initSql has left no table. Does it end with ROLLBACK, or drop its tables again?'
+  fi
   # Booting replaces the log by a snapshot. So other nodes get the rows, and don't run random() or CURRENT_TIME again.
-  tell 'restored successfully' ".restore $draft/sql" &&
-    tell 'backup file written' ".backup $draft/copy" &&
-    tell 'booted successfully' ".boot $draft/copy"
+  tell 'backup file written' ".backup $draft/copy" && tell 'booted successfully' ".boot $draft/copy"
 }
 
-# run_init_sql FLAG...: gives this node its first data. After a failure it prints why, and tries again when the SQL has
-# changed, or after a minute.
+# run_init_sql FLAG...: gives this node its first data, unless that would replace an upload. After a failure it prints why,
+# and tries again when the SQL has changed, or after a minute.
 run_init_sql() {
   attempt="$(cksum "$init_file" 2>/dev/null || :) $(date +%H%M)"
   [ "$attempt" != "$tried" ] || return 1
   tried=$attempt
+  rm -rf "$draft"
+  mkdir "$draft" || return 1
+  # rqlited uploads the first rows at once, but an empty database only after a write.
+  if upload_exists "$@"; then
+    echo 'init.sh: warning: initSql was skipped and the database is empty, because backup.automatic has an upload that its rows' \
+      'would replace. Restore that upload before a client writes. To run the SQL, install again with another path for uploads'
+    rm -rf "$draft"
+    return 0
+  fi
   if [ ! -f "$init_file" ]; then
     echo 'init.sh: failed: the ConfigMap or Secret of initSql is missing, or lacks the key'
     return 1
@@ -47,8 +109,6 @@ run_init_sql() {
     case $flag in -fk | -fk=* | -extensions-path=*) set -- "$@" "$flag" ;; esac
   done
   echo 'init.sh: running the SQL'
-  rm -rf "$draft"
-  mkdir "$draft" || return 1
   rqlited -node-id="$me" -http-addr=127.0.0.2:14001 -raft-addr=127.0.0.2:14002 -raft-adv-addr="$fqdn:4002" "$@" \
     "$draft/data" >"$draft/log" 2>&1 &
   private=$! reason=''
@@ -60,8 +120,7 @@ run_init_sql() {
     echo 'init.sh: the SQL has run'
     return 0
   fi
-  # SQLite quotes the text near an error, which may come from a Secret.
-  [ "$init_file" = "$scripts/init.sql" ] || reason=$(echo "$reason" | sed 's/".*"/"..."/')
+  [ "$init_file" = "$scripts/init.sql" ] || hide_sql
   echo "init.sh: failed: ${reason:-$(tail -n 1 "$draft/log")}"
   rm -rf "$draft"
   return 1

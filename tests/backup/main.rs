@@ -3,6 +3,7 @@
 //! - `backup.sh` keeps only copies that can be restored.
 //! - `upload.sh` keeps the newest copies in a bucket ([`upload`]).
 //! - A new cluster starts with the data that another one uploaded to S3.
+//! - The SQL for the first start replaces no upload, and its errors show no secret ([`init`]).
 //! - Stores that refuse, are slow or lose the connection cost no earlier backup ([`faults`]).
 //!
 //! Needs `rqlited` with `rqlite` beside it (`$RQLITED`) and busybox; for uploads also `rclone` and an S3 server
@@ -13,6 +14,7 @@
 mod certificate;
 mod faults;
 mod gcs;
+mod init;
 mod relay;
 mod seaweed;
 mod store;

@@ -43,6 +43,9 @@ const BUCKET: &str = "{backup: {scheduled: {schedule: '0 0 1 1 *', s3: {
 const TO_PAUSE: &str = "{replicas: 5, readers: {replicas: 1}, membership: {grace: 30s, prune: true},
     backup: {scheduled: {schedule: '0 0 1 1 *'}}}";
 
+const TWO_CLAIMS: &str = "{replicas: 1, storage: {retention: {whenDeleted: Delete}}, extraVolumeMounts: [{name: more, mountPath: /more}],
+    extraVolumeClaimTemplates: [{name: more, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]}";
+
 /// The name, the values and the function of each test.
 const TESTS: &[(&str, &str, Test)] = &[
     ("healthy", "{}", status::healthy),
@@ -120,6 +123,9 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("pause-commands", "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *'}}}", pause::commands_without_pods)),
     ("open", ("init-killed", "{}", sql::runs_once_if_killed)),
     ("open", ("init-killed-parallel", "{formation: parallel}", sql::runs_once_if_killed)),
+    ("open", ("init-upload", "{replicas: 1}", sql::spares_an_upload)),
+    ("open", ("init-ephemeral", "{replicas: 1, storage: {ephemeral: true}}", sql::first_rows_are_no_writes)),
+    ("open", ("init-claims", TWO_CLAIMS, sql::starting_over_keeps_claims)),
     ("open", ("init-helm", "{}", sql::runs_with_helm)),
     ("open", ("helm-pipeline", "{replicas: 1}", habits::helm_pipeline)),
     ("open", ("client-library", "{}", habits::client_library)),

@@ -10,6 +10,7 @@ use rqchart_tests::programs;
 use serde_json::json;
 
 use crate::release::{Release, setting};
+use crate::stores::serve;
 
 /// A second run would add 1000 more rows, and a node that ran it itself would have other ones. The count takes some time.
 const SQL: &str =
@@ -95,6 +96,68 @@ pub fn mistakes_can_be_corrected(release: &Release) -> Outcome {
         assert!(!output.contains("starts with their data"), "{output}");
         release.expect_rows(&[1000])?;
     }
+    Ok(())
+}
+
+pub fn spares_an_upload(release: &Release) -> Outcome {
+    serve(release, "s3 --auth-key test-access,test-secret")?;
+    release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
+    let s3 = json!({
+        "bucket": "copies", "path": "db.sqlite", "endpoint": "http://store:9000", "forcePathStyle": true,
+        "credentialsSecret": { "name": "keys" },
+    });
+    let backup = json!({ "automatic": { "s3": s3, "interval": "2s", "compress": false } });
+    fs::write(release.path("init.yaml"), json!({ "initSql": { "text": SQL }, "backup": backup }).to_string())?;
+    release.ok(DELETE)?;
+    let output = release.expect(APPLY, 0, &["backup.automatic.timestamp"])?;
+    assert!(!output.contains("cannot be read"), "{output}");
+    release.execute("DELETE FROM t WHERE id > 10")?;
+    let count = "kubectl exec store -- cat /store/copies/db.sqlite >upload.sqlite; sqlite3 upload.sqlite 'SELECT count(*) + 7000 FROM t'";
+    release.wait_for(count, 0, &["7010"])?;
+
+    release.ok(DELETE)?;
+    release.expect(APPLY, 0, &["warning: initSql was skipped"])?;
+    sleep(Duration::from_secs(6));
+    release.expect(count, 0, &["7010"])?;
+    release.ok("rqchart restore --from upload.sqlite --yes")?;
+    release.expect_rows(&[10])
+}
+
+/// The release has ephemeral storage and one pod, so each restart runs the SQL again, and must be followed by a load.
+pub fn first_rows_are_no_writes(release: &Release) -> Outcome {
+    write_sql(release, SQL)?;
+    release.ok(&format!("{DELETE}; {APPLY}"))?;
+    release.execute("DELETE FROM t WHERE id > 10")?;
+    let change = format!("{APPLY} --allow data-lost --set revision=b");
+    release.ok(&change)?;
+    release.expect_rows(&[10])?;
+
+    // The pod comes up only after the run has failed.
+    let late = format!("{change},readinessProbe.initialDelaySeconds=30");
+    release.expect(&format!("{late} --timeout 15"), 2, &["may be only there"])?;
+    release.ok("kubectl rollout status statefulset rqdb")?;
+    let output = release.expect(&late, 1, &["[backup-not-loaded]", "has only the rows of initSql"])?;
+    let restore = output.lines().find_map(|line| line.split_once("This loads it: ")).unwrap().1;
+    release.ok(&format!("{restore} --yes"))?;
+    release.execute("INSERT INTO t DEFAULT VALUES")?;
+    release.ok(&late)?;
+    release.expect_rows(&[11])
+}
+
+/// The release deletes its claims with its StatefulSet, and has a second claim.
+pub fn starting_over_keeps_claims(release: &Release) -> Outcome {
+    let apply = |sql: &str, code, text| {
+        fs::write(release.path("init.sql"), sql)?;
+        release.ok("kubectl create secret generic schema --from-file init.sql --dry-run=client -o yaml | kubectl apply -f -")?;
+        release.expect("rqchart apply rqdb -f values.yaml --set initSql.secretName=schema --yes", code, &[text])
+    };
+    release.ok(DELETE)?;
+    let output = apply("SELECT 'open-sesame);\nSELECT 1", 2, "unrecognized token")?;
+    assert!(!(output + &release.ok("kubectl logs rqdb-0")?).contains("sesame"));
+    let claims = "kubectl get pvc -o jsonpath='{.items[*].metadata.uid}'";
+    let before = release.ok(claims)?;
+    apply("PRAGMA journal_mode=WAL;\nBEGIN; CREATE TABLE t (id); ROLLBACK;", 0, "has left no table")?;
+    assert_eq!((before.split(' ').count(), &before), (2, &release.ok(claims)?));
     Ok(())
 }
 

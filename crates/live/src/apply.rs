@@ -140,7 +140,7 @@ impl Cluster {
                 }
             }
         }
-        self.delete_leftovers(&now.leftovers).await?;
+        self.delete_leftovers(&desired.release, &now.leftovers).await?;
         let revision = Change { repairs: change.repairs, ..now }.revision();
         let is_same = |last: &&Revision| {
             last.status == RevisionStatus::Succeeded

@@ -100,7 +100,7 @@ impl Cluster {
     }
 
     /// With `whenDeleted: Delete`, a StatefulSet owns its claims, and Kubernetes would delete them with it.
-    async fn keep_claims(&self, release: &str, sets: &[Manifest]) -> Result<()> {
+    pub(crate) async fn keep_claims(&self, release: &str, sets: &[Manifest]) -> Result<()> {
         let retain = json!({ "spec": { "persistentVolumeClaimRetentionPolicy": { "whenDeleted": "Retain", "whenScaled": "Retain" } } });
         for set in sets {
             let policy = &set.object["spec"]["persistentVolumeClaimRetentionPolicy"];

@@ -47,6 +47,7 @@ mod connection;
 mod content;
 mod delete;
 mod error;
+mod init_sql;
 mod inventory;
 mod json;
 mod kubernetes;

@@ -2,7 +2,7 @@
 
 use crate::diagnostic::{Code, Diagnostic};
 use crate::settings::InitSql;
-use crate::topology::Topology;
+use crate::topology::{Place, Topology};
 
 /// `kubectl apply` repeats the ConfigMap in an annotation, which may have 256 kB. The scripts and escapes take some of that.
 const MAX_TEXT: usize = 100_000;
@@ -33,5 +33,34 @@ pub(super) fn with_restore(topology: &Topology, findings: &mut Vec<Diagnostic>) 
         findings.push(
             Diagnostic::warning(Code::UnusedValue, "/initSql", message).with_hint("remove it, or remove restore"),
         );
+    }
+}
+
+/// Pod 0 skips the SQL if it finds an upload. But its keys may only allow writing, or the store may be down.
+pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let (backup, settings) = (&topology.backup, &topology.settings);
+    let outlasts_disk = |(_, place): &(&str, Place)| match place {
+        Place::File(file) => !file.dir.as_str().starts_with("/rqlite/file/"),
+        Place::S3(_) | Place::Gcs(_) => true,
+    };
+    let runs = settings.init_sql.sources() > 0 && backup.begins_with.is_empty();
+    if runs && backup.uploads.first().is_some_and(outlasts_disk) && !settings.backup_values.automatic.timestamp {
+        let message = "if all disks are lost and pod 0 can't read the upload of backup.automatic, the rows of initSql overwrite that only backup";
+        let hint = "set backup.automatic.timestamp to true. Or, after the first upload, replace initSql by restore from the same object";
+        findings.push(Diagnostic::warning(Code::Contradiction, "/initSql", message).with_hint(hint));
+    }
+}
+
+/// `init.sh` leaves these out where the SQL begins with them.
+pub(super) fn pragmas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    const OF_RQLITE: [&str; 4] = ["journal_mode", "synchronous", "wal_autocheckpoint", "wal_checkpoint"];
+    let lines = topology.settings.init_sql.text.iter().flat_map(|text| text.lines());
+    let sql = lines.map(|line| line.split("--").next().unwrap_or_default()).collect::<Vec<_>>().join(" ").to_lowercase();
+    let pragmas = sql.split(';').map_while(|statement| statement.trim_start().strip_prefix("pragma"));
+    let words = pragmas.flat_map(|pragma| pragma.split(|c: char| c != '_' && !c.is_alphanumeric()));
+    let names: Vec<_> = words.filter(|word| OF_RQLITE.contains(word)).collect();
+    if !names.is_empty() {
+        let message = format!("PRAGMA {} has no effect, because rqlite decides how the file is written", names.join(" and "));
+        findings.push(Diagnostic::warning(Code::UnusedValue, "/initSql/text", message).with_hint("remove it from the SQL"));
     }
 }

@@ -237,6 +237,10 @@ rules! {
         "The SQL for the first start comes from several places, or is too long."
     init_sql::with_restore "init-sql-with-restore" [UnusedValue]
         "The SQL for the first start never runs, because a new cluster restores a backup."
+    init_sql::with_uploads "init-sql-with-uploads" [Contradiction]
+        "After the loss of all disks, the rows of the SQL for the first start could overwrite the only upload."
+    init_sql::pragmas "init-sql-pragmas" [UnusedValue]
+        "The SQL for the first start begins with a PRAGMA that rqlite sets itself."
     pod::resources "resource-amounts" [InvalidQuantity]
         "A request is larger than its limit, or Kubernetes rejects an amount."
     pod::memory "memory-limit" [InvalidQuantity]

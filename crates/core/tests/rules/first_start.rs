@@ -12,6 +12,16 @@ pub(crate) fn cases() -> Vec<Case> {
         (json!({ "initSql": { "text": "a".repeat(100_001) } }), vec!["error out-of-range /initSql/text"]),
         (json!({ "initSql": { "text": "" }, "restore": { "s3": bucket() } }), vec!["warning unused-value /initSql"]),
         (
+            json!({ "initSql": { "secretName": "a" }, "backup": { "automatic": { "s3": bucket() } } }),
+            vec!["warning contradiction /initSql"],
+        ),
+        (json!({ "initSql": { "text": "" }, "backup": { "automatic": { "s3": bucket(), "timestamp": true } } }), vec![]),
+        (
+            json!({ "initSql": { "text": "-- a; b\nPRAGMA foreign_keys = ON; pragma main.Synchronous=1;" } }),
+            vec!["warning unused-value /initSql/text"],
+        ),
+        (json!({ "initSql": { "text": "PRAGMA foreign_keys = ON; CREATE TABLE a (synchronous)" } }), vec![]),
+        (
             json!({ "paused": true, "storage": { "ephemeral": true } }),
             vec!["warning ephemeral-storage /storage/ephemeral", "warning ephemeral-storage /paused"],
         ),

@@ -1,7 +1,7 @@
 //! Starts an install over that has no data yet, so that any value can be corrected.
 //!
 //! - None of its claims has ever got a volume. The claims are deleted too, because their class can't change.
-//! - Its SQL for the first start fails. New pods get the present SQL at once; running ones would try the old one for a minute.
+//! - Its SQL for the first start fails. All claims stay. New pods get the present SQL at once; running ones would try the old one for a minute.
 
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::{DeleteParams, Preconditions};
@@ -12,7 +12,7 @@ use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::inventory::Inventory;
 use crate::kubernetes::{has_init_sql, named, of_kind, runs_rqlite, uid};
-use crate::observation::{Observation, SeenPod};
+use crate::observation::{Observation, Phase, SeenPod};
 use crate::revision::{Revision, last_success};
 
 /// Takes the StatefulSets and their claims if no claim has a volume.
@@ -47,12 +47,11 @@ fn is_unbound(claim: &Manifest) -> bool {
         && ["volumeName", "dataSource", "dataSourceRef"].iter().all(|field| claim.object["spec"][field].is_null())
 }
 
-/// Whether no data is lost with the StatefulSets and their pods. Every voter must have said that it is empty.
-fn is_empty(seen: &Observation, sets: &[&Manifest]) -> bool {
-    let may_have_data = |pod: &SeenPod| pod.has_data() || pod.may_vote && pod.state.is_none();
-    let deletes_claims =
-        sets.iter().any(|set| set.text("/spec/persistentVolumeClaimRetentionPolicy/whenDeleted") == Some("Delete"));
-    !seen.pods.iter().any(may_have_data) && (seen.kept_claims.is_empty() || !deletes_claims)
+/// Whether no data is lost with the pods. Every voter must have said that it is empty, and so must a reader whose data would go with its pod.
+fn is_empty(seen: &Observation) -> bool {
+    let has_started = |pod: &SeenPod| !matches!(pod.phase, Phase::Missing | Phase::Pending);
+    let must_answer = |pod: &SeenPod| pod.may_vote || !seen.set_of(pod).has_claims && has_started(pod);
+    !seen.pods.iter().any(|pod| pod.has_data() || pod.state.is_none() && must_answer(pod))
 }
 
 impl Cluster {
@@ -79,13 +78,15 @@ impl Cluster {
             return Ok(false);
         }
         let Some(release) = self.release_of(&sets[0].name).await? else { return Ok(false) };
-        let fails = release.init_sql_failure(&format!("{}-0", release.voters().name)).await.is_some();
-        Ok(fails && is_empty(&release.look().await?.seen, &sets))
+        Ok(release.init_log().await.failure().is_some() && is_empty(&release.look().await?.seen))
     }
 
-    pub(super) async fn delete_leftovers(&self, leftovers: &[Manifest]) -> Result<()> {
+    pub(super) async fn delete_leftovers(&self, release: &str, leftovers: &[Manifest]) -> Result<()> {
         let (sets, claims): (Vec<_>, Vec<_>) =
             leftovers.iter().cloned().partition(|object| object.kind == "StatefulSet");
+        if !sets.is_empty() {
+            self.keep_claims(release, &sets).await?;
+        }
         self.delete_all(&sets, &DeleteParams::foreground()).await?;
         let all = self.api.all::<PersistentVolumeClaim>();
         for claim in &claims {
@@ -116,22 +117,23 @@ mod tests {
 
     use super::*;
     use crate::kubernetes::manifest;
-    use crate::observation::Phase;
     use crate::observation::examples::healthy;
     use crate::revision::{RevisionStatus, examples};
 
     #[test]
     fn failing_sql_starts_an_install_over_only_if_all_pods_are_empty() {
         let empty = || healthy(3, 0).with_state(&[0, 1, 2], |state| state.members.clear());
-        assert!(is_empty(&empty(), &[]));
-        assert!(!is_empty(&healthy(3, 0).with_state(&[0, 1], |state| state.members.clear()), &[]));
-        assert!(!is_empty(&healthy(3, 1).with_state(&[0, 1, 2], |state| state.members.clear()), &[]));
-        assert!(!is_empty(&empty().with_down(&[2], Phase::Failing, ""), &[]));
+        assert!(is_empty(&empty()));
+        assert!(!is_empty(&healthy(3, 0).with_state(&[0, 1], |state| state.members.clear())));
+        assert!(!is_empty(&empty().with_down(&[2], Phase::Failing, "")));
 
-        let scaled_in = Observation { kept_claims: vec!["a-3".to_owned()], ..empty() };
-        let set =
-            |policy| manifest(json!({ "spec": { "persistentVolumeClaimRetentionPolicy": { "whenDeleted": policy } } }));
-        assert_eq!(["Retain", "Delete"].map(|policy| is_empty(&scaled_in, &[&set(policy)])), [true, false]);
+        let with_reader = healthy(3, 1).with_state(&[0, 1, 2], |state| state.members.clear());
+        assert!(!is_empty(&with_reader));
+        let mut silent = with_reader.with_down(&[3], Phase::Failing, "");
+        for has_claims in [true, false] {
+            silent.sets.iter_mut().for_each(|set| set.has_claims = has_claims);
+            assert_eq!(is_empty(&silent), has_claims);
+        }
     }
 
     #[test]

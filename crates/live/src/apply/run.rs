@@ -63,6 +63,7 @@ impl<'a> Run<'a> {
         match self.settle().await {
             Ok(pods) => {
                 self.revision.stranded_pods = pods;
+                self.report_init_warnings().await;
                 self.end(RevisionStatus::Succeeded).await.map(|()| self.revision)
             }
             Err(error) => {
@@ -72,6 +73,13 @@ impl<'a> Run<'a> {
                 Err(self.end_after(error, RevisionStatus::Failed, &result).await)
             }
         }
+    }
+
+    /// An install succeeds also if `initSql` was skipped or has left no table. Only the log of pod 0 says so.
+    async fn report_init_warnings(&self) {
+        let Some(set) = self.running_sets().pop().filter(|_| self.journal.previous.is_empty()) else { return };
+        let Some(log) = self.init_log(&set.name).await else { return };
+        log.warnings().for_each(|warning| self.cluster.options.step(&format!("warning: {warning}")));
     }
 
     /// Runs the remaining steps. Unless they are a rescue, waits until all pods are members that have caught up.

@@ -30,18 +30,13 @@ impl Release {
                 }
                 Phase::Failing => fault_in_log(&self.api.end_of_log(self.container_of(&pod.name)).await.ok()?),
                 // Pod 0 itself is Ready for a while, so that Kubernetes creates the others.
-                Phase::Running if pod.name.ends_with("-0") && seen.pods.iter().any(|it| it.unready.is_some()) => {
-                    self.init_sql_failure(&pod.name).await.map(Fault::InitSql)
+                Phase::Running if pod.name == format!("{}-0", self.voters().name) && seen.pods.iter().any(|it| it.unready.is_some()) => {
+                    self.init_log().await.failure().map(Fault::InitSql)
                 }
                 _ => None,
             }
         };
         tokio::time::timeout(PATIENCE, find).await.ok()?
-    }
-
-    /// Returns why the last attempt of a pod to run `initSql` has failed.
-    pub(crate) async fn init_sql_failure(&self, pod: &str) -> Option<String> {
-        init_sql_failure(&self.api.end_of_log(self.container_of(pod)).await.ok()?)
     }
 }
 
@@ -55,13 +50,6 @@ fn fault_in_events(events: &[Manifest]) -> Option<Fault> {
     last("SuccessfulAttachVolume")
         .is_none_or(|(success, _)| success < time)
         .then(|| Fault::NotAttached(message.to_owned()))
-}
-
-/// `start.sh` prints its decision when the SQL has run, or is no longer wanted.
-fn init_sql_failure(log: &str) -> Option<String> {
-    let mut since_decision =
-        log.lines().rev().take_while(|line| !["start.sh: bootstrap", "start.sh: join"].contains(line));
-    Some(since_decision.find_map(|line| line.strip_prefix("init.sh: failed: "))?.chars().take(300).collect())
 }
 
 fn fault_in_log(log: &str) -> Option<Fault> {
@@ -104,12 +92,5 @@ mod tests {
         ] {
             assert_eq!(fault_in_log(log), expected, "{log}");
         }
-    }
-
-    #[test]
-    fn a_failure_of_the_first_sql_counts_until_the_pod_goes_on() {
-        let log = "init.sh: failed: a\ninit.sh: running the SQL\ninit.sh: failed: b\ninit.sh: running the SQL\n";
-        assert_eq!(init_sql_failure(log).as_deref(), Some("b"));
-        assert_eq!(init_sql_failure(&format!("{log}start.sh: bootstrap\n")), None);
     }
 }

@@ -26,6 +26,7 @@ pub(crate) struct NodeState {
     /// The last entry that has changed the database.
     pub(crate) write_index: u64,
     pub(crate) snapshot_index: u64,
+    pub(crate) snapshot_term: u64,
     pub(crate) database_bytes: u64,
     pub(crate) wal_bytes: u64,
     /// Whether `backup.automatic` is on.
@@ -77,6 +78,7 @@ impl NodeState {
             database_index: number(&store["fsm_index"]),
             write_index: number(&store["db_applied_index"]),
             snapshot_index: entry("snapshot").1,
+            snapshot_term: entry("snapshot").0,
             database_bytes: number(&store["sqlite3"]["db_size"]),
             wal_bytes: number(&store["sqlite3"]["wal_size"]),
             uploads: status["auto_backups"].is_object(),

@@ -11,6 +11,8 @@ use crate::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::rqlite::Node;
 
+/// `initSql` may have created other tables.
+const TABLE: &str = "rqchart_test_rows";
 const PAUSE: Duration = Duration::from_millis(100);
 /// After so long without an answer, the next node is tried.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -54,14 +56,14 @@ impl Writer {
         let silent = |_| Error::no_answer(&node.pod);
         let mut connection = timeout(PATIENCE, node.connect()).await.map_err(silent)??;
         if self.log().acknowledged.is_empty() {
-            timeout(PATIENCE, connection.execute("CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY)"))
+            timeout(PATIENCE, connection.execute(&format!("CREATE TABLE IF NOT EXISTS {TABLE} (id INTEGER PRIMARY KEY)")))
                 .await
                 .map_err(silent)??;
         }
         for _ in 0..ROWS_PER_NODE {
             self.log().last_id += 1;
             let id = self.log().last_id;
-            timeout(PATIENCE, connection.execute(&format!("INSERT INTO t VALUES ({id})"))).await.map_err(silent)??;
+            timeout(PATIENCE, connection.execute(&format!("INSERT INTO {TABLE} VALUES ({id})"))).await.map_err(silent)??;
             self.log().acknowledged.insert(id);
             sleep(PAUSE).await;
         }
@@ -88,7 +90,7 @@ impl Writer {
 
 /// Fails unless the node's own database has all these rows.
 pub(super) async fn check_rows(node: &Node, expected: &BTreeSet<u64>) -> Result<()> {
-    let rows = node.connect().await?.query("SELECT id FROM t").await?;
+    let rows = node.connect().await?.query(&format!("SELECT id FROM {TABLE}")).await?;
     let ids: BTreeSet<_> = crate::kubernetes::items(&rows).filter_map(|row| row[0].as_u64()).collect();
     match expected.difference(&ids).count() {
         0 => Ok(()),

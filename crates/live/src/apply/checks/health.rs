@@ -67,17 +67,30 @@ impl Cluster {
         else {
             return Ok(found);
         };
-        let size = || async { Ok(self.release(Some(name)).await?.look().await?.leader()?.1.database_bytes) };
         let has_init_sql = change.found.objects.iter().any(|it| has_init_sql(&it.object));
+        let look = || async {
+            let release = self.release(Some(name)).await?;
+            let leader = release.look().await?.leader()?.1.clone();
+            let has_only_first_rows =
+                if has_init_sql { release.init_log().await.has_only_first_rows(&leader) } else { Some(false) };
+            Ok((leader.database_bytes, has_only_first_rows))
+        };
         let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
         let restore = self.commands(name).rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
-        match answered(self.options.retry_for(PATIENCE, size).await)? {
-            Ok(0..=EMPTY) => found.add(BACKUP_NOT_LOADED, format!("{failure}, and the database is empty. This loads it: {restore}")),
-            Ok(_) if has_init_sql => found.add(
+        match answered(self.options.retry_for(PATIENCE, look).await)? {
+            Ok((0..=EMPTY, _)) => found.add(BACKUP_NOT_LOADED, format!("{failure}, and the database is empty. This loads it: {restore}")),
+            Ok((_, Some(true))) => found.add(
                 BACKUP_NOT_LOADED,
-                format!("{failure}, and the database may only have the rows of initSql. This loads it: {restore}"),
+                format!("{failure}, and the database has only the rows of initSql. This loads it: {restore}"),
             ),
-            Ok(_) => found.warnings.push(format!("{failure}. This change doesn't load it")),
+            Ok((_, Some(false))) => found.warnings.push(format!("{failure}. This change doesn't load it")),
+            Ok((_, None)) => found.add(
+                BACKUP_NOT_LOADED,
+                format!(
+                    "{failure}. If you have loaded it since, or clients have written, allow this change. If the database has only \
+                     the rows of initSql, this replaces them: {restore}"
+                ),
+            ),
             Err(_) => found.add(
                 BACKUP_NOT_LOADED,
                 format!("{failure}, which may be the only copy. If this change repairs the pods, allow it, and then run: {restore}"),

@@ -13,6 +13,7 @@ use serde_json::Value;
 use crate::apply::quorum::check_pods;
 use crate::apply::run::Run;
 use crate::error::{Error, ErrorKind, Result};
+use crate::init_sql::InitLog;
 use crate::kubernetes::{has_init_sql, items, ordinal, replicas, uid};
 use crate::left_claims::dead_end;
 
@@ -122,10 +123,14 @@ impl Run<'_> {
         Ok((set, pods))
     }
 
-    /// Returns why pod 0 of a StatefulSet can't run `initSql`.
-    async fn init_sql_failure(&self, set: &str) -> Option<String> {
+    /// Returns `None` if the revision has no `initSql`.
+    pub(in crate::apply) async fn init_log(&self, set: &str) -> Option<InitLog> {
         self.revision.objects.iter().find(|object| has_init_sql(object))?;
-        self.release_of(set).await.ok()?.init_sql_failure(&format!("{set}-0")).await
+        Some(self.release_of(set).await.ok()?.init_log().await)
+    }
+
+    async fn init_sql_failure(&self, set: &str) -> Option<String> {
+        self.init_log(set).await?.failure()
     }
 
     /// Returns why an install can never elect a leader with the data that it has found, and the way out.
