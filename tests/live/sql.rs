@@ -148,7 +148,9 @@ pub fn first_rows_are_no_writes(release: &Release) -> Outcome {
 pub fn starting_over_keeps_claims(release: &Release) -> Outcome {
     let apply = |sql: &str, code, text| {
         fs::write(release.path("init.sql"), sql)?;
-        release.ok("kubectl create secret generic schema --from-file init.sql --dry-run=client -o yaml | kubectl apply -f -")?;
+        release.ok(
+            "kubectl create secret generic schema --from-file init.sql --dry-run=client -o yaml | kubectl apply -f -",
+        )?;
         release.expect("rqchart apply rqdb -f values.yaml --set initSql.secretName=schema --yes", code, &[text])
     };
     release.ok(DELETE)?;
@@ -191,6 +193,42 @@ pub fn one_command(release: &Release) -> Outcome {
     run("-- nothing", "", 2)?;
     run("BEGIN; DELETE FROM t", "", 2)?;
     release.expect_rows(&[10])
+}
+
+/// The release checks foreign keys, and has the user `app`, who lacks the permission `status`.
+pub fn scripts_and_stored_values(release: &Release) -> Outcome {
+    let shell = "RQLITE_PASSWORD=secret rqchart shell --user app";
+    let run = |sql: &str, code| {
+        fs::write(release.path("script.sql"), sql)?;
+        release.expect(&format!("{shell} -f script.sql"), code, &[])
+    };
+    let users = "{foreignKeys: true}, auth: {probePassword: probe-secret, memberPassword: member-secret, users: [
+        {username: app, password: secret, permissions: [execute, query]}, {username: admin, password: other, permissions: [all]}]}";
+    fs::write(release.path("more.yaml"), format!("{{rqlite: {users}}}"))?;
+    release.ok(&format!("{DELETE}; rqchart apply rqdb -f values.yaml -f more.yaml --yes"))?;
+    release.expect(&format!("echo 'SELECT 7000 + 7' | {shell}"), 0, &["7007"])?;
+    release.expect("echo 'SELECT 1' | RQLITE_PASSWORD=wrong rqchart shell --user app", 2, &["refuses the user app"])?;
+
+    // A dump can have a child before its parent, and a migration can drop a parent without its children.
+    let dump = "sqlite3 new.sqlite 'CREATE TABLE child (id REFERENCES parent ON DELETE CASCADE); CREATE TABLE parent (id PRIMARY KEY);
+        INSERT INTO parent VALUES (1); INSERT INTO child VALUES (1)' .dump";
+    release.ok(&format!("{dump} | {shell} -f -"))?;
+    let migration = "PRAGMA foreign_keys = OFF; BEGIN; CREATE TABLE next (id PRIMARY KEY, a); INSERT INTO next (id) SELECT id FROM parent;
+        DROP TABLE parent; ALTER TABLE next RENAME TO parent; COMMIT; SELECT count(*) FROM child";
+    assert_eq!(run(migration, 0)?, "1\n");
+    assert!(run("INSERT INTO child VALUES (2)", 1)?.contains("FOREIGN KEY"));
+    let failing = "PRAGMA foreign_keys = OFF; BEGIN; DELETE FROM child; DELETE FROM missing; COMMIT";
+    assert_eq!(run(failing, 1)?, "error: statement 4: no such table: missing\n");
+    assert!(run("INSERT INTO child VALUES (2)", 1)?.contains("FOREIGN KEY"));
+    run("BEGIN; DELETE FROM child", 2)?;
+    assert_eq!(run("SELECT count(*) FROM child", 0)?, "1\n");
+
+    let values =
+        "CREATE TABLE v (a, b DATETIME, c BOOLEAN); INSERT INTO v VALUES (x'ff', 'soon', 2), (x'fe', '2026-01-02', 1);
+        SELECT * FROM v ORDER BY a -- all";
+    assert_eq!(run(values, 0)?, "/g==\t2026-01-02T00:00:00Z\ttrue\n/w==\tsoon\t2\n");
+    assert!(run("DELETE FROM v RETURNING a", 0)?.contains("warning: statement 1: "));
+    Ok(())
 }
 
 pub fn from_a_pipe(release: &Release) -> Outcome {

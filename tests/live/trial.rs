@@ -15,7 +15,9 @@ pub fn passes_and_fails(release: &Release) -> Outcome {
     };
     let outside = "--set backup.scheduled.schedule='0 0 * * *',services.client.type=LoadBalancer,fullnameOverride=rqdb";
     run(
-        &format!("rqchart test -f values.yaml {outside} --set 'initSql.text=CREATE TABLE t (a NOT NULL CHECK (a < 0))'"),
+        &format!(
+            "rqchart test -f values.yaml {outside} --set 'initSql.text=CREATE TABLE t (a NOT NULL CHECK (a < 0))'"
+        ),
         0,
         &["8 passed, 0 failed, 0 skipped", "backup, fullnameOverride"],
     )?;

@@ -51,7 +51,12 @@ mod tests {
 
     #[test]
     fn a_write_or_a_later_snapshot_ends_the_first_rows() {
-        let node = |snapshot_term, write_index| NodeState { snapshot_term, snapshot_index: 4, write_index, ..NodeState::default() };
+        let node = |snapshot_term, write_index| NodeState {
+            snapshot_term,
+            snapshot_index: 4,
+            write_index,
+            ..NodeState::default()
+        };
         let log = InitLog("init.sh: the SQL has run\n".to_owned());
         let nodes = [node(2, 4), node(2, 7), node(3, 4)];
         assert_eq!(nodes.map(|node| log.has_only_first_rows(&node)), [true, false, false].map(Some));

@@ -120,7 +120,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     check((release.back_up(file), release.run_backup_job(|_| {}), release.scheduled_copies(), release.prepare_shell()));
     check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
     check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
-    check(release.run_sql(""));
+    check((release.run_sql(""), release.run_script("")));
     check((release.prepare_node_loss(&[]), release.prepare_move(""), release.back_up_newest(file)));
 }
 

@@ -40,6 +40,8 @@ pub(crate) struct Look {
     nodes: BTreeMap<String, Node>,
     /// Why no pod could be asked, although some may work.
     refusal: Option<Error>,
+    /// The first Ready node that forbids the user to read its state.
+    forbidding: Option<Node>,
 }
 
 /// How much a look reads. Each includes the ones before.
@@ -81,6 +83,11 @@ impl Look {
         self.nodes.get(pod).ok_or_else(|| Error::no_answer(pod))
     }
 
+    /// Returns a Ready node if none tells the user its state. SQL needs no permission `status`, and each node passes it on to the leader.
+    pub(crate) fn node_without_status(&self) -> Option<&Node> {
+        self.forbidding.as_ref().filter(|_| self.nodes.is_empty())
+    }
+
     pub(crate) fn leader(&self) -> Result<(&Node, &NodeState)> {
         let Some((pod, state)) = self.seen.leader() else {
             self.seen.check_not_stopped()?;
@@ -102,7 +109,8 @@ impl Look {
     fn add_answers(&mut self, answers: Vec<Option<Answer>>) {
         let mut refusals = Vec::new();
         for (pod, answer) in self.seen.pods.iter_mut().zip(answers) {
-            let Some(Answer { result, is_unreachable, leader_while_busy }) = answer else { continue };
+            let Some(Answer { result, is_unreachable, leader_while_busy, forbidding }) = answer else { continue };
+            self.forbidding = self.forbidding.take().or(forbidding.filter(|_| pod.unready.is_none()));
             (pod.is_unreachable, pod.leader_while_busy) = (is_unreachable, leader_while_busy);
             match result {
                 Ok((node, state)) => {
@@ -179,7 +187,8 @@ impl Release {
         let details =
             Box::pin(async { if depth == Depth::Pods { None } else { Some(self.read_details(&seen, depth).await) } });
         let (answers, details) = tokio::join!(self.ask_all(&seen, &pods, delay), details);
-        let mut look = Look { seen, pods, sets, unread: Vec::new(), nodes: BTreeMap::new(), refusal: None };
+        let mut look =
+            Look { seen, pods, sets, unread: Vec::new(), nodes: BTreeMap::new(), refusal: None, forbidding: None };
         look.add_answers(answers?);
         if let Some(mut details) = details {
             self.measure_again(&look.seen, &mut details.disks).await;

@@ -25,7 +25,9 @@ impl Observation {
         let release = &self.commands.release;
         Err(if voters.is_paused {
             let resume = self.commands.rqchart("apply", "--reuse-values --set paused=false");
-            Error::refused(format!("{release} is paused. To resume it, set paused to false in its values, or run: {resume}"))
+            Error::refused(format!(
+                "{release} is paused. To resume it, set paused to false in its values, or run: {resume}"
+            ))
         } else {
             let (set, scale) = (&voters.name, self.scale_up_command(voters));
             Error::refused(format!("{release} is stopped: StatefulSet/{set} has 0 replicas. This starts it: {scale}"))

@@ -5,8 +5,10 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
 use crate::error::{Error, Result};
+use crate::observe::Depth;
 use crate::options::Login;
 use crate::release::Release;
+use crate::rqlite::Node;
 
 /// Keeps a login from the input in a file, and prints its name. A terminal would echo the password.
 const KEEP_LOGIN: &str = r#"file=$(mktemp) && head -n 1 >"$file" && echo "$file""#;
@@ -32,16 +34,27 @@ impl Release {
     /// # Errors
     /// If no pod answers.
     pub async fn prepare_shell(&self) -> Result<Shell<'_>> {
-        let look = self.look().await?;
+        let node = self.node_for_shell().await?;
+        let login_file = match node.access.personal_login() {
+            Some(login) => self.keep_login(self.container_of(&node.pod), login).await?,
+            None => String::new(),
+        };
+        Ok(Shell { release: self, pod: node.pod, login_file })
+    }
+
+    async fn node_for_shell(&self) -> Result<Node> {
+        let look = self.look_at(Depth::Pods).await?;
+        if let Some(node) = look.node_without_status() {
+            // The shell would start with a wrong password, too.
+            node.connect().await?.query("SELECT 1").await?;
+            return Ok(node.clone());
+        }
+        let look = look.reached()?;
         let Some((pod, _)) = look.seen.leader().or(look.seen.states().next()) else {
             look.seen.check_not_stopped()?;
             return Err(Error::failed("no pod answers"));
         };
-        let login_file = match look.node(&pod.name)?.access.personal_login() {
-            Some(login) => self.keep_login(self.container_of(&pod.name), login).await?,
-            None => String::new(),
-        };
-        Ok(Shell { release: self, pod: pod.name.clone(), login_file })
+        look.node(&pod.name).cloned()
     }
 
     async fn keep_login(&self, at: (&str, &str), login: &Login) -> Result<String> {

@@ -1,7 +1,9 @@
 //! Runs SQL on the leader, for scripts.
 
+mod batch;
 mod piped;
 mod split;
+mod stored;
 mod syntax;
 
 use serde::Serialize;
@@ -9,8 +11,10 @@ use serde_json::Value;
 
 use crate::error::{Error, ErrorKind, Result};
 use crate::kubernetes::items;
+use crate::observe::Depth;
 use crate::release::Release;
 use crate::rqlite::Node;
+use batch::Batch;
 
 pub use piped::PipedInput;
 
@@ -23,6 +27,9 @@ pub struct SqlAnswer {
     /// Which statement has failed, and SQLite's message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// The columns whose values may not be the stored ones, in sentences.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// The result of a statement.
@@ -39,11 +46,6 @@ pub struct StatementResult {
     pub rows_affected: Option<u64>,
 }
 
-/// The first words of statements that may return rows, or that work in no transaction.
-const ALONE: [&str; 6] = ["select", "values", "with", "pragma", "explain", "vacuum"];
-/// A node has one connection for the writes of all clients, so a transaction must not outlast a request.
-const OF_TRANSACTIONS: [&str; 6] = ["begin", "commit", "end", "rollback", "savepoint", "release"];
-
 impl Release {
     /// Runs statements, which semicolons separate, up to the first one that fails. The user is the same as for a [shell](Self::prepare_shell).
     ///
@@ -53,26 +55,31 @@ impl Release {
     /// If there is no statement or no leader, or an answer doesn't arrive within two minutes or has more than 4 MB. No request is
     /// repeated. A statement that fails is no error, but a part of the answer.
     pub async fn run_sql(&self, sql: &str) -> Result<SqlAnswer> {
-        let statements = split::statements(sql.trim_start_matches('\u{feff}'));
-        if statements.is_empty() {
-            return Err(Error::refused("there is no SQL statement"));
-        }
-        if statements.iter().any(|statement| split::begins_with(statement, &OF_TRANSACTIONS)) {
-            return Err(Error::refused(
-                "leave out BEGIN, COMMIT and savepoints: writes that follow each other are one transaction",
-            ));
-        }
-        let look = self.look().await?.reached()?;
-        let mut node = look.leader()?.0.clone();
+        self.run_batches(&batch::for_command(&statements(sql)?)?).await
+    }
+
+    /// Like [`run_sql`](Self::run_sql), for a migration or a dump, which may have `BEGIN`, `COMMIT` and `PRAGMA foreign_keys`.
+    ///
+    /// These three have no result, and a query in a transaction returns no rows. The pragma holds only for the script.
+    ///
+    /// # Errors
+    /// As for [`run_sql`](Self::run_sql). Nothing runs if a transaction isn't committed, or has more than 80,000 statements.
+    pub async fn run_script(&self, sql: &str) -> Result<SqlAnswer> {
+        self.run_batches(&batch::for_script(&statements(sql)?)?).await
+    }
+
+    async fn run_batches(&self, batches: &[Batch<'_>]) -> Result<SqlAnswer> {
+        let look = self.look_at(Depth::Pods).await?;
+        let without_status = look.node_without_status().cloned();
+        let look = if without_status.is_some() { look } else { look.reached()? };
+        let mut node = without_status.map_or_else(|| look.leader().map(|(node, _)| node.clone()), Ok)?;
         node.access = node.access.for_person();
-        let mut answer = SqlAnswer { results: Vec::new(), error: None };
-        let is_write = |statement: &str| !split::begins_with(statement, &ALONE);
-        let groups: Vec<_> = statements.chunk_by(|one, next| is_write(one) && is_write(next)).collect();
-        for group in groups {
-            let (first, last) = (answer.results.len() + 1, answer.results.len() + group.len());
-            let sent = send(&node, group).await.and_then(|response| answer.add(&response, group.len()));
-            sent.map_err(|error| match error.kind() {
-                ErrorKind::Forbidden if first == 1 => error,
+        let foreign_keys = look.seen.pod(&node.pod).is_some_and(|pod| pod.checks_foreign_keys);
+        let mut answer = SqlAnswer { results: Vec::new(), error: None, warnings: Vec::new() };
+        for batch in batches {
+            let (first, last) = (batch.first, batch.first + batch.statements.len() - 1);
+            answer.run(&node, batch, foreign_keys).await.map_err(|error| match error.kind() {
+                ErrorKind::Forbidden if answer.results.is_empty() => error,
                 ErrorKind::Forbidden => error.and(&format!("The statements before statement {first} have run")),
                 _ => error.and(&format!("The statements up to statement {last} may have run")),
             })?;
@@ -84,9 +91,14 @@ impl Release {
     }
 }
 
+fn statements(sql: &str) -> Result<Vec<&str>> {
+    let statements = split::statements(sql.trim_start_matches('\u{feff}'));
+    if statements.is_empty() { Err(Error::refused("there is no SQL statement")) } else { Ok(statements) }
+}
+
 /// `/db/request` takes any statement, but in a transaction it skips one that it can't prepare, and commits the others.
-async fn send(node: &Node, statements: &[&str]) -> Result<Value> {
-    if statements.len() > 1 {
+async fn send(node: &Node, statements: &[&str], is_transaction: bool) -> Result<Value> {
+    if is_transaction {
         return node.connect().await?.statements("/db/execute?transaction", "execute", statements).await;
     }
     match node.connect().await?.statements("/db/request", "execute", statements).await {
@@ -98,10 +110,68 @@ async fn send(node: &Node, statements: &[&str]) -> Result<Value> {
     }
 }
 
+/// Runs a transaction with another value of `PRAGMA foreign_keys` than the release has, and sets the release's value again.
+///
+/// The pragma has no effect in a transaction, but rqlite stops at an error only in one. So this leaves rqlite's transaction for each pragma.
+async fn send_with_foreign_keys(node: &Node, statements: &[&str], is_on: bool) -> Result<Value> {
+    let [set, reset] = [is_on, !is_on].map(|is_on| format!("PRAGMA foreign_keys = {is_on}"));
+    let (before, after) = (["COMMIT", &set, "BEGIN"], ["COMMIT", &reset, "BEGIN"]);
+    let mut response = send(node, &[&before, statements, &after].concat(), true).await;
+    let is_refused = response.as_ref().is_err_and(|error| error.kind() == ErrorKind::Forbidden);
+    let count = response.as_ref().map_or(0, |response| items(&response["results"]).count());
+    if !is_refused && count < before.len() + statements.len() + after.len() {
+        let reset = async { node.connect().await?.execute(&reset).await };
+        reset.await.map_err(|error| {
+            error.and("The script's PRAGMA foreign_keys may hold for all clients: restart the pods")
+        })?;
+    }
+    if let Some(results) = response.as_mut().ok().and_then(|response| response.get_mut("results")?.as_array_mut()) {
+        // A deferred constraint fails with the COMMIT.
+        let is_wanted = |(index, result): &(usize, Value)| *index < statements.len() || result["error"].is_string();
+        *results =
+            results.drain(..).skip(before.len()).enumerate().filter(is_wanted).map(|(_, result)| result).collect();
+    }
+    response
+}
+
+/// Replaces the rows of a result by the stored values. Returns the columns for which that is needed, but impossible.
+async fn restore_values(node: &Node, statement: &str, result: &mut Value) -> Vec<usize> {
+    let columns = stored::converted_columns(result);
+    if batch::is_query(statement) && !columns.is_empty() {
+        let query = stored::query_with_bytes(statement, result, &columns);
+        let response = async { node.connect().await?.statements("/db/query", "query", &[&query]).await };
+        let response = response.await.unwrap_or_default();
+        let again = Some(&response["results"][0]).filter(|again| again["columns"].is_array());
+        if let Some(rows) = again.and_then(|again| stored::restore_rows(&again["values"], &columns)) {
+            result["values"] = rows;
+            return Vec::new();
+        }
+    }
+    stored::doubtful_columns(result)
+}
+
 impl SqlAnswer {
+    /// Runs a batch, and adds its results. `foreign_keys` says whether the release checks them.
+    async fn run(&mut self, node: &Node, batch: &Batch<'_>, foreign_keys: bool) -> Result<()> {
+        let mut response = match batch.foreign_keys.filter(|is_on| *is_on != foreign_keys) {
+            Some(is_on) => send_with_foreign_keys(node, batch.statements, is_on).await?,
+            None => send(node, batch.statements, batch.is_transaction).await?,
+        };
+        let results = response.get_mut("results").and_then(Value::as_array_mut).into_iter().flatten();
+        for ((result, statement), number) in results.zip(batch.statements).zip(batch.first..) {
+            for column in restore_values(node, statement, result).await {
+                let name = &result["columns"][column];
+                self.warnings.push(format!(
+                    "statement {number}: rqlite has converted the values of {name}, so the stored ones may differ. quote() returns those"
+                ));
+            }
+        }
+        self.add(&response, batch.first, batch.statements.len())
+    }
+
     /// Adds rqlite's response to `count` statements, which have succeeded or failed together.
-    fn add(&mut self, response: &Value, count: usize) -> Result<()> {
-        let mut numbered = items(&response["results"]).zip(self.results.len() + 1..);
+    fn add(&mut self, response: &Value, first: usize, count: usize) -> Result<()> {
+        let mut numbered = items(&response["results"]).zip(first..);
         self.error =
             numbered.find_map(|(result, number)| Some(format!("statement {number}: {}", result["error"].as_str()?)));
         let results: Vec<_> = items(&response["results"]).map(result).collect();
@@ -131,12 +201,14 @@ mod tests {
 
     #[test]
     fn only_a_result_for_each_statement_is_a_success() {
-        let (rows, mut answer) =
-            (json!({ "columns": ["a"], "values": [[1]] }), SqlAnswer { results: Vec::new(), error: None });
-        assert!(answer.add(&json!({ "results": [{}] }), 2).is_err());
-        assert!(answer.add(&json!({ "error": "leadership lost" }), 1).is_err());
-        answer.add(&json!({ "results": [rows, {}] }), 2).unwrap();
-        answer.add(&json!({ "results": [{}, { "error": "no such table: b" }] }), 3).unwrap();
+        let (rows, mut answer) = (
+            json!({ "columns": ["a"], "values": [[1]] }),
+            SqlAnswer { results: Vec::new(), error: None, warnings: Vec::new() },
+        );
+        assert!(answer.add(&json!({ "results": [{}] }), 1, 2).is_err());
+        assert!(answer.add(&json!({ "error": "leadership lost" }), 1, 1).is_err());
+        answer.add(&json!({ "results": [rows, {}] }), 1, 2).unwrap();
+        answer.add(&json!({ "results": [{}, { "error": "no such table: b" }] }), 3, 3).unwrap();
         let results = json!([{ "columns": ["a"], "rows": [[1]] }, { "columns": [], "rows": [], "rowsAffected": 0 }]);
         assert_eq!(json!(answer), json!({ "results": results, "error": "statement 4: no such table: b" }));
     }

@@ -1,6 +1,7 @@
 //! `rqchart shell`: rqlite's shell in a running cluster.
 
 use std::io::IsTerminal as _;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use rqchart_live::{PipedInput, Release, SqlAnswer};
@@ -13,13 +14,18 @@ use crate::{output, report};
 
 /// The shell runs in the leader's pod, with its certificates. Without --user, it logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
-#[command(after_help = "With -c, the exit code is 1 if a statement fails. Piped input runs as with -c, unless each of its lines is a dot command or a whole statement: then the exit code is 0 even if one fails.")]
+#[command(
+    after_help = "With -c or -f, the exit code is 1 if a statement fails. Piped input runs as with -c, unless each of its lines is a dot command or a whole statement: then the exit code is 0 even if one fails."
+)]
 pub(crate) struct ShellArgs {
     /// Run this SQL, and print only its rows. It stops at the first statement that fails
-    #[arg(short, long, value_name = "SQL", allow_hyphen_values = true)]
+    #[arg(short, long, value_name = "SQL", allow_hyphen_values = true, group = "sql")]
     command: Option<String>,
-    /// Output format of -c
-    #[arg(short, long, value_enum, default_value_t = Format::Text, requires = "command")]
+    /// Like -c, for a migration or a dump, which may have BEGIN and COMMIT; - reads standard input
+    #[arg(short, long, value_name = "FILE", group = "sql")]
+    file: Option<PathBuf>,
+    /// Output format of -c and -f
+    #[arg(short, long, value_enum, default_value_t = Format::Text, requires = "sql")]
     output: Format,
     #[command(flatten)]
     cluster: ClusterArgs,
@@ -34,7 +40,11 @@ enum Format {
 }
 
 pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
+    let script = args.file.as_deref().map(read_script).transpose()?;
     args.cluster.run_on_release(async |release| {
+        if let Some(sql) = &script {
+            return print(&release.run_script(sql).await?, args.output);
+        }
         if let Some(sql) = &args.command {
             return print(&release.run_sql(sql).await?, args.output);
         }
@@ -48,6 +58,12 @@ pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
     })
 }
 
+fn read_script(file: &Path) -> Result<String, Failure> {
+    let text =
+        if file == Path::new("-") { std::io::read_to_string(std::io::stdin()) } else { std::fs::read_to_string(file) };
+    text.map_err(|error| Failure::new(format!("cannot read {}: {error}", file.display())))
+}
+
 async fn run_piped(release: &Release) -> Result<Verdict, Failure> {
     match PipedInput::read(tokio::io::stdin()).await? {
         PipedInput::Lines(lines) => {
@@ -57,7 +73,9 @@ async fn run_piped(release: &Release) -> Result<Verdict, Failure> {
         PipedInput::Sql(sql) => {
             let answer = release.run_sql(&sql).await?;
             if answer.error.as_ref().is_some_and(|error| error.ends_with("syntax error")) {
-                report::note("not each line is a whole statement, so the input runs as with -c: statements need semicolons, and dot commands don't work");
+                report::note(
+                    "not each line is a whole statement, so the input runs as with -c: statements need semicolons, and dot commands don't work",
+                );
             }
             print(&answer, Format::Text)
         }
@@ -70,6 +88,7 @@ fn print(answer: &SqlAnswer, format: Format) -> Result<Verdict, Failure> {
         Format::Text => answer.results.iter().flat_map(|result| &result.rows).map(line).collect(),
         Format::Json => report::json::indented(answer),
     })?;
+    answer.warnings.iter().for_each(|warning| report::warning(warning));
     let Some(error) = &answer.error else { return Ok(Verdict::Fine) };
     report::failure(&Failure::new(error));
     Ok(Verdict::Findings)

@@ -55,12 +55,15 @@ pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 pub(super) fn pragmas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     const OF_RQLITE: [&str; 4] = ["journal_mode", "synchronous", "wal_autocheckpoint", "wal_checkpoint"];
     let lines = topology.settings.init_sql.text.iter().flat_map(|text| text.lines());
-    let sql = lines.map(|line| line.split("--").next().unwrap_or_default()).collect::<Vec<_>>().join(" ").to_lowercase();
+    let sql =
+        lines.map(|line| line.split("--").next().unwrap_or_default()).collect::<Vec<_>>().join(" ").to_lowercase();
     let pragmas = sql.split(';').map_while(|statement| statement.trim_start().strip_prefix("pragma"));
     let words = pragmas.flat_map(|pragma| pragma.split(|c: char| c != '_' && !c.is_alphanumeric()));
     let names: Vec<_> = words.filter(|word| OF_RQLITE.contains(word)).collect();
     if !names.is_empty() {
-        let message = format!("PRAGMA {} has no effect, because rqlite decides how the file is written", names.join(" and "));
-        findings.push(Diagnostic::warning(Code::UnusedValue, "/initSql/text", message).with_hint("remove it from the SQL"));
+        let message =
+            format!("PRAGMA {} has no effect, because rqlite decides how the file is written", names.join(" and "));
+        findings
+            .push(Diagnostic::warning(Code::UnusedValue, "/initSql/text", message).with_hint("remove it from the SQL"));
     }
 }

@@ -15,7 +15,10 @@ pub(crate) fn cases() -> Vec<Case> {
             json!({ "initSql": { "secretName": "a" }, "backup": { "automatic": { "s3": bucket() } } }),
             vec!["warning contradiction /initSql"],
         ),
-        (json!({ "initSql": { "text": "" }, "backup": { "automatic": { "s3": bucket(), "timestamp": true } } }), vec![]),
+        (
+            json!({ "initSql": { "text": "" }, "backup": { "automatic": { "s3": bucket(), "timestamp": true } } }),
+            vec![],
+        ),
         (
             json!({ "initSql": { "text": "-- a; b\nPRAGMA foreign_keys = ON; pragma main.Synchronous=1;" } }),
             vec!["warning unused-value /initSql/text"],

@@ -23,6 +23,8 @@ pub(super) struct Answer {
     pub(super) is_unreachable: bool,
     /// See [`SeenPod::leader_while_busy`].
     pub(super) leader_while_busy: Option<String>,
+    /// The node, if the request for its state was forbidden.
+    pub(super) forbidding: Option<Node>,
 }
 
 impl Release {
@@ -84,7 +86,7 @@ impl Release {
 
 impl Answer {
     fn failure(error: Error) -> Self {
-        Self { result: Err(error), is_unreachable: false, leader_while_busy: None }
+        Self { result: Err(error), is_unreachable: false, leader_while_busy: None, forbidding: None }
     }
 }
 
@@ -99,7 +101,8 @@ async fn ask_node(node: Node, for_server: Duration) -> Answer {
     if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::NoAnswer && !is_of_forwarding(error)) {
         leader_while_busy = timeout(BRIEF + 5 * delay, node.leader()).await.ok().and_then(Result::ok).flatten();
     }
-    Answer { result: result.map(|state| (node, state)), is_unreachable: false, leader_while_busy }
+    let forbidding = result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Forbidden).then(|| node.clone());
+    Answer { result: result.map(|state| (node, state)), is_unreachable: false, leader_while_busy, forbidding }
 }
 
 fn is_of_forwarding(error: &Error) -> bool {

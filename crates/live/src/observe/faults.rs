@@ -30,7 +30,10 @@ impl Release {
                 }
                 Phase::Failing => fault_in_log(&self.api.end_of_log(self.container_of(&pod.name)).await.ok()?),
                 // Pod 0 itself is Ready for a while, so that Kubernetes creates the others.
-                Phase::Running if pod.name == format!("{}-0", self.voters().name) && seen.pods.iter().any(|it| it.unready.is_some()) => {
+                Phase::Running
+                    if pod.name == format!("{}-0", self.voters().name)
+                        && seen.pods.iter().any(|it| it.unready.is_some()) =>
+                {
                     self.init_log().await.failure().map(Fault::InitSql)
                 }
                 _ => None,

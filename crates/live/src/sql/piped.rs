@@ -69,9 +69,8 @@ fn check_one_meaning(input: &str) -> Result<()> {
         let text = part.iter().map(|(line, _)| *line).collect::<Vec<_>>().join("\n");
         let whole = statements(&text);
         let by_line = part.iter().flat_map(|(line, number)| statements(line).into_iter().map(move |it| (it, number)));
-        let differs = |(index, (one, _)): &(usize, (&str, _))| {
-            whole.get(*index).is_none_or(|other| !words(one).eq(words(other)))
-        };
+        let differs =
+            |(index, (one, _)): &(usize, (&str, _))| whole.get(*index).is_none_or(|other| !words(one).eq(words(other)));
         if let Some((_, (_, number))) = by_line.enumerate().find(differs)
             && whole.iter().all(|statement| is_valid(statement))
         {

@@ -31,6 +31,11 @@ pub(super) fn words(mut statement: &str) -> impl Iterator<Item = &str> {
     tokens.filter(|token| is_word(token))
 }
 
+/// Whether a statement has one of some keywords.
+pub(super) fn has_word(statement: &str, keywords: &[&str]) -> bool {
+    words(statement).any(|word| begins_with(word, keywords))
+}
+
 fn is_word(token: &str) -> bool {
     !(token.trim().is_empty() || token.starts_with("--") || token.starts_with("/*"))
 }

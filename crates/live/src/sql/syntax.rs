@@ -13,7 +13,8 @@ pub(super) fn is_valid(statement: &str) -> bool {
     }
     let mut error = parse(&statement, "");
     // CREATE TRIGGER and ALTER TABLE look their table up before the parser has read the rest.
-    if let Some(table) = error.strip_prefix("no such table: ").filter(|_| begins_with(&statement, &["create", "alter"])) {
+    if let Some(table) = error.strip_prefix("no such table: ").filter(|_| begins_with(&statement, &["create", "alter"]))
+    {
         let table = table.strip_prefix("main.").unwrap_or(table).replace('"', "\"\"");
         let is_view = words(&statement).take(9).any(|word| word.eq_ignore_ascii_case("instead"));
         let kind = if is_view { "VIEW" } else { "TABLE" };

@@ -56,14 +56,19 @@ impl Writer {
         let silent = |_| Error::no_answer(&node.pod);
         let mut connection = timeout(PATIENCE, node.connect()).await.map_err(silent)??;
         if self.log().acknowledged.is_empty() {
-            timeout(PATIENCE, connection.execute(&format!("CREATE TABLE IF NOT EXISTS {TABLE} (id INTEGER PRIMARY KEY)")))
-                .await
-                .map_err(silent)??;
+            timeout(
+                PATIENCE,
+                connection.execute(&format!("CREATE TABLE IF NOT EXISTS {TABLE} (id INTEGER PRIMARY KEY)")),
+            )
+            .await
+            .map_err(silent)??;
         }
         for _ in 0..ROWS_PER_NODE {
             self.log().last_id += 1;
             let id = self.log().last_id;
-            timeout(PATIENCE, connection.execute(&format!("INSERT INTO {TABLE} VALUES ({id})"))).await.map_err(silent)??;
+            timeout(PATIENCE, connection.execute(&format!("INSERT INTO {TABLE} VALUES ({id})")))
+                .await
+                .map_err(silent)??;
             self.log().acknowledged.insert(id);
             sleep(PAUSE).await;
         }
