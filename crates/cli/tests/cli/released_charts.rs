@@ -106,7 +106,7 @@ fn fixed_fields(workdir: &Workdir, flags: &str) -> String {
     assert_eq!(run.code, 0, "{run}");
     let mut fields = BTreeSet::new();
     for document in serde_yaml::Deserializer::from_str(run.stdout()) {
-        let mut object = Value::deserialize(document).unwrap();
+        let mut object = Value::deserialize(document).expect("manifests are YAML");
         object.sort_all_objects();
         for (kind, keys) in FIXED_FIELDS.iter().filter(|(kind, _)| object["kind"] == *kind) {
             let name = &object["metadata"]["name"];
