@@ -174,7 +174,7 @@ fn edit(before: &[Account], edits: &[UserEdit]) -> Result<Vec<Account>> {
                 match account {
                     Some(account) => account.1 = granted,
                     None => {
-                        accounts.push((Login::new(name, if name == "*" { "" } else { password.as_str() }), granted))
+                        accounts.push((Login::new(name, if name == "*" { "" } else { password.as_str() }), granted));
                     }
                 }
             }
