@@ -130,7 +130,9 @@ impl ConnectionArgs {
             conflicts.push("This command refuses to guess, so nothing was done".to_owned());
             return Err(Failure::list(&conflicts));
         }
-        conflicts.iter().for_each(|conflict| report::warning(conflict));
+        for conflict in &conflicts {
+            report::warning(conflict);
+        }
         Ok(())
     }
 }

@@ -181,7 +181,7 @@ impl Translation<'_> {
                 self.refusals.push("show prints only the built-in chart. Leave the chart out".to_owned());
             }
             ("test", 0) => {
-                self.refusals.push("test takes no release. To check a running one, use rqchart status".to_owned())
+                self.refusals.push("test takes no release. To check a running one, use rqchart status".to_owned());
             }
             ("", 0) if ["repo", "registry", "dependency", "dep", "pull", "search"].contains(&&*text) => {
                 self.refusals
