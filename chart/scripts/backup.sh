@@ -11,6 +11,7 @@ log=/tmp/try.log
 
 fail() {
   echo "backup.sh: $*; earlier copies stay" >&2
+  [ ! -w /dev/termination-log ] || echo "backup.sh: $*" >/dev/termination-log # `rqchart status` shows it
   rm -f "$folder/.$NAME".*.part
   exit 1
 }
@@ -19,8 +20,11 @@ fail() {
 told() {
   text=$1 command=$2
   shift 2
-  answer=$(echo "$command" | "$@" 2>&1) || return 1
-  case $answer in *"$text"*) ;; *) return 1 ;; esac
+  if answer=$(echo "$command" | "$@" 2>&1); then
+    case $answer in *"$text"*) return 0 ;; esac
+  fi
+  case $answer in *'ERR! '*) answer=$(echo "$answer" | sed -n 's/.*ERR! //p') ;; esac # without the shell's greeting
+  return 1
 }
 
 # own: runs rqlite's shell on the local test node.

@@ -2,6 +2,7 @@
 //!
 //! - `backup.sh` keeps only copies that can be restored.
 //! - `upload.sh` keeps the newest copies in a bucket ([`upload`]).
+//! - Only a whole copy counts, and no Secret reaches a log ([`remotes`]).
 //! - A new cluster starts with the data that another one uploaded to S3.
 //! - The SQL for the first start replaces no upload, and its errors show no secret ([`init`]).
 //! - Stores that refuse, are slow or lose the connection cost no earlier backup ([`faults`]).
@@ -16,6 +17,7 @@ mod faults;
 mod gcs;
 mod init;
 mod relay;
+mod remotes;
 mod seaweed;
 mod store;
 mod upload;
@@ -23,7 +25,7 @@ mod upload;
 use std::fs;
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::thread::{self, sleep};
@@ -99,6 +101,7 @@ impl Job {
         for (path, text) in Chart::embedded().scripts() {
             let text = text
                 .replace("/tmp/", &format!("{here}/tmp/"))
+                .replace("/dev/termination-log", &format!("{here}/termination-log"))
                 .replace("=/backups", &format!("={here}/backups"))
                 .replace("/etc/rqlite-", &format!("{here}/etc/rqlite-"))
                 .replace("port=4001", &format!("port={}", self.pod.port()))
@@ -190,6 +193,30 @@ fn old_copies_stay_if_there_is_no_new_one() {
     job.add_files(&OLD);
     let output = job.run(1);
     assert!(!output.status.success() && text(&output).contains("no copy"), "{}", text(&output));
+    assert_eq!(job.files(), OLD);
+}
+
+#[test]
+fn a_full_volume_costs_no_copy_and_the_pod_says_why() {
+    let Some(rqlited) = or_skip(programs::rqlited()) else { return };
+    let node = start_leader();
+    node.execute("CREATE TABLE t AS SELECT randomblob(100000)");
+    let Some(job) = Job::new(&rqlited, node.address) else { return };
+    job.add_files(&OLD);
+    let (shell, real) = (job.path("bin/rqlite"), job.path("bin/rqlite").canonicalize().unwrap());
+    for program in [&shell, &job.path("bin/sleep")] {
+        fs::remove_file(program).unwrap();
+    }
+    for (program, lines) in
+        [(shell, format!("ulimit -f 8; exec {} \"$@\"", real.display())), (job.path("bin/sleep"), String::new())]
+    {
+        fs::write(&program, format!("#!/bin/sh\n{lines}\n")).unwrap();
+        fs::set_permissions(program, fs::Permissions::from_mode(0o755)).unwrap();
+    }
+    fs::write(job.path("termination-log"), "").unwrap();
+    assert!(!job.run(1).status.success());
+    let cause = fs::read_to_string(job.path("termination-log")).unwrap();
+    assert!(cause.starts_with("backup.sh: no copy") && cause.contains("file too large"), "{cause}");
     assert_eq!(job.files(), OLD);
 }
 

@@ -17,7 +17,8 @@ use super::relay::{Network, Relay};
 use super::{Job, start, start_leader, store, text};
 
 /// The programs that `upload.sh` uses, besides rclone.
-const APPLETS: [&str; 9] = ["busybox", "cmp", "gunzip", "gzip", "od", "sed", "sh", "sort", "tr"];
+const APPLETS: [&str; 14] =
+    ["awk", "busybox", "cmp", "cut", "grep", "gunzip", "gzip", "od", "sed", "sh", "sort", "tail", "tee", "tr"];
 
 /// Copies that earlier jobs uploaded.
 pub(crate) const OLD: [&str; 3] = [
@@ -53,6 +54,12 @@ impl Uploader {
 
     /// The same, for a store that runs already.
     pub(crate) fn for_store(endpoint: String) -> Option<Self> {
+        let uploader = Self::for_values(&values(&endpoint))?;
+        Some(Self { endpoint, ..uploader })
+    }
+
+    /// The same, for any store.
+    pub(crate) fn for_values(values: &Value) -> Option<Self> {
         let busybox = or_skip(programs::busybox())?.canonicalize().unwrap();
         let rclone = or_skip(programs::find("RCLONE", "rclone"))?.canonicalize().unwrap();
         let folder = TempDir::new().unwrap();
@@ -60,13 +67,13 @@ impl Uploader {
         for applet in APPLETS {
             symlink(&busybox, folder.path().join("bin").join(applet)).unwrap();
         }
-        let uploader = Self { folder, rclone, variables: variables(&endpoint), endpoint, _server: None };
+        let uploader = Self { folder, rclone, variables: variables(values), endpoint: String::new(), _server: None };
         uploader.wrap_rclone("");
         Some(uploader)
     }
 
     /// Lets rclone run these lines of a shell script first.
-    fn wrap_rclone(&self, lines: &str) {
+    pub(crate) fn wrap_rclone(&self, lines: &str) {
         let program = self.folder.path().join("bin/rclone");
         let text = format!("#!/bin/sh\n{lines}\nexec {} \"$@\"\n", self.rclone.display());
         fs::write(&program, text).unwrap();
@@ -77,7 +84,11 @@ impl Uploader {
         let mut command = Command::new(program);
         command.env_clear().env("PATH", self.folder.path().join("bin")).stdin(Stdio::null());
         command.envs(self.variables.iter().map(|(name, value)| (name, value)));
-        command.envs([("RCLONE_RETRIES", "1"), ("RCLONE_LOW_LEVEL_RETRIES", "1")]);
+        command.envs([
+            ("RCLONE_RETRIES", "1"),
+            ("RCLONE_LOW_LEVEL_RETRIES", "1"),
+            ("AWS_EC2_METADATA_DISABLED", "true"),
+        ]);
         command
     }
 
@@ -108,12 +119,52 @@ impl Uploader {
 
     /// Uploads the copy in a folder, and keeps this many.
     pub(crate) fn run(&self, backups: &Path, keep: u32) -> Output {
-        let script = self.folder.path().join("upload.sh");
+        self.script(backups, keep).output().unwrap()
+    }
+
+    pub(crate) fn script(&self, backups: &Path, keep: u32) -> Command {
+        let here = self.folder.path();
         let chart = Chart::embedded();
         let (_, text) = chart.scripts().find(|(name, _)| *name == "upload.sh").unwrap();
-        fs::write(&script, text.replace("/backups", backups.to_str().unwrap())).unwrap();
+        let text = text.replace("/backups", backups.to_str().unwrap());
+        let text = text.replace("/etc/rqlite-remote", here.join("secret").to_str().unwrap());
+        fs::write(here.join("upload.sh"), text.replace("/dev/termination-log", here.join("message").to_str().unwrap()))
+            .unwrap();
+        fs::write(here.join("message"), "").unwrap();
+        let mut command = self.command(&here.join("bin/sh"));
+        command.arg(here.join("upload.sh")).env("KEEP", keep.to_string());
+        command
+    }
+
+    /// Returns what the last run has written into the status of its pod.
+    pub(crate) fn termination_message(&self) -> String {
+        fs::read_to_string(self.folder.path().join("message")).unwrap()
+    }
+
+    /// Returns the copies that `backup --list` and `restore` see after a run.
+    pub(crate) fn listed(&self) -> Vec<String> {
         let mut command = self.command(&self.folder.path().join("bin/sh"));
-        command.arg(script).env("KEEP", keep.to_string()).output().unwrap()
+        command.args(["-c", include_str!("../../crates/live/src/scheduled/copies.sh")]);
+        let output = command.arg(self.folder.path().join("x")).arg("list").output().unwrap();
+        assert!(output.status.success(), "{}", text(&output));
+        let lines = String::from_utf8(output.stdout).unwrap();
+        let mut names: Vec<_> = lines.lines().filter_map(|line| Some(line.split_once(';')?.1.to_owned())).collect();
+        names.sort();
+        names
+    }
+
+    pub(crate) fn set(&mut self, variable: &str, value: &str) {
+        self.variables.push((variable.to_owned(), value.to_owned()));
+    }
+
+    /// Replaces the keys of the remote's Secret.
+    pub(crate) fn set_secret(&self, keys: &[(&str, &str)]) {
+        let folder = self.folder.path().join("secret");
+        _ = fs::remove_dir_all(&folder);
+        fs::create_dir(&folder).unwrap();
+        for (key, content) in keys {
+            fs::write(folder.join(key), content).unwrap();
+        }
     }
 }
 
@@ -126,8 +177,8 @@ fn values(endpoint: &str) -> Value {
 }
 
 /// Returns the variables of the rendered container, as a kubelet sets them.
-fn variables(endpoint: &str) -> Vec<(String, String)> {
-    let job = object(&render(&values(endpoint)), "CronJob", "rqdb-backup");
+fn variables(values: &Value) -> Vec<(String, String)> {
+    let job = object(&render(values), "CronJob", "rqdb-backup");
     let container = &job["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0];
     let value = |variable: &Value| match variable["value"].as_str() {
         Some(value) => value.replace("$(NAMESPACE)", "default"),
@@ -229,7 +280,13 @@ fn earlier_copies_stay_in_the_bucket_if_a_step_fails() {
     uploader.wrap_rclone("[ $1 != deletefile ] || exit 1");
     let output = uploader.run(copy.path(), 1);
     assert!(!output.status.success() && text(&output).contains("is safe"), "{}", text(&output));
-    assert_eq!(uploader.names().len(), OLD.len() + 1);
+    // Keys that may not delete still add copies that count.
+    assert_eq!(uploader.listed(), [OLD[0], OLD[1], OLD[2], NEW]);
+    uploader.wrap_rclone("");
+    fs::rename(copy.path().join("rqdb-20260102T020000Z.sqlite"), copy.path().join("rqdb-20260103T020000Z.sqlite"))
+        .unwrap();
+    assert!(uploader.run(copy.path(), 1).status.success());
+    assert_eq!(uploader.names(), [NEW.replace("0102", "0103")]);
 }
 
 #[test]

@@ -77,14 +77,14 @@ fn copies_in_a_bucket_are_listed_and_read_with_rclone() {
     for name in [own, other_namespace, longer_name, "notes"] {
         fs::write(bucket.path().join(name), "rows").unwrap();
     }
+    let programs = tempfile::tempdir().unwrap();
+    std::os::unix::fs::symlink(rclone.canonicalize().unwrap(), programs.path().join("rclone")).unwrap();
+    let path = format!("{}:{}", programs.path().display(), std::env::var("PATH").unwrap());
     let run = |arguments: &[&str]| {
-        let script = concat!(
-            "rclone() { command \"$RCLONE\" \"$@\"; }\n",
-            include_str!("../../crates/live/src/scheduled/copies.sh")
-        );
+        let script = include_str!("../../crates/live/src/scheduled/copies.sh");
         let mut shell = Command::new("sh");
         shell.args(["-c", script, concat!(env!("CARGO_MANIFEST_DIR"), "/../chart/scripts/x")]).args(arguments);
-        shell.env("RCLONE", &rclone).env("NAME", "rqdb").env("NAMESPACE", "db").env("FOLDER", bucket.path());
+        shell.env("PATH", &path).env("NAME", "rqdb").env("NAMESPACE", "db").env("FOLDER", bucket.path());
         stdout(&shell.output().unwrap())
     };
     run(&["keep", own]);

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Reaches the scheduled copies from a container of the backup job.
-# `list` prints how the names of this release's copies begin, and then SIZE;NAME for the copies of all releases.
+# `list` prints how the names of this release's copies begin, and then SIZE;NAME for the whole copies of all releases.
 # `read NAME` prints a copy, and `keep NAME` protects it and the older ones from the job.
 set -eu
 time='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z'
@@ -11,7 +11,12 @@ if [ -n "${FOLDER-}" ]; then
   list:*)
     echo "$NAME.$NAMESPACE"
     # Exit code 3 means that the folder doesn't exist yet.
-    rclone lsf --files-only --format sp --include "/*-$time.sqlite.gz{,.bin}" "$FOLDER/" || [ $? = 3 ]
+    files=$(rclone lsf --files-only --format sp --include "/*-$time.sqlite.gz{,.bin}{,.rqchart-part,.rqchart-whole}" "$FOLDER/") || [ $? = 3 ]
+    # upload.sh marks an unfinished upload with these files.
+    echo "$files" | awk -F ';' '{ size[$2] = $1 } END {
+      for (name in size) if (name ~ /\.(gz|bin)$/ && (!((name ".rqchart-part") in size) || (name ".rqchart-whole") in size))
+        print size[name] ";" name
+    }'
     ;;
   read:*.bin)
     : "${ENCRYPTION_KEY:?the copy is encrypted: set backup.scheduled.encryption}"
