@@ -498,7 +498,7 @@ backup:
     keep: 7
     # Keeps backups in a bucket of Amazon S3 or a compatible store, not on a volume.
     s3: null
-    # Keeps backups in any other store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV
+    # Keeps backups in another store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV
     # or B2.
     remote: null
     # Encrypts each copy for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends

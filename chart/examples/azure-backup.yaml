@@ -7,7 +7,7 @@ backup:
   scheduled:
     schedule: "0 2 * * *"
     keep: 14
-    # Any store of rclone works like this: https://rclone.org/overview/
+    # Other stores of rclone work like this: https://rclone.org/overview/
     remote:
       type: azureblob
       path: backups/rqlite # the container, and a folder in it

@@ -30,6 +30,8 @@ pub mod metrics;
 pub mod picture;
 pub mod plan;
 pub mod quorum;
+#[doc(hidden)] // for the other crates
+pub mod rclone;
 pub mod release;
 pub mod rqlited;
 pub mod rules;

@@ -114,6 +114,8 @@ pub mod input;
 #[doc(hidden)]
 pub mod origins;
 #[doc(hidden)]
+pub mod schedule;
+#[doc(hidden)]
 pub mod uploads;
 #[doc(hidden)]
 pub use {render::context, yaml_writer::yaml_string};

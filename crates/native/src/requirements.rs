@@ -1,7 +1,9 @@
 //! What must be in a cluster before manifests are applied: Secrets, classes, issuers, buckets and other objects that they use
 //! but don't contain.
 
-use std::collections::BTreeSet;
+mod store;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::plan::quoted;
 use rqchart_core::topology::OPTIONAL_APIS;
@@ -11,6 +13,7 @@ use serde_json::Value;
 
 use crate::Manifest;
 use crate::objects::{list, release_namespace, text};
+use store::StoreSecret;
 
 /// An object or a bucket that must exist before the manifests are applied.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -45,35 +48,67 @@ pub struct Requirement {
 /// assert_eq!((&*found[0].kind, &*found[0].name), ("StorageClass", "fast"));
 /// ```
 pub fn find(manifests: &[Manifest]) -> Vec<Requirement> {
-    let mut search = Search { manifests, issued: issued_secrets(manifests), found: Vec::new() };
+    let mut search =
+        Search { manifests, issued: issued_secrets(manifests), found: Vec::new(), extras: BTreeMap::new() };
     let namespace = release_namespace(manifests);
     search.add("Namespace", namespace.filter(|name| *name != "default"), "all objects of the release", &[]);
     for manifest in manifests {
         search.read(manifest);
     }
     for requirement in &mut search.found {
-        requirement.command = requirement.create_command(namespace);
+        let extras = search.extras.get(&requirement.name).filter(|_| requirement.kind == "Secret");
+        requirement.command = match extras {
+            Some(extras) => extras.create_command(requirement, namespace),
+            None => requirement.create_command(namespace),
+        };
     }
     search.found
 }
 
+/// What the command for a Secret of scheduled backups needs besides the required keys.
+#[derive(Default)]
+struct Extras {
+    usual_keys: Vec<&'static str>,
+    encryption_key: Option<String>,
+}
+
+impl Extras {
+    /// Reads all values from files, because private keys and host keys have several lines.
+    fn create_command(&self, secret: &Requirement, namespace: Option<&str>) -> Option<String> {
+        let mut keys: BTreeSet<_> = secret.keys.iter().map(String::as_str).chain(self.usual_keys.clone()).collect();
+        let random = self.encryption_key.as_deref().and_then(|key| keys.take(key));
+        let (first, flag) = random.map(|key| store::random_key(&secret.name, key)).unzip();
+        let flags: Vec<_> = keys.iter().map(|key| format!("--from-file={}", quoted(key))).chain(flag).collect();
+        let create = secret.kubectl_create("secret generic", namespace, &flags.join(" "));
+        (!flags.is_empty()).then(|| first.into_iter().chain([create]).collect::<Vec<_>>().join("\n"))
+    }
+}
+
 impl Requirement {
-    fn create_command(&self, namespace: Option<&str>) -> Option<String> {
+    fn kubectl_create(&self, kind: &str, namespace: Option<&str>, flags: &str) -> String {
         // Names may come from a link of a stranger, and Kubernetes hasn't checked them yet.
-        let name = quoted(&self.name);
-        let flags = namespace.map_or_else(String::new, |namespace| format!(" --namespace {}", quoted(namespace)));
-        let secret = |kind: &str, files: &str| format!("kubectl create secret {kind} {name}{flags} {files}");
+        let namespace = namespace.map_or_else(String::new, |namespace| format!(" --namespace {}", quoted(namespace)));
+        format!("kubectl create {kind} {}{namespace} {flags}", quoted(&self.name))
+    }
+
+    fn create_command(&self, namespace: Option<&str>) -> Option<String> {
+        let secret = |kind: &str, files: &str| self.kubectl_create(&format!("secret {kind}"), namespace, files);
         let keys: Vec<_> = self.keys.iter().map(String::as_str).collect();
         let list =
             |prefix: &str| keys.iter().map(|key| format!("{prefix}{}", quoted(key))).collect::<Vec<_>>().join(" ");
         Some(match (self.kind.as_str(), &*keys) {
-            ("Namespace", _) => format!("kubectl create namespace {name}"),
+            ("Namespace", _) => format!("kubectl create namespace {}", quoted(&self.name)),
+            ("ConfigMap", [_]) if self.purpose == FIRST_SQL => {
+                self.kubectl_create("configmap", namespace, &list("--from-file="))
+            }
             ("Secret", keys) if keys.is_empty() || keys.contains(&USERS_FILE) => return None,
             ("Secret", [".dockerconfigjson"]) => {
                 secret("generic", "--type=kubernetes.io/dockerconfigjson --from-file=.dockerconfigjson=config.json")
             }
             ("Secret", ["tls.crt", "tls.key"]) => secret("tls", "--cert=tls.crt --key=tls.key"),
-            ("Secret", keys) if keys.iter().any(|key| key.contains('.')) => secret("generic", &list("--from-file=")),
+            ("Secret", keys) if self.purpose == FIRST_SQL || keys.iter().any(|key| key.contains('.')) => {
+                secret("generic", &list("--from-file="))
+            }
             // `read -s` is in bash and zsh. Their `printf` is built in, so no process has a value as its argument.
             ("Secret", _) => format!(
                 "for key in {}; do\n  \
@@ -105,7 +140,18 @@ const API: &str = "API";
 
 /// The key of a Secret with users. `rqchart users` creates such a Secret.
 const USERS_FILE: &str = "users.json";
-const BACKUPS: &str = "backups";
+/// The purpose of a bucket for backups, and of its credentials.
+#[doc(hidden)] // for `status`
+pub const BACKUPS: &str = "backups";
+/// The purpose of the Secret with the encryption key.
+#[doc(hidden)]
+pub const ENCRYPTION: &str = "the key that encrypts backups. Keep its file outside of the cluster, too: nobody can read the \
+                              backups without it. To read existing backups, use their key";
+/// The volume with the SQL of `initSql`. It is optional, because only a new cluster needs it.
+#[doc(hidden)] // for `apply`
+pub const FIRST_SQL_VOLUME: &str = "init-sql";
+const FIRST_SQL: &str = "the SQL that a new cluster starts with (initSql)";
+const KEY_VARIABLE: &str = "ENCRYPTION_KEY";
 const RESTORE: &str = "the backup that the cluster starts with";
 
 /// Returns what one of the chart's own volumes is for, and the files that it needs.
@@ -116,6 +162,7 @@ fn volume_use(volume: &str) -> Option<(&'static str, &'static [&'static str])> {
         "client-tls" => ("certificate for clients (TLS)", CERTIFICATE),
         "node-tls" => ("certificate for the nodes (TLS)", CERTIFICATE),
         "backup-key" | "remote" => (BACKUPS, &[]),
+        FIRST_SQL_VOLUME => (FIRST_SQL, &[]),
         "restore-key" => (RESTORE, &[]),
         _ => return None,
     })
@@ -123,13 +170,8 @@ fn volume_use(volume: &str) -> Option<(&'static str, &'static [&'static str])> {
 
 /// Returns what one of the chart's own environment variables is for.
 fn variable_use(variable: &str) -> Option<&'static str> {
-    if variable.starts_with("RQCHART_RESTORE_") {
-        return Some(RESTORE);
-    }
-    ["RQCHART_BACKUP_", "RCLONE_S3_", "ENCRYPTION_KEY"]
-        .iter()
-        .any(|prefix| variable.starts_with(prefix))
-        .then_some(BACKUPS)
+    let uses = [("RQCHART_RESTORE_", RESTORE), ("RQCHART_BACKUP_", BACKUPS), ("RCLONE_S3_", BACKUPS)];
+    uses.into_iter().find(|(prefix, _)| variable.starts_with(prefix)).map(|(_, purpose)| purpose)
 }
 
 struct Search<'a> {
@@ -137,6 +179,8 @@ struct Search<'a> {
     /// The Secrets that cert-manager creates.
     issued: BTreeSet<&'a str>,
     found: Vec<Requirement>,
+    /// By the name of a Secret.
+    extras: BTreeMap<String, Extras>,
 }
 
 fn issued_secrets(manifests: &[Manifest]) -> BTreeSet<&str> {
@@ -196,6 +240,9 @@ impl Search<'_> {
         for secret in list(spec, "/imagePullSecrets") {
             self.add("Secret", text(secret, "/name"), "the image registry", &[".dockerconfigjson"]);
         }
+        if manifest.kind == "CronJob" && !manifest.is_extra() {
+            self.read_backup_job(spec);
+        }
         for volume in list(spec, "/volumes") {
             self.add("PersistentVolumeClaim", text(volume, "/persistentVolumeClaim/claimName"), &user, &[]);
             let (purpose, keys) = volume_use(text(volume, "/name").unwrap_or_default()).unwrap_or((&user, &[]));
@@ -220,9 +267,27 @@ impl Search<'_> {
         }
     }
 
+    /// Adds the encryption key and the Secret of the store. If they share a Secret, the warning about the key matters more.
+    fn read_backup_job(&mut self, pod: &Value) {
+        let uploaders = list(pod, "/containers").filter(|container| container["name"] == "upload");
+        let mut variables = uploaders.flat_map(|container| list(container, "/env"));
+        let key =
+            variables.find(|variable| variable["name"] == KEY_VARIABLE).map(|it| &it["valueFrom"]["secretKeyRef"]);
+        if let Some((name, key)) = key.and_then(|source| text(source, "/name").zip(text(source, "/key"))) {
+            self.add("Secret", Some(name), ENCRYPTION, &[key]);
+            self.extras.entry(name.to_owned()).or_default().encryption_key = Some(key.to_owned());
+        }
+        let name =
+            list(pod, "/volumes").find(|it| it["name"] == "remote").and_then(|it| text(it, "/secret/secretName"));
+        if let Some((name, StoreSecret { purpose, required, usual })) = name.zip(StoreSecret::find(pod)) {
+            self.add("Secret", Some(name), &purpose, &required.iter().map(String::as_str).collect::<Vec<_>>());
+            self.extras.entry(name.to_owned()).or_default().usual_keys = usual;
+        }
+    }
+
     /// Adds the object of a volume or variable, which names one key, some keys or none.
     fn add_source(&mut self, source: &Value, kind: &str, purpose: &str, usual_keys: &[&str]) {
-        if source["optional"] == true {
+        if source["optional"] == true && purpose != FIRST_SQL {
             return;
         }
         let name = text(source, "/secretName").or(text(source, "/name"));
@@ -252,108 +317,4 @@ impl Search<'_> {
 }
 
 #[cfg(test)]
-mod tests {
-    use rqchart_core::release::{KubeVersion, Release};
-    use serde_json::{Value, json};
-
-    use super::*;
-    use crate::{Chart, Renderer, objects};
-
-    fn found(values: &Value) -> Vec<(String, String, String, Vec<String>)> {
-        let release = Release::new("rqdb", "db", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
-        let rendering = Renderer::new(Chart::embedded()).unwrap().render(values, &release).unwrap();
-        let manifests = objects::parse(&rendering.documents).unwrap();
-        assert!(!manifests.is_empty(), "{:?}", rendering.diagnostics);
-        let found = find(&manifests).into_iter().filter(|one| one.kind != "Namespace");
-        found.map(|one| (one.kind, one.name, one.purpose, one.keys)).collect()
-    }
-
-    fn one(kind: &str, name: &str, purpose: &str, keys: &[&str]) -> (String, String, String, Vec<String>) {
-        let keys = keys.iter().map(|key| (*key).to_owned()).collect();
-        (kind.to_owned(), name.to_owned(), purpose.to_owned(), keys)
-    }
-
-    #[test]
-    fn the_default_cluster_needs_nothing() {
-        assert_eq!(found(&json!({})), []);
-    }
-
-    #[test]
-    fn secrets_are_listed_once_with_all_their_keys() {
-        let s3 = json!({ "bucket": "copies", "path": "db", "credentialsSecret": { "name": "s3" } });
-        let values = json!({
-            "auth": { "existingSecret": "people" },
-            "backup": { "automatic": { "s3": s3 }, "scheduled": { "schedule": "@daily" } },
-        });
-        let expected = [
-            one("Bucket", "copies", "backups", &[]),
-            one("Secret", "people", "users and passwords", &["users.json", "probe-password", "member-password"]),
-            one("Secret", "s3", "backups", &["access-key-id", "secret-access-key"]),
-        ];
-        assert_eq!(found(&values), expected);
-    }
-
-    #[test]
-    fn the_bucket_of_scheduled_backups_needs_its_keys() {
-        let s3 = json!({ "bucket": "copies", "folder": "a/b", "credentialsSecret": { "name": "s3" } });
-        let values = json!({ "backup": { "scheduled": { "schedule": "@daily", "s3": s3 } } });
-        let mut found = found(&values);
-        found.sort();
-        let keys = ["access-key-id", "secret-access-key"];
-        assert_eq!(found, [one("Bucket", "copies", "backups", &[]), one("Secret", "s3", "backups", &keys)]);
-    }
-
-    #[test]
-    fn commands_take_secrets_from_files_or_the_terminal_and_never_as_arguments() {
-        let requirement = |kind: &str, keys: &[&str]| Requirement {
-            kind: kind.to_owned(),
-            name: "a".to_owned(),
-            purpose: String::new(),
-            keys: keys.iter().map(|key| (*key).to_owned()).collect(),
-            command: None,
-        };
-        let command = |kind, keys: &[&str]| requirement(kind, keys).create_command(Some("db"));
-        assert_eq!(command("Namespace", &[]).unwrap(), "kubectl create namespace a");
-        assert_eq!(
-            command("Secret", &["tls.crt", "tls.key", "ca.crt"]).unwrap(),
-            "kubectl create secret generic a --namespace db --from-file=tls.crt --from-file=tls.key --from-file=ca.crt"
-        );
-        assert_eq!(
-            command("Secret", &["tls.crt", "tls.key"]).unwrap(),
-            "kubectl create secret tls a --namespace db --cert=tls.crt --key=tls.key"
-        );
-        assert_eq!(command("Secret", &["users.json", "probe-password"]), None);
-        let asking = command("Secret", &["access-key-id", "a; b"]).unwrap();
-        assert!(asking.starts_with("for key in access-key-id 'a; b'; do\n"), "{asking}");
-        assert!(asking.ends_with("| kubectl create secret generic a --namespace db --from-env-file=/dev/stdin"));
-    }
-
-    #[test]
-    fn commands_name_the_namespace_default_too_because_the_context_may_have_another() {
-        let rendered = crate::render("tls: { client: { secretName: cert } }", &crate::Target::new("rqdb", "default"));
-        let found = find(&rendered.unwrap().objects());
-        assert!(found[0].command.as_ref().unwrap().contains(" cert --namespace default "), "{found:?}");
-    }
-
-    #[test]
-    fn what_others_create_is_not_asked_of_the_user() {
-        let issuer = json!({ "name": "internal", "kind": "ClusterIssuer" });
-        let values = json!({
-            "tls": { "client": { "issuer": issuer } },
-            "storage": { "storageClassName": "fast" },
-            "ingress": { "className": "nginx", "hosts": [{ "host": "db.example.com" }], "tls": [{ "secretName": "cert" }] },
-        });
-        let expected = [
-            one("StorageClass", "fast", "volumes", &[]),
-            one("API", "cert-manager.io/v1", "cert-manager", &[]),
-            one("ClusterIssuer", "internal", "certificates", &[]),
-            one("IngressClass", "nginx", "the Ingress", &[]),
-            one("Secret", "cert", "certificate of the Ingress", &["tls.crt", "tls.key"]),
-        ];
-        let mut found = found(&values);
-        found.sort();
-        let mut expected = expected.to_vec();
-        expected.sort();
-        assert_eq!(found, expected);
-    }
-}
+mod tests;

@@ -8,6 +8,7 @@ mod bugs;
 mod codes;
 mod glue;
 mod metrics;
+mod rclone;
 mod readme;
 mod schema;
 mod types;
@@ -22,6 +23,7 @@ use rqchart_core::schema::{Dialect, Reference, generate};
 const HELP: &str = "\
 codegen                    write all files that are generated from Rust types
 codegen --check            fail if one of them is not up to date
+codegen rclone PROGRAM     write the table of the stores that this rclone has
 codegen about FILE         write what the page shows before its engine runs
 codegen glue WASM DIR      write the JavaScript glue of the wasm file";
 
@@ -31,6 +33,7 @@ fn main() -> ExitCode {
     let result = match args.as_slice() {
         [] => write(),
         ["--check"] => check(),
+        ["rclone", program] => rclone::write(program),
         ["about", file] => about::write(file),
         ["glue", wasm, folder] => glue::write(wasm, folder),
         _ => Err(HELP.to_owned()),

@@ -168,7 +168,31 @@ pub(super) const WARNINGS: &[Row] = &[
         "This version of rqlite has known bugs that can affect data, and that the chart can't prevent.",
         "Most of them need a certain feature or statement. See which concern you: docs/rqlite-bugs.md.",
     ),
-    ("backup-failed", "The last job of backup.scheduled has failed.", "`rqchart backup --job` runs it again."),
+    (
+        "backup-failed",
+        "The last job of backup.scheduled has failed, or its pod can't start.",
+        "Correct the cause. `rqchart backup --job` runs it again.",
+    ),
+    (
+        "backup-missed",
+        "The CronJob of backup.scheduled hasn't started a job for longer than its schedule allows.",
+        "Read the CronJob's events, and delete a job that hangs. `rqchart backup --job` makes a backup now.",
+    ),
+    (
+        "backup-claim-lost",
+        "The PersistentVolumeClaim with the scheduled backups is gone, or is being deleted.",
+        "Save the database with `rqchart backup -o FILE`. Then apply the release again, or create the claim of existingClaim.",
+    ),
+    (
+        "backup-secret-missing",
+        "A Secret with the credentials of a store or with the encryption key is missing, or lacks a key.",
+        "Create it again. Earlier backups open only with the encryption key that they were made with.",
+    ),
+    (
+        "upload-failed",
+        "The leader can't upload the backups of backup.automatic.",
+        "Correct the bucket, its credentials or the network policy. Pods read new credentials only when they restart.",
+    ),
     (
         "backup-disk",
         "The backup job needs more local disk for its copies of the database than it requests. A node may evict it, and GKE Autopilot does.",

@@ -1,10 +1,17 @@
 //! Rules about stores of rclone, and about encrypted copies.
 
-use crate::diagnostic::{Code, Diagnostic, pointer};
-use crate::settings::Text;
+use crate::diagnostic::{Code, Diagnostic, closest, pointer};
+use crate::rclone::{Backend, SECRET_FOLDER};
+use crate::settings::{Remote, Text};
 use crate::topology::Topology;
 
 const REMOTE: &str = "/backup/scheduled/remote";
+
+/// The message and the hint for a secret among the options.
+const VISIBLE_SECRET: (&str, &str) = (
+    "this is a secret, and everyone who can read the CronJob would see it",
+    "make it a key of the Secret in secretName",
+);
 
 /// The options of rclone's common stores that are secrets. `*` stands for any start.
 const SECRETS: [&str; 12] = [
@@ -22,8 +29,12 @@ const SECRETS: [&str; 12] = [
     "sse_customer_key_base64",
 ];
 
-/// Whether an option of rclone is a secret.
+/// Whether an option is a secret in any store of rclone.
 pub fn is_secret_option(name: &str) -> bool {
+    is_common_secret(name) || Backend::all().flat_map(Backend::secrets).any(|secret| secret == name)
+}
+
+fn is_common_secret(name: &str) -> bool {
     let name = name.to_ascii_lowercase().replace('-', "_");
     let matches = |pattern: &&str| pattern.strip_prefix('*').map_or(name == *pattern, |end| name.ends_with(end));
     SECRETS.iter().any(matches) && name != "pin_host_key"
@@ -54,17 +65,87 @@ pub(super) fn store(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             )
         } else if name == "type" {
             ("the type is a setting of its own", "remove it here")
-        } else if is_secret_option(name) {
-            (
-                "this is a secret, and everyone who can read the CronJob would see it",
-                "make it a key of the Secret in secretName",
-            )
+        } else if is_common_secret(name) {
+            VISIBLE_SECRET
         } else {
             continue;
         };
         let path = pointer(&format!("{REMOTE}/options"), name);
         findings.push(Diagnostic::error(Code::InvalidValue, path, message).with_hint(hint));
     }
+}
+
+/// Compares the type and the options with the table of rclone's stores.
+pub(super) fn options(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let Some(remote) = &topology.settings.backup_values.scheduled.remote else { return };
+    let (kind, path) = (remote.kind.as_str(), format!("{REMOTE}/options"));
+    let Some(backend) = Backend::find(kind) else { return findings.push(unknown_type(kind)) };
+    for option in backend.missing(|option| has_option(remote, option)) {
+        let (message, hint) = match remote.secret_name {
+            None if backend.secrets().any(|it| it == option) => ("", "set secretName to a Secret with this key"),
+            None => ("", "add it to the options"),
+            // Other options, such as the user, are often beside the password.
+            Some(_) if ["host", "url", "endpoint"].contains(&option) => {
+                (", unless the Secret has this key", "add it to the options")
+            }
+            Some(_) => continue,
+        };
+        let message = format!("every backup fails without the option {option}{message}");
+        findings.push(Diagnostic::warning(Code::MissingKey, &path, message).with_hint(hint));
+    }
+    for option in backend.secrets().filter(|option| has_option(remote, option) && !is_common_secret(option)) {
+        let (message, hint) = VISIBLE_SECRET;
+        findings.push(Diagnostic::warning(Code::InvalidValue, pointer(&path, option), message).with_hint(hint));
+    }
+}
+
+fn has_option(remote: &Remote, option: &str) -> bool {
+    remote.options.iter().any(|(name, value)| name.as_str() == option && !value.as_str().is_empty())
+}
+
+fn unknown_type(kind: &str) -> Diagnostic {
+    let names = || Backend::all().flat_map(Backend::names);
+    let plain = kind.replace('-', "");
+    let mut similar: Vec<_> = names().filter(|name| name.contains(&plain) || plain.starts_with(name)).collect();
+    if similar.is_empty() {
+        similar.extend(closest(kind, names()));
+    }
+    let hint = if similar.is_empty() {
+        "take the type from the store's page at https://rclone.org/overview/".to_owned()
+    } else {
+        format!("did you mean {}?", similar.join(" or "))
+    };
+    let message = format!("rclone has no store of the type {kind}, unless a new version has added it");
+    Diagnostic::warning(Code::InvalidValue, format!("{REMOTE}/type"), message).with_hint(hint)
+}
+
+/// A rule can't see the keys of the Secret, so only an option proves that the server's key is checked.
+pub(super) fn host_key(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let Some(remote) = &topology.settings.backup_values.scheduled.remote else { return };
+    if remote.kind.as_str() == "sftp"
+        && !["known_hosts_file", "host_keys", "ssh"].iter().any(|it| has_option(remote, it))
+    {
+        let message = "without host keys, rclone sends the password and the backups to any server that answers";
+        let hint = format!(
+            "put the output of ssh-keyscan into the Secret's key known_hosts, and set known_hosts_file: {SECRET_FOLDER}/known_hosts"
+        );
+        findings.push(Diagnostic::warning(Code::MissingKey, format!("{REMOTE}/options"), message).with_hint(hint));
+    }
+}
+
+/// rclone would save a new refresh token in its configuration file, which ends with the job's pod.
+pub(super) fn token(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let Some(remote) = &topology.settings.backup_values.scheduled.remote else { return };
+    let (effect, hint) = match remote.kind.as_str() {
+        _ if ["box_config_file", "client_credentials"].iter().any(|it| has_option(remote, it)) => return,
+        "box" => ("after the first use", "log in as a Box app with JWT, and set the option box_config_file"),
+        "jottacloud" => ("after the first use", "use another store"),
+        "onedrive" => ("after about 90 days", "log in as an application, and set the option client_credentials"),
+        _ => return,
+    };
+    let message =
+        format!("this store replaces its OAuth token, and the job can't save the new one, so backups fail {effect}");
+    findings.push(Diagnostic::warning(Code::InvalidValue, format!("{REMOTE}/type"), message).with_hint(hint));
 }
 
 pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Diagnostic>) {

@@ -223,6 +223,12 @@ rules! {
         "The settings of scheduled backups are incomplete, or have no effect."
     remote::store "backup-remote" [Contradiction, InvalidValue]
         "The store of rclone has a wrong type, path or option, or a secret among its options."
+    remote::options "backup-remote-options" [InvalidValue, MissingKey]
+        "rclone doesn't know the type of the store, a required option is missing, or an option is a secret."
+    remote::host_key "backup-host-key" [MissingKey]
+        "The backup job trusts any SFTP server."
+    remote::token "backup-token" [InvalidValue]
+        "The store replaces its OAuth token, and the backup job can't save the new one."
     remote::encryption "backup-encryption" [UnusedValue]
         "There is a key for encryption, but copies stay on a volume, where they aren't encrypted."
     backup::extensions "backup-extensions" [DanglingReference]

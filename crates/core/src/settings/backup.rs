@@ -189,7 +189,7 @@ pub struct ScheduledBackup {
     /// Keeps backups in a bucket of Amazon S3 or a compatible store, not on a volume.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none" }))]
     pub s3: Option<S3Folder>,
-    /// Keeps backups in any other store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV or B2.
+    /// Keeps backups in another store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV or B2.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none", "docs": "https://rclone.org/overview/", "also": ["rclone", "Azure", "SFTP", "WebDAV"] }))]
     pub remote: Option<Remote>,
     /// Encrypts each copy for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends with `.bin`.

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::Mount;
 use super::backup::{key_variables, secret_variable};
 use super::container::{SCRIPTS, image_reference, secret_source};
+use crate::rclone::SECRET_FOLDER;
 use crate::settings::latest::Values;
 use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, Remote, S3Folder, VolumeMount};
 
@@ -39,7 +40,7 @@ impl Uploader {
         let (_, image) = settings.store()?;
         let remote = settings.remote.as_ref().filter(|_| settings.s3.is_none());
         let secret = remote.and_then(|remote| remote.secret_name.as_ref());
-        let secret = secret.map(|name| Mount::read_only("remote", "/etc/rqlite-remote", secret_source(name.as_str())));
+        let secret = secret.map(|name| Mount::read_only("remote", SECRET_FOLDER, secret_source(name.as_str())));
         let own_mounts = mounts.iter().filter(|mount| ["scripts", "backups"].contains(&&*mount.name)).chain(&secret);
         let own_mounts = own_mounts.map(|mount| json!(mount.volume_mount()));
         let store = settings.s3.iter().flat_map(client_settings).chain(remote.into_iter().flat_map(remote_settings));

@@ -10,7 +10,12 @@ fn scheduled(mut settings: Value) -> Value {
 }
 
 pub(crate) fn cases() -> Vec<Case> {
-    let remote = |options: Value| json!({ "type": "sftp", "path": "a", "options": options });
+    let remote = |options: Value| json!({ "type": "dropbox", "path": "a", "options": options });
+    let store = |kind: &str, options: Value, secret: Option<&str>| {
+        scheduled(json!({ "remote": { "type": kind, "path": "a", "options": options, "secretName": secret } }))
+    };
+    let (wrong_type, missing) =
+        ("warning invalid-value /backup/scheduled/remote/type", "warning missing-key /backup/scheduled/remote/options");
     let key = json!({ "secretName": "key" });
     let mut mirrored = scheduled(json!({ "remote": remote(json!({})) }));
     mirrored["image"] = json!({ "registry": "mirror.example.com" });
@@ -47,6 +52,20 @@ pub(crate) fn cases() -> Vec<Case> {
             scheduled(json!({ "remote": remote(json!({})), "volume": { "size": "20Gi" } })),
             vec!["error unused-value /backup/scheduled/volume"],
         ),
+        (store("azure", json!({}), None), vec![wrong_type]),
+        (store("googlecloudstorage", json!({}), None), vec![]),
+        (store("sftp", json!({ "host": "a", "known_hosts_file": "b" }), None), vec![]),
+        (store("sftp", json!({ "host": "a" }), Some("store")), vec![missing]),
+        (store("sftp", json!({ "known_hosts_file": "b" }), Some("store")), vec![missing]),
+        (store("sftp", json!({ "ssh": "ssh a" }), None), vec![]),
+        (store("b2", json!({}), Some("store")), vec![]),
+        (store("b2", json!({}), None), vec![missing, missing]),
+        (
+            store("storj", json!({ "access_grant": "a" }), None),
+            vec!["warning invalid-value /backup/scheduled/remote/options/access_grant"],
+        ),
+        (store("box", json!({}), Some("store")), vec![wrong_type]),
+        (store("box", json!({ "box_config_file": "a" }), Some("store")), vec![]),
         (mirrored, vec!["warning contradiction /backup/scheduled/remote/image/registry"]),
         (with_exporter, vec!["warning contradiction /metrics/exporter/image/registry"]),
         (small(json!({})), vec![]),

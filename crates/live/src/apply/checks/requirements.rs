@@ -28,6 +28,13 @@ impl Cluster {
         // The certificate of an Ingress is often issued only after the Ingress exists.
         let mut objects = change.desired.objects.clone();
         objects.retain(|object| object.kind != "Ingress");
+        // A cluster that has started doesn't need its first SQL.
+        if change.found.all().iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.kind.as_str())) {
+            let volumes = objects
+                .iter_mut()
+                .filter_map(|it| it.object.pointer_mut("/spec/template/spec/volumes")?.as_array_mut());
+            volumes.for_each(|volumes| volumes.retain(|volume| volume["name"] != requirements::FIRST_SQL_VOLUME));
+        }
         let mut needed = requirements::find(&objects);
         needed.retain(|requirement| KINDS.contains(&requirement.kind.as_str()) && !change.plan.objects.is_empty());
         let read = join_all(needed.iter().map(|Requirement { kind, name, .. }| async move {
@@ -62,5 +69,5 @@ fn lack(
     };
     let missing: Vec<_> = keys.iter().filter(is_missing).map(String::as_str).collect();
     (!missing.is_empty())
-        .then(|| format!("{kind}/{name} is needed for {purpose}, but lacks these keys: {}", missing.join(", ")))
+        .then(|| format!("{kind}/{name} lacks these keys: {}. It is needed for {purpose}", missing.join(", ")))
 }

@@ -1,6 +1,5 @@
 //! Judges changes of automatic and scheduled backups.
 
-mod schedule;
 pub(super) mod store;
 
 use rqchart_core::plan::ConsequenceKind::FewerBackups;
@@ -12,8 +11,8 @@ use crate::Manifest;
 use crate::objects::{list, rqlite_container, text};
 use crate::plan::state::flag;
 use crate::render::check::workloads::containers;
+use crate::schedule::{DAY, longest_gap};
 use crate::uploads::file_text;
-use schedule::{DAY, longest_gap};
 
 fn fewer(message: impl Into<String>) -> Effect {
     Effect::Loss(FewerBackups, message.into())

@@ -67,6 +67,16 @@ impl<'a> HelperPod<'a> {
         let mut pod = Self::new(topology, "backup", ChartOrUser::User(&job.resources), job.mounts.iter());
         let secret = job.uploader.iter().flat_map(|uploader| &uploader.secret);
         pod.volumes.extend(secret.map(|mount| ChartOrUser::Chart(mount.volume())));
+        // Azure's webhook gives the ServiceAccount's identity only to pods with this label.
+        let has_azure_identity =
+            topology.voters.pod.service_account_annotations.contains_key("azure.workload.identity/client-id");
+        let is_azure = |variable: &settings::EnvVar| {
+            variable.name.as_str() == "RCLONE_CONFIG_STORE_TYPE"
+                && variable.value.as_ref().is_some_and(|it| it.starts_with("azure"))
+        };
+        if has_azure_identity && job.uploader.iter().flat_map(|uploader| &uploader.env).any(is_azure) {
+            pod.labels.entry("azure.workload.identity/use".to_owned()).or_insert_with(|| "true".to_owned());
+        }
         pod.volumes.extend(job.extra_volumes.iter().map(ChartOrUser::User));
         pod.volume_mounts.extend(job.extra_mounts.iter().map(ChartOrUser::User));
         pod

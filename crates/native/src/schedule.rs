@@ -1,14 +1,14 @@
 //! Finds how long a schedule of a CronJob can go without a run.
 
 /// The minutes of a day.
-pub(super) const DAY: u32 = 24 * 60;
+pub(crate) const DAY: u32 = 24 * 60;
 
 const MONTHS: &[&str] = &["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
 const WEEKDAYS: &[&str] = &["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 const DAYS_OF_MONTHS: [u32; 12] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /// Returns the longest time between two runs, in minutes. `None` if the schedule can't be read or runs less than once a year.
-pub(super) fn longest_gap(schedule: &str) -> Option<u32> {
+pub fn longest_gap(schedule: &str) -> Option<u32> {
     let schedule = match schedule {
         "@hourly" => "0 * * * *",
         "@daily" | "@midnight" => "0 0 * * *",

@@ -1,0 +1,58 @@
+//! The Secrets of scheduled backups that need more than a list of keys: that of an rclone store, and the encryption key.
+
+use rqchart_core::plan::quoted;
+use rqchart_core::rclone::{Backend, SECRET_FOLDER};
+use serde_json::Value;
+
+use crate::objects::{list, text};
+
+/// The credentials that a store most often gets, if it has several kinds.
+const USUAL: [&str; 7] =
+    ["pass", "key", "secret_access_key", "service_account_credentials", "access_grant", "token", "password"];
+/// With one of these options, a store may need no other credentials.
+const LOGINS: [&str; 6] =
+    ["env_auth", "key_file", "service_account_file", "box_config_file", "client_certificate_path", "ssh"];
+
+/// The Secret of `backup.scheduled.remote`.
+pub(super) struct StoreSecret {
+    pub(super) purpose: String,
+    /// The keys without which every backup fails.
+    pub(super) required: Vec<String>,
+    /// The keys that the proposed command adds to these.
+    pub(super) usual: Vec<&'static str>,
+}
+
+impl StoreSecret {
+    /// Reads the options in the container that uploads.
+    pub(super) fn find(pod: &Value) -> Option<Self> {
+        let container = list(pod, "/containers").find(|container| container["name"] == "upload")?;
+        let option = |variable| {
+            let name = text(variable, "/name")?.strip_prefix("RCLONE_CONFIG_STORE_")?;
+            Some((name.to_ascii_lowercase(), text(variable, "/value").unwrap_or_default()))
+        };
+        let options: Vec<_> = list(container, "/env").filter_map(option).collect();
+        let is_set = |option: &str| options.iter().any(|(name, _)| name == option);
+        let kind = options.iter().find(|(name, _)| name == "type")?.1;
+        let backend = Backend::find(kind);
+        let secrets: Vec<_> = backend.into_iter().flat_map(Backend::secrets).collect();
+        let missing = backend.map(|backend| backend.missing(is_set)).unwrap_or_default();
+        let has_login = LOGINS.into_iter().any(is_set) || missing.iter().any(|option| secrets.contains(option));
+        let login = USUAL.into_iter().find(|option| !has_login && secrets.contains(option));
+        let id = (login == Some("secret_access_key") && !is_set("access_key_id")).then_some("access_key_id");
+        // The variables of `extraEnvFrom` can set options, too.
+        let (certain, likely) = if container["envFrom"].is_null() { (missing, vec![]) } else { (vec![], missing) };
+        let files = options.iter().filter_map(|(_, value)| value.strip_prefix(SECRET_FOLDER)?.strip_prefix('/'));
+        let examples = if secrets.is_empty() { String::new() } else { format!(", such as {}", secrets.join(", ")) };
+        Some(Self {
+            purpose: format!("the {kind} store of backups. Each key is a file or an option of rclone{examples}"),
+            required: certain.into_iter().chain(files).map(str::to_owned).collect(),
+            usual: likely.into_iter().chain(id).chain(login).collect(),
+        })
+    }
+}
+
+/// Returns the command that writes a random key, and the flag with which kubectl reads it. The command keeps an existing key.
+pub(super) fn random_key(secret: &str, key: &str) -> (String, String) {
+    let (key, file) = (quoted(key), quoted(&format!("./{secret}.key")));
+    (format!("test -s {file} || (umask 077; openssl rand -hex 32 > {file})"), format!("--from-file={key}={file}"))
+}
