@@ -6,6 +6,7 @@ mod apply;
 mod connection;
 mod data;
 mod disks;
+mod failures;
 mod habits;
 mod manual;
 mod moves;
@@ -39,6 +40,7 @@ const SMALL_DISK: &str = "{storage: {ephemeral: true}, patches: [{kind: Stateful
     volumes: [{name: data, emptyDir: {medium: Memory, sizeLimit: 100Mi}}]}}}}}]}";
 const BUCKET: &str = "{backup: {scheduled: {schedule: '0 0 1 1 *', s3: {
     bucket: copies, endpoint: 'http://store:9000', forcePathStyle: true, credentialsSecret: {name: keys}}}}}";
+const ON_A_VOLUME: &str = "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *'}}}";
 
 const TO_PAUSE: &str = "{replicas: 5, readers: {replicas: 1}, membership: {grace: 30s, prune: true},
     backup: {scheduled: {schedule: '0 0 1 1 *'}}}";
@@ -119,6 +121,12 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
             stores::copies_on_a_volume,
         ),
     ),
+    ("open", ("fail-s3", "{replicas: 1}", |it| failures::store(it, "s3", "SignatureDoesNotMatch"))),
+    ("open", ("fail-sftp", "{replicas: 1}", |it| failures::store(it, "sftp", "unable to authenticate"))),
+    ("open", ("fail-webdav", "{replicas: 1}", |it| failures::store(it, "webdav", "401"))),
+    ("open", ("fail-volume", ON_A_VOLUME, failures::volume)),
+    ("open", ("fail-uploads", "{replicas: 1}", failures::automatic_uploads)),
+    ("secured", ("fail-secrets", ON_A_VOLUME, failures::secrets_of_the_database)),
     ("open", ("pause", TO_PAUSE, pause::pause_and_resume)),
     (
         "open",

@@ -9,13 +9,19 @@ use crate::drill::Outcome;
 /// Starts a pod and a Service with this name, in which rclone serves the folder `/store` on port 9000. `serve` has rclone's
 /// arguments. The folder `copies` exists.
 pub fn serve(namespace: &Namespace, name: &str, serve: &str) -> Outcome {
+    serve_with_room(namespace, name, serve, None)
+}
+
+/// The same, but it fails to write a file of more than so many bytes, as if it were full.
+pub fn serve_with_room(namespace: &Namespace, name: &str, serve: &str, room: Option<u64>) -> Outcome {
+    let limit = room.map_or_else(String::new, |bytes| format!("ulimit -f {}; ", bytes / 512));
     let image = "docker.io/rclone/rclone:".to_owned() + rqchart_core::settings::UploaderImage::default().tag.as_str();
     let security = json!({
         "runAsNonRoot": true, "runAsUser": 1000, "allowPrivilegeEscalation": false,
         "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
     });
     let serve = format!(
-        "mkdir -p /store/copies && exec rclone serve {serve} /store --addr :9000 --dir-cache-time 1s --cache-dir /store/.cache"
+        "{limit}mkdir -p /store/copies && exec rclone serve {serve} /store --addr :9000 --dir-cache-time 1s --cache-dir /store/.cache"
     );
     let container = json!({
         "name": "store", "image": image, "command": ["sh", "-c", serve], "securityContext": security,

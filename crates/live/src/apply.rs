@@ -15,6 +15,7 @@ mod resume;
 mod run;
 mod settle;
 mod sizes;
+mod store;
 mod takeover;
 mod values;
 
@@ -40,6 +41,7 @@ pub use checks::Obstacle;
 pub use desired::Desired;
 pub use options::ApplyOptions;
 pub use resume::Unfinished;
+pub use store::StoreCheck;
 pub use values::CurrentValues;
 
 pub(crate) use conditions::service_answers;

@@ -1,5 +1,7 @@
 //! Deletes a release, with or without its volumes.
 
+mod shared;
+
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::DeleteParams;
@@ -19,6 +21,8 @@ pub struct Deletion {
     pub deleted: Vec<String>,
     /// The objects that stay: claims and volumes, and those that contain objects of others.
     pub kept: Vec<String>,
+    /// A sentence for each claim that stays only because another release uses it.
+    pub shared: Vec<String>,
     release: String,
     with_volumes: bool,
 }
@@ -28,6 +32,7 @@ struct Parts {
     deleted: Vec<Manifest>,
     kept: Vec<Manifest>,
     revisions: Vec<Manifest>,
+    shared: Vec<String>,
 }
 
 impl Cluster {
@@ -36,14 +41,15 @@ impl Cluster {
     /// # Errors
     /// If there is no such release, or another tool manages it.
     pub async fn prepare_delete(&self, release: &str, with_volumes: bool) -> Result<Deletion> {
-        let Parts { deleted, kept, revisions } = self.parts(release, with_volumes).await?;
+        let Parts { deleted, kept, revisions, shared } = self.parts(release, with_volumes).await?;
         if deleted.is_empty() && revisions.is_empty() {
             let rest = if kept.is_empty() { "" } else { ", but only its volumes" };
-            return Err(Error::refused(format!("the namespace {} has no release {release}{rest}", self.namespace())));
+            let error = Error::refused(format!("the namespace {} has no release {release}{rest}", self.namespace()));
+            return Err(shared.iter().fold(error, |error, sentence| error.and(sentence)));
         }
         let [deleted, kept] =
             [[deleted, revisions].concat(), kept].map(|objects| objects.iter().map(reference).collect());
-        Ok(Deletion { deleted, kept, release: release.to_owned(), with_volumes })
+        Ok(Deletion { deleted, kept, shared, release: release.to_owned(), with_volumes })
     }
 
     /// Deletes a release and its revisions, and waits until they are gone. If this is interrupted, a second run finishes it.
@@ -55,9 +61,9 @@ impl Cluster {
     }
 
     pub(crate) async fn remove(&self, release: &str, with_volumes: bool) -> Result<()> {
-        let Parts { deleted, kept, revisions } = self.parts(release, with_volumes).await?;
+        let Parts { deleted, kept, revisions, shared } = self.parts(release, with_volumes).await?;
         let (sets, others): (Vec<_>, Vec<_>) = deleted.into_iter().partition(|object| object.kind == "StatefulSet");
-        if !with_volumes {
+        if !with_volumes || !shared.is_empty() {
             self.keep_claims(release, &sets).await?;
             self.write_notes(&[sets.as_slice(), &others].concat(), &kept).await?;
         }
@@ -89,14 +95,17 @@ impl Cluster {
                 "{owner} manages this release, so delete it there. If it no longer does, run rqchart apply with --take-over first"
             )));
         }
+        let shared = if with_volumes { self.shared_claims(&found).await? } else { Vec::new() };
         let stays = |object: &Manifest| match object.kind.as_str() {
-            "PersistentVolumeClaim" | "PersistentVolume" => !with_volumes,
+            "PersistentVolumeClaim" | "PersistentVolume" => {
+                !with_volumes || shared.iter().any(|it| it.includes(object))
+            }
             "Namespace" | "CustomResourceDefinition" => true,
             _ => false,
         };
         let binders = self.binders(release).await?;
         let (kept, deleted) = found.objects.into_iter().chain(binders).chain(found.claims).partition(stays);
-        Ok(Parts { deleted, kept, revisions })
+        Ok(Parts { deleted, kept, revisions, shared: shared.iter().map(shared::SharedClaim::explain).collect() })
     }
 
     /// With `whenDeleted: Delete`, a StatefulSet owns its claims, and Kubernetes would delete them with it.

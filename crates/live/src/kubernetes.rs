@@ -84,21 +84,22 @@ impl Api {
 
     /// Returns a container's log so far, up to a megabyte.
     pub(crate) async fn log(&self, pod: &str, container: &str) -> Result<String> {
-        self.read_log(pod, container, None).await
+        self.read_log(pod, container, LogParams::default()).await
     }
 
     /// Returns enough lines to see why rqlited has ended, also before the stacks of all its goroutines.
     pub(crate) async fn end_of_log(&self, (pod, container): (&str, &str)) -> Result<String> {
-        self.read_log(pod, container, Some(5000)).await
+        self.read_log(pod, container, LogParams { tail_lines: Some(5000), ..LogParams::default() }).await
     }
 
-    async fn read_log(&self, pod: &str, container: &str, tail_lines: Option<i64>) -> Result<String> {
-        let params = LogParams {
-            container: Some(container.to_owned()),
-            limit_bytes: Some(1 << 20),
-            tail_lines,
-            ..LogParams::default()
-        };
+    /// The same, but only from the last seconds.
+    pub(crate) async fn recent_log(&self, (pod, container): (&str, &str), seconds: i64) -> Result<String> {
+        let params = LogParams { tail_lines: Some(5000), since_seconds: Some(seconds), ..LogParams::default() };
+        self.read_log(pod, container, params).await
+    }
+
+    async fn read_log(&self, pod: &str, container: &str, lines: LogParams) -> Result<String> {
+        let params = LogParams { container: Some(container.to_owned()), limit_bytes: Some(1 << 20), ..lines };
         self.log_with(pod, &params).await
     }
 

@@ -88,7 +88,7 @@ pub use k8s_openapi::jiff::Timestamp;
 #[cfg(feature = "unstable-kube")]
 pub use kube;
 
-pub use apply::{ApplyOptions, Change, CurrentValues, Desired, Obstacle, Unfinished};
+pub use apply::{ApplyOptions, Change, CurrentValues, Desired, Obstacle, StoreCheck, Unfinished};
 pub use backup::NewestCopy;
 pub use cluster::Cluster;
 pub use content::{Content, Table};
@@ -133,6 +133,7 @@ fn _changes_are_send(
     fn check(_: impl Send) {}
     let options = &ApplyOptions::default();
     check(async { cluster.install_from_copy(change.1, cluster.download_first_copy(change.0, None).await?).await });
+    check(cluster.check_backup_stores(change.0, Some(change.1)));
     check((cluster.prepare_apply(change.0, options), cluster.apply(change.1), cluster.finish(change.2, options)));
     check((
         cluster.unfinished(change.0),

@@ -175,7 +175,7 @@ pub struct Backups {
     pub last_upload: Option<Timestamp>,
     /// The CronJob of `backup.scheduled`.
     pub cron_job: Option<String>,
-    /// When its last successful job has ended.
+    /// When its last successful job has ended. `None` also if that backup has gone with its claim.
     pub last_copy: Option<Timestamp>,
     /// Whether its last job has failed.
     pub has_failed: bool,
@@ -183,6 +183,38 @@ pub struct Backups {
     pub is_suspended: bool,
     #[serde(skip)]
     pub(crate) disk: Option<JobDisk>,
+    #[serde(skip)]
+    pub(crate) faults: Vec<BackupFault>,
+}
+
+/// Why backups don't work. Causes come before their effects.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum BackupFault {
+    /// The claim for backups is gone. If it exists, it is being deleted.
+    Claim {
+        name: String,
+        exists: bool,
+    },
+    /// A Secret lacks these keys. Without any, it doesn't exist.
+    Secret {
+        name: String,
+        keys: Vec<String>,
+        is_encryption_key: bool,
+    },
+    Job {
+        cause: Option<String>,
+    },
+    /// The CronJob starts no job, perhaps because an earlier one is still running.
+    Missed {
+        since: Timestamp,
+        running: Option<String>,
+    },
+    /// The leader's uploads fail. The cause begins with their destination.
+    Upload {
+        pod: String,
+        count: u64,
+        cause: Option<String>,
+    },
 }
 
 /// The local disk of the backup job, in bytes.

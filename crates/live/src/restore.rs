@@ -2,6 +2,7 @@
 
 mod damaged;
 mod first;
+mod newest;
 mod single;
 mod source;
 

@@ -20,7 +20,7 @@ pub(crate) use access::{Access, Mounted, parse_users};
 pub(crate) use http::{Connection, Download};
 #[cfg(test)]
 pub(crate) use state::Member;
-pub(crate) use state::NodeState;
+pub(crate) use state::{NodeState, UploadCounts};
 
 /// An open port, and the time that the API server has taken for it.
 type Port = ((DuplexStream, Tunnel), Duration);
@@ -65,6 +65,14 @@ impl Node {
 
     pub(crate) async fn state(&self) -> Result<NodeState> {
         self.connect().await?.state().await
+    }
+
+    pub(crate) async fn upload_counts(&self) -> Result<UploadCounts> {
+        let answer =
+            self.connect().await?.ask(Method::GET, "/debug/vars?key=uploader", "status", String::new()).await?;
+        let answer: Value = serde_json::from_slice(&answer).map_err(|error| self.broken(error))?;
+        let count = |name: &str| answer["uploader"][name].as_u64().unwrap_or_default();
+        Ok(UploadCounts { failed: count("num_uploads_fail"), found_in_store: count("num_uploads_skipped_id") })
     }
 
     /// Removes a member. That also succeeds if it is none.

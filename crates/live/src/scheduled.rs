@@ -3,7 +3,9 @@
 //! Only a pod can reach the volume or has the keys of the bucket. So a Job is made from the CronJob's template, which also meets
 //! the same policies.
 
+pub(crate) mod cause;
 mod store;
+mod test_run;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -12,7 +14,6 @@ use std::sync::Mutex;
 use k8s_openapi::api::batch::v1::{CronJob, Job};
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
-use rqchart::plan::unready_reason;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -20,6 +21,9 @@ use crate::error::{Error, ErrorKind, Result};
 use crate::kubernetes::{Api, items, named};
 use crate::options::Options;
 use crate::release::{Commands, Release};
+
+pub(crate) use store::Store;
+pub(crate) use test_run::TEST_VARIABLE;
 
 /// How many lines of each container's log were shown.
 type ShownLines = Mutex<BTreeMap<String, usize>>;
@@ -38,6 +42,16 @@ impl ScheduledCopy {
     /// Returns the part of the name before the time: the release, and in a store also its namespace.
     fn owner(&self) -> &str {
         self.name.rsplit_once('-').unwrap_or_default().0
+    }
+
+    /// Whether it is of a release, given as `RELEASE.NAMESPACE` or as the start of its name. Names on a volume have no namespace.
+    fn belongs_to(&self, release: &str) -> bool {
+        self.owner() == release
+            || release.split_once('.').is_some_and(|(name, namespace)| name == self.owner() && !namespace.contains('.'))
+    }
+
+    pub(crate) fn is_encrypted(&self) -> bool {
+        Path::new(&self.name).extension().is_some_and(|extension| extension == "bin")
     }
 
     fn time(&self) -> &str {
@@ -61,12 +75,12 @@ impl Release {
         let cron_job = self.required_cron_job().await?;
         self.check_not_stopped().await?;
         let uid = &cron_job.object["metadata"]["uid"];
-        let is_running =
-            |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && ending(job).is_none();
-        if let Some(job) = self.api.list::<Job>("").await?.iter().find(is_running) {
+        let is_own =
+            |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && !test_run::is_test(job);
+        if let Some(job) = self.api.list::<Job>("").await?.iter().filter(is_own).find(|job| ending(job).is_none()) {
+            let (name, delete) = (&job.name, self.commands().kubectl(&format!("delete job {}", job.name)));
             return Err(Error::refused(format!(
-                "Job/{} is making a copy. Two jobs would delete each other's files",
-                job.name
+                "Job/{name} is making a copy. Two jobs would delete each other's files. If it hangs: {delete}"
             )));
         }
         let mut job = new_job(&cron_job, "now");
@@ -88,21 +102,25 @@ impl Release {
         if has_succeeded.await? { Ok(()) } else { Err(Error::failed(format!("Job/{name} has failed"))) }
     }
 
-    /// Lists the copies of `backup.scheduled`, the oldest first. That starts a pod for a moment.
+    /// Lists the copies of `backup.scheduled`, the oldest first. That starts a pod for a moment. If the store has
+    /// copies of other releases, a step of the progress names these.
     ///
     /// # Errors
     /// If the release has no such backups, or the pod can't read them.
     pub async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
         let cron_job = self.required_cron_job().await?;
-        self.jobs().with_store(&cron_job, |store| async move { Ok(store.list().await?.own()) }).await
+        let listing = self.jobs().with_store(&cron_job, |store| async move { store.list().await }).await?;
+        let others = listing.other_releases();
+        if !others.is_empty() {
+            let restore = self.commands().rqchart("restore", "--from-copy RELEASE");
+            let others = others.join(", ");
+            self.options
+                .step(&format!("note: the store also has backups of {others}. This loads the newest one: {restore}"));
+        }
+        Ok(listing.own())
     }
 
-    /// See [`Jobs::download`].
-    pub(crate) async fn download_copy(&self, wanted: Option<&str>, path: &Path) -> Result<String> {
-        self.jobs().download(&self.required_cron_job().await?, wanted, path).await
-    }
-
-    fn jobs(&self) -> Jobs<'_> {
+    pub(crate) fn jobs(&self) -> Jobs<'_> {
         Jobs { api: &self.api, options: &self.options, commands: self.commands() }
     }
 
@@ -115,7 +133,7 @@ impl Release {
         Ok(self.api.list::<CronJob>("").await?.into_iter().find(is_own))
     }
 
-    async fn required_cron_job(&self) -> Result<Manifest> {
+    pub(crate) async fn required_cron_job(&self) -> Result<Manifest> {
         let missing =
             || Error::refused(format!("{} has no scheduled backups: set backup.scheduled.schedule", self.name()));
         self.cron_job().await?.ok_or_else(missing)
@@ -123,11 +141,6 @@ impl Release {
 }
 
 impl Jobs<'_> {
-    /// Downloads a copy from the store of a CronJob: one with a name, or the newest one of a release. Returns its name.
-    pub(crate) async fn download(&self, cron_job: &Manifest, wanted: Option<&str>, path: &Path) -> Result<String> {
-        self.with_store(cron_job, |store| async move { store.download(wanted, path).await }).await
-    }
-
     /// Keeps a CronJob from deleting the copies that have its release's name now.
     pub(crate) async fn protect_copies(&self, cron_job: &Manifest) -> Result<()> {
         self.with_store(cron_job, |store| async move { store.protect_copies().await }).await
@@ -141,9 +154,8 @@ impl Jobs<'_> {
     }
 
     async fn explain(&self, job: &str) -> Result<String> {
-        let reason = |pod: Manifest| unready_reason(&pod, "").unwrap_or_else(|| format!("{} runs", pod.name));
         let no_pod = || format!("it has no pod. See: {}", self.commands.kubectl(&format!("describe job {job}")));
-        Ok(self.pods_of(job).await?.pop().map_or_else(no_pod, reason))
+        Ok(self.pods_of(job).await?.last().map_or_else(no_pod, cause::explain))
     }
 
     /// Shows the complete lines that a Job's containers have printed since the last call.

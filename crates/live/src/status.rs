@@ -1,8 +1,9 @@
 //! The state of a release: whether it is healthy, its pods, and its problems.
 
+mod backups;
+mod certificates;
 mod problems;
 mod unfinished;
-mod upkeep;
 
 use k8s_openapi::jiff::Timestamp;
 use serde::Serialize;
@@ -104,9 +105,10 @@ impl Release {
     /// # Errors
     /// If the state can't be read, such as without the rights for that. A broken cluster is no error.
     pub async fn status(&self) -> Result<Status> {
-        let (look, backups) = tokio::join!(self.look_at(Depth::AllDisks), self.scheduled_backups());
+        let (look, backups) = tokio::join!(self.look_at(Depth::AllDisks), Box::pin(self.scheduled_backups()));
         let mut look = look?;
-        let certificates = self.certificates(&look.pods).await;
+        let (certificates, upload_faults) =
+            tokio::join!(self.certificates(&look.pods), Box::pin(self.upload_faults(&look)));
         // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not this program's.
         if !certificates.iter().flatten().any(|certificate| certificate.is_expired(look.seen.time)) {
             look = look.reached()?;
@@ -119,7 +121,10 @@ impl Release {
             backups.uploads = seen.states().any(|(_, state)| state.uploads);
             backups.last_upload = seen.states().filter_map(|(_, state)| state.last_upload).max();
         }
-        let mut problems = problems::find(&seen, backups.as_ref(), &certificates);
+        // Uploads can fail also if the scheduled backups can't be read.
+        let mut known = backups.clone().unwrap_or_default();
+        known.faults.extend(upload_faults);
+        let mut problems = problems::find(&seen, Some(&known), &certificates);
         problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
         problems.extend(self.unfinished_revision().await);
         let leader = seen.leader();

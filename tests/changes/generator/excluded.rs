@@ -8,7 +8,7 @@ use super::fields;
 /// Parts of the JSON pointers of settings that are left out, by reason.
 const SETTINGS: [&[&str]; 5] = [
     // They name something outside the cluster, or open the database to it.
-    &["/s3", "/gcs", "/restore", "/otlp", "/cdc", "/ingress/", "/advertise", "/clusterIP"],
+    &["/s3", "/remote", "/gcs", "/restore", "/otlp", "/cdc", "/ingress/", "/advertise", "/clusterIP"],
     // They can send DNS queries or connections to other hosts.
     &["/clusterDomain", "/dnsPolicy", "/nameservers", "/searches", "/hostAliases"],
     // They use the node, or depend on what it supports.

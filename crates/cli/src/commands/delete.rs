@@ -15,7 +15,7 @@ pub(crate) struct DeleteArgs {
     /// Name of the release
     #[arg(value_name = "RELEASE")]
     release: String,
-    /// Also delete its claims, with the database and the scheduled backups on them
+    /// Also delete its claims, with the database and the scheduled backups on them, unless another release uses them
     #[arg(long)]
     delete_volumes: bool,
     /// Don't ask
@@ -64,13 +64,14 @@ fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Fai
             "This deletes {name} in {namespace}:\n{}{kept}",
             list(&deletion.deleted)
         )))?;
+        deletion.shared.iter().for_each(|sentence| report::note(sentence));
         if args.dry_run {
             return Ok(Verdict::Fine);
         }
         live::confirm(args.yes).await?;
         cluster.delete(&deletion).await?;
         let has_claims = deletion.kept.iter().any(|object| object.starts_with("PersistentVolumeClaim/"));
-        let hint = if has_claims {
+        let hint = if has_claims && !args.delete_volumes {
             " Its claims stay: the same values bring the data back, and --delete-volumes deletes it."
         } else {
             ""

@@ -62,7 +62,7 @@ impl ChangeArgs {
         let revision = cluster.install_from_copy(&change, copy).await?;
         end_bar();
         print(&restored)?;
-        done(desired, &revision)
+        done_with_stores(cluster, desired, Some(&change), &revision).await
     }
 
     fn options(&self, create_namespace: bool) -> ApplyOptions {
@@ -115,7 +115,9 @@ impl ChangeArgs {
             }
             confirm(self.yes).await?;
             match cluster.finish(&unfinished, &options).await {
-                Ok(revision) if unfinished.is_desired => return done(desired, &revision).map(Some),
+                Ok(revision) if unfinished.is_desired => {
+                    return done_with_stores(cluster, desired, None, &revision).await.map(Some);
+                }
                 Ok(_) => {}
                 // The new values may be the correction.
                 Err(error) if !unfinished.is_desired && error.kind() == ErrorKind::Failed => {
@@ -144,7 +146,7 @@ impl ChangeArgs {
         } else {
             confirm(is_confirmed).await?;
         }
-        done(desired, &cluster.apply(&change).await?).map(Some)
+        done_with_stores(cluster, desired, Some(&change), &cluster.apply(&change).await?).await.map(Some)
     }
 }
 
@@ -170,6 +172,20 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
         report::error(id, &format!("{message}{hint}"));
     }
     print("Nothing was changed.").map(|()| Some(Verdict::Findings))
+}
+
+/// Ends by saying whether backups arrive in a new or changed store.
+async fn done_with_stores(
+    cluster: &Cluster,
+    desired: &Desired,
+    change: Option<&Change>,
+    revision: &Revision,
+) -> Result<Verdict, Failure> {
+    let verdict = done(desired, revision)?;
+    for check in Box::pin(cluster.check_backup_stores(desired, change)).await {
+        if check.has_failed { report::warning(&check.message) } else { print(&check.message)? }
+    }
+    Ok(verdict)
 }
 
 fn done(desired: &Desired, revision: &Revision) -> Result<Verdict, Failure> {

@@ -97,7 +97,7 @@ fn last_backup(backups: &Backups, now: Timestamp) -> String {
     let when = |time: Option<Timestamp>, otherwise: &str| time.map_or(otherwise.to_owned(), |time| relative(time, now));
     let uploaded =
         backups.uploads.then(|| format!("automatic: {}", when(backups.last_upload, "none since the pods started")));
-    let copied = backups.cron_job.as_ref().map(|_| format!("scheduled: {}", when(backups.last_copy, "none yet")));
+    let copied = backups.cron_job.as_ref().map(|_| format!("scheduled: {}", when(backups.last_copy, "none")));
     let kinds: Vec<_> = uploaded.into_iter().chain(copied).collect();
     if kinds.is_empty() { "none are set up".to_owned() } else { kinds.join("; ") }
 }

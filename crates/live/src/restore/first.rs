@@ -8,7 +8,8 @@ use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart_core::plan::quoted;
 
-use super::source::{Checked, check, temporary};
+use super::newest;
+use super::source::Checked;
 use crate::apply::{Change, Desired};
 use crate::cluster::Cluster;
 use crate::content::Content;
@@ -53,9 +54,9 @@ impl Cluster {
         let is_needed = |it: &&Manifest| NEEDED.contains(&it.kind.as_str()) && it.namespace == cron_job.namespace;
         let needed = desired.objects.iter().filter(is_needed).cloned().collect();
         let job = NewJob { release: desired.release.clone(), cron_job, needed };
-        let (jobs, path) = (self.jobs(&job), temporary()?.into_temp_path());
-        let name = self.with_objects(&job.needed, jobs.download(&job.cron_job, copy, &path)).await?;
-        let (file, content) = check(Checked::Temporary(path), &name, &self.options).await?;
+        let jobs = self.jobs(&job);
+        let (name, file, content) =
+            self.with_objects(&job.needed, Box::pin(newest::fetch(&jobs, &job.cron_job, copy))).await?;
         Ok(FirstCopy { name, content, file, job })
     }
 

@@ -22,7 +22,7 @@ pub enum Source<'a> {
     File(&'a Path),
     /// A copy in the store of `backup.scheduled`, by its name. The start of names, `RELEASE.NAMESPACE`, means the newest such copy.
     Scheduled(&'a str),
-    /// The newest copy of `backup.scheduled`.
+    /// The newest copy of `backup.scheduled`. A damaged one is skipped, and a step of the progress warns of it.
     LatestScheduled,
 }
 
@@ -45,20 +45,17 @@ impl Checked {
 impl Release {
     /// Returns the copy's name, its file and its content.
     pub(super) async fn check_source(&self, source: Source<'_>) -> Result<(String, Checked, Content)> {
-        let download = |name| async move {
-            let path = temporary()?.into_temp_path();
-            Ok::<_, Error>((self.download_copy(name, &path).await?, Checked::Temporary(path)))
-        };
-        let (name, file) = match source {
+        let wanted = match source {
             Source::File(path) => {
                 check_journal(path)?;
-                (path.display().to_string(), Checked::Given(path.to_owned()))
+                let name = path.display().to_string();
+                let (file, content) = check(Checked::Given(path.to_owned()), &name, &self.options).await?;
+                return Ok((name, file, content));
             }
-            Source::Scheduled(name) => download(Some(name)).await?,
-            Source::LatestScheduled => download(None).await?,
+            Source::Scheduled(name) => Some(name),
+            Source::LatestScheduled => None,
         };
-        let (file, content) = check(file, &name, &self.options).await?;
-        Ok((name, file, content))
+        Box::pin(super::newest::fetch(&self.jobs(), &self.required_cron_job().await?, wanted)).await
     }
 }
 
@@ -105,6 +102,7 @@ fn unpack(file: Checked) -> Result<Checked, String> {
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
             Err("is cut off: its gzip data ends too early".to_owned())
         }
+        Err(error) if error.raw_os_error().is_none() => Err(format!("is damaged, and can't be decompressed: {error}")),
         Err(error) => Err(format!("can't be decompressed: {error}")),
     }
 }

@@ -1,6 +1,6 @@
 //! What a node says about itself.
 
-use k8s_openapi::jiff::Timestamp;
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
 
 use crate::kubernetes::items;
@@ -33,6 +33,17 @@ pub(crate) struct NodeState {
     pub(crate) uploads: bool,
     /// The last upload of this process.
     pub(crate) last_upload: Option<Timestamp>,
+    /// The `write_index` of that upload.
+    pub(crate) uploaded_index: u64,
+    pub(crate) upload_interval: SignedDuration,
+}
+
+/// How the uploads of `backup.automatic` have ended since rqlited has started.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct UploadCounts {
+    pub(crate) failed: u64,
+    /// Those that were skipped, because the store had this data from before the start.
+    pub(crate) found_in_store: u64,
 }
 
 /// A member of the Raft cluster.
@@ -81,6 +92,8 @@ impl NodeState {
             snapshot_term: entry("snapshot").0,
             database_bytes: number(&store["sqlite3"]["db_size"]),
             wal_bytes: number(&store["sqlite3"]["wal_size"]),
+            uploaded_index: text(&status["auto_backups"]["last_index"]).parse().unwrap_or_default(),
+            upload_interval: text(&status["auto_backups"]["upload_interval"]).parse().unwrap_or_default(),
             uploads: status["auto_backups"].is_object(),
             last_upload: last_upload.filter(|time| *time > Timestamp::UNIX_EPOCH), // Go's zero time is in the year 1
         })

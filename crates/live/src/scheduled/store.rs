@@ -1,5 +1,6 @@
 //! Reaches the copies of `backup.scheduled` through a Job that only waits.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
@@ -19,14 +20,14 @@ const HELPER_SECONDS: u64 = 3 * 3600;
 const CLOCK_ERROR: Duration = Duration::from_hours(1);
 
 /// A pod that can reach the copies.
-pub(super) struct Store<'a> {
+pub(crate) struct Store<'a> {
     jobs: &'a Jobs<'a>,
     pod: String,
     container: String,
 }
 
 /// The copies in a store, also those of other releases.
-pub(super) struct Listing {
+pub(crate) struct Listing {
     /// How the names of the release's own copies begin.
     own: String,
     copies: Vec<ScheduledCopy>,
@@ -34,7 +35,7 @@ pub(super) struct Listing {
 
 impl Jobs<'_> {
     /// Does some work with a pod like those of a CronJob.
-    pub(super) async fn with_store<'s, T, F: Future<Output = Result<T>>>(
+    pub(crate) async fn with_store<'s, T, F: Future<Output = Result<T>>>(
         &'s self,
         cron_job: &Manifest,
         work: impl FnOnce(Store<'s>) -> F,
@@ -60,7 +61,7 @@ impl Store<'_> {
         options.reconnect(|| api.run((&self.pod, &self.container), COPIES, arguments, options.timeout)).await
     }
 
-    pub(super) async fn list(&self) -> Result<Listing> {
+    pub(crate) async fn list(&self) -> Result<Listing> {
         let text = self.run(&["list"]).await?;
         let mut lines = text.lines();
         let own = lines.next().unwrap_or_default().to_owned();
@@ -78,19 +79,10 @@ impl Store<'_> {
         Ok(Listing { own, copies })
     }
 
-    /// Downloads the copy that [`Listing::choose`] finds, and returns its name.
-    pub(super) async fn download(&self, wanted: Option<&str>, path: &Path) -> Result<String> {
-        let Jobs { api, options, .. } = self.jobs;
-        let name = self.list().await?.choose(wanted)?.name.clone();
+    pub(crate) async fn download(&self, name: &str, path: &Path) -> Result<()> {
+        let (Jobs { api, options, .. }, arguments) = (self.jobs, ["read", name]);
         options.step(&format!("Downloading {name}"));
-        let arguments = ["read", &name];
-        match options.reconnect(|| api.download((&self.pod, &self.container), COPIES, &arguments, path)).await {
-            Ok(()) => Ok(name),
-            Err(error) if name.ends_with(".bin") && !error.is_of_connection() => Err(error.and(&format!(
-                "{name} is encrypted. It is cut off, or backup.scheduled.encryption doesn't name the key that it was made with"
-            ))),
-            Err(error) => Err(error),
-        }
+        options.reconnect(|| api.download((&self.pod, &self.container), COPIES, &arguments, path)).await
     }
 
     /// Keeps the job from deleting the copies that have its release's name now.
@@ -108,17 +100,26 @@ impl Listing {
         self.copies.into_iter().filter(|copy| copy.owner() == self.own).collect()
     }
 
-    /// Finds a copy by its name, or the newest one of a release. `None` is the release itself.
-    fn choose(&self, wanted: Option<&str>) -> Result<&ScheduledCopy> {
+    /// Returns the other releases that have copies here.
+    pub(super) fn other_releases(&self) -> Vec<&str> {
+        let owners: BTreeSet<_> = self.copies.iter().map(ScheduledCopy::owner).collect();
+        owners.into_iter().filter(|owner| *owner != self.own).collect()
+    }
+
+    /// Returns the copy with a name, or all copies of a release, the oldest first. `None` is the release itself. There is at least one.
+    pub(crate) fn candidates(&self, wanted: Option<&str>) -> Result<Vec<ScheduledCopy>> {
         let wanted = wanted.unwrap_or(&self.own);
-        self.copies.iter().rfind(|copy| copy.name == wanted || copy.owner() == wanted).ok_or_else(|| {
-            let mut newest: Vec<_> = self.copies.iter().rev().collect();
-            newest.sort_by_key(|copy| copy.owner());
-            newest.dedup_by_key(|copy| copy.owner());
-            let names: String = newest.iter().map(|copy| format!("\n  {}", copy.name)).collect();
-            let others = if names.is_empty() { "It is empty" } else { "These are the newest copies of each release:" };
-            Error::refused(format!("the store has no such copy, and none of a release {wanted}. {others}{names}"))
-        })
+        let is_wanted = |copy: &&ScheduledCopy| copy.name == wanted || copy.belongs_to(wanted);
+        let found: Vec<_> = self.copies.iter().filter(is_wanted).cloned().collect();
+        if !found.is_empty() {
+            return Ok(found);
+        }
+        let mut newest: Vec<_> = self.copies.iter().rev().collect();
+        newest.sort_by_key(|copy| copy.owner());
+        newest.dedup_by_key(|copy| copy.owner());
+        let names: String = newest.iter().map(|copy| format!("\n  {}", copy.name)).collect();
+        let others = if names.is_empty() { "It is empty" } else { "These are the newest copies of each release:" };
+        Err(Error::refused(format!("the store has no such copy, and none of a release {wanted}. {others}{names}")))
     }
 }
 
@@ -169,12 +170,25 @@ mod tests {
             "a-b.db-20260101T000000Z.sqlite.gz",
             "a-b.db-2-20260102T000600Z.sqlite.gz",
         ];
-        let choose = |wanted| listing(&names).choose(wanted).map(|copy| copy.name.clone()).map_err(|it| it.to_string());
+        let choose = |wanted| {
+            listing(&names).candidates(wanted).map(|mut copies| copies.pop().unwrap().name).map_err(|it| it.to_string())
+        };
         assert_eq!(
             [choose(None), choose(Some(names[1])), choose(Some("a-b.db-2"))],
             [0, 1, 3].map(|at| Ok(names[at].to_owned()))
         );
         assert!(choose(Some("a-b")).unwrap_err().ends_with(&format!("each release:\n  {}\n  {}", names[0], names[3])));
         assert_eq!(listing(&names).own().len(), 3);
+        assert_eq!(listing(&names).other_releases(), ["a-b.db-2"]);
+    }
+
+    #[test]
+    fn a_release_is_found_with_its_namespace_although_names_on_a_volume_have_none() {
+        let volume = listing(&["old-20260101T000000Z.sqlite"]);
+        let is_found = |wanted| volume.candidates(Some(wanted)).is_ok();
+        assert_eq!(
+            ["old", "old.db", "other.db", "old.db-20250101T000000Z.sqlite.gz"].map(is_found),
+            [true, true, false, false]
+        );
     }
 }

@@ -1,5 +1,6 @@
 //! Decides what is wrong with a release, and what to do next.
 
+mod backups;
 mod disks;
 mod machines;
 mod pods;
@@ -85,6 +86,10 @@ pub enum ProblemKind {
     InitSqlFailed,
     BackupDisk,
     UnfinishedRevision,
+    BackupMissed,
+    BackupClaimLost,
+    BackupSecretMissing,
+    UploadFailed,
 }
 
 impl Problem {
@@ -141,7 +146,7 @@ pub(super) fn find(seen: &Observation, backups: Option<&Backups>, certificates: 
     problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| machines::threat(seen, pod)));
     problems.extend(disks::small_claims(seen));
-    problems.extend(backups.and_then(|backups| missing_backups(seen, backups)));
+    problems.extend(backups.into_iter().flat_map(|backups| backups::find(&seen.commands, backups)));
     problems.extend(backups.and_then(|backups| small_backup_disk(seen, backups)));
     problems.extend([machines::single_point(seen), known_bugs(seen)].into_iter().flatten());
     let mut messages = BTreeSet::new();
@@ -280,17 +285,6 @@ fn known_bugs(seen: &Observation) -> Option<Problem> {
         format!("rqlite {version} has known bugs that can affect data; the chart can't prevent {count} of them");
     let next = "rqchart explain known-bugs".to_owned();
     (count > 0).then(|| Problem::warning(ProblemKind::KnownBugs, message, next))
-}
-
-fn missing_backups(seen: &Observation, backups: &Backups) -> Option<Problem> {
-    let job = backups.cron_job.as_ref()?;
-    if backups.is_suspended {
-        let next = "set backup.scheduled.suspend to false".to_owned();
-        return Some(Problem::warning(ProblemKind::BackupSuspended, format!("CronJob/{job} is suspended"), next));
-    }
-    let (message, next) =
-        (format!("the last job of CronJob/{job} has failed"), seen.commands.rqchart("backup", "--job"));
-    backups.has_failed.then(|| Problem::warning(ProblemKind::BackupFailed, message, next))
 }
 
 fn small_backup_disk(seen: &Observation, backups: &Backups) -> Option<Problem> {

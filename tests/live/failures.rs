@@ -1,0 +1,151 @@
+//! Backups that break: `apply` and `status` name the cause, no good copy is lost, and no Secret is shown.
+
+use std::fs;
+
+use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::workload::store::serve_with_room;
+use serde_json::json;
+
+use crate::release::Release;
+use crate::stores::serve;
+
+const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";
+const STATUS: &str = "rqchart status";
+const RESTORE: &str = "rqchart restore --from-copy latest --yes";
+/// Each content of a Secret begins with this.
+const MARK: &str = "canary";
+
+fn put(release: &Release, kind: &str, name: &str, entries: &str) -> Outcome {
+    let flags: String = entries.split(' ').flat_map(|entry| [" --from-literal ", entry]).collect();
+    release.ok(&format!("kubectl create {kind} {name}{flags} --dry-run=client -o yaml | kubectl apply -f -")).map(drop)
+}
+
+fn check_no_mark(release: &Release, output: &str) -> Outcome {
+    let logs = "kubectl logs -l app.kubernetes.io/instance=rqdb --all-containers --tail=-1 --ignore-errors || :";
+    let all =
+        release.run(&format!("{logs}; kubectl get pods,jobs,events -o yaml -l '!app'; {STATUS} -o json")).1 + output;
+    all.lines()
+        .find(|line| line.contains(MARK))
+        .map_or(Ok(()), |line| Err(Failure::new(format!("a Secret is shown: {line}"))))
+}
+
+/// Starts the job as its schedule would, and waits until `status` names the cause of its failure.
+fn job_fails(release: &Release, meanwhile: &str, texts: &[&str]) -> Outcome {
+    release.ok(&format!("kubectl create job run --from cronjob/rqdb-backup\n{meanwhile}"))?;
+    release.wait_for(STATUS, 0, &[&["is healthy", "warning[backup-failed]"], texts].concat())?;
+    check_no_mark(release, "")?;
+    release.ok("kubectl delete job run --cascade=foreground").map(drop)
+}
+
+/// `kind` is `s3`, `sftp` or `webdav`, and `refusal` is that server's text for wrong credentials.
+pub fn store(release: &Release, kind: &str, refusal: &str) -> Outcome {
+    let s3 = json!({ "bucket": "copies", "folder": "new", "endpoint": "http://store:9000", "forcePathStyle": true, "credentialsSecret": { "name": "store" } });
+    let options =
+        if kind == "sftp" { json!({ "host": "store", "port": "9000" }) } else { json!({ "url": "http://store:9000" }) };
+    let remote = json!({ "type": kind, "path": "copies/new", "options": options, "secretName": "store" });
+    let (group, settings, login, keys, missing) = match kind {
+        "s3" => {
+            ("s3", s3, "--auth-key canaryuser,canarypass", ["access-key-id", "secret-access-key"], "s3.bucket=missing")
+        }
+        _ => ("remote", remote, "--user canaryuser --pass canarypass", ["user", "pass"], "remote.path=file/new"),
+    };
+    serve_with_room(&release.namespace, "store", &format!("{kind} {login}"), Some(2 << 20))?;
+    let scheduled =
+        json!({ "schedule": "0 0 1 1 *", "keep": 2, group: settings, "encryption": { "secretName": "key" } });
+    let values =
+        json!({ "backup": { "scheduled": scheduled }, "extraEnvFrom": [{ "configMapRef": { "name": "rclone" } }] });
+    fs::write(release.path("backup.yaml"), values.to_string())?;
+    let speed = |limit: &str| {
+        put(
+            release,
+            "configmap",
+            "rclone",
+            &format!("RCLONE_RETRIES=1 RCLONE_LOW_LEVEL_RETRIES=1 RCLONE_BWLIMIT={limit}"),
+        )
+    };
+    let password =
+        |text: &str| put(release, "secret generic", "store", &format!("{}=canaryuser {}={text}", keys[0], keys[1]));
+    speed("off")?;
+    password("canarywrong")?;
+    release.expect(APPLY, 1, &["Secret/key doesn't exist", "outside of the cluster", "openssl rand"])?;
+    put(release, "secret generic", "key", "key=canarykey")?;
+    check_no_mark(release, &release.expect(APPLY, 0, &["warning: the test backup has failed", refusal])?)?;
+    release.expect(STATUS, 0, &["[backup-failed]", refusal])?;
+    password("canarypass")?;
+    release.ok("kubectl exec store -- touch /store/file")?;
+    release.expect(
+        &format!("{APPLY} --set backup.scheduled.{missing}"),
+        0,
+        &["the test backup has failed", "rclone says"],
+    )?;
+    release.expect(APPLY, 0, &["A test backup has arrived"])?;
+    release.ok(&format!("{APPLY} >out 2>&1; if grep -i 'test.*backup' out; then exit 1; fi; rqchart backup --job"))?;
+    release.wait_for(&format!("{STATUS} >out; cat out; ! grep backup-failed out"), 0, &["scheduled: ", " ago"])?;
+
+    release.execute("INSERT INTO t VALUES (0, randomblob(3000000))")?;
+    job_fails(release, "", &["cannot upload", "rclone says"])?;
+    speed("20k")?;
+    let kill = r#"until kubectl exec store -- find /store/copies/new -size +100 | grep -q .; do sleep 1; done
+        kubectl patch job run -p '{"spec": {"activeDeadlineSeconds": 1}}'; kubectl delete pod -l job-name=run --now"#;
+    job_fails(release, kill, &["deadline"])?;
+    speed("off")?;
+    let select = |app: &str| release.ok(&format!("kubectl set selector service store app={app}"));
+    select("none")?;
+    job_fails(release, "", &["connection refused"])?;
+    select("store")?;
+    release.ok("kubectl delete secret store key")?;
+    release.expect(STATUS, 0, &["[backup-secret-missing]: Secret/store", "[backup-secret-missing]: Secret/key"])?;
+    password("canarypass")?;
+    put(release, "secret generic", "key", "key=canarykey")?;
+
+    // An earlier version has left a copy that is cut off.
+    release.ok("kubectl exec store -- sh -ec 'cd /store/copies/new; good=$(ls | head -n 1)
+        head -c 900 $good >${good%-*}-$(date -u +%Y%m%dT%H%M%SZ).sqlite.gz.bin; sleep 1'")?;
+    check_no_mark(release, &release.expect(RESTORE, 0, &["Trying the older backup", "Restored"])?)?;
+    release.expect_rows(&[1000])
+}
+
+/// A second release starts from the claim of the first one, which is then deleted. Later the claim is deleted, too.
+pub fn volume(release: &Release) -> Outcome {
+    release.ok("rqchart backup --job")?;
+    let second = "rqchart apply second -f values.yaml --set backup.scheduled.volume.existingClaim=rqdb-backup --yes";
+    release.expect(&format!("{second} --from-copy rqdb.$NAMESPACE"), 0, &["Restored", "isn't tested yet", "--job"])?;
+    release.expect("rqchart delete rqdb --delete-volumes --yes", 0, &["rqdb-backup stays", "of the release second"])?;
+    release.ok("if kubectl get pvc data-rqdb-0; then exit 1; fi; rqchart backup --job")?;
+    release.expect("rqchart backup --list >/dev/null", 0, &["also has backups of rqdb."])?;
+    release.wait_for(STATUS, 0, &["scheduled: ", " ago"])?;
+    release.ok("kubectl delete pvc rqdb-backup --wait=false")?;
+    release.expect(STATUS, 0, &["[backup-claim-lost]"])?;
+    release.ok("kubectl delete jobs --all")?;
+    release.wait_for(STATUS, 0, &["rqdb-backup doesn't exist", "scheduled: none"])
+}
+
+pub fn automatic_uploads(release: &Release) -> Outcome {
+    serve(release, "s3 --auth-key canaryuser,canarypass")?;
+    put(release, "secret generic", "store", "access-key-id=canaryuser secret-access-key=canarypass")?;
+    let s3 = json!({ "bucket": "missing", "path": "db", "endpoint": "http://store:9000", "forcePathStyle": true, "credentialsSecret": { "name": "store" } });
+    fs::write(
+        release.path("backup.yaml"),
+        json!({ "backup": { "automatic": { "interval": "2s", "s3": s3 } } }).to_string(),
+    )?;
+    release.expect(APPLY, 0, &["backup.automatic isn't tested yet"])?;
+    release.wait_for(STATUS, 0, &["is healthy", "warning[upload-failed]", "NoSuchBucket"])?;
+    check_no_mark(release, "")?;
+    release.ok("kubectl exec store -- mkdir /store/missing")?;
+    release.wait_for(&format!("{STATUS} >out; cat out; ! grep upload-failed out"), 0, &["automatic: ", " ago"])?;
+    release.ok("kubectl delete secret store")?;
+    release.expect(STATUS, 0, &["[backup-secret-missing]: Secret/store"]).map(drop)
+}
+
+/// The first SQL fails, and then the job has a wrong password for the database.
+pub fn secrets_of_the_database(release: &Release) -> Outcome {
+    let apply = "rqchart apply rqdb -f values.yaml --set initSql.secretName=schema --yes";
+    release.ok(r#"kubectl patch secret $(kubectl get cronjob rqdb-backup -o 'jsonpath={..volumes[?(@.name=="auth")].secret.secretName}') \
+        -p '{"stringData": {"backup-password": "canarywrong"}}'"#)?;
+    job_fails(release, "", &["no copy"])?;
+    release.ok("rqchart delete rqdb --delete-volumes --yes")?;
+    release.expect(apply, 1, &["Secret/schema doesn't exist", "initSql"])?;
+    fs::write(release.path("init.sql"), "CREATE TABLE t (a CHECK (a != 'canary')); INSERT INTO t VALUES ('canary');")?;
+    release.ok("kubectl create secret generic schema --from-file init.sql")?;
+    check_no_mark(release, &release.expect(apply, 2, &["initSql"])?)
+}
