@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 /// Runs SQL from a Secret, with a configuration of `backup.automatic`. Returns the log, and whether the pod has got data.
-fn run(sql: &str, uploads: Option<Value>) -> Option<(String, bool)> {
+fn run(sql: &str, uploads: Option<&Value>) -> Option<(String, bool)> {
     let (rqlited, busybox) = (or_skip(programs::rqlited())?, or_skip(programs::busybox())?);
     let folder = TempDir::new().unwrap();
     let chart = Chart::embedded();
@@ -54,7 +54,7 @@ fn the_sql_is_skipped_if_its_rows_would_replace_an_upload() {
     fs::write(store.path().join("old"), "rows").unwrap();
     for (name, timestamp, runs) in [("old", false, false), ("old", true, true), ("new", false, true)] {
         let uploads = json!({ "type": "file", "timestamp": timestamp, "sub": { "dir": store.path(), "name": name } });
-        let Some((log, has_data)) = run("CREATE TABLE a (b)", Some(uploads)) else { return };
+        let Some((log, has_data)) = run("CREATE TABLE a (b)", Some(&uploads)) else { return };
         assert_eq!((has_data, log.contains("warning")), (runs, !runs), "{log}");
     }
 }
