@@ -27,6 +27,7 @@ pub const CHANGES: &[(&str, &str, &str)] = &[
         "{auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: b, memberPassword: c}}",
         "{auth: {users: [{username: drill, password: drill, permissions: [all]}], probePassword: d, memberPassword: e}}",
     ),
+    ("replaced-with-readers", "{readers: {replicas: 1}}", "{readers: {replicas: 1}, storage: {labels: {a: b}}}"),
     ("ephemeral", "{storage: {ephemeral: true}}", "{storage: {ephemeral: true}, revision: a}"),
     ("foreign-keys", "{storage: {ephemeral: true}}", "{storage: {ephemeral: true}, rqlite: {foreignKeys: true}}"),
     ("user", "{}", "{podSecurityContext: {runAsUser: 5000, fsGroupChangePolicy: Always}}"),

@@ -80,6 +80,12 @@ impl Run<'_> {
         }
     }
 
+    /// Whether it has readers whose voters are being replaced. They can't be observed then, and no quorum depends on them.
+    async fn has_lost_its_voters(&self, set: &Manifest) -> Result<bool> {
+        let is_readers = set.object["spec"]["selector"]["matchLabels"]["app.kubernetes.io/component"] == "reader";
+        Ok(is_readers && self.cluster.options.retry(|| self.cluster.release_of(&set.name)).await?.is_none())
+    }
+
     /// Waits until the pods of a running StatefulSet can take a restart. Those from the ordinal `end` on don't matter.
     async fn wait_before_restart(&self, set: &Manifest, end: Option<u32>) -> Result<()> {
         if self.journal.repairs || replicas(set) == Some(0) || rqchart::plan::scripts_of(set).is_none() {
@@ -88,6 +94,9 @@ impl Run<'_> {
         // An earlier step may have deleted it, and pods can't be Ready until it is applied again.
         let service = set.text("/spec/serviceName").unwrap_or_default();
         if self.cluster.options.retry(|| self.cluster.api.get::<Service>(service)).await?.is_none() {
+            return Ok(());
+        }
+        if self.has_lost_its_voters(set).await? {
             return Ok(());
         }
         let stays = |pod: &str| ordinal(&set.name, pod).is_some_and(|ordinal| ordinal < end.unwrap_or(u32::MAX));

@@ -25,6 +25,9 @@ impl Run<'_> {
         if count == 0 || leaving.is_empty() || rqchart::plan::scripts_of(set).is_none() {
             return Ok(());
         }
+        if self.has_lost_its_voters(set).await? {
+            return Ok(());
+        }
         self.wait_until(&set.name, |seen| {
             let has_voters = seen.pods.iter().any(|pod| pod.may_vote && leaving.contains(&pod.name));
             let has_data = seen.pods.iter().any(|pod| pod.has_data() || pod.state.is_none() && pod.has_volume);
