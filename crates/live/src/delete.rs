@@ -6,6 +6,7 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart_core::plan::{Set, SetRole};
 use serde_json::json;
 
 use crate::apply::applied_by;
@@ -19,6 +20,8 @@ use crate::kubernetes::{items, of_kind, reference};
 pub struct Deletion {
     /// The objects that are deleted: `Service/rqdb-client`.
     pub deleted: Vec<String>,
+    /// Whether the database is stored in the pods, so that it is deleted whichever claims stay.
+    pub is_ephemeral: bool,
     /// The objects that stay: claims and volumes, and those that contain objects of others.
     pub kept: Vec<String>,
     /// A sentence for each claim that stays only because another release uses it.
@@ -47,9 +50,13 @@ impl Cluster {
             let error = Error::refused(format!("the namespace {} has no release {release}{rest}", self.namespace()));
             return Err(shared.iter().fold(error, |error, sentence| error.and(sentence)));
         }
+        let has_no_disk = |set: &Set| {
+            matches!(set.role, SetRole::Voters { .. }) && set.claims.iter().all(|claim| claim.name != "data")
+        };
+        let is_ephemeral = rqchart::plan::state(&deleted).sets.iter().any(has_no_disk);
         let [deleted, kept] =
             [[deleted, revisions].concat(), kept].map(|objects| objects.iter().map(reference).collect());
-        Ok(Deletion { deleted, kept, shared, release: release.to_owned(), with_volumes })
+        Ok(Deletion { deleted, is_ephemeral, kept, shared, release: release.to_owned(), with_volumes })
     }
 
     /// Deletes a release and its revisions, and waits until they are gone. If this is interrupted, a second run finishes it.

@@ -59,6 +59,9 @@ fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Fai
         } else {
             format!("These stay:\n{}", list(&deletion.kept))
         };
+        if deletion.is_ephemeral {
+            report::warning("the database is stored in the pods (storage.ephemeral), so it is deleted with them");
+        }
         let (name, namespace) = (&args.release, cluster.namespace());
         output::print(&report::printable_lines(&format!(
             "This deletes {name} in {namespace}:\n{}{kept}",
@@ -71,7 +74,7 @@ fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Fai
         live::confirm(args.yes).await?;
         cluster.delete(&deletion).await?;
         let has_claims = deletion.kept.iter().any(|object| object.starts_with("PersistentVolumeClaim/"));
-        let hint = if has_claims && !args.delete_volumes {
+        let hint = if has_claims && !deletion.is_ephemeral && !args.delete_volumes {
             " Its claims stay: the same values bring the data back, and --delete-volumes deletes it."
         } else {
             ""
