@@ -146,34 +146,39 @@ impl<'a> Player<'a> {
         self.rows.check(self.session.namespace, &self.now).err().unwrap_or((ending, reason))
     }
 
-    /// Runs the commands that a failure names. Unless it went back, the last working values follow, as the manual says.
+    /// Judges a failure by where its advice leads.
     fn follow_advice(&mut self, failure: &Answer, wanted: &Setup) -> Judged {
-        let (session, mut answer, reason) = (self.session, None, failure.error().to_owned());
-        let is_back = failure.text.contains("is back in its last working state");
-        if !is_back {
-            let line = self.apply_line(&self.now.clone(), "")?;
-            for advice in failure.advice() {
-                session.run(&advice)?;
-            }
-            let mut last = session.run(&line)?;
-            if last.code != 0 {
-                for advice in [last.advice(), session.run(&session.line("status", ""))?.advice()].concat() {
-                    session.run(&advice)?;
-                }
-                last = session.run(&line)?;
-            }
-            answer = Some(last);
-        }
-        match answer {
-            Some(answer) if answer.code != 0 => return Ok((Ending::Stuck, format!("{reason}; {}", answer.error()))),
-            Some(answer) => self.arrive(&self.now.clone(), &answer),
-            None => {}
+        let (is_back, reason) =
+            (failure.text.contains("is back in its last working state"), failure.error().to_owned());
+        if !is_back && let Err(obstacle) = self.repair(failure) {
+            return Ok((Ending::Stuck, format!("{reason}; {obstacle}")));
         }
         Ok(match (wanted.has(MISSING_IMAGE), is_back) {
             (false, _) => self.checked(Ending::Failed, reason),
             (true, true) => self.checked(Ending::Reverted, String::new()),
             (true, false) => self.checked(Ending::Repaired, String::new()),
         })
+    }
+
+    /// Runs the commands that a failure and `status` name, and applies the last working values. A restore needs pods, so it is last.
+    fn repair(&mut self, failure: &Answer) -> Outcome {
+        let (session, setup) = (self.session, self.now.clone());
+        let (restores, others): (Vec<_>, Vec<_>) =
+            failure.advice().into_iter().partition(|it| it.starts_with("rqchart restore"));
+        if others.iter().any(|command| command.starts_with("rqchart delete")) {
+            self.revisions.clear();
+        }
+        others.iter().try_for_each(|command| session.ok(command).map(drop))?;
+        let line = self.apply_line(&setup, "")?;
+        let mut answer = session.run(&line)?;
+        if answer.code != 0 {
+            for command in [answer.advice(), session.run(&session.line("status", ""))?.advice()].concat() {
+                session.run(&command)?;
+            }
+            answer = session.ok(&line)?;
+        }
+        self.arrive(&setup, &answer);
+        restores.iter().try_for_each(|command| session.ok(command).map(drop))
     }
 
     fn reinstall(&mut self, setup: &Setup) -> Judged {

@@ -30,10 +30,9 @@ pub fn start(session: &Session<'_>, sequence: &Sequence) -> Outcome {
     }
     if uses("restore-s3") {
         session.ok("sqlite3 first.sqlite 'CREATE TABLE restored AS SELECT 1'")?;
-        let namespace = session.namespace;
-        session.ok(&format!(
-            "kubectl exec -i -n {namespace} s3 -- sh -c 'cat >/store/copies/first.sqlite' <first.sqlite"
-        ))?;
+        // As an argument, because the standard input of `kubectl exec` has arrived empty on a busy node.
+        let write = r#"sh -c 'echo "$0" | base64 -d >/store/copies/first.sqlite' "$(base64 first.sqlite)""#;
+        session.ok(&format!("kubectl exec -n {} s3 -- {write}", session.namespace))?;
     }
     Ok(())
 }

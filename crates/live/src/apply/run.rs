@@ -2,10 +2,12 @@
 //!
 //! The revision is stored before the first change, and then before each step. A step can be run again from its first action.
 
+use std::path::Path;
+
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use rqchart::Manifest;
-use rqchart_core::plan::Action;
+use rqchart_core::plan::{Action, quoted};
 
 use super::ApplyOptions;
 use crate::cluster::Cluster;
@@ -22,6 +24,20 @@ pub(super) struct Run<'a> {
     /// An interrupted revision that this one replaces.
     replaced: Option<Revision>,
     is_stored: bool,
+}
+
+impl Cluster {
+    /// Returns how to load the backup of a failed run. A change of the values can't repair its pods, because it would begin with
+    /// another backup.
+    pub(super) fn way_to_load(&self, release: &str, file: &Path) -> String {
+        let commands = self.commands(release);
+        let restore = commands.rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
+        let delete = commands.rqchart("delete", "");
+        format!(
+            "If the pods don't come up, delete the release, and apply values that work: {delete}\n\
+             When they run, load the backup: {restore}"
+        )
+    }
 }
 
 impl<'a> Run<'a> {
@@ -184,11 +200,9 @@ impl<'a> Run<'a> {
         self.revision.failure = Some(error.to_string());
         let mut error = error.and(result);
         if let Some(file) = self.journal.unloaded_backup() {
-            let restore = self.cluster.commands(self.release).rqchart("restore", "--from FILE");
-            error = error.and(&format!(
-                "The data from before the change is in {}, and may be only there. To load it: {restore}",
-                file.display()
-            ));
+            error =
+                error.and(&format!("The data from before the change is in {}, and may be only there", file.display()));
+            error = error.and(&self.cluster.way_to_load(self.release, file));
         } else if let Some(file) = &self.journal.backup {
             error = error.and(&format!("A backup from before the change is in {}", file.display()));
         }

@@ -93,7 +93,7 @@ impl Cluster {
             ),
             Err(_) => found.add(
                 BACKUP_NOT_LOADED,
-                format!("{failure}, which may be the only copy. If this change repairs the pods, allow it, and then run: {restore}"),
+                format!("{failure}, which may be the only copy.\n{}", self.way_to_load(name, file)),
             ),
         }
         Ok(found)
