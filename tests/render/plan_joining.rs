@@ -77,6 +77,20 @@ fn a_pause_and_a_resume_wait_for_autoscaled_readers() {
 }
 
 #[test]
+fn a_paused_single_node_can_get_tls_and_passwords() {
+    let users = |password: &str| {
+        let user = "{username: a, password: user1, permissions: [all]}";
+        format!("auth: {{users: [{user}], probePassword: p{password}, memberPassword: m{password}}}")
+    };
+    let issuer = |name: &str| format!("tls: {{node: {{issuer: {{name: {name}}}}}}}");
+    for (old, new) in [(String::new(), issuer("a")), (issuer("a"), issuer("b")), (users("1"), users("2"))] {
+        let side = |values: &str| render("a", &format!("replicas: 1\npaused: true\n{values}"));
+        let found = summary(&between(&side(&old), &side(&new)));
+        assert!(found.starts_with("needs steps"), "{new}: {found}");
+    }
+}
+
+#[test]
 fn a_backup_replaces_what_pods_replay_with_other_foreign_keys() {
     let steps = |values: &str| {
         between(&render("a", ""), &render("a", &format!("rqlite: {{foreignKeys: true}}\n{values}"))).steps

@@ -11,9 +11,7 @@ use super::state::{Set, State};
 /// TLS between nodes.
 pub(super) fn node_tls(draft: &mut Draft<'_>) {
     let Some((old, new)) = voters(draft) else { return };
-    let is_alone = |set: &Set, state: &State| set.replicas == Some(1) && state.sets.len() == 1;
-    let has_one_node = is_alone(old, draft.old) && is_alone(new, draft.new);
-    if old.nodes == new.nodes || has_one_node || draft.makes_new_cluster() {
+    if old.nodes == new.nodes || restarts_one_node(draft) || draft.makes_new_cluster() {
         return;
     }
     let change = match (old.nodes.tls, new.nodes.tls) {
@@ -34,8 +32,6 @@ pub(super) fn ca(draft: &mut Draft<'_>) {
     if draft.makes_new_cluster() || draft.method >= Method::StopPods && draft.has(ConsequenceKind::NodeTlsChange) {
         return;
     }
-    let is_alone = |set: &Set, state: &State| set.replicas == Some(1) && state.sets.len() == 1;
-    let has_one_node = is_alone(old, draft.old) && is_alone(new, draft.new);
     let ports = [("node-tls", old.nodes, new.nodes), ("client-tls", old.clients, new.clients)];
     let stays = ports.into_iter().filter(|(_, old, new)| old.tls && new.tls);
     let volumes: Vec<_> = stays.map(|(volume, ..)| volume).collect();
@@ -44,7 +40,7 @@ pub(super) fn ca(draft: &mut Draft<'_>) {
         draft.change_of(old).is_some_and(|change| change.touches(&path))
     };
     let issuers: Vec<_> = draft.objects.iter().filter(|object| is_reissued(object, &volumes)).collect();
-    if has_one_node || issuers.is_empty() && !volumes.iter().any(uses_other_secret) {
+    if restarts_one_node(draft) || issuers.is_empty() && !volumes.iter().any(uses_other_secret) {
         return;
     }
     let message = "pods get other certificates. If those are from another CA, a pod that restarts alone and the others don't trust each \
@@ -145,6 +141,12 @@ pub(super) fn own_passwords(draft: &mut Draft<'_>) {
 /// Whether Kubernetes restarts the pods that a partition holds back, because their probes get a password that they don't know.
 pub(super) fn breaks_probes(draft: &Draft<'_>) -> bool {
     draft.objects.iter().any(|object| object.changes_secret("probe-password"))
+}
+
+/// Whether the cluster has one running node, which needn't agree with others. Without pods, its size makes no difference.
+fn restarts_one_node(draft: &Draft<'_>) -> bool {
+    let is_alone = |state: &State| matches!(&state.sets[..], [set] if set.replicas == Some(1));
+    is_alone(draft.old) && is_alone(draft.new) && draft.actual.runs_before()
 }
 
 /// The voters of both states, if they are the same cluster.
