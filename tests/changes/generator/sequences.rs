@@ -80,7 +80,7 @@ impl Setup {
 
 impl fmt::Display for Setup {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "[{}]", Vec::from_iter(self.0.iter().copied()).join(" "))
+        write!(f, "[{}]", self.0.iter().copied().collect::<Vec<_>>().join(" "))
     }
 }
 
@@ -203,8 +203,7 @@ fn commands(random: &mut Random, base: &Setup) -> Vec<Command> {
             17 | 18 => Command::Reinstall(changes(random, &now)),
             19..=22 if has_backup => Command::Restore,
             19..=22 if !is_last => Command::Backup,
-            0..=22 => continue,
-            _ if !is_paused && random.below(2) == 0 => Command::Break,
+            23 if !is_paused && random.below(2) == 0 => Command::Break,
             _ => continue,
         };
         let next = match &command {
