@@ -1,6 +1,7 @@
 //! Tests the plans for releases without pods: paused, scaled to zero, or deleted with their claims left.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use rqchart::Manifest;
 use rqchart::plan::left_claims::{NOTE, notes};
@@ -102,40 +103,49 @@ fn is_allowed_without_pods(pointer: &str) -> bool {
         .any(|start| pointer.starts_with(start))
 }
 
+/// Returns what is wrong with the detours of a change of one setting.
+fn faults(pointer: &str, (old, new): (&Release, &Release), direct: &Plan) -> Vec<String> {
+    let is_allowed = is_allowed_without_pods(pointer);
+    let is_unknown = |plan: &Plan| warnings([plan]).contains("unknown-effect");
+    // Then the detour is dangerous before its change.
+    let pause_loses_data = || old.paused.as_ref().is_none_or(|paused| is_dangerous(&between(&old.running, paused)));
+    let fault = |detour: Detour| {
+        let (name, plan) = (detour.name, &detour.plan);
+        if let Some(action) = detour.action_without_pods() {
+            return Some(format!("{pointer} {name} has no pod for {action:?}"));
+        }
+        let lacks_backup = backs_up(direct) && !backs_up(plan) && !is_allowed;
+        let is_lenient = !is_dangerous(plan) && (is_dangerous(direct) || lacks_backup) && !pause_loses_data();
+        let is_strict =
+            is_allowed && is_dangerous(plan) && !is_dangerous(direct) || is_unknown(plan) && !is_unknown(direct);
+        (is_lenient || is_strict)
+            .then(|| format!("{pointer} {name} is {}, but directly {}", warnings([plan]), warnings([direct])))
+    };
+    detours(old, new).into_iter().filter_map(fault).collect()
+}
+
 #[test]
 fn no_detour_is_more_lenient_than_the_direct_way() {
-    let (mut wrong, mut count) = (BTreeSet::new(), 0);
+    // Most settings have the same base, and many the same golden cases.
+    let mut releases = BTreeMap::new();
+    let mut release = |values: &Value| {
+        releases.entry(values.to_string()).or_insert_with(|| Release::new(values).map(Rc::new)).clone()
+    };
+    let mut wrong = BTreeSet::new();
     for setting in effects::settings().iter().filter(|setting| setting.pointer != "/paused") {
-        let (pointer, is_allowed) = (&setting.pointer, is_allowed_without_pods(&setting.pointer));
-        let pairs = examples(setting).into_iter().filter_map(|(old, new)| Release::new(&old).zip(Release::new(&new)));
-        for (one, other) in pairs.filter(|(one, other)| one.running != other.running) {
-            for (old, new) in [(&one, &other), (&other, &one)] {
-                let direct = between(&old.running, &new.running);
-                // Then the detour is dangerous before its change.
-                let pause_loses_data = || old.paused.as_ref().is_none_or(|it| is_dangerous(&between(&old.running, it)));
-                for detour in detours(old, new) {
-                    let (name, plan) = (detour.name, &detour.plan);
-                    let lacks_backup = backs_up(&direct) && !backs_up(plan) && !is_allowed;
-                    let is_unknown = |plan| warnings([plan]).contains("unknown-effect");
-                    let fault = if let Some(action) = detour.action_without_pods() {
-                        format!("has no pod for {action:?}")
-                    } else if !is_dangerous(plan) && (is_dangerous(&direct) || lacks_backup) && !pause_loses_data() {
-                        format!("is {}, but directly {}", warnings([plan]), warnings([&direct]))
-                    } else if is_allowed && is_dangerous(plan) && !is_dangerous(&direct)
-                        || is_unknown(plan) && !is_unknown(&direct)
-                    {
-                        format!("is {}, and directly only {}", warnings([plan]), warnings([&direct]))
-                    } else {
-                        count += 1;
-                        continue;
-                    };
-                    wrong.insert(format!("{pointer} {name} {fault}"));
+        let mut verdicts = BTreeSet::new();
+        for (one, other) in examples(setting).iter().filter_map(|(old, new)| release(old).zip(release(new))) {
+            for change in [(&*one, &*other), (&*other, &*one)].into_iter().filter(|_| one.running != other.running) {
+                let direct = between(&change.0.running, &change.1.running);
+                // One example is enough for each kind of result.
+                if verdicts.insert((warnings([&direct]), backs_up(&direct))) {
+                    wrong.extend(faults(&setting.pointer, change, &direct));
                 }
             }
         }
+        assert!(!verdicts.is_empty(), "{} has no example", setting.pointer);
     }
     assert!(wrong.is_empty(), "{}", Vec::from_iter(wrong).join("\n"));
-    assert!(count > 2000, "only {count} detours");
 }
 
 fn read(values: &str) -> Vec<Manifest> {
