@@ -22,7 +22,6 @@ jobs:
           sudo ln -s "$RUNNER_TEMP/conda/bin/micromamba" /usr/local/bin/micromamba
       - run: cargo xtask test --strict
         env:
-          BROWSER_TRIES: 2
           CHROMIUM: /usr/bin/google-chrome # Ubuntu has no package with Chromium itself
       - name: The oldest supported API server that conda-forge has
         run: cargo xtask test --api-server 1.29 --strict

@@ -3,7 +3,8 @@
 use rqchart::import::manifests::convert;
 use rqchart::{Target, render};
 use rqchart_core::diagnostic::{Diagnostic, dotted, is_within};
-use rqchart_core::features::{FEATURES, Feature, pairs, sample_values};
+use rqchart_core::features::{FEATURES, Feature, WITHOUT_FEATURE, describe, pairs, sample_values};
+use rqchart_core::schema;
 use serde_json::Value;
 
 use crate::release;
@@ -17,11 +18,17 @@ fn features_of(values: &Value) -> Vec<&'static str> {
     FEATURES.iter().filter(|feature| (feature.is_on)(&topology)).map(|feature| feature.name).collect()
 }
 
+/// Returns the names of some features and of those that they build on, in the order of the list.
+fn names_of(features: &[&Feature]) -> Vec<&'static str> {
+    let is_among = |name: &&str| features.iter().flat_map(|feature| feature.with_base()).any(|it| it.name == *name);
+    FEATURES.iter().map(|feature| feature.name).filter(is_among).collect()
+}
+
 /// Whether an error is at a setting of a feature, or names one of them in its text.
 fn names(error: &Diagnostic, feature: &Feature) -> bool {
     let text = format!("{} {}", error.message, error.hint.as_deref().unwrap_or_default());
     let words: Vec<_> = text.split([' ', ',', ':']).collect();
-    feature.sample.iter().any(|(setting, _)| {
+    feature.with_base().flat_map(|feature| feature.sample).any(|(setting, _)| {
         // Within their group, settings have short names.
         let is_meant = |word: &&str| format!(".{}", dotted(setting)).ends_with(&format!(".{word}"));
         is_within(&error.path, setting)
@@ -35,7 +42,7 @@ fn each_sample_turns_on_its_own_feature_and_no_other() {
     assert_eq!(features_of(&sample_values([])), [""; 0]);
     for feature in FEATURES {
         let values = sample_values([feature]);
-        assert_eq!((lint(&values), features_of(&values)), (Vec::new(), vec![feature.name]));
+        assert_eq!((lint(&values), features_of(&values)), (Vec::new(), names_of(&[feature])));
     }
 }
 
@@ -45,7 +52,7 @@ fn lint_passes_with_both_features_or_names_both() {
     for pair in pairs() {
         let (values, both) = (sample_values(pair), pair.map(|feature| feature.name));
         let errors = lint(&values);
-        if errors.is_empty() && features_of(&values) != both {
+        if errors.is_empty() && features_of(&values) != names_of(&pair) {
             let mut warnings = render(values.clone(), &Target::default()).unwrap().warnings.to_string();
             warnings.retain(|letter| letter != '\n');
             wrong.extend((!warnings.contains("unused-value")).then(|| format!("{both:?}: one is ignored. {warnings}")));
@@ -76,4 +83,33 @@ fn import_returns_values_with_the_same_bytes() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn each_top_level_setting_belongs_to_a_feature_or_needs_none() {
+    let patterns: Vec<_> = WITHOUT_FEATURE.split_whitespace().collect();
+    let matches =
+        |pattern: &str, key: &str| pattern.strip_suffix('*').map_or(pattern == key, |start| key.starts_with(start));
+    let keys: Vec<_> = schema::document()["properties"].as_object().unwrap().keys().collect();
+    for key in &keys {
+        let has_feature = FEATURES.iter().flat_map(|it| it.settings).any(|it| is_within(it, &format!("/{key}")));
+        let is_listed = patterns.iter().any(|pattern| matches(pattern, key));
+        assert!(
+            has_feature != is_listed,
+            "{key} must be among the settings of a feature or in WITHOUT_FEATURE, in core/src/features/table.rs"
+        );
+    }
+    assert!(patterns.iter().all(|pattern| keys.iter().any(|key| matches(pattern, key))), "a listed setting is gone");
+}
+
+#[test]
+fn each_feature_has_a_line_that_leads_to_a_setting() {
+    for feature in FEATURES {
+        let topology = render(sample_values([feature]), &Target::default()).unwrap().topology;
+        let line = describe(&topology).into_iter().find(|line| line.feature == feature.name).unwrap();
+        assert!(line.is_on && line.text.ends_with('.'), "{line:?}");
+        for setting in feature.settings {
+            assert!(schema::Reference::built_in().find(&dotted(setting)).is_ok(), "{setting}");
+        }
+    }
 }

@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs";
 import { brotliCompressSync } from "node:zlib";
 
-const BUDGET_KB = 1400;
+const BUDGET_KB = 1550;
 // With jsonschema and its regular expressions, the engine is over the budget (docs/limits.md).
-const LIMIT_KB = 1540;
+const LIMIT_KB = 1580;
 
 const size = brotliCompressSync(readFileSync(new URL("../../web/src/engine/wasm/engine_bg.wasm", import.meta.url))).length / 1000;
 const verdict = size <= BUDGET_KB ? "within" : "OVER";

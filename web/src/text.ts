@@ -1,5 +1,5 @@
 // The texts of the page. What settings mean, findings, summaries and commands come from the engine.
-import type { Access, Action, PlanVerdict, Standing, Until, Verdict } from "./engine/types.ts";
+import type { Access, Action, Backup, PlanVerdict, Standing, Until, Verdict } from "./engine/types.ts";
 
 /** Returns a number with its noun: `1 error`, `2 errors`. */
 export const plural = (count: number, one: string, several: string): string => `${count} ${count === 1 ? one : several}`;
@@ -25,7 +25,7 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   frozen: "A pod hangs",
   "two-down": "Two pods are down",
   "scale-in": "Scale in",
-  "whole-restart": "All pods restart",
+  "whole-restart": "Scaled to 0 pods, and back",
   "power-cut": "The power fails",
   "rolling-restart": "An update",
   drain: "Machines get maintenance",
@@ -81,7 +81,16 @@ export const TEXT = {
   },
   start: {
     about: "Four questions set up rqlite, a replicated SQLite database. You can change each answer later.",
-    other: "Your settings are none of these. See All settings.",
+    aboutRunning: (name: string): string => `Scale, enlarge, upgrade or pause the release ${name}. Changes shows what that does to it.`,
+    privacy: "Everything stays in your browser.",
+    links: [
+      { title: "Source", url: REPOSITORY },
+      { title: "Manual", url: `${REPOSITORY}#documentation` },
+      { title: "rqlite", url: "https://rqlite.io" },
+    ],
+    other: "Your settings are none of these.",
+    showOther: "Show them",
+    needs: (what: string): string => `Needs ${what}.`,
     keep: { title: "As it is", about: "The settings that your cluster has." },
     next: "Next: install it",
     more: "Show all settings",
@@ -91,6 +100,8 @@ export const TEXT = {
       three: { title: "3, for production", about: "Keeps working if one pod or node fails." },
       five: { title: "5, for more safety", about: "Keeps working if two fail." },
       storage: "Disk for each pod",
+      version: "Version of rqlite",
+      paused: "Pause: stop all pods, and keep the disks",
     },
     users: {
       title: "Do clients need a password?",
@@ -101,14 +112,23 @@ export const TEXT = {
       title: "Do you want backups?",
       none: { title: "No", about: "A mistaken DELETE can’t be undone." },
       bucket: { title: "Every night, to S3", about: "Amazon S3 or a compatible store." },
+      azure: { title: "Every night, to Azure", about: "Azure Blob Storage." },
+      sftp: { title: "Every night, by SFTP", about: "To a folder on your server." },
+      encryption: { title: "Encrypt the backups", about: "" },
       volume: { title: "Every night, to a volume", about: "In the same Kubernetes cluster." },
       settings: {
         bucket: "Bucket",
         region: "Region",
         endpoint: "Address of the store, if it isn’t Amazon’s",
+        account: "Storage account",
+        container: "Container, and a folder in it",
+        host: "Host name of the server",
+        port: "Port, if it isn’t 22",
+        user: "User on the server",
+        folder: "Folder on the server",
         keep: "Number of backups to keep",
         volume: "Size of the volume",
-        timeZone: "Time zone for 2:00 at night, such as Europe/Berlin. Empty: the cluster’s, usually UTC",
+        timeZone: "Time zone of the schedule, such as Europe/Berlin. Empty: the cluster’s, usually UTC",
       },
     },
     clients: {
@@ -121,6 +141,19 @@ export const TEXT = {
       hostAddresses: "Addresses that may connect: all, unless you add your Ingress controller’s annotation for that",
       addresses: "Addresses that may connect",
       certificate: "Secret with the certificate for HTTPS",
+    },
+    switches: {
+      title: "Anything else?",
+      sql: { title: "SQL for the first start", about: "Creates your tables in a new cluster.", text: "Statements" },
+      clientTls: { title: "TLS for clients", about: "Clients use HTTPS.", issuer: "ClusterIssuer of cert-manager, for clients" },
+      nodeTls: { title: "TLS between pods", about: "Replication is encrypted.", issuer: "ClusterIssuer of cert-manager, for pods" },
+      monitoring: {
+        title: "Monitoring",
+        about: "Metrics, alerts and a dashboard.",
+        namespace: "Namespace of Prometheus",
+        release: "Helm release of kube-prometheus-stack",
+      },
+      readers: { title: "Readers", about: "More pods that only answer reads.", count: "Number of readers" },
     },
   },
   engine: {
@@ -233,22 +266,10 @@ export const TEXT = {
   },
   noResult: "Fix the errors to see the result.",
   outdated: "Fix the errors to update. Showing the last valid result.",
+  updating: "Updating… This is the result for your earlier values.",
   overview: {
     title: "What you get",
     running: (name: string): string => `The release ${name} runs already. Install has the safe way to change it.`,
-    copies: (count: number, mayLose: number): string => {
-      if (count === 1) return "A SQLite database in one pod. It is down whenever this pod restarts.";
-      const failures = mayLose === 0 ? "Writes stop whenever one of them is down" : `It keeps working if ${mayLose} of them ${mayLose === 1 ? "fails" : "fail"}`;
-      return `A SQLite database, copied to ${count} pods. ${failures}.`;
-    },
-    disk: (size: string | null): string => `Each copy is on a disk${size === null ? "" : ` of ${size}`} that outlives its pod.`,
-    noDisk: "No lasting disks: a deleted pod loses its copy.",
-    access: (users: boolean, tls: boolean): string =>
-      (users ? "Clients log in with a password." : "No password: whoever may connect can read and change all data.") + (tls ? " They use HTTPS." : ""),
-    anonymous: "Clients without a password may reach the data: see auth.anonymous.",
-    paused: "The release is paused: no pod runs, and clients can’t connect until you turn paused off.",
-    pausedBackup: (place: string): string => `Backups to ${place} are paused.`,
-    noBackup: "No backups: a mistaken DELETE can’t be undone.",
   },
   diagram: {
     details: "Details: quorum, resources and placement",
@@ -265,13 +286,9 @@ export const TEXT = {
     service: "Service",
     clients: "Clients",
     needs: { tls: "TLS", users: "Password" },
-    /** When backups are made. Schedules have cron's syntax. */
-    backup: (schedule: string | null, timeZone: string | null): string => {
-      if (schedule === null) return "Automatic backup";
-      const [, minute, hour] = /^(\d+) (\d+) \* \* \*$/.exec(schedule) ?? [];
-      const zone = timeZone ?? "cluster time";
-      return hour === undefined ? `Backup: ${schedule}, ${zone}` : `Daily backup, ${hour}:${minute?.padStart(2, "0")} ${zone}`;
-    },
+    stopped: "Stopped",
+    paused: "Backups are paused",
+    encrypted: "Encrypted",
     legend: "A voter has all data and elects the leader. Writes need more than half of the voters. ★ marks a pod that can start a new cluster.",
     keys: "Use the arrow keys to move from pod to pod.",
     selects: { voters: "to the StatefulSet", readers: "to the readers", pod: "to one pod" },
@@ -291,7 +308,7 @@ export const TEXT = {
     budget: "Disruption budget",
     clientAccess: (tls: boolean, users: boolean): string =>
       `Clients use ${tls ? "HTTPS" : "HTTP without TLS"}, ${users ? "with a user and password" : "without a password"}`,
-    backupPlace: (place: string, kind: string): string => `${kind}, to ${place}`,
+    backupPlace: ({ place, when, isPaused, isEncrypted }: Backup): string => `${when}, to ${place}${isEncrypted ? ", encrypted" : ""}${isPaused ? ", paused" : ""}`,
   },
   share: {
     title: "Share",
@@ -351,6 +368,7 @@ export const TEXT = {
     taken: (name: string, namespace: string, isPartial: boolean): string =>
       `The form has the settings of your cluster, as the release ${name} in the namespace ${namespace}.${isPartial ? " The comments in values.yaml list what it lacks." : ""}`,
     kept: "The form still has your own values. Settings that only the cluster has would be removed.",
+    useCommand: "The command above prints them.",
     take: "Start from the cluster’s settings",
     noValues: "Your values are empty, so this compares your cluster with the defaults. Import the values.yaml that it was made with.",
   },
@@ -424,12 +442,20 @@ export const TEXT = {
       address: "The address is",
       laterAddress: "The load balancer gets its address after the install. This prints it:",
       whileForwarded: ", while kubectl port-forward runs.",
+      copyAddress: "Copy the address",
       user: "The examples log in as app. curl asks for the password, and the programs read it from RQLITE_PASSWORD.",
     },
     backup: {
       title: "Test the backup",
       scheduled: "This makes a backup now. If the job doesn’t complete, its log says why.",
       automatic: "Write a row and wait for the backup interval. “Last backup” must then show a time.",
+      restore: "Try a restore now, while the database is new. It replaces all rows, and needs the program rqchart.",
+    },
+    application: {
+      title: "Connect your application",
+      env: "Add this to the container of a Deployment in the same namespace",
+      olderSecret: "If the Secret lacks these keys, rqchart users edit adds them.",
+      ca: "Fetch the CA that clients must trust",
     },
     links: {
       about: "The program rqchart applies changes safely, and checks, backs up and restores a cluster.",
@@ -493,6 +519,7 @@ export const TEXT = {
   simulate: {
     about:
       "This is a simulation of rqlite and Kubernetes with your values. It was compared with real clusters, whose timing differs a little.",
+    paused: "The release is paused. This simulates it as it is when it runs again.",
     scenario: "Scenario",
     titleOf: (name: string): string => SCENARIOS[name] ?? name.replace("scale-out-", "Scale out to "),
     card: {
@@ -607,6 +634,7 @@ export const TEXT = {
   plan: {
     title: "Effect on a running cluster",
     working: "Planning…",
+    outdated: "Planning again… This is the plan for your earlier values.",
     verdict: {
       safe: "Safe",
       "needs-steps": "Needs steps",

@@ -32,7 +32,8 @@ test("the keyboard reaches everything", async (page) => {
   await page.keyboard.press("ArrowRight");
   assert.equal(await focusedText(), "Simulate");
   await page.keyboard.press("ArrowLeft");
-  for (let step = 0; step < 4; step += 1) {
+  // The lines of "What you get" come before the pods.
+  for (let step = 0; step < 8; step += 1) {
     await page.keyboard.press("Tab");
     if (await page.evaluate(() => document.activeElement?.classList.contains("pod"))) break;
   }

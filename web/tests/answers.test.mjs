@@ -1,12 +1,7 @@
-// Properties of the quick start for a pasted cluster. The page's own state and engine run here, without a browser.
+// Properties of the quick start for a pasted cluster.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
-import { after, before, describe, it } from "node:test";
-import { fileURLToPath } from "node:url";
-import { createServer } from "vite";
-import { load as loadEngine } from "../../tests/wasm/cases.mjs";
-
-const skip = !existsSync(new URL("../src/engine/wasm/engine.js", import.meta.url)) && "skipped: web/dist is not built (cargo xtask web)";
+import { describe, it } from "node:test";
+import { call, page, skip } from "./state.mjs";
 
 const RELEASE = { name: "prod", namespace: "data" };
 const nightly = (more) => ({ scheduled: { schedule: "30 4 * * *", keep: 30, ...more } });
@@ -43,45 +38,6 @@ const UNUSUAL = {
     ingress: { className: "nginx", hosts: [{ host: "a.company.test" }, { host: "b.company.test" }] },
   },
 };
-
-let vite;
-let engine;
-/** The exports of the page's modules. */
-const page = {};
-const call = (name, request) => JSON.parse(engine[name](JSON.stringify(request)));
-
-/** A worker that answers in this thread. */
-class LocalWorker extends EventTarget {
-  constructor() {
-    super();
-    this.reply({ ready: true });
-  }
-  reply(data) {
-    queueMicrotask(() => this.dispatchEvent(new MessageEvent("message", { data })));
-  }
-  postMessage({ id, call: name, request }) {
-    this.reply({ id, answer: engine[name](request), milliseconds: 0 });
-  }
-}
-
-before(async () => {
-  if (skip) return;
-  engine = await loadEngine();
-  const browser = { addEventListener: () => {}, matchMedia: () => new EventTarget(), location: { hash: "" }, document: { querySelector: () => null } };
-  Object.assign(globalThis, browser, { Worker: LocalWorker, HTMLInputElement: EventTarget });
-  const root = fileURLToPath(new URL("..", import.meta.url));
-  vite = await createServer({ root, configFile: false, logLevel: "error", server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true } });
-  const modules = "engine/client state/about state/draft state/edits state/notice state/results changes/open start/answering start/questions start/sizes";
-  for (const path of modules.split(" ")) Object.assign(page, await vite.ssrLoadModule(`/src/${path}.ts`));
-  page.about.value = (await import("../src/engine/about.json", { with: { type: "json" } })).default;
-  page.startEngine();
-  page.followDraft();
-});
-after(async () => {
-  if (skip) return;
-  page.notice.value = null; // its timer would keep the process alive
-  await vite.close();
-});
 
 /** Pastes a cluster into an empty page. Returns its objects and the values that the page has taken from them. */
 async function pasteCluster(values) {

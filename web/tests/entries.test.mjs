@@ -11,7 +11,7 @@ useBrowser();
 const portsOf = (...entries) => `networkPolicy:\n  egress:\n    dnsPorts:\n${entries.map((entry) => `      ${entry}\n`).join("")}`;
 const labelsWith = (key) => `podLabels:\n  # who is paged\n  ${key}: storage # by name\n  cost-center: "42"\n`;
 const podLabels = (page) => page.locator('[data-path="/podLabels"]');
-const undo = (page) => page.getByRole("button", { name: "Undo" }).click();
+const undo = (page) => page.getByRole("button", { name: "Undo", exact: true }).click();
 
 describe("a list", () => {
   test("of objects takes new entries, as do maps and choices", async (page) => {

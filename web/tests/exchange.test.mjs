@@ -69,7 +69,7 @@ describe("importing", () => {
     await dropFile(page.locator(".cm-content"), "replicas: 9\n");
     await expectValues(page, "replicas: 9\n");
     // If the editor had inserted the file's text, too, that would be another step.
-    await page.getByRole("button", { name: "Undo" }).click();
+    await page.getByRole("button", { name: "Undo", exact: true }).click();
     await expectValues(page, "replicas: 7\n");
   });
 
@@ -180,7 +180,7 @@ describe("a link", () => {
     await setHash(page, "#v=1");
     await page.getByText("Opened from the link.").waitFor();
     await expectValues(page, "");
-    await page.getByRole("button", { name: "Undo" }).click();
+    await page.getByRole("button", { name: "Undo", exact: true }).click();
     await expectValues(page, "replicas: 7\n");
   });
 

@@ -35,6 +35,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await paste(page, asRunning(render("prod", RUNNING, "--namespace", "data")));
       await page.getByText("settings of your cluster, as the release prod in the namespace data").waitFor();
       await page.getByText("Nothing changes.").waitFor();
+      await page.locator(".running .banner", { hasText: "no object of these kinds" }).waitFor();
       await expectText(page.locator(".running pre"), /^kubectl get --namespace data --selector app.kubernetes.io\/instance=prod /);
       await changeSettings(page, () => answer(page, "Anyone who can reach"));
       await page.locator(".outcome .lost").first().waitFor();
@@ -60,7 +61,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       assert.ok(values.startsWith("# The release prod runs already in the namespace data.") && values.includes(APPLY), values);
       await page.locator(".install .plan").getByText(APPLY).scrollIntoViewIfNeeded();
       await expectCount(page.getByText("kubectl apply -f prod.yaml"), 0);
-      await expectTitles(page.locator(".checklist h2"), ["Download your values", "Change the running cluster", "Connect", "Test the backup"]);
+      await expectTitles(page.locator(".checklist h2"), ["Download your values", "Change the running cluster", "Connect", "Test the backup", "Connect your application"]);
       await expectFits(page, "Install");
       await screenshot(page, `steps-${place}`);
 
@@ -122,7 +123,7 @@ test("Changes and Install have the same prerequisites, also after a reload and f
   await expectTitles(page.locator(".changes .checklist h2"), prerequisites);
   await screenshot(page, "prerequisites");
   const values = (await contentOf(await downloadBy(page, "Download"))).toString();
-  await expectTitles(page.locator(".install .checklist h2"), [...prerequisites, "Change the running cluster", "Connect", "Test the backup"]);
+  await expectTitles(page.locator(".install .checklist h2"), [...prerequisites, "Change the running cluster", "Connect", "Test the backup", "Connect your application"]);
   await linked(page);
   await page.reload();
   await page.locator(".install").getByText("The release prod runs already").waitFor();

@@ -138,6 +138,8 @@ describe("values", () => {
     );
     await showAll({ ...common, Simulate: ".simulate", Manifests: ".line", Changes: ".changes .banner" });
     await importValues(page, `podAnnotations: { a: ${html} }\n`);
+    await show(page, "Changes");
+    await page.getByRole("combobox", { name: "Values" }).selectOption("Defaults");
     const withHtml = ".line:has-text('onerror')";
     await showAll({ ...common, Simulate: ".simulate .outcome", Manifests: withHtml, Changes: `.changes:has(.plan .outcome) ${withHtml}` });
     await expectValues(page, /onerror/);

@@ -98,16 +98,13 @@ export async function open({ hash = "", before: script, isReady = true, isNew = 
   return { page, context, url: server.url, problems };
 }
 
-/** How often a test may try. More than once only in CI, so that a change isn't held up by a rare race, which the output still shows. */
-const TRIES = Number(process.env.BROWSER_TRIES ?? 1);
-
 /**
  * A test that starts with the opened page. It fails if anything went wrong in the browser, except for `expectedProblems`, which must
  * have happened.
  */
 export function test(name, run, options = {}) {
   const { skip: reason = skip, expectedProblems, ...opening } = options;
-  const attempt = async () => {
+  it(name, { skip: reason, timeout: 5 * LIMIT }, async () => {
     const opened = await open(opening);
     try {
       await run(opened.page, opened);
@@ -117,16 +114,6 @@ export function test(name, run, options = {}) {
     } finally {
       await opened.context.close();
     }
-  };
-  it(name, { skip: reason, timeout: 5 * LIMIT }, async (context) => {
-    for (let left = TRIES - 1; left > 0; left -= 1) {
-      try {
-        return await attempt();
-      } catch (error) {
-        context.diagnostic(`FAILED, and tried again: ${error.stack}`);
-      }
-    }
-    return attempt();
   });
 }
 
@@ -298,7 +285,7 @@ export async function holdAnswers(page, { except = [] } = {}) {
     const { postMessage } = Worker.prototype;
     const held = [];
     Worker.prototype.postMessage = function (message) {
-      if (passing.includes(message.call)) postMessage.call(this, message);
+      if ("module" in message || passing.includes(message.call)) postMessage.call(this, message);
       else held.push([this, message]);
     };
     globalThis.releaseCalls = () => {

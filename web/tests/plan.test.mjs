@@ -4,17 +4,34 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expectCount, expectFocus, importValues, RQCHART, show, skipWithoutProgram, test, useBrowser } from "./page.mjs";
+import { expectCount, expectFocus, holdAnswers, importValues, replicas, RQCHART, show, skipWithoutProgram, test, TYPING_CALLS, useBrowser } from "./page.mjs";
 
 useBrowser();
 
 const plan = (page) => page.locator(".plan");
 const render = (...args) => execFileSync(RQCHART, ["template", "rqlite", ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
 
-test("the plan is that of the command-line program, and can start from pasted manifests", async (page) => {
-  const values = "replicas: 5\nstorage: { size: 20Gi }\nresources: { requests: { cpu: 1 } }\n";
+async function compareWithDefaults(page, values) {
   await importValues(page, values);
   await show(page, "Changes");
+  await page.getByRole("combobox", { name: "Values" }).selectOption("Defaults");
+}
+
+test("pasted values are compared with themselves, and a plan for earlier values says so", async (page) => {
+  await importValues(page, "replicas: 5\n");
+  await show(page, "Changes");
+  await plan(page).getByText("Nothing changes.").waitFor();
+  const release = await holdAnswers(page, { except: TYPING_CALLS });
+  await replicas(page).fill("3");
+  await plan(page).getByText("This is the plan for your earlier values.").waitFor();
+  await release();
+  await plan(page).getByText("from 5 to 3 pods").waitFor();
+  await expectCount(plan(page).getByText("earlier values"), 0);
+});
+
+test("the plan is that of the command-line program, and can start from pasted manifests", async (page) => {
+  const values = "replicas: 5\nstorage: { size: 20Gi }\nresources: { requests: { cpu: 1 } }\n";
+  await compareWithDefaults(page, values);
   await plan(page).getByText("Needs steps", { exact: true }).waitFor();
   await plan(page).getByRole("button", { name: "Copy for a pull request" }).click();
   await page.getByText("Copied").waitFor();
@@ -59,14 +76,12 @@ test("without a plan, the list of settings describes their effects", async (page
       postMessage.call(this, message.call === "plan" ? { ...message, request: "" } : message);
     };
   });
-  await importValues(page, "replicas: 5\n");
-  await show(page, "Changes");
+  await compareWithDefaults(page, "replicas: 5\n");
   await plan(page).getByText("No plan:").waitFor();
   await page.locator(".effects li", { hasText: "restarts no pod" }).waitFor();
 });
 
 test("a change that loses data is dangerous", async (page) => {
-  await importValues(page, "storage: { ephemeral: true }\n");
-  await show(page, "Changes");
+  await compareWithDefaults(page, "storage: { ephemeral: true }\n");
   await plan(page).getByText("Dangerous", { exact: true }).waitFor();
 });

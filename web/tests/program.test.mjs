@@ -27,7 +27,7 @@ test("every part of the page works under this policy", async (page) => {
   await importValues(page, "# Mine\nreplicas: 5\n");
   await expectCount(page.locator(".pod"), 5);
   await expectValues(page, "# Mine\nreplicas: 5\n");
-  for (const [tab, content] of [["Manifests", ".line"], ["Changes", ".difference"], ["Install", ".command"], ["Simulate", ".simulate .outcome"]]) {
+  for (const [tab, content] of [["Manifests", ".line"], ["Changes", ".plan"], ["Install", ".command"], ["Simulate", ".simulate .outcome"]]) {
     await show(page, tab);
     await page.locator(content).first().waitFor();
   }

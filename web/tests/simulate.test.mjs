@@ -165,20 +165,20 @@ describe("a run", () => {
     await outcome(page).getByText("No data was lost").waitFor();
   });
 
-  test("starts although the browser has aborted one download of the engine", async (page, { context, url }) => {
+  test("starts without a second download of the engine", async (page, { context, url }) => {
     let requests = 0;
-    await context.route(/engine_bg/, (route) => (++requests === 2 ? route.abort() : route.continue()));
+    await context.route(/engine_bg/, (route) => (++requests === 1 ? route.continue() : route.abort()));
     await page.goto(url);
     await ready(page);
     await show(page, "Simulate");
     await outcome(page).getByText("No data was lost").waitFor();
-    assert.equal(requests, 3);
+    assert.equal(requests, 1);
   }, { serviceWorkers: "block", isReady: false });
 
   test("starts when its files could be loaded at last", async (page, { context, url }) => {
-    // Only the first worker gets the wasm file.
+    // Only the first worker gets its script.
     let requests = 0;
-    await context.route(/engine_bg/, (route) => (++requests === 1 ? route.continue() : route.fulfill({ status: 503 })));
+    await context.route(/engine\.worker/, (route) => (++requests === 1 ? route.continue() : route.fulfill({ status: 503 })));
     await page.goto(url);
     await ready(page);
     await show(page, "Simulate");

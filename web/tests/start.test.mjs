@@ -5,7 +5,7 @@ import { describe } from "node:test";
 import { answer, asRunning, contentOf, paste, render } from "./clusters.mjs";
 import {
   checked, DEVICES, downloadBy, eventually, expectCount, expectFits, expectFocus, expectNoBarriers, expectTab, expectText, expectValue, expectValues, findings,
-  importValues, linked, open, replicas, RQCHART, screenshot, show, skipWithoutProgram, stored, test, useBrowser,
+  importValues, linked, open, replicas, RQCHART, screenshot, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -41,7 +41,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await expectText(page.locator(".checklist > li", { hasText: "Apply the manifests" }), /kubectl apply -f shop\.yaml.*rqchart apply shop --namespace default/s);
       await expectSteps(page, [
         "Create what the cluster needs", "Create a user", "Download both files", "Apply the manifests, and wait for the pods", "Connect",
-        "Test the backup",
+        "Test the backup", "Connect your application",
       ]);
       await expectNoBarriers(page);
       await expectFits(page, "Install");
@@ -56,6 +56,9 @@ for (const [place, device] of Object.entries(DEVICES)) {
       assert.match(password, /^[0-9a-f]{40}$/);
       const secret = (await contentOf(await downloadBy(page, "Download shop-users.yaml"))).toString();
       assert.ok(secret.includes("name: shop-users") && secret.includes(password));
+      // The application reads keys that this Secret has.
+      const env = await page.getByRole("region", { name: "Add this to the container" }).textContent();
+      assert.deepEqual([...env.matchAll(/key: (.*)/g)].map(([, key]) => secret.includes(`\n  ${key}: `)), [true, true, true]);
 
       const values = (await contentOf(await downloadBy(page, "Download values.yaml"))).toString();
       for (const part of ["bucket: company-backups", "existingSecret: shop-users", "name: shop-s3", "folder: shop"]) assert.ok(values.includes(part), values);
@@ -80,6 +83,51 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await page.getByLabel("Password", { exact: true }).fill("secret");
       await page.getByText("This password is easy to guess").waitFor();
     }, { ...device, isNew: true, skip: skipWithoutProgram });
+
+    test("a production cluster with encrypted backups, TLS and monitoring is made, pasted, enlarged and paused", async (page) => {
+      const turnOn = (name) => page.getByRole("switch", { name }).check();
+      await answer(page, "Yes");
+      await answer(page, "Every night, to Azure");
+      await page.getByText("1 sample value to replace").waitFor();
+      await page.getByLabel("Storage account", { exact: true }).fill("company");
+      await turnOn("Encrypt the backups");
+      await turnOn("TLS for clients");
+      await page.getByLabel("ClusterIssuer of cert-manager, for clients", { exact: true }).fill("internal");
+      await turnOn("TLS between pods");
+      await turnOn("Monitoring");
+      await page.getByLabel("Helm release of kube-prometheus-stack", { exact: true }).fill("stack");
+      await findings(page).getByText("No problems found").waitFor();
+      await expectNoBarriers(page);
+      await screenshot(page, `features-${place}`);
+      await showHalf(page, "Result");
+      await expectCount(page.locator(".overview .risk"), 0);
+      await expectText(page.locator(".overview"), /HTTPS.*TLS between.*azureblob.*encrypted.*alerts/s);
+      await expectText(page.locator(".drawing"), /Encrypted.*TLS between pods.*Monitoring/s);
+      await expectNoBarriers(page);
+      await screenshot(page, `receipt-${place}`);
+      const manifests = await contentOf(await downloadBy(page, "Download"));
+      assert.equal(manifests.toString().match(/release: stack$/gm).length, 2);
+      await page.getByText("kubectl get secret rqlite-client-tls").waitFor();
+
+      const { page: other, context, problems } = await open({ ...device, isNew: true });
+      await paste(other, `${asRunning(manifests)}# rqchart: all kinds were read\n`);
+      await other.getByText("Nothing changes.").waitFor();
+      await expectCount(other.locator(".running .banner"), 0);
+      await showHalf(other, "Settings");
+      for (const name of ["Encrypt the", "TLS for", "TLS between", "Monitoring"]) await other.getByRole("switch", { name, checked: true }).waitFor();
+      await other.getByLabel("Disk for each pod").fill("20Gi");
+      await other.getByRole("switch", { name: "Pause" }).check();
+      await checked(other);
+      await screenshot(other, `running-start-${place}`);
+      await showHalf(other, "Result");
+      await expectText(other.locator('.plan[aria-busy="false"] .outcome'), /^Needs steps.*grows from 10Gi to 20Gi.*all pods are deleted/s);
+      await show(other, "Diagram");
+      await expectText(other.locator(".drawing"), /Stopped.*Backups are paused/s);
+      await expectNoBarriers(other);
+      await screenshot(other, `paused-${place}`);
+      assert.deepEqual(problems, []);
+      await context.close();
+    }, { ...device, isNew: true });
 
     test("two replicas are shared as a link that shows the failing scenario", async (page) => {
       await replicas(page).fill("2");
@@ -124,10 +172,39 @@ test("answers that expose the database begin with HTTPS, and Install has their a
 }, { isNew: true });
 
 test("a new cluster gets the parallel formation, also without an answer", async (page) => {
-  await page.getByRole("radio", { name: "3, for production", checked: false }).waitFor();
-  await page.getByRole("button", { name: "Next: install it" }).click();
   await page.getByRole("radio", { name: "3, for production", checked: true }).waitFor();
+  await page.getByRole("button", { name: "Next: install it" }).click();
   await expectValues(page, /^formation: parallel\s*$/);
+}, { isNew: true });
+
+test("the first screen says where the values stay, and has its links and Next in view", async (page) => {
+  const parts = [page.getByText("Everything stays in your browser."), ...["Source", "Manual", "rqlite"].map((name) => page.getByRole("link", { name, exact: true }))];
+  const expectInView = async (locator) => {
+    const { y, height } = await locator.boundingBox();
+    assert.ok(y >= 0 && y + height <= page.viewportSize().height, String(locator));
+  };
+  for (const part of [...parts, page.getByRole("button", { name: "Next: install it" })]) await expectInView(part);
+  await page.setViewportSize(DEVICES.phone.viewport);
+  for (const part of parts) await expectInView(part);
+}, { isNew: true, viewport: { width: 1400, height: 900 } });
+
+test("the quick start says what is set if no answer fits, and leads there", async (page) => {
+  await importValues(page, "backup: { scheduled: { schedule: 0 * * * *, remote: { type: b2, path: copies, secretName: keys } } }\n");
+  const question = page.getByRole("group", { name: "Do you want backups?" });
+  await question.getByText("Your settings are none of these.").waitFor();
+  await expectCount(question.getByRole("radio", { checked: true }), 0);
+  await question.getByRole("button", { name: "to copies (b2)" }).click();
+  await expectTab(page, "All settings");
+  await page.locator('[data-path^="/backup/scheduled/remote"]').first().waitFor();
+}, { isNew: true });
+
+test("SQL for the first start is written with its lines, and its field stays while it is empty", async (page) => {
+  await page.getByRole("switch", { name: "SQL for the first start" }).check();
+  const field = page.getByLabel("Statements", { exact: true });
+  await field.fill("");
+  await checked(page);
+  await field.fill("CREATE TABLE a (b);\nINSERT INTO a VALUES (1);");
+  await expectValues(page, /^initSql:\n {2}text: \|-?\n {4}CREATE TABLE a \(b\);\n {4}INSERT/m);
 }, { isNew: true });
 
 test("a link keeps its formation in the quick start", async (page) => {
@@ -174,7 +251,7 @@ test("the first view says what the user gets, and which risks remain", async (pa
   await expectCount(risks, 0);
   await importValues(page, `${PROTECTED}replicas: 2\nstorage: { ephemeral: true }\n`);
   await expectCount(risks, 2);
-  await importValues(page, PROTECTED.replace("users }", "users, anonymous: [all] }").replace("volume:", "suspend: true, volume:"));
+  await importValues(page, PROTECTED.replace("existingSecret: users", "anonymous: [all], probePassword: probe-4f7c2a91d0, memberPassword: member-b83e5d17c6, backupPassword: backup-09ac61fe72").replace("volume:", "suspend: true, volume:"));
   await risks.getByText("without a password").waitFor();
   await risks.getByText("paused").waitFor();
 }, { isNew: true });

@@ -159,7 +159,7 @@ describe("going back", () => {
       await page.getByText("Your own values are back.").waitFor();
       await expectValues(page, MINE);
       await page.waitForURL(own);
-      await page.getByRole("button", { name: "Undo" }).click();
+      await page.getByRole("button", { name: "Undo", exact: true }).click();
       await expectValues(page, "replicas: 7\n");
     });
   }

@@ -99,7 +99,7 @@ describe("a size", () => {
     await page.getByRole("button", { name: "Change to 50Gi" }).click();
     await expectValue(size(page), "50Gi");
     await expectFocus(size(page));
-    await page.getByRole("button", { name: "Undo" }).click();
+    await page.getByRole("button", { name: "Undo", exact: true }).click();
     await expectValue(size(page), "50GB");
   });
 });

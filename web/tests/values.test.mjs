@@ -10,7 +10,7 @@ import {
 
 useBrowser();
 
-const undo = (page) => page.getByRole("button", { name: "Undo" }).click();
+const undo = (page) => page.getByRole("button", { name: "Undo", exact: true }).click();
 const editor = (page) => page.locator(".cm-content");
 
 describe("the text", () => {

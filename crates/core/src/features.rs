@@ -1,153 +1,106 @@
-//! The features of a release: the one list from which tests combine them.
+//! The features of a release: the one description that the page and `apply` show, and from which tests combine them.
 
+mod lines;
+mod table;
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use crate::diagnostic::pointer_keys;
-use crate::settings::RetentionPolicy;
 use crate::topology::Topology;
 
+pub use table::{FEATURES, WITHOUT_FEATURE};
+
 /// Something that a release has or lacks, and that can interact with other features.
-#[derive(Debug)]
+#[derive(Debug, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Feature {
     /// The id, such as `init-sql`.
     pub name: &'static str,
+    /// Its settings, as JSON pointers. The most important one is first.
+    pub settings: &'static [&'static str],
+    /// Values have the feature if they have one of these: a pointer to a value that isn't null, false, 0 or empty, or `POINTER=TEXT`.
+    /// Unlike a topology, these also tell it for values with errors.
+    pub signs: &'static [&'static str],
+    /// Values lack the feature if they have one of these.
+    pub unless: &'static [&'static str],
+    /// What must exist for it in the cluster or outside. Empty if nothing.
+    pub needs: &'static str,
+    /// Its name in the picture of a cluster. Empty if the picture shows it in another way, or not at all.
+    pub label: &'static str,
+    /// The feature without which its sample doesn't work.
+    pub builds_on: Option<&'static str>,
     /// The settings that turn it on: a JSON pointer, and a sample value as JSON.
+    #[serde(serialize_with = "as_map")]
+    #[schemars(with = "BTreeMap<String, String>")]
     pub sample: &'static [(&'static str, &'static str)],
     /// Returns whether a release has it.
+    #[serde(skip)]
     pub is_on: fn(&Topology) -> bool,
+    /// Says what a release gets from it.
+    #[serde(skip)]
+    describe: fn(&Topology) -> Statement,
+    /// Says what a release without it gets, if that is worth a line.
+    #[serde(skip)]
+    describe_absence: fn(&Topology) -> Option<Statement>,
 }
 
-const SCHEDULE: (&str, &str) = ("/backup/scheduled/schedule", r#""0 2 * * *""#);
+fn as_map<S: Serializer>(pairs: &[(&str, &str)], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(pairs.iter().copied())
+}
 
-/// All features.
-pub static FEATURES: &[Feature] = &[
-    Feature { name: "pause", sample: &[("/paused", "true")], is_on: |it| it.paused },
-    Feature {
-        name: "init-sql",
-        sample: &[("/initSql/text", r#""CREATE TABLE colors (name); INSERT INTO colors VALUES ('red');""#)],
-        is_on: |it| it.settings.init_sql.sources() > 0,
-    },
-    Feature { name: "ephemeral", sample: &[("/storage/ephemeral", "true")], is_on: |it| it.voters.storage.ephemeral },
-    Feature { name: "one-voter", sample: &[("/replicas", "1")], is_on: |it| it.cluster.voters == 1 },
-    Feature {
-        name: "readers",
-        sample: &[("/readers/replicas", "1")],
-        is_on: |it| it.readers.is_some() && it.autoscaler.is_none(),
-    },
-    Feature {
-        name: "autoscaling",
-        sample: &[(
-            "/readers/autoscaling",
-            r#"{"minReplicas": 1, "maxReplicas": 2, "targetCPUUtilizationPercentage": 80}"#,
-        )],
-        is_on: |it| it.autoscaler.is_some(),
-    },
-    Feature {
-        name: "users",
-        sample: &[("/auth/existingSecret", r#""rqlite-users""#)],
-        is_on: |it| it.access.authenticates,
-    },
-    Feature {
-        name: "client-tls",
-        sample: &[("/tls/client", r#"{"secretName": "rqlite-tls"}"#)],
-        is_on: |it| it.access.https,
-    },
-    Feature {
-        name: "node-tls",
-        sample: &[("/tls/node", r#"{"secretName": "rqlite-tls"}"#)],
-        is_on: |it| it.access.tls_values.node.is_some(),
-    },
-    Feature {
-        name: "automatic-s3",
-        sample: &[(
-            "/backup/automatic/s3",
-            r#"{"bucket": "backups", "path": "db.sqlite.gz", "credentialsSecret": {"name": "s3-keys"}}"#,
-        )],
-        is_on: |it| it.settings.backup_values.automatic.s3.is_some(),
-    },
-    Feature {
-        name: "automatic-gcs",
-        sample: &[(
-            "/backup/automatic/gcs",
-            r#"{"bucket": "backups", "name": "db.sqlite.gz", "credentialsSecret": {"name": "gcs-key"}}"#,
-        )],
-        is_on: |it| it.settings.backup_values.automatic.gcs.is_some(),
-    },
-    Feature {
-        name: "automatic-file",
-        sample: &[("/backup/automatic/file", r#"{"dir": "/rqlite/file/backups", "name": "db.sqlite.gz"}"#)],
-        is_on: |it| it.settings.backup_values.automatic.file.is_some(),
-    },
-    Feature {
-        name: "scheduled-volume",
-        sample: &[SCHEDULE, ("/backup/scheduled/volume/size", r#""20Gi""#)],
-        is_on: |it| it.backup.scheduled.as_ref().is_some_and(|job| job.uploader.is_none()),
-    },
-    Feature {
-        name: "scheduled-s3",
-        sample: &[
-            SCHEDULE,
-            (
-                "/backup/scheduled/s3",
-                r#"{"bucket": "backups", "folder": "daily", "credentialsSecret": {"name": "s3-keys"}}"#,
-            ),
-        ],
-        is_on: |it| it.settings.backup_values.scheduled.s3.is_some(),
-    },
-    Feature {
-        name: "scheduled-remote",
-        sample: &[
-            SCHEDULE,
-            (
-                "/backup/scheduled/remote",
-                r#"{"type": "sftp", "path": "backups", "options": {"host": "sftp", "user": "rqlite"}, "secretName": "sftp"}"#,
-            ),
-        ],
-        is_on: |it| it.settings.backup_values.scheduled.remote.is_some(),
-    },
-    Feature {
-        name: "restore-s3",
-        sample: &[(
-            "/restore/s3",
-            r#"{"bucket": "backups", "path": "first.sqlite", "credentialsSecret": {"name": "s3-keys"}}"#,
-        )],
-        is_on: |it| it.settings.restore.s3.is_some(),
-    },
-    Feature {
-        name: "restore-gcs",
-        sample: &[(
-            "/restore/gcs",
-            r#"{"bucket": "backups", "name": "first.sqlite", "credentialsSecret": {"name": "gcs-key"}}"#,
-        )],
-        is_on: |it| it.settings.restore.gcs.is_some(),
-    },
-    Feature {
-        name: "delete-claims-with-set",
-        sample: &[("/storage/retention/whenDeleted", r#""Delete""#)],
-        is_on: |it| it.voters.storage.retention.when_deleted == RetentionPolicy::Delete,
-    },
-    Feature {
-        name: "delete-claims-on-scale-in",
-        sample: &[("/storage/retention/whenScaled", r#""Delete""#)],
-        is_on: |it| it.voters.storage.retention.when_scaled == RetentionPolicy::Delete,
-    },
-    Feature { name: "pruning", sample: &[("/membership/prune", "true")], is_on: |it| it.prune },
-    Feature {
-        name: "foreign-keys",
-        sample: &[("/rqlite/foreignKeys", "true")],
-        is_on: |it| it.voters.arguments.iter().any(|argument| argument.flag() == "fk"),
-    },
-];
+/// A sentence about a release, and whether production data shouldn't live with it.
+struct Statement {
+    text: String,
+    is_risk: bool,
+}
+
+/// One line of what a release gets.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(rename = "FeatureLine")]
+#[non_exhaustive]
+pub struct Line {
+    /// The id of the feature that it is about.
+    pub feature: &'static str,
+    /// Whether the release has that feature.
+    pub is_on: bool,
+    /// One or two sentences, which need no knowledge of Raft or Kubernetes.
+    pub text: String,
+    /// Whether production data shouldn't live with it.
+    pub is_risk: bool,
+    /// The setting that decides it, as a JSON pointer.
+    pub setting: &'static str,
+}
+
+/// Returns a line for each feature of a release, and for those whose absence matters.
+pub fn describe(topology: &Topology) -> Vec<Line> {
+    let line = |feature: &Feature| {
+        let is_on = (feature.is_on)(topology);
+        let Statement { text, is_risk } =
+            if is_on { (feature.describe)(topology) } else { (feature.describe_absence)(topology)? };
+        Some(Line { feature: feature.name, is_on, text, is_risk, setting: feature.settings[0] })
+    };
+    FEATURES.iter().filter_map(line).collect()
+}
 
 impl Feature {
-    /// Writes the sample into values.
+    /// Returns it, after the feature that it builds on.
+    pub fn with_base(&self) -> impl Iterator<Item = &Self> {
+        FEATURES.iter().filter(|base| Some(base.name) == self.builds_on).chain([self])
+    }
+
+    /// Writes the sample into values, with that of the feature that it builds on.
     ///
     /// # Panics
     ///
     /// If the values have something other than a mapping on the way to one of its settings.
     pub fn add_sample(&self, values: &mut Value) {
-        for (setting, value) in self.sample {
+        for (setting, value) in self.with_base().flat_map(|feature| feature.sample) {
             *pointer_keys(setting).fold(&mut *values, |place, key| &mut place[key]) =
                 value.parse().expect("samples are JSON");
         }

@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::settings::{EvictionPolicy, Formation, ServiceType, Spread};
-use crate::topology::{self, Amount, HTTP_PORT, Member, Mount, Place, PodSet, RAFT_PORT, Role, Topology};
+use crate::topology::{self, Amount, HTTP_PORT, Member, Mount, Place, PodSet, RAFT_PORT, Role, ScheduleSpec, Topology};
 
 use places::Places;
 
@@ -32,6 +32,8 @@ pub struct Picture {
     pub users: bool,
     /// Where backups go: rqlited's own, then those of the scheduled job.
     pub backups: Vec<Backup>,
+    /// Whether no pod runs. Everything else shows the cluster as it is when they run again.
+    pub is_paused: bool,
 }
 
 /// A place for backups.
@@ -43,6 +45,12 @@ pub struct Backup {
     pub place: String,
     /// When a job makes backups, in cron's syntax; null if rqlited makes them whenever data has changed.
     pub schedule: Option<String>,
+    /// The same in words, with the time zone.
+    pub when: String,
+    /// Whether none are made, because the release is paused or the schedule is suspended.
+    pub is_paused: bool,
+    /// Whether they are encrypted.
+    pub is_encrypted: bool,
 }
 
 /// A StatefulSet.
@@ -228,27 +236,53 @@ impl Picture {
             sets,
             tls: topology.access.https,
             users: topology.access.authenticates,
-            backups: backups(topology),
+            backups: Backup::all(topology),
+            is_paused: topology.paused,
         }
     }
 }
 
-fn backups(topology: &Topology) -> Vec<Backup> {
-    let (backup, remote) = (&topology.backup, &topology.settings.backup_values.scheduled.remote);
-    // rqlited uses the first place only.
-    let name = |place: &Place| match place {
-        Place::S3(s3) => s3.bucket.to_string(),
-        Place::Gcs(gcs) => gcs.bucket.to_string(),
-        Place::File(file) => file.dir.to_string(),
-    };
-    let automatic = backup.uploads.first().map(|(_, place)| Backup { place: name(place), schedule: None });
-    let scheduled = backup.scheduled.as_ref().and_then(|job| {
-        let claim = |mount: &Mount| mount.source["persistentVolumeClaim"]["claimName"].as_str().map(str::to_owned);
-        let place = job.copies.as_ref().map(name).or_else(|| remote.as_ref().map(|remote| remote.kind.to_string()));
-        let place = place.or_else(|| job.mounts.iter().find_map(claim))?;
-        Some(Backup { place, schedule: Some(job.spec.schedule.clone()) })
-    });
-    automatic.into_iter().chain(scheduled).collect()
+impl Backup {
+    /// Returns the places for the backups of a release: rqlited's own, then that of the scheduled job.
+    pub(crate) fn all(topology: &Topology) -> Vec<Self> {
+        let (backup, settings) = (&topology.backup, &topology.settings.backup_values.scheduled);
+        // rqlited uses the first place only.
+        let name = |place: &Place| match place {
+            Place::S3(s3) => s3.bucket.to_string(),
+            Place::Gcs(gcs) => gcs.bucket.to_string(),
+            Place::File(file) => file.dir.to_string(),
+        };
+        let automatic = backup.uploads.first().map(|(_, place)| Self {
+            place: name(place),
+            schedule: None,
+            when: "Automatic backup".to_owned(),
+            is_paused: topology.paused,
+            is_encrypted: false,
+        });
+        let scheduled = backup.scheduled.as_ref().and_then(|job| {
+            let claim = |mount: &Mount| mount.source["persistentVolumeClaim"]["claimName"].as_str().map(str::to_owned);
+            let remote = settings.remote.as_ref().map(|remote| format!("{} ({})", remote.path, remote.kind));
+            Some(Self {
+                place: job.copies.as_ref().map(name).or(remote).or_else(|| job.mounts.iter().find_map(claim))?,
+                schedule: Some(job.spec.schedule.clone()),
+                when: schedule_in_words(&job.spec),
+                is_paused: topology.paused || job.spec.suspend,
+                is_encrypted: settings.encryption.is_some(),
+            })
+        });
+        automatic.into_iter().chain(scheduled).collect()
+    }
+}
+
+fn schedule_in_words(ScheduleSpec { schedule, time_zone, .. }: &ScheduleSpec) -> String {
+    let zone = time_zone.as_deref().unwrap_or("cluster time");
+    let is_number = |field: &str| field.bytes().all(|byte| byte.is_ascii_digit());
+    match schedule.split(' ').collect::<Vec<_>>()[..] {
+        [minute, hour, "*", "*", "*"] if is_number(minute) && is_number(hour) => {
+            format!("Daily backup, {hour}:{minute:0>2} {zone}")
+        }
+        _ => format!("Backup: {schedule}, {zone}"),
+    }
 }
 
 fn pod_sets(topology: &Topology) -> impl Iterator<Item = (SetRole, &PodSet)> {
@@ -400,6 +434,7 @@ mod tests {
                 "tls": false,
                 "users": false,
                 "backups": [],
+                "isPaused": false,
             })
         );
     }
@@ -514,15 +549,16 @@ mod tests {
             "automatic": { "s3": { "bucket": "backups", "path": "rqdb/db.sqlite.gz" } },
             "scheduled": { "schedule": "@daily" },
         } }));
+        let places: Vec<_> = picture.backups.iter().map(|it| (it.place.as_str(), it.schedule.as_deref())).collect();
+        assert_eq!(places, [("backups", None), ("rqdb-backup", Some("@daily"))]);
+        let scheduled =
+            json!({ "schedule": "5 2 * * *", "s3": { "bucket": "copies" }, "encryption": { "secretName": "key" } });
         assert_eq!(
-            json!(picture.backups),
-            json!([
-                { "place": "backups", "schedule": null },
-                { "place": "rqdb-backup", "schedule": "@daily" },
-            ])
+            json!(picture_of(&json!({ "backup": { "scheduled": scheduled }, "paused": true })).backups),
+            json!([{
+                "place": "copies", "schedule": "5 2 * * *", "when": "Daily backup, 2:05 cluster time", "isPaused": true, "isEncrypted": true,
+            }])
         );
-        let nightly = json!({ "backup": { "scheduled": { "schedule": "@daily", "s3": { "bucket": "copies" } } } });
-        assert_eq!(json!(picture_of(&nightly).backups), json!([{ "place": "copies", "schedule": "@daily" }]));
     }
 
     #[test]

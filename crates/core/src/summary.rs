@@ -69,6 +69,7 @@ impl Summary {
         let readers = topology.readers.as_ref().map_or(0, |set| u32::try_from(set.members.len()).unwrap_or(u32::MAX));
         let max_readers = topology.autoscaler.as_ref().map_or(readers.into(), |autoscaler| autoscaler.max_replicas);
         let sentences = [
+            topology.paused.then(|| "The release is paused. These figures hold when it runs again.".to_owned()),
             Some(tolerance(cluster)),
             pods_without_vote(non_voters, readers, max_readers),
             Some(node_drain(&topology.voters, cluster.replicas.into(), "pod")),

@@ -1,11 +1,16 @@
 //! How clients reach a release: its addresses, and commands to copy.
 
+mod application;
+
 use rqchart_core::plan::quoted;
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::Manifest;
 use crate::objects::{list, release_namespace, text};
+
+#[doc(hidden)] // for the page
+pub use application::{Application, application};
 
 /// A text to copy: a command, or a few lines of a program.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]

@@ -59,7 +59,7 @@ pub use {
     defaults::TOOL_MARKS,
     observed::unready_reason,
     owners::{gitops, has_helm_mark, is_of_owner},
-    running::scripts_of,
+    running::{END_OF_OUTPUT, get_all_command, scripts_of, unseen_kinds},
     state::flag,
 };
 

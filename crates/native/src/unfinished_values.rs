@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, pointer};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, is_within, pointer};
 use rqchart_core::rules::elsewhere::{ENCRYPTED_VALUES, SECRET_PLACEHOLDER};
 use rqchart_core::schema::Reference;
 use serde_json::Value;
@@ -50,10 +50,6 @@ fn collect<'a>(value: &'a Value, path: &str, found: &mut Vec<(String, &'a str)>)
         }
         _ => {}
     }
-}
-
-fn is_within(path: &str, parent: &str) -> bool {
-    path.strip_prefix(parent).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 fn is_sops(text: &str) -> bool {

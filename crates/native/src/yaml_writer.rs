@@ -98,8 +98,18 @@ pub(crate) fn write_text(out: &mut String, value: &Value, indent: usize) {
     }
 }
 
+/// Returns a literal block for lines that a person has typed. They may lack the last line break, and have letters beyond ASCII.
+pub(crate) fn typed_block(text: &str, indent: usize) -> Option<String> {
+    let body = text.strip_suffix('\n').unwrap_or(text);
+    is_literal(&(body.replace(char::is_alphanumeric, "a") + "\n")).then(|| {
+        let mut out = String::new();
+        write_literal(&mut out, text, indent);
+        out
+    })
+}
+
 fn write_literal(out: &mut String, text: &str, indent: usize) {
-    out.push('|');
+    out.push_str(if text.ends_with('\n') { "|" } else { "|-" });
     for line in text.lines() {
         new_line(out, if line.is_empty() { 0 } else { indent });
         out.push_str(line);

@@ -138,9 +138,12 @@ impl fmt::Display for Sequence {
     }
 }
 
-/// Returns the features that can run in a test cluster, which has no store of Google.
+/// The features that need what sequences lack: a store of Google, a controller, a receiver, a key, or ports of the nodes.
+const UNUSABLE: [&str; 8] =
+    ["automatic-gcs", "restore-gcs", "ingress", "gateway", "external-service", "monitoring", "cdc", "encryption"];
+
 fn usable() -> Vec<&'static str> {
-    FEATURES.iter().map(|feature| feature.name).filter(|name| !name.ends_with("-gcs")).collect()
+    FEATURES.iter().map(|feature| feature.name).filter(|name| !UNUSABLE.contains(name)).collect()
 }
 
 /// Returns the pairs of features that can run together.

@@ -87,11 +87,13 @@ function ChangesOfCluster() {
 function ChangesOfValues() {
   const sources = listSources();
   const example = sources.find((source) => source.text === usedExample.value);
-  const source = sources.find(({ id }) => id === selectedSource.value) ?? example ?? DEFAULTS;
+  // The values of a link are the result of somebody's changes, and no start for them.
+  const file = sources.find(({ id }) => id === "imported" && imported.value?.name !== TEXT.share.link);
+  const source = sources.find(({ id }) => id === selectedSource.value) ?? example ?? file ?? DEFAULTS;
   const hasErrors = errors.value.length > 0;
   const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
   // Null if the values to compare with have errors.
-  const { answer: difference, failure } = useAnswer(compare, source.text);
+  const { answer: difference, failure, isOutdated } = useAnswer(compare, source.text);
   const planning = usePlan(source.text, false);
   return (
     <>
@@ -120,7 +122,7 @@ function ChangesOfValues() {
           <PlanView {...planning}>
             <ValuesButton about={TEXT.install.aboutFiles.valuesForPlan} />
           </PlanView>
-          {difference && <Files documents={difference.documents} />}
+          <div aria-busy={isOutdated}>{difference && <Files documents={difference.documents} />}</div>
         </>
       )}
     </>

@@ -12,6 +12,8 @@ import { TEXT } from "../text.ts";
 
 /** The values of the pasted cluster, while the draft has others that the user may want to keep. */
 export const offered = signal<Derived | null>(null);
+/** What the pasted text may lack. */
+export const unseen = signal<string | null>(null);
 /** The text that was last taken from a cluster. Unless it was edited, it isn't the user's work. */
 let taken = "";
 
@@ -66,10 +68,11 @@ export function showRunningCluster(): void {
 export async function openRunning(old: string): Promise<void> {
   pastedManifests.value = old;
   showRunningCluster();
-  offered.value = null;
+  [offered.value, unseen.value] = [null, null];
   try {
     const running = await ask("running", { old, new: "", release: release.peek() });
     if (pastedManifests.peek() !== old) return;
+    unseen.value = running.unseen ?? null;
     if (running.derived && ["", taken.trim()].includes(draft.peek().text.trim())) take(running.derived);
     else offer(running, old);
   } catch {

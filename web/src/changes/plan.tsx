@@ -36,14 +36,15 @@ async function makePlan(oldValues: string, oldManifests: string | null, to: Draf
 interface Planning {
   planned: PlannedChange | null;
   failure: string | null;
+  isOutdated: boolean;
 }
 
 /** Plans the change to the present draft. `from` is the text of manifests or of values. */
 export function usePlan(from: string, isManifests: boolean): Planning {
   const load = async (now: Draft): Promise<PlannedChange> =>
     isManifests ? makePlan(JSON.stringify(existingValues.peek() ?? {}), from, now) : makePlan(from, null, now);
-  const { answer: planned = null, failure } = useAnswer(load, from, !isManifests || from.trim() !== "");
-  return { planned, failure };
+  const { answer: planned = null, ...rest } = useAnswer(load, from, !isManifests || from.trim() !== "");
+  return { planned, ...rest };
 }
 
 interface PlanViewProps extends Planning {
@@ -52,10 +53,11 @@ interface PlanViewProps extends Planning {
   children?: ComponentChildren;
 }
 
-export function PlanView({ planned, failure, title = TEXT.plan.title, children }: PlanViewProps) {
+export function PlanView({ planned, failure, isOutdated, title = TEXT.plan.title, children }: PlanViewProps) {
   return (
-    <section class="plan">
+    <section class="plan" aria-busy={isOutdated}>
       <h2>{title}</h2>
+      {isOutdated && <p class="updating">{TEXT.plan.outdated}</p>}
       {failure !== null && (
         <p class="banner error" role="alert">
           {TEXT.plan.failed} {failure}

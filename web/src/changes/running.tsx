@@ -7,7 +7,7 @@ import { move, needsPastedManifests } from "../state/existing.ts";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";
-import { offered, openRunning, take } from "./open.ts";
+import { offered, openRunning, take, unseen } from "./open.ts";
 
 /** Returns the command that prints the objects of a draft's release. */
 async function commandFor(now: Draft): Promise<string> {
@@ -37,6 +37,7 @@ export function RunningCluster() {
           }}
         />
       </label>
+      {pasted !== "" && unseen.value !== null && <p class="banner warning">{unseen.value} {TEXT.running.useCommand}</p>}
       {pasted !== "" && draft.value.text.trim() === "" && <p class="banner warning">{TEXT.running.noValues}</p>}
       {derived !== null && (derived.own || !isMove) && (
         <p class="banner warning">

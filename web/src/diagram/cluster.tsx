@@ -1,10 +1,11 @@
 // The SVG of the cluster, for the tabs Diagram and Simulate.
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import type { ComponentChildren, RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import type { Picture } from "../engine/types.ts";
+import { featureNamed } from "../state/features.ts";
+import { featureLines } from "../state/results.ts";
 import { TEXT } from "../text.ts";
-import { describeBackup } from "./backup.ts";
 import { ARROW, CLIENTS_HEIGHT, layOut, type Layout } from "./layout.ts";
 import { ManyPods, Numbers, Pods, type Selection } from "./pods.tsx";
 import { arrow, CYLINDER, fit, frame, KEY, LOCK } from "./shapes.ts";
@@ -12,10 +13,13 @@ import { arrow, CYLINDER, fit, frame, KEY, LOCK } from "./shapes.ts";
 /** The width of the panel that all diagrams are in. */
 const panelWidth = signal<number | undefined>(undefined);
 
+/** The names of the features that have no shape of their own. */
+export const labels = computed(() => featureLines.value.flatMap(({ feature, isOn }) => (isOn && featureNamed(feature)?.label) || []));
+
 /** Lays out a cluster for the width of the panel. */
 export function useLayout(data: Picture): Layout {
-  const width = panelWidth.value;
-  return useMemo(() => layOut(data, width), [data, width]);
+  const [width, tags] = [panelWidth.value, labels.value];
+  return useMemo(() => layOut(data, width, tags), [data, width, tags]);
 }
 
 interface ClusterProps {
@@ -58,9 +62,20 @@ export function Cluster({ layout, svg, selection }: ClusterProps) {
           </Place>
         ))}
         {isSimplified ? <path class="node" d={layout.nodes.map(frame).join("")} /> : <Nodes layout={layout} selection={selection} />}
-        {isSimplified ? <ManyPods layout={layout} /> : <Pods layout={layout} selection={selection} />}
+        {/* A simulation shows the pods as they are after a pause. */}
+        <g class={layout.isPaused && selection === undefined ? "paused" : ""}>
+          {isSimplified ? <ManyPods layout={layout} /> : <Pods layout={layout} selection={selection} />}
+        </g>
         {!layout.isDense && <Numbers layout={layout} />}
         <Backups layout={layout} />
+        {layout.tags.map(({ item, x, y, width, height }) => (
+          <g class="tag" key={item}>
+            <rect x={x} y={y} width={width} height={height} rx={height / 2} />
+            <text class="small" x={x + width / 2} y={y + 15} text-anchor="middle">
+              {item}
+            </text>
+          </g>
+        ))}
       </svg>
     </div>
   );
@@ -112,8 +127,8 @@ function Services({ layout: { services, clients } }: { layout: Layout }) {
 function Backups({ layout }: { layout: Layout }) {
   return (
     <>
-      {layout.backups.map(({ item: { place, schedule }, x, y, width, height }) => (
-        <g class="backup" key={x + y}>
+      {layout.backups.map(({ item: { place, when, isPaused, isEncrypted }, x, y, width, height }) => (
+        <g class={isPaused ? "backup paused" : "backup"} key={x + y}>
           <path class="arrow" d={arrow(x + 18, y - ARROW + 2, ARROW - 5)} />
           <rect x={x} y={y} width={width} height={height} rx={8} />
           <path d={CYLINDER} transform={`translate(${x + 10} ${y + 11})`} />
@@ -121,8 +136,13 @@ function Backups({ layout }: { layout: Layout }) {
             {fit(place, width - 40)}
           </text>
           <text class="small" x={x + 35} y={y + 33}>
-            {fit(describeBackup(schedule), width - 40)}
+            {fit(isPaused ? TEXT.diagram.paused : when, width - 40)}
           </text>
+          {isEncrypted && (
+            <text class="small" x={x + 35} y={y + 47}>
+              {TEXT.diagram.encrypted}
+            </text>
+          )}
         </g>
       ))}
     </>

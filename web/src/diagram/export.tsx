@@ -2,8 +2,8 @@
 import type { Picture, Set as PodSet } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
 import { TEXT } from "../text.ts";
-import { describeBackup } from "./backup.ts";
 import { download } from "../ui/download.ts";
+import { labels } from "./cluster.tsx";
 import { describeVolumes } from "./pods.tsx";
 import "../ui/views.css";
 
@@ -78,8 +78,11 @@ export function DiagramTable({ data }: { data: Picture }) {
               <li key={set.name}>{`${describeBudget(set)}, unhealthyPodEvictionPolicy ${set.budget.unhealthyPodEvictionPolicy}`}</li>
             ),
         )}
-        {data.backups.map(({ place, schedule }) => (
-          <li key={place}>{TEXT.diagram.backupPlace(place, describeBackup(schedule))}</li>
+        {data.backups.map((backup) => (
+          <li key={backup.place}>{TEXT.diagram.backupPlace(backup)}</li>
+        ))}
+        {labels.value.map((label) => (
+          <li key={label}>{label}</li>
         ))}
       </ul>
     </>

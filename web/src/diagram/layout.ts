@@ -1,4 +1,5 @@
-// Calculates where everything is in the cluster diagram. From top to bottom: clients, services, zones with their nodes and pods, backups.
+// Calculates where everything is in the cluster diagram. From top to bottom: clients, services, zones with their nodes and pods, backups,
+// other features.
 import type { Backup, Picture, Pod, Service } from "../engine/types.ts";
 
 export interface Box {
@@ -29,6 +30,9 @@ export interface Layout {
   /** The pods, in the order of their numbers. */
   pods: PodBox[];
   backups: ItemBox<Backup>[];
+  /** The names of other features. */
+  tags: ItemBox<string>[];
+  isPaused: boolean;
 }
 
 /** Sizes of pods, and the space around them. */
@@ -55,6 +59,7 @@ export const ARROW = 18;
 
 const SERVICE_HEIGHT = 56;
 const BACKUP_HEIGHT = 42;
+const TAG_HEIGHT = 22;
 /** Wide diagrams have three services in a row, like the usual three zones below them. */
 const MIN_THREE = 500;
 
@@ -70,7 +75,7 @@ function grid(area: Area, columns: number, gap = GAP, max = Infinity) {
 const columnsFor = (count: number, width: number, min: number, gap = GAP): number =>
   Math.max(1, Math.min(count, Math.floor((width + gap) / (min + gap))));
 
-/** Places services or backups in rows. Returns their boxes and where they end. */
+/** Places services, backups or tags in rows. Returns their boxes and where they end. */
 function rows<T>(items: readonly T[], area: Area, height: number): [boxes: ItemBox<T>[], end: number] {
   const { columns, width, x } = grid(area, area.width < MIN_THREE ? 2 : 3);
   const y = (index: number): number => area.y + Math.floor(index / columns) * (height + GAP);
@@ -78,11 +83,12 @@ function rows<T>(items: readonly T[], area: Area, height: number): [boxes: ItemB
 }
 
 /** Lays out a cluster for a width in pixels. */
-export function layOut(picture: Picture, availableWidth = MAX_WIDTH): Layout {
+export function layOut(picture: Picture, availableWidth = MAX_WIDTH, tags: readonly string[] = []): Layout {
   const pods = picture.sets.flatMap((set) => set.pods);
   const isDense = pods.length >= MIN_DENSE;
   const width = Math.min(Math.max(availableWidth, MIN_WIDTH), MAX_WIDTH);
-  const layout: Layout = { width, height: 0, isDense, clients: [], services: [], zones: [], nodes: [], pods: [], backups: [] };
+  const { isPaused } = picture;
+  const layout: Layout = { width, height: 0, isDense, isPaused, clients: [], services: [], zones: [], nodes: [], pods: [], backups: [], tags: [] };
   // The outlines need a pixel.
   const area = { x: 1, y: 1, width: width - 2 };
   const services = joinPodServices(picture.services);
@@ -95,8 +101,10 @@ export function layOut(picture: Picture, availableWidth = MAX_WIDTH): Layout {
   const boxes = new Map(layout.pods.map((box) => [box.pod, box]));
   layout.pods = pods.flatMap((pod) => boxes.get(pod) ?? []);
   if (picture.backups.length > 0) {
-    [layout.backups, area.y] = rows(picture.backups, { ...area, y: area.y - GAP + ARROW }, BACKUP_HEIGHT);
+    const height = picture.backups.some(({ isEncrypted }) => isEncrypted) ? SERVICE_HEIGHT : BACKUP_HEIGHT;
+    [layout.backups, area.y] = rows(picture.backups, { ...area, y: area.y - GAP + ARROW }, height);
   }
+  if (tags.length > 0) [layout.tags, area.y] = rows(tags, area, TAG_HEIGHT);
   layout.height = area.y;
   return layout;
 }

@@ -2,6 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 import type { Pod } from "../engine/types.ts";
+import { isPaused } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { memo } from "../ui/memo.ts";
 import type { Layout, PodBox } from "./layout.ts";
@@ -32,7 +33,7 @@ export const describeVolumes = (pod: Pod): string =>
 
 export function describePod(pod: Pod): string {
   const { roles, node, zone, seed, mayFound } = TEXT.diagram;
-  const parts = [`${roles[pod.role]} ${pod.name}`, node(pod.node), zone(pod.zone), pod.seed && seed, pod.mayFound && mayFound, describeVolumes(pod)];
+  const parts = [`${roles[pod.role]} ${pod.name}`, isPaused.value && TEXT.diagram.stopped, node(pod.node), zone(pod.zone), pod.seed && seed, pod.mayFound && mayFound, describeVolumes(pod)];
   return parts.filter(Boolean).join(", ");
 }
 
@@ -185,7 +186,7 @@ const PodShape = memo(({ box, isDense, selection, tabindex }: PodShapeProps) => 
 });
 
 function PodCard({ box: { pod, x, y, width }, status }: { box: PodBox; status: PodStatus | undefined }) {
-  const [first = "", second = ""] = status?.text.split(", ") ?? [TEXT.diagram.roles[pod.role]];
+  const [first = "", second = ""] = status?.text.split(", ") ?? [isPaused.value ? TEXT.diagram.stopped : TEXT.diagram.roles[pod.role]];
   return (
     <>
       <circle class="ordinal" cx={x + 16} cy={y + 16} r={9} />

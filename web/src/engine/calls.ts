@@ -4,6 +4,11 @@ import type { Calls } from "./types.ts";
 export type { Calls };
 export type Call = keyof Calls;
 
+/** The first message to a worker: the engine if another worker has compiled it. */
+export interface Start {
+  module: WebAssembly.Module | null;
+}
+
 /** A request from the page to a worker. */
 export interface CallRequest {
   id: number;
@@ -14,7 +19,7 @@ export interface CallRequest {
 
 /** A reply from a worker. The first one is `ready`, or `crash` where the wasm file can't be loaded. */
 export type CallReply =
-  | { ready: true }
+  | { ready: true; module: WebAssembly.Module }
   | { id: number; answer: string | Uint8Array; milliseconds: number }
   | { id: number; error: string }
   | { id: number | null; crash: string };

@@ -1,7 +1,7 @@
 // Calls to the engine: the only way in which the page reaches the Rust code.
 //
 // Two workers run the same wasm file, so that typing never waits for a simulation, a plan or a download.
-import type { Call, Calls } from "./calls.ts";
+import type { Call, CallReply, Calls, Start } from "./calls.ts";
 import { Unavailable } from "./errors.ts";
 import { crash, engineState, hasNoEngine } from "./status.ts";
 import { WorkerQueue } from "./worker-queue.ts";
@@ -9,7 +9,20 @@ import { WorkerQueue } from "./worker-queue.ts";
 /** The calls of the first worker. The second one starts with the first call that isn't one of these. */
 const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "locate", "share", "open", "commands", "convert"]);
 
-const createWorker = (): Worker => new Worker(new URL("engine.worker.ts", import.meta.url), { type: "module" });
+/** The engine that the first worker compiles. Null if it has failed, so that later workers try by themselves. */
+let compiled: Promise<WebAssembly.Module | null> | undefined;
+
+/** Starts a worker. Only the first one downloads the engine. */
+function createWorker(): Worker {
+  const worker = new Worker(new URL("engine.worker.ts", import.meta.url), { type: "module" });
+  void (compiled ?? Promise.resolve(null)).then((module) => worker.postMessage({ module } satisfies Start));
+  compiled ??= new Promise((resolve) => {
+    worker.addEventListener("message", ({ data }: MessageEvent<CallReply>) => resolve("ready" in data ? data.module : null), { once: true });
+    worker.addEventListener("error", () => resolve(null));
+  });
+  return worker;
+}
+
 const fastQueue = new WorkerQueue(
   createWorker,
   () => {

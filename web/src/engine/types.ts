@@ -18,6 +18,8 @@ export interface About {
   defaults: Json;
   /** The groups of settings (`x-rqchart.group`), in the order of the form. */
   groups: Group[];
+  /** All features that a release can have. */
+  features: Feature[];
   /** The chart's examples. */
   examples: Example[];
   /** The causes of findings, by code. */
@@ -35,6 +37,18 @@ export type Action = "kill" | "restart" | "crash" | "freeze" | "cutOff" | "power
 /** A number or percentage of pods. */
 export type Amount = number | string;
 
+/** The texts that connect an application in the release's namespace. */
+export interface Application {
+  /** The address of the Service for clients. */
+  address: string;
+  /** The field `env` of its container, as YAML. */
+  env: string;
+  /** Whether that reads keys of the Secret with the users. */
+  readsUsers: boolean;
+  /** The command that writes the CA into the file `ca.crt`. `None` without TLS. */
+  fetchCa: string | null;
+}
+
 /** A link, and a scenario to add to it. */
 export interface AttachRequest {
   link: string;
@@ -48,6 +62,12 @@ export interface Backup {
   place: string;
   /** When a job makes backups, in cron's syntax; null if rqlited makes them whenever data has changed. */
   schedule: string | null;
+  /** The same in words, with the time zone. */
+  when: string;
+  /** Whether none are made, because the release is paused or the schedule is suspended. */
+  isPaused: boolean;
+  /** Whether they are encrypted. */
+  isEncrypted: boolean;
 }
 
 /** A disruption budget, with Kubernetes' field names. */
@@ -256,6 +276,43 @@ export interface FaultsRequest {
   text: string;
 }
 
+/** Something that a release has or lacks, and that can interact with other features. */
+export interface Feature {
+  /** The id, such as `init-sql`. */
+  name: string;
+  /** Its settings, as JSON pointers. The most important one is first. */
+  settings: string[];
+  /**
+   * Values have the feature if they have one of these: a pointer to a value that isn't null, false, 0 or empty, or `POINTER=TEXT`.
+   * Unlike a topology, these also tell it for values with errors.
+   */
+  signs: string[];
+  /** Values lack the feature if they have one of these. */
+  unless: string[];
+  /** What must exist for it in the cluster or outside. Empty if nothing. */
+  needs: string;
+  /** Its name in the picture of a cluster. Empty if the picture shows it in another way, or not at all. */
+  label: string;
+  /** The feature without which its sample doesn't work. */
+  buildsOn: string | null;
+  /** The settings that turn it on: a JSON pointer, and a sample value as JSON. */
+  sample: Record<string, string>;
+}
+
+/** One line of what a release gets. */
+export interface FeatureLine {
+  /** The id of the feature that it is about. */
+  feature: string;
+  /** Whether the release has that feature. */
+  isOn: boolean;
+  /** One or two sentences, which need no knowledge of Raft or Kubernetes. */
+  text: string;
+  /** Whether production data shouldn't live with it. */
+  isRisk: boolean;
+  /** The setting that decides it, as a JSON pointer. */
+  setting: string;
+}
+
 /** A field that changes. */
 export interface FieldChange {
   /** The path of the field: `spec.template.spec.containers[rqlite].image`. */
@@ -342,6 +399,8 @@ export interface InstallRequest {
   file: string;
   /** The objects of the release, if it runs already. What they use exists, so it is no requirement. */
   running?: string;
+  /** The user that an application logs in as. */
+  user?: string;
 }
 
 /** What to do before and after the manifests are applied. */
@@ -358,6 +417,8 @@ export interface Installation {
   routes: Route[];
   /** The commands that try the scheduled backup. Null if there is none. */
   backupTest: string | null;
+  /** How an application in the cluster connects. Null if there is no Service for clients. */
+  application: Application | null;
 }
 
 export type Level = "warning" | "error";
@@ -477,6 +538,8 @@ export interface Picture {
   users: boolean;
   /** Where backups go: rqlited's own, then those of the scheduled job. */
   backups: Backup[];
+  /** Whether no pod runs. Everything else shows the cluster as it is when they run again. */
+  isPaused: boolean;
 }
 
 /** The consequences of a change, and the steps that apply it. */
@@ -822,6 +885,8 @@ export interface Preview {
   topology: Picture | null;
   /** The cluster in words and numbers. */
   summary: Summary | null;
+  /** What the release gets from each of its features. Empty if the values are invalid. */
+  features: FeatureLine[];
 }
 
 /** The release that the values are for. */
@@ -877,6 +942,8 @@ export interface Running {
   namespace: string;
   /** The command that prints all of its objects. */
   command: string;
+  /** What the objects may lack, if they aren't the whole output of that command. */
+  unseen: string | null;
   /** The values that its objects stand for, if they have one rqlite cluster. */
   derived: Derived | null;
 }
@@ -1156,6 +1223,8 @@ export interface UsersRequest {
   password: string;
   /** Random passwords for the users of the pods. */
   others: string[];
+  /** The address of the Service for clients, for applications. */
+  address?: string | null;
 }
 
 /** How a scenario ended, from the best to the worst. */

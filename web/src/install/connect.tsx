@@ -1,10 +1,12 @@
-// The step that connects to the cluster, in the way that the user has chosen.
+// The steps that connect to the cluster: in the way that the user has chosen, and from an application.
 import { useState } from "preact/hooks";
-import type { Access, Route } from "../engine/types.ts";
+import type { Access, Application, Route } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
 import { picture } from "../state/results.ts";
 import { Step } from "../steps/step.tsx";
 import { TEXT } from "../text.ts";
+import { copy } from "../ui/copy.ts";
+import { Icon } from "../ui/icon.tsx";
 import { Snippet } from "../ui/snippet.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 
@@ -34,12 +36,36 @@ export function ConnectStep({ routes }: { routes: readonly Route[] }) {
       <p class="address">
         {route.address ? <>{TEXTS.address} <code>{route.address}</code></> : TEXTS.laterAddress}
         {route.access === "portForward" && TEXTS.whileForwarded}
+        {route.address && (
+          <button type="button" class="quiet" aria-label={TEXTS.copyAddress} title={TEXTS.copyAddress} onClick={() => copy(route.address ?? "")}>
+            <Icon name="copy" />
+          </button>
+        )}
       </p>
       <Tabs name="connect" label={TEXTS.title} tabs={tabs} selected={snippet.title} select={selectTitle} />
       <div role="tabpanel" id="connect-panel" aria-labelledby={`connect-tab-${route.snippets.indexOf(snippet)}`}>
         <Snippet label={snippet.title} text={snippet.text} />
       </div>
       {picture.value?.users === true && <p class="about">{TEXTS.user}</p>}
+    </Step>
+  );
+}
+
+export function ApplicationStep({ application, isNew }: { application: Application | null; isNew: boolean }) {
+  if (application === null) return null;
+  const { title, env, olderSecret, ca } = TEXT.install.application;
+  return (
+    <Step title={title}>
+      <p class="about">
+        {env}. {application.readsUsers && !isNew && olderSecret}
+      </p>
+      <Snippet label={env} text={application.env} />
+      {application.fetchCa && (
+        <>
+          <p class="about">{ca}.</p>
+          <Snippet label={ca} text={application.fetchCa} />
+        </>
+      )}
     </Step>
   );
 }

@@ -6,16 +6,17 @@ import { commandsOf } from "../state/answers.ts";
 import { hasPastedManifests, pastedManifests } from "../state/comparison.ts";
 import { type Draft, release } from "../state/draft.ts";
 import { move, needsPastedManifests, setRunning } from "../state/existing.ts";
-import { errors, isPaused, picture } from "../state/results.ts";
+import { errors, featureLines, isPaused, picture } from "../state/results.ts";
 import { showFinding } from "../state/views.ts";
 import { ApplyCommand } from "../steps/apply-command.tsx";
 import { downloadManifests, obstacle, stateOf } from "../steps/downloads.ts";
 import { loadInstallation, Prerequisites, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
 import { FileButton, Step } from "../steps/step.tsx";
+import { username } from "../steps/users.tsx";
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";
-import { ConnectStep } from "./connect.tsx";
+import { ApplicationStep, ConnectStep } from "./connect.tsx";
 import { OtherFiles, OtherTools } from "./other-ways.tsx";
 import "../ui/views.css";
 
@@ -30,15 +31,17 @@ async function loadGuide(now: Draft): Promise<Guide> {
 }
 
 export function Install() {
-  const { answer, failure } = useAnswer(loadGuide, pastedManifests.value);
+  const { answer, failure, isOutdated } = useAnswer(loadGuide, `${username.value}\n${pastedManifests.value}`);
   // The commands for earlier values aren't shown while there are errors.
   const guide = errors.value.length > 0 ? undefined : answer;
+  const pause = featureLines.value.find(({ feature }) => feature === "pause");
   const isNew = !hasPastedManifests.value && !needsPastedManifests.value;
   return (
-    <div class="install">
+    <div class="install" aria-busy={isOutdated}>
+      {isOutdated && guide !== undefined && <p class="updating">{TEXT.updating}</p>}
       {failure !== null && <p class="empty">{failure}</p>}
       {isNew && <NewClusterNote />}
-      {isPaused.value && <p class="banner warning">{TEXT.overview.paused}</p>}
+      {pause !== undefined && <p class="banner warning">{pause.text}</p>}
       {needsPastedManifests.value ? <WithoutObjects guide={guide} /> : <Checklist guide={guide} />}
       {isNew && answer !== undefined && <OtherTools commands={answer.commands.commands} />}
       <OtherFiles />
@@ -87,7 +90,8 @@ function Checklist({ guide }: { guide: Guide | undefined }) {
       {guide !== undefined && !isPaused.value && (
         <>
           <ConnectStep routes={guide.installation.routes} />
-          <BackupStep test={guide.installation.backupTest ?? null} />
+          <BackupStep test={guide.installation.backupTest ?? null} isNew={!isPasted} />
+          <ApplicationStep application={guide.installation.application ?? null} isNew={!isPasted} />
         </>
       )}
     </ol>
@@ -132,14 +136,20 @@ const PlanStep = () => (
   </li>
 );
 
-function BackupStep({ test }: { test: string | null }) {
+function BackupStep({ test, isNew }: { test: string | null; isNew: boolean }) {
   const { name, namespace } = release.value;
-  const { title, scheduled, automatic } = TEXT.install.backup;
+  const { title, scheduled, automatic, restore } = TEXT.install.backup;
   if (test === null && (picture.value?.backups.length ?? 0) === 0) return null;
   return (
     <Step title={title}>
       <p class="about">{test === null ? automatic : scheduled}</p>
       <Snippet label={title} text={test ?? `rqchart status ${name} --namespace ${namespace}\n`} />
+      {test !== null && isNew && (
+        <>
+          <p class="about">{restore}</p>
+          <Snippet label={restore} text={`rqchart restore ${name} --namespace ${namespace} --from-copy latest\n`} />
+        </>
+      )}
     </Step>
   );
 }

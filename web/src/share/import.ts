@@ -2,7 +2,7 @@
 import { batch } from "@preact/signals";
 import { openRunning } from "../changes/open.ts";
 import type { Json } from "../engine/types.ts";
-import { imported } from "../state/comparison.ts";
+import { imported, usedExample } from "../state/comparison.ts";
 import { draft, release, setDraft, setText } from "../state/draft.ts";
 import { openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
@@ -63,6 +63,7 @@ function useValues(text: string, values: Json, name: string): boolean {
       openAsRunning(values);
     }
     imported.value = { name, text: draft.peek().text };
+    usedExample.value = null;
   });
   notify(running === null ? TEXT.importing.done(name) : TEXT.importing.running(name, running.name), draft.peek());
   return running !== null;

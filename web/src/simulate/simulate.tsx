@@ -4,7 +4,7 @@ import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Step } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
-import { isOutdated } from "../state/results.ts";
+import { isOutdated, isPaused } from "../state/results.ts";
 import { scenarioLinkError, selectScenario } from "../state/scenario.ts";
 import { seconds, TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
@@ -31,6 +31,7 @@ export function Simulate() {
   return (
     <div class="simulate">
       {isOutdated.value && <p class="banner warning">{TEXT.simulate.outdated}</p>}
+      {isPaused.value && <p class="banner warning">{TEXT.simulate.paused}</p>}
       {[failure.value, scenarioLinkError.value].map(
         (message) =>
           message !== null && (

@@ -16,6 +16,8 @@ export const NAMED = {
   users: named("/auth/existingSecret", "-users"),
   s3Keys: named("/backup/scheduled/s3/credentialsSecret/name", "-s3"),
   s3Folder: named("/backup/scheduled/s3/folder", ""),
+  storeKeys: named("/backup/scheduled/remote/secretName", "-store"),
+  backupKey: named("/backup/scheduled/encryption/secretName", "-backup-key"),
   ingressCertificate: named("/ingress/tls/0/secretName", "-ingress-tls"),
   certificate: named("/tls/client/secretName", "-tls"),
 };

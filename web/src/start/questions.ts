@@ -1,13 +1,15 @@
 // The questions of the quick start. Each answer is a few settings, so the form and values.yaml always show the same.
+//
+// An answer is given only if all that its text says is true. The engine says which settings turn a feature on.
 import type { Json, Release } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
-import { type Edit, valueAt } from "../state/json.ts";
-import { SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST } from "../state/samples.ts";
+import { has, isFilled, signsOf } from "../state/features.ts";
+import { parentOf, valueAt } from "../state/json.ts";
+import { SAMPLE_ACCOUNT, SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST, SAMPLE_SERVER } from "../state/samples.ts";
 import { TEXT } from "../text.ts";
-import { isUnanswered } from "./formation.ts";
+import { type Change, provide, remove } from "./changes.ts";
 import { mayExist, NAMED } from "./names.ts";
-
-export type Change = Pick<Edit, "path" | "value">;
+import { ENCRYPTION, type Switch } from "./switches.ts";
 
 export interface Answer {
   title: string;
@@ -18,8 +20,11 @@ export interface Answer {
   changes: (values: Json, release: Release) => Change[];
   /** Stores the part of the answer that is no setting. */
   remember?: () => void;
+  /** The features that its text stands for. The question lists its other ones. */
+  features?: readonly string[];
   /** The titles of settings that it needs, by path. */
   settings?: Readonly<Record<string, string>>;
+  switches?: readonly Switch[];
 }
 
 export interface Question {
@@ -31,78 +36,110 @@ export interface Question {
   writtenPaths: (values: Json, release: Release) => readonly string[];
   /** The titles of settings that belong to the question, whatever the answer is, by path. */
   settings?: Readonly<Record<string, string>>;
+  /** More of them, for a release that runs. */
+  settingsIfRunning?: Readonly<Record<string, string>>;
 }
+
+const { size: sizeText, users, backup, clients } = TEXT.start;
 
 const DEFAULT_REPLICAS = 3;
-/** Every night at 2:00. */
-const NIGHTLY = "0 2 * * *";
 
-const isSet = (values: Json, path: string): boolean => {
-  const value = valueAt(values, path) ?? null;
-  return value !== null && !(Array.isArray(value) && value.length === 0);
-};
-const remove = (path: string): Change => ({ path, value: undefined });
-/** Sets a path, unless it has a value. */
-const provide = (values: Json, path: string, value: Json): Change[] => (isSet(values, path) ? [] : [{ path, value }]);
-
+const hasFewerVoters = (values: Json, replicas: number): boolean => Number(valueAt(values, "/maxVoters") ?? replicas) < replicas;
 const size = (replicas: number, text: { title: string; about: string }): Answer => ({
   ...text,
-  // The defaults aren't "for production" before they have their formation.
-  isGiven: (values) => !isUnanswered.value && (valueAt(values, "/replicas") ?? DEFAULT_REPLICAS) === replicas,
-  changes: () => [{ path: "/replicas", value: replicas === DEFAULT_REPLICAS ? undefined : replicas }],
+  features: ["one-voter"],
+  isGiven: (values) => (valueAt(values, "/replicas") ?? DEFAULT_REPLICAS) === replicas && !hasFewerVoters(values, replicas),
+  changes: (values) => [
+    { path: "/replicas", value: replicas === DEFAULT_REPLICAS ? undefined : replicas },
+    ...(hasFewerVoters(values, replicas) ? remove(values, "/maxVoters") : []),
+  ],
 });
 
-const hasUsers = (values: Json): boolean => isSet(values, "/auth/existingSecret") || isSet(values, "/auth/users");
-const isNightly = (values: Json): boolean => isSet(values, "/backup/scheduled/schedule");
-const hasBucket = (values: Json): boolean => isSet(values, "/backup/scheduled/s3");
-const hasAutomaticBackup = (values: Json): boolean => ["s3", "gcs", "file"].some((place) => isSet(values, `/backup/automatic/${place}`));
-const isLoadBalancer = (values: Json): boolean => valueAt(values, "/services/client/type") === "LoadBalancer";
-const SOURCE_RANGES = "/services/client/loadBalancerSourceRanges";
-const hasHost = (values: Json): boolean => isSet(values, "/ingress/hosts");
-const withoutHost = (values: Json): Change[] => (hasHost(values) ? [remove("/ingress")] : []);
+const SCHEDULED = "/backup/scheduled";
+const REMOTE = `${SCHEDULED}/remote`;
+/** Every night at 2:00. */
+const NIGHTLY = "0 2 * * *";
+const BACKUPS = ["automatic-s3", "automatic-gcs", "automatic-file", "scheduled-volume", "scheduled-s3", "scheduled-remote"];
+const SCHEDULE_SETTINGS = { [`${SCHEDULED}/keep`]: backup.settings.keep, [`${SCHEDULED}/timeZone`]: backup.settings.timeZone };
 
-/** Returns the settings that the answer with a load balancer writes. */
-function loadBalancerPaths(values: Json, { name }: Release): string[] {
+const hasNightlySchedule = (values: Json): boolean => /^(\d+ (0?[0-6]|2[23]) \* \* \*|@daily|@midnight)$/.test(String(valueAt(values, `${SCHEDULED}/schedule`)));
+const isNightly = (values: Json): boolean => hasNightlySchedule(values) && !isFilled(values, `${SCHEDULED}/suspend`);
+
+/** Returns the changes for nightly backups to one place, which is a key of `backup.scheduled`. They remove the other places. */
+const nightly = (values: Json, place: string): Change[] => [
+  ...(hasNightlySchedule(values) ? [] : [{ path: `${SCHEDULED}/schedule`, value: NIGHTLY }]),
+  ...remove(values, ...["suspend", "volume", "s3", "remote"].filter((key) => key !== place).map((key) => `${SCHEDULED}/${key}`)),
+];
+
+/** An answer with a store of rclone. `store` has the sample of its settings. */
+const remote = (text: { title: string; about: string }, type: string, store: Record<string, Json>, settings: Record<string, string>): Answer => ({
+  ...text,
+  features: ["scheduled-remote", "encryption"],
+  isGiven: (values) => isNightly(values) && valueAt(values, `${REMOTE}/type`) === type && !has(values, "scheduled-s3"),
+  changes: (values, { name }) => [
+    ...nightly(values, "remote"),
+    ...(valueAt(values, `${REMOTE}/type`) === type ? [] : [{ path: REMOTE, value: { type, ...store, secretName: NAMED.storeKeys.nameFor(name) } }]),
+  ],
+  settings: { ...settings, ...SCHEDULE_SETTINGS },
+  switches: [ENCRYPTION],
+});
+
+const CLIENT_TYPE = "/services/client/type";
+const SOURCE_RANGES = "/services/client/loadBalancerSourceRanges";
+const isLoadBalancer = (values: Json): boolean => valueAt(values, CLIENT_TYPE) === "LoadBalancer";
+/** The settings of a Service that only work, or only matter, if it can be reached from outside. */
+const EXTERNAL = [
+  "type", "externalIPs", "nodePort", "externalTrafficPolicy", "healthCheckNodePort", "loadBalancerClass", "loadBalancerSourceRanges",
+  "allocateLoadBalancerNodePorts",
+];
+const externalPaths = (services: readonly string[]): string[] => services.flatMap((service) => EXTERNAL.map((key) => `${service}/${key}`));
+
+/** Returns the path of the certificate, if the answer with a load balancer has proposed it. */
+function proposedCertificate(values: Json, { name }: Release): string[] {
   // Any other certificate is the user's, and clients may rely on it.
   const { path, nameFor } = NAMED.certificate;
-  const isProposed = isLoadBalancer(values) && valueAt(values, path) === nameFor(name) && !mayExist(path, nameFor(name));
-  return ["/services/client/type", SOURCE_RANGES, ...(isProposed ? [path] : [])];
+  return isLoadBalancer(values) && valueAt(values, path) === nameFor(name) && !mayExist(path, nameFor(name)) ? [path] : [];
 }
 
-const withoutLoadBalancer = (values: Json, release: Release): Change[] =>
-  isLoadBalancer(values) ? loadBalancerPaths(values, release).filter((path) => isSet(values, path)).map(remove) : [];
+function withoutExternalServices(values: Json, release: Release): Change[] {
+  const services = new Set(signsOf(values, "external-service").map(parentOf));
+  return remove(values, ...externalPaths([...services]), ...proposedCertificate(values, release));
+}
+const withoutHost = (values: Json): Change[] => (has(values, "ingress") ? remove(values, "/ingress") : []);
 
 /** An answer that exposes nothing. */
 const unexposed = (text: { title: string; about: string }, isLaptop: boolean): Answer => ({
   ...text,
-  isGiven: (values) => !hasHost(values) && !isLoadBalancer(values) && isForLaptop.value === isLaptop,
-  changes: (values, release) => [...withoutHost(values), ...withoutLoadBalancer(values, release)],
+  isGiven: (values) => !has(values, "ingress", "gateway", "external-service") && isForLaptop.value === isLaptop,
+  changes: (values, release) => [...withoutHost(values), ...remove(values, "/gateway"), ...withoutExternalServices(values, release)],
   remember: () => {
     isForLaptop.value = isLaptop;
   },
 });
 
-const { size: sizeText, users, backup, clients } = TEXT.start;
-const SCHEDULE_SETTINGS = { "/backup/scheduled/keep": backup.settings.keep, "/backup/scheduled/timeZone": backup.settings.timeZone };
-
 export const QUESTIONS: readonly Question[] = [
   {
     title: sizeText.title,
-    paths: ["/replicas", "/storage"],
-    writtenPaths: () => ["/replicas"],
+    paths: ["/replicas", "/maxVoters", "/storage"],
+    writtenPaths: () => ["/replicas", "/maxVoters"],
     answers: [size(1, sizeText.one), size(DEFAULT_REPLICAS, sizeText.three), size(5, sizeText.five)],
     settings: { "/storage/size": sizeText.storage },
+    settingsIfRunning: { "/image/tag": sizeText.version, "/paused": sizeText.paused },
   },
   {
     title: users.title,
     paths: ["/auth"],
     writtenPaths: () => ["/auth"],
     answers: [
-      { ...users.none, isGiven: (values) => !hasUsers(values), changes: () => [remove("/auth")] },
+      { ...users.none, isGiven: (values) => !has(values, "users"), changes: (values) => remove(values, "/auth") },
       {
         ...users.password,
-        isGiven: hasUsers,
-        changes: (_, { name }) => [{ path: NAMED.users.path, value: NAMED.users.nameFor(name) }],
+        features: ["users"],
+        isGiven: (values) => has(values, "users") && !isFilled(values, "/auth/anonymous"),
+        changes: (values, { name }) => [
+          ...remove(values, "/auth/anonymous"),
+          ...(isFilled(values, "/auth/users") ? [] : provide(values, NAMED.users.path, NAMED.users.nameFor(name))),
+        ],
       },
     ],
   },
@@ -111,45 +148,72 @@ export const QUESTIONS: readonly Question[] = [
     paths: ["/backup"],
     writtenPaths: () => ["/backup"],
     answers: [
-      { ...backup.none, isGiven: (values) => !isNightly(values) && !hasAutomaticBackup(values), changes: () => [remove("/backup")] },
+      { ...backup.none, isGiven: (values) => !has(values, ...BACKUPS), changes: (values) => remove(values, "/backup") },
       {
         ...backup.bucket,
-        isGiven: (values) => isNightly(values) && hasBucket(values),
+        features: ["scheduled-s3", "encryption"],
+        isGiven: (values) => isNightly(values) && has(values, "scheduled-s3"),
         changes: (values, { name }) => [
-          ...provide(values, "/backup/scheduled/schedule", NIGHTLY),
-          {
-            path: "/backup/scheduled/s3",
-            value: { bucket: SAMPLE_BUCKET, folder: NAMED.s3Folder.nameFor(name), credentialsSecret: { name: NAMED.s3Keys.nameFor(name) } },
-          },
+          ...nightly(values, "s3"),
+          ...provide(values, `${SCHEDULED}/s3`, {
+            bucket: SAMPLE_BUCKET,
+            folder: NAMED.s3Folder.nameFor(name),
+            credentialsSecret: { name: NAMED.s3Keys.nameFor(name) },
+          }),
         ],
         settings: {
-          "/backup/scheduled/s3/bucket": backup.settings.bucket,
-          "/backup/scheduled/s3/region": backup.settings.region,
-          "/backup/scheduled/s3/endpoint": backup.settings.endpoint,
+          [`${SCHEDULED}/s3/bucket`]: backup.settings.bucket,
+          [`${SCHEDULED}/s3/region`]: backup.settings.region,
+          [`${SCHEDULED}/s3/endpoint`]: backup.settings.endpoint,
           ...SCHEDULE_SETTINGS,
         },
+        switches: [ENCRYPTION],
       },
       {
         ...backup.volume,
-        isGiven: (values) => isNightly(values) && !hasBucket(values),
-        changes: (values) => [...provide(values, "/backup/scheduled/schedule", NIGHTLY), ...(hasBucket(values) ? [remove("/backup/scheduled/s3")] : [])],
-        settings: { "/backup/scheduled/volume/size": backup.settings.volume, ...SCHEDULE_SETTINGS },
+        features: ["scheduled-volume"],
+        isGiven: (values) => isNightly(values) && has(values, "scheduled-volume"),
+        changes: (values) => [...nightly(values, "volume"), ...remove(values, `${SCHEDULED}/encryption`)],
+        settings: { [`${SCHEDULED}/volume/size`]: backup.settings.volume, ...SCHEDULE_SETTINGS },
       },
+      remote(
+        backup.azure,
+        "azureblob",
+        { path: "backups/rqlite", options: { account: SAMPLE_ACCOUNT } },
+        { [`${REMOTE}/options/account`]: backup.settings.account, [`${REMOTE}/path`]: backup.settings.container },
+      ),
+      remote(
+        backup.sftp,
+        "sftp",
+        { path: "backups", options: { host: SAMPLE_SERVER, user: "rqlite", known_hosts_file: "/etc/rqlite-remote/known_hosts" } },
+        {
+          [`${REMOTE}/options/host`]: backup.settings.host,
+          [`${REMOTE}/options/port`]: backup.settings.port,
+          [`${REMOTE}/options/user`]: backup.settings.user,
+          [`${REMOTE}/path`]: backup.settings.folder,
+        },
+      ),
     ],
   },
   {
     title: clients.title,
-    paths: ["/ingress", "/services"],
-    writtenPaths: (values, release) => ["/ingress", ...loadBalancerPaths(values, release)],
+    paths: ["/ingress", "/gateway", "/services"],
+    writtenPaths: (values, release) => [
+      "/ingress",
+      "/gateway",
+      ...externalPaths(["/services/client", "/services/perPod", "/readers/service"]),
+      ...proposedCertificate(values, release),
+    ],
     answers: [
       unexposed(clients.inside, false),
       unexposed(clients.laptop, true),
       {
         ...clients.host,
-        isGiven: hasHost,
+        features: ["ingress"],
+        isGiven: (values) => has(values, "ingress") && isFilled(values, "/ingress/tls"),
         changes: (values, release) => [
-          ...withoutLoadBalancer(values, release),
-          { path: "/ingress/hosts", value: [{ host: SAMPLE_HOST }] },
+          ...withoutExternalServices(values, release),
+          ...provide(values, "/ingress/hosts", [{ host: SAMPLE_HOST }]),
           ...provide(values, "/ingress/tls", [{ secretName: NAMED.ingressCertificate.nameFor(release.name) }]),
         ],
         settings: {
@@ -160,12 +224,13 @@ export const QUESTIONS: readonly Question[] = [
       },
       {
         ...clients.loadBalancer,
-        isGiven: (values) => isLoadBalancer(values) && !hasHost(values),
+        features: ["external-service"],
+        isGiven: (values) => isLoadBalancer(values) && has(values, "client-tls") && !has(values, "ingress"),
         changes: (values, { name }) => [
           ...withoutHost(values),
-          { path: "/services/client/type", value: "LoadBalancer" },
+          { path: CLIENT_TYPE, value: "LoadBalancer" },
           ...provide(values, SOURCE_RANGES, [SAMPLE_ADDRESSES]),
-          ...(isSet(values, "/tls/client/issuer") ? [] : provide(values, NAMED.certificate.path, NAMED.certificate.nameFor(name))),
+          ...(has(values, "client-tls") ? [] : [{ path: NAMED.certificate.path, value: NAMED.certificate.nameFor(name) }]),
         ],
         settings: { [SOURCE_RANGES]: clients.addresses, [NAMED.certificate.path]: clients.certificate },
       },

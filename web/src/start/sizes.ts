@@ -2,9 +2,10 @@
 import type { Json } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { existingValues } from "../state/existing.ts";
+import { has, isFilled } from "../state/features.ts";
 import { applyEdit, valueAt } from "../state/json.ts";
 import { values } from "../state/results.ts";
-import type { Change } from "./questions.ts";
+import type { Change } from "./changes.ts";
 
 export const DISK_SIZE = "/storage/size";
 
@@ -14,10 +15,11 @@ interface Follower {
   copies: (values: Json) => number;
 }
 
-const has = (all: Json, path: string): boolean => (valueAt(all, `/backup/scheduled/${path}`) ?? null) !== null;
+const hasStore = (all: Json): boolean => has(all, "scheduled-s3", "scheduled-remote");
+const hasSchedule = (all: Json): boolean => isFilled(all, "/backup/scheduled/schedule");
 const FOLLOWERS: readonly Follower[] = [
-  { path: "/backup/scheduled/volume/size", copies: (all) => (has(all, "s3") || has(all, "volume/existingClaim") ? 0 : 1) },
-  { path: "/backup/scheduled/resources/limits/ephemeral-storage", copies: (all) => (has(all, "s3") ? 5 : 3) },
+  { path: "/backup/scheduled/volume/size", copies: (all) => (hasStore(all) || isFilled(all, "/backup/scheduled/volume/existingClaim") ? 0 : 1) },
+  { path: "/backup/scheduled/resources/limits/ephemeral-storage", copies: (all) => (hasStore(all) ? 5 : 3) },
 ];
 
 const GIBIBYTE = 2 ** 30;
@@ -29,12 +31,13 @@ function bytesAt(all: Json, path: string): number {
   return Number(number) * (binary ? 1024 : 1000) ** (prefix === "" ? 0 : "KMGTPE".indexOf(prefix.toUpperCase()) + 1);
 }
 
-const neededBytes = ({ copies }: Follower, all: Json): number => (has(all, "schedule") ? copies(all) * bytesAt(all, DISK_SIZE) : 0);
+const neededBytes = ({ copies }: Follower, all: Json): number => (hasSchedule(all) ? copies(all) * bytesAt(all, DISK_SIZE) : 0);
 
 /** Returns the size that goes with some values: the existing one or the default, unless the disk has outgrown it. */
 function fittingSize(follower: Follower, all: Json): Json | undefined {
   const existing = existingValues.peek();
   const [usual, room] = [valueAt(existing, follower.path), bytesAt(existing, follower.path)];
+  if (follower.copies(all) === 0) return undefined;
   const [needed, neededBefore] = [neededBytes(follower, all), neededBytes(follower, existing)];
   // The owner of a cluster may know that the database stays much smaller than its disk.
   const isSmallOnPurpose = usual !== undefined && room < neededBefore;
@@ -45,7 +48,7 @@ function fittingSize(follower: Follower, all: Json): Json | undefined {
 export function followingSizes(changes: readonly Change[]): Change[] {
   const before = values.peek();
   const after = changes.reduce<Json>((all, change) => applyEdit(all, change) ?? {}, before);
-  if (!has(after, "schedule")) return [];
+  if (!hasSchedule(after)) return [];
   return FOLLOWERS.flatMap((follower) => {
     const { path } = follower;
     const [size, value] = [valueAt(after, path), fittingSize(follower, after)];

@@ -1,25 +1,36 @@
-// The quick start: a few questions for those who don't know the settings yet.
+// The quick start: a few questions and switches for those who don't know the settings yet.
 import { useComputed } from "@preact/signals";
 import { Field, FindingList } from "../form/field.tsx";
-import { settingAt } from "../form/visible.ts";
+import { focusedSettings, settingAt } from "../form/visible.ts";
+import { fieldResets, release } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
-import { isWithin } from "../state/json.ts";
-import { findings } from "../state/results.ts";
-import { goToResult, showSettings } from "../state/views.ts";
+import { isRunning } from "../state/existing.ts";
+import { featureNamed } from "../state/features.ts";
+import { type Edit, isWithin } from "../state/json.ts";
+import { featureLines, findings, values } from "../state/results.ts";
+import { goToResult, showSetting, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
-import { give, givenAnswer, offeredAnswers } from "./answering.ts";
+import { FeatureLines } from "../ui/feature-lines.tsx";
+import { give, givenAnswer, isOn, offeredAnswers, turn, unsaidLines } from "./answering.ts";
 import { isUnanswered, proposeFormation } from "./formation.ts";
 import { type Question, QUESTIONS } from "./questions.ts";
 import { DISK_SIZE, followingSizes } from "./sizes.ts";
+import { type Switch, SWITCHES } from "./switches.ts";
 import "./start.css";
 
 export function Start() {
   return (
     <div class="start">
-      <p class="about">{TEXT.start.about}</p>
+      <Introduction />
       {QUESTIONS.map((question, index) => (
         <QuestionFields key={question.title} question={question} name={`question-${index}`} />
       ))}
+      <fieldset class="question">
+        <legend>{TEXT.start.switches.title}</legend>
+        {SWITCHES.map((toggle) => (
+          <SwitchFields key={toggle.title} toggle={toggle} hasFindings />
+        ))}
+      </fieldset>
       <p class="next">
         <button type="button" class="main" onClick={finish}>
           {TEXT.start.next}
@@ -32,33 +43,101 @@ export function Start() {
   );
 }
 
-function QuestionFields({ question, name }: { question: Question; name: string }) {
-  const { title, paths, settings } = question;
-  const given = useComputed(() => givenAnswer(question)).value;
-  const shown = { ...settings, ...given?.settings };
-  // Findings about the shown settings are next to them.
-  const others = useComputed(() =>
-    findings.value.filter(({ path }) => paths.some((top) => isWithin(path, top)) && !Object.keys(shown).some((field) => isWithin(path, field))),
+function Introduction() {
+  // The answers describe the release as it is after a pause.
+  const pause = featureLines.value.filter(({ feature }) => feature === "pause");
+  return (
+    <>
+      <p class="about">{isRunning.value ? TEXT.start.aboutRunning(release.value.name) : TEXT.start.about}</p>
+      <p class="about trust">
+        {TEXT.start.privacy}
+        {TEXT.start.links.map(({ title, url }) => (
+          <a key={url} href={url} rel="noreferrer" target="_blank">
+            {title}
+          </a>
+        ))}
+      </p>
+      {pause.length > 0 && <FeatureLines lines={pause} />}
+    </>
   );
+}
+
+function QuestionFields({ question, name }: { question: Question; name: string }) {
+  const { title, paths, settings, settingsIfRunning } = question;
+  const given = useComputed(() => givenAnswer(question)).value;
+  const lines = useComputed(() => unsaidLines(question)).value;
+  const shown = { ...settings, ...(isRunning.value && settingsIfRunning), ...given?.settings };
   return (
     <fieldset class="question">
       <legend>{title}</legend>
       <div class="answers">
         {offeredAnswers(question).map((answer) => (
           <label key={answer.title} class="answer">
-            <input type="radio" name={name} checked={answer === given} onChange={() => give(question, answer)} />
+            <input
+              type="radio"
+              name={name}
+              checked={answer === given}
+              onChange={() => give(question, answer)}
+              // The default is an answer, too, but it is checked already, so nothing changes.
+              onClick={() => answer === given && isUnanswered.peek() && give(question, answer)}
+            />
             <strong>{answer.title}</strong> <span class="about">{answer.about}</span>
           </label>
         ))}
       </div>
-      {given === undefined && !isUnanswered.value && <p class="about">{TEXT.start.other}</p>}
-      {Object.entries(shown).map(([path, label]) => {
-        const setting = settingAt(path);
-        return setting && <Field key={path} setting={setting} title={label} alsoChange={path === DISK_SIZE ? followingSizes : undefined} />;
-      })}
-      <FindingList findings={others.value} path="" />
+      {given === undefined && (
+        <p class="about">
+          {TEXT.start.other}{" "}
+          <button type="button" class="quiet" onClick={() => showSetting(paths[0] ?? "")}>
+            {TEXT.start.showOther}
+          </button>
+        </p>
+      )}
+      {lines.length > 0 && <FeatureLines lines={lines} />}
+      <Fields titles={shown} />
+      {given?.switches?.map((toggle) => <SwitchFields key={toggle.title} toggle={toggle} hasFindings={false} />)}
+      <OtherFindings paths={paths} shown={shown} />
     </fieldset>
   );
+}
+
+function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: boolean }) {
+  const { title, about, features, paths, settings, twins } = toggle;
+  const isChecked = useComputed(() => isOn(toggle)).value;
+  // A field that the user has just emptied turns the switch off, but must stay.
+  const isEdited = useComputed(() => [...focusedSettings.value].some(({ path }) => paths.some((top) => isWithin(path, top)))).value;
+  const shown = isChecked || isEdited ? (settings?.(values.value) ?? {}) : {};
+  const needs = featureNamed(features[0])?.needs ?? "";
+  // The browser changes the element at once. After a refused edit it must be drawn again.
+  void fieldResets.value;
+  return (
+    <div class="extra">
+      <label class="switch">
+        <input type="checkbox" role="switch" checked={isChecked} onChange={(event) => turn(toggle, event.currentTarget.checked)} />
+        <span>
+          <strong>{title}</strong> <span class="about">{about} {needs !== "" && TEXT.start.needs(needs)}</span>
+        </span>
+      </label>
+      <Fields titles={shown} twins={twins} />
+      {hasFindings && <OtherFindings paths={paths} shown={shown} />}
+    </div>
+  );
+}
+
+type Titles = Readonly<Record<string, string>>;
+
+function Fields({ titles, twins }: { titles: Titles; twins?: Titles | undefined }) {
+  return Object.entries(titles).map(([path, title]) => {
+    const [setting, twin] = [settingAt(path), twins?.[path]];
+    const copy = twin === undefined ? undefined : (edits: readonly Edit[]) => edits.map(({ value }) => ({ path: twin, value }));
+    return setting && <Field key={path} setting={setting} title={title} alsoChange={path === DISK_SIZE ? followingSizes : copy} />;
+  });
+}
+
+/** The findings below some paths, except those that are next to a shown setting. */
+function OtherFindings({ paths, shown }: { paths: readonly string[]; shown: Titles }) {
+  const isOther = (path: string): boolean => paths.some((top) => isWithin(path, top)) && !Object.keys(shown).some((field) => isWithin(path, field));
+  return <FindingList findings={findings.value.filter(({ path }) => isOther(path))} path="" />;
 }
 
 function finish(): void {

@@ -3,11 +3,11 @@ import { batch, computed, effect, signal, untracked } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState, hasNoEngine } from "../engine/status.ts";
-import type { File, Finding, Json, Picture, Preview, Summary } from "../engine/types.ts";
+import type { FeatureLine, File, Finding, Json, Picture, Preview, Summary } from "../engine/types.ts";
 import { about } from "./about.ts";
 import { type Draft, draft, EMPTY, isOpeningLink } from "./draft.ts";
 import { pendingEdits, previewOfEdit } from "./edits.ts";
-import { applyEdit, isWithin, reuse, valueAt } from "./json.ts";
+import { applyEdit, isWithin, reuse } from "./json.ts";
 
 const previewFindings = signal<readonly Finding[]>([]);
 /** Findings about single faults that the cluster doesn't survive. They come later, from the simulator. */
@@ -27,12 +27,14 @@ export const errors = computed(() => findings.value.filter((finding) => finding.
 const parsedValues = signal<Json>({});
 /** The values with all pending edits. The form shows and changes these. */
 export const values = computed(() => pendingEdits.value.reduce((all, edit) => applyEdit(all, edit) ?? {}, parsedValues.value));
-export const isPaused = computed(() => valueAt(values.value, "/paused") === true);
 export const hasSyntaxError = signal(false);
 
 export const files = signal<readonly File[]>([]);
 export const picture = signal<Picture | null>(null);
 export const summary = signal<Summary | null>(null);
+/** What the release gets from each of its features. */
+export const featureLines = signal<readonly FeatureLine[]>([]);
+export const isPaused = computed(() => picture.value?.isPaused === true);
 
 /** The draft that the findings are about. */
 export const checkedDraft = signal<Draft | null>(null);
@@ -115,6 +117,7 @@ function accept(of: Draft, answer: Preview): void {
     setFiles(answer.files);
     picture.value = reuse(picture.value, answer.topology);
     summary.value = reuse(summary.value, answer.summary);
+    featureLines.value = reuse(featureLines.value, answer.features);
   });
 }
 
@@ -140,6 +143,7 @@ export function followDraft(): void {
       files.value = stored.files;
       picture.value = stored.topology ?? null;
       summary.value = stored.summary ?? null;
+      featureLines.value = stored.features;
     });
   });
   effect(() => {

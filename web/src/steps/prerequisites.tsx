@@ -10,12 +10,12 @@ import { downloadAs, stateOf } from "./downloads.ts";
 import { MovedSecretsStep } from "./moved-secrets.tsx";
 import { RequirementsStep, SamplesStep } from "./requirements.tsx";
 import { FileButton, Step } from "./step.tsx";
-import { hasUsers, UsersStep } from "./users.tsx";
+import { hasUsers, username, UsersStep } from "./users.tsx";
 
 /** Returns what to do before and after a draft is applied. Whatever a pasted cluster uses exists already. */
 export async function loadInstallation(now: Draft): Promise<Installation> {
   const { stream } = await manifestsOf(now);
-  return ask("installation", { manifests: stream, file: `${now.release.name}.yaml`, running: pastedManifests.peek() });
+  return ask("installation", { manifests: stream, file: `${now.release.name}.yaml`, running: pastedManifests.peek(), user: username.peek() });
 }
 
 const isMoved = ({ kind, name }: Requirement): boolean => kind === "Secret" && move.value?.secretNames.includes(name) === true;
@@ -30,7 +30,7 @@ export function Prerequisites({ installation }: { installation: Installation | u
       <SamplesStep />
       <RequirementsStep requirements={others.filter((one) => one !== users)} check={installation?.check ?? null} />
       {moved.length > 0 && <MovedSecretsStep names={moved} />}
-      {users !== undefined && <UsersStep secret={users.name} />}
+      {users !== undefined && <UsersStep secret={users.name} address={installation?.application?.address ?? null} />}
     </>
   );
 }

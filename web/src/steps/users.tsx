@@ -19,7 +19,7 @@ const { users: TEXTS } = TEXT.install;
 /** Whether it is a Secret with users. Its name must need no quotes in the commands below. */
 export const hasUsers = ({ kind, name, keys }: Requirement): boolean => kind === "Secret" && keys.includes("users.json") && /^[a-z\d][a-z\d.-]*$/.test(name);
 
-const username = signal("app");
+export const username = signal("app");
 const password = signal(randomPassword());
 /** The passwords of the pods' own users. They are the same in each download. */
 const others = podPasswords();
@@ -37,11 +37,17 @@ const MAX_STORED = 50;
 /** Returns the IDs of the Secrets that were downloaded in this browser, also in other tabs and before a reload. */
 const downloadedIds = (): string[] => load("secrets", areTexts) ?? [];
 
+interface UsersProps {
+  secret: string;
+  /** The address of the Service for clients, which applications read from the Secret. */
+  address: string | null;
+}
+
 const idOf = (secret: string): string => `${release.value.namespace}/${secret}`;
 
-async function downloadUsers(secret: string): Promise<void> {
+async function downloadUsers({ secret, address }: UsersProps): Promise<void> {
   const [id, { namespace }] = [idOf(secret), release.peek()];
-  const users = { secret, username: username.peek(), password: password.peek(), others };
+  const users = { secret, username: username.peek(), password: password.peek(), others, address };
   try {
     download(`${secret}.yaml`, await ask("secrets", { namespace, secrets: {}, users }), "application/yaml");
     save("secrets", [...new Set([id, ...downloadedIds()])].slice(0, MAX_STORED), [NEW_TABS]);
@@ -51,11 +57,11 @@ async function downloadUsers(secret: string): Promise<void> {
   }
 }
 
-export function UsersStep({ secret }: { secret: string }) {
+export function UsersStep({ secret, address }: UsersProps) {
   const isForgotten = !made.value.has(idOf(secret)) && downloadedIds().includes(idOf(secret));
   return (
     <Step title={TEXTS.title}>
-      {isForgotten ? <EarlierPassword secret={secret} /> : <NewPassword secret={secret} />}
+      {isForgotten ? <EarlierPassword secret={secret} /> : <NewPassword secret={secret} address={address} />}
       {/* Unlike apply, create never replaces the passwords of a running cluster. */}
       <Snippet label={TEXTS.create} text={`kubectl create -f ${secret}.yaml && rm ${secret}.yaml\n`} />
     </Step>
@@ -80,9 +86,9 @@ function EarlierPassword({ secret }: { secret: string }) {
   );
 }
 
-function NewPassword({ secret }: { secret: string }) {
+function NewPassword({ secret, address }: UsersProps) {
   const last = made.value.get(idOf(secret)) ?? null;
-  const isCurrent = last?.username === username.value && last.password === password.value;
+  const isCurrent = last?.username === username.value && last.password === password.value && last.address === address;
   return (
     <>
       <div class="secret-fields">
@@ -110,7 +116,7 @@ function NewPassword({ secret }: { secret: string }) {
         name={`${secret}.yaml`}
         state={last === null ? "missing" : isCurrent ? "current" : "outdated"}
         obstacle={username.value === "" || password.value === "" ? TEXTS.isEmpty : null}
-        download={() => downloadUsers(secret)}
+        download={() => downloadUsers({ secret, address })}
         about={last === null ? TEXTS.isNew : TEXTS.keep}
       />
     </>

@@ -8,6 +8,8 @@ interface Answer<T> {
   /** Undefined until it is known. */
   answer: T | undefined;
   failure: string | null;
+  /** Whether the answer is about an earlier draft or source. */
+  isOutdated: boolean;
 }
 
 /**
@@ -15,7 +17,7 @@ interface Answer<T> {
  * is dropped. While the values have errors, or nothing is wanted, the last answer stays.
  */
 export function useAnswer<T>(load: (now: Draft) => Promise<T>, source = "", isWanted = true): Answer<T> {
-  const [state, setState] = useState<Answer<T>>({ answer: undefined, failure: null });
+  const [state, setState] = useState<{ answer?: T; failure?: string; now?: Draft; source?: string }>({});
   const now = draft.value;
   const isPossible = isWanted && errors.value.length === 0;
   useEffect(() => {
@@ -24,11 +26,11 @@ export function useAnswer<T>(load: (now: Draft) => Promise<T>, source = "", isWa
     const cancel = afterPause(() => {
       load(now).then(
         (answer) => {
-          if (!isCancelled) setState({ answer, failure: null });
+          if (!isCancelled) setState({ answer, now, source });
         },
         (error: unknown) => {
           const failure = messageOf(error);
-          if (!isCancelled && failure !== null) setState({ answer: undefined, failure });
+          if (!isCancelled && failure !== null) setState({ failure });
         },
       );
     });
@@ -37,5 +39,6 @@ export function useAnswer<T>(load: (now: Draft) => Promise<T>, source = "", isWa
       cancel();
     };
   }, [now, source, isPossible]);
-  return state;
+  const { answer, failure = null } = state;
+  return { answer, failure, isOutdated: answer !== undefined && (state.now !== now || state.source !== source) };
 }

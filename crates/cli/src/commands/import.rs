@@ -3,7 +3,7 @@
 use clap::{Args, Subcommand};
 use rqchart::import::helm::{self, PodPasswords};
 use rqchart::import::{Shape, manifests};
-use rqchart::plan::scripts_of;
+use rqchart::plan::{scripts_of, unseen_kinds};
 use rqchart::values::{self, Layer};
 use rqchart::{Findings, Manifest, objects};
 use rqchart_core::plan::quoted;
@@ -86,8 +86,14 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
         },
         (None, name) => Ok(read_cluster(name.as_deref().unwrap_or_default(), args)?),
     };
+    // With --from-cluster, all kinds were asked for.
+    let unseen = objects.as_deref().ok().filter(|_| args.file.is_some()).and_then(unseen_kinds);
     match objects.and_then(|objects| manifests::convert(&objects, args.release.as_deref())) {
-        Ok(imported) => {
+        Ok(mut imported) => {
+            if let Some(unseen) = unseen {
+                report::warning("the values may lack settings: see their comments, or use --from-cluster");
+                imported.notes.push(unseen);
+            }
             if !imported.differences.is_empty() {
                 report::warning("not everything was carried over: see the comments in the values");
             }

@@ -10,7 +10,6 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use clap::Args;
-use rqchart::users::{ADDRESS_KEY, client_keys};
 use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
 use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
@@ -116,12 +115,7 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
 /// Returns the Secret, with the keys that applications read.
 fn secret(args: &UsersArgs, auth: &Auth) -> Value {
     let mut secret = rqchart::users::secret(&args.secret, args.namespace.as_deref(), auth);
-    let of_users = auth.users.iter().flat_map(|User { username, password, .. }| {
-        client_keys(username.as_str()).into_iter().flatten().zip([username.as_str(), password.as_str()])
-    });
-    for (key, text) in of_users.chain(args.address.as_deref().map(|address| (ADDRESS_KEY.to_owned(), address))) {
-        secret["stringData"][key] = text.into();
-    }
+    rqchart::users::add_client_keys(&mut secret, auth, args.address.as_deref());
     secret
 }
 

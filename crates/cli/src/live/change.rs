@@ -205,6 +205,13 @@ fn done(desired: &Desired, revision: &Revision) -> Result<Verdict, Failure> {
         desired.release(),
         revision.number
     );
+    // Of later revisions, the plan has said what changes.
+    if revision.number == 1 {
+        text.push('\n');
+        for line in desired.features() {
+            text.push_str(&format!("  {} {}\n", if line.is_risk { '!' } else { '-' }, line.text));
+        }
+    }
     if let Some((address, snippet)) =
         connect::address(desired.objects()).zip(connect::snippets(desired.objects()).first())
     {

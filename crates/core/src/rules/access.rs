@@ -6,7 +6,7 @@ use super::routes::rendered_routes;
 use super::services::services;
 use crate::diagnostic::{Code, Diagnostic};
 use crate::settings::latest::Issuer;
-use crate::settings::{Auth, CommonName, DnsName, Duration, Permission, ServiceType};
+use crate::settings::{Auth, CommonName, DnsName, Duration, ServiceType};
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
 /// Users must come either from values or from an existing Secret.
@@ -78,9 +78,7 @@ fn usernames(auth: &Auth, findings: &mut Vec<Diagnostic>) {
 /// Warns if the database can be changed, or read from outside the cluster, without a password.
 pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let access = &topology.access;
-    let is_harmful =
-        |permission: &&Permission| !matches!(permission, Permission::Ready | Permission::Status | Permission::Ui);
-    if let Some(permission) = access.auth.anonymous.iter().find(is_harmful) {
+    if let Some(permission) = access.harmful_anonymous_permission() {
         let name = serde_json::to_value(permission).unwrap_or_default();
         let message = format!("{name} is allowed without a password");
         let finding = Diagnostic::warning(Code::OpenAccess, "/auth/anonymous", message);

@@ -69,6 +69,7 @@ macro_rules! helper_image {
             #[schemars(extend("x-rqchart" = { "level": "advanced", "group": $group, "effect": $effect }))]
             pub repository: Repository,
             /// The version.
+            #[schemars(extend("examples" = [$tag]))]
             #[schemars(extend("x-rqchart" = { "level": "advanced", "group": $group, "effect": $effect }))]
             pub tag: Tag,
             /// Pins the exact image by its digest. The tag then has no effect.

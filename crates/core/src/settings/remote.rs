@@ -12,6 +12,7 @@ use super::{Annotations, DnsLabel, DnsName, SecretKey, UploaderImage};
 pub struct Remote {
     /// rclone's name for the kind of store, such as `azureblob`, `gcs`, `sftp`, `webdav` or `b2`.
     #[serde(rename = "type")]
+    #[schemars(extend("examples" = ["azureblob"]))]
     pub kind: DnsLabel,
     /// The folder, which begins with the bucket or container if the store has those. The files in it are called `<fullname>.<namespace>-<UTC time>.sqlite.gz`.
     pub path: String,

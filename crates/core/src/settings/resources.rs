@@ -17,6 +17,7 @@ macro_rules! resource_list {
         #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
         pub struct $name {
             /// CPU in cores. null sets none.
+            #[schemars(extend("examples" = ["2"]))]
             #[schemars(extend("x-rqchart" = { "level": $level, "group": $group, "effect": $effect, "unit": "cores" }))]
             #[serde(skip_serializing_if = "Option::is_none")]
             pub cpu: Option<Quantity>,

@@ -91,7 +91,11 @@ impl<'a> Cluster<'a> {
             },
             scenario(
                 "leader-kill",
-                "The leader is killed. Another pod takes over within seconds.",
+                if self.voters == 1 {
+                    "The only voter is killed. Writes stop until it has started again."
+                } else {
+                    "The leader is killed. Another pod takes over within seconds."
+                },
                 leader(Action::Kill),
             ),
             scenario(

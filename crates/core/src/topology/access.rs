@@ -120,6 +120,11 @@ impl Access {
     pub fn lets_kubelet_ask(&self) -> bool {
         !self.authenticates && !self.is_mutual
     }
+
+    /// Returns a permission with which clients without a password can read or change the cluster.
+    pub(crate) fn harmful_anonymous_permission(&self) -> Option<&Permission> {
+        self.auth.anonymous.iter().find(|it| !matches!(it, Permission::Ready | Permission::Status | Permission::Ui))
+    }
 }
 
 fn mounts(users_secret: Option<&str>, tls: &Tls, names: &Names) -> Vec<Mount> {

@@ -1,6 +1,7 @@
 //! The state that a release is to have: rendered manifests, or those of an earlier revision.
 
 use rqchart::{Manifest, Manifests};
+use rqchart_core::features::{self, Line};
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
@@ -16,6 +17,7 @@ pub struct Desired {
     pub(crate) objects: Vec<Manifest>,
     pub(super) source: Source,
     pub(super) rollback_to: Option<u32>,
+    features: Vec<Line>,
 }
 
 impl std::fmt::Debug for Desired {
@@ -27,12 +29,22 @@ impl std::fmt::Debug for Desired {
 impl Desired {
     /// Takes the manifests that were rendered for a release. `values` are only stored in the revision.
     pub fn new(release: &str, manifests: &Manifests, values: Value) -> Self {
-        Self::from_objects(release, manifests.objects(), values)
+        Self {
+            features: features::describe(&manifests.topology),
+            ..Self::from_objects(release, manifests.objects(), values)
+        }
     }
 
     pub(crate) fn from_objects(release: &str, mut objects: Vec<Manifest>, values: Value) -> Self {
         objects.retain(|object| !object.is_binder()); // nothing here waits for the claim of backups
-        Self { release: release.to_owned(), values, objects, source: Source::Unknown, rollback_to: None }
+        Self {
+            release: release.to_owned(),
+            values,
+            objects,
+            source: Source::Unknown,
+            rollback_to: None,
+            features: Vec::new(),
+        }
     }
 
     /// Says how a shell gets the same manifests, for the steps of another [owner](crate::Owner).
@@ -49,6 +61,11 @@ impl Desired {
     /// Returns the manifests.
     pub fn objects(&self) -> &[Manifest] {
         &self.objects
+    }
+
+    /// Returns what the release gets, line by line. It is empty for an earlier revision.
+    pub fn features(&self) -> &[Line] {
+        &self.features
     }
 }
 

@@ -1,7 +1,9 @@
 //! Releases that run in a cluster: which ones some objects belong to, and how kubectl reads all objects of one.
 
 use rqchart_core::kinds;
+use rqchart_core::topology::OPTIONAL_APIS;
 
+use super::live::is_live;
 use crate::Manifest;
 use crate::objects::{list, release_namespace, rqlite_container, runs_start_script, text};
 
@@ -57,8 +59,8 @@ pub fn is_database(object: &Manifest) -> bool {
     object.kind == "StatefulSet" && (object.has_rqlite_label() || scripts_of(object).is_some())
 }
 
-/// Returns the command that prints the objects and pods of a release, for a plan against the manifests `new`. Secrets are only among
-/// them if the new manifests contain some.
+/// Returns one call of kubectl that prints the objects and pods of a release, for a plan against the manifests `new`. Secrets are
+/// only among them if the new manifests contain some. Kinds that need a CRD, such as Certificates, are not.
 pub fn get_command(release: &str, namespace: &str, new: &[Manifest]) -> String {
     let is_wanted = |name: &str| name != "Secret" || new.iter().any(|manifest| manifest.kind == name);
     let kinds: Vec<_> = kinds::all()
@@ -68,4 +70,35 @@ pub fn get_command(release: &str, namespace: &str, new: &[Manifest]) -> String {
     let kinds = kinds.join(",");
     let selection = format!("--namespace {namespace} --selector app.kubernetes.io/instance={release}");
     format!("kubectl get {selection} --show-managed-fields --output yaml {kinds},pod")
+}
+
+/// The last line of the output of [`get_all_command`].
+pub const END_OF_OUTPUT: &str = "# rqchart: all kinds were read";
+
+/// Returns a shell command like [`get_command`], which also prints the kinds that need a CRD. kubectl fails for a kind that the
+/// cluster lacks, so the command asks for them first.
+pub fn get_all_command(release: &str, namespace: &str, new: &[Manifest]) -> String {
+    let names: Vec<_> = OPTIONAL_APIS
+        .iter()
+        .map(|api| format!("{}s.{}", api.kind.to_lowercase(), api.api_version.split('/').next().unwrap_or_default()))
+        .collect();
+    format!(
+        "{}$(kubectl api-resources --output name | grep -Ex '{}' | sed 's/^/,/' | tr -d '\\n') && echo '{END_OF_OUTPUT}'",
+        get_command(release, namespace, new),
+        names.join("|")
+    )
+}
+
+/// Returns a warning if objects of a running release have none of some kind that needs a CRD. Most commands leave those out.
+pub fn unseen_kinds(objects: &[Manifest]) -> Option<String> {
+    objects.iter().find(|set| is_live(set) && scripts_of(set).is_some())?;
+    let unseen: Vec<_> =
+        OPTIONAL_APIS.iter().map(|api| api.kind).filter(|kind| objects.iter().all(|it| it.kind != *kind)).collect();
+    (!unseen.is_empty()).then(|| {
+        format!(
+            "The input has no object of these kinds, which most commands of kubectl leave out: {}. If the release has any, values \
+             from this input lack their settings, and applying those values deletes them.",
+            unseen.join(", ")
+        )
+    })
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use rqchart::chart::examples;
 use rqchart::values;
 use rqchart_core::diagnostic::Code;
+use rqchart_core::features::{FEATURES, Feature};
 use rqchart_core::schema::{self, GROUPS, Reference};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -31,6 +32,8 @@ pub(super) struct About {
     defaults: &'static Value,
     /// The groups of settings (`x-rqchart.group`), in the order of the form.
     groups: Vec<Group>,
+    /// All features that a release can have.
+    features: &'static [Feature],
     /// The chart's examples.
     examples: Vec<Example>,
     /// The causes of findings, by code.
@@ -67,6 +70,7 @@ pub(super) fn about() -> About {
         schema: schema::document(),
         defaults: Reference::built_in().defaults(),
         groups: GROUPS.iter().map(|(id, title)| Group { id, title }).collect(),
+        features: FEATURES,
         examples: examples().map(example).collect(),
         because: Code::ALL.iter().map(|code| (code.name(), code.cause())).collect(),
         preview: Preview::of(&rqchart::Target::default().into(), &values::file(FILE, b""))

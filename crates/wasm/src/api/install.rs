@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rqchart::connect::{self, Route, Snippet};
+use rqchart::connect::{self, Application, Route, Snippet};
 use rqchart::requirements::{self, Requirement};
 use rqchart::users;
 use rqchart_core::settings::{Auth, Password, Permission, User, Username};
@@ -22,6 +22,9 @@ pub(super) struct InstallRequest {
     /// The objects of the release, if it runs already. What they use exists, so it is no requirement.
     #[serde(default)]
     running: String,
+    /// The user that an application logs in as.
+    #[serde(default)]
+    user: String,
 }
 
 /// What to do before and after the manifests are applied.
@@ -40,6 +43,8 @@ pub(super) struct Installation {
     /// The commands that try the scheduled backup. Null if there is none.
     #[serde(rename = "backupTest")]
     backup_test: Option<String>,
+    /// How an application in the cluster connects. Null if there is no Service for clients.
+    application: Option<Application>,
 }
 
 pub(super) fn installation(request: &InstallRequest) -> Result<Installation, String> {
@@ -57,7 +62,8 @@ pub(super) fn installation(request: &InstallRequest) -> Result<Installation, Str
         apply.push_str(&format!("kubectl rollout status --namespace {namespace} statefulset/{}\n", set.name));
     }
     let (routes, backup_test) = (connect::routes(&manifests), connect::backup_test(&manifests));
-    Ok(Installation { requirements, check, apply, connect: connect::snippets(&manifests), routes, backup_test })
+    let (connect, application) = (connect::snippets(&manifests), connect::application(&manifests, &request.user));
+    Ok(Installation { requirements, check, apply, connect, routes, backup_test, application })
 }
 
 /// Secrets to write as manifests.
@@ -81,6 +87,9 @@ struct UsersRequest {
     password: String,
     /// Random passwords for the users of the pods.
     others: [String; 3],
+    /// The address of the Service for clients, for applications.
+    #[serde(default)]
+    address: Option<String>,
 }
 
 fn read_password(text: &str) -> Result<Password, &'static str> {
@@ -96,7 +105,7 @@ pub(super) fn secrets(request: &SecretsRequest) -> Result<String, String> {
     let SecretsRequest { namespace, secrets, users } = request;
     let mut all: Vec<_> =
         secrets.iter().map(|(name, texts)| users::opaque_secret(name, Some(namespace), &json!(texts))).collect();
-    if let Some(UsersRequest { secret, username, password, others }) = users {
+    if let Some(UsersRequest { secret, username, password, others, address }) = users {
         let username = Username::new(username).ok_or("a user name has no spaces and no colon")?;
         let [probe, member, backup] = pod_passwords(others)?;
         let auth = Auth {
@@ -106,7 +115,9 @@ pub(super) fn secrets(request: &SecretsRequest) -> Result<String, String> {
             users: vec![User { username, password: read_password(password)?, permissions: vec![Permission::All] }],
             ..Auth::default()
         };
-        all.push(users::secret(secret, Some(namespace), &auth));
+        let mut secret = users::secret(secret, Some(namespace), &auth);
+        users::add_client_keys(&mut secret, &auth, address.as_deref());
+        all.push(secret);
     }
     Ok(all.iter().map(|secret| format!("---\n{}", rqchart::yaml_document(secret))).collect())
 }

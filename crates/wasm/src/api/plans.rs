@@ -70,6 +70,8 @@ pub(super) struct Running {
     namespace: String,
     /// The command that prints all of its objects.
     command: String,
+    /// What the objects may lack, if they aren't the whole output of that command.
+    unseen: Option<String>,
     /// The values that its objects stand for, if they have one rqlite cluster.
     derived: Option<Derived>,
 }
@@ -98,17 +100,21 @@ pub(super) fn running(request: &RunningRequest) -> Result<Running, String> {
     let found = found.iter().find(|release| release.name == *name).or(found.first());
     let name = found.map_or(name, |release| &release.name).clone();
     let namespace = found.and_then(|release| release.namespace.as_ref()).unwrap_or(namespace).clone();
-    let command = plan::get_command(&name, &namespace, &new);
+    let command = plan::get_all_command(&name, &namespace, &new);
+    let unseen = plan::unseen_kinds(&old).filter(|_| !request.old.contains(plan::END_OF_OUTPUT));
     let imported = import::manifests::convert(&old, Some(&name)).or_else(|_| import::manifests::convert(&old, None));
-    let derived = imported.ok().map(|imported| Derived {
-        text: imported.text(),
-        values: imported.values,
-        own: imported.is_own,
-        name: imported.target.name,
-        namespace: imported.target.namespace,
-        partial: !imported.differences.is_empty(),
+    let derived = imported.ok().map(|mut imported| {
+        imported.notes.extend(unseen.clone());
+        Derived {
+            text: imported.text(),
+            values: imported.values,
+            own: imported.is_own,
+            name: imported.target.name,
+            namespace: imported.target.namespace,
+            partial: !imported.differences.is_empty(),
+        }
     });
-    Ok(Running { name, namespace, command, derived })
+    Ok(Running { name, namespace, command, unseen, derived })
 }
 
 pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {

@@ -3,6 +3,7 @@
 use rqchart::values::{self, Merged};
 use rqchart::{Document, Operation, Rendered, input};
 use rqchart_core::diagnostic::{self, Correction, Diagnostic, Severity};
+use rqchart_core::features::{self, Line};
 use rqchart_core::picture::Picture;
 use rqchart_core::summary::Summary;
 use schemars::JsonSchema;
@@ -28,6 +29,8 @@ pub(super) struct Preview {
     topology: Option<Picture>,
     /// The cluster in words and numbers.
     summary: Option<Summary>,
+    /// What the release gets from each of its features. Empty if the values are invalid.
+    features: Vec<Line>,
 }
 
 /// One finding.
@@ -100,6 +103,7 @@ impl Preview {
             values: if input::is_readable(merged) { merged.values().clone() } else { Value::Null },
             topology: rendered.topology.as_deref().map(Picture::of),
             summary: rendered.topology.as_deref().map(Summary::of),
+            features: rendered.topology.as_deref().map(features::describe).unwrap_or_default(),
             files: rendered.documents.into_iter().map(File::from).collect(),
         })
     }

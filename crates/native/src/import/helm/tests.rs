@@ -327,6 +327,10 @@ fn the_new_release_takes_nothing_from_the_old_one() {
             "#     type: LoadBalancer\n#     annotations:",
         ),
         (
+            "{apiVersion: a, spec: {chart: {spec: {valuesFiles: [large.yaml]}}}}",
+            r#"#   spec.valuesFiles = ["large.yaml"]: these values aren't in this file"#,
+        ),
+        (
             "{apiVersion: a, spec: {chart: {}, valuesFrom: [{name: a}]}}",
             r#"#   spec.valuesFrom = [{"name":"a"}]: these values aren't in this file"#,
         ),

@@ -14,7 +14,7 @@ use crate::values::{self, Layer, Merged};
 const ELSEWHERE: &str = "these values aren't in this file. `helm get values` prints all of them";
 
 const MEANINGS: &Meanings = &[
-    ("wrapper spec valuesFrom|valuesSecrets", Harm::Data, ELSEWHERE),
+    ("wrapper spec valuesFrom|valuesSecrets|valuesFiles", Harm::Data, ELSEWHERE),
     ("wrapper spec source helm valueFiles|fileParameters", Harm::Data, ELSEWHERE),
     ("wrapper spec source helm values", Harm::Little, "Argo CD ignores it beside valuesObject"),
     (
@@ -146,6 +146,13 @@ fn merge(all: &Value, layout: &Layout) -> Option<Value> {
 fn other_fields(mut all: Value, used: &[&String]) -> Vec<Loss> {
     for path in used {
         all.pointer_mut(path).map(Value::take);
+    }
+    // Flux merges these files of the chart before the values. All else in `spec.chart` only says where the chart is.
+    let files = ["valuesFiles", "valuesFile"]
+        .into_iter()
+        .find_map(|key| all.pointer(&format!("/spec/chart/spec/{key}")).cloned());
+    if let Some(files) = files {
+        all["spec"]["valuesFiles"] = files;
     }
     // Other sources of an Application are other charts, or have files for `valueFiles`.
     if let Some(Value::Array(sources)) = all.pointer_mut("/spec/sources").map(Value::take) {

@@ -162,8 +162,9 @@ impl<'t> Editor<'t> {
         if value.is_string() && new.starts_with('|') {
             if let Layout::BlockScalar(header) = layout {
                 // `a: | # c` keeps its comment.
-                self.replace_range(header, "|");
-                return self.replace_range(tree.line(old.start).end..old.end, &new[1..]);
+                let (new_header, lines) = new.split_at(if new.starts_with("|-") { 2 } else { 1 });
+                self.replace_range(header, new_header);
+                return self.replace_range(tree.line(old.start).end..old.end, lines);
             }
             // In `a: 1 # c` the comment would come after the new text, and become a part of it.
             let end = if matches!(layout, Layout::Lines) { entry.value_start } else { old.end };

@@ -67,7 +67,10 @@ impl Format {
             Value::Array(items) if !items.is_empty() => {
                 items.iter().map(|item| self.entry(None, item, column)).collect()
             }
-            scalar => return yaml_writer::scalar(scalar, column).replace('\n', self.line_break),
+            scalar => {
+                let block = scalar.as_str().and_then(|text| yaml_writer::typed_block(text, column));
+                return block.unwrap_or_else(|| yaml_writer::scalar(scalar, column)).replace('\n', self.line_break);
+            }
         };
         entries.join(&self.new_line(column))
     }

@@ -75,6 +75,8 @@ fn a_value_is_replaced_in_place() {
         ("a: |\r\n  x\r\n\r\nb: 1\r\n", json!({ "c": 1 }), "a:\r\n  c: 1\r\n\r\nb: 1\r\n"),
         ("a: 1 # c\n", json!("x\ny\n"), "a: \"x\\ny\\n\" # c\n"),
         ("a: 1\n", json!("x\ny\n"), "a: |\n  x\n  y\n"),
+        ("a: 1\n", json!("ü\ny"), "a: |-\n  ü\n  y\n"),
+        ("a: | # c\n  x\nb: 1\n", json!("x\ny"), "a: |- # c\n  x\n  y\nb: 1\n"),
         ("a:\n  - b: 1\n    # c\n    d: 2\n", json!(null), "a: null\n    # c\n"),
     ];
     for (text, value, new) in cases {

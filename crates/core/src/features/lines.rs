@@ -1,0 +1,123 @@
+//! The sentences about features that depend on their settings.
+
+use super::{Statement, table};
+use crate::picture::Backup;
+use crate::settings::ServiceType;
+use crate::topology::Topology;
+
+pub(super) fn fact(text: impl Into<String>) -> Statement {
+    Statement { text: text.into(), is_risk: false }
+}
+
+pub(super) fn risk(text: impl Into<String>) -> Statement {
+    Statement { text: text.into(), is_risk: true }
+}
+
+pub(super) fn pause(_: &Topology) -> Statement {
+    risk("The release is paused: no pod runs, and clients can’t connect until you turn paused off.")
+}
+
+pub(super) fn voters(topology: &Topology) -> Statement {
+    let cluster = &topology.cluster;
+    let copies = match cluster.replicas {
+        1 => "A SQLite database in one pod.".to_owned(),
+        pods if pods > cluster.voters => {
+            format!("A SQLite database, copied to {pods} pods, of which {} elect the leader.", cluster.voters)
+        }
+        pods => format!("A SQLite database, copied to {pods} pods."),
+    };
+    match (cluster.voters, cluster.tolerated_losses) {
+        _ if topology.paused => fact(copies),
+        (1, _) => risk(format!("{copies} It is down whenever that pod restarts.")),
+        (_, 0) => risk(format!("{copies} Writes stop whenever one of them is down.")),
+        (_, 1) => fact(format!("{copies} It keeps working if 1 of them fails.")),
+        (_, losses) => fact(format!("{copies} It keeps working if {losses} of them fail.")),
+    }
+}
+
+pub(super) fn disks(topology: &Topology) -> Statement {
+    fact(format!("Each copy is on a disk of {} that outlives its pod.", topology.voters.storage.size))
+}
+
+pub(super) fn readers(topology: &Topology) -> Statement {
+    let count = topology.readers.as_ref().map_or(0, |set| set.members.len());
+    fact(match (&topology.autoscaler, count) {
+        (Some(scaler), _) => {
+            format!("{} to {} more pods answer reads, depending on the load.", scaler.min_replicas, scaler.max_replicas)
+        }
+        (None, 1) => "1 more pod answers reads.".to_owned(),
+        (None, _) => format!("{count} more pods answer reads."),
+    })
+}
+
+pub(super) fn users(topology: &Topology) -> Statement {
+    if topology.access.harmful_anonymous_permission().is_some() {
+        risk("Clients without a password may reach the data: see auth.anonymous.")
+    } else {
+        fact("Clients log in with a password.")
+    }
+}
+
+pub(super) fn client_tls(topology: &Topology) -> Statement {
+    fact(if topology.access.is_mutual { "Clients use HTTPS, and show a certificate." } else { "Clients use HTTPS." })
+}
+
+pub(super) fn ingress(topology: &Topology) -> Statement {
+    let ingress = topology.ingress.iter();
+    let hosts: Vec<_> = ingress.clone().flat_map(|it| &it.hosts).map(|host| host.host.as_str()).collect();
+    let text = format!("Clients elsewhere connect to {} through an Ingress", hosts.join(", "));
+    if ingress.clone().any(|it| it.tls.is_empty()) && !topology.access.https {
+        risk(format!("{text}, which has no certificate for HTTPS."))
+    } else {
+        fact(format!("{text}."))
+    }
+}
+
+pub(super) fn external_services(topology: &Topology) -> Statement {
+    let mut ways: Vec<_> = table::external_services(topology)
+        .map(|service| match service.spec.kind {
+            ServiceType::LoadBalancer => "a load balancer",
+            ServiceType::NodePort => "a port of each node",
+            ServiceType::ClusterIP => "external IP addresses",
+        })
+        .collect();
+    ways.dedup();
+    let text = format!("Clients elsewhere connect through {}", ways.join(" or "));
+    if topology.access.https { fact(format!("{text}.")) } else { risk(format!("{text}, without HTTPS.")) }
+}
+
+pub(super) fn no_backups(topology: &Topology) -> Option<Statement> {
+    Backup::all(topology).is_empty().then(|| risk("No backups: a mistaken DELETE can’t be undone."))
+}
+
+pub(super) fn uploads(topology: &Topology) -> Statement {
+    backup(topology, false)
+}
+
+pub(super) fn scheduled(topology: &Topology) -> Statement {
+    backup(topology, true)
+}
+
+fn backup(topology: &Topology, is_scheduled: bool) -> Statement {
+    match Backup::all(topology).into_iter().find(|backup| backup.schedule.is_some() == is_scheduled) {
+        Some(Backup { place, is_paused: true, .. }) => risk(format!("Backups to {place} are paused.")),
+        Some(Backup { place, when, .. }) => fact(format!("{when}, to {place}.")),
+        None => risk("Backups have a store, but no schedule."),
+    }
+}
+
+pub(super) fn restore(_: &Topology) -> Statement {
+    fact("A new cluster starts with the rows of a backup.")
+}
+
+pub(super) fn monitoring(topology: &Topology) -> Statement {
+    let monitoring = &topology.monitoring;
+    // A pause removes the alerts.
+    let has_alerts = monitoring.alerts.is_some() && !topology.paused;
+    fact(match (has_alerts, monitoring.dashboard.is_some()) {
+        (true, true) => "Prometheus gets metrics and alerts, and Grafana a dashboard.",
+        (true, false) => "Prometheus gets metrics and alerts.",
+        (false, true) => "Prometheus gets metrics, and Grafana a dashboard.",
+        (false, false) => "Prometheus gets metrics.",
+    })
+}
