@@ -12,6 +12,8 @@ use crate::stores::serve;
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";
 const STATUS: &str = "rqchart status";
 const RESTORE: &str = "rqchart restore --from-copy latest --yes";
+/// Starts the job as its schedule would.
+const JOB: &str = "kubectl create job run --from cronjob/rqdb-backup";
 /// Each content of a Secret begins with this.
 const MARK: &str = "canary";
 
@@ -29,12 +31,19 @@ fn check_no_mark(release: &Release, output: &str) -> Outcome {
         .map_or(Ok(()), |line| Err(Failure::new(format!("a Secret is shown: {line}"))))
 }
 
-/// Starts the job as its schedule would, and waits until `status` names the cause of its failure.
-fn job_fails(release: &Release, meanwhile: &str, texts: &[&str]) -> Outcome {
-    release.ok(&format!("kubectl create job run --from cronjob/rqdb-backup\n{meanwhile}"))?;
+/// Starts the job with some commands, and waits until `status` names the cause of its failure.
+fn job_fails(release: &Release, start: &str, texts: &[&str]) -> Outcome {
+    release.ok(start)?;
     release.wait_for(STATUS, 0, &[&["is healthy", "warning[backup-failed]"], texts].concat())?;
     check_no_mark(release, "")?;
     release.ok("kubectl delete job run --cascade=foreground").map(drop)
+}
+
+/// Deletes all rows, and gets them back from the last good copy.
+fn check_restore(release: &Release) -> Outcome {
+    release.execute("DELETE FROM t")?;
+    check_no_mark(release, &release.expect(RESTORE, 0, &["Restored"])?)?;
+    release.expect_rows(&[1000])
 }
 
 /// `kind` is `s3`, `sftp` or `webdav`, and `refusal` is that server's text for wrong credentials.
@@ -82,17 +91,26 @@ pub fn store(release: &Release, kind: &str, refusal: &str) -> Outcome {
     release.ok(&format!("{APPLY} >out 2>&1; if grep -i 'test.*backup' out; then exit 1; fi; rqchart backup --job"))?;
     release.wait_for(&format!("{STATUS} >out; cat out; ! grep backup-failed out"), 0, &["scheduled: ", " ago"])?;
 
-    release.execute("INSERT INTO t VALUES (0, randomblob(3000000))")?;
-    job_fails(release, "", &["cannot upload", "rclone says"])?;
+    password("canarywrong")?;
+    job_fails(release, JOB, &[refusal])?;
+    password("canarypass")?;
+    check_restore(release)?;
+    let grow = || release.execute("INSERT INTO t VALUES (0, randomblob(3000000))");
+    grow()?;
+    job_fails(release, JOB, &["cannot upload", "rclone says"])?;
+    check_restore(release)?;
+    grow()?;
     speed("20k")?;
     let kill = r#"until kubectl exec store -- find /store/copies/new -size +100 | grep -q .; do sleep 1; done
         kubectl patch job run -p '{"spec": {"activeDeadlineSeconds": 1}}'; kubectl delete pod -l job-name=run --now"#;
-    job_fails(release, kill, &["deadline"])?;
+    job_fails(release, &format!("{JOB}\n{kill}"), &["deadline"])?;
     speed("off")?;
+    check_restore(release)?;
     let select = |app: &str| release.ok(&format!("kubectl set selector service store app={app}"));
     select("none")?;
-    job_fails(release, "", &["connection refused"])?;
+    job_fails(release, JOB, &["connection refused"])?;
     select("store")?;
+    check_restore(release)?;
     release.ok("kubectl delete secret store key")?;
     release.expect(STATUS, 0, &["[backup-secret-missing]: Secret/store", "[backup-secret-missing]: Secret/key"])?;
     password("canarypass")?;
@@ -120,6 +138,28 @@ pub fn volume(release: &Release) -> Outcome {
     release.wait_for(STATUS, 0, &["rqdb-backup doesn't exist", "scheduled: none"])
 }
 
+/// The volume of the copies is full, and then the job is killed while it writes a copy.
+pub fn small_volume(release: &Release) -> Outcome {
+    let class = crate::others::growing_class().map_err(Failure::new)?;
+    let scheduled =
+        json!({ "schedule": "0 0 1 1 *", "keep": 1, "volume": { "storageClassName": class, "size": "300Mi" } });
+    fs::write(release.path("backup.yaml"), json!({ "backup": { "scheduled": scheduled } }).to_string())?;
+    release.ok(&format!("{APPLY}; rqchart backup --job"))?;
+    release.execute("INSERT INTO t VALUES (0, randomblob(3000000))")?;
+    let fill = "head -c 400000000 /dev/zero >/backups/filler; sh /etc/rqlite/backup.sh";
+    let kill = "rm -f /backups/filler; sh /etc/rqlite/backup.sh & until [ -s /backups/.*.part ]; do sleep 0.01; done; kill -9 $!; wait $!";
+    for (script, cause) in [(fill, "o space left"), (kill, "137")] {
+        let patch = json!([
+            { "op": "replace", "path": "/spec/backoffLimit", "value": 0 },
+            { "op": "replace", "path": "/spec/template/spec/containers/0/command", "value": ["sh", "-c", script] },
+        ]);
+        let change = format!("kubectl patch --local -f - -o json --type json -p '{patch}'");
+        job_fails(release, &format!("{JOB} --dry-run=client -o json | {change} | kubectl create -f -"), &[cause])?;
+        check_restore(release)?;
+    }
+    Ok(())
+}
+
 pub fn automatic_uploads(release: &Release) -> Outcome {
     serve(release, "s3 --auth-key canaryuser,canarypass")?;
     put(release, "secret generic", "store", "access-key-id=canaryuser secret-access-key=canarypass")?;
@@ -142,7 +182,7 @@ pub fn secrets_of_the_database(release: &Release) -> Outcome {
     let apply = "rqchart apply rqdb -f values.yaml --set initSql.secretName=schema --yes";
     release.ok(r#"kubectl patch secret $(kubectl get cronjob rqdb-backup -o 'jsonpath={..volumes[?(@.name=="auth")].secret.secretName}') \
         -p '{"stringData": {"backup-password": "canarywrong"}}'"#)?;
-    job_fails(release, "", &["no copy"])?;
+    job_fails(release, JOB, &["no copy"])?;
     release.ok("rqchart delete rqdb --delete-volumes --yes")?;
     release.expect(apply, 1, &["Secret/schema doesn't exist", "initSql"])?;
     fs::write(release.path("init.sql"), "CREATE TABLE t (a CHECK (a != 'canary')); INSERT INTO t VALUES ('canary');")?;

@@ -125,6 +125,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("fail-sftp", "{replicas: 1}", |it| failures::store(it, "sftp", "unable to authenticate"))),
     ("open", ("fail-webdav", "{replicas: 1}", |it| failures::store(it, "webdav", "401"))),
     ("open", ("fail-volume", ON_A_VOLUME, failures::volume)),
+    ("open", ("fail-small-volume", "{replicas: 1}", failures::small_volume)),
     ("open", ("fail-uploads", "{replicas: 1}", failures::automatic_uploads)),
     ("secured", ("fail-secrets", ON_A_VOLUME, failures::secrets_of_the_database)),
     ("open", ("pause", TO_PAUSE, pause::pause_and_resume)),
@@ -162,7 +163,7 @@ fn main() -> ExitCode {
             format!("live::{access}::{name}"),
             When::Always,
             missing.clone().or_else(|| match name {
-                "others-fields" => others::growing_class().err(),
+                "others-fields" | "fail-small-volume" => others::growing_class().err(),
                 "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),
                 "client-library" => habits::client().err(),
                 _ => None,
