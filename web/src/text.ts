@@ -93,6 +93,7 @@ export const TEXT = {
     needs: (what: string): string => `Needs ${what}.`,
     keep: { title: "As it is", about: "The settings that your cluster has." },
     next: "Next: install it",
+    nextIfRunning: "Next: apply it",
     more: "Show all settings",
     size: {
       title: "How many pods?",
@@ -100,7 +101,7 @@ export const TEXT = {
       three: { title: "3, for production", about: "Keeps working if one pod or node fails." },
       five: { title: "5, for more safety", about: "Keeps working if two fail." },
       storage: "Disk for each pod",
-      version: "Version of rqlite",
+      version: "Version of rqlite. Empty: the chart’s",
       paused: "Pause: stop all pods, and keep the disks",
     },
     users: {

@@ -67,11 +67,29 @@ impl Node {
         self.connect().await?.state().await
     }
 
+    /// Returns what rqlited has counted since it has started.
+    async fn counters(&self, group: &str) -> Result<Value> {
+        let path = format!("/debug/vars?key={group}");
+        let mut answer: Value =
+            serde_json::from_slice(&self.connect().await?.ask(Method::GET, &path, "status", String::new()).await?)
+                .map_err(|error| self.broken(error))?;
+        Ok(answer.get_mut(group).map(Value::take).unwrap_or_default())
+    }
+
+    /// Returns whether this process has loaded the backup of `restore`, and nothing has changed its database since.
+    pub(crate) async fn has_only_restored_rows(&self) -> Result<bool> {
+        let store = self.counters("store").await?;
+        if store["num_auto_restores"] != 1 || ["num_loads", "num_boots", "num_restores"].iter().any(|it| store[it] != 0)
+        {
+            return Ok(false);
+        }
+        let database = self.counters("db").await?;
+        Ok(database["executions"] == 0 && database["requests"] == 0)
+    }
+
     pub(crate) async fn upload_counts(&self) -> Result<UploadCounts> {
-        let answer =
-            self.connect().await?.ask(Method::GET, "/debug/vars?key=uploader", "status", String::new()).await?;
-        let answer: Value = serde_json::from_slice(&answer).map_err(|error| self.broken(error))?;
-        let count = |name: &str| answer["uploader"][name].as_u64().unwrap_or_default();
+        let answer = self.counters("uploader").await?;
+        let count = |name: &str| answer[name].as_u64().unwrap_or_default();
         Ok(UploadCounts { failed: count("num_uploads_fail"), found_in_store: count("num_uploads_skipped_id") })
     }
 

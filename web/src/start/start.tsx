@@ -33,7 +33,7 @@ export function Start() {
       </fieldset>
       <p class="next">
         <button type="button" class="main" onClick={finish}>
-          {TEXT.start.next}
+          {isRunning.value ? TEXT.start.nextIfRunning : TEXT.start.next}
         </button>
         <button type="button" onClick={() => showSettings("form")}>
           {TEXT.start.more}

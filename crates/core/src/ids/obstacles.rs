@@ -41,8 +41,8 @@ obstacles! {
         "The running cluster is broken, so a restart could make it worse."
         "Follow the advice of `rqchart status`. If this change is the repair, add `--allow unhealthy`. Two changes need no flag: docs/apply.md#during-an-outage."
     BACKUP_NOT_LOADED "backup-not-loaded"
-        "An earlier run has failed before it loaded its backup, and the database is empty, may have only the rows of initSql, or doesn't answer."
-        "Load the backup with the command in the message. If you have done that, or this change repairs the pods, add `--allow backup-not-loaded`."
+        "An earlier run has failed before it loaded its backup, and the database is empty, may have only its first rows, or doesn't answer."
+        "Follow the commands in the message. If you have loaded the backup, add `--allow backup-not-loaded`."
 }
 
 /// Returns whether a consequence of the plan is an obstacle, which `--allow` accepts.

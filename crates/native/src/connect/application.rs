@@ -66,7 +66,7 @@ mod tests {
     #[test]
     fn an_application_reads_only_keys_and_secrets_that_exist() {
         let open = connect("");
-        assert!(open.env.contains("value: http://rqdb-client.db.svc:4001") && open.fetch_ca.is_none(), "{open:?}");
+        assert!(open.env.contains(r#"value: "http://rqdb-client.db.svc:4001""#) && open.fetch_ca.is_none(), "{open:?}");
         let secured = connect("{auth: {existingSecret: people}, tls: {client: {secretName: own, caSecretName: ca}}}");
         assert!(
             secured.env.contains("name: people") && secured.env.contains("key: user.a.40b.password"),

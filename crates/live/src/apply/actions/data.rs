@@ -53,7 +53,7 @@ impl Run<'_> {
         }
     }
 
-    /// Fails if a table of some node has more rows than in the backup. The rows of `initSql` don't count.
+    /// Fails if a table of some node has more rows than in the backup. The rows of `initSql` and `restore` don't count.
     pub(in crate::apply) async fn check_no_newer_rows(&self, set: &str) -> Result<()> {
         let backup = Content::read(self.backup()?, "the backup").await?;
         let newest = self.cluster.options.retry(|| async {
@@ -65,10 +65,13 @@ impl Run<'_> {
                 return Err(Error::no_answer(&pod.name));
             }
             let Some((pod, state)) = look.seen.leader().or(crate::outage::newest(&look.seen)) else { return Ok(None) };
-            if release.init_log().await.has_only_first_rows(state) == Some(true) {
+            let node = look.node(&pod.name)?;
+            if release.init_log().await.has_only_first_rows(state) == Some(true)
+                || state.is_leader && node.has_only_restored_rows().await?
+            {
                 return Ok(None);
             }
-            release.content_of(look.node(&pod.name)?, state).await.map(Some)
+            release.content_of(node, state).await.map(Some)
         });
         let tables = newest.await?.map(|content| content.tables).unwrap_or_default();
         match tables.iter().find(|(name, table)| table.rows > backup.tables.get(*name).map_or(0, |saved| saved.rows)) {

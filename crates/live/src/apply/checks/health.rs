@@ -70,9 +70,12 @@ impl Cluster {
         let has_init_sql = change.found.objects.iter().any(|it| has_init_sql(&it.object));
         let look = || async {
             let release = self.release(Some(name)).await?;
-            let leader = release.look().await?.leader()?.1.clone();
-            let has_only_first_rows =
-                if has_init_sql { release.init_log().await.has_only_first_rows(&leader) } else { Some(false) };
+            let look = release.look().await?;
+            let (node, leader) = look.leader()?;
+            let has_only_first_rows = match node.has_only_restored_rows().await? {
+                false if has_init_sql => release.init_log().await.has_only_first_rows(leader),
+                is_restored => Some(is_restored),
+            };
             Ok((leader.database_bytes, has_only_first_rows))
         };
         let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
@@ -81,7 +84,7 @@ impl Cluster {
             Ok((0..=EMPTY, _)) => found.add(BACKUP_NOT_LOADED, format!("{failure}, and the database is empty. This loads it: {restore}")),
             Ok((_, Some(true))) => found.add(
                 BACKUP_NOT_LOADED,
-                format!("{failure}, and the database has only the rows of initSql. This loads it: {restore}"),
+                format!("{failure}, and the database has only the rows of initSql or restore. This loads it: {restore}"),
             ),
             Ok((_, Some(false))) => found.warnings.push(format!("{failure}. This change doesn't load it")),
             Ok((_, None)) => found.add(
