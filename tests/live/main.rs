@@ -138,6 +138,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("scripts", "{replicas: 2}", sql::scripts_and_stored_values)),
     ("open", ("init-upload", "{replicas: 1}", sql::spares_an_upload)),
     ("open", ("init-ephemeral", "{replicas: 1, storage: {ephemeral: true}}", sql::first_rows_are_no_writes)),
+    ("open", ("init-restore", "{replicas: 1, storage: {ephemeral: true}}", sql::restored_rows_are_no_writes)),
     ("open", ("init-claims", TWO_CLAIMS, sql::starting_over_keeps_claims)),
     ("open", ("init-helm", "{}", sql::runs_with_helm)),
     ("open", ("helm-pipeline", "{replicas: 1}", habits::helm_pipeline)),

@@ -99,13 +99,18 @@ pub fn mistakes_can_be_corrected(release: &Release) -> Outcome {
     Ok(())
 }
 
-pub fn spares_an_upload(release: &Release) -> Outcome {
+/// Starts a store, and returns the settings of an object in it.
+fn serve_s3(release: &Release) -> Outcome<serde_json::Value> {
     serve(release, "s3 --auth-key test-access,test-secret")?;
     release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
-    let s3 = json!({
+    Ok(json!({
         "bucket": "copies", "path": "db.sqlite", "endpoint": "http://store:9000", "forcePathStyle": true,
         "credentialsSecret": { "name": "keys" },
-    });
+    }))
+}
+
+pub fn spares_an_upload(release: &Release) -> Outcome {
+    let s3 = serve_s3(release)?;
     let backup = json!({ "automatic": { "s3": s3, "interval": "2s", "compress": false } });
     fs::write(release.path("init.yaml"), json!({ "initSql": { "text": SQL }, "backup": backup }).to_string())?;
     release.ok(DELETE)?;
@@ -142,6 +147,25 @@ pub fn first_rows_are_no_writes(release: &Release) -> Outcome {
     release.execute("INSERT INTO t DEFAULT VALUES")?;
     release.ok(&late)?;
     release.expect_rows(&[11])
+}
+
+/// The same with `restore`, whose backup has more rows than the cluster.
+pub fn restored_rows_are_no_writes(release: &Release) -> Outcome {
+    let s3 = serve_s3(release)?;
+    fs::write(release.path("init.yaml"), json!({ "restore": { "s3": s3 } }).to_string())?;
+    release.ok(r#"rqchart backup -o first.sqlite
+        kubectl exec store -- sh -c 'echo "$0" | base64 -d | gunzip >/store/copies/db.sqlite' "$(gzip <first.sqlite | base64)""#)?;
+    release.execute("DELETE FROM t WHERE id > 10")?;
+    let change = format!("{APPLY} --allow data-lost,unknown-effect");
+    release.ok(&change)?;
+    release.expect_rows(&[10])?;
+
+    let late = format!("{change} --set readinessProbe.initialDelaySeconds=30");
+    release.expect(&format!("{late} --timeout 15"), 2, &["may be only there"])?;
+    release.ok("kubectl rollout status statefulset rqdb")?;
+    release.expect(&late, 1, &["[backup-not-loaded]", "has only the rows of initSql or restore"])?;
+    release.execute("INSERT INTO t DEFAULT VALUES")?;
+    release.expect(&format!("{late} --dry-run"), 0, &["This change doesn't load it"]).map(drop)
 }
 
 /// The release deletes its claims with its StatefulSet, and has a second claim.
