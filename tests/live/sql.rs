@@ -156,7 +156,7 @@ pub fn restored_rows_are_no_writes(release: &Release) -> Outcome {
     release.ok(r#"rqchart backup -o first.sqlite
         kubectl exec store -- sh -c 'echo "$0" | base64 -d | gunzip >/store/copies/db.sqlite' "$(gzip <first.sqlite | base64)""#)?;
     release.execute("DELETE FROM t WHERE id > 10")?;
-    let change = format!("{APPLY} --allow data-lost,unknown-effect");
+    let change = format!("{APPLY} --allow data-lost");
     release.ok(&change)?;
     release.expect_rows(&[10])?;
 

@@ -37,7 +37,7 @@ fn releases_are_found_with_the_habits_of_kubectl_on_an_api_server() {
     expect("status -n ../found", 2, &["can't be the name of a namespace"]);
     expect("status -A -o json", 1, &[r#""release": "shop""#, r#""isHealthy": false"#]);
     expect("backup -n found --job", 2, &["set backup.scheduled.schedule"]);
-    expect("recover -n found --yes", 2, &["no pod runs"]);
+    expect("recover -n found --yes", 2, &["shop is stopped", "kubectl scale"]);
     expect("shell -n found --user ada:hunter2", 2, &["--user takes only a name"]);
     fs::write(folder.path().join("empty"), "").unwrap();
     expect("restore -n found --from empty --yes", 2, &["empty is empty"]);
