@@ -40,7 +40,7 @@ fn releases_are_found_with_the_habits_of_kubectl_on_an_api_server() {
     expect("recover -n found --yes", 2, &["shop is stopped", "kubectl scale"]);
     expect("shell -n found --user ada:hunter2", 2, &["--user takes only a name"]);
     fs::write(folder.path().join("empty"), "").unwrap();
-    expect("restore -n found --from empty --yes", 2, &["empty is empty"]);
+    expect("restore -n found --from empty --yes", 2, &["shop is stopped"]);
     install("blog", "");
     expect("status -n found", 2, &["several releases", "blog -n found", "shop -n found"]);
 

@@ -1,6 +1,6 @@
 //! The claims that a deleted release has left. They still hold its rows and its members, so an install on them is a change.
 //!
-//! `rqchart delete` writes a [`Note`] on them. A plan makes an old state without pods from it.
+//! `rqchart delete` writes a note on them. A plan makes an old state without pods from it.
 
 use std::collections::HashMap;
 
