@@ -177,7 +177,7 @@ pub fn two_runs(release: &Release) -> Outcome {
 
 /// The Roles of the docs are enough, and a missing rule is named before anything changes.
 pub fn rights(release: &Release) -> Outcome {
-    let roles = [documented("status.md", "## Rights", "yaml"), documented("apply.md", "## Rights", "yaml")].concat();
+    let roles = ["status.md", "apply.md"].map(|page| documented(page, "## RBAC permissions", "yaml")).concat();
     fs::write(release.path("roles.yaml"), roles.join("---\n"))?;
     let bind = |role: &str| {
         release

@@ -144,7 +144,7 @@ pub fn rows_under_load(release: &Release) -> Outcome {
 
 /// The Roles of docs/status.md are enough, and a missing rule is named.
 pub fn rights(release: &Release) -> Outcome {
-    let roles = documented("status.md", "## Rights", "yaml");
+    let roles = documented("status.md", "## RBAC permissions", "yaml");
     fs::write(release.path("roles.yaml"), roles.join("---\n"))?;
     let as_user = "rqchart() { command rqchart \"$@\" --kubeconfig limited; }\n";
     release.ok("kubectl create -f roles.yaml
