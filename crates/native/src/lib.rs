@@ -112,6 +112,8 @@ pub mod connect;
 #[doc(hidden)]
 pub mod input;
 #[doc(hidden)]
+pub mod internal;
+#[doc(hidden)]
 pub mod origins;
 #[doc(hidden)]
 pub mod schedule;

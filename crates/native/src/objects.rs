@@ -8,6 +8,7 @@ mod containers;
 pub(crate) mod documents;
 mod read;
 mod references;
+pub(crate) mod views;
 mod yaml;
 
 use std::collections::HashMap;
@@ -22,6 +23,7 @@ pub(crate) use containers::{rqlite_container, runs_start_script};
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::{needed_objects, used_objects};
+pub(crate) use views::{list, text};
 
 /// The annotation of a StatefulSet whose values say `paused: true`.
 pub(crate) const PAUSED: &str = "rqchart/paused";
@@ -166,17 +168,7 @@ pub(crate) fn release_namespace(objects: &[Manifest]) -> Option<&str> {
     sets.chain(objects).find_map(|object| object.namespace.as_deref())
 }
 
-/// Returns the string at a JSON pointer, if there is one.
-pub(crate) fn text<'a>(value: &'a Value, pointer: &str) -> Option<&'a str> {
-    value.pointer(pointer)?.as_str()
-}
-
 /// Returns a string as it is, and any other value as JSON.
 pub(crate) fn as_text(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
-}
-
-/// Returns the entries of the list at a JSON pointer; none if there is no list.
-pub(crate) fn list<'a>(value: &'a Value, pointer: &str) -> impl Iterator<Item = &'a Value> {
-    value.pointer(pointer).and_then(Value::as_array).into_iter().flatten()
 }

@@ -1,0 +1,5 @@
+//! Items that only the other crates of this workspace use. They can change in any release.
+
+pub mod views {
+    pub use crate::objects::views::*;
+}

@@ -1,0 +1,24 @@
+//! Borrowed views of Kubernetes objects, with the defaults that Kubernetes applies.
+//!
+//! A view is a reference to JSON, so it keeps unknown fields, and `json()` reaches them. A view of null or of a broken object
+//! is empty: it has no name, no labels and no containers.
+
+#![allow(missing_docs, reason = "a method that is named after a field of Kubernetes returns that field")]
+
+mod claim;
+mod container;
+mod json;
+mod object;
+mod pod;
+mod selector;
+mod stateful_set;
+#[cfg(test)]
+mod tests;
+
+pub use claim::ClaimView;
+pub use container::{ContainerStatus, ContainerView};
+pub use json::{Labels, entries, items, list, map, millis, named, quantity, text};
+pub use object::{ObjectExt, ObjectView};
+pub use pod::PodView;
+pub use selector::{NodeSelector, Selector, has_labels};
+pub use stateful_set::StatefulSetView;

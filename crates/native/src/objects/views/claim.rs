@@ -1,0 +1,35 @@
+//! PersistentVolumeClaims (PVCs).
+
+use rqchart_core::settings::Quantity;
+use serde_json::Value;
+
+use super::{ObjectExt as _, quantity};
+
+/// A PersistentVolumeClaim, or a StatefulSet's template for one.
+#[derive(Debug, Clone, Copy)]
+pub struct ClaimView<'a>(pub &'a Value);
+
+impl<'a> ClaimView<'a> {
+    /// Returns the StorageClass. Kubernetes prefers the deprecated annotation to the field.
+    pub fn storage_class(self) -> Option<&'a str> {
+        self.annotation("volume.beta.kubernetes.io/storage-class").or(self.spec()["storageClassName"].as_str())
+    }
+
+    pub fn requested_size(self) -> Option<Quantity> {
+        quantity(&self.spec()["resources"]["requests"]["storage"])
+    }
+
+    pub fn capacity(self) -> Option<Quantity> {
+        quantity(&self.status()["capacity"]["storage"])
+    }
+
+    pub fn volume_name(self) -> Option<&'a str> {
+        self.spec()["volumeName"].as_str()
+    }
+
+    /// Returns whether it is Pending, and names no volume and no data source.
+    pub fn awaits_new_volume(self) -> bool {
+        self.phase() == Some("Pending")
+            && ["volumeName", "dataSource", "dataSourceRef"].iter().all(|field| self.spec()[field].is_null())
+    }
+}

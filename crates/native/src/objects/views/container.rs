@@ -1,0 +1,97 @@
+//! Containers and their statuses.
+
+use std::slice::Iter;
+
+use serde_json::Value;
+
+use super::{items, millis};
+
+#[derive(Debug, Clone, Copy)]
+pub struct ContainerView<'a>(pub &'a Value);
+
+impl<'a> ContainerView<'a> {
+    pub fn json(self) -> &'a Value {
+        self.0
+    }
+
+    pub fn name(self) -> &'a str {
+        self.0["name"].as_str().unwrap_or_default()
+    }
+
+    pub fn image(self) -> &'a str {
+        self.0["image"].as_str().unwrap_or_default()
+    }
+
+    pub fn command(self) -> impl Iterator<Item = &'a str> {
+        items(&self.0["command"]).filter_map(Value::as_str)
+    }
+
+    pub fn args(self) -> impl Iterator<Item = &'a str> {
+        items(&self.0["args"]).filter_map(Value::as_str)
+    }
+
+    pub fn ports(self) -> Iter<'a, Value> {
+        items(&self.0["ports"])
+    }
+
+    pub fn mounts(self) -> Iter<'a, Value> {
+        items(&self.0["volumeMounts"])
+    }
+
+    pub fn env(self) -> Iter<'a, Value> {
+        items(&self.0["env"])
+    }
+
+    /// Returns the entry of `env` with this name, or null. The last one wins.
+    pub fn variable(self, name: &str) -> &'a Value {
+        self.env().rfind(|variable| variable["name"] == name).unwrap_or(&Value::Null)
+    }
+
+    /// Returns the request for a resource in thousandths. It defaults to the limit.
+    pub fn request_millis(self, resource: &str) -> Option<u128> {
+        ["requests", "limits"].iter().find_map(|kind| millis(&self.0["resources"][kind][resource]))
+    }
+
+    /// Returns whether it runs the chart's start script, directly or through a shell.
+    pub fn runs_start_script(self) -> bool {
+        self.command().chain(self.args()).any(|word| word.contains("/etc/rqlite/start.sh"))
+    }
+}
+
+#[derive(Debug, Clone, Copy)]
+pub struct ContainerStatus<'a>(pub &'a Value);
+
+impl<'a> ContainerStatus<'a> {
+    pub fn json(self) -> &'a Value {
+        self.0
+    }
+
+    pub fn name(self) -> &'a str {
+        self.0["name"].as_str().unwrap_or_default()
+    }
+
+    pub fn is_ready(self) -> bool {
+        self.0["ready"] == true
+    }
+
+    pub fn restart_count(self) -> u64 {
+        self.0["restartCount"].as_u64().unwrap_or(0)
+    }
+
+    pub fn is_waiting(self) -> bool {
+        self.0["state"]["waiting"].is_object()
+    }
+
+    /// Returns a reason such as `CrashLoopBackOff`.
+    pub fn waiting_reason(self) -> Option<&'a str> {
+        self.0["state"]["waiting"]["reason"].as_str()
+    }
+
+    pub fn is_running(self) -> bool {
+        self.0["state"]["running"].is_object()
+    }
+
+    pub fn is_terminated(self) -> bool {
+        self.0["state"]["terminated"].is_object()
+    }
+}

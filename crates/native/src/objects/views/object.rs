@@ -1,0 +1,128 @@
+//! The fields that all Kubernetes objects have.
+
+use std::slice::Iter;
+
+use serde_json::Value;
+
+use super::{ClaimView, Labels, PodView, StatefulSetView, entries, items};
+use crate::Manifest;
+
+/// An object of any kind that isn't in a [`Manifest`].
+#[derive(Debug, Clone, Copy)]
+pub struct ObjectView<'a>(pub &'a Value);
+
+/// Reads the metadata and the conditions of a [`Manifest`] or a view.
+///
+/// Plain JSON doesn't implement it: a volume or a container has a name, too, but not in `metadata`.
+pub trait ObjectExt<'a>: Copy {
+    fn json(self) -> &'a Value;
+
+    fn metadata(self) -> &'a Value {
+        &self.json()["metadata"]
+    }
+
+    fn spec(self) -> &'a Value {
+        &self.json()["spec"]
+    }
+
+    fn status(self) -> &'a Value {
+        &self.json()["status"]
+    }
+
+    /// Empty if there is none.
+    fn name(self) -> &'a str {
+        self.metadata()["name"].as_str().unwrap_or_default()
+    }
+
+    /// Empty unless the object comes from an API server.
+    fn uid(self) -> &'a str {
+        self.metadata()["uid"].as_str().unwrap_or_default()
+    }
+
+    fn resource_version(self) -> Option<&'a str> {
+        self.metadata()["resourceVersion"].as_str()
+    }
+
+    /// These strings sort in the order of their times.
+    fn creation_timestamp(self) -> Option<&'a str> {
+        self.metadata()["creationTimestamp"].as_str()
+    }
+
+    /// Returns whether the object is deleted, but still exists.
+    fn is_terminating(self) -> bool {
+        self.metadata()["deletionTimestamp"].is_string()
+    }
+
+    fn labels(self) -> &'a Labels {
+        entries(&self.metadata()["labels"])
+    }
+
+    fn label(self, key: &str) -> Option<&'a str> {
+        self.metadata()["labels"][key].as_str()
+    }
+
+    fn annotations(self) -> &'a Labels {
+        entries(&self.metadata()["annotations"])
+    }
+
+    fn annotation(self, key: &str) -> Option<&'a str> {
+        self.metadata()["annotations"][key].as_str()
+    }
+
+    fn owner_references(self) -> Iter<'a, Value> {
+        items(&self.metadata()["ownerReferences"])
+    }
+
+    fn managed_fields(self) -> Iter<'a, Value> {
+        items(&self.metadata()["managedFields"])
+    }
+
+    fn conditions(self) -> Iter<'a, Value> {
+        items(&self.status()["conditions"])
+    }
+
+    /// Returns the condition of a type, or null.
+    fn condition(self, kind: &str) -> &'a Value {
+        self.conditions().find(|condition| condition["type"] == kind).unwrap_or(&Value::Null)
+    }
+
+    /// Returns whether a condition, such as `Ready`, has the status `True`.
+    fn has_condition(self, kind: &str) -> bool {
+        self.condition(kind)["status"] == "True"
+    }
+
+    /// Returns `status.phase` of a pod, a claim or a volume.
+    fn phase(self) -> Option<&'a str> {
+        self.status()["phase"].as_str()
+    }
+
+    fn as_pod(self) -> PodView<'a> {
+        PodView(self.json())
+    }
+
+    fn as_set(self) -> StatefulSetView<'a> {
+        StatefulSetView(self.json())
+    }
+
+    fn as_claim(self) -> ClaimView<'a> {
+        ClaimView(self.json())
+    }
+}
+
+impl<'a> ObjectExt<'a> for &'a Manifest {
+    fn json(self) -> &'a Value {
+        &self.object
+    }
+}
+
+macro_rules! objects {
+    ($($view:ident),*) => {$(
+        impl<'a> ObjectExt<'a> for $view<'a> {
+            fn json(self) -> &'a Value {
+                self.0
+            }
+        }
+    )*};
+}
+
+objects!(ObjectView, PodView, StatefulSetView, ClaimView);

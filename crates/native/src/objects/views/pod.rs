@@ -1,0 +1,77 @@
+//! Pods and pod templates.
+
+use std::slice::Iter;
+
+use serde_json::Value;
+
+use super::{ContainerStatus, ContainerView, ObjectExt as _, items, named};
+use crate::Manifest;
+
+/// A pod, or a pod template, which has no status.
+#[derive(Debug, Clone, Copy)]
+pub struct PodView<'a>(pub &'a Value);
+
+impl<'a> PodView<'a> {
+    /// Returns the pod template of a workload, such as a CronJob. It is empty for other kinds.
+    pub fn template_of(workload: &'a Manifest) -> Self {
+        Self(workload.pod_template().unwrap_or(&Value::Null))
+    }
+
+    /// Returns the containers, without init containers.
+    pub fn containers(self) -> impl Iterator<Item = ContainerView<'a>> {
+        items(&self.spec()["containers"]).map(ContainerView)
+    }
+
+    pub fn init_containers(self) -> impl Iterator<Item = ContainerView<'a>> {
+        items(&self.spec()["initContainers"]).map(ContainerView)
+    }
+
+    /// Returns the containers, and then the init containers.
+    pub fn all_containers(self) -> impl Iterator<Item = ContainerView<'a>> {
+        self.containers().chain(self.init_containers())
+    }
+
+    /// Returns a container that is no init container. It is empty if there is none with this name.
+    pub fn container(self, name: &str) -> ContainerView<'a> {
+        ContainerView(named(&self.spec()["containers"], name))
+    }
+
+    pub fn volumes(self) -> Iter<'a, Value> {
+        items(&self.spec()["volumes"])
+    }
+
+    /// Returns the volume with this name, or null.
+    pub fn volume(self, name: &str) -> &'a Value {
+        named(&self.spec()["volumes"], name)
+    }
+
+    /// Returns the PersistentVolumeClaims of its volumes.
+    pub fn claim_names(self) -> impl Iterator<Item = &'a str> {
+        self.volumes().filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str())
+    }
+
+    /// Returns the ServiceAccount, unless it is `default`, which every namespace has.
+    pub fn service_account(self) -> Option<&'a str> {
+        self.spec()["serviceAccountName"].as_str().filter(|name| !["", "default"].contains(name))
+    }
+
+    pub fn node_name(self) -> Option<&'a str> {
+        self.spec()["nodeName"].as_str()
+    }
+
+    /// Returns the revision of the StatefulSet that the pod was created from.
+    pub fn revision(self) -> Option<&'a str> {
+        self.label("controller-revision-hash")
+    }
+
+    /// Returns the statuses of the init containers, and then of the containers.
+    pub fn container_statuses(self) -> impl Iterator<Item = ContainerStatus<'a>> {
+        let [init, main] = ["initContainerStatuses", "containerStatuses"].map(|key| items(&self.status()[key]));
+        init.chain(main).map(ContainerStatus)
+    }
+
+    /// Returns the status of a container that is no init container. It is empty if there is none.
+    pub fn container_status(self, name: &str) -> ContainerStatus<'a> {
+        ContainerStatus(named(&self.status()["containerStatuses"], name))
+    }
+}
