@@ -1,4 +1,4 @@
-//! Compares how Helm and [`rqchart::values::merge`] read the same values: `cargo test --workspace --test helm_values`.
+//! Compares how Helm and [`rqchart::values::merge`] read the same values: `cargo test --workspace --test tools helm_values::`.
 //!
 //! Needs `helm` (`$HELM`). The cases are in `helm_values/cases.rs`. Some of them differ on purpose, each with its reason; the test
 //! fails if they no longer do.

@@ -1,4 +1,4 @@
-//! Tests metrics, alerts and change data capture with real programs: `cargo test --workspace --test observe`.
+//! Tests metrics, alerts and change data capture with real programs: `cargo test --workspace --test tools observe::`.
 //!
 //! Every metric has a value, each alert fires when it should and only then, and changes of rows are sent. Needs `rqlited`
 //! (`$RQLITED`), `json_exporter` (`$JSON_EXPORTER`) and `promtool` (`$PROMTOOL`); each test names what it misses.

@@ -1,4 +1,4 @@
-//! Tests the drills' client and credentials with a real rqlited: `cargo test --workspace --test secured`.
+//! Tests the drills' client and credentials with a real rqlited: `cargo test --workspace --test tools secured::`.
 //!
 //! With TLS on both ports and users, the right client is let in and others are not. Needs `rqlited` (`$RQLITED`).
 

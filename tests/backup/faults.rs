@@ -9,11 +9,11 @@ use rqchart_tests::rqlited::{Rqlited, wait};
 use rqchart_tests::skip::or_skip;
 use serde_json::{Value, json};
 
-use crate::certificate::Certificate;
-use crate::relay::{Network, Relay};
-use crate::seaweed::{KEYS, Seaweed};
-use crate::upload::{OLD, Uploader};
-use crate::{Job, gcs, start_leader, text};
+use super::certificate::Certificate;
+use super::relay::{Network, Relay};
+use super::seaweed::{KEYS, Seaweed};
+use super::upload::{OLD, Uploader};
+use super::{Job, gcs, start_leader, text};
 
 /// A table that is larger than what a breaking network lets through.
 const CREATE: &str = "CREATE TABLE t AS SELECT randomblob(150000) AS x";

@@ -14,7 +14,7 @@ use rustls::{ServerConnection, StreamOwned};
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::certificate::Certificate;
+use super::certificate::Certificate;
 
 /// The emulator, with the bucket `backups`.
 pub(crate) struct Emulator {

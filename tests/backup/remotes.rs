@@ -14,8 +14,8 @@ use rustix::process::{Pid, Signal, kill_process_group};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::text;
-use crate::upload::{OLD, Uploader};
+use super::text;
+use super::upload::{OLD, Uploader};
 
 const MARK: &str = "marked";
 const USER: &str = "markeduser";

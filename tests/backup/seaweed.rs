@@ -11,8 +11,8 @@ use rqchart_tests::skip::or_skip;
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::certificate::Certificate;
-use crate::text;
+use super::certificate::Certificate;
+use super::text;
 
 /// The only keys that it accepts.
 pub(crate) const KEYS: [&str; 2] = ["AKIAEXAMPLE", "se/cr+et$HOME="];

@@ -1,7 +1,7 @@
 //! Renders values that are generated from the schema. `RQCHART_GENERATED=1000` makes that many.
 
 #[expect(dead_code, unused_imports, reason = "only valid values are needed here")]
-#[path = "../../crates/core/tests/from_schema/mod.rs"]
+#[path = "../model/from_schema/mod.rs"]
 mod from_schema;
 
 use proptest::strategy::{Strategy as _, ValueTree as _};

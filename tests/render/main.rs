@@ -3,6 +3,8 @@
 //! They are compared with golden files, Kubernetes' types, other YAML parsers, policy tools and an API server.
 
 mod cert_manager;
+#[path = "../changes/generator_tests.rs"]
+mod change_generator;
 mod chart_files;
 mod conformance;
 mod effects;

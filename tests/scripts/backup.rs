@@ -1,4 +1,4 @@
-//! Tests which pod `backup.sh` asks for a backup. `--test backup` tests with a real rqlited what it does with the file.
+//! Tests which pod `backup.sh` asks for a backup. `--test tools backup::` tests with a real rqlited what it does with the file.
 
 use crate::pod::{LEADER, Pod, Run, fqdn};
 use crate::{Test, tests};

@@ -1,21 +1,31 @@
-//! rqchart together with the tools that people deploy and check with. Each module runs the real tool.
+//! rqchart together with real programs: `cargo test --workspace --test tools [FILTER]`.
+//!
+//! These are the tools that people deploy and check with, and rqlited with its stores and exporters.
 
 mod admission;
 mod apply;
 mod argocd;
+#[path = "../backup/mod.rs"]
+mod backup;
 mod connect;
 mod documented;
 mod gitops;
 mod helm;
 mod helm_flags;
+#[path = "../helm_values.rs"]
+mod helm_values;
 mod krm_function;
 mod kubeconfig;
 mod kubernetes_fields;
 mod kustomize;
 mod live;
+#[path = "../observe.rs"]
+mod observe;
 mod packages;
 mod pipelines;
 mod post_renderer;
 mod pre_commit;
 mod renamed;
 mod reports;
+#[path = "../secured.rs"]
+mod secured;

@@ -14,8 +14,8 @@ use command::Program;
 
 const HELP: &str = "\
 cargo xtask setup               install the programs that the tests need
-cargo xtask test --quick        run the lints, and the tests that need only Rust
-cargo xtask test                run setup, then also test the page, an API server, Helm and a few drills, as CI does
+cargo xtask test --quick        lint the libraries and programs, and run the tests that need only Rust
+cargo xtask test                run setup, then also lint tests and docs, and test the page, an API server, Helm and a few drills, as CI does
     --api-server VERSION        run only the tests with an API server, of a version such as 1.29
     --strict                    fail if a test is skipped although setup installs what it needs
 cargo xtask drills [NAME...]    run all drills as processes, for hours; or those with NAME in their names

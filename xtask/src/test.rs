@@ -78,7 +78,8 @@ fn print_failure(installation: Result<(), String>) {
 }
 
 fn quick_tier(session: &mut Session) {
-    lint(session);
+    // With `--examples`, dependencies have the same features as for the tests, so that build scripts and macros are compiled once.
+    lint(session, "--examples");
     session.cargo_test(CARGO_TEST, &[("RQCHART_QUICK", "1".as_ref())]);
     session.leave_out_skipped();
 }
@@ -90,7 +91,9 @@ fn default_tier(session: &mut Session) {
             print_failure(setup::install());
             web::build_engine()
         });
-        lint(session);
+        // `--all-targets` leaves out the tests of the third tier.
+        lint(session, "--tests --benches --test *");
+        check_docs(session);
         let is_compiled = session.check("the tests compile", || run(&format!("{CARGO_TEST} --no-run")));
         (is_compiled, engine.join().expect("it returns its errors"))
     });
@@ -133,11 +136,14 @@ fn api_server(session: &mut Session, version: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn lint(session: &mut Session) {
+/// Checks the format of all code, and runs clippy on the libraries, the programs and these other targets.
+fn lint(session: &mut Session, targets: &str) {
     session.check("the code is formatted", || run("cargo fmt --all --check"));
-    // `--all-targets` alone leaves out the tests of the third tier.
-    let clippy = "cargo clippy --workspace --lib --bins --tests --benches --test * --quiet -- -Dwarnings";
-    session.check("clippy finds nothing", || run(clippy));
+    let clippy = format!("cargo clippy --workspace --lib --bins {targets} --quiet -- -Dwarnings");
+    session.check("clippy finds nothing", || run(&clippy));
+}
+
+fn check_docs(session: &mut Session) {
     // With `--examples`, dependencies have the same features as for clippy, so that they aren't checked again.
     let line = "cargo doc --workspace --lib --examples --no-deps --quiet";
     let mut doc = command(line);

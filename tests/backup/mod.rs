@@ -1,4 +1,4 @@
-//! Tests backups with a real rqlited: `cargo test --workspace --test backup`.
+//! Tests backups with a real rqlited: `cargo test --workspace --test tools backup::`.
 //!
 //! - `backup.sh` keeps only copies that can be restored.
 //! - `upload.sh` keeps the newest copies in a bucket ([`upload`]).

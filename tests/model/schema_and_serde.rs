@@ -4,15 +4,14 @@
 //! These tests compare the result with validators for both dialects of that schema. The test values are generated from it,
 //! so they include each new setting.
 
-mod from_schema;
-
 use std::sync::LazyLock;
 
-use from_schema::{mutation, places, valid};
 use jsonschema::Validator;
 use proptest::prelude::*;
 use rqchart_core::schema::{self, Dialect};
 use serde_json::{Value, json};
+
+use crate::from_schema::{mutation, places, valid};
 
 static SCHEMA: LazyLock<Value> = LazyLock::new(|| schema::generate(Dialect::Draft2020));
 static VALIDATORS: LazyLock<[Validator; 2]> = LazyLock::new(|| {

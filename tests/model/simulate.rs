@@ -1,7 +1,5 @@
 //! Checks the simulator with clusters and scenarios whose outcome is known.
 
-#![expect(clippy::unwrap_used, reason = "a test that panics has failed")]
-
 use std::collections::BTreeSet;
 
 use rqchart_core::release::{ChartInfo, KubeVersion, Release};

@@ -2,8 +2,6 @@
 //!
 //! Each module has a table of such values. A new rule needs a case there.
 
-#![expect(clippy::unwrap_used, reason = "a test that panics has failed")]
-
 mod backup;
 mod cluster;
 mod first_start;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::Case;
+use super::Case;
 
 /// Returns values without users, and with one extra object.
 fn open_with(kind: &str, spec: &Value) -> Value {

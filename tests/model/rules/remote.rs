@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::Case;
+use super::Case;
 
 fn scheduled(mut settings: Value) -> Value {
     settings["schedule"] = json!("@daily");

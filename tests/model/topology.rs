@@ -1,7 +1,5 @@
 //! Properties of the topology for clusters of all sizes.
 
-#![expect(clippy::unwrap_used, reason = "a test that panics has failed")]
-
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;

@@ -1,7 +1,5 @@
 //! Properties of the simulator that hold for random clusters and scenarios.
 
-#![expect(clippy::unwrap_used, reason = "a test that panics has failed")]
-
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::{Case, bucket};
+use super::{Case, bucket};
 
 pub(crate) fn cases() -> Vec<Case> {
     vec![
