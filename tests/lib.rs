@@ -11,3 +11,4 @@ pub mod simulated;
 pub mod skip;
 pub mod threads;
 pub mod workload;
+pub mod writer;

@@ -7,9 +7,9 @@ use std::thread;
 use std::time::Duration;
 
 use rqchart_tests::drill::{Failure, Outcome};
-use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::client::{Client, write_during};
 use rqchart_tests::workload::program::WAIT;
-use rqchart_tests::workload::writer::Writer;
+use rqchart_tests::writer::Writer;
 use serde_json::Value;
 
 use crate::attempt::{Attempt, judge, loads_backup};
@@ -26,14 +26,14 @@ impl Attempt<'_> {
         &self,
         plan: &Value,
         clients: [&Client<'_>; 2],
-        writer: &mut Writer,
+        writer: &Writer,
         kills: bool,
     ) -> Outcome<(Ending, String)> {
         let before = self.namespace.versions()?;
         let (mut killed_in, mut writing) = (Vec::new(), &clients[..]);
         if loads_backup(plan) {
             // Such a change must be refused while clients write.
-            if writer.during(writing, || self.apply_once(None))? == Some(0) {
+            if write_during(writer, writing, || self.apply_once(None))? == Some(0) {
                 return Ok((Ending::FalseSuccess, "a backup was loaded although clients were writing".to_owned()));
             }
             writing = &[];
@@ -52,7 +52,7 @@ impl Attempt<'_> {
                 }
             }
         };
-        let mut code = writer.during(writing, &mut run)?;
+        let mut code = write_during(writer, writing, &mut run)?;
         if code == 0 && plan["consequences"].to_string().contains("\"data-left-behind\"") {
             code = run()?; // deletes the old cluster
         }

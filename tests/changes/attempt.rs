@@ -5,10 +5,10 @@ use std::path::Path;
 
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::{self, ROLLOUT, SETTLING, eventually};
-use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::client::{Client, write_during};
 use rqchart_tests::workload::namespace::{Namespace, text};
 use rqchart_tests::workload::program::Program;
-use rqchart_tests::workload::writer::Writer;
+use rqchart_tests::writer::Writer;
 use serde_json::Value;
 
 use crate::generator::RELEASE;
@@ -45,7 +45,7 @@ pub struct Attempt<'a> {
 
 impl Attempt<'_> {
     /// Returns the plan, or null if there is none, and how the change ended. An error is one of this test, not of the plan.
-    pub fn run(&self, writer: &mut Writer, way: Way) -> Outcome<(Value, Ending, String)> {
+    pub fn run(&self, writer: &Writer, way: Way) -> Outcome<(Value, Ending, String)> {
         match self.plan("json", "plan.json")? {
             0 => {}
             1 => return Ok((Value::Null, Ending::Invalid, self.last_line("plan.json.log"))),
@@ -71,8 +71,8 @@ impl Attempt<'_> {
     }
 
     /// Applies the new manifests and deletes the objects that they no longer have, as Helm would. Claims stay.
-    fn apply(&self, client: &Client<'_>, writer: &mut Writer) -> Outcome {
-        writer.during(&[client], || {
+    fn apply(&self, client: &Client<'_>, writer: &Writer) -> Outcome {
+        write_during(writer, &[client], || {
             self.namespace.apply(&self.new.file)?;
             for old in self.old.manifests.iter().filter(|old| old.kind != "PersistentVolumeClaim") {
                 if !self.new.manifests.iter().any(|new| (&new.kind, &new.name) == (&old.kind, &old.name)) {
@@ -85,13 +85,13 @@ impl Attempt<'_> {
     }
 
     /// `clients` are those for the new and the old state.
-    fn run_script(&self, plan: &Value, clients: [&Client<'_>; 2], writer: &mut Writer) -> Outcome<(Ending, String)> {
+    fn run_script(&self, plan: &Value, clients: [&Client<'_>; 2], writer: &Writer) -> Outcome<(Ending, String)> {
         if self.plan("script", "steps.sh")? != 0 {
             return Ok((Ending::Crashed, self.last_line("steps.sh.log")));
         }
         let writing = if loads_backup(plan) { &[] } else { &clients[..] };
         let before = self.namespace.versions()?;
-        let code = writer.during(writing, || self.program.run(self.folder, &["sh", "steps.sh", "--yes"], "output"))?;
+        let code = write_during(writer, writing, || self.program.run(self.folder, &["sh", "steps.sh", "--yes"], "output"))?;
         let reason = format!("exit code {code}: {}", self.last_line("output.log"));
         Ok(match code {
             0 => judge(self.has_arrived(self.new, clients[0], writer), Ending::Finished, Ending::FalseSuccess),
@@ -112,7 +112,7 @@ impl Attempt<'_> {
         })
     }
 
-    pub fn has_arrived(&self, state: &Rendered, client: &Client<'_>, writer: &mut Writer) -> Outcome {
+    pub fn has_arrived(&self, state: &Rendered, client: &Client<'_>, writer: &Writer) -> Outcome {
         // `rqchart apply` leaves out the Job that binds a claim.
         let compared = self.program.run(
             self.folder,

@@ -10,7 +10,7 @@ use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::{self, ROLLOUT, SETTLING, eventually};
 use rqchart_tests::workload::namespace::Namespace;
 use rqchart_tests::workload::program::Program;
-use rqchart_tests::workload::writer::Writer;
+use rqchart_tests::writer::Writer;
 
 use crate::attempt::{Attempt, Way};
 use crate::generator::Pair;
@@ -58,7 +58,7 @@ impl Run {
     fn there_and_back(&self, pair: &Pair, release: Option<Release>) -> Outcome<Option<Release>> {
         let folder = self.folder.join(pair.number.to_string());
         fs::create_dir_all(&folder)?;
-        let mut release = release.map_or_else(|| self.install(pair, &folder), Ok)?;
+        let release = release.map_or_else(|| self.install(pair, &folder), Ok)?;
         let base = Rendered::new(&self.program, &folder, "base", &pair.base, &release.namespace.name)?;
         let changed = Rendered::new(&self.program, &folder, "changed", &pair.changed, &release.namespace.name)?;
         if pair.base_name == "stopped-update" {
@@ -70,12 +70,12 @@ impl Run {
                 "--timeout=2m",
             ])?;
         }
-        let there = self.change(&mut release, pair, pair.number, (&base, &changed))?;
+        let there = self.change(&release, pair, pair.number, (&base, &changed))?;
         let kept_its_pods = release.namespace.pods_and_claims()? == release.installed;
         let (last, is_at_base) = match there {
             _ if pair.is_listed => (there, false),
             Ending::Applied | Ending::Finished | Ending::Stopped => {
-                let back = self.change(&mut release, pair, pair.number + 1, (&changed, &base))?;
+                let back = self.change(&release, pair, pair.number + 1, (&changed, &base))?;
                 (back, matches!(back, Ending::Applied | Ending::Finished))
             }
             _ => (there, matches!(there, Ending::Invalid | Ending::Refused | Ending::Reverted)),
@@ -91,25 +91,25 @@ impl Run {
         let base = Rendered::new(&self.program, folder, "base", &pair.base, &namespace.name)?;
         namespace.apply(&base.file)?;
         eventually(ROLLOUT, || checks::pods_are_ready(&namespace))?;
-        let (client, mut writer) = (base.client(&namespace)?, Writer::default());
-        eventually(SETTLING, || writer.create_table(&client))?;
-        checks::database_is_whole(&client, &mut writer)?;
+        let (client, writer) = (base.client(&namespace)?, Writer::default());
+        eventually(SETTLING, || client.create_table(&writer))?;
+        checks::database_is_whole(&client, &writer)?;
         Ok(Release { base_name: pair.base_name, installed: namespace.pods_and_claims()?, namespace, writer })
     }
 
     fn change(
         &self,
-        release: &mut Release,
+        release: &Release,
         pair: &Pair,
         number: u32,
         states: (&Rendered, &Rendered),
     ) -> Outcome<Ending> {
         let folder = self.folder.join(format!("{}/{number}", pair.number));
         fs::create_dir(&folder)?;
-        let (namespace, start, rows) = (&release.namespace, Instant::now(), release.writer.acknowledged.len());
+        let (namespace, start, rows) = (&release.namespace, Instant::now(), release.writer.acknowledged().len());
         let attempt = Attempt { program: &self.program, namespace, folder: &folder, old: states.0, new: states.1 };
-        let (plan, ending, reason) = attempt.run(&mut release.writer, self.way)?;
-        let rows = release.writer.acknowledged.len() - rows;
+        let (plan, ending, reason) = attempt.run(&release.writer, self.way)?;
+        let rows = release.writer.acknowledged().len() - rows;
         self.report.add(&Entry { number, pair, plan: &plan, ending, reason, time: start.elapsed(), rows });
         if ending.is_fault() {
             save_state(&self.program, namespace, &folder)?;

@@ -17,6 +17,7 @@ pub mod history;
 pub mod http;
 pub mod isolation;
 pub mod kubernetes;
+pub mod load;
 pub mod manifests;
 pub mod netns;
 pub mod report;
@@ -27,6 +28,5 @@ pub mod tls;
 pub mod trial;
 pub mod variant;
 pub mod watch;
-pub mod writer;
 
 pub use cluster::{Cluster, Failure, Outcome};

@@ -7,7 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use serde_json::{Value, json};
 
 use super::cluster::{Cluster, Failure, Outcome, SetRole};
-use super::http::Request;
+use super::http::{Request, Response};
 
 /// The drills' table.
 pub const TABLE: &str = "drill";
@@ -98,8 +98,7 @@ pub fn row_ids(cluster: &dyn Cluster, ordinal: u32) -> Outcome<BTreeSet<u64>> {
 /// # Errors
 /// When the node doesn't answer or refuses.
 pub fn query(cluster: &dyn Cluster, ordinal: u32, options: &str, statement: &str) -> Outcome<Vec<Value>> {
-    let answer = post(cluster, ordinal, &format!("/db/query?{options}"), &json!([statement]).to_string())?;
-    match results(answer)?[0]["values"].take() {
+    match post(cluster, ordinal, &format!("/db/query?{options}"), &json!([statement]), TIMEOUT)?[0]["values"].take() {
         Value::Array(rows) => Ok(rows),
         _ => Ok(Vec::new()),
     }
@@ -118,11 +117,12 @@ pub fn execute(cluster: &dyn Cluster, ordinal: u32, statements: &Value) -> Outco
 /// # Errors
 /// See [`execute`].
 pub fn write(cluster: &dyn Cluster, ordinal: u32, statements: &Value) -> Outcome<Value> {
-    results(post(cluster, ordinal, "/db/execute?timeout=2s", &statements.to_string())?)
+    post(cluster, ordinal, "/db/execute?timeout=2s", statements, TIMEOUT)
 }
 
-/// Returns the list of results in an answer, if all statements have succeeded.
-fn results(mut answer: Value) -> Outcome<Value> {
+/// Returns the list of results in a response, if all statements have succeeded. For a write, that is its acknowledgement.
+pub fn results(response: Response) -> Outcome<Value> {
+    let mut answer: Value = serde_json::from_str(&body(response)?)?;
     let results = answer["results"].as_array().ok_or_else(|| Failure::new(format!("no results in {answer}")))?;
     // A node without a leader answers 200, with an error and an empty list.
     if results.is_empty() || answer.get("error").is_some() || results.iter().any(|r| r.get("error").is_some()) {
@@ -167,7 +167,7 @@ pub fn add_ballast(cluster: &dyn Cluster, ordinal: u32, rows: u32) -> Outcome {
             "WITH RECURSIVE n(id) AS (SELECT {first} UNION ALL SELECT id + 1 FROM n WHERE id + 1 < {rows} LIMIT {BATCH}) \
              INSERT INTO ballast(id, text) SELECT id, id || printf('%.3900c', char(97 + id % 26)) FROM n"
         );
-        results(send(cluster, ordinal, &Request::post("/db/execute", &json!([insert]).to_string(), LONG_TIMEOUT))?)?;
+        post(cluster, ordinal, "/db/execute", &json!([insert]), LONG_TIMEOUT)?;
     }
     Ok(())
 }
@@ -192,19 +192,19 @@ pub fn unix_time(cluster: &dyn Cluster, ordinal: u32) -> Outcome<i64> {
 }
 
 fn get(cluster: &dyn Cluster, ordinal: u32, path: &str) -> Outcome<Value> {
-    send(cluster, ordinal, &Request::get(path, TIMEOUT))
+    Ok(serde_json::from_str(&send_text(cluster, ordinal, &Request::get(path, TIMEOUT))?)?)
 }
 
-fn post(cluster: &dyn Cluster, ordinal: u32, path: &str, body: &str) -> Outcome<Value> {
-    send(cluster, ordinal, &Request::post(path, body, TIMEOUT))
-}
-
-fn send(cluster: &dyn Cluster, ordinal: u32, request: &Request<'_>) -> Outcome<Value> {
-    Ok(serde_json::from_str(&send_text(cluster, ordinal, request)?)?)
+/// Sends statements, and returns their results.
+fn post(cluster: &dyn Cluster, ordinal: u32, path: &str, statements: &Value, timeout: Duration) -> Outcome<Value> {
+    results(cluster.http(ordinal, &Request::post(path, &statements.to_string(), timeout))?)
 }
 
 fn send_text(cluster: &dyn Cluster, ordinal: u32, request: &Request<'_>) -> Outcome<String> {
-    let response = cluster.http(ordinal, request)?;
+    body(cluster.http(ordinal, request)?)
+}
+
+fn body(response: Response) -> Outcome<String> {
     if response.status != 200 {
         return Err(Failure::new(format!("{}: {}", response.status, response.body.trim())));
     }

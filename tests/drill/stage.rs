@@ -10,13 +10,14 @@ use std::time::{Duration, Instant};
 
 use super::checks;
 use super::cluster::{Cluster, Delete, Eviction, Failure, Outcome, Pod};
+use super::load::{self, Load};
 use super::manifests::{Case, MAX_VOTERS, certificates, manifests};
 use super::report::Report;
 use super::rqlite;
 use super::store::Store;
 use super::variant::Variant;
 use super::watch::Observer;
-use super::writer::Writer;
+use crate::writer::Writer;
 
 /// The time between two checks of a condition.
 const POLL: Duration = Duration::from_millis(100);
@@ -31,8 +32,10 @@ pub struct Stage {
     pub dns_cache: Duration,
     /// The measurements.
     pub report: Report,
-    /// The client that writes.
-    pub writer: Writer,
+    /// The rows that were acknowledged.
+    pub writer: Arc<Writer>,
+    /// The threads that write.
+    pub load: Load,
     /// The observer of the voters' StatefulSet.
     pub observer: Observer,
     /// The cluster, for the StatefulSet of readers.
@@ -82,19 +85,21 @@ impl Stage {
         report.add_time("installed after", begin.elapsed());
         let ready = Instant::now();
         // Pods that are Ready before there is a leader are only reported, like pods that are Ready without data.
-        until("creating a table", Duration::from_secs(20) + 3 * dns_cache, || Writer::create_table(&*cluster))?;
+        until("creating a table", Duration::from_secs(20) + 3 * dns_cache, || load::create_table(&*cluster))?;
         if ready.elapsed() > POLL {
             report.add_time("Ready without a leader for", ready.elapsed());
         }
-        let writer = Writer::start(&cluster);
-        observer.expect_rows(writer.acknowledged_rows());
-        reader_observer.expect_rows(writer.acknowledged_rows());
+        let writer = Arc::new(Writer::default());
+        let load = Load::start(Arc::clone(&cluster), Arc::clone(&writer));
+        observer.expect_rows(&writer);
+        reader_observer.expect_rows(&writer);
         let stage = Self {
             cluster,
             case,
             dns_cache,
             report,
             writer,
+            load,
             observer,
             bootstraps: 1,
             readers,
@@ -297,7 +302,7 @@ impl Stage {
     pub fn finish(&mut self, replicas: u32) -> Outcome {
         let end = Instant::now();
         self.write_for(Duration::from_secs(1));
-        self.writer.stop();
+        self.load.stop();
         self.wait_all_ready("all Ready at the end", replicas, Duration::from_secs(60))?;
         self.wait_readers("readers Ready at the end", Duration::from_secs(90))?;
         self.wait_members("members at the end", replicas, Duration::from_secs(15))?;

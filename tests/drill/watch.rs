@@ -4,12 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::{self, JoinHandle, sleep};
 use std::time::{Duration, Instant};
 
 use super::cluster::{Cluster, Pod};
 use super::rqlite;
+use crate::writer::Writer;
 
 /// The time between two observations.
 const PERIOD: Duration = Duration::from_millis(200);
@@ -36,13 +37,10 @@ pub struct Observations {
     leaders: BTreeMap<u64, u32>,
 }
 
-/// Returns the rows that were acknowledged before a moment.
-pub type AcknowledgedBefore = dyn Fn(Instant) -> BTreeSet<u64> + Send + Sync;
-
 /// A thread that observes the pods until this is dropped.
 pub struct Observer {
     seen: Arc<Mutex<Observations>>,
-    acknowledged: Arc<Mutex<Option<Box<AcknowledgedBefore>>>>,
+    writer: Arc<OnceLock<Arc<Writer>>>,
     stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
@@ -52,22 +50,22 @@ impl Observer {
     pub fn start(cluster: &Arc<dyn Cluster>, seeds: u32) -> Self {
         let (seen, stop) = (Arc::new(Mutex::new(Observations::default())), Arc::new(AtomicBool::new(false)));
         seen.lock().expect("nobody else has it yet").one_voter_is_allowed = seeds == 1;
-        let acknowledged = Arc::new(Mutex::new(None));
+        let writer = Arc::new(OnceLock::new());
         let observer = ObserverThread {
             cluster: Arc::clone(cluster),
             seen: Arc::clone(&seen),
-            acknowledged: Arc::clone(&acknowledged),
+            writer: Arc::clone(&writer),
             ready: BTreeMap::new(),
             ever_ready: BTreeSet::new(),
         };
         let stopped = Arc::clone(&stop);
         let thread = thread::spawn(move || observer.run(&stopped));
-        Self { seen, acknowledged, stop, thread: Some(thread) }
+        Self { seen, writer, stop, thread: Some(thread) }
     }
 
     /// From now on, checks that pods which become Ready have the acknowledged rows.
-    pub fn expect_rows(&self, acknowledged: Box<AcknowledgedBefore>) {
-        *self.acknowledged.lock().expect("the observer does not panic") = Some(acknowledged);
+    pub fn expect_rows(&self, writer: &Arc<Writer>) {
+        self.writer.get_or_init(|| Arc::clone(writer));
     }
 
     /// Returns what was observed so far.
@@ -103,7 +101,7 @@ impl Drop for Observer {
 struct ObserverThread {
     cluster: Arc<dyn Cluster>,
     seen: Arc<Mutex<Observations>>,
-    acknowledged: Arc<Mutex<Option<Box<AcknowledgedBefore>>>>,
+    writer: Arc<OnceLock<Arc<Writer>>>,
     /// The pods that were Ready last time, by uid.
     ready: BTreeMap<String, u32>,
     /// The uids of all pods that ever were Ready.
@@ -145,8 +143,7 @@ impl ObserverThread {
     /// Checks the rows of a pod that has become Ready. Its probe ran up to one period ago, so only older rows are expected.
     fn check_rows(&self, ordinal: u32, now: Instant) {
         let before = now.checked_sub(Duration::from_secs(3)).unwrap_or(now);
-        let acknowledged = self.acknowledged.lock().expect("the observer does not panic");
-        let Some(acknowledged) = acknowledged.as_ref().map(|acknowledged| acknowledged(before)) else { return };
+        let Some(acknowledged) = self.writer.get().map(|writer| writer.acknowledged_before(before)) else { return };
         let missing = match rqlite::row_ids(&*self.cluster, ordinal) {
             Ok(found) => acknowledged.difference(&found).count(),
             Err(_) => acknowledged.len(),

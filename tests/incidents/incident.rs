@@ -50,7 +50,7 @@ impl<'a> Incident<'a> {
         // In the ordered formation, the next pod waits for the one on the node.
         let first = pods.iter().position(|pod| pod.is_on(victims)).unwrap_or(ordinal) + 1;
         let targets = pods.iter().cycle().skip(first).take(count).cloned().collect();
-        let rows = release.writer.lock().unwrap().acknowledged.clone();
+        let rows = release.writer.acknowledged();
         Ok(Self { release, victims, fault, targets, pods, claims: release.claims()?, rows })
     }
 
@@ -111,10 +111,7 @@ impl<'a> Incident<'a> {
     pub fn forget_lost_rows(&self) -> Outcome<usize> {
         let (client, mut present) = (self.release.client(), BTreeSet::new());
         eventually(SETTLING, || client.rows(client.service()?).map(|rows| present = checks::ids(&rows)))?;
-        let mut writer = self.release.writer.lock().unwrap();
-        let before = writer.acknowledged.len();
-        writer.acknowledged.retain(|id| present.contains(id) || self.rows.contains(id));
-        Ok(before - writer.acknowledged.len())
+        Ok(self.release.writer.forget(|id| !present.contains(&id) && !self.rows.contains(&id)))
     }
 
     /// Checks that there is no second leader after the nodes have returned, until their old pods have ended.

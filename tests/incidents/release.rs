@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::Mutex;
 use std::{fmt, fs, process};
 
 use rqchart_tests::drill::Outcome;
@@ -10,7 +9,7 @@ use rqchart_tests::drill::http::RQLITE_PORT;
 use rqchart_tests::workload::checks::{self, ROLLOUT, SETTLING, eventually, require};
 use rqchart_tests::workload::client::Client;
 use rqchart_tests::workload::namespace::{Namespace, text};
-use rqchart_tests::workload::writer::Writer;
+use rqchart_tests::writer::Writer;
 
 use crate::deck::PodFault;
 use crate::log::Log;
@@ -28,7 +27,7 @@ pub struct Release {
     pub is_ordered: bool,
     pub is_zonal: bool,
     pub namespace: Namespace,
-    pub writer: Mutex<Writer>,
+    pub writer: Writer,
 }
 
 #[derive(Clone)]
@@ -56,7 +55,7 @@ impl Release {
             is_ordered: matches!(number % 4, 1 | 3),
             is_zonal: matches!(number % 4, 2 | 3),
             namespace: Namespace::create(name.clone())?,
-            writer: Mutex::default(),
+            writer: Writer::default(),
         };
         let log = Log::create(run, &format!("{round}.{number}-install"))?;
         fs::write(log.folder.join("values.yaml"), &run.values)?;
@@ -65,7 +64,7 @@ impl Release {
             format!("replicas=3,formation={formation},storage.storageClassName={class},storage.size={MEBIBYTES}Mi");
         let output = log.run(&format!("rqchart apply {RELEASE} -n {name} -f values.yaml --set {values} --yes"))?;
         require(output.code == 0, || format!("{release} wasn't installed:\n{}{}", output.stdout, output.stderr))?;
-        eventually(SETTLING, || release.writer.lock().unwrap().create_table(&release.client()))?;
+        eventually(SETTLING, || release.client().create_table(&release.writer))?;
         release.wait_until_whole()?;
         Ok(release)
     }
@@ -104,7 +103,7 @@ impl Release {
     /// Waits until all pods are Ready and have every acknowledged row.
     pub fn wait_until_whole(&self) -> Outcome {
         eventually(ROLLOUT, || checks::pods_are_ready(&self.namespace))?;
-        checks::database_is_whole(&self.client(), &mut self.writer.lock().unwrap())
+        checks::database_is_whole(&self.client(), &self.writer)
     }
 
     /// Causes a fault of these pods.

@@ -8,6 +8,7 @@ use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::kubernetes::api::Api;
 use rqchart_tests::threads::in_parallel;
 use rqchart_tests::workload::checks::{eventually, require};
+use rqchart_tests::workload::client::write_during;
 use rqchart_tests::workload::program::Program;
 
 use crate::deck::{self, Fate};
@@ -103,5 +104,5 @@ fn step<'a>(people: &mut Vec<Person<'a>>, work: impl Fn(&mut Person<'a>) -> Outc
 /// Runs `work` while a client writes to each release.
 fn while_writing(releases: &[Release], work: impl FnOnce() -> Outcome) -> Outcome {
     let Some((first, rest)) = releases.split_first() else { return work() };
-    first.writer.lock().unwrap().during(&[&first.client()], || while_writing(rest, work))
+    write_during(&first.writer, &[&first.client()], || while_writing(rest, work))
 }

@@ -223,7 +223,7 @@ fn wait_for(stage: &Stage, away: &Away, expected: &[(State, bool)]) -> Outcome<u
 
 /// Checks that rows were lost only if the simulator predicts it. Does nothing if there is no reachable leader.
 fn check_lost_rows(stage: &mut Stage, rest: &State, expected: &[(State, bool)]) -> Outcome {
-    stage.writer.stop();
+    stage.load.stop();
     let acknowledged = stage.writer.acknowledged_before(Instant::now());
     let leads = stage.cluster.pods().into_iter().find(|pod| stage.leads(pod.ordinal));
     let Some(leader) = leads.filter(|_| rest.members.is_some()) else { return Ok(()) };

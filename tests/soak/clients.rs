@@ -1,12 +1,13 @@
 //! Clients that write and read through random Ready pods, as through a Service, and record the answers.
 
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::thread::{self, sleep};
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use rqchart_tests::drill::history::{Answer, Request, Table};
-use rqchart_tests::drill::writer::choose_pod;
+use rqchart_tests::drill::load::choose_pod;
 use rqchart_tests::drill::{Cluster, Outcome, rqlite};
+use rqchart_tests::writer::{Writer, repeat_during};
 use serde_json::{Value, json};
 
 /// Each of these is a thread.
@@ -14,31 +15,25 @@ pub const CLIENTS: [Request; 9] = {
     use Request::{Fresh, Linearizable, None, Strong, Weak, Write};
     [Write, Write, Write, Write, Strong, Linearizable, Weak, Fresh, None]
 };
-/// The time between an answer and the next request of a client.
-const PAUSE: Duration = Duration::from_millis(100);
+/// The time between two requests of a client.
+const INTERVAL: Duration = Duration::from_millis(100);
 
 /// Runs the clients during `work`. Returns its result and their answers.
 pub fn record<T>(cluster: &dyn Cluster, work: impl FnOnce() -> T) -> (T, Vec<Answer>) {
-    let (start, stop, next) = (Instant::now(), AtomicBool::new(false), AtomicU64::new(1));
-    let run_client = &|request| {
-        let mut answers = Vec::new();
-        while !stop.load(Ordering::Relaxed) {
-            sleep(PAUSE);
-            let number = next.fetch_add(1, Ordering::Relaxed);
-            let Some(pod) = choose_pod(cluster, number) else { continue };
-            let begin = start.elapsed();
-            if let Ok(row) = send(cluster, pod, request, number) {
-                answers.push(Answer { request, pod, begin, end: start.elapsed(), row });
-            }
-        }
-        answers
+    let (start, writer, reads, answers) = (Instant::now(), Writer::default(), AtomicU64::new(0), Mutex::new(Vec::new()));
+    let ask = |request, number| -> Outcome {
+        let (pod, begin) = (choose_pod(cluster, number)?, start.elapsed());
+        let row = send(cluster, pod, request, number)?;
+        let answer = Answer { request, pod, begin, end: start.elapsed(), row };
+        answers.lock().expect("clients don't panic").push(answer);
+        Ok(())
     };
-    thread::scope(|scope| {
-        let threads = CLIENTS.map(|request| scope.spawn(move || run_client(request)));
-        let result = work();
-        stop.store(true, Ordering::Relaxed);
-        (result, threads.into_iter().flat_map(|thread| thread.join().expect("clients don't panic")).collect())
-    })
+    let next = &|request| match request {
+        Request::Write => writer.write(|value| ask(request, value)),
+        _ => ask(request, reads.fetch_add(1, Ordering::Relaxed)),
+    };
+    let result = repeat_during(CLIENTS.map(|request| move || _ = next(request)), INTERVAL, work);
+    (result, answers.into_inner().expect("clients don't panic"))
 }
 
 fn send(cluster: &dyn Cluster, pod: u32, request: Request, value: u64) -> Outcome<Option<(u64, u64)>> {

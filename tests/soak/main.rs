@@ -43,7 +43,7 @@ fn soak_trial(formation: Formation, missing: Option<&str>) -> Trial {
         let cluster = Arc::new(Netns::create(&formation.to_string(), options)?);
         let case = Case { short_log: true, ..Case::new(formation, Variant::Plain) };
         let mut stage = Stage::open(case, Duration::ZERO, cluster.clone())?;
-        stage.writer.pause(true);
+        stage.load.pause(true);
         content::create(&*cluster)?;
         let (outcome, answers) = clients::record(&*cluster, || cause_faults(&cluster, &mut stage));
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("soak").join(formation.to_string());

@@ -1,6 +1,5 @@
 //! A release with its old and new values, and the rows that it has acknowledged.
 
-use std::cell::RefCell;
 use std::fs;
 use std::process::Output;
 
@@ -11,12 +10,12 @@ use rqchart_tests::programs;
 use rqchart_tests::workload::checks::{self, SETTLING, eventually};
 use rqchart_tests::workload::client::Client;
 use rqchart_tests::workload::namespace::Namespace;
-use rqchart_tests::workload::writer::Writer;
+use rqchart_tests::writer::Writer;
 use serde_json::Value;
 
 pub(crate) struct Release {
     pub(crate) namespace: Namespace,
-    writer: RefCell<Writer>,
+    writer: Writer,
 }
 
 impl Release {
@@ -25,7 +24,7 @@ impl Release {
         let namespace = Namespace::create(name)?;
         namespace.write_values("old.yaml", serde_yaml::from_str(old)?)?;
         namespace.write_values("new.yaml", serde_yaml::from_str(new)?)?;
-        Ok(Self { namespace, writer: RefCell::default() })
+        Ok(Self { namespace, writer: Writer::default() })
     }
 
     pub(crate) fn write(&self, file: &str, text: &str) -> Result<(), Failed> {
@@ -45,7 +44,7 @@ impl Release {
             "for set in $(kubectl get -n $NAMESPACE sts -o name); do kubectl rollout status -n $NAMESPACE $set; done",
         )?;
         let client = self.client("old.yaml")?;
-        eventually(SETTLING, || self.writer.borrow_mut().create_table(&client))?;
+        eventually(SETTLING, || client.create_table(&self.writer))?;
         self.write_rows("old.yaml")
     }
 
@@ -95,11 +94,11 @@ impl Release {
 
     /// Writes more rows, and checks that all nodes have them and the earlier ones.
     pub(crate) fn write_rows(&self, values: &str) -> Result<(), Failed> {
-        Ok(checks::database_is_whole(&self.client(values)?, &mut self.writer.borrow_mut())?)
+        Ok(checks::database_is_whole(&self.client(values)?, &self.writer)?)
     }
 
     pub(crate) fn check_rows(&self, values: &str) -> Result<(), Failed> {
-        Ok(checks::rows_are_kept(&self.client(values)?, &self.writer.borrow())?)
+        Ok(checks::rows_are_kept(&self.client(values)?, &self.writer)?)
     }
 
     fn client(&self, file: &str) -> Result<Client<'_>, Failed> {

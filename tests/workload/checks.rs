@@ -10,9 +10,9 @@ use serde_json::Value;
 
 use super::client::Client;
 use super::namespace::{Namespace, text};
-use super::writer::Writer;
 use crate::drill::kubernetes::program;
 use crate::drill::{Failure, Outcome};
+use crate::writer::Writer;
 
 /// The limit for updating all pods. Only a change that fails waits that long.
 pub const ROLLOUT: Duration = Duration::from_secs(360);
@@ -60,9 +60,9 @@ pub fn is_ready(object: &Value) -> bool {
 }
 
 /// Checks that the Service takes several writes in a row, and that it and every node return the same rows, with all acknowledged ones.
-pub fn database_is_whole(client: &Client<'_>, writer: &mut Writer) -> Outcome {
+pub fn database_is_whole(client: &Client<'_>, writer: &Writer) -> Outcome {
     let service = client.service()?;
-    eventually(SETTLING, || (0..4).try_for_each(|_| writer.write(client, service)))
+    eventually(SETTLING, || (0..4).try_for_each(|_| client.insert(service, writer)))
         .map_err(|failure| failure.context("writing through the Service"))?;
     eventually(SETTLING, || has_all(&ids(&common_rows(client, |_| true)?), writer))
 }
@@ -117,6 +117,7 @@ pub fn ids(rows: &[Value]) -> BTreeSet<u64> {
 }
 
 fn has_all(ids: &BTreeSet<u64>, writer: &Writer) -> Outcome {
-    let missing = writer.acknowledged.difference(ids).count();
-    require(missing == 0, || format!("{missing} of {} acknowledged rows are missing", writer.acknowledged.len()))
+    let acknowledged = writer.acknowledged();
+    let missing = acknowledged.difference(ids).count();
+    require(missing == 0, || format!("{missing} of {} acknowledged rows are missing", acknowledged.len()))
 }

@@ -10,7 +10,13 @@ use super::namespace::{Namespace, text};
 use crate::drill::credentials::{CLIENT_SERVICE, Credentials};
 use crate::drill::http::{self, RQLITE_PORT, Request};
 use crate::drill::tls::Tls;
-use crate::drill::{Failure, Outcome};
+use crate::drill::{Failure, Outcome, rqlite};
+use crate::writer::{Writer, repeat_during};
+
+/// The time between two rows of [`write_during`].
+const INTERVAL: Duration = Duration::from_millis(500);
+/// After so many rows, it looks up the Service again.
+const ROWS_PER_LOOKUP: u64 = 10;
 
 pub struct Client<'a> {
     pub namespace: &'a Namespace,
@@ -75,6 +81,25 @@ impl<'a> Client<'a> {
         self.send(to, "/db/execute?timeout=3s", statement).map(drop)
     }
 
+    /// Creates the table. Its first row refers to a missing one, so it is lost if the log is replayed with foreign keys.
+    pub fn create_table(&self, writer: &Writer) -> Outcome {
+        self.create_empty_table()?;
+        self.execute(self.service()?, &format!("REPLACE INTO {} VALUES (0, -1, 0)", self.table))?;
+        writer.acknowledge([0]);
+        Ok(())
+    }
+
+    pub fn create_empty_table(&self) -> Outcome {
+        let table = &self.table;
+        let columns = format!("id INTEGER PRIMARY KEY, parent REFERENCES {table}, content");
+        self.execute(self.service()?, &format!("CREATE TABLE IF NOT EXISTS {table} ({columns})"))
+    }
+
+    /// Writes the next row.
+    pub fn insert(&self, to: SocketAddr, writer: &Writer) -> Outcome {
+        writer.write(|id| self.execute(to, &format!("INSERT INTO {} VALUES ({id}, NULL, random())", self.table)))
+    }
+
     /// Returns all rows as the leader has them.
     pub fn rows(&self, to: SocketAddr) -> Outcome<Vec<Value>> {
         self.select(to, "strong")
@@ -97,12 +122,19 @@ impl<'a> Client<'a> {
     /// Sends a statement, and returns its result.
     pub fn send(&self, to: SocketAddr, path: &str, statement: &str) -> Outcome<Value> {
         let response = self.http.send(to, &Request::post(path, &json!([statement]).to_string(), self.timeout))?;
-        let mut answer: Value = serde_json::from_str(&response.body).unwrap_or_default();
-        // Errors also come with the status 200.
-        let result = &answer["results"][0];
-        if response.status != 200 || !result.is_object() || !result["error"].is_null() || !answer["error"].is_null() {
-            return Err(Failure::new(format!("{} {}", response.status, response.body.trim())));
-        }
-        Ok(answer["results"][0].take())
+        Ok(rqlite::results(response)?[0].take())
     }
+}
+
+/// Writes through the Service while `work` runs. Each row is sent by the first of the clients that succeeds.
+pub fn write_during<T>(writer: &Writer, clients: &[&Client<'_>], work: impl FnOnce() -> T) -> T {
+    let (mut targets, mut round) = (Vec::new(), 0);
+    let write = || {
+        if round % ROWS_PER_LOOKUP == 0 {
+            targets = clients.iter().filter_map(|client| Some((client, client.service().ok()?))).collect();
+        }
+        _ = targets.iter().any(|(client, to)| client.insert(*to, writer).is_ok());
+        round += 1;
+    };
+    repeat_during([write], INTERVAL, work)
 }

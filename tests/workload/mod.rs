@@ -5,4 +5,3 @@ pub mod client;
 pub mod namespace;
 pub mod program;
 pub mod store;
-pub mod writer;

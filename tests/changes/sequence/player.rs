@@ -5,6 +5,7 @@ use std::fs;
 
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::{SETTLING, eventually, rows_are_in_a_backup};
+use rqchart_tests::workload::client::write_during;
 
 use super::rows::{Rows, client};
 use super::session::{Answer, Session};
@@ -109,7 +110,7 @@ impl<'a> Player<'a> {
     fn change(&mut self, line: &str, setup: &Setup) -> Judged {
         let (session, mut line, mut allowed) = (self.session, line.to_owned(), String::new());
         let clients = [client(session.namespace, setup)?, client(session.namespace, &self.now)?];
-        let mut answer = self.rows.writer.during(&[&clients[0], &clients[1]], || session.run(&line))?;
+        let mut answer = write_during(&self.rows.writer, &[&clients[0], &clients[1]], || session.run(&line))?;
         if answer.code == 1 && answer.refusal().split(' ').all(|id| RISKS.contains(&id)) {
             allowed = format!("--allow {}", answer.refusal().replace(' ', ","));
             line = format!("{line} {allowed}");
@@ -213,7 +214,7 @@ impl<'a> Player<'a> {
         if !rows_are_in_a_backup(&session.folder.join(folder), &table, &self.rows.writer) {
             return Ok((Ending::FalseSuccess, format!("{file} lacks rows")));
         }
-        self.backup = Some(Backup { file, rows: self.rows.writer.acknowledged.clone(), store });
+        self.backup = Some(Backup { file, rows: self.rows.writer.acknowledged(), store });
         Ok(self.checked(Ending::Finished, String::new()))
     }
 
@@ -232,7 +233,8 @@ impl<'a> Player<'a> {
         if !rows_are_in_a_backup(&session.folder.join(&folder), &table, &self.rows.writer) {
             return Ok((Ending::LostRows, format!("{folder}/db.sqlite lacks rows")));
         }
-        self.rows.writer.acknowledged.clone_from(&backup.rows);
+        self.rows.writer.forget(|_| true);
+        self.rows.writer.acknowledge(backup.rows.iter().copied());
         Ok(self.checked(Ending::Finished, String::new()))
     }
 

@@ -5,7 +5,7 @@ use rqchart_tests::drill::credentials::CLIENT_SERVICE;
 use rqchart_tests::workload::checks::{self, SETTLING, eventually, require};
 use rqchart_tests::workload::client::Client;
 use rqchart_tests::workload::namespace::Namespace;
-use rqchart_tests::workload::writer::Writer;
+use rqchart_tests::writer::Writer;
 
 use crate::generator::sequences::{ONE_VOTER, PAUSE, Setup};
 use crate::report::Ending;
@@ -31,17 +31,17 @@ impl Rows {
         }
         let client = client(namespace, setup).map_err(false_success)?;
         let present = eventually(SETTLING, || {
-            Writer::create_empty_table(&client)?;
+            client.create_empty_table()?;
             client.rows(client.service()?)
         });
-        let (present, expected) = (checks::ids(&present.map_err(false_success)?), &mut self.writer.acknowledged);
+        let (present, expected) = (checks::ids(&present.map_err(false_success)?), self.writer.acknowledged());
         let missing = expected.difference(&present).count();
         if missing > 0 && !self.may_be_lost {
             return Err((Ending::LostRows, format!("{missing} of {} acknowledged rows are missing", expected.len())));
         }
-        expected.retain(|id| present.contains(id));
+        self.writer.forget(|id| !present.contains(&id));
         self.may_be_lost = false;
-        checks::database_is_whole(&client, &mut self.writer).map_err(false_success)
+        checks::database_is_whole(&client, &self.writer).map_err(false_success)
     }
 }
 

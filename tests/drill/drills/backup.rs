@@ -32,7 +32,7 @@ pub(super) fn backup_and_restore(stage: &mut Stage) -> Outcome {
         let leader = stage.leader()?;
         stage.kill_and_wait(&leader, Duration::from_secs(60))?;
     }
-    stage.writer.pause(true);
+    stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
     let mut back = run_once(job, "rqdb-restore");
     let script = format!(
@@ -42,7 +42,7 @@ pub(super) fn backup_and_restore(stage: &mut Stage) -> Outcome {
     back["spec"]["template"]["spec"]["containers"][0]["command"] = json!(["sh", "-c", script]);
     stage.cluster.apply(&[back])?;
     wait_for_log(stage, "rqdb-restore", "restored successfully")?;
-    stage.writer.pause(false);
+    stage.load.pause(false);
     stage.finish(3)
 }
 
@@ -53,7 +53,7 @@ pub(super) fn backup_and_restore(stage: &mut Stage) -> Outcome {
 pub(super) fn begins_with_a_backup(stage: &mut Stage) -> Outcome {
     const SLOW: Duration = Duration::from_secs(45);
     const BACK: Duration = Duration::from_secs(120);
-    stage.writer.pause(true);
+    stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
     let here = stage
         .cluster
@@ -81,7 +81,7 @@ pub(super) fn begins_with_a_backup(stage: &mut Stage) -> Outcome {
     stage.wait_all_ready("new cluster after", 3, BACK + SLOW)?;
     checks::no_restarts(&stage.cluster.pods(), &BTreeMap::new())?;
 
-    stage.writer.pause(false);
+    stage.load.pause(false);
     stage.write_for(Duration::from_secs(2));
     let pod = stage.pod(0)?;
     stage.cluster.lose_disk(0)?;
@@ -96,7 +96,7 @@ pub(super) fn begins_with_a_backup(stage: &mut Stage) -> Outcome {
 
 /// Runs the commands with which `rqchart plan` moves the rows to a release with another name: it backs them up, and loads the backup.
 pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
-    stage.writer.pause(true);
+    stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
     let old = json!({ "apiVersion": "v1", "kind": "List", "items": manifests(&stage.case)? }).to_string();
     let read =
@@ -119,7 +119,7 @@ pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
             return Err(Failure::new(format!("{script} prints {output}")));
         }
     }
-    stage.writer.pause(false);
+    stage.load.pause(false);
     stage.finish(3)
 }
 

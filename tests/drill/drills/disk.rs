@@ -93,14 +93,14 @@ pub(super) fn two_disks_lost(stage: &mut Stage) -> Outcome {
 /// `OrderedReady`, the others don't even exist when the first three start.
 pub(super) fn founders_disks_lost(stage: &mut Stage) -> Outcome {
     // No writes while they stop, so that both remaining pods have all rows.
-    stage.writer.pause(true);
+    stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
     stage.cluster.scale(0)?;
     stage.wait_all_ready("stopped after", 0, ALL_BACK)?;
     for ordinal in 0..3 {
         stage.cluster.lose_disk(ordinal)?;
     }
-    stage.writer.pause(false);
+    stage.load.pause(false);
     stage.cluster.scale(5)?;
     check_no_leader(stage, 5, Duration::from_secs(30))?;
     stage.observer.allow_one_voter();

@@ -32,7 +32,7 @@ pub(super) fn pool_in(stage: &mut Stage) -> Outcome {
 /// An operator makes one reader the only member of a cluster, so that it applies all its log entries. Then the operator takes a backup from
 /// it, removes the readers' disks, and restores the backup into the new cluster.
 pub(super) fn voters_disks_lost(stage: &mut Stage) -> Outcome {
-    stage.writer.pause(true);
+    stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
     stage.cluster.power_off()?;
     for ordinal in 0..3 {
@@ -64,7 +64,7 @@ pub(super) fn voters_disks_lost(stage: &mut Stage) -> Outcome {
     if !output.contains("restored successfully") {
         return Err(Failure::new(output));
     }
-    stage.writer.pause(false);
+    stage.load.pause(false);
     stage.allow_restarts();
     stage.finish(3)
 }
