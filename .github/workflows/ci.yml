@@ -13,9 +13,14 @@ jobs:
   test:
     name: Tests
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
+    env:
+      RUSTUP_TOOLCHAIN: 1.95.0 # warnings are errors, and each new version of clippy adds some
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
+      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2
+        with: { cache-on-failure: true }
       - name: Install micromamba
         run: |
           "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/conda" micromamba
@@ -29,7 +34,7 @@ jobs:
   kind:
     name: ${{ matrix.title }} on kind, with the ${{ matrix.rqlite }} rqlite
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
@@ -43,6 +48,8 @@ jobs:
       RQCHART_OLDER_IMAGES: 1
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
+      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2
+        with: { cache-on-failure: true }
       - name: Choose the version of rqlite
         env:
           GH_TOKEN: ${{ github.token }}
@@ -73,11 +80,26 @@ jobs:
           # Tests send requests to the addresses of Services and pods.
           address() { docker inspect --format '{{.NetworkSettings.Networks.kind.IPAddress}}' "$1"; }
           sudo ip route add 10.96.0.0/16 via "$(address kind-control-plane)"
+          rclone=$(grep -om 1 'rclone/rclone:[0-9.]*' tests/examples/s3-backup.snap)
           for node in kind-worker kind-worker2 kind-worker3; do
             sudo ip route add "$(kubectl get node "$node" --output 'jsonpath={.spec.podCIDR}')" via "$(address "$node")"
-            # A download during the first test would count against its limits.
-            docker exec "$node" crictl pull "rqlite/rqlite:$RQCHART_IMAGE_TAG"
+            # A download during a test would count against its limits.
+            for image in rqlite/rqlite:{"$RQCHART_IMAGE_TAG",8.43.4,9.4.5,10.2.6,10.2.7} "$rclone"; do
+              docker exec "$node" crictl pull "$image"
+            done
           done
+      - name: Install Helm 4, and build the client of rqlite's Go library
+        if: matrix.title == 'Commands'
+        run: |
+          "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/helm" kubernetes-helm=4
+          echo "HELM=$RUNNER_TEMP/helm/bin/helm" >> "$GITHUB_ENV"
+          mkdir "$RUNNER_TEMP/client"
+          cp tests/live/client.go "$RUNNER_TEMP/client"
+          cd "$RUNNER_TEMP/client"
+          go mod init client
+          go mod tidy
+          CGO_ENABLED=0 go build
+          echo "RQLITE_CLIENT=$PWD/client" >> "$GITHUB_ENV"
       - run: cargo xtask drills --kubernetes --sample --strict ${{ matrix.tests }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7
         if: failure() && matrix.title == 'Drills'
@@ -101,11 +123,13 @@ jobs:
   compatibility:
     name: Programs for earlier versions of the libraries
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
         with:
           fetch-depth: 0
+      - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2
+        with: { cache-on-failure: true }
       - run: cargo install cargo-semver-checks --locked
       - name: Compare with the released commits and with main
         run: |
