@@ -91,7 +91,8 @@ impl Attempt<'_> {
         }
         let writing = if loads_backup(plan) { &[] } else { &clients[..] };
         let before = self.namespace.versions()?;
-        let code = write_during(writer, writing, || self.program.run(self.folder, &["sh", "steps.sh", "--yes"], "output"))?;
+        let code =
+            write_during(writer, writing, || self.program.run(self.folder, &["sh", "steps.sh", "--yes"], "output"))?;
         let reason = format!("exit code {code}: {}", self.last_line("output.log"));
         Ok(match code {
             0 => judge(self.has_arrived(self.new, clients[0], writer), Ending::Finished, Ending::FalseSuccess),

@@ -97,13 +97,7 @@ impl Run {
         Ok(Release { base_name: pair.base_name, installed: namespace.pods_and_claims()?, namespace, writer })
     }
 
-    fn change(
-        &self,
-        release: &Release,
-        pair: &Pair,
-        number: u32,
-        states: (&Rendered, &Rendered),
-    ) -> Outcome<Ending> {
+    fn change(&self, release: &Release, pair: &Pair, number: u32, states: (&Rendered, &Rendered)) -> Outcome<Ending> {
         let folder = self.folder.join(format!("{}/{number}", pair.number));
         fs::create_dir(&folder)?;
         let (namespace, start, rows) = (&release.namespace, Instant::now(), release.writer.acknowledged().len());

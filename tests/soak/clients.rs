@@ -20,7 +20,8 @@ const INTERVAL: Duration = Duration::from_millis(100);
 
 /// Runs the clients during `work`. Returns its result and their answers.
 pub fn record<T>(cluster: &dyn Cluster, work: impl FnOnce() -> T) -> (T, Vec<Answer>) {
-    let (start, writer, reads, answers) = (Instant::now(), Writer::default(), AtomicU64::new(0), Mutex::new(Vec::new()));
+    let (start, writer, reads, answers) =
+        (Instant::now(), Writer::default(), AtomicU64::new(0), Mutex::new(Vec::new()));
     let ask = |request, number| -> Outcome {
         let (pod, begin) = (choose_pod(cluster, number)?, start.elapsed());
         let row = send(cluster, pod, request, number)?;

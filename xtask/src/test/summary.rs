@@ -18,8 +18,8 @@ const EXPECTED: &[&str] = &[
     "set $SOURCE_CONTROLLER",
     "pods of a real cluster cannot reach",
     "no storage class can expand volumes", // such as on kind, whose volumes are folders without a size
-    "this does not work here: unshare",   // some systems forbid user namespaces
-    "openssl can't make X.509 version 1", // OpenSSL 3.2 and later
+    "this does not work here: unshare",    // some systems forbid user namespaces
+    "openssl can't make X.509 version 1",  // OpenSSL 3.2 and later
 ];
 
 /// The results of all tests so far.
