@@ -7,7 +7,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::Manifest;
-use crate::objects::{list, release_namespace, text};
+use crate::objects::release_namespace;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, list, text};
 
 #[doc(hidden)] // for the page
 pub use application::{Application, application};
@@ -49,6 +50,7 @@ pub struct Route {
     pub snippets: Vec<Snippet>,
 }
 
+const COMPONENT: &str = "app.kubernetes.io/component";
 const LOCALHOST: &str = "localhost:4001";
 
 /// What the snippets depend on.
@@ -59,7 +61,7 @@ struct Client<'a> {
     namespace: &'a str,
     port: u64,
     service_type: Option<&'a str>,
-    /// Whether rqlited itself ends TLS. Clients then need its CA.
+    /// Whether rqlited itself terminates TLS. Clients then need its CA.
     https: bool,
     is_mutual: bool,
     has_users: bool,
@@ -70,15 +72,10 @@ struct Client<'a> {
 /// # Example
 ///
 /// ```
-/// use rqchart::{Chart, Renderer, connect, objects};
-/// use rqchart_core::release::{KubeVersion, Release};
-///
-/// let chart = Chart::embedded();
-/// let release = Release::new("rqdb", "db", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-/// let rendering = Renderer::new(chart)?.render(&serde_json::json!({}), &release)?;
-/// let snippets = connect::snippets(&objects::parse(&rendering.documents).unwrap());
+/// let manifests = rqchart::render("", &rqchart::Target::new("rqdb", "db"))?;
+/// let snippets = rqchart::connect::snippets(&manifests.objects());
 /// assert!(snippets[0].text.starts_with("kubectl port-forward --namespace db service/rqdb-client 4001:4001"));
-/// # Ok::<(), rqchart::Error>(())
+/// # Ok::<(), rqchart::Findings>(())
 /// ```
 pub fn snippets(manifests: &[Manifest]) -> Vec<Snippet> {
     let Some(client) = Client::find(manifests) else { return Vec::new() };
@@ -130,8 +127,7 @@ fn ingress_address(manifests: &[Manifest], service: &str) -> Option<String> {
 
 /// Returns commands that make a scheduled backup now and show its log. `None` if the manifests have no such backup.
 pub fn backup_test(manifests: &[Manifest]) -> Option<String> {
-    const COMPONENT: &str = "/metadata/labels/app.kubernetes.io~1component";
-    let is_backup = |job: &&Manifest| job.pod_template().is_some_and(|pod| text(pod, COMPONENT) == Some("backup"));
+    let is_backup = |job: &&Manifest| PodView::template_of(job).label(COMPONENT) == Some("backup");
     let cron_job = manifests.iter().filter(|manifest| manifest.kind == "CronJob").find(is_backup)?;
     let kubectl = format!("kubectl --namespace {}", quoted(cron_job.namespace.as_deref().unwrap_or("default")));
     let (name, job) = (quoted(&cron_job.name), quoted(&format!("{}-test", cron_job.name)));
@@ -155,18 +151,15 @@ pub fn service(manifests: &[Manifest]) -> Option<&str> {
 
 impl<'a> Client<'a> {
     fn find(manifests: &'a [Manifest]) -> Option<Self> {
-        let is_set = |manifest: &&Manifest| manifest.kind == "StatefulSet";
         // The readers' StatefulSet, if there is one, has the same settings.
-        let pod = manifests.iter().find(is_set)?.pod_template()?;
-        let arguments = || {
-            list(pod, "/spec/containers").flat_map(|container| list(container, "/args")).filter_map(|it| it.as_str())
-        };
+        let pod = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?.as_set().template();
+        let has_flag = |flag: &str| pod.containers().flat_map(ContainerView::args).any(|arg| arg.starts_with(flag));
         let is_for_clients = |manifest: &&Manifest| {
-            let component = manifest.text("/spec/selector/app.kubernetes.io~1component");
+            let selector = &manifest.spec()["selector"];
             manifest.kind == "Service"
-                && manifest.text("/spec/clusterIP") != Some("None")
-                && component == Some("database")
-                && manifest.text("/spec/selector/statefulset.kubernetes.io~1pod-name").is_none()
+                && manifest.spec()["clusterIP"] != "None"
+                && selector[COMPONENT] == "database"
+                && selector["statefulset.kubernetes.io/pod-name"].is_null()
         };
         let service = manifests.iter().find(is_for_clients)?;
         Some(Self {
@@ -174,9 +167,9 @@ impl<'a> Client<'a> {
             namespace: release_namespace(manifests).unwrap_or("default"),
             port: list(&service.object, "/spec/ports").next()?["port"].as_u64()?,
             service_type: service.text("/spec/type"),
-            https: arguments().any(|argument| argument.starts_with("-http-cert")),
-            is_mutual: arguments().any(|argument| argument.starts_with("-http-verify-client")),
-            has_users: list(pod, "/spec/volumes").any(|volume| text(volume, "/name") == Some("auth")),
+            https: has_flag("-http-cert"),
+            is_mutual: has_flag("-http-verify-client"),
+            has_users: !pod.volume("auth").is_null(),
         })
     }
 
@@ -293,16 +286,12 @@ impl<'a> Client<'a> {
 
 #[cfg(test)]
 mod tests {
-    use rqchart_core::release::{KubeVersion, Release};
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::{Chart, Renderer, objects};
 
     fn render(values: &Value) -> Vec<Manifest> {
-        let release = Release::new("rqdb", "db", Chart::embedded().info().clone(), KubeVersion::DEFAULT).unwrap();
-        let rendering = Renderer::new(Chart::embedded()).unwrap().render(values, &release).unwrap();
-        objects::parse(&rendering.documents).unwrap()
+        crate::render(values.clone(), &crate::Target::new("rqdb", "db")).unwrap().objects()
     }
 
     fn texts(values: &Value) -> Vec<String> {

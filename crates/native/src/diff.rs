@@ -208,8 +208,8 @@ fn add_setting(differences: &mut [DocumentDifference], setting: &str, new: &[Doc
         }
     };
     let partners = pair(new, others, Match::ByName);
-    let (of_new, removed) = differences.split_at_mut(new.len());
-    for ((difference, document), partner) in of_new.iter_mut().zip(new).zip(&partners) {
+    let (present, removed) = differences.split_at_mut(new.len());
+    for ((difference, document), partner) in present.iter_mut().zip(new).zip(&partners) {
         if partner.is_none_or(|at| others[at].text != document.text) {
             add(difference);
         }

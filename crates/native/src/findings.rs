@@ -27,11 +27,11 @@ pub fn locate<F: AsMut<Diagnostic>>(mut whole: F, merged: &Merged<'_>) -> F {
     whole
 }
 
-/// Whether a size that must hold copies of the database still has its default. Then the disk that the user has set is the cause.
+/// Whether a size that must hold backups still has its default. Then the disk that the user has set is the cause.
 fn is_outgrown_default(path: &str, merged: &Merged<'_>) -> bool {
     let is_set = |path: &str| merged.values().pointer(path).is_some();
-    let holds_copies = path.ends_with("/limits/ephemeral-storage") || path == "/backup/scheduled/volume/size";
-    holds_copies && !is_set(path) && is_set(DISK_SIZE)
+    let holds_backups = path.ends_with("/limits/ephemeral-storage") || path == "/backup/scheduled/volume/size";
+    holds_backups && !is_set(path) && is_set(DISK_SIZE)
 }
 
 /// Locates findings, adds those about the text itself, and returns all in the order of the text.

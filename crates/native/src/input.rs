@@ -1,7 +1,7 @@
 //! The path from text to findings with their places: merged values → rendering → findings located in the text.
 
 use rqchart_core::diagnostic::{Diagnostic, Finding};
-use rqchart_core::release::{ChartInfo, KubeVersion, Release};
+use rqchart_core::release::{ChartInfo, Release};
 use rqchart_core::schema::Reference;
 use rqchart_core::simulate::{self, Scenario, Simulator};
 use serde_json::Value;
@@ -104,7 +104,7 @@ pub fn run(
 
 /// A valid release, to judge values without one.
 fn placeholder(chart: &ChartInfo) -> Release {
-    Release::new("rqlite", "default", chart.clone(), KubeVersion::DEFAULT).expect("both names are DNS labels")
+    Target::default().check(chart).expect("the default target is valid")
 }
 
 /// Reads a scenario for a cluster. Its findings are located in the text; with an error among them there is no scenario.

@@ -23,6 +23,7 @@ pub(crate) use containers::{rqlite_container, runs_start_script};
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::{needed_objects, used_objects};
+use views::ObjectExt as _;
 pub(crate) use views::{list, text};
 
 /// The annotation of a StatefulSet whose values say `paused: true`.
@@ -118,30 +119,30 @@ impl Manifest {
 
     /// Returns the release that the object belongs to, by its label `app.kubernetes.io/instance`.
     pub fn release(&self) -> Option<&str> {
-        self.text("/metadata/labels/app.kubernetes.io~1instance")
+        self.label("app.kubernetes.io/instance")
     }
 
     /// Returns whether it is a StatefulSet that has no pods because of the setting `paused`.
     pub fn is_paused(&self) -> bool {
-        self.object["metadata"]["annotations"][PAUSED] == "true" && self.object["spec"]["replicas"] == 0
+        self.annotation(PAUSED) == Some("true") && self.as_set().replicas() == 0
     }
 
-    /// Returns whether it is the Job that binds the claim of scheduled backups.
+    /// Returns whether it is the Job that binds the PVC of scheduled backups.
     #[doc(hidden)] // for rqchart-live and the program
     pub fn is_binder(&self) -> bool {
-        self.kind == "Job" && self.object["metadata"]["labels"][BINDER_LABEL].is_string()
+        self.kind == "Job" && self.label(BINDER_LABEL).is_some()
     }
 
     /// Returns whether its label says that rqchart has rendered it. Helm overwrites that label.
     #[doc(hidden)] // for rqchart-live
     pub fn is_from_chart(&self) -> bool {
-        self.text("/metadata/labels/app.kubernetes.io~1managed-by") == Some("rqchart")
+        self.label("app.kubernetes.io/managed-by") == Some("rqchart")
     }
 
     /// Returns whether it has the name label that this chart and the official one set by default.
     #[doc(hidden)] // for the program
     pub fn has_rqlite_label(&self) -> bool {
-        self.text("/metadata/labels/app.kubernetes.io~1name") == Some("rqlite")
+        self.label("app.kubernetes.io/name") == Some("rqlite")
     }
 
     /// Returns the string at a JSON pointer.
@@ -155,7 +156,6 @@ impl Manifest {
     }
 }
 
-/// Indexes objects by what identifies them.
 pub(crate) fn by_identity(objects: &[Manifest]) -> HashMap<Identity<'_>, &Manifest> {
     objects.iter().map(|object| (object.identity(None), object)).collect()
 }

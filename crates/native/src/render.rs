@@ -185,7 +185,7 @@ impl Renderer {
         Ok(Rendered { topology: Some(topology), documents, findings })
     }
 
-    /// Renders a topology without judging it: rules are not asked, and findings of patches are ignored.
+    /// Renders a topology without judging it: rules are skipped, and findings of patches are ignored.
     pub(crate) fn render_topology(&self, topology: &Topology) -> Result<Vec<Document>, Error> {
         let mut documents = self.render_templates(topology)?;
         if !topology.patches.is_empty() {

@@ -1,4 +1,4 @@
-//! What must be in a cluster before manifests are applied: Secrets, classes, issuers, buckets and other objects that they use
+//! What must be in a cluster before manifests are applied: Secrets, StorageClasses, issuers, buckets and other objects that they use
 //! but don't contain.
 
 mod store;
@@ -12,7 +12,8 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::Manifest;
-use crate::objects::{list, release_namespace, text};
+use crate::objects::release_namespace;
+use crate::objects::views::{ObjectExt as _, PodView, list, map, text};
 use store::StoreSecret;
 
 /// An object or a bucket that must exist before the manifests are applied.
@@ -151,7 +152,6 @@ pub const ENCRYPTION: &str = "the key that encrypts backups. Keep its file outsi
 #[doc(hidden)] // for `apply`
 pub const FIRST_SQL_VOLUME: &str = "init-sql";
 const FIRST_SQL: &str = "the SQL that a new cluster starts with (initSql)";
-const KEY_VARIABLE: &str = "ENCRYPTION_KEY";
 const RESTORE: &str = "the backup that the cluster starts with";
 
 /// Returns what one of the chart's own volumes is for, and the files that it needs.
@@ -194,11 +194,11 @@ impl Search<'_> {
             self.add(API, Some(api.api_version), api.from, &[]);
         }
         if let Some(pod) = manifest.pod_template() {
-            self.read_pod(manifest, pod);
+            self.read_pod(manifest, PodView(pod));
         }
-        let spec = &manifest.object["spec"];
-        for claim in list(spec, "/volumeClaimTemplates").map(|claim| &claim["spec"]).chain([spec]) {
-            self.add("StorageClass", text(claim, "/storageClassName"), "volumes", &[]);
+        let spec = manifest.spec();
+        for claim in manifest.as_set().claim_templates().chain([manifest.as_claim()]) {
+            self.add("StorageClass", claim.storage_class(), "volumes", &[]);
         }
         match manifest.kind.as_str() {
             "Certificate" => {
@@ -220,7 +220,7 @@ impl Search<'_> {
                 }
             }
             "ConfigMap" => {
-                let files = manifest.object["data"].as_object().into_iter().flatten();
+                let files = map(&manifest.object, "/data").iter();
                 for (name, file) in files.filter(|(name, _)| ["backup.json", "restore.json"].contains(&name.as_str())) {
                     let config: Value = serde_json::from_str(file.as_str().unwrap_or_default()).unwrap_or_default();
                     let purpose = if name == "restore.json" { RESTORE } else { BACKUPS };
@@ -231,19 +231,19 @@ impl Search<'_> {
         }
     }
 
-    fn read_pod(&mut self, manifest: &Manifest, pod: &Value) {
+    fn read_pod(&mut self, manifest: &Manifest, pod: PodView<'_>) {
         let user = format!("{}/{}", manifest.kind, manifest.name);
-        let spec = &pod["spec"];
+        let spec = pod.spec();
         self.add("PriorityClass", text(spec, "/priorityClassName"), &user, &[]);
         self.add("RuntimeClass", text(spec, "/runtimeClassName"), &user, &[]);
-        self.add("ServiceAccount", text(spec, "/serviceAccountName").filter(|name| *name != "default"), &user, &[]);
+        self.add("ServiceAccount", pod.service_account(), &user, &[]);
         for secret in list(spec, "/imagePullSecrets") {
             self.add("Secret", text(secret, "/name"), "the image registry", &[".dockerconfigjson"]);
         }
         if manifest.kind == "CronJob" && !manifest.is_extra() {
-            self.read_backup_job(spec);
+            self.read_backup_job(pod);
         }
-        for volume in list(spec, "/volumes") {
+        for volume in pod.volumes() {
             self.add("PersistentVolumeClaim", text(volume, "/persistentVolumeClaim/claimName"), &user, &[]);
             let (purpose, keys) = volume_use(text(volume, "/name").unwrap_or_default()).unwrap_or((&user, &[]));
             for source in list(volume, "/projected/sources").chain([volume]) {
@@ -251,8 +251,8 @@ impl Search<'_> {
                 self.add_source(&source["configMap"], "ConfigMap", purpose, keys);
             }
         }
-        for container in list(spec, "/initContainers").chain(list(spec, "/containers")) {
-            for variable in list(container, "/env") {
+        for container in pod.init_containers().chain(pod.containers()) {
+            for variable in container.env() {
                 let purpose = variable_use(text(variable, "/name").unwrap_or_default()).unwrap_or(&user);
                 self.add_source(&variable["valueFrom"]["secretKeyRef"], "Secret", purpose, &[]);
                 self.add_source(&variable["valueFrom"]["configMapKeyRef"], "ConfigMap", purpose, &[]);
@@ -260,7 +260,7 @@ impl Search<'_> {
                 let folder = text(variable, "/value").and_then(|value| value.strip_prefix(":s3:"));
                 self.add(BUCKET, folder.and_then(|folder| folder.split('/').next()), BACKUPS, &[]);
             }
-            for source in list(container, "/envFrom") {
+            for source in list(container.json(), "/envFrom") {
                 self.add_source(&source["secretRef"], "Secret", &user, &[]);
                 self.add_source(&source["configMapRef"], "ConfigMap", &user, &[]);
             }
@@ -268,18 +268,15 @@ impl Search<'_> {
     }
 
     /// Adds the encryption key and the Secret of the store. If they share a Secret, the warning about the key matters more.
-    fn read_backup_job(&mut self, pod: &Value) {
-        let uploaders = list(pod, "/containers").filter(|container| container["name"] == "upload");
-        let mut variables = uploaders.flat_map(|container| list(container, "/env"));
-        let key =
-            variables.find(|variable| variable["name"] == KEY_VARIABLE).map(|it| &it["valueFrom"]["secretKeyRef"]);
-        if let Some((name, key)) = key.and_then(|source| text(source, "/name").zip(text(source, "/key"))) {
+    fn read_backup_job(&mut self, pod: PodView<'_>) {
+        let uploader = pod.container("upload");
+        let source = &uploader.variable("ENCRYPTION_KEY")["valueFrom"]["secretKeyRef"];
+        if let Some((name, key)) = text(source, "/name").zip(text(source, "/key")) {
             self.add("Secret", Some(name), ENCRYPTION, &[key]);
             self.extras.entry(name.to_owned()).or_default().encryption_key = Some(key.to_owned());
         }
-        let name =
-            list(pod, "/volumes").find(|it| it["name"] == "remote").and_then(|it| text(it, "/secret/secretName"));
-        if let Some((name, StoreSecret { purpose, required, usual })) = name.zip(StoreSecret::find(pod)) {
+        let name = text(pod.volume("remote"), "/secret/secretName");
+        if let Some((name, StoreSecret { purpose, required, usual })) = name.zip(StoreSecret::find(uploader)) {
             self.add("Secret", Some(name), &purpose, &required.iter().map(String::as_str).collect::<Vec<_>>());
             self.extras.entry(name.to_owned()).or_default().usual_keys = usual;
         }

@@ -10,7 +10,8 @@ use rqchart_core::topology::{Topology, flag_name};
 use serde_json::Value;
 
 use crate::findings::{hide_secrets, locate};
-use crate::objects::{Identity, Manifest, by_identity, list, needed_objects};
+use crate::objects::views::{ContainerView, PodView};
+use crate::objects::{Identity, Manifest, by_identity, needed_objects};
 use crate::values::Merged;
 
 /// A place in a bucket that only one cluster may write to.
@@ -18,7 +19,7 @@ use crate::values::Merged;
 pub(crate) struct Destination {
     /// The store's address. Empty for Amazon's.
     store: String,
-    /// The bucket and the object's name. For scheduled copies, `*` stands for their time.
+    /// The bucket and the object's name. For scheduled backups, `*` stands for their time.
     path: String,
 }
 
@@ -50,7 +51,7 @@ impl Destination {
         (config["timestamp"] != true).then(|| Self::new(field("endpoint").unwrap_or(default_endpoint), path, namespace))
     }
 
-    /// Returns the place of scheduled copies. `variable` returns a variable of the container that uploads them.
+    /// Returns the place of scheduled backups. `variable` returns a variable of the container that uploads them.
     fn from_variables<'v>(variable: impl Fn(&str) -> Option<&'v str>, name: &str, namespace: &str) -> Option<Self> {
         let (remote, folder) = variable("FOLDER")?.trim_start_matches(':').split_once(':')?;
         let path = format!("{folder}/{name}.{namespace}-*");
@@ -76,8 +77,8 @@ pub(crate) fn automatic(manifests: &[Manifest]) -> Vec<AutomaticUpload<'_>> {
     let mut uploads = Vec::new();
     for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
         let Some(pod) = set.pod_template() else { continue };
-        let arguments = list(pod, "/spec/containers").flat_map(|container| list(container, "/args"));
-        let flag = arguments.filter_map(Value::as_str).filter(|argument| flag_name(argument) == "auto-backup").last();
+        let arguments = PodView(pod).containers().flat_map(ContainerView::args);
+        let flag = arguments.filter(|argument| flag_name(argument) == "auto-backup").last();
         let Some(file) = flag.and_then(|flag| flag.rsplit('/').next()) else { continue };
         let config = needed_objects(pod).into_iter().find_map(|(kind, name)| {
             let object = *objects.get(&set.identity(None).neighbor(kind, name))?;
@@ -110,7 +111,7 @@ pub struct Upload {
 impl Upload {
     fn new(destination: Destination, path: &str) -> Self {
         let (effect, hint) = if destination.path.ends_with('*') {
-            ("deletes the copies", "use another folder for each cluster")
+            ("deletes the backups", "use another folder for each cluster")
         } else {
             ("overwrites the only backup", "use another path for each cluster")
         };
@@ -145,8 +146,8 @@ impl Upload {
     pub fn from_manifests(manifests: &[Manifest]) -> Vec<Self> {
         let configs = automatic(manifests).into_iter().filter_map(|upload| upload.config);
         let scheduled = manifests.iter().filter(|manifest| manifest.kind == "CronJob").map(|job| {
-            let container = job.pod_template().map_or(&Value::Null, |pod| &pod["spec"]["containers"][0]);
-            let variable = |name: &str| list(container, "/env").find(|it| it["name"] == name)?["value"].as_str();
+            let container = PodView::template_of(job).containers().next();
+            let variable = |name: &str| container?.variable(name)["value"].as_str();
             let namespace = job.namespace.as_deref().unwrap_or_default();
             (job, variable("NAME").and_then(|name| Destination::from_variables(variable, name, namespace)))
         });

@@ -54,11 +54,11 @@ pub fn client_keys(user: &str) -> Option<[String; 2]> {
 /// Adds the keys that applications read to a Secret of [`secret`].
 #[doc(hidden)] // for the other crates
 pub fn add_client_keys(secret: &mut Value, auth: &Auth, address: Option<&str>) {
-    let of_users = auth.users.iter().flat_map(|user| {
+    let entries = auth.users.iter().flat_map(|user| {
         let texts = [user.username.as_str(), user.password.as_str()];
         client_keys(user.username.as_str()).into_iter().flatten().zip(texts)
     });
-    for (key, text) in of_users.chain(address.map(|address| (ADDRESS_KEY.to_owned(), address))) {
+    for (key, text) in entries.chain(address.map(|address| (ADDRESS_KEY.to_owned(), address))) {
         secret["stringData"][key] = text.into();
     }
 }

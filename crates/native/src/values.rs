@@ -137,7 +137,6 @@ fn merge_layer(merger: &mut Merger<'_, '_>, source: u32, text: &str, layer: Laye
     }
 }
 
-/// Merges the documents of a file.
 fn merge_file(merger: &mut Merger<'_, '_>, source: u32, text: &str, name: &str, bytes: &[u8]) {
     if decode::decode(bytes).is_none() {
         merger.findings.add_located(decode::invalid_utf8(name, bytes));

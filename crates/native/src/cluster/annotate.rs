@@ -3,6 +3,7 @@
 use rqchart_core::diagnostic::pointer;
 use serde_json::{Map, Value};
 
+use crate::objects::views::{ObjectExt as _, ObjectView};
 use crate::{Document, values, yaml_writer};
 
 /// Prefixes of the annotations with which tools find out where an object belongs.
@@ -13,7 +14,7 @@ const OLDER: [&str; 3] = ["config.kubernetes.io/path", "config.kubernetes.io/ind
 /// Returns the annotations that a tool has added to an object for its own use. The tool removes them afterwards.
 pub(super) fn tool_annotations(object: &Value) -> Map<String, Value> {
     let is_internal = |key: &str| TOOLS.iter().any(|prefix| key.starts_with(prefix)) || OLDER.contains(&key);
-    let annotations = object.pointer("/metadata/annotations").and_then(Value::as_object).into_iter().flatten();
+    let annotations = ObjectView(object).annotations().iter();
     annotations.filter(|(key, _)| is_internal(key)).map(|(key, value)| (key.clone(), value.clone())).collect()
 }
 

@@ -17,6 +17,7 @@ use super::resource_list::{Item, NewItem, ResourceList};
 use super::results::{annotation, result};
 use super::stream::duplicate;
 use super::{API_VERSION, Clusters, KIND, RenderedCluster, is_cluster, stream};
+use crate::objects::views::{ObjectExt as _, ObjectView};
 use crate::{Error, Manifest, objects};
 
 /// The annotation that names the cluster of a manifest, as `NAMESPACE/NAME`, if its labels don't.
@@ -174,12 +175,12 @@ fn new_items(list: &ResourceList<'_>, rendered: &[Rendered<'_>], findings: &mut 
 
 /// Returns the cluster that an object was rendered for, as `NAMESPACE/NAME`.
 fn owner(object: &Value) -> Option<String> {
-    if let Some(owner) = object["metadata"]["annotations"][OWNER].as_str() {
+    let object = ObjectView(object);
+    if let Some(owner) = object.annotation(OWNER) {
         return Some(owner.to_owned());
     }
-    let label = |name: &str| objects::text(object, &format!("/metadata/labels/app.kubernetes.io~1{name}"));
-    label("managed-by").filter(|tool| *tool == "rqchart")?;
-    Some(format!("{}/{}", objects::text(object, "/metadata/namespace")?, label("instance")?))
+    object.label("app.kubernetes.io/managed-by").filter(|tool| *tool == "rqchart")?;
+    Some(format!("{}/{}", object.metadata()["namespace"].as_str()?, object.label("app.kubernetes.io/instance")?))
 }
 
 /// Returns whether an object is only a source file, which no tool applies.

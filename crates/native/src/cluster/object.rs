@@ -51,12 +51,10 @@ impl<'t> Envelope<'t> {
         Self(values::document(source, &text.envelope))
     }
 
-    /// Returns `metadata.name`, if it is set.
     pub(super) fn name(&self) -> Option<&str> {
         self.text("/metadata/name")
     }
 
-    /// Returns `metadata.namespace`, if it is set.
     pub(super) fn namespace(&self) -> Option<&str> {
         self.text("/metadata/namespace")
     }
@@ -65,7 +63,6 @@ impl<'t> Envelope<'t> {
         objects::text(self.0.values(), pointer).filter(|text| !text.is_empty())
     }
 
-    /// Returns the findings about the fields.
     pub(super) fn check(&self) -> Vec<Diagnostic> {
         let mut findings = Vec::new();
         let expected = [("apiVersion", API_VERSION), ("kind", KIND)];

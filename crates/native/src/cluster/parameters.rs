@@ -5,6 +5,7 @@ use rqchart_core::schema::{Reference, Setting};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
+use crate::objects::as_text;
 use crate::values::set_value;
 
 /// A parameter of an Application, as `ARGOCD_APP_PARAMETERS` lists it.
@@ -60,11 +61,7 @@ pub fn announce(values: &Value) -> Value {
 
 /// Returns values as Argo CD writes them.
 fn text(value: &Value) -> String {
-    match value {
-        Value::Null => String::new(),
-        Value::String(text) => text.clone(),
-        other => other.to_string(),
-    }
+    if value.is_null() { String::new() } else { as_text(value) }
 }
 
 /// Converts parameters to values, as JSON. Later parameters win. Unknown settings stay, so that validation reports them.

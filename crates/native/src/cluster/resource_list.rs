@@ -6,6 +6,7 @@ use saphyr_parser::{Event, Parser};
 use serde_json::{Value, json};
 
 use crate::objects::documents;
+use crate::objects::views::items;
 use crate::values::{Outline, keep};
 use crate::yaml_writer;
 
@@ -70,7 +71,7 @@ impl<'t> ResourceList<'t> {
         });
         let ranges: Vec<_> =
             entries.iter().flat_map(|entries| &entries.entries).map(|entry| entry.value.clone()).collect();
-        let objects = value["items"].as_array().into_iter().flatten();
+        let objects = items(&value["items"]);
         let items = objects.enumerate().map(|(index, object)| Item {
             object: object.clone(),
             text: item_text(object, ranges.get(index).filter(|_| root.is_some()).cloned()),

@@ -3,6 +3,8 @@
 use rqchart_core::diagnostic::Diagnostic;
 use serde_json::{Map, Value, json};
 
+use crate::objects::views::{ObjectExt as _, ObjectView};
+
 /// Returns a finding as an entry of `results`. `object` is the one that the finding is about.
 pub(super) fn result(finding: &Diagnostic, object: &Value) -> Value {
     let message = match &finding.hint {
@@ -32,9 +34,8 @@ pub(super) fn result(finding: &Diagnostic, object: &Value) -> Value {
 
 /// Returns an annotation with which the tool says where an object was read.
 pub(super) fn annotation<'v>(object: &'v Value, name: &str) -> Option<&'v str> {
-    let annotations = &object["metadata"]["annotations"];
     let prefixes = ["internal.config.kubernetes.io/", "config.kubernetes.io/"];
-    prefixes.iter().find_map(|prefix| annotations[format!("{prefix}{name}")].as_str())
+    prefixes.iter().find_map(|prefix| ObjectView(object).annotation(&format!("{prefix}{name}")))
 }
 
 /// Returns a mapping of the fields that are text.

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::Client;
-use crate::objects::{list, text};
+use crate::objects::views::{ObjectExt as _, text};
 use crate::users::{ADDRESS_KEY, client_keys};
 use crate::{Manifest, yaml_document};
 
@@ -28,11 +28,10 @@ pub struct Application {
 /// Returns how an application connects as a user. `None` if the manifests have no Service for clients.
 pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
     let client = Client::find(manifests)?;
-    let pod = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?.pod_template()?;
-    let volume = |name: &str| list(pod, "/spec/volumes").find(|volume| volume["name"] == name);
+    let pod = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?.as_set().template();
     // The chart's own Secret has no keys for applications.
     let is_rendered = |name: &&str| manifests.iter().any(|it| it.kind == "Secret" && it.name == *name);
-    let users = volume("auth").and_then(|volume| text(volume, "/secret/secretName")).filter(|name| !is_rendered(name));
+    let users = text(pod.volume("auth"), "/secret/secretName").filter(|name| !is_rendered(name));
     let (address, from_secret) = (client.address(), users.zip(client_keys(user)));
     let env: Vec<Value> = match &from_secret {
         Some((secret, [username, password])) => [
@@ -44,8 +43,8 @@ pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
         .into(),
         None => vec![json!({ "name": "RQLITE_URL", "value": address })],
     };
-    let ca_secret = volume("client-tls")
-        .and_then(|volume| text(volume, "/secret/secretName").or(text(volume, "/projected/sources/1/secret/name")));
+    let tls = pod.volume("client-tls");
+    let ca_secret = text(tls, "/secret/secretName").or(text(tls, "/projected/sources/1/secret/name"));
     let fetch_ca = ca_secret.map(|secret| {
         let template = r#"'{{index .data "ca.crt" | base64decode}}'"#;
         let (secret, namespace) = (quoted(secret), quoted(client.namespace));

@@ -11,7 +11,6 @@ pub(crate) struct Change {
     pub new: Range<usize>,
 }
 
-/// Returns the changes between two texts, in their order.
 pub(crate) fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
     let changed = operations(old, new).into_iter().filter(|operation| operation.tag() != DiffTag::Equal);
     changed.map(|operation| Change { old: operation.old_range(), new: operation.new_range() }).collect()

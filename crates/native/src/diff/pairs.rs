@@ -30,9 +30,8 @@ pub(crate) fn pair(documents: &[Document], others: &[Document], by: Match) -> Ve
         }
     };
     assign(true);
-    match by {
-        Match::ByName => {}
-        Match::ByNameOrOrder => assign(false),
+    if by == Match::ByNameOrOrder {
+        assign(false);
     }
     partners
 }

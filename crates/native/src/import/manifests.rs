@@ -26,7 +26,8 @@ use serde_json::Value;
 
 use super::shapes::{START_OVER, Shape};
 use super::{comment, comment_list};
-use crate::objects::{list, release_namespace};
+use crate::objects::release_namespace;
+use crate::objects::views::{PodView, list};
 use crate::render::rendered_release::RenderedRelease;
 use crate::{Manifest, Target, plan, yaml_document};
 
@@ -77,9 +78,9 @@ pub fn convert(objects: &[Manifest], release: Option<&str>) -> Result<Imported, 
         set.kind == "StatefulSet" && own(set).is_some() || foreign::runs_rqlite(set) && !foreign::is_readers(set)
     };
     let sets = plain.iter().filter(is_voters);
-    let is_meant = |set: &&Manifest| release.is_none_or(|name| name == set.name || Some(name) == set.release());
+    let is_requested = |set: &&Manifest| release.is_none_or(|name| name == set.name || Some(name) == set.release());
     let names = sets.clone().map(|set| set.name.as_str()).collect::<Vec<_>>().join(", ");
-    let voters = match sets.filter(is_meant).collect::<Vec<_>>()[..] {
+    let voters = match sets.filter(is_requested).collect::<Vec<_>>()[..] {
         [voters] => voters,
         [] if names.is_empty() => return Err(Findings::from(vec![no_cluster(objects)])),
         _ => return Err(error(format!("there are these rqlite clusters: {names}"), "name one of them")),
@@ -97,8 +98,8 @@ fn no_cluster(objects: &[Manifest]) -> Diagnostic {
         return shape.error();
     }
     let has_image = |object: &&Manifest| {
-        let pod = object.pod_template().unwrap_or(&object.object);
-        list(pod, "/spec/containers").any(|container| container["image"].as_str().is_some_and(is_rqlite_image))
+        let pod = PodView(object.pod_template().unwrap_or(&object.object));
+        pod.containers().any(|container| is_rqlite_image(container.image()))
     };
     let error = |message: String| Diagnostic::error(Code::InvalidValue, "", message);
     match objects.iter().find(has_image) {
@@ -115,8 +116,8 @@ fn no_cluster(objects: &[Manifest]) -> Diagnostic {
 /// Returns those objects of a namespace that belong to a StatefulSet or a Deployment that this chart hasn't rendered.
 #[doc(hidden)] // for the program
 pub fn select(objects: &[Manifest], name: &str) -> Vec<Manifest> {
-    let is_meant = |set: &&Manifest| foreign::runs_rqlite(set) && (set.name == name || set.release() == Some(name));
-    let sets: Vec<_> = objects.iter().filter(is_meant).collect();
+    let is_requested = |set: &&Manifest| foreign::runs_rqlite(set) && (set.name == name || set.release() == Some(name));
+    let sets: Vec<_> = objects.iter().filter(is_requested).collect();
     let belongs = |object: &Manifest| sets.iter().any(|set| *set == object || foreign::related(object, set));
     let services: Vec<_> = objects.iter().filter(|it| it.kind == "Service" && belongs(it)).collect();
     let leads_there = |ingress: &Manifest| {

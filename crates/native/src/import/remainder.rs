@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use super::irrelevant;
 use super::loss::{Harm, Loss};
-use crate::objects::list;
+use crate::objects::views::items;
 
 /// Mappings whose fields are listed one by one, and lists whose entries are. Any other value is listed as a whole.
 const SPLIT: [&str; 12] = [
@@ -61,11 +61,11 @@ fn remainder(place: &[&str], old: &Value, new: &Value) -> Option<Value> {
             Some(map.iter().filter_map(field).collect::<Map<_, _>>()).filter(|rest| !rest.is_empty()).map(Value::Object)
         }
         Value::Array(entries) if !entries.is_empty() => {
-            let equal: HashSet<_> = list(new, "").map(Value::to_string).collect();
+            let equal: HashSet<_> = items(new).map(Value::to_string).collect();
             let lost = |entry: &Value| {
                 let place = [place, &[name(entry)]].concat();
                 let is_kept = equal.contains(&entry.to_string())
-                    || list(new, "").take(MAX_COMPARED).any(|other| remainder(&place, entry, other).is_none());
+                    || items(new).take(MAX_COMPARED).any(|other| remainder(&place, entry, other).is_none());
                 if is_kept { None } else { remainder(&place, entry, &Value::Null) }
             };
             Some(entries.iter().filter_map(lost).collect::<Vec<_>>()).filter(|rest| !rest.is_empty()).map(Value::Array)

@@ -7,7 +7,8 @@ use rqchart_core::rqlited::{Flag, Kind};
 use rqchart_core::topology::flag_name;
 use serde_json::Value;
 
-use super::{as_text, list, rqlite_container, text};
+use super::as_text;
+use super::views::{ContainerView, PodView, StatefulSetView, items, text};
 use crate::Manifest;
 use variables::Variables;
 
@@ -36,15 +37,16 @@ pub(crate) struct CommandLine {
 impl CommandLine {
     /// Reads the container of a workload that runs rqlite. `objects` may have its ConfigMaps.
     pub(crate) fn read(workload: &Value, objects: &[Manifest]) -> Self {
-        let (container, mut line) = (rqlite_container(workload), Self::default());
+        let (workload, mut line) = (StatefulSetView(workload), Self::default());
+        let container = workload.rqlite_container();
         let mut variables = Variables::read(container, objects, &mut line.gaps);
-        let entries = list(container, "/command").chain(list(container, "/args")).take(MAX_WORDS);
+        let [command, args] = ["command", "args"].map(|key| items(&container.json()[key]));
+        let (has_command, entries) = (command.len() > 0, command.chain(args).take(MAX_WORDS));
         let mut words: Vec<_> = entries.map(|word| variables.expand_for_kubelet(&as_text(word))).collect();
-        let has_command = list(container, "/command").next().is_some();
         if !has_command && words.first().is_none_or(|word| word == "run" || word.starts_with('-')) {
             words.insert(0, ENTRYPOINT.to_owned());
         }
-        let commands = match find_script(&words, &workload["spec"]["template"]["spec"], container, objects) {
+        let commands = match find_script(&words, workload.template(), container, objects) {
             Some((text, arguments)) => script::run(text, arguments, &mut variables, &mut line.gaps),
             None => vec![words.clone()],
         };
@@ -64,7 +66,8 @@ impl CommandLine {
             line.gaps.push(format!("the script starts rqlited in {} places, whose flags are all taken", line.starts));
         }
         if let Some(folder) = line.folder.as_mut().filter(|folder| !folder.starts_with('/')) {
-            *folder = format!("{}/{folder}", text(container, "/workingDir").unwrap_or_default().trim_end_matches('/'));
+            *folder =
+                format!("{}/{folder}", text(container.json(), "/workingDir").unwrap_or_default().trim_end_matches('/'));
         }
         line.gaps.dedup();
         line
@@ -107,8 +110,8 @@ impl CommandLine {
 /// Returns the script that a command runs, with its arguments from `$0` on. It follows `sh -c`, or is a file of a ConfigMap.
 fn find_script<'a>(
     words: &'a [String],
-    pod: &Value,
-    container: &Value,
+    pod: PodView<'_>,
+    container: ContainerView<'_>,
     objects: &'a [Manifest],
 ) -> Option<(&'a str, &'a [String])> {
     let is_shell = ["sh", "ash", "bash", "dash"].contains(&file_name(&words[0]));
@@ -119,10 +122,9 @@ fn find_script<'a>(
     let file = |mount: &Value| {
         let (path, sub_path) = (text(mount, "/mountPath")?.trim_end_matches('/'), text(mount, "/subPath"));
         let key = sub_path.filter(|_| words[at] == path).or_else(|| words[at].strip_prefix(path)?.strip_prefix('/'))?;
-        let volume = list(pod, "/volumes").find(|volume| volume["name"] == mount["name"])?;
-        variables::config_map(objects, &volume["configMap"])?[key].as_str()
+        variables::config_map(objects, &pod.volume(text(mount, "/name")?)["configMap"])?[key].as_str()
     };
-    Some((list(container, "/volumeMounts").find_map(file)?, &words[at..]))
+    Some((container.mounts().find_map(file)?, &words[at..]))
 }
 
 fn file_name(path: &str) -> &str {
@@ -143,7 +145,7 @@ pub(crate) fn joined<'a>(words: impl IntoIterator<Item = &'a str>) -> Vec<String
 
 /// Returns the value of the last flag with a name. One without a value is true.
 pub(crate) fn value<'a>(flags: &'a [String], name: &str) -> Option<&'a str> {
-    let flag = flags.iter().rfind(|flag| rqchart_core::topology::flag_name(flag) == name)?;
+    let flag = flags.iter().rfind(|flag| flag_name(flag) == name)?;
     Some(flag.split_once('=').map_or("true", |(_, value)| value))
 }
 

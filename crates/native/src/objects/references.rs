@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::text;
+use super::views::PodView;
 
 /// Fields of pods that name another object: the field, the key of the name in it, and the kind.
 const REFERENCES: &[(&str, &str, &str)] = &[
@@ -30,8 +31,7 @@ pub(crate) fn used_objects(pod: &Value) -> Vec<(&'static str, &str)> {
 fn references(pod: &Value, with_optional: bool) -> Vec<(&'static str, &str)> {
     let mut references = Vec::new();
     collect_references("", &pod["spec"], with_optional, &mut references);
-    let account = text(pod, "/spec/serviceAccountName").filter(|name| *name != "default");
-    references.extend(account.map(|name| ("ServiceAccount", name)));
+    references.extend(PodView(pod).service_account().map(|name| ("ServiceAccount", name)));
     references.extend(text(pod, "/spec/subdomain").map(|name| ("Service", name)));
     references
 }

@@ -1,13 +1,14 @@
-//! Completes the Job that binds the claim of scheduled backups.
+//! Completes the Job that binds the PersistentVolumeClaim (PVC) of scheduled backups.
 //!
-//! Most storage classes bind a claim only when a pod uses it, and Helm and Argo CD wait for that. The pod decides the volume's zone,
+//! Most StorageClasses bind a PVC only when a pod uses it, and Helm and Argo CD wait for that. The pod decides the volume's zone,
 //! and must pass the same policies as a backup. So it is made from the CronJob's pod, after the patches.
 
 use rqchart_core::topology::checksum;
 use serde_json::{Value, json};
 
 use super::patch;
-use crate::objects::{BINDER_LABEL, list};
+use crate::objects::BINDER_LABEL;
+use crate::objects::views::{ObjectExt as _, PodView};
 use crate::{Document, objects, yaml_writer};
 
 const TEMPLATE: &str = "templates/job-backup-bind.yaml";
@@ -23,26 +24,25 @@ pub(super) fn complete(documents: &mut Vec<Document>) {
         let document = documents.iter().find(|document| document.template == template)?;
         objects::parse(std::slice::from_ref(document)).ok()?.pop()
     };
-    let pod = parse(CRON_JOB).and_then(|cron_job| idle_pod(cron_job.pod_template()?));
+    let pod = parse(CRON_JOB).and_then(|cron_job| idle_pod(PodView::template_of(&cron_job)));
     match parse(TEMPLATE).zip(pod).and_then(|(job, pod)| with_pod(job.object, &job.name, pod)) {
         Some(job) => documents[at].text = yaml_writer::document(&job),
         None => _ = documents.remove(at),
     }
 }
 
-/// Returns a pod that only mounts the volume, and ends.
-fn idle_pod(backup: &Value) -> Option<Value> {
-    let is_volume = |entry: &&Value| entry["name"] == VOLUME;
-    let volume = list(backup, "/spec/volumes").find(is_volume).filter(|it| it["persistentVolumeClaim"].is_object())?;
-    let original = list(backup, "/spec/containers").find(|container| container["name"] == "backup")?;
-    let mount = list(original, "/volumeMounts").find(is_volume)?;
+/// Returns a pod that only mounts the volume, and exits.
+fn idle_pod(backup: PodView<'_>) -> Option<Value> {
+    let volume = Some(backup.volume(VOLUME)).filter(|it| it["persistentVolumeClaim"].is_object())?;
+    let original = backup.container("backup");
+    let mount = original.mounts().find(|mount| mount["name"] == VOLUME)?;
     let mut container = json!({ "name": "backup", "command": ["sh", "-c", "exit"], "volumeMounts": [mount] });
     for field in ["image", "imagePullPolicy", "resources", "securityContext"] {
-        if let Some(value) = original.get(field) {
+        if let Some(value) = original.json().get(field) {
             container[field] = value.clone();
         }
     }
-    let mut pod = backup.clone();
+    let mut pod = backup.json().clone();
     pod["spec"].as_object_mut()?.retain(|field, _| field != "initContainers" && field != "subdomain");
     (pod["spec"]["containers"], pod["spec"]["volumes"]) = (json!([container]), json!([volume]));
     Some(pod)

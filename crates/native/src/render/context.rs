@@ -199,7 +199,7 @@ fn service_account<'a>(topology: &'a Topology, metadata: &MetadataBuilder<'a>) -
     pod.create_service_account.then_some(ServiceAccount { meta, automount_token: pod.automount_token })
 }
 
-/// Adds the labels that the claims select, so that they bind to this volume. PersistentVolumes belong to no namespace.
+/// Adds the labels that the PVCs select, so that they bind to this volume. PersistentVolumes belong to no namespace.
 fn local_volume<'a>(
     volume: &'a topology::LocalVolume,
     topology: &'a Topology,

@@ -5,21 +5,31 @@
 
 use std::io;
 
-use tera::{Error, Kwargs, State, TeraResult, Value};
+use tera::{Error, Kwargs, State, Tera, TeraResult, Value};
 
 use crate::yaml_writer::{has_children, write_block, write_scalar, write_text};
 
 /// The largest `indent=` that a template can use, in columns.
 const MAX_INDENT: u64 = 1000;
 
+/// Returns an engine that writes values only through the filter `yaml`.
+pub(super) fn engine() -> Tera {
+    let mut engine = Tera::new();
+    engine.autoescape_on([""]); // every template's name ends with ""
+    engine.set_escape_fn(refuse_unfiltered);
+    engine.register_filter("yaml", yaml);
+    engine.register_filter("safe", refuse_safe);
+    engine
+}
+
 /// The engine's escape function: always fails, because the text did not go through the filter `yaml`.
-pub(super) fn refuse_unfiltered(_: &str, _: &mut dyn io::Write) -> io::Result<()> {
+fn refuse_unfiltered(_: &str, _: &mut dyn io::Write) -> io::Result<()> {
     // Without the text, which may be a password.
     Err(io::Error::other("a value is written without the filter `yaml`"))
 }
 
 /// Replaces Tera's filter `safe`, which would write text unescaped.
-pub(super) fn refuse_safe(_: &Value, _: Kwargs, _: &State) -> TeraResult<Value> {
+fn refuse_safe(_: &Value, _: Kwargs, _: &State) -> TeraResult<Value> {
     Err(Error::message("`safe` would write the value unescaped: use `yaml`"))
 }
 
@@ -28,7 +38,7 @@ pub(super) fn refuse_safe(_: &Value, _: Kwargs, _: &State) -> TeraResult<Value> 
 /// A map or list starts on a new line. With `lead=false` its first entry stands where the expression is:
 /// `{{ list | yaml(indent=8, lead=false) }}`.
 #[expect(clippy::needless_pass_by_value, reason = "the engine defines the signature")]
-pub(super) fn yaml(value: &Value, kwargs: Kwargs, _: &State) -> TeraResult<Value> {
+fn yaml(value: &Value, kwargs: Kwargs, _: &State) -> TeraResult<Value> {
     let indent = match kwargs.get::<u64>("indent")? {
         Some(indent) if indent > MAX_INDENT => {
             return Err(Error::message(format!("indent must be at most {MAX_INDENT}")));
@@ -57,11 +67,7 @@ mod tests {
     use super::*;
 
     fn filtered(value: &serde_json::Value, arguments: &str) -> Result<String, tera::Error> {
-        let mut engine = tera::Tera::new();
-        engine.autoescape_on([""]);
-        engine.set_escape_fn(refuse_unfiltered);
-        engine.register_filter("yaml", yaml);
-        engine.register_filter("safe", refuse_safe);
+        let mut engine = engine();
         engine.add_raw_template("t", &format!("{{{{ v {arguments} }}}}"))?;
         let context = tera::Context::from_serialize(&serde_json::json!({ "v": value }))?;
         engine.render("t", &context)

@@ -24,7 +24,6 @@ struct PatchError {
     message: String,
 }
 
-/// Applies all patches in their order.
 pub(crate) fn apply(documents: &mut [Document], topology: &Topology) -> Vec<Finding> {
     let mut manifests = match objects::parse(documents) {
         Ok(manifests) => manifests,
@@ -63,10 +62,12 @@ fn apply_all(manifests: &mut Vec<Manifest>, topology: &Topology) -> bool {
             return false;
         }
     }
-    let changes = manifests.iter().zip(&patched).filter(|(_, patched)| !patched.path.is_empty());
+    let mut changes = manifests.iter().zip(&patched).filter(|(_, patched)| !patched.path.is_empty());
     let Some(any_patch) = topology.patches.first() else { return true };
-    let is_right = |before: &Value, after: &Value| identity::check(before, after, any_patch, "", topology).is_empty();
-    if !changes.into_iter().all(|(before, after)| is_right(&before.object, &after.object)) {
+    let is_valid = |(before, after): (&Manifest, &Manifest)| {
+        identity::check(&before.object, &after.object, any_patch, "", topology).is_empty()
+    };
+    if !changes.all(is_valid) {
         return false;
     }
     *manifests = patched;
@@ -109,7 +110,6 @@ pub(super) fn overlay(object: &mut Value, patch: &Value) -> Option<()> {
     merge::merge(object.as_object_mut()?, patch.as_object()?, "").ok()
 }
 
-/// Returns whether a patch applies to this object.
 fn matches(manifest: &Manifest, patch: &Patch) -> bool {
     manifest.kind == patch.kind.as_str() && patch.name.as_ref().is_none_or(|name| name.as_str() == manifest.name)
 }

@@ -52,11 +52,7 @@ pub(super) struct Templates {
 
 impl Templates {
     pub(super) fn parse(chart: &Chart) -> Result<Self, Error> {
-        let mut engine = Tera::new();
-        engine.autoescape_on([""]); // every template's name ends with ""
-        engine.set_escape_fn(filter::refuse_unfiltered);
-        engine.register_filter("yaml", filter::yaml);
-        engine.register_filter("safe", filter::refuse_safe);
+        let mut engine = filter::engine();
         if !chart.is_built_in() {
             engine.add_raw_templates(chart.templates()).map_err(|error| {
                 let for_helm = is_for_helm(chart).then(|| Error::Template { reason: FOR_HELM.to_owned() });

@@ -2,9 +2,8 @@
 
 use rqchart_core::plan::quoted;
 use rqchart_core::rclone::{Backend, SECRET_FOLDER};
-use serde_json::Value;
 
-use crate::objects::{list, text};
+use crate::objects::views::{ContainerView, text};
 
 /// The credentials that a store most often gets, if it has several kinds.
 const USUAL: [&str; 7] =
@@ -24,13 +23,12 @@ pub(super) struct StoreSecret {
 
 impl StoreSecret {
     /// Reads the options in the container that uploads.
-    pub(super) fn find(pod: &Value) -> Option<Self> {
-        let container = list(pod, "/containers").find(|container| container["name"] == "upload")?;
+    pub(super) fn find(container: ContainerView<'_>) -> Option<Self> {
         let option = |variable| {
             let name = text(variable, "/name")?.strip_prefix("RCLONE_CONFIG_STORE_")?;
             Some((name.to_ascii_lowercase(), text(variable, "/value").unwrap_or_default()))
         };
-        let options: Vec<_> = list(container, "/env").filter_map(option).collect();
+        let options: Vec<_> = container.env().filter_map(option).collect();
         let is_set = |option: &str| options.iter().any(|(name, _)| name == option);
         let kind = options.iter().find(|(name, _)| name == "type")?.1;
         let backend = Backend::find(kind);
@@ -40,7 +38,8 @@ impl StoreSecret {
         let login = USUAL.into_iter().find(|option| !has_login && secrets.contains(option));
         let id = (login == Some("secret_access_key") && !is_set("access_key_id")).then_some("access_key_id");
         // The variables of `extraEnvFrom` can set options, too.
-        let (certain, likely) = if container["envFrom"].is_null() { (missing, vec![]) } else { (vec![], missing) };
+        let (certain, likely) =
+            if container.json()["envFrom"].is_null() { (missing, vec![]) } else { (vec![], missing) };
         let files = options.iter().filter_map(|(_, value)| value.strip_prefix(SECRET_FOLDER)?.strip_prefix('/'));
         let examples = if secrets.is_empty() { String::new() } else { format!(", such as {}", secrets.join(", ")) };
         Some(Self {

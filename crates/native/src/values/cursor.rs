@@ -21,7 +21,6 @@ impl<'a> Cursor<'a> {
         self.rest
     }
 
-    /// Returns the next character, without reading it.
     pub(super) fn peek(&self) -> Option<char> {
         self.rest.chars().next()
     }

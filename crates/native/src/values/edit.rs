@@ -161,7 +161,6 @@ fn read_expected<'t>(name: &str, text: &'t str, expected: &Value, finding_count:
     read(name, text).ok().filter(is_expected)
 }
 
-/// Returns the values that the edited text must have.
 fn expected_values(old: &Value, keys: &[String], value: Option<&Value>) -> Result<Value, Refusal> {
     let mut values = old.clone();
     match value {

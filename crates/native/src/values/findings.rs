@@ -20,12 +20,10 @@ pub(super) struct ParseError {
 }
 
 impl ParseError {
-    /// Makes an error about the value at a JSON pointer.
     pub(super) fn new(code: Code, pointer: &str, message: impl Into<String>, span: SourceSpan) -> Self {
         Self { diagnostic: Box::new(Diagnostic::error(code, pointer, message)), span }
     }
 
-    /// Adds what to write instead.
     pub(super) fn with_hint(mut self, hint: impl Into<String>) -> Self {
         self.diagnostic.hint = Some(hint.into());
         self
@@ -56,7 +54,6 @@ impl Findings {
         self.add(*error.diagnostic, error.span);
     }
 
-    /// Adds a finding that already has its location.
     pub(super) fn add_located(&mut self, diagnostic: Diagnostic) {
         self.0.push((diagnostic, None));
     }

@@ -12,7 +12,6 @@ use super::source::SourceSpan;
 use super::text::abridge;
 use super::yaml::syntax_error::too_many_values;
 
-/// Whether a text is one JSON value.
 pub(super) fn is_valid(text: &str) -> bool {
     let mut values = Deserializer::from_str(text).into_iter::<IgnoredAny>();
     values.next().is_some_and(|value| value.is_ok()) && values.next().is_none()

@@ -30,7 +30,6 @@ impl Merged<'_> {
         self.values
     }
 
-    /// Copies the texts that it borrows.
     pub(crate) fn into_owned(self) -> Merged<'static> {
         let Self { values, diagnostics, root, sources } = self;
         Merged { values, diagnostics, root, sources: sources.into_iter().map(Source::into_owned).collect() }

@@ -52,7 +52,6 @@ pub(super) struct Assignment {
     pub value: Node,
 }
 
-/// Returns the JSON pointer of a path.
 pub(super) fn path_pointer(path: &[PathPart]) -> String {
     path.iter().fold(String::new(), |parent, part| match &part.key {
         PathKey::Name(name) => pointer(&parent, name),

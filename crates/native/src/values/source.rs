@@ -64,7 +64,6 @@ impl<'a> Source<'a> {
         start..start + self.text[start..start_of(number)].trim_end_matches(['\r', '\n']).len()
     }
 
-    /// Returns the location of a span of this source.
     pub(super) fn location(&self, span: SourceSpan) -> Location {
         let line = &self.text[self.line_range(span.line as usize)];
         // Many findings may be about one long line: in ASCII text its characters needn't be counted each time.

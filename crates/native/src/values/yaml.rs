@@ -1,7 +1,7 @@
 //! YAML text → values with their spans.
 //!
 //! The parser (`saphyr-parser`) reports events, and [`Builder`] makes nodes of them. Collections that are still open are on
-//! a stack of at most [`MAX_DEPTH`], so deeply nested text can't overflow the program's own stack.
+//! a stack of at most [`MAX_DEPTH`], so deeply nested text can't overflow the call stack.
 
 pub(super) mod brackets;
 mod characters;

@@ -1,18 +1,15 @@
 //! What the reader of manifests needs from the reader of values: types of scalars, and findings with a line.
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Location};
-use saphyr_parser::{ScanError, Tag};
+use saphyr_parser::ScanError;
 use serde_json::{Number, Value};
 
 use super::findings::ParseError;
 use super::scalar;
 use super::source::{Source, SourceSpan, saturating_u32};
-use super::yaml::{brackets, syntax_error, tag};
+use super::yaml::{brackets, syntax_error};
 
-/// Returns the name of a tag that YAML itself defines: `int` for `!!int`.
-pub(crate) fn core_tag(tag: &Tag) -> Option<&str> {
-    tag::core_name(tag)
-}
+pub(crate) use super::yaml::tag::core_name as core_tag;
 
 /// Reads a plain scalar as kubectl does. `None` for a number that JSON cannot hold.
 pub(crate) fn kubectl_value(text: &str) -> Option<Value> {
@@ -49,7 +46,6 @@ impl<'a> ManifestFile<'a> {
         self.0.location(SourceSpan { source: 0, line: saturating_u32(line), column: 1, length: u32::MAX })
     }
 
-    /// Returns a finding about a whole line.
     pub(crate) fn finding(&self, line: usize, message: String) -> Box<Diagnostic> {
         Box::new(Diagnostic::error(Code::InvalidManifest, "", message).with_location(self.line(line)))
     }

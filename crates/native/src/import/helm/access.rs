@@ -6,18 +6,19 @@ use serde_json::{Value, json};
 
 use super::draft::{Content, Draft};
 use crate::import::loss::Harm;
+use crate::objects::views::items;
 
 /// The user whose permissions everyone has.
 const EVERYONE: &str = "*";
 
 pub(super) fn users(draft: &mut Draft<'_>) {
     let (mut users, mut anonymous) = (Vec::new(), json!([]));
-    for (at, user) in draft.get("config.users").as_array().into_iter().flatten().enumerate() {
+    for (at, user) in items(&draft.get("config.users")).enumerate() {
         let permissions = user.get("perms").cloned().unwrap_or_else(|| json!([]));
         if user["username"] == EVERYONE {
             anonymous = permissions;
         } else {
-            draft.add_origin(format!("/auth/users/{}", users.len()), format!("/config/users/{at}"));
+            draft.origins.push((format!("/auth/users/{}", users.len()), format!("/config/users/{at}")));
             let (username, password) = (&user["username"], &user["password"]);
             users.push(json!({ "username": username, "password": password, "permissions": permissions }));
         }

@@ -8,7 +8,6 @@ use super::keys::{self, KEYS, Key, Rule};
 /// Keys that charts of any kind may get. `helm get values` writes the second as a headline.
 const IGNORED: [&str; 2] = ["global", "USER-SUPPLIED VALUES"];
 
-/// Returns all mistakes.
 pub(super) fn check(values: &Value) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     check_group(values, "", "", &mut findings);

@@ -7,6 +7,7 @@ use rqchart_core::schema::Reference;
 use serde_json::{Map, Value, json};
 
 use crate::import::loss::{HIDDEN, Harm, Loss};
+use crate::objects::list;
 
 /// The official chart's defaults, by the paths of their keys.
 pub(super) type Defaults = BTreeMap<&'static str, Value>;
@@ -24,7 +25,7 @@ pub(super) struct Draft<'a> {
     read: Vec<String>,
     defaults: &'a Defaults,
     /// Whether `old` is what `readonly` overrides, which goes to `readers`.
-    for_readers: bool,
+    pub(super) for_readers: bool,
     pub(super) new: Map<String, Value>,
     /// Settings for the time when the old release no longer needs them, such as host names.
     pub(super) later: Map<String, Value>,
@@ -90,7 +91,6 @@ impl<'a> Draft<'a> {
         self.user_value(path).or_else(|| self.defaults.get(path)).cloned().unwrap_or_default()
     }
 
-    /// Returns the value that the user has set.
     pub(super) fn user_value(&self, path: &str) -> Option<&Value> {
         self.old.pointer(&to_pointer(path))
     }
@@ -104,10 +104,6 @@ impl<'a> Draft<'a> {
         self.read.contains(&self.old_pointer(path))
     }
 
-    pub(super) fn is_for_readers(&self) -> bool {
-        self.for_readers
-    }
-
     pub(super) fn is_true(&mut self, path: &str) -> bool {
         self.get(path) == true
     }
@@ -119,23 +115,25 @@ impl<'a> Draft<'a> {
 
     /// Sets a value that comes from an old key. Both are paths such as `storage.size`.
     pub(super) fn set(&mut self, path: &str, old: &str, value: Value) {
-        let path = if self.for_readers { reader_setting(path) } else { Some(path.to_owned()) };
-        match path {
-            Some(path) => {
-                self.origins.push((to_pointer(&path), self.old_pointer(old)));
-                insert(&mut self.new, &path, value);
-            }
+        match self.place(path, old) {
+            Some(path) => insert(&mut self.new, &path, value),
             None => self.leave_out(Harm::Operation, old, "readers share this setting with the other pods"),
         }
     }
 
     /// Sets a value for the time when the old release no longer needs it.
     pub(super) fn set_later(&mut self, path: &str, old: &str, value: Value) {
-        let Some(path) = (if self.for_readers { reader_setting(path) } else { Some(path.to_owned()) }) else {
-            return self.leave_out(Harm::Operation, old, "see extraObjects for an Ingress of the readers");
-        };
+        match self.place(path, old) {
+            Some(path) => insert(&mut self.later, &path, value),
+            None => self.leave_out(Harm::Operation, old, "see extraObjects for an Ingress of the readers"),
+        }
+    }
+
+    /// Returns the setting to write, and notes its origin. `None` if readers can't override it.
+    fn place(&mut self, path: &str, old: &str) -> Option<String> {
+        let path = if self.for_readers { reader_setting(path)? } else { path.to_owned() };
         self.origins.push((to_pointer(&path), self.old_pointer(old)));
-        insert(&mut self.later, &path, value);
+        Some(path)
     }
 
     /// Copies a key to the setting with the same meaning.
@@ -143,7 +141,6 @@ impl<'a> Draft<'a> {
         self.copy_to(&counterpart(old).unwrap_or_default(), old);
     }
 
-    /// Copies a key to a setting.
     pub(super) fn copy_to(&mut self, path: &str, old: &str) {
         let value = self.get(old);
         self.set(path, old, value);
@@ -176,11 +173,6 @@ impl<'a> Draft<'a> {
         format!("{}{}", if self.for_readers { "/readonly" } else { "" }, to_pointer(path))
     }
 
-    /// Remembers where a part of the new values comes from. Both are JSON pointers.
-    pub(super) fn add_origin(&mut self, new: String, old: String) {
-        self.origins.push((new, old));
-    }
-
     /// Returns the name of a new Secret. Each release needs its own.
     pub(super) fn secret_name(&self, ending: &str) -> String {
         format!("{}-{ending}", self.release)
@@ -193,7 +185,7 @@ impl<'a> Draft<'a> {
 
 /// Returns the JSON pointers of all secrets in old values, whatever their type is.
 pub(super) fn secret_pointers(values: &Value) -> Vec<String> {
-    let users = values.pointer("/config/users").and_then(Value::as_array).map_or(0, Vec::len);
+    let users = list(values, "/config/users").len();
     let passwords = (0..users).map(|at| format!("/config/users/{at}/password"));
     let others = ["backup/storage/accessKeyId", "backup/storage/secretAccessKey", "tls/client/key", "tls/node/key"];
     let others = others.iter().map(|path| format!("/config/{path}")).chain(["/extraFiles".to_owned()]);

@@ -143,12 +143,10 @@ pub(super) const KEYS: &[Key] = &[
     key("config.backup.autoRestore.continueOnFailure", "false", Part),
 ];
 
-/// Returns a key by its path.
 pub(super) fn find(path: &str) -> Option<&'static Key> {
     KEYS.iter().find(|key| key.path == path)
 }
 
-/// Returns the defaults of all keys.
 pub(super) fn defaults() -> &'static Defaults {
     static DEFAULTS: OnceLock<Defaults> = OnceLock::new();
     let parse = |key: &Key| (key.path, serde_json::from_str(key.default).expect("a test reads all defaults"));

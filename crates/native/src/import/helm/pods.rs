@@ -8,7 +8,9 @@ use crate::import::flags::{self, NewRelease};
 use crate::import::loss::Harm;
 use crate::import::versions::{self, keeps_tag};
 use crate::import::{irrelevant, rename_data_volume};
+use crate::objects::as_text;
 use crate::objects::command_line::{CommandLine, ENTRYPOINT};
+use crate::objects::views::{entries, items};
 
 /// Where pods have `extraFiles`.
 const FILES: &str = "/config/extra";
@@ -75,7 +77,7 @@ pub(super) fn variables(draft: &mut Draft<'_>) {
     let mut variables = draft.get("extraEnv").as_array().cloned().unwrap_or_default();
     let is_for_entrypoint =
         |variable: &Value| irrelevant::contains(&["variable", variable["name"].as_str().unwrap_or_default()]);
-    if !draft.is_for_readers() {
+    if !draft.for_readers {
         variables.retain(|variable| !is_for_entrypoint(variable));
     }
     if !variables.is_empty() {
@@ -86,7 +88,7 @@ pub(super) fn variables(draft: &mut Draft<'_>) {
 /// The official chart passes the list on to Kubernetes, where each entry is `name: …`.
 pub(super) fn pull_secrets(draft: &mut Draft<'_>) {
     let secrets = draft.get("image.pullSecrets");
-    let names = secrets.as_array().into_iter().flatten().map(|secret| secret.get("name").unwrap_or(secret).clone());
+    let names = items(&secrets).map(|secret| secret.get("name").unwrap_or(secret).clone());
     draft.set("image.pullSecrets", "image.pullSecrets", names.collect());
 }
 
@@ -191,8 +193,7 @@ pub(super) fn arguments(draft: &mut Draft<'_>) {
 
 pub(super) fn files(draft: &mut Draft<'_>) {
     let files = draft.get("extraFiles");
-    let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    let files = files.as_object().into_iter().flatten().map(|(name, value)| (name.clone(), text(value))).collect();
+    let files = entries(&files).iter().map(|(name, value)| (name.clone(), as_text(value))).collect();
     let name = draft.secret_name("files");
     let volume = json!([{ "name": "extra-files", "secret": { "secretName": name } }]);
     draft.add_secret(name, "the files of extraFiles", Content::Texts(files));

@@ -20,21 +20,16 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>, arguments: &[String]) 
     if flag("auth").is_some() {
         draft.set("auth.existingSecret", secret("auth"));
     }
-    for (side, prefix) in [("client", "http"), ("node", "node")]
-        .into_iter()
-        .filter(|(_, prefix)| flag(&format!("{prefix}-cert")).is_some())
-    {
+    let sides = [("client", "http"), ("node", "node")].into_iter();
+    for (side, prefix) in sides.filter(|(_, prefix)| flag(&format!("{prefix}-cert")).is_some()) {
         read_certificate(draft, source, side);
         draft.set(&format!("tls.{side}.mutual"), flag(&format!("{prefix}-verify-client")).is_some());
         draft.set(&format!("tls.{side}.commonName"), flag(&format!("{prefix}-verify-common-name")));
     }
     draft.set("tls.node.serverName", flag("node-verify-server-name").filter(|_| flag("node-cert").is_some()));
     if let Some(paths) = flag("extensions-path") {
-        let extensions = paths
-            .split(',')
-            .enumerate()
-            .map(|(index, path)| mounted_extension(source, index, path).unwrap_or_else(|| extension(path)));
-        draft.set("rqlite.extensions", extensions.collect::<Value>());
+        let read = |(index, path)| mounted_extension(source, index, path).unwrap_or_else(|| extension(path));
+        draft.set("rqlite.extensions", paths.split(',').enumerate().map(read).collect::<Value>());
     }
     for (name, setting, volume) in
         [("otlp-ca-cert", "caSecretName", "otlp-ca"), ("otlp-cert", "secretName", "otlp-tls")]
@@ -91,10 +86,8 @@ fn read_cdc(draft: &mut Draft, source: Source<'_>) {
         ("minBackoff", "transmit_min_backoff"),
         ("maxBackoff", "transmit_max_backoff"),
     ] {
-        draft.set(
-            &format!("cdc.{setting}"),
-            file[key].as_u64().map(|nanos| super::monitoring::duration(nanos / 1_000_000)),
-        );
+        let duration = file[key].as_u64().map(|nanos| super::monitoring::duration(nanos / 1_000_000));
+        draft.set(&format!("cdc.{setting}"), duration);
     }
     draft.set("cdc.retryPolicy", (file["transmit_retry_policy"] == 1).then_some("exponential"));
     draft.set("cdc.endpointSecret.name", secret("cdc-endpoint")["secretName"].clone());

@@ -2,8 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::draft::{Draft, Source, filled, named};
-use crate::objects::list;
+use super::draft::{Draft, Source, filled};
+use crate::Manifest;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 
 pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
     let (upload, restore) = (source.file("-backup", "backup.json"), source.file("-backup", "restore.json"));
@@ -14,7 +15,7 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
     read_place(draft, source, "backup.automatic", &upload, "backup");
     read_place(draft, source, "restore", &restore, "restore");
     if let Some(job) = source.find("CronJob", "-backup") {
-        read_job(draft, source, &job.object["spec"]);
+        read_job(draft, source, job);
     }
 }
 
@@ -27,54 +28,47 @@ fn read_place(draft: &mut Draft, source: Source<'_>, group: &str, file: &Value, 
         draft.set(&format!("{group}.{setting}"), filled(&store[key]));
     }
     draft.copy(&group, store, "bucket path region name dir");
-    read_keys(draft, &group, &source.container()["env"], &format!("RQCHART_{}_", purpose.to_uppercase()));
+    read_keys(draft, &group, source.container(), &format!("RQCHART_{}_", purpose.to_uppercase()));
     if let Some((_, key)) = store["credentials_path"].as_str().and_then(|path| path.rsplit_once('/')) {
         let name = &source.volume(&format!("{purpose}-key"))["secret"]["secretName"];
         draft.set(&format!("{group}.credentialsSecret"), json!({ "name": name, "key": key }));
     }
 }
 
-fn read_keys(draft: &mut Draft, group: &str, variables: &Value, prefix: &str) {
+fn read_keys(draft: &mut Draft, group: &str, container: ContainerView<'_>, prefix: &str) {
     let [id, key] = ["ACCESS_KEY_ID", "SECRET_ACCESS_KEY"]
-        .map(|name| &named(variables, &format!("{prefix}{name}"))["valueFrom"]["secretKeyRef"]);
+        .map(|name| &container.variable(&format!("{prefix}{name}"))["valueFrom"]["secretKeyRef"]);
     if id.is_object() {
         let secret = json!({ "name": id["name"], "accessKeyIdKey": id["key"], "secretAccessKeyKey": key["key"] });
         draft.set(&format!("{group}.credentialsSecret"), secret);
     }
 }
 
-fn read_job(draft: &mut Draft, source: Source<'_>, spec: &Value) {
+fn read_job(draft: &mut Draft, source: Source<'_>, job: &Manifest) {
     const GROUP: &str = "backup.scheduled";
-    let (job, pod) = (&spec["jobTemplate"]["spec"], &spec["jobTemplate"]["spec"]["template"]["spec"]);
-    let copier = list(pod, "/initContainers").chain(list(pod, "/containers")).next().unwrap_or(&Value::Null);
-    let variable = |container: &Value, name: &str| named(&container["env"], name)["value"].as_str().map(str::to_owned);
-    draft.copy(
-        GROUP,
-        spec,
-        "schedule timeZone suspend startingDeadlineSeconds successfulJobsHistoryLimit failedJobsHistoryLimit",
-    );
-    draft.copy(GROUP, job, "activeDeadlineSeconds");
+    let pod = PodView::template_of(job);
+    let copier = pod.init_containers().chain(pod.containers()).next().unwrap_or(ContainerView(&Value::Null));
+    let variable =
+        |container: ContainerView<'_>, name: &str| container.variable(name)["value"].as_str().map(str::to_owned);
+    draft.copy(GROUP, job.spec(), "schedule timeZone suspend startingDeadlineSeconds");
+    draft.copy(GROUP, job.spec(), "successfulJobsHistoryLimit failedJobsHistoryLimit");
+    draft.copy(GROUP, &job.spec()["jobTemplate"]["spec"], "activeDeadlineSeconds");
     draft.set("backup.scheduled.keep", variable(copier, "KEEP").and_then(|keep| keep.parse::<u64>().ok()));
-    draft.set_whole("backup.scheduled.resources", &copier["resources"]);
+    draft.set_whole("backup.scheduled.resources", &copier.json()["resources"]);
     if let Some(claim) = source.find("PersistentVolumeClaim", "-backup").map(|claim| &claim.object["spec"]) {
         draft.copy("backup.scheduled.volume", claim, "storageClassName accessModes");
         draft.set("backup.scheduled.volume.size", claim["resources"]["requests"]["storage"].clone());
     } else {
-        draft.set(
-            "backup.scheduled.volume.existingClaim",
-            named(&pod["volumes"], "backups")["persistentVolumeClaim"]["claimName"].clone(),
-        );
+        let claim = &pod.volume("backups")["persistentVolumeClaim"]["claimName"];
+        draft.set("backup.scheduled.volume.existingClaim", claim.clone());
     }
-    let uploader = named(&pod["containers"], "upload");
+    let uploader = pod.container("upload");
     let Some(place) = variable(uploader, "FOLDER") else { return };
-    let key = &named(&uploader["env"], "ENCRYPTION_KEY")["valueFrom"]["secretKeyRef"];
-    draft.copy(
-        "backup.scheduled.encryption",
-        &json!({ "secretName": key["name"], "key": key["key"] }),
-        "secretName key",
-    );
+    let key = &uploader.variable("ENCRYPTION_KEY")["valueFrom"]["secretKeyRef"];
+    let encryption = json!({ "secretName": key["name"], "key": key["key"] });
+    draft.copy("backup.scheduled.encryption", &encryption, "secretName key");
     if let Some(path) = place.strip_prefix("store:") {
-        return read_remote(draft, uploader, path, named(&pod["volumes"], "remote"));
+        return read_remote(draft, uploader, path, pod.volume("remote"));
     }
     let place = place.trim_start_matches(":s3:");
     let (bucket, folder) = place.split_once('/').map_or((place, None), |(bucket, folder)| (bucket, Some(folder)));
@@ -86,12 +80,12 @@ fn read_job(draft: &mut Draft, source: Source<'_>, spec: &Value) {
         "forcePathStyle": variable(uploader, "RCLONE_S3_FORCE_PATH_STYLE").is_some_and(|text| text == "true"),
     });
     draft.copy("backup.scheduled.s3", &store, "bucket folder region endpoint forcePathStyle");
-    read_keys(draft, "backup.scheduled.s3", &uploader["env"], "RCLONE_S3_");
+    read_keys(draft, "backup.scheduled.s3", uploader, "RCLONE_S3_");
     draft.set_image("backup.scheduled.s3.image", uploader);
 }
 
-fn read_remote(draft: &mut Draft, uploader: &Value, path: &str, volume: &Value) {
-    let options = list(uploader, "/env").filter_map(|variable| {
+fn read_remote(draft: &mut Draft, uploader: ContainerView<'_>, path: &str, volume: &Value) {
+    let options = uploader.env().filter_map(|variable| {
         let name = variable["name"].as_str()?.strip_prefix("RCLONE_CONFIG_STORE_")?;
         Some((name.to_ascii_lowercase(), variable["value"].as_str().unwrap_or_default().replace("$$", "$").into()))
     });

@@ -5,7 +5,7 @@ use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
 
 use crate::image::Image;
-use crate::objects::list;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, entries};
 use crate::{Manifest, Manifests, Target};
 
 /// How often errors are removed from a proposal before it is given up.
@@ -49,23 +49,20 @@ impl Draft {
         self.set(path, with_nulls(value, defaults));
     }
 
-    pub(super) fn set_image(&mut self, group: &str, container: &Value) {
-        let Image { repository, tag, digest } = Image::parse(container["image"].as_str().unwrap_or_default());
+    pub(super) fn set_image(&mut self, group: &str, container: ContainerView<'_>) {
+        let Image { repository, tag, digest } = Image::parse(container.image());
         let (registry, repository) = repository.split_once('/').unwrap_or(("docker.io", repository));
-        let image = json!({ "registry": registry, "repository": repository, "tag": tag, "digest": digest, "pullPolicy": container["imagePullPolicy"] });
+        let image = json!({ "registry": registry, "repository": repository, "tag": tag, "digest": digest, "pullPolicy": container.json()["imagePullPolicy"] });
         self.copy(group, &image, "registry repository tag digest pullPolicy");
     }
 
     /// Sets the labels and annotations of a group to those of an object that `common` lacks.
     pub(super) fn set_metadata(&mut self, group: &str, object: &Manifest, common: &Manifest) {
-        for key in ["labels", "annotations"]
-            .into_iter()
-            .filter(|key| Reference::built_in().find(&format!("{group}.{key}")).is_ok())
-        {
-            self.set(
-                &format!("{group}.{key}"),
-                without(&object.object["metadata"][key], &common.object["metadata"][key]),
-            );
+        for key in ["labels", "annotations"] {
+            let path = format!("{group}.{key}");
+            if Reference::built_in().find(&path).is_ok() {
+                self.set(&path, without(&object.metadata()[key], &common.metadata()[key]));
+            }
         }
     }
 
@@ -129,15 +126,15 @@ fn with_nulls(value: &Value, defaults: &Value) -> Value {
     let mut value = if value.is_null() { json!({}) } else { value.clone() };
     if let Some((map, defaults)) = value.as_object_mut().zip(defaults.as_object()) {
         for (key, default) in defaults.iter().filter(|(_, default)| !default.is_null()) {
-            let given = map.get(key).unwrap_or(&Value::Null);
+            let actual = map.get(key).unwrap_or(&Value::Null);
             let complete = match default {
                 Value::Object(_)
-                    if given.is_object() || ["requests", "limits", "capabilities"].contains(&key.as_str()) =>
+                    if actual.is_object() || ["requests", "limits", "capabilities"].contains(&key.as_str()) =>
                 {
-                    with_nulls(given, default)
+                    with_nulls(actual, default)
                 }
-                Value::Array(_) if given.is_null() => json!([]),
-                _ => given.clone(),
+                Value::Array(_) if actual.is_null() => json!([]),
+                _ => actual.clone(),
             };
             map.insert(key.clone(), complete);
         }
@@ -147,29 +144,12 @@ fn with_nulls(value: &Value, defaults: &Value) -> Value {
 
 /// Returns the entries of a mapping that another one doesn't have with the same value.
 pub(super) fn without(map: &Value, other: &Value) -> Value {
-    entries(map)
-        .filter(|(key, value)| other[key] != **value)
-        .map(|(key, value)| (key.clone(), value.clone()))
-        .collect::<Map<_, _>>()
-        .into()
+    except(map, |key| other[key] == map[key])
 }
 
-/// Returns a mapping without some keys.
 pub(super) fn except(map: &Value, is_left_out: impl Fn(&str) -> bool) -> Value {
-    entries(map)
-        .filter(|(key, _)| !is_left_out(key))
-        .map(|(key, value)| (key.clone(), value.clone()))
-        .collect::<Map<_, _>>()
-        .into()
-}
-
-pub(super) fn entries(map: &Value) -> impl Iterator<Item = (&String, &Value)> {
-    map.as_object().into_iter().flatten()
-}
-
-/// Returns the entry of a list that has this name, or null.
-pub(super) fn named<'a>(entries: &'a Value, name: &str) -> &'a Value {
-    list(entries, "").find(|entry| entry["name"] == name).unwrap_or(&Value::Null)
+    let kept = entries(map).iter().filter(|(key, _)| !is_left_out(key));
+    kept.map(|(key, value)| (key.clone(), value.clone())).collect()
 }
 
 /// Returns a text, or null if it is empty.
@@ -190,16 +170,16 @@ impl<'a> Source<'a> {
         self.objects.iter().find(|it| it.kind == kind && it.name.strip_prefix(&self.voters.name) == Some(ending))
     }
 
-    pub(super) fn pod(&self) -> &'a Value {
-        &self.voters.object["spec"]["template"]["spec"]
+    pub(super) fn pod(&self) -> PodView<'a> {
+        self.voters.as_set().template()
     }
 
-    pub(super) fn container(&self) -> &'a Value {
-        crate::objects::rqlite_container(&self.voters.object)
+    pub(super) fn container(&self) -> ContainerView<'a> {
+        self.voters.as_set().rqlite_container()
     }
 
     pub(super) fn volume(&self, name: &str) -> &'a Value {
-        named(&self.pod()["volumes"], name)
+        self.pod().volume(name)
     }
 
     /// Returns a JSON file of a ConfigMap, or null.

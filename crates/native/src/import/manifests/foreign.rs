@@ -19,9 +19,10 @@ use crate::image::Image;
 use crate::import::flags::{self, NewRelease};
 use crate::import::loss::{self, Harm, Loss};
 use crate::import::{irrelevant, versions};
-use crate::objects::{list, rqlite_container, used_objects};
+use crate::objects::used_objects;
+use crate::objects::views::ObjectExt as _;
 use crate::{Manifest, Target};
-use cluster::{Cluster, Pool};
+use cluster::{OldCluster, Pool};
 pub(super) use cluster::{is_readers, related, runs_rqlite};
 
 /// `read` are the objects as they were read, and `plain` the same without what a server has added.
@@ -32,7 +33,7 @@ pub(super) fn convert(
     namespace: &str,
 ) -> Result<Imported, Findings> {
     let name = if [Some(voters.name.as_str()), voters.release()].contains(&Some("rqdb")) { "rqdb2" } else { "rqdb" };
-    let (old, target, mut draft) = (Cluster::new(read, plain, voters), Target::new(name, namespace), Draft::new());
+    let (old, target, mut draft) = (OldCluster::new(read, plain, voters), Target::new(name, namespace), Draft::new());
     read_set(&mut draft, &old.voters);
     read_metadata(&mut draft, &old);
     draft.set("readers.replicas", old.readers.as_ref().map(|readers| readers.replicas));
@@ -72,24 +73,23 @@ fn shared_objects(draft: &Draft) -> Option<String> {
 }
 
 fn read_set(draft: &mut Draft, pool: &Pool) {
-    let (spec, container) = (&pool.set.object["spec"], rqlite_container(&pool.set.object));
+    let set = pool.set.as_set();
+    let (spec, container) = (set.spec(), set.rqlite_container());
     draft.set("replicas", pool.replicas);
-    draft.set("formation", (spec["podManagementPolicy"] == "Parallel").then_some("parallel"));
+    draft.set("formation", (!set.is_ordered()).then_some("parallel"));
     pods::read_common(draft, &pool.set, &pool.disk.claim);
     pool.disk.read(draft);
     draft.set("storage.retention", spec["persistentVolumeClaimRetentionPolicy"].clone());
     draft.set("updateStrategy.type", spec["updateStrategy"]["type"].clone());
     draft.copy("", spec, "minReadySeconds revisionHistoryLimit");
     // rqlited may need the default time for its last snapshot.
-    let grace = spec["template"]["spec"]["terminationGracePeriodSeconds"].as_i64();
-    draft.set(
-        "terminationGracePeriodSeconds",
-        grace.filter(|it| *it > Values::default().termination_grace_period_seconds.get()),
-    );
+    let grace = set.template().spec()["terminationGracePeriodSeconds"].as_i64();
+    let default = Values::default().termination_grace_period_seconds.get();
+    draft.set("terminationGracePeriodSeconds", grace.filter(|seconds| *seconds > default));
     // Without them, the chart's requests are better than none.
     super::draft::remove(&mut draft.0, "/resources/requests");
-    draft.copy("resources", &container["resources"], "requests");
-    let image = Image::parse(container["image"].as_str().unwrap_or_default());
+    draft.copy("resources", &container.json()["resources"], "requests");
+    let image = Image::parse(container.image());
     let first = image.repository.split('/').next().unwrap_or_default();
     if !first.contains(['.', ':']) && first != "localhost" {
         draft.copy("image", &json!({ "registry": "docker.io", "repository": image.repository }), "registry repository");
@@ -98,22 +98,20 @@ fn read_set(draft: &mut Draft, pool: &Pool) {
         draft.0["image"] = except(&draft.0["image"], |key| key == "tag" || key == "digest");
     }
     let is_for_old_pods = |name: &str| irrelevant::contains(&["variable", name]) || name.starts_with("RQLITE_");
-    let variables =
-        list(container, "/env").filter(|variable| !is_for_old_pods(variable["name"].as_str().unwrap_or_default()));
+    let variables = container.env().filter(|variable| !is_for_old_pods(variable["name"].as_str().unwrap_or_default()));
     draft.set("extraEnv", variables.cloned().collect::<Value>());
-    draft.set("extraEnvFrom", container["envFrom"].clone());
+    draft.set("extraEnvFrom", container.json()["envFrom"].clone());
 }
 
 /// Carries over the labels and annotations that other tools read. A label that an old Service may select would send its clients to
 /// the empty new pods.
-fn read_metadata(draft: &mut Draft, old: &Cluster) {
-    let (set, claim) = (&old.voters.set.object, &old.voters.disk.claim["metadata"]);
-    let pod = &set["spec"]["template"]["metadata"];
+fn read_metadata(draft: &mut Draft, old: &OldCluster) {
+    let (set, claim) = (old.voters.set.as_set(), &old.voters.disk.claim["metadata"]);
+    let pod = set.template().metadata();
     let is_note = |root: &str, group: &str, key: &str| irrelevant::contains(&[root, "metadata", group, key]);
-    let is_own =
-        |key: &str| key.starts_with("app.kubernetes.io/") || set["spec"]["selector"]["matchLabels"][key].is_string();
+    let is_own = |key: &str| key.starts_with("app.kubernetes.io/") || set.selector().match_labels().contains_key(key);
     let is_selected =
-        |key: &str| old.others.iter().any(|it| it.kind == "Service" && it.object["spec"]["selector"][key].is_string());
+        |key: &str| old.others.iter().any(|it| it.kind == "Service" && it.spec()["selector"][key].is_string());
     let stays_old = |key: &str| !key.contains('/') || is_own(key) || is_selected(key) || is_note("pod", "labels", key);
     draft.set("podLabels", except(&pod["labels"], stays_old));
     draft.set("podAnnotations", except(&pod["annotations"], |key| is_note("pod", "annotations", key)));

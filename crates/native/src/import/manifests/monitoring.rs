@@ -4,9 +4,9 @@ use rqchart_core::schema::{Reference, Setting};
 use rqchart_core::settings::Duration;
 use serde_json::{Value, json};
 
-use super::draft::{Draft, Source, named};
+use super::draft::{Draft, Source};
 use crate::import::flags::quantity;
-use crate::objects::list;
+use crate::objects::views::{ObjectExt as _, items, list};
 
 /// The alerts whose expression ends with a threshold.
 const THRESHOLDS: [(&str, &str); 6] = [
@@ -20,15 +20,12 @@ const THRESHOLDS: [(&str, &str); 6] = [
 
 pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
     if source.find("ConfigMap", "-metrics").is_some() {
-        let (exporter, annotations) = (
-            named(&source.pod()["containers"], "metrics"),
-            &source.voters.object["spec"]["template"]["metadata"]["annotations"],
-        );
+        let exporter = source.pod().container("metrics");
         draft.set("metrics.exporter.enabled", true);
         draft.set_image("metrics.exporter.image", exporter);
-        draft.set("metrics.exporter.port", exporter["ports"][0]["containerPort"].clone());
-        draft.set_whole("metrics.exporter.resources", &exporter["resources"]);
-        if annotations["prometheus.io/param_target"].is_string() {
+        draft.set("metrics.exporter.port", exporter.json()["ports"][0]["containerPort"].clone());
+        draft.set_whole("metrics.exporter.resources", &exporter.json()["resources"]);
+        if source.pod().annotation("prometheus.io/param_target").is_some() {
             draft.set("metrics.exporter.scrapeAnnotations", true);
             for key in ["scrape", "port", "path", "param_module", "param_target"] {
                 super::draft::remove(&mut draft.0, &format!("/podAnnotations/prometheus.io~1{key}"));
@@ -39,7 +36,7 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
         let object = source.find(kind, ending)?;
         draft.set(&format!("{group}.enabled"), true);
         draft.set_metadata(group, object, source.voters);
-        Some(&object.object["spec"])
+        Some(object.spec())
     };
     find("ConfigMap", "-dashboard", "metrics.dashboard");
     let (monitor, alerts) =
@@ -59,13 +56,11 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
 fn read_alerts(draft: &mut Draft, source: Source<'_>, rules: &Value) {
     let names = Reference::built_in().find("metrics.alerts.disabled").ok().and_then(|setting| setting.child("0"));
     let names: Vec<_> = names.iter().flat_map(Setting::options).map(|(name, _)| name).collect();
-    let own: Vec<_> = list(rules, "").take_while(|rule| names.iter().any(|name| rule["alert"] == *name)).collect();
+    let own: Vec<_> = items(rules).take_while(|rule| names.iter().any(|name| rule["alert"] == *name)).collect();
     let expression = |name: &str| own.iter().find(|rule| rule["alert"] == name).and_then(|rule| rule["expr"].as_str());
-    draft.set(
-        "metrics.alerts.disabled",
-        names.iter().copied().filter(|name| expression(name).is_none()).collect::<Value>(),
-    );
-    draft.set("metrics.alerts.extraRules", list(rules, "").skip(own.len()).cloned().collect::<Value>());
+    let disabled = names.iter().copied().filter(|name| expression(name).is_none());
+    draft.set("metrics.alerts.disabled", disabled.collect::<Value>());
+    draft.set("metrics.alerts.extraRules", items(rules).skip(own.len()).cloned().collect::<Value>());
     for (name, setting) in THRESHOLDS {
         let Some((_, limit)) = expression(name).and_then(|text| text.rsplit_once("> ")) else { continue };
         let value = if setting == "walSize" { quantity(limit) } else { limit.parse::<i64>().ok().into() };

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::draft::{Draft, Source, entries};
+use super::draft::{Draft, Source};
 use crate::Manifest;
-use crate::objects::list;
+use crate::objects::views::{ObjectExt as _, list};
 
 const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 
@@ -12,11 +12,10 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
     let services = || {
         source.objects.iter().filter(|object| object.kind == "Service" && object.release() == source.voters.release())
     };
-    let selects = |service: &Manifest, set: &Manifest| {
-        service.object["spec"]["selector"] == set.object["spec"]["selector"]["matchLabels"]
-    };
-    if let Some(headless) = services().find(|service| source.voters.text("/spec/serviceName") == Some(&service.name)) {
-        draft.set("services.headless", headless.object["spec"].clone());
+    let selects =
+        |service: &Manifest, set: &Manifest| service.spec()["selector"] == set.spec()["selector"]["matchLabels"];
+    if let Some(headless) = services().find(|service| source.voters.as_set().service_name() == Some(&service.name)) {
+        draft.set("services.headless", headless.spec().clone());
         draft.set("services.headless.name", headless.name.as_str());
         draft.set_metadata("services.headless", headless, source.voters);
     }
@@ -29,19 +28,17 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
             None => draft.set(&format!("{group}.enabled"), false),
         }
     }
-    let of_pod = |ordinal: u32| {
-        source.find("Service", &format!("-{ordinal}")).filter(|it| it.object["spec"]["selector"][POD_NAME].is_string())
+    let pod_service = |ordinal: u32| {
+        source.find("Service", &format!("-{ordinal}")).filter(|it| it.spec()["selector"][POD_NAME].is_string())
     };
-    if let Some(first) = of_pod(0) {
+    if let Some(first) = pod_service(0) {
         read_service(draft, source, "services.perPod", first);
         draft.set("services.perPod.enabled", true);
-        draft.set("services.perPod.publishNotReadyAddresses", first.object["spec"]["publishNotReadyAddresses"] == true);
-        draft.set("services.perPod.firstNodePort", first.object["spec"]["ports"][0]["nodePort"].clone());
-        let second = of_pod(1).map_or(&first.object, |second| &second.object);
-        for (key, text) in entries(&first.object["metadata"]["annotations"]) {
-            if let Some((one, other)) =
-                text.as_str().zip(second["metadata"]["annotations"][key].as_str()).filter(|(one, other)| one != other)
-            {
+        draft.set("services.perPod.publishNotReadyAddresses", first.spec()["publishNotReadyAddresses"] == true);
+        draft.set("services.perPod.firstNodePort", first.spec()["ports"][0]["nodePort"].clone());
+        let second = pod_service(1).unwrap_or(first);
+        for (key, text) in first.annotations() {
+            if let Some((one, other)) = text.as_str().zip(second.annotation(key)).filter(|(one, other)| one != other) {
                 draft.0["services"]["perPod"]["annotations"][key] = with_ordinal(one, other).into();
             }
         }
@@ -54,7 +51,7 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
 }
 
 fn read_service(draft: &mut Draft, source: Source<'_>, group: &str, service: &Manifest) {
-    let (spec, port) = (&service.object["spec"], &service.object["spec"]["ports"][0]);
+    let (spec, port) = (service.spec(), &service.spec()["ports"][0]);
     let mut settings = spec.clone();
     settings["name"] = service.name.as_str().into();
     settings["sessionAffinityTimeoutSeconds"] = spec["sessionAffinityConfig"]["clientIP"]["timeoutSeconds"].clone();
@@ -77,7 +74,7 @@ fn with_ordinal(first: &str, second: &str) -> String {
 
 fn read_routes(draft: &mut Draft, source: Source<'_>) {
     if let Some(ingress) = source.find("Ingress", "") {
-        let spec = &ingress.object["spec"];
+        let spec = ingress.spec();
         draft.set("ingress.className", spec["ingressClassName"].clone());
         draft.copy("ingress", spec, "tls");
         let hosts = list(spec, "/rules").map(|rule| json!({ "host": rule["host"], "paths": rule["http"]["paths"] }));
@@ -86,7 +83,7 @@ fn read_routes(draft: &mut Draft, source: Source<'_>) {
     }
     for (kind, group) in [("HTTPRoute", "gateway.httpRoute"), ("TLSRoute", "gateway.tlsRoute")] {
         let Some(route) = source.find(kind, "") else { continue };
-        draft.copy(group, &route.object["spec"], "parentRefs hostnames");
+        draft.copy(group, route.spec(), "parentRefs hostnames");
         draft.set_metadata(group, route, source.voters);
         if kind == "HTTPRoute" {
             let paths = list(&route.object, "/spec/rules/0/matches")
@@ -98,7 +95,7 @@ fn read_routes(draft: &mut Draft, source: Source<'_>) {
 
 /// The chart's own rules come first in each list.
 fn read_policy(draft: &mut Draft, source: Source<'_>, policy: &Manifest) {
-    let spec = &policy.object["spec"];
+    let spec = policy.spec();
     let rest = |pointer: &str, own: usize| list(spec, pointer).skip(own).cloned().collect::<Value>();
     let has_exporter = source.find("ConfigMap", "-metrics").is_some();
     draft.set_metadata("networkPolicy", policy, source.voters);
@@ -110,15 +107,11 @@ fn read_policy(draft: &mut Draft, source: Source<'_>, policy: &Manifest) {
     }
     let second = &spec["egress"][1];
     let ports = |protocol: &str| {
-        list(second, "/ports")
-            .filter(|port| port["protocol"] == protocol)
-            .map(|port| port["port"].clone())
-            .collect::<Value>()
+        let ports = list(second, "/ports").filter(|port| port["protocol"] == protocol);
+        ports.map(|port| port["port"].clone()).collect::<Value>()
     };
     let is_dns = second["to"].is_null() && second["ports"][0]["protocol"] == "UDP" && ports("UDP") == ports("TCP");
     let dns_ports = if is_dns { ports("UDP") } else { json!([]) };
-    draft.set(
-        "networkPolicy.egress",
-        json!({ "allowAll": false, "dnsPorts": dns_ports, "rules": rest("/egress", 1 + usize::from(is_dns)) }),
-    );
+    let rules = rest("/egress", 1 + usize::from(is_dns));
+    draft.set("networkPolicy.egress", json!({ "allowAll": false, "dnsPorts": dns_ports, "rules": rules }));
 }

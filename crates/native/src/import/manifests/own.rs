@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::draft::{Draft, Source, except};
 use super::{Imported, access, backups, monitoring, network, patches, pause, pods, shorten};
-use crate::objects::{list, rqlite_container};
+use crate::objects::views::{ObjectExt as _, items};
 use crate::render::cluster_env::ClusterEnv;
 use crate::{Manifest, Target, plan};
 
@@ -29,8 +29,8 @@ pub(super) fn convert(
     env: &ClusterEnv<'_>,
     namespace: &str,
 ) -> Result<Imported, Findings> {
-    let selector = &voters.object["spec"]["selector"]["matchLabels"];
-    let target = Target::new(selector["app.kubernetes.io/instance"].as_str().unwrap_or(&voters.name), namespace);
+    let instance = voters.as_set().selector().match_labels().get("app.kubernetes.io/instance");
+    let target = Target::new(instance.and_then(Value::as_str).unwrap_or(&voters.name), namespace);
     let is_alone = plain
         .iter()
         .filter(|object| object.kind == "StatefulSet" && plan::scripts_of(object).is_some())
@@ -42,7 +42,7 @@ pub(super) fn convert(
             && !object.is_binder()
             && (object.release() == voters.release() || is_alone && !plan::is_live(voters_in(read, voters)))
     };
-    let (read, plain): (Vec<_>, Vec<_>) =
+    let (mut read, plain): (Vec<_>, Vec<_>) =
         (read.iter().filter(belongs).cloned().collect(), plain.iter().filter(belongs).cloned().collect());
     let source = Source { objects: &plain, voters };
     let (mut draft, base) = propose(source, env, &target)?;
@@ -50,15 +50,9 @@ pub(super) fn convert(
     add_extras(&mut draft, source, &base, !plan::is_live(voters_in(&read, voters)));
     let rendered = draft.render_valid(&target)?.objects();
     // Without its Secret of users, the release has the same pods.
-    let users = source
-        .find("Secret", "-auth")
-        .or(voters.object.pointer("/spec/template/metadata/annotations/rqchart~1auth-checksum").map(|_| voters));
-    let read: Vec<_> = read
-        .into_iter()
-        .filter(|it| {
-            users.is_none() || it.kind != "Secret" || Some(&*it.name) != draft.0["auth"]["existingSecret"].as_str()
-        })
-        .collect();
+    let has_users =
+        source.find("Secret", "-auth").is_some() || source.pod().annotation("rqchart/auth-checksum").is_some();
+    read.retain(|it| !has_users || it.kind != "Secret" || draft.0["auth"]["existingSecret"] != it.name);
     if plan::was_applied(voters_in(&read, voters)) {
         // The server's defaults are among the values so far. A plan knows which fields were applied.
         let before = plan::differences(&read, &rendered);
@@ -71,7 +65,7 @@ pub(super) fn convert(
     }
     patches::add(&mut draft, &read, &target)?;
     let differences = plan::differences(&read, &draft.render(&target)?.objects()).iter().flat_map(describe).collect();
-    let about_users = users.map(|_| {
+    let about_users = has_users.then(|| {
         let name = format!("{}-auth", voters.name);
         format!(
             "The passwords stay in Secret/{name}, and the annotation rqchart/auth-checksum keeps the pods from restarting. So that no tool \
@@ -88,15 +82,15 @@ fn voters_in<'a>(objects: &'a [Manifest], voters: &'a Manifest) -> &'a Manifest 
 
 /// Returns the typed settings, and what they render.
 fn propose(source: Source<'_>, env: &ClusterEnv<'_>, target: &Target) -> Result<(Draft, Vec<Manifest>), Findings> {
-    let arguments: Vec<_> = list(source.container(), "/args").filter_map(Value::as_str).map(str::to_owned).collect();
+    let arguments: Vec<_> = source.container().args().map(str::to_owned).collect();
     // Settings render their flags in a fixed order. From the first flag that is out of order on, all are extraArgs.
     let mut typed = arguments.len().min(MAX_TYPED_FLAGS);
     loop {
         let mut draft = read_settings(source, env, &arguments[..typed]);
         let base = draft.render_valid(target)?.objects();
-        let rendered = &rqlite_container(&voters_in(&base, source.voters).object)["args"];
-        let same = list(rendered, "").zip(&arguments).take_while(|(one, other)| one == other).count();
-        if same == list(rendered, "").count() || same >= typed {
+        let rendered: Vec<_> = voters_in(&base, source.voters).as_set().rqlite_container().args().collect();
+        let same = rendered.iter().zip(&arguments).take_while(|(one, other)| one == other).count();
+        if same == rendered.len() || same >= typed {
             draft.set("extraArgs", &arguments[same..]);
             return Ok((draft, base));
         }
@@ -107,29 +101,25 @@ fn propose(source: Source<'_>, env: &ClusterEnv<'_>, target: &Target) -> Result<
 fn read_init_sql(draft: &mut Draft, source: Source<'_>) {
     let volume = source.volume("init-sql");
     let (config_map, secret) = (&volume["configMap"], &volume["secret"]);
-    draft.set(
-        "initSql.text",
-        source.find("ConfigMap", "-scripts").map(|files| files.object["data"]["init.sql"].clone()),
-    );
+    let scripts = source.find("ConfigMap", "-scripts");
+    draft.set("initSql.text", scripts.map(|files| files.object["data"]["init.sql"].clone()));
     draft.set("initSql.configMapName", config_map["name"].clone());
     draft.set("initSql.secretName", secret["secretName"].clone());
     draft.set("initSql.key", config_map["items"][0]["key"].as_str().or(secret["items"][0]["key"].as_str()));
 }
 
 fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String]) -> Draft {
-    let (mut draft, voters) = (Draft::new(), &source.voters.object);
-    draft.copy("", &voters["spec"], "replicas");
+    let (mut draft, voters) = (Draft::new(), source.voters.as_set());
+    draft.copy("", voters.spec(), "replicas");
     draft.set("maxVoters", env.max_voters);
-    draft.set("formation", (voters["spec"]["podManagementPolicy"] == "Parallel").then_some("parallel"));
+    draft.set("formation", (!voters.is_ordered()).then_some("parallel"));
     draft.set("membership.prune", source.find("Deployment", "-prune").is_some());
-    draft.set(
-        "membership.recovery",
-        env.recovery.as_ref().map(|it| json!({ "survivor": it.survivor, "attempt": it.attempt })),
-    );
-    draft.set("nameOverride", voters["spec"]["selector"]["matchLabels"]["app.kubernetes.io/name"].clone());
+    let recovery = env.recovery.as_ref().map(|it| json!({ "survivor": it.survivor, "attempt": it.attempt }));
+    draft.set("membership.recovery", recovery);
+    draft.set("nameOverride", voters.selector().match_labels().get("app.kubernetes.io/name").cloned());
     draft.set("fullnameOverride", source.voters.name.as_str());
-    draft.set("labels", except(&voters["metadata"]["labels"], |key| CHART_LABELS.contains(&key)));
-    draft.copy("", &voters["metadata"], "annotations");
+    draft.set("labels", except(&voters.metadata()["labels"], |key| CHART_LABELS.contains(&key)));
+    draft.copy("", voters.metadata(), "annotations");
     read_init_sql(&mut draft, source);
     draft.set("clusterDomain", cluster_domain(source));
     pods::read(&mut draft, source);
@@ -138,18 +128,15 @@ fn read_settings(source: Source<'_>, env: &ClusterEnv<'_>, arguments: &[String])
     network::read(&mut draft, source);
     monitoring::read(&mut draft, source);
     pause::read(&mut draft, source, env);
-    let name = &source.pod()["serviceAccountName"];
+    let name = &source.pod().spec()["serviceAccountName"];
     let is_own = |it: &&Manifest| it.kind == "ServiceAccount" && *name == it.name && it.release().is_some();
     let account = source.objects.iter().find(is_own);
-    draft.set("serviceAccount", json!({ "create": account.is_some(), "name": name, "automountToken": source.pod()["automountServiceAccountToken"] }));
+    draft.set("serviceAccount", json!({ "create": account.is_some(), "name": name, "automountToken": source.pod().spec()["automountServiceAccountToken"] }));
     if let Some(account) = account {
         draft.set_metadata("serviceAccount", account, source.voters);
     }
-    if let Some(first) = source
-        .objects
-        .iter()
-        .find(|it| it.kind == "PersistentVolume" && it.release().is_some() && it.name.ends_with('0'))
-    {
+    let mut volumes = source.objects.iter().filter(|it| it.kind == "PersistentVolume" && it.release().is_some());
+    if let Some(first) = volumes.find(|it| it.name.ends_with('0')) {
         let prefixes =
             [Some(first.name.as_str()), first.text("/spec/hostPath/path")].map(|text| text?.strip_suffix('0'));
         draft.set("storage.localVolumes", json!({ "namePrefix": prefixes[0], "pathPrefix": prefixes[1] }));
@@ -179,9 +166,9 @@ fn add_extras(draft: &mut Draft, source: Source<'_>, base: &[Manifest], with_obj
         ("extraContainers", true, "containers", "name"),
         ("extraInitContainers", true, "initContainers", "name"),
     ] {
-        let [given, own] =
-            [source, rendered].map(|source| if is_of_pod { &source.pod()[field] } else { &source.container()[field] });
-        let extra = list(given, "").filter(|entry| list(own, "").all(|known| known[key] != entry[key]));
+        let [actual, own] =
+            [source, rendered].map(|it| if is_of_pod { it.pod().spec() } else { it.container().json() });
+        let extra = items(&actual[field]).filter(|entry| items(&own[field]).all(|known| known[key] != entry[key]));
         draft.set(setting, extra.cloned().collect::<Value>());
     }
     let is_extra = |object: &&Manifest| {
@@ -189,10 +176,8 @@ fn add_extras(draft: &mut Draft, source: Source<'_>, base: &[Manifest], with_obj
             object.kind == "Secret" && (object.object["data"].is_object() || object.object["stringData"].is_object());
         with_objects && !has_secrets && base.iter().all(|own| (&own.kind, &own.name) != (&object.kind, &object.name))
     };
-    draft.set(
-        "extraObjects",
-        source.objects.iter().filter(is_extra).map(|object| object.object.clone()).collect::<Value>(),
-    );
+    let extras = source.objects.iter().filter(is_extra).map(|object| object.object.clone());
+    draft.set("extraObjects", extras.collect::<Value>());
 }
 
 fn describe(change: &ObjectChange) -> Vec<String> {

@@ -2,26 +2,24 @@
 
 use serde_json::{Value, json};
 
-use super::draft::{Draft, Source, except, named, without};
+use super::draft::{Draft, Source, except, without};
 use crate::Manifest;
-use crate::objects::{list, rqlite_container};
+use crate::objects::views::{ObjectExt as _, StatefulSetView, items, list};
 
 const SCHEDULING: &str = "nodeSelector tolerations priorityClassName topologySpreadConstraints";
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
-/// What readers can have of their own.
-const OF_READERS: &str = "resources antiAffinity topologySpreadConstraints nodeSelector tolerations affinity priorityClassName updateStrategy \
+/// The settings that readers can override.
+const READER_SETTINGS: &str = "resources antiAffinity topologySpreadConstraints nodeSelector tolerations affinity priorityClassName updateStrategy \
                           podDisruptionBudget";
 
 /// Reads what means the same in a StatefulSet of any chart. `claim` is the template for the database.
 pub(super) fn read_common(draft: &mut Draft, set: &Manifest, claim: &Value) {
-    let (pod, container) = (&set.object["spec"]["template"]["spec"], rqlite_container(&set.object));
+    let (pod, container) = (set.as_set().template().spec(), set.as_set().rqlite_container());
     draft.set_image("image", container);
-    draft.set(
-        "image.pullSecrets",
-        list(pod, "/imagePullSecrets").map(|secret| secret["name"].clone()).collect::<Value>(),
-    );
-    draft.set_whole("resources", &container["resources"]);
+    let secrets = list(pod, "/imagePullSecrets").map(|secret| secret["name"].clone());
+    draft.set("image.pullSecrets", secrets.collect::<Value>());
+    draft.set_whole("resources", &container.json()["resources"]);
     draft.copy("", pod, SCHEDULING);
     draft.copy("", pod, "schedulerName runtimeClassName hostAliases dnsPolicy dnsConfig hostUsers");
     draft.set("storage.ephemeral", claim.is_null());
@@ -33,12 +31,12 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
     read_set(draft, source, source.voters, "");
     let Some(set) = source.find("StatefulSet", "-readers") else { return };
     let mut readers = draft.clone();
-    for key in OF_READERS.split(' ').chain(["storage"]) {
+    for key in READER_SETTINGS.split(' ').chain(["storage"]) {
         readers.0.as_object_mut().map(|map| map.shift_remove(key));
     }
     read_set(&mut readers, source, set, "-readers");
-    draft.set("readers.replicas", set.object["spec"]["replicas"].clone());
-    for key in OF_READERS.split(' ') {
+    draft.set("readers.replicas", set.spec()["replicas"].clone());
+    for key in READER_SETTINGS.split(' ') {
         match readers.0.get(key) {
             Some(value) => draft.put(&format!("readers.{key}"), value.clone()),
             None if key == "nodeSelector" => draft.put("readers.nodeSelector", json!({})),
@@ -46,11 +44,8 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
             None => {}
         }
     }
-    draft.copy(
-        "readers.storage",
-        &readers.0["storage"],
-        "size storageClassName retention ephemeral volumeAttributesClassName",
-    );
+    let storage = "size storageClassName retention ephemeral volumeAttributesClassName";
+    draft.copy("readers.storage", &readers.0["storage"], storage);
     for key in ["podLabels", "podAnnotations"] {
         let own = without(&readers.0[key], &draft.0[key]);
         draft.set(&format!("readers.{key}"), own);
@@ -62,18 +57,18 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
         }
     }
     if let Some(autoscaler) = source.find("HorizontalPodAutoscaler", "-readers") {
-        read_autoscaler(draft, &autoscaler.object["spec"]);
+        read_autoscaler(draft, autoscaler.spec());
     }
 }
 
 fn read_set(draft: &mut Draft, source: Source<'_>, set: &Manifest, ending: &str) {
-    let (spec, container) = (&set.object["spec"], rqlite_container(&set.object));
-    let (pod, metadata) = (&spec["template"]["spec"], &spec["template"]["metadata"]);
-    let claim =
-        list(spec, "/volumeClaimTemplates").find(|claim| claim["metadata"]["name"] == "data").unwrap_or(&Value::Null);
+    let (view, spec) = (set.as_set(), set.spec());
+    let (pod, metadata, container) =
+        (view.template().spec(), view.template().metadata(), view.rqlite_container().json());
+    let claim = view.claim_template("data").map_or(&Value::Null, |claim| claim.0);
     draft.set("topologySpreadConstraints", json!([]));
     read_common(draft, set, claim);
-    read_storage(draft, spec, claim);
+    read_storage(draft, view, claim);
     read_affinity(draft, &pod["affinity"], &spec["selector"]);
     draft.set("updateStrategy.type", spec["updateStrategy"]["type"].clone());
     draft.set("updateStrategy.partition", spec["updateStrategy"]["rollingUpdate"]["partition"].clone());
@@ -92,15 +87,15 @@ fn read_set(draft: &mut Draft, source: Source<'_>, set: &Manifest, ending: &str)
     draft.set("revision", metadata["annotations"]["rqchart/revision"].clone());
     read_hooks(draft, pod, container);
     match source.find("PodDisruptionBudget", ending) {
-        Some(budget) => draft.set("podDisruptionBudget", budget.object["spec"].clone()),
+        Some(budget) => draft.set("podDisruptionBudget", budget.spec().clone()),
         None => draft.put("podDisruptionBudget", Value::Null),
     }
 }
 
-fn read_storage(draft: &mut Draft, spec: &Value, claim: &Value) {
-    let selector = &spec["selector"]["matchLabels"];
-    draft.set("storage.size", named(&spec["template"]["spec"]["volumes"], "data")["emptyDir"]["sizeLimit"].clone());
-    draft.set("storage.retention", spec["persistentVolumeClaimRetentionPolicy"].clone());
+fn read_storage(draft: &mut Draft, set: StatefulSetView<'_>, claim: &Value) {
+    let selector = &set.spec()["selector"]["matchLabels"];
+    draft.set("storage.size", set.template().volume("data")["emptyDir"]["sizeLimit"].clone());
+    draft.set("storage.retention", set.spec()["persistentVolumeClaimRetentionPolicy"].clone());
     draft.copy("storage", &claim["spec"], "selector dataSourceRef");
     draft.set("storage.labels", without(&claim["metadata"]["labels"], selector));
     draft.set("storage.annotations", claim["metadata"]["annotations"].clone());
@@ -110,7 +105,7 @@ fn read_storage(draft: &mut Draft, spec: &Value, claim: &Value) {
             (without(&metadata["labels"], selector), except(&metadata["annotations"], |_| false));
         json!({ "name": metadata["name"], "labels": labels, "annotations": annotations, "spec": claim["spec"] })
     };
-    let others = list(spec, "/volumeClaimTemplates").filter(|other| *other != claim).map(other);
+    let others = set.claim_templates().map(|other| other.0).filter(|other| *other != claim).map(other);
     draft.set("extraVolumeClaimTemplates", others.collect::<Value>());
 }
 
@@ -122,9 +117,9 @@ fn read_affinity(draft: &mut Draft, affinity: &Value, selector: &Value) {
         let weighted = json!({ "weight": weight, "podAffinityTerm": term });
         strengths[place] = "none".into();
         for (strength, kind, entry) in [("hard", REQUIRED, term), ("soft", PREFERRED, weighted)] {
-            if list(&affinity["podAntiAffinity"][kind], "").any(|other| *other == entry) {
+            if items(&affinity["podAntiAffinity"][kind]).any(|other| *other == entry) {
                 strengths[place] = strength.into();
-                terms[kind] = list(&terms[kind], "").cloned().chain([entry]).collect();
+                terms[kind] = items(&terms[kind]).cloned().chain([entry]).collect();
             }
         }
     }
@@ -137,7 +132,7 @@ fn read_affinity(draft: &mut Draft, affinity: &Value, selector: &Value) {
 
 /// Sets the parts of probes that differ from `base`, which was rendered without them. Readers have other defaults than voters.
 pub(super) fn read_probes(draft: &mut Draft, source: Source<'_>, base: &[Manifest]) {
-    let part = |set: &Manifest, name: &str, key: &str| match (&rqlite_container(&set.object)[name], key) {
+    let part = |set: &Manifest, name: &str, key: &str| match (&set.as_set().rqlite_container().json()[name], key) {
         (probe, "handler") => except(probe, |key| key.ends_with("Seconds") || key.ends_with("Threshold")),
         (probe, _) => probe[key].clone(),
     };
@@ -146,12 +141,12 @@ pub(super) fn read_probes(draft: &mut Draft, source: Source<'_>, base: &[Manifes
         .filter_map(|set| source.objects.iter().find(|it| it.kind == set.kind && it.name == set.name).zip(Some(set)))
         .collect();
     for name in ["startupProbe", "livenessProbe", "readinessProbe"] {
-        if source.container()[name].is_null() {
+        if source.container().json()[name].is_null() {
             draft.put(name, Value::Null);
             continue;
         }
         for key in ["handler", "initialDelaySeconds", "periodSeconds", "timeoutSeconds", "failureThreshold"] {
-            if pairs.iter().any(|(given, base)| part(given, name, key) != part(base, name, key)) {
+            if pairs.iter().any(|(actual, base)| part(actual, name, key) != part(base, name, key)) {
                 draft.set(&format!("{name}.{key}"), part(source.voters, name, key));
             }
         }

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use serde_json::Value;
 
 use crate::Manifest;
-use crate::objects::{list, text};
+use crate::objects::views::{ContainerView, entries, list, text};
 
 /// How many bytes variables may add to one word. The rest stay unexpanded.
 const MAX_GROWTH: usize = 8192;
@@ -22,12 +22,12 @@ pub(super) fn config_map<'a>(objects: &'a [Manifest], reference: &Value) -> Opti
 
 impl Variables {
     /// Secrets aren't read, because their values would end up in flags and comments.
-    pub(super) fn read(container: &Value, objects: &[Manifest], gaps: &mut Vec<String>) -> Self {
+    pub(super) fn read(container: ContainerView<'_>, objects: &[Manifest], gaps: &mut Vec<String>) -> Self {
         let mut variables = Self::default();
-        for source in list(container, "/envFrom") {
+        for source in list(container.json(), "/envFrom") {
             let prefix = text(source, "/prefix").unwrap_or_default();
             if let Some(data) = config_map(objects, &source["configMapRef"]) {
-                for (name, value) in data.as_object().into_iter().flatten() {
+                for (name, value) in entries(data) {
                     variables.set(&format!("{prefix}{name}"), value.as_str().map(str::to_owned));
                 }
             } else if let Some(name) = text(source, "/configMapRef/name") {
@@ -38,7 +38,7 @@ impl Variables {
                 gaps.push(format!("Secret/{name} isn't read, and can set ENABLE_FK or SQLITE_EXTENSIONS"));
             }
         }
-        for variable in list(container, "/env") {
+        for variable in container.env() {
             let reference = &variable["valueFrom"]["configMapKeyRef"];
             let value = if variable["valueFrom"].is_object() {
                 config_map(objects, reference)

@@ -48,7 +48,7 @@ impl<'a> Checker<'a> {
 
     pub(super) fn warning(&mut self, code: Code, manifest: &Manifest, message: &str) {
         self.error(code, manifest, message);
-        self.findings.iter_mut().last().expect("it was just added").severity = Severity::Warning;
+        self.findings.last_mut().expect("it was just added").severity = Severity::Warning;
     }
 
     /// Returns whether an object that isn't among the manifests may be in the cluster, which only finished manifests leave
@@ -68,7 +68,7 @@ impl<'a> Checker<'a> {
 
     /// Adds a hint to the last finding.
     pub(super) fn add_hint(&mut self, hint: &str) {
-        self.findings.iter_mut().last().expect("it was just added").hint = Some(hint.to_owned());
+        self.findings.last_mut().expect("it was just added").hint = Some(hint.to_owned());
     }
 
     /// Adds an error, or a warning if the object may belong to others that are not among the manifests: it is finished, or it

@@ -9,7 +9,7 @@ use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::checker::Checker;
 use super::issuers;
-use super::outside::{Cluster, Outside};
+use super::outside::{Outside, TargetCluster};
 use crate::cluster::is_cluster;
 use crate::compat::diagnostics;
 use crate::findings::sort_by_location;
@@ -114,7 +114,7 @@ pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, Diagnos
 impl Finished {
     /// Checks the objects of one namespace. They can only refer to each other.
     fn add(&mut self, manifests: &[Manifest], api_versions: &ApiVersions) {
-        let cluster = Cluster::new(manifests);
+        let cluster = TargetCluster::new(manifests);
         self.has_release |= !cluster.releases.is_empty();
         let mut checker = Checker::new(manifests, Outside::Cluster(cluster));
         for manifest in manifests {

@@ -2,21 +2,19 @@
 
 use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::rules::check_command_line;
-use serde_json::Value;
 
 use super::checker::Checker;
 use crate::image::Image;
-use crate::objects::{Manifest, list, rqlite_container, text};
+use crate::objects::Manifest;
+use crate::objects::views::ObjectExt as _;
 
 impl Checker<'_> {
     /// Checks the arguments that the start script passes on to rqlited.
     pub(super) fn check_flags(&mut self, set: &Manifest) {
-        let container = rqlite_container(&set.object);
-        let words = list(container, "/command").chain(list(container, "/args")).filter_map(Value::as_str);
+        let container = set.as_set().rqlite_container();
+        let words = container.command().chain(container.args());
         let arguments: Vec<_> = words.skip_while(|word| *word != "/etc/rqlite/start.sh").skip(1).collect();
-        for finding in
-            check_command_line(&arguments, text(container, "/image").and_then(|image| Image::parse(image).version()))
-        {
+        for finding in check_command_line(&arguments, Image::parse(container.image()).version()) {
             let message = format!("{} {}: {}", set.kind, set.name, finding.message);
             self.findings.push(Diagnostic { path: set.path.clone(), message, ..finding });
         }

@@ -6,7 +6,8 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::manual::MANUAL;
 use rqchart_core::rules::elsewhere::UNUSABLE_ISSUER;
 
-use crate::objects::{Manifest, list, needed_objects};
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
+use crate::objects::{Manifest, needed_objects};
 
 /// The kinds of issuers that don't work, and why.
 const UNUSABLE: [(&str, &str); 2] = [
@@ -19,7 +20,7 @@ pub(super) fn check(manifests: &[Manifest]) -> Vec<Finding> {
     let own = || manifests.iter().filter(|manifest| manifest.api_group() == "cert-manager.io");
     let mut unusable = HashMap::new();
     for issuer in own().filter(|manifest| manifest.kind.ends_with("Issuer")) {
-        let Some((_, why)) = UNUSABLE.iter().find(|(kind, _)| issuer.object["spec"].get(kind).is_some()) else {
+        let Some((_, why)) = UNUSABLE.iter().find(|(kind, _)| issuer.spec().get(kind).is_some()) else {
             continue;
         };
         unusable.insert((&*issuer.kind, issuer.namespace.as_deref(), &*issuer.name), (issuer, why));
@@ -47,7 +48,7 @@ fn secrets_of_rqlited(manifests: &[Manifest]) -> HashSet<(Option<&str>, &str)> {
     let mut secrets = HashSet::new();
     for manifest in manifests {
         let Some(pod) = manifest.pod_template() else { continue };
-        let mut mounts = list(pod, "/spec/containers").flat_map(|container| list(container, "/volumeMounts"));
+        let mut mounts = PodView(pod).containers().flat_map(ContainerView::mounts);
         if mounts.any(|mount| mount["mountPath"].as_str().is_some_and(|path| path.starts_with("/etc/rqlite-tls/"))) {
             let names = needed_objects(pod).into_iter().filter(|(kind, _)| *kind == "Secret");
             secrets.extend(names.map(|(_, name)| (manifest.namespace.as_deref(), name)));

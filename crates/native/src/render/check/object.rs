@@ -7,20 +7,19 @@ use serde_json::Value;
 
 use super::checker::Checker;
 use crate::objects::Manifest;
+use crate::objects::views::{PodView, map};
 
 impl<'a> Checker<'a> {
     /// Runs the checks that need no settings.
     pub(super) fn check_manifest(&mut self, manifest: &'a Manifest) {
         self.check_size(manifest);
         if let Some(pod) = manifest.pod_template() {
-            self.check_pod_template(manifest, pod);
+            self.check_pod_template(manifest, PodView(pod));
         }
         match manifest.kind.as_str() {
             "Service" => self.check_service(manifest),
             "PodDisruptionBudget" => self.check_budget(manifest),
-            "NetworkPolicy" => {
-                self.selected_by(manifest, "/spec/podSelector");
-            }
+            "NetworkPolicy" => _ = self.selected_by(manifest),
             "Ingress" => self.check_ingress(manifest),
             "HTTPRoute" | "TLSRoute" => self.check_route(manifest),
             "StatefulSet" => self.check_headless_service(manifest),
@@ -49,7 +48,7 @@ impl<'a> Checker<'a> {
     fn check_size(&mut self, manifest: &Manifest) {
         const MAX_DATA: usize = 1 << 20;
         const MAX_ANNOTATIONS: usize = 1 << 18;
-        let texts = |field: &str| manifest.object.pointer(field).and_then(Value::as_object).into_iter().flatten();
+        let texts = |field: &str| map(&manifest.object, field).iter();
         let length = |(_, text): (&String, &Value)| text.as_str().map_or(0, str::len);
         if ["ConfigMap", "Secret"].contains(&manifest.kind.as_str()) {
             let base64 = texts("/data").chain(texts("/binaryData")).map(length).sum::<usize>();
@@ -68,15 +67,14 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// `release` is the namespace of the release.
-    pub(super) fn check_namespace(&mut self, manifest: &Manifest, release: &str) {
+    pub(super) fn check_namespace(&mut self, manifest: &Manifest, release_namespace: &str) {
         let message = match (manifest.is_cluster_scoped(), manifest.namespace.as_deref()) {
             (true, Some(_)) => "objects of this kind can't have a namespace",
             // Users can put their own objects anywhere.
             (false, _) if manifest.is_extra() => return,
             (false, None) => "metadata.namespace is missing",
-            (false, Some(other)) if other != release => {
-                &format!("is in the namespace {other:?}, not in that of the release, {release:?}")
+            (false, Some(other)) if other != release_namespace => {
+                &format!("is in the namespace {other:?}, not in that of the release, {release_namespace:?}")
             }
             (true, None) | (false, Some(_)) => return,
         };

@@ -4,10 +4,9 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::rules::elsewhere::OLD_CHART;
 use rqchart_core::topology::Topology;
 
-use super::workloads::containers;
-use crate::objects::{Manifest, text};
+use crate::objects::Manifest;
+use crate::objects::views::{ObjectExt as _, PodView};
 
-/// Returns a finding for each such setting.
 pub(super) fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
     let own: Vec<_> = manifests.iter().filter(|manifest| !manifest.is_extra()).collect();
     let findings =
@@ -24,8 +23,8 @@ fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> 
     topology.backup.scheduled.as_ref()?.uploader.as_ref()?;
     let store = if topology.settings.backup_values.scheduled.s3.is_some() { "s3" } else { "remote" };
     let jobs = manifests.iter().filter(|manifest| manifest.kind == "CronJob");
-    let mut containers = jobs.filter_map(|job| job.pod_template()).flat_map(containers);
-    if containers.any(|container| text(container, "/name") == Some("upload")) {
+    let mut containers = jobs.flat_map(|job| PodView::template_of(job).all_containers());
+    if containers.any(|container| container.name() == "upload") {
         return None;
     }
     let message = "the chart's backup job has no container \"upload\", so no backup reaches the bucket";
@@ -52,13 +51,13 @@ fn pause(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
     let mut workloads =
         manifests.iter().filter(|it| topology.paused && ["StatefulSet", "Deployment"].contains(&&*it.kind));
     let is_own = |name: &str| name == topology.names.prune || topology.sets().any(|set| set.name == name);
-    let running = workloads.find(|it| is_own(&it.name) && it.object["spec"]["replicas"] != 0)?;
+    let running = workloads.find(|it| is_own(&it.name) && it.as_set().replicas() != 0)?;
     let message = format!("the chart ignores this, so the pods of {} {} keep running", running.kind, running.name);
     let hint = update("templates/statefulset.yaml.tera and templates/deployment-prune.yaml.tera");
     Some(Diagnostic::error(Code::InvalidManifest, "/paused", message).with_hint(hint))
 }
 
-/// An older `upload.sh` would upload plain copies in spite of a key.
+/// An older `upload.sh` would upload unencrypted backups in spite of a key.
 fn scripts(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
     let files = manifests.iter().find(|it| it.kind == "ConfigMap" && it.name == topology.names.scripts)?;
     let (scheduled, init_sql) = (&topology.settings.backup_values.scheduled, &topology.settings.init_sql);

@@ -14,11 +14,11 @@ pub(super) enum Outside<'a> {
     /// The manifests are all objects of a release. Others exist only if the settings name them.
     Release { topology: &'a Topology, names: ExternalNames<'a> },
     /// The manifests are finished, and every other object may be in the cluster.
-    Cluster(Cluster<'a>),
+    Cluster(TargetCluster<'a>),
 }
 
 /// The cluster that finished manifests are for. Nothing but these manifests is known about it.
-pub(super) struct Cluster<'a> {
+pub(super) struct TargetCluster<'a> {
     /// The releases among the manifests, by the name that their voters' StatefulSet has here.
     pub(super) releases: BTreeMap<String, RenderedRelease<'a>>,
     /// The names that the voters' StatefulSets were rendered with, and whether kustomize has changed them.
@@ -27,7 +27,7 @@ pub(super) struct Cluster<'a> {
     pub(super) needed: BTreeSet<String>,
 }
 
-impl<'a> Cluster<'a> {
+impl<'a> TargetCluster<'a> {
     pub(super) fn new(manifests: &'a [Manifest]) -> Self {
         let config_maps = manifests.iter().filter(|manifest| manifest.kind == "ConfigMap");
         let releases: BTreeMap<_, _> =

@@ -7,20 +7,11 @@ use serde_json::Value;
 
 use super::checker::Checker;
 use super::outside::Outside;
-use super::workloads::{containers, has_labels, map};
-use crate::objects::{Manifest, list, needed_objects, text};
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, has_labels, list, text};
+use crate::objects::{Manifest, needed_objects};
 
 impl Checker<'_> {
-    /// Checks the objects that finished pods need to start.
-    fn check_needed_objects(&mut self, manifest: &Manifest, pod: &Value) {
-        for (kind, name) in needed_objects(pod) {
-            if !self.has(kind, name) {
-                self.may_exist(manifest, kind, name);
-            }
-        }
-    }
-
-    pub(super) fn check_pod_template(&mut self, manifest: &Manifest, pod: &Value) {
+    pub(super) fn check_pod_template(&mut self, manifest: &Manifest, pod: PodView<'_>) {
         self.check_own_selector(manifest, pod);
         self.check_volumes_and_containers(manifest, pod);
         self.check_scripts(manifest, pod);
@@ -31,37 +22,42 @@ impl Checker<'_> {
                     self.check_service_account(manifest, pod);
                 }
             }
-            Outside::Cluster(_) => self.check_needed_objects(manifest, pod),
+            Outside::Cluster(_) => {
+                for (kind, name) in needed_objects(pod.json()) {
+                    if !self.has(kind, name) {
+                        self.may_exist(manifest, kind, name);
+                    }
+                }
+            }
         }
     }
 
-    fn check_own_selector(&mut self, manifest: &Manifest, pod: &Value) {
-        let selector = map(&manifest.object, "/spec/selector/matchLabels");
+    fn check_own_selector(&mut self, manifest: &Manifest, pod: PodView<'_>) {
+        let selector = manifest.as_set().selector().match_labels();
         // Kubernetes sets the selector of a Job, and a selector can consist of expressions only.
         let needs_labels = !matches!(manifest.kind.as_str(), "CronJob" | "Job")
-            && manifest.object.pointer("/spec/selector/matchExpressions").is_none();
-        if (selector.is_empty() && needs_labels) || !has_labels(map(pod, "/metadata/labels"), selector) {
+            && manifest.spec()["selector"].get("matchExpressions").is_none();
+        if (selector.is_empty() && needs_labels) || !has_labels(pod.labels(), selector) {
             self.error(Code::SelectorMismatch, manifest, "its selector doesn't match its own pods");
         }
     }
 
-    fn check_volumes_and_containers(&mut self, manifest: &Manifest, pod: &Value) {
-        let claims = list(&manifest.object, "/spec/volumeClaimTemplates");
-        let claims = claims.filter_map(|claim| text(claim, "/metadata/name"));
+    fn check_volumes_and_containers(&mut self, manifest: &Manifest, pod: PodView<'_>) {
+        let claims = manifest.as_set().claim_templates().filter_map(|claim| claim.metadata()["name"].as_str());
         let mut volumes = BTreeSet::new();
-        for name in list(pod, "/spec/volumes").filter_map(|volume| text(volume, "/name")).chain(claims) {
+        for name in pod.volumes().filter_map(|volume| text(volume, "/name")).chain(claims) {
             if !volumes.insert(name) {
                 self.error(Code::DuplicateObject, manifest, &format!("two volumes are named {name:?}"));
             }
         }
         let mut names = BTreeSet::new();
-        for container in containers(pod) {
-            let name = text(container, "/name").unwrap_or_default();
+        for container in pod.all_containers() {
+            let name = container.name();
             if !names.insert(name) {
                 self.error(Code::DuplicateObject, manifest, &format!("two containers are named {name:?}"));
             }
             let mut paths = BTreeSet::new();
-            for mount in list(container, "/volumeMounts") {
+            for mount in container.mounts() {
                 let volume = text(mount, "/name").unwrap_or_default();
                 if !volumes.contains(volume) {
                     let message = format!("the container {name} mounts a volume {volume:?} that doesn't exist");
@@ -76,11 +72,11 @@ impl Checker<'_> {
         }
     }
 
-    fn check_probes(&mut self, manifest: &Manifest, container: &Value) {
-        let ports: Vec<&str> = list(container, "/ports").filter_map(|port| text(port, "/name")).collect();
+    fn check_probes(&mut self, manifest: &Manifest, container: ContainerView<'_>) {
+        let ports: Vec<&str> = container.ports().filter_map(|port| text(port, "/name")).collect();
         for probe in ["startupProbe", "livenessProbe", "readinessProbe"] {
             for handler in ["httpGet", "tcpSocket"] {
-                let port = text(container, &format!("/{probe}/{handler}/port"));
+                let port = text(container.json(), &format!("/{probe}/{handler}/port"));
                 if let Some(port) = port.filter(|port| !ports.contains(port)) {
                     let message = format!("{probe} uses a port {port:?} that the container doesn't have");
                     self.error(Code::DanglingReference, manifest, &message);
@@ -90,8 +86,8 @@ impl Checker<'_> {
     }
 
     /// Checks that the ConfigMaps and Secrets of volumes exist.
-    fn check_mounted_objects(&mut self, manifest: &Manifest, pod: &Value) {
-        for volume in list(pod, "/spec/volumes") {
+    fn check_mounted_objects(&mut self, manifest: &Manifest, pod: PodView<'_>) {
+        for volume in pod.volumes() {
             for (kind, pointer) in [("ConfigMap", "/configMap/name"), ("Secret", "/secret/secretName")] {
                 let Some(name) = text(volume, pointer) else { continue };
                 if !self.is_named_by_settings(name) && !self.has(kind, name) {
@@ -103,23 +99,19 @@ impl Checker<'_> {
     }
 
     /// Checks that the scripts in commands and probes exist, if they are in a rendered ConfigMap.
-    fn check_scripts(&mut self, manifest: &Manifest, pod: &Value) {
-        let volumes: BTreeMap<_, _> =
-            list(pod, "/spec/volumes").map(|volume| (text(volume, "/name"), volume)).collect();
-        for container in containers(pod) {
+    fn check_scripts(&mut self, manifest: &Manifest, pod: PodView<'_>) {
+        let volumes: BTreeMap<_, _> = pod.volumes().map(|volume| (text(volume, "/name"), volume)).collect();
+        for container in pod.all_containers() {
             let words: BTreeSet<&str> = command_words(container).collect();
             // With a subPath, the files are not directly in the mount path.
-            let mounts = list(container, "/volumeMounts")
+            let mounts = container
+                .mounts()
                 .filter(|mount| ["subPath", "subPathExpr"].iter().all(|key| mount.get(key).is_none()));
             for mount in mounts {
                 let volume = volumes.get(&text(mount, "/name"));
-                let config_map = volume.and_then(|volume| text(volume, "/configMap/name")).and_then(|name| {
-                    self.objects
-                        .get("ConfigMap", name)
-                        .iter()
-                        .copied()
-                        .find(|other| other.namespace == manifest.namespace)
-                });
+                let name = volume.and_then(|volume| text(volume, "/configMap/name")).unwrap_or_default();
+                let config_map =
+                    self.objects.get("ConfigMap", name).iter().copied().find(|it| it.namespace == manifest.namespace);
                 let (Some(volume), Some(config_map), Some(path)) = (volume, config_map, text(mount, "/mountPath"))
                 else {
                     continue;
@@ -130,7 +122,7 @@ impl Checker<'_> {
                 };
                 let files = words.iter().filter_map(|word| word.strip_prefix(path)?.strip_prefix('/'));
                 for missing in files.filter(|file| file.ends_with(".sh") && !exists(file)) {
-                    let (container, config_map) = (text(container, "/name").unwrap_or_default(), &config_map.name);
+                    let (container, config_map) = (container.name(), &config_map.name);
                     let message = format!(
                         "the container {container} runs {path}/{missing}, but the ConfigMap {config_map:?} has no {missing:?}"
                     );
@@ -140,8 +132,8 @@ impl Checker<'_> {
         }
     }
 
-    fn check_service_account(&mut self, manifest: &Manifest, pod: &Value) {
-        let Some(name) = text(pod, "/spec/serviceAccountName") else { return };
+    fn check_service_account(&mut self, manifest: &Manifest, pod: PodView<'_>) {
+        let Some(name) = pod.spec()["serviceAccountName"].as_str() else { return };
         if !self.has("ServiceAccount", name) && !self.is_named_by_settings(name) {
             let message = format!("uses a ServiceAccount {name:?} that is not rendered");
             self.error(Code::DanglingReference, manifest, &message);
@@ -150,7 +142,7 @@ impl Checker<'_> {
 }
 
 /// Returns the words of all commands of a container, also those of shell scripts in them.
-fn command_words(container: &Value) -> impl Iterator<Item = &str> {
+fn command_words(container: ContainerView<'_>) -> impl Iterator<Item = &str> {
     const COMMANDS: [&str; 7] = [
         "/command",
         "/args",
@@ -160,6 +152,6 @@ fn command_words(container: &Value) -> impl Iterator<Item = &str> {
         "/lifecycle/postStart/exec/command",
         "/lifecycle/preStop/exec/command",
     ];
-    let texts = COMMANDS.iter().flat_map(|command| list(container, command)).filter_map(Value::as_str);
+    let texts = COMMANDS.iter().flat_map(move |command| list(container.json(), command)).filter_map(Value::as_str);
     texts.flat_map(|text| text.split(|c: char| c.is_whitespace() || "\"';&|()".contains(c)))
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::checker::Checker;
 use super::outside::Outside;
-use super::workloads::{matches, pod_labels};
+use super::workloads::policy_selects;
 use crate::objects::{Manifest, list, text};
 
 /// The ports that nodes need of each other, with their names in the pods.
@@ -75,7 +75,7 @@ fn has_peer(rule: &Value, peers: &str, set: &Manifest) -> bool {
     let includes = |peer: &Value| {
         let namespace = peer.pointer("/namespaceSelector/matchLabels/kubernetes.io~1metadata.name");
         namespace.is_none_or(|name| set.namespace.is_none() || *name == json!(set.namespace))
-            && matches(&peer["podSelector"], pod_labels(set))
+            && policy_selects(&peer["podSelector"], set)
     };
     is_unlimited(rule, peers) || list(rule, peers).any(includes)
 }

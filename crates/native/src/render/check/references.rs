@@ -6,7 +6,8 @@ use serde_json::Value;
 
 use super::checker::Checker;
 use super::outside::Outside;
-use crate::objects::{Manifest, list, text};
+use crate::objects::Manifest;
+use crate::objects::views::{ObjectExt as _, list, text};
 
 impl Checker<'_> {
     pub(super) fn check_ingress(&mut self, manifest: &Manifest) {
@@ -45,7 +46,7 @@ impl Checker<'_> {
     }
 
     pub(super) fn check_headless_service(&mut self, manifest: &Manifest) {
-        let name = match (manifest.text("/spec/serviceName"), &self.outside) {
+        let name = match (manifest.as_set().service_name(), &self.outside) {
             (None, Outside::Cluster(_)) => return, // Kubernetes doesn't need one
             (name, _) => name.unwrap_or_default(),
         };
@@ -69,7 +70,7 @@ impl Checker<'_> {
                 self.error_unless_extra(Code::DanglingReference, manifest, &message);
             }
             // An autoscaler leaves a StatefulSet without pods alone.
-            Some(target) if target.object.pointer("/spec/replicas").is_some() && !target.is_paused() => {
+            Some(target) if target.spec().get("replicas").is_some() && !target.is_paused() => {
                 let message = format!(
                     "{kind} {name} sets spec.replicas, so each apply undoes the number that the autoscaler chose"
                 );

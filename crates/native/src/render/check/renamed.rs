@@ -6,7 +6,8 @@ use serde_json::Value;
 
 use super::checker::Checker;
 use super::outside::Outside;
-use crate::objects::{Manifest, list, text};
+use crate::objects::Manifest;
+use crate::objects::views::{ObjectExt as _, list, text};
 
 impl Checker<'_> {
     /// Checks the names and numbers in a finished object that other tools don't change.
@@ -83,8 +84,7 @@ impl Checker<'_> {
     fn check_replicas(&mut self, manifest: &Manifest) {
         let Outside::Cluster(cluster) = &self.outside else { return };
         let Some(release) = cluster.releases.get(&manifest.name) else { return };
-        let rendered = u64::from(release.env.replicas.unwrap_or(release.env.voters));
-        let replicas = manifest.object.pointer("/spec/replicas").and_then(Value::as_u64).unwrap_or(1);
+        let (replicas, rendered) = (manifest.as_set().replicas(), release.env.replicas.unwrap_or(release.env.voters));
         if replicas != rendered && !manifest.is_paused() {
             let message = format!("has {replicas} replicas, but the scripts of its pods were rendered for {rendered}");
             self.error(Code::PatchIdentity, manifest, &message);

@@ -5,8 +5,9 @@ use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::Value;
 
 use super::checker::Checker;
-use super::workloads::{ADDED_TO_PODS, containers, has_labels, map, matches, pod_labels};
-use crate::objects::{Manifest, list, runs_start_script, text};
+use super::workloads::{ADDED_TO_PODS, pod_labels};
+use crate::objects::Manifest;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, Selector, has_labels, list, map, text};
 
 impl<'a> Checker<'a> {
     pub(super) fn check_service(&mut self, manifest: &Manifest) {
@@ -20,10 +21,10 @@ impl<'a> Checker<'a> {
         }
         selector.retain(|key, _| !ADDED_TO_PODS.contains(&key.as_str()));
         let selected = self.workloads.candidates(&selector).iter().find(|it| has_labels(pod_labels(it), &selector));
-        let Some(pod) = selected.and_then(|workload| workload.pod_template()) else {
+        let Some(pod) = selected.copied().map(PodView::template_of) else {
             return self.error_unless_extra(Code::SelectorMismatch, manifest, "its selector matches no pods");
         };
-        let ports = containers(pod).flat_map(|container| list(container, "/ports"));
+        let ports = pod.all_containers().flat_map(ContainerView::ports);
         let ports: Vec<&str> = ports.filter_map(|port| text(port, "/name")).collect();
         for port in list(&manifest.object, "/spec/ports") {
             if let Some(target) = text(port, "/targetPort").filter(|target| !ports.contains(target)) {
@@ -39,8 +40,8 @@ impl<'a> Checker<'a> {
     }
 
     /// Returns the objects whose pods a selector matches. If there are none, adds a finding.
-    pub(super) fn selected_by(&mut self, manifest: &Manifest, selector: &str) -> Vec<&'a Manifest> {
-        let selected = self.workloads.selected_by(manifest, selector);
+    pub(super) fn selected_by(&mut self, manifest: &Manifest) -> Vec<&'a Manifest> {
+        let selected = self.workloads.selected_by(manifest);
         if selected.is_empty() {
             self.error_unless_extra(Code::SelectorMismatch, manifest, "its selector matches no pods");
         }
@@ -49,11 +50,11 @@ impl<'a> Checker<'a> {
 
     /// Checks that no other budget selects the same pods. Kubernetes never evicts a pod with two budgets.
     pub(super) fn check_budget(&mut self, manifest: &Manifest) {
-        for owner in self.selected_by(manifest, "/spec/selector") {
+        for owner in self.selected_by(manifest) {
             let is_second_budget = |other: &&Manifest| {
                 other.name != manifest.name
                     && other.namespace == manifest.namespace
-                    && other.object["spec"].get("selector").is_some_and(|selector| matches(selector, pod_labels(owner)))
+                    && Selector(&other.spec()["selector"]).matches(pod_labels(owner))
             };
             // If one of the two comes from extraObjects, only that one is reported.
             let other = self.workloads.budgets.get(&owner.kind, &owner.name).iter().copied().find(is_second_budget);
@@ -74,14 +75,14 @@ fn is_for_clients(service: &Manifest) -> bool {
 }
 
 /// Returns whether a Service's port is meant for clients of rqlite, but leads elsewhere. A sidecar may be a proxy for them.
-fn misses_http(service: &Manifest, port: &Value, pod: &Value) -> bool {
-    let (rqlite, others): (Vec<_>, Vec<_>) = containers(pod).partition(|container| runs_start_script(container));
+fn misses_http(service: &Manifest, port: &Value, pod: PodView<'_>) -> bool {
+    let (rqlite, others): (Vec<_>, Vec<_>) = pod.all_containers().partition(|it| it.runs_start_script());
     let is_only_port = is_for_clients(service) && list(&service.object, "/spec/ports").count() == 1;
     if rqlite.is_empty() || !(port["name"] == "http" || port["port"] == HTTP_PORT || is_only_port) {
         return false;
     }
     let target = port.get("targetPort").unwrap_or(&port["port"]);
-    let named = rqlite.iter().flat_map(|container| list(container, "/ports")).find(|port| port["name"] == *target);
+    let named = rqlite.iter().flat_map(|container| container.ports()).find(|port| port["name"] == *target);
     let number = named.map_or(target, |port| &port["containerPort"]);
     let may_be_proxy = named.is_none() && *number != RAFT_PORT && !others.is_empty();
     text(port, "/protocol").is_some_and(|protocol| protocol != "TCP") || *number != HTTP_PORT && !may_be_proxy

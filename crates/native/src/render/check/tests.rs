@@ -209,6 +209,8 @@ fn a_network_policy_without_pods() {
         findings("", &format!("{head}spec: {{podSelector: {{matchLabels: {{app: {app}}}}}}}\n"))
     };
     assert_eq!(policy("db"), [""; 0]);
+    let for_all = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: a, namespace: default}}\n";
+    assert_eq!(findings("", for_all), [""; 0]);
     assert_eq!(policy("other"), ["error[selector-mismatch]: NetworkPolicy a: its selector matches no pods (t)"]);
 }
 
@@ -244,10 +246,12 @@ fn two_budgets_for_the_same_pods() {
         )
     };
     assert_eq!(budget("{}"), [both("db", "a"), both("a", "db")]);
-    assert_eq!(
-        budget("{matchLabels: {app: x}}"),
-        ["error[selector-mismatch]: PodDisruptionBudget a: its selector matches no pods (t)"]
-    );
+    for selector in ["{matchLabels: {app: x}}", "null"] {
+        assert_eq!(
+            budget(selector),
+            ["error[selector-mismatch]: PodDisruptionBudget a: its selector matches no pods (t)"]
+        );
+    }
 }
 
 #[test]

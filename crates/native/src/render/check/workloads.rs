@@ -1,13 +1,11 @@
 //! The objects that have pods, and which of them a label selector matches.
 
-use std::sync::OnceLock;
-
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::index::Index;
-use crate::objects::{Manifest, list, text};
-
-pub(crate) type Labels = Map<String, Value>;
+use crate::objects::Manifest;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, Selector};
+pub(crate) use crate::objects::views::{Labels, has_labels, map};
 
 /// Labels that the StatefulSet controller adds to each pod. They are not in the pod template.
 pub(crate) const ADDED_TO_PODS: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
@@ -31,12 +29,12 @@ impl<'a> Workloads<'a> {
             workloads.add(workload);
         }
         for policy in manifests.iter().filter(|manifest| is_policy(manifest)) {
-            for workload in workloads.selected_by(policy, "/spec/podSelector") {
+            for workload in workloads.selected_by(policy) {
                 workloads.policies.add(&workload.kind, &workload.name, policy);
             }
         }
         for budget in manifests.iter().filter(|manifest| manifest.kind == "PodDisruptionBudget") {
-            for workload in workloads.selected_by(budget, "/spec/selector") {
+            for workload in workloads.selected_by(budget) {
                 workloads.budgets.add(&workload.kind, &workload.name, budget);
             }
         }
@@ -56,15 +54,19 @@ impl<'a> Workloads<'a> {
         lists.min_by_key(|list| list.len()).unwrap_or(&self.all)
     }
 
-    /// Returns the workloads whose pods match the label selector at a JSON pointer.
-    pub(super) fn selected_by(&self, manifest: &Manifest, pointer: &str) -> Vec<&'a Manifest> {
-        manifest.object.pointer(pointer).into_iter().flat_map(|selector| self.matching(selector)).collect()
+    /// Returns the workloads whose pods a NetworkPolicy or a PodDisruptionBudget selects.
+    pub(super) fn selected_by(&self, manifest: &Manifest) -> Vec<&'a Manifest> {
+        let field = if manifest.kind == "NetworkPolicy" { "podSelector" } else { "selector" };
+        match &manifest.spec()[field] {
+            Value::Null if !is_policy(manifest) => Vec::new(),
+            selector => self.matching(selector).collect(),
+        }
     }
 
-    /// Returns the workloads whose pods match a label selector.
+    /// Returns the workloads whose pods match a label selector. Null matches all, as in a NetworkPolicy.
     pub(crate) fn matching(&self, selector: &Value) -> impl Iterator<Item = &'a Manifest> {
-        let candidates = self.candidates(map(selector, "/matchLabels")).iter().copied();
-        candidates.filter(|workload| matches(selector, pod_labels(workload)))
+        let candidates = self.candidates(Selector(selector).match_labels()).iter().copied();
+        candidates.filter(|workload| policy_selects(selector, workload))
     }
 }
 
@@ -74,38 +76,15 @@ fn is_policy(manifest: &Manifest) -> bool {
 }
 
 pub(crate) fn pod_labels(workload: &Manifest) -> &Labels {
-    map(workload.pod_template().unwrap_or(&Value::Null), "/metadata/labels")
+    PodView::template_of(workload).labels()
 }
 
-/// Returns whether a label selector matches pods with these labels. An empty selector matches all pods.
-pub(crate) fn matches(selector: &Value, labels: &Labels) -> bool {
-    let is_met = |requirement: &Value| {
-        let key = text(requirement, "/key").unwrap_or_default();
-        let has_value = || list(requirement, "/values").any(|value| labels.get(key) == Some(value));
-        match text(requirement, "/operator") {
-            Some("In") => has_value(),
-            Some("NotIn") => !has_value(),
-            Some("Exists") => labels.contains_key(key),
-            Some("DoesNotExist") => !labels.contains_key(key),
-            _ => false,
-        }
-    };
-    selector["matchLabels"].as_object().is_none_or(|required| has_labels(labels, required))
-        && list(selector, "/matchExpressions").all(is_met)
-}
-
-/// Returns whether `labels` contain all of `required`.
-pub(crate) fn has_labels(labels: &Labels, required: &Labels) -> bool {
-    required.iter().all(|(key, value)| labels.get(key) == Some(value))
-}
-
-/// Returns the mapping at a JSON pointer; empty if there is none.
-pub(crate) fn map<'v>(value: &'v Value, pointer: &str) -> &'v Labels {
-    static EMPTY: OnceLock<Labels> = OnceLock::new();
-    value.pointer(pointer).and_then(Value::as_object).unwrap_or_else(|| EMPTY.get_or_init(Labels::new))
+/// Returns whether a `podSelector` of a NetworkPolicy matches the pods of a workload. A missing one matches all pods.
+pub(crate) fn policy_selects(selector: &Value, workload: &Manifest) -> bool {
+    selector.is_null() || Selector(selector).matches(pod_labels(workload))
 }
 
 /// Returns the containers and init containers of a pod.
 pub(crate) fn containers(pod: &Value) -> impl Iterator<Item = &Value> {
-    list(pod, "/spec/containers").chain(list(pod, "/spec/initContainers"))
+    PodView(pod).all_containers().map(ContainerView::json)
 }

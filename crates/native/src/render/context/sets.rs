@@ -8,9 +8,10 @@ use rqchart_core::topology::{
     VolumeMount,
 };
 use serde::Serialize;
+use serde_json::Value;
 
 use super::StringMap;
-use super::affinity::Affinity;
+use super::affinity::affinity;
 use super::metadata::{MetadataBuilder, ObjectMeta};
 
 /// An entry of a list that has entries of the chart and entries that users add.
@@ -43,7 +44,7 @@ pub(super) struct StatefulSet<'a> {
     /// The arguments of rqlited.
     args: Vec<&'a str>,
     side_cars: Vec<ChartOrUser<&'a SideCar, &'a Container>>,
-    affinity: Option<Affinity<'a>>,
+    affinity: Option<Value>,
     volumes: Vec<PodVolume<'a>>,
     volume_mounts: Vec<VolumeMount<'a>>,
 }
@@ -70,7 +71,7 @@ impl<'a> StatefulSet<'a> {
             },
             args: set.arguments.iter().map(|argument| argument.text.as_str()).collect(),
             side_cars: own_side_cars.chain(pod.containers.iter().map(ChartOrUser::User)).collect(),
-            affinity: Affinity::new(&pod.scheduling, &set.selector),
+            affinity: affinity(&pod.scheduling, &set.selector),
             volumes: pod.mounts.iter().chain(&pod.side_volumes).map(Mount::volume).collect(),
             volume_mounts: pod.mounts.iter().map(Mount::volume_mount).collect(),
             selector: &set.selector,
@@ -87,7 +88,6 @@ pub(super) struct PodDisruptionBudget<'a> {
 }
 
 impl<'a> PodDisruptionBudget<'a> {
-    /// Returns the budget of a StatefulSet, if it has one.
     pub(super) fn new(set: &'a PodSet, metadata: &MetadataBuilder<'a>) -> Option<Self> {
         let topology::Budget { limits, unhealthy_pod_eviction_policy, .. } = set.budget.as_ref()?;
         Some(Self {

@@ -1,6 +1,6 @@
 //! Refuses patches to fields that the chart and the pods' scripts rely on.
 //!
-//! The scripts find the other members by fixed names and numbers. If a patch changes one, the result is a second cluster,
+//! The scripts find the other members by fixed names and numbers. If a patch changes one, the result is split brain,
 //! lost members or lost rows, often only when pods restart much later. So it is an error and not a warning. Whatever users
 //! may want to change there has a setting.
 
@@ -13,7 +13,7 @@ use rqchart_core::settings::{Patch, Text};
 use rqchart_core::topology::Topology;
 use serde_json::Value;
 
-use crate::objects::{list, text};
+use crate::objects::views::{ObjectExt as _, StatefulSetView, entries, text};
 use container::RqliteContainer;
 
 /// A field that patches can't change: its JSON pointer, the reason, and the hint.
@@ -94,7 +94,7 @@ pub(super) fn check(
     patch_path: &str,
     topology: &Topology,
 ) -> Vec<Diagnostic> {
-    let (kind, name) = (text(before, "/kind").unwrap_or_default(), text(before, "/metadata/name").unwrap_or_default());
+    let (kind, name) = (text(before, "/kind").unwrap_or_default(), StatefulSetView(before).name());
     let set = topology.sets().find(|set| kind == "StatefulSet" && name == set.name);
     let is_pruner = kind == "Deployment" && name == topology.names.prune;
 
@@ -106,6 +106,8 @@ pub(super) fn check(
             Violation::new(field, message).with_hint(*hint)
         })
         .collect();
+    // A Deployment has its pod template in the same place.
+    let (before, after) = (StatefulSetView(before), StatefulSetView(after));
     if let Some(set) = set {
         let container = RqliteContainer::new(before, topology);
         container.compare(&RqliteContainer::new(after, topology), set, topology, &mut violations);
@@ -139,10 +141,14 @@ fn fixed_fields(kind: &str, name: &str, topology: &Topology) -> &'static [FixedF
 }
 
 /// Checks that the scripts of a StatefulSet's pods, or of the pruner, still come from the chart's ConfigMap.
-fn check_scripts_volume(before: &Value, after: &Value, topology: &Topology) -> Option<Violation> {
+fn check_scripts_volume(
+    before: StatefulSetView<'_>,
+    after: StatefulSetView<'_>,
+    topology: &Topology,
+) -> Option<Violation> {
     let pod = &topology.voters.pod;
     let name = &*pod.mounts.iter().find(|mount| mount.path == pod.scripts_path)?.name;
-    (volume(before, name) != volume(after, name)).then(|| {
+    (before.template().volume(name) != after.template().volume(name)).then(|| {
         let message = format!(
             "a patch can't change the volume {name:?}: its scripts decide which pods start a new cluster and which join"
         );
@@ -151,18 +157,21 @@ fn check_scripts_volume(before: &Value, after: &Value, topology: &Topology) -> O
 }
 
 /// Checks that the database is still on the same type of volume.
-fn check_data_volume(before: &Value, after: &Value, name: &str) -> Option<Violation> {
-    let has_claim = |set: &Value| list(set, CLAIMS).any(|claim| text(claim, "/metadata/name") == Some(name));
+fn check_data_volume(before: StatefulSetView<'_>, after: StatefulSetView<'_>, name: &str) -> Option<Violation> {
     // The keys say where the volume comes from. Their values, such as a size limit, may change.
     let volume_type =
-        |set: &Value| -> Option<BTreeSet<String>> { Some(volume(set, name)?.as_object()?.keys().cloned().collect()) };
-    match (has_claim(before), has_claim(after)) {
+        |set: StatefulSetView<'_>| entries(set.template().volume(name)).keys().cloned().collect::<BTreeSet<_>>();
+    match (before.claim_template(name).is_some(), after.claim_template(name).is_some()) {
         (true, false) => {
-            let message = format!("the volume {name:?} loses its claim: the database would be deleted with its pod");
+            let message = format!(
+                "the volume {name:?} loses its PersistentVolumeClaim: the database would be deleted with its pod"
+            );
             Some(Violation::new(CLAIMS, message).with_hint("set storage.ephemeral"))
         }
         (false, true) => {
-            let message = format!("the volume {name:?} gets a claim, but the storage of this release is ephemeral");
+            let message = format!(
+                "the volume {name:?} gets a PersistentVolumeClaim, but the storage of this release is ephemeral"
+            );
             Some(Violation::new(CLAIMS, message).with_hint("set storage.ephemeral"))
         }
         _ if volume_type(before) != volume_type(after) => {
@@ -175,15 +184,15 @@ fn check_data_volume(before: &Value, after: &Value, name: &str) -> Option<Violat
 }
 
 /// Checks that the pruner still removes the right members.
-fn check_pruner(before: &Value, after: &Value) -> Vec<Violation> {
+fn check_pruner(before: StatefulSetView<'_>, after: StatefulSetView<'_>) -> Vec<Violation> {
     const NAME: &str = "prune";
     let mut violations = Vec::new();
-    let (before, after) = (container(before, NAME), container(after, NAME));
-    if ["command", "args", "volumeMounts"].iter().any(|key| before[key] != after[key]) {
+    let (before, after) = (before.template().container(NAME), after.template().container(NAME));
+    if ["command", "args", "volumeMounts"].iter().any(|key| before.json()[key] != after.json()[key]) {
         let message = format!("the container {NAME:?} must run its script as it is, which knows the members to remove");
         violations.push(Violation::new(CONTAINERS, message).with_hint("set membership.prune"));
     }
-    let changed = list(&before, "/env").find(|variable| !list(&after, "/env").any(|other| other == *variable));
+    let changed = before.env().find(|variable| !after.env().any(|other| other == *variable));
     if let Some(variable) = changed.and_then(|variable| text(variable, "/name")) {
         let message = format!(
             "a patch can't change {variable} of the container {NAME:?}: it would remove members that still exist"
@@ -191,15 +200,6 @@ fn check_pruner(before: &Value, after: &Value) -> Vec<Violation> {
         violations.push(Violation::new(CONTAINERS, message).with_hint("set replicas"));
     }
     violations
-}
-
-/// Returns the container of that name, or null.
-fn container(object: &Value, name: &str) -> Value {
-    list(object, CONTAINERS).find(|container| text(container, "/name") == Some(name)).cloned().unwrap_or_default()
-}
-
-fn volume<'a>(object: &'a Value, name: &str) -> Option<&'a Value> {
-    list(object, VOLUMES).find(|volume| text(volume, "/name") == Some(name))
 }
 
 /// Returns the JSON pointer, in the values, to the part of a patch that changes a field of the object.

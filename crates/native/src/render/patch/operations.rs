@@ -6,7 +6,6 @@ use serde_json::Value;
 
 use super::PatchError;
 
-/// Applies the operations in their order.
 pub(super) fn apply(object: &mut Value, operations: &[JsonOperation]) -> Result<(), PatchError> {
     for (index, operation) in operations.iter().enumerate() {
         let name = format!("{:?}", operation.op).to_lowercase();

@@ -11,9 +11,10 @@ use rqchart_core::diagnostic::dotted;
 use serde_json::Value;
 
 use super::change::{nested, path};
-use super::format::{Format, inline, inline_entry, is_block};
+use super::format::{Format, inline, inline_entry};
 use super::refusal::Refusal;
 use super::tree::{Collection, Entry, Node, NodeKind, Slot, Tree};
+use crate::yaml_writer::has_children;
 
 pub(super) struct Editor<'t> {
     tree: &'t Tree<'t>,
@@ -40,7 +41,6 @@ impl<'t> Editor<'t> {
         Self { tree, format: Format::detect(tree), outdents_comments, replacements: Vec::new() }
     }
 
-    /// Returns the edited text.
     pub(super) fn finish(mut self) -> String {
         let old = self.tree.text;
         self.replacements.sort_by_key(|(range, _)| (range.start, range.end));
@@ -134,7 +134,7 @@ impl<'t> Editor<'t> {
         let entry = &parent.entries[index];
         if slot.is_in_flow {
             self.replace_inline(old, &inline(value, self.is_json(entry)));
-        } else if parent.is_mapping && is_block(value) {
+        } else if parent.is_mapping && has_children(value) {
             self.replace_by_lines(entry, value);
         } else {
             self.replace_beside(entry, parent.is_mapping, value);

@@ -15,15 +15,6 @@ pub(super) struct Format {
     pub line_break: &'static str,
 }
 
-/// Whether a value has lines of its own: a mapping or list that isn't empty.
-pub(super) fn is_block(value: &Value) -> bool {
-    match value {
-        Value::Object(map) => !map.is_empty(),
-        Value::Array(items) => !items.is_empty(),
-        _ => false,
-    }
-}
-
 impl Format {
     /// Returns the format of a text, as its first nested mapping and its first list show it.
     pub(super) fn detect(tree: &Tree<'_>) -> Self {
@@ -41,7 +32,9 @@ impl Format {
     /// Like the other functions, it doesn't indent the first line, nor end the last one.
     pub(super) fn entry(self, key: Option<&str>, value: &Value, column: usize) -> String {
         match key {
-            Some(key) if is_block(value) => format!("{}:{}", yaml_writer::yaml_string(key), self.below(value, column)),
+            Some(key) if yaml_writer::has_children(value) => {
+                format!("{}:{}", yaml_writer::yaml_string(key), self.below(value, column))
+            }
             Some(key) => format!("{}: {}", yaml_writer::yaml_string(key), self.beside(true, value, column)),
             None => format!("- {}", self.beside(false, value, column)),
         }

@@ -61,7 +61,6 @@ fn no_entry(path: &str) -> Refusal {
     Refusal::new(format!("there is no entry to move to {}", dotted(path)))
 }
 
-/// Moves an entry of parsed values.
 fn move_value(collection: &mut Value, from: &str, to: &str, path: &str) -> Result<(), Refusal> {
     match collection {
         Value::Object(map) if map.contains_key(to) => Err(Refusal::new(format!("{} exists already", dotted(path)))),

@@ -231,7 +231,6 @@ impl<'t> Reader<'t> {
         if self.text[offset..].starts_with(character) { Ok(offset + 1) } else { Err(self.unsupported(offset)) }
     }
 
-    /// Skips anchors and tags.
     fn skip_anchor_and_tag(&self, mut offset: usize) -> usize {
         loop {
             offset = self.skip_blank(offset);

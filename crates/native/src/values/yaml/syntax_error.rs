@@ -61,7 +61,6 @@ fn last_line(text: &str, line_count: usize, span: SourceSpan) -> SourceSpan {
     }
 }
 
-/// Returns the error about a file that is nested too deep.
 pub(super) fn too_deep(span: SourceSpan) -> ParseError {
     ParseError::new(Code::YamlLimit, "", format!("the file is nested more than {MAX_DEPTH} levels deep"), span)
 }

@@ -3,20 +3,20 @@
 use rqchart_core::topology::flag_name;
 use serde_json::Value;
 
-use super::cluster::{Cluster, Pool, related};
+use super::cluster::{OldCluster, Pool, related};
 use super::meanings;
 use crate::Manifest;
 use crate::image::Image;
 use crate::import::loss::{Harm, Loss};
-use crate::import::manifests::draft::{except, named, without};
+use crate::import::manifests::draft::{except, without};
 use crate::import::remainder::Part;
 use crate::import::{flags, irrelevant, versions};
-use crate::objects::{list, rqlite_container, text};
+use crate::objects::views::{ObjectExt as _, StatefulSetView, items, list};
 
-pub(super) fn losses(old: &Cluster, rendered: &[Manifest]) -> Vec<Loss> {
+pub(super) fn losses(old: &OldCluster, rendered: &[Manifest]) -> Vec<Loss> {
     let set = |is_readers: bool| {
-        let is_meant = |it: &&Manifest| it.kind == "StatefulSet" && it.name.ends_with("-readers") == is_readers;
-        rendered.iter().find(is_meant).map_or(&Value::Null, |set| &set.object)
+        let has_role = |it: &&Manifest| it.kind == "StatefulSet" && it.name.ends_with("-readers") == is_readers;
+        rendered.iter().find(has_role).map_or(&Value::Null, |set| &set.object)
     };
     let shared = pool(&old.voters, set(false));
     let mut losses: Vec<_> = shared.iter().map(|loss| about(&old.voters.set, loss)).collect();
@@ -54,8 +54,10 @@ fn pool(Pool { set, line, disk, replicas }: &Pool, new: &Value) -> Vec<Loss> {
     let mut compare = |root, prefix, old: &Value, new: &Value| {
         losses.extend(Part { root, prefix, old }.losses(new, meanings::FIELDS));
     };
-    let others = |all: &Value, own: &Value| list(all, "").filter(|entry| *entry != own).cloned().collect::<Value>();
-    let (pod, container, new_pod) = (&old["spec"]["template"], rqlite_container(old), &new["spec"]["template"]);
+    let others = |all: &Value, own: &Value| items(all).filter(|entry| *entry != own).cloned().collect::<Value>();
+    let (pod, new_pod) = (set.as_set().template().json(), StatefulSetView(new).template());
+    let (rqlite, new_rqlite) = (set.as_set().rqlite_container(), StatefulSetView(new).rqlite_container());
+    let container = rqlite.json();
     let selector = &old["spec"]["selector"]["matchLabels"];
     // The labels of the pods are listed once.
     let metadata = |object: &Value| own_metadata(object, selector);
@@ -73,19 +75,19 @@ fn pool(Pool { set, line, disk, replicas }: &Pool, new: &Value) -> Vec<Loss> {
     (spec["containers"], spec["volumes"]) =
         (others(&spec["containers"], container), others(&spec["volumes"], &disk.volume));
     rest["spec"] = spec;
-    compare("pod", "pod.", &rest, new_pod);
+    compare("pod", "pod.", &rest, new_pod.json());
 
     let mut rest = except(container, |key| key == "image");
     rest["volumeMounts"] = others(&container["volumeMounts"], &disk.mount);
-    compare("container", "container.", &rest, rqlite_container(new));
+    compare("container", "container.", &rest, new_rqlite.json());
     compare("mount", "mount.", &disk.mount, &Value::Null);
-    compare("volume", "volume.", &disk.volume, named(&new_pod["spec"]["volumes"], "data"));
+    compare("volume", "volume.", &disk.volume, new_pod.volume("data"));
     let mut claim = except(&disk.claim, |_| false);
     claim["metadata"] = metadata(&disk.claim);
     compare("claim", "claim.", &claim, &new["spec"]["volumeClaimTemplates"][0]);
 
-    let image = text(container, "/image").unwrap_or_default();
-    if !text(rqlite_container(new), "/image").is_some_and(|new| new.ends_with(image)) {
+    let image = rqlite.image();
+    if !new_rqlite.image().ends_with(image) {
         let subject = format!("container.image = {image}");
         let other_build = Loss::new(Harm::Operation, &subject, "the new release runs another build. Set image");
         losses.push(versions::change(subject, Image::parse(image).tag).unwrap_or(other_build));
@@ -99,7 +101,7 @@ fn pool(Pool { set, line, disk, replicas }: &Pool, new: &Value) -> Vec<Loss> {
 }
 
 /// Accounts for an object besides the pods.
-fn other(object: &Manifest, old: &Cluster, rendered: &[Manifest]) -> Vec<Loss> {
+fn other(object: &Manifest, old: &OldCluster, rendered: &[Manifest]) -> Vec<Loss> {
     let name = format!("{}/{}", object.kind, object.name);
     let pool = [&old.voters].into_iter().chain(&old.readers).find(|pool| related(object, &pool.set));
     let is_disk = |pool: &Pool| pool.disk.claim == object.object;
@@ -107,7 +109,7 @@ fn other(object: &Manifest, old: &Cluster, rendered: &[Manifest]) -> Vec<Loss> {
         (_, Some(pool)) if is_disk(pool) => Vec::new(),
         ("Service", Some(pool)) => {
             let is_readers = pool.set != old.voters.set;
-            let ending = match object.object["spec"]["clusterIP"].as_str() {
+            let ending = match object.spec()["clusterIP"].as_str() {
                 Some("None") => "-headless",
                 _ if is_readers => "-readers",
                 _ => "-client",

@@ -6,12 +6,13 @@ use serde_json::Value;
 use super::disk::Disk;
 use crate::import::rename_data_volume;
 use crate::objects::command_line::CommandLine;
-use crate::objects::{list, rqlite_container, used_objects};
-use crate::render::check::workloads::{has_labels, map, matches, pod_labels};
+use crate::objects::used_objects;
+use crate::objects::views::{ObjectExt as _, Selector, has_labels, map};
+use crate::render::check::workloads::{pod_labels, policy_selects};
 use crate::{Manifest, plan};
 
 /// The old cluster. Its objects lack the fields that have Kubernetes' default.
-pub(super) struct Cluster {
+pub(super) struct OldCluster {
     pub(super) voters: Pool,
     pub(super) readers: Option<Pool>,
     /// All other objects.
@@ -28,7 +29,7 @@ pub(super) struct Pool {
 
 /// Whether an object is a StatefulSet or a Deployment of rqlite that this chart hasn't rendered.
 pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
-    let has_image = rqlite_container(&object.object)["image"].as_str().is_some_and(is_rqlite_image);
+    let has_image = is_rqlite_image(object.as_set().rqlite_container().image());
     match object.kind.as_str() {
         "StatefulSet" => (has_image || object.has_rqlite_label()) && plan::scripts_of(object).is_none(),
         // Deployments also use the image for its shell.
@@ -43,24 +44,23 @@ pub(crate) fn is_readers(set: &Manifest) -> bool {
 
 /// Whether an object selects the pods of a workload, scales it, or is used by it.
 pub(crate) fn related(object: &Manifest, set: &Manifest) -> bool {
-    let (spec, labels) = (&object.object["spec"], pod_labels(set));
+    let (spec, labels) = (object.spec(), pod_labels(set));
     let is_used = || set.pod_template().is_some_and(|pod| used_objects(pod).contains(&(&object.kind, &object.name)));
     match object.kind.as_str() {
         "Service" => spec["selector"].is_object() && has_labels(labels, map(spec, "/selector")),
-        "PodDisruptionBudget" => matches(&spec["selector"], labels),
-        "NetworkPolicy" => matches(&spec["podSelector"], labels),
+        "PodDisruptionBudget" => Selector(&spec["selector"]).matches(labels),
+        "NetworkPolicy" => policy_selects(&spec["podSelector"], set),
         "HorizontalPodAutoscaler" => {
             spec["scaleTargetRef"]["kind"] == set.kind && spec["scaleTargetRef"]["name"] == set.name
         }
         "PersistentVolumeClaim" => {
-            is_used()
-                || list(&set.object, "/spec/volumeClaimTemplates").any(|it| super::disk::is_made_from(object, it, set))
+            is_used() || set.as_set().claim_templates().any(|it| super::disk::is_made_from(object, it, set))
         }
         _ => is_used(),
     }
 }
 
-impl Cluster {
+impl OldCluster {
     pub(super) fn new(read: &[Manifest], plain: &[Manifest], voters: &Manifest) -> Self {
         let without_defaults = |it: &Manifest| match it.kind.as_str() {
             "ConfigMap" => it.clone(),
@@ -82,10 +82,10 @@ impl Pool {
         let line = CommandLine::read(&set.object, others);
         let disk = Disk::find(&set, line.folder.as_deref(), others, claims);
         let autoscaler = others.iter().find(|it| it.kind == "HorizontalPodAutoscaler" && related(it, &set));
-        let fewest = autoscaler.and_then(|it| it.object["spec"]["minReplicas"].as_u64());
-        let replicas = set.object["spec"]["replicas"].as_u64().max(fewest).unwrap_or(1);
+        let fewest = autoscaler.and_then(|it| it.spec()["minReplicas"].as_u64());
+        let replicas = set.spec()["replicas"].as_u64().max(fewest).unwrap_or(1);
         // Annotations can name the volume and the container, which have other names in the new pods.
-        let container = rqlite_container(&set.object)["name"].clone();
+        let container = set.as_set().rqlite_container().json()["name"].clone();
         if let Some(annotations) = set.object.pointer_mut("/spec/template/metadata/annotations") {
             rename_data_volume(annotations, disk.mount["name"].as_str().unwrap_or_default());
             let entries = annotations.as_object_mut().into_iter().flatten();

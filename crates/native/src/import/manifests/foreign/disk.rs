@@ -1,13 +1,11 @@
 //! Finds the volume that has the database.
 
-use rqchart_core::settings::Quantity;
-use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::Manifest;
 use crate::import::loss::{Harm, Loss};
-use crate::import::manifests::draft::{Draft, entries, named};
-use crate::objects::{list, rqlite_container, text};
+use crate::import::manifests::draft::Draft;
+use crate::objects::views::{ClaimView, ObjectExt as _, text};
 
 const SIZE: &str = "/spec/resources/requests/storage";
 
@@ -24,26 +22,24 @@ pub(super) struct Disk {
     pub(super) doubt: Option<Loss>,
 }
 
-/// Whether a StatefulSet has made a claim from a template.
-pub(super) fn is_made_from(claim: &Manifest, template: &Value, set: &Manifest) -> bool {
-    let prefix = format!("{}-{}-", text(template, "/metadata/name").unwrap_or_default(), set.name);
+/// Whether a StatefulSet has made a PersistentVolumeClaim (PVC) from a template.
+pub(super) fn is_made_from(claim: &Manifest, template: ClaimView<'_>, set: &Manifest) -> bool {
+    let prefix = format!("{}-{}-", template.name(), set.name);
     claim.name.strip_prefix(&prefix).is_some_and(|ordinal| ordinal.parse::<u32>().is_ok())
 }
 
 impl Disk {
     /// `folder` is the data folder of rqlited. `claims` include those that Kubernetes has made.
     pub(super) fn find(set: &Manifest, folder: Option<&str>, others: &[Manifest], claims: &[&Manifest]) -> Self {
-        let (spec, container) = (&set.object["spec"], rqlite_container(&set.object));
-        let template =
-            |mount: &Value| list(spec, "/volumeClaimTemplates").find(|it| it["metadata"]["name"] == mount["name"]);
-        let volume =
-            |mount: &Value| named(&spec["template"]["spec"]["volumes"], text(mount, "/name").unwrap_or_default());
+        let view = set.as_set();
+        let template = |mount: &Value| view.claim_template(text(mount, "/name").unwrap_or_default());
+        let volume = |mount: &Value| view.template().volume(text(mount, "/name").unwrap_or_default());
         let is_disk = |mount: &&Value| {
             template(mount).is_some()
                 || ["persistentVolumeClaim", "hostPath"].iter().any(|kind| volume(mount)[kind].is_object())
         };
         let path = |mount: &Value| format!("{}/", text(mount, "/mountPath").unwrap_or_default().trim_end_matches('/'));
-        let mounts = || list(container, "/volumeMounts");
+        let mounts = || view.rqlite_container().mounts();
         let mount = match folder {
             Some(folder) => {
                 mounts().filter(|it| format!("{folder}/").starts_with(&path(it))).max_by_key(|it| path(it).len())
@@ -53,15 +49,9 @@ impl Disk {
         let (has_disk, mount) = (mounts().any(|mount| is_disk(&mount)), mount.unwrap_or(&Value::Null));
         let volume = if template(mount).is_some() { &Value::Null } else { volume(mount) };
         let name = text(volume, "/persistentVolumeClaim/claimName");
-        let mut claim = template(mount)
-            .or_else(|| {
-                Some(&others.iter().find(|it| it.kind == "PersistentVolumeClaim" && Some(&*it.name) == name)?.object)
-            })
-            .cloned()
-            .unwrap_or_default();
-        for made in
-            claims.iter().filter(|made| template(mount).is_some_and(|template| is_made_from(made, template, set)))
-        {
+        let named = others.iter().find(|it| it.kind == "PersistentVolumeClaim" && Some(&*it.name) == name);
+        let mut claim = template(mount).map(|it| it.0).or(named.map(|it| &it.object)).cloned().unwrap_or_default();
+        for made in claims.iter().filter(|made| template(mount).is_some_and(|it| is_made_from(made, it, set))) {
             add_later_changes(&mut claim, &made.object);
         }
         let doubt = match (folder, text(mount, "/name"), name) {
@@ -72,7 +62,7 @@ impl Disk {
                 "no volume is mounted at the data folder {folder}, so the old pods lose their data when they restart"
             )),
             (_, _, Some(name)) if claim.is_null() => {
-                Some(format!("PersistentVolumeClaim/{name} isn't among the objects. Set its size and class"))
+                Some(format!("PersistentVolumeClaim/{name} isn't among the objects. Set its size and StorageClass"))
             }
             _ => None,
         };
@@ -94,13 +84,13 @@ impl Disk {
 
 /// A template can't change, so people enlarge and label the claims themselves.
 fn add_later_changes(template: &mut Value, claim: &Value) {
-    let size = |it: &Value| Some(Quantity::deserialize(it.pointer(SIZE)?).ok()?.millis());
+    let size = |it: &Value| ClaimView(it).requested_size().map(|size| size.millis());
     let is_larger = size(claim) > size(template);
     if let Some((old, new)) = template.pointer_mut(SIZE).zip(claim.pointer(SIZE)).filter(|_| is_larger) {
         old.clone_from(new);
     }
-    let mut labels = template["metadata"]["labels"].as_object().cloned().unwrap_or_default();
-    labels.extend(entries(&claim["metadata"]["labels"]).map(|(key, value)| (key.clone(), value.clone())));
+    let mut labels = ClaimView(template).labels().clone();
+    labels.extend(ClaimView(claim).labels().clone());
     if let Some(metadata) = template["metadata"].as_object_mut() {
         metadata.insert("labels".to_owned(), labels.into());
     }

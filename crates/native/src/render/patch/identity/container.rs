@@ -5,8 +5,8 @@ use rqchart_core::rules;
 use rqchart_core::topology::{HTTP_PORT, PodSet, RAFT_PORT, Topology, flag_name, lies_in};
 use serde_json::Value;
 
-use super::{CONTAINERS, Violation, container};
-use crate::objects::{list, text};
+use super::{CONTAINERS, Violation};
+use crate::objects::views::{ContainerView, StatefulSetView, text};
 
 /// The parts of the rqlite container that the cluster depends on.
 pub(super) struct RqliteContainer {
@@ -21,19 +21,20 @@ pub(super) struct RqliteContainer {
 }
 
 impl RqliteContainer {
-    /// Reads the container from a StatefulSet.
-    pub(super) fn new(set: &Value, topology: &Topology) -> Self {
-        let container = container(set, &topology.names.container);
+    pub(super) fn new(set: StatefulSetView<'_>, topology: &Topology) -> Self {
+        let container = set.template().container(&topology.names.container);
         let script = start_script(topology);
         let has_port = |(name, number): (&str, u16)| {
-            list(&container, "/ports").any(|port| text(port, "/name") == Some(name) && port["containerPort"] == number)
+            container.ports().any(|port| port["name"] == name && port["containerPort"] == number)
         };
         Self {
-            runs_start_script: ["command", "args"].iter().any(|key| container[key].to_string().contains(&script)),
-            args: start_script_args(&container, &script),
-            mounts: list(&container, "/volumeMounts").cloned().map(without_default).collect(),
+            runs_start_script: ["command", "args"]
+                .iter()
+                .any(|key| container.json()[key].to_string().contains(&script)),
+            args: start_script_args(container, &script),
+            mounts: container.mounts().cloned().map(without_default).collect(),
             has_ports: [("http", HTTP_PORT), ("raft", RAFT_PORT)].into_iter().all(has_port),
-            command: container["command"].clone(),
+            command: container.json()["command"].clone(),
         }
     }
 
@@ -143,9 +144,8 @@ fn is_flag(arg: &str) -> bool {
 }
 
 /// Returns the arguments after the script in the command line. A shell can pass them on as `"$@"`.
-fn start_script_args(container: &Value, script: &str) -> Vec<String> {
-    let command_line = ["/command", "/args"].into_iter().flat_map(|part| list(container, part));
-    let words: Vec<&str> = command_line.filter_map(Value::as_str).collect();
+fn start_script_args(container: ContainerView<'_>, script: &str) -> Vec<String> {
+    let words: Vec<&str> = container.command().chain(container.args()).collect();
     let direct = words.iter().position(|word| *word == script).map(|at| at + 1);
     // The first word after a shell's `-c` text is its $0.
     let through_shell = || words.iter().position(|word| word.contains(script) && word.contains("$@")).map(|at| at + 2);
