@@ -2,11 +2,11 @@
 
 mod helm;
 mod help;
+#[cfg(feature = "live")]
+mod live;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-#[cfg(feature = "live")]
-use crate::commands::{apply, backup, delete, history, list, logs, recover, restore, rollback, shell, status, test};
 use crate::commands::{
     argocd, create, explain, export, function, import, lint, manual, package, plan, post_render, schema, serve, show,
     simulate, template, users,
@@ -22,7 +22,6 @@ use crate::verdict::Verdict;
     after_help = "As in Helm, install, upgrade, uninstall and version work too.\n\nExit codes: 0 success, 1 errors found (with --strict also warnings), 2 could not run.\nFor apply: 1 refused by a check, 2 also a failed step, 3 another tool manages the release.\nFor plan: 3 needs steps, 4 dangerous."
 )]
 pub(crate) struct Cli {
-    /// The subcommand.
     #[command(subcommand)]
     command: Command,
 }
@@ -40,59 +39,9 @@ enum Command {
     Plan(plan::PlanArgs),
     /// Simulate failures and operations on the cluster that the values describe
     Simulate(simulate::SimulateArgs),
-    /// Install or change a release: check everything first, and then run the safe steps
     #[cfg(feature = "live")]
-    Apply(apply::ApplyArgs),
-    /// Apply a release that doesn't exist yet
-    #[cfg(feature = "live")]
-    #[command(hide = true)]
-    Install(apply::ApplyArgs),
-    /// Apply a release that exists. Without any values, it keeps the stored ones
-    #[cfg(feature = "live")]
-    #[command(hide = true)]
-    Upgrade(apply::UpgradeArgs),
-    /// List the releases
-    #[cfg(feature = "live")]
-    #[command(alias = "ls")]
-    List(list::ListArgs),
-    /// List the revisions of a release
-    #[cfg(feature = "live")]
-    #[command(alias = "hist")]
-    History(history::HistoryArgs),
-    /// Print a part of a revision: its values or its manifests
-    #[cfg(feature = "live")]
-    Get(history::GetArgs),
-    /// Return to the manifests of an earlier revision; the rows stay as they are
-    #[cfg(feature = "live")]
-    Rollback(rollback::RollbackArgs),
-    /// Delete a release, and keep its volumes
-    #[cfg(feature = "live")]
-    Delete(delete::DeleteArgs),
-    /// Delete a release, and keep its volumes
-    #[cfg(feature = "live")]
-    #[command(hide = true, aliases = ["un", "del"])]
-    Uninstall(delete::DeleteArgs),
-    /// Try values on a cluster, with failures and scaling of a throwaway release
-    #[cfg(feature = "live")]
-    Test(test::TestArgs),
-    /// Show whether a running cluster is healthy, who leads, and what is wrong
-    #[cfg(feature = "live")]
-    Status(status::StatusArgs),
-    /// Print the logs of all pods of a release, by time
-    #[cfg(feature = "live")]
-    Logs(logs::LogsArgs),
-    /// Save a checked copy of a running database, or use the scheduled copies
-    #[cfg(feature = "live")]
-    Backup(backup::BackupArgs),
-    /// Replace the data of a running cluster by a copy
-    #[cfg(feature = "live")]
-    Restore(restore::RestoreArgs),
-    /// Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
-    #[cfg(feature = "live")]
-    Recover(recover::RecoverArgs),
-    /// Open rqlite's shell in a running cluster
-    #[cfg(feature = "live")]
-    Shell(shell::ShellArgs),
+    #[command(flatten)]
+    Live(live::Command),
     /// Explain a setting (`storage.size`) or an id (`even-voters`), or search for words (`memory`)
     Explain(explain::ExplainArgs),
     /// Print the JSON Schema of values
@@ -128,7 +77,7 @@ enum Command {
 }
 
 impl Cli {
-    /// Parses the program's arguments. The outer error refuses habits of Helm. The inner one can also be the help text.
+    /// Parses the arguments. The outer error refuses habits of Helm. The inner one can also be the help text.
     pub(crate) fn from_arguments() -> Result<Result<Self, clap::Error>, Failure> {
         let program = help::grouped(Self::command());
         let arguments = helm::translate(&program, std::env::args_os())?;
@@ -143,37 +92,7 @@ impl Cli {
             Command::Plan(args) => plan::run(&args),
             Command::Simulate(args) => simulate::run(&args),
             #[cfg(feature = "live")]
-            Command::Apply(args) => apply::run(&args),
-            #[cfg(feature = "live")]
-            Command::Install(args) => apply::install(&args),
-            #[cfg(feature = "live")]
-            Command::Upgrade(args) => apply::upgrade(&args),
-            #[cfg(feature = "live")]
-            Command::List(args) => list::run(&args),
-            #[cfg(feature = "live")]
-            Command::Logs(args) => logs::run(&args),
-            #[cfg(feature = "live")]
-            Command::History(args) => history::history(&args),
-            #[cfg(feature = "live")]
-            Command::Get(args) => history::get(&args),
-            #[cfg(feature = "live")]
-            Command::Rollback(args) => rollback::run(&args),
-            #[cfg(feature = "live")]
-            Command::Delete(args) => delete::run(&args),
-            #[cfg(feature = "live")]
-            Command::Uninstall(args) => delete::uninstall(&args),
-            #[cfg(feature = "live")]
-            Command::Test(args) => test::run(&args),
-            #[cfg(feature = "live")]
-            Command::Status(args) => status::run(&args),
-            #[cfg(feature = "live")]
-            Command::Backup(args) => backup::run(&args),
-            #[cfg(feature = "live")]
-            Command::Restore(args) => restore::run(&args),
-            #[cfg(feature = "live")]
-            Command::Recover(args) => recover::run(&args),
-            #[cfg(feature = "live")]
-            Command::Shell(args) => shell::run(&args),
+            Command::Live(command) => command.run(),
             Command::Explain(args) => explain::run(&args),
             Command::Schema(args) => schema::run(&args),
             Command::Show(args) => show::run(&args),

@@ -27,11 +27,11 @@ const SHARED: &str = "values";
 /// The releases below a folder, ordered by path.
 pub(crate) struct Fleet {
     folder: PathBuf,
-    releases: Vec<Release>,
+    releases: Vec<ReleaseFile>,
 }
 
-/// A release, described by a values file.
-struct Release {
+/// The values file of one release, with the name and namespace that follow from its path.
+struct ReleaseFile {
     /// The path of the values file below the folder, without its extension. The manifests have the same path.
     path: String,
     /// The values file.
@@ -69,13 +69,11 @@ impl Fleet {
         shared: &Shared,
         failures: &mut Vec<String>,
     ) {
-        let mut entries = match fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
-            Ok(entries) => entries,
-            Err(error) => return failures.push(Failure::io("read", folder, &error).to_string()),
+        let mut entries: Vec<_> = match files::entries(folder) {
+            Ok(entries) => entries.iter().map(fs::DirEntry::path).collect(),
+            Err(failure) => return failures.push(failure.to_string()),
         };
-        entries.sort_by_key(fs::DirEntry::file_name);
-        let mut entries: Vec<_> = entries.iter().map(fs::DirEntry::path).filter(|path| !is_hidden(path)).collect();
-        entries.retain(|path| path.is_dir() || is_yaml(path));
+        entries.retain(|path| !is_hidden(path) && (path.is_dir() || is_yaml(path)));
         let mut shared = Arc::clone(shared);
         for path in entries.extract_if(.., |path| path.file_stem() == Some(OsStr::new(SHARED)) && !path.is_dir()) {
             let name = path.display().to_string();
@@ -94,18 +92,18 @@ impl Fleet {
             } else if path.is_dir() {
                 self.add_folder(&path, &format!("{prefix}{name}/"), Some(name), &shared, failures);
             } else {
-                self.releases.push(Release::new(&path, name, prefix, namespace, &shared));
+                self.releases.push(ReleaseFile::new(&path, name, prefix, namespace, &shared));
             }
         }
     }
 
     /// Returns an error for each release whose name and namespace another one has.
-    fn clashes(&self, namespace: Option<&str>) -> Vec<(&Release, Diagnostic)> {
+    fn clashes(&self, namespace: Option<&str>) -> Vec<(&ReleaseFile, Diagnostic)> {
         let mut first = BTreeMap::new();
         let mut findings = Vec::new();
         for release in &self.releases {
             let place = namespace.or(release.namespace.as_deref()).unwrap_or("default");
-            let known: &Release = first.entry((&release.name, place)).or_insert(release);
+            let known: &ReleaseFile = first.entry((&release.name, place)).or_insert(release);
             if !std::ptr::eq(known, release) {
                 let message =
                     format!("{} describes the release {} in namespace {place}, too", known.file, release.name);
@@ -118,7 +116,7 @@ impl Fleet {
     }
 }
 
-impl Release {
+impl ReleaseFile {
     /// Takes name and namespace from the name of the values file, and the namespace otherwise from its folder.
     fn new(path: &Path, file_name: &str, prefix: &str, folder: Option<&str>, shared: &Shared) -> Self {
         let stem = file_name.rsplit_once('.').map_or(file_name, |(stem, _)| stem);

@@ -1,4 +1,4 @@
-//! Reads from outside of the program: files, standard input, charts, sources of values, and random numbers.
+//! Reads from outside of the process: files, standard input, charts, sources of values, and random numbers.
 
 pub(crate) mod chart;
 pub(crate) mod content;

@@ -1,4 +1,4 @@
-//! The program `rqchart`: reads arguments and files, calls the library, prints the result.
+//! The CLI `rqchart`: reads arguments and files, calls the library, prints the result.
 //!
 //! A module uses only those in the lines below its own:
 //!

@@ -59,14 +59,11 @@ pub(crate) fn run_prepared(
     let values = renderer.merge(&layers);
     let link_finding = sources.link_finding(values.values());
     if let Some(finding) = link_finding.clone().filter(rqchart::Diagnostic::is_error) {
-        return Ok(Rendered::failed(
-            values.diagnostics().iter().cloned().chain([finding]).map(Finding::from).collect(),
-        ));
+        let findings = values.diagnostics().iter().cloned().chain([finding]);
+        return Ok(Rendered::failed(findings.map(Finding::from).collect()));
     }
     let target = release.over(sources.target());
-    if let Err(findings) = target.versions() {
-        return Err(Failure::findings(&findings));
-    }
+    target.versions().map_err(|findings| Failure::findings(&findings))?;
     let input = Input { renderer, target: &target, values: &values };
     let mut rendered = operation(&input)?;
     rendered.findings.extend(link_finding.map(Finding::from));

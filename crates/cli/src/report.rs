@@ -46,34 +46,33 @@ pub(crate) fn finding_of(file: &str, finding: &Finding) {
     print_text(&text::report(&[checked::Unique::of(file, finding)], &Style::for_stderr()));
 }
 
-/// Prints why the program could not run.
+fn print_labelled(colour: &str, label: &str, text: &str) {
+    print_text(&format!("{}: {}", Style::for_stderr().paint(colour, label), printable_lines(text)));
+}
+
+/// Prints why the command could not run.
 pub(crate) fn failure(failure: &Failure) {
-    let style = Style::for_stderr();
-    let _ = write!(io::stderr().lock(), "{}: {}", style.paint(RED, "error"), printable_lines(&failure.to_string()));
+    print_labelled(RED, "error", &failure.to_string());
 }
 
 /// Prints an error that isn't about values.
 #[cfg(feature = "live")]
 pub(crate) fn error(id: &str, text: &str) {
-    let kind = Style::for_stderr().paint(RED, &format!("error[{id}]"));
-    let _ = write!(io::stderr().lock(), "{kind}: {}", printable_lines(text));
+    print_labelled(RED, &format!("error[{id}]"), text);
 }
 
-/// Prints a warning about the program's work, not about values.
+/// Prints a warning about the command's work, not about values.
 pub(crate) fn warning(text: &str) {
     clear_status();
-    let style = Style::for_stderr();
-    let _ = write!(io::stderr().lock(), "{}: {}", style.paint(YELLOW, "warning"), printable_lines(text));
+    print_labelled(YELLOW, "warning", text);
 }
 
-/// Prints what is good to know about a result.
 pub(crate) fn note(text: &str) {
     clear_status();
-    let style = Style::for_stderr();
-    let _ = write!(io::stderr().lock(), "{}: {}", style.paint(BLUE, "note"), printable_lines(text));
+    print_labelled(BLUE, "note", text);
 }
 
 /// Prints clap's message about wrong arguments.
 pub(crate) fn usage(text: &str) {
-    let _ = io::stderr().lock().write_all(printable_lines(text).as_bytes());
+    print_text(&printable_lines(text));
 }

@@ -7,6 +7,7 @@ mod code;
 mod codes;
 mod finding;
 mod findings;
+mod report;
 
 use std::fmt;
 
@@ -16,6 +17,7 @@ pub use code::{Example, Input};
 pub use codes::Code;
 pub use finding::{Correction, Finding, Rule};
 pub use findings::Findings;
+pub(crate) use report::Report;
 
 /// The most findings that are reported about invalid values. Explaining, locating and masking each takes time.
 #[doc(hidden)] // for the other crates

@@ -38,7 +38,6 @@ pub struct Feature {
     #[serde(serialize_with = "as_map")]
     #[schemars(with = "BTreeMap<String, String>")]
     pub sample: &'static [(&'static str, &'static str)],
-    /// Returns whether a release has it.
     #[serde(skip)]
     pub is_on: fn(&Topology) -> bool,
     /// Says what a release gets from it.

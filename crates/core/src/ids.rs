@@ -12,6 +12,8 @@ use crate::rules;
 /// Pairs of released names for one state. Each explains both.
 const SAME_STATE: [[&str; 2]; 2] = [["no-quorum", "quorum-lost"], ["pods-not-ready", "pod-not-ready"]];
 
+const PREFLIGHT: &str = "Reported by the preflight checks of `rqchart apply`.";
+
 /// What an id stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IdKind {
@@ -23,7 +25,7 @@ pub enum IdKind {
     Consequence,
     /// Something that is wrong with a running release.
     Problem,
-    /// A reason why `apply` refuses a change.
+    /// A failed preflight check: a reason why `apply` refuses a change.
     Obstacle,
 }
 
@@ -32,9 +34,7 @@ pub enum IdKind {
 pub struct Id {
     /// The stable name, such as `even-voters`.
     pub name: &'static str,
-    /// What it stands for.
     pub kind: IdKind,
-    /// What it means.
     pub meaning: &'static str,
     /// What to do. Empty for rules and consequences, because their findings have hints and the plan has steps.
     pub advice: &'static str,
@@ -63,7 +63,7 @@ pub fn all() -> impl Iterator<Item = Id> {
     });
     let problems =
         |table: &'static [Row], reported| table.iter().map(move |row| Id::new(IdKind::Problem, *row, reported));
-    let obstacles = obstacles::TABLE.iter().map(|row| Id::new(IdKind::Obstacle, *row, "Reported by `rqchart apply`."));
+    let obstacles = obstacles::TABLE.iter().map(|row| Id::new(IdKind::Obstacle, *row, PREFLIGHT));
     findings
         .chain(rules)
         .chain(consequences)

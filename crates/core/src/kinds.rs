@@ -3,7 +3,6 @@
 //! Kinds that need a `CustomResourceDefinition` are in [`OPTIONAL_APIS`](crate::topology::OPTIONAL_APIS), with the settings that
 //! render them.
 
-/// A kind of Kubernetes object.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ObjectKind {
@@ -11,11 +10,10 @@ pub struct ObjectKind {
     pub name: &'static str,
     /// The API group, such as `apps`. Empty for the core group, whose `apiVersion` is `v1`.
     pub group: &'static str,
-    /// Whether its objects belong to a namespace.
     pub is_namespaced: bool,
     /// JSON pointer to the pod template, for kinds whose controller creates pods.
     pub pod_template: Option<&'static str>,
-    /// Whether the chart's templates can render it. The Job that only binds a claim doesn't count: nothing needs to read it.
+    /// Whether the chart's templates can render it. The Job that only binds a PVC doesn't count: nothing needs to read it.
     pub in_chart: bool,
     /// Fields that Kubernetes refuses to change on an object that exists, such as `spec`. Each stands for everything below it.
     pub fixed_fields: &'static [&'static str],
@@ -172,7 +170,6 @@ pub fn all() -> impl Iterator<Item = &'static ObjectKind> {
     ORDERED.iter().chain(UNORDERED)
 }
 
-/// Returns the kind of this name.
 pub fn find(name: &str) -> Option<&'static ObjectKind> {
     all().find(|kind| kind.name == name)
 }

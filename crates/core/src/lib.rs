@@ -19,7 +19,7 @@ mod compat;
 pub mod diagnostic;
 #[doc(hidden)]
 pub mod features;
-#[doc(hidden)] // tables for the program and the docs
+#[doc(hidden)] // tables for the CLI and the docs
 pub mod ids;
 #[doc(hidden)]
 pub mod kinds;

@@ -1,6 +1,6 @@
 //! Links to the manual.
 
-/// The address of the manual's folder. An installed program doesn't have its pages.
+/// The address of the manual's folder. An installed CLI doesn't have its pages.
 pub const MANUAL: &str = concat!(env!("CARGO_PKG_REPOSITORY"), "/blob/main/docs");
 
 /// Replaces each `docs/PAGE` in a text by the result of `link` for `PAGE`, which may have an anchor.

@@ -13,7 +13,6 @@ pub enum Source {
 }
 
 impl Source {
-    /// All sources.
     pub const ALL: [Self; 2] = [Self::Status, Self::Vars];
 
     /// Returns the name of the exporter's module.
@@ -36,9 +35,7 @@ impl Source {
 /// The type of a metric in Prometheus.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// A value that can rise and fall.
     Gauge,
-    /// A value that only rises while the process runs.
     Counter,
 }
 
@@ -52,16 +49,13 @@ impl Kind {
     }
 }
 
-/// A metric.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Metric {
     /// The name in Prometheus.
     pub name: &'static str,
     /// A description, which Prometheus shows.
     pub help: &'static str,
-    /// The type of the metric.
     pub kind: Kind,
-    /// The endpoint that it comes from.
     pub source: Source,
     /// For a metric of several items: the JSONPath that selects them. `None` for a metric of the node.
     pub each: Option<&'static str>,

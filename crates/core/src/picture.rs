@@ -41,7 +41,7 @@ pub struct Picture {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Backup {
-    /// The name of the bucket, folder or claim.
+    /// The name of the bucket, folder or PVC.
     pub place: String,
     /// When a job makes backups, in cron's syntax; null if rqlited makes them whenever data has changed.
     pub schedule: Option<String>,
@@ -96,6 +96,7 @@ pub struct Pod {
     /// Whether the pod is a seed: seeds start a new cluster together, and joining pods contact them.
     pub seed: bool,
     /// Whether the pod can start a new cluster: the first seed does, after all seeds have notified it.
+    #[doc(alias = "bootstrap")]
     pub may_found: bool,
     /// The node on which the pod is drawn.
     pub node: String,
@@ -122,7 +123,7 @@ pub enum PodRole {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Volume {
-    /// The name of the claim, or that of the volume if it has no claim.
+    /// The name of the PersistentVolumeClaim, or that of the volume if it has no claim.
     pub name: String,
     /// The size as a Kubernetes quantity; null if a claim from values has no valid size.
     pub size: Option<String>,
@@ -187,6 +188,7 @@ pub enum Selects {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[doc(alias("PDB", "PodDisruptionBudget"))]
 pub struct Budget {
     /// How many pods may be unavailable.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -7,6 +7,7 @@
 /// assert_eq!(majority(3), 2);
 /// assert_eq!(majority(4), 3);
 /// ```
+#[doc(alias = "quorum")]
 pub const fn majority(voters: u32) -> u32 {
     voters / 2 + 1
 }
@@ -29,21 +30,12 @@ pub const fn tolerated_losses(voters: u32) -> u32 {
 mod tests {
     use super::*;
 
-    /// Includes all sizes that values allow.
-    const SIZES: std::ops::RangeInclusive<u32> = 1..=1000;
-
     #[test]
-    fn two_majorities_always_have_a_voter_in_common() {
-        assert!(SIZES.into_iter().all(|voters| 2 * majority(voters) > voters && majority(voters) <= voters));
-    }
-
-    #[test]
-    fn exactly_a_majority_remains_after_the_tolerated_losses() {
-        assert!(SIZES.into_iter().all(|voters| voters - tolerated_losses(voters) == majority(voters)));
-    }
-
-    #[test]
-    fn an_even_number_of_voters_tolerates_no_more_losses() {
-        assert!(SIZES.step_by(2).all(|odd| tolerated_losses(odd) == tolerated_losses(odd + 1)));
+    fn majorities_overlap_and_remain_after_the_tolerated_losses() {
+        for voters in 1..=1000 {
+            assert!(2 * majority(voters) > voters && majority(voters) <= voters, "{voters}");
+            assert_eq!(voters - tolerated_losses(voters), majority(voters));
+            assert_eq!(tolerated_losses(2 * voters), tolerated_losses(2 * voters - 1), "an even number gains nothing");
+        }
     }
 }

@@ -54,7 +54,7 @@ use crate::topology::Topology;
 
 /// Returns all rules.
 pub fn all() -> impl Iterator<Item = &'static Rule> {
-    table::RULES.iter().map(|(rule, _)| rule).chain(elsewhere::ALL)
+    table::RULES.iter().map(|(rule, _)| rule).chain(elsewhere::ALL.iter().copied())
 }
 
 /// Checks a cluster by all rules.

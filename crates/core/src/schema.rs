@@ -30,6 +30,7 @@ pub use groups::GROUPS;
 pub use kubernetes::{check_parts, lint_object};
 pub use kubernetes_versions::lint_version;
 pub use reference::Reference;
+pub(crate) use setting::first_sentence;
 pub use setting::{Effect, Setting};
 #[doc(hidden)] // for the renderer
 pub use valid_part::PartlyValid;
@@ -92,8 +93,8 @@ fn explain(json: &Value) -> Vec<Finding> {
     let mut findings = findings::all(json);
     if findings.is_empty() {
         // This is a bug, which the property test looks for. Even then, invalid values must not be rendered.
-        findings
-            .push(Diagnostic::error(Code::InvalidValue, "", "these values are refused for an unknown reason").into());
+        let message = "these values are refused for an unknown reason";
+        findings.push(Diagnostic::error(Code::InvalidValue, "", message).into());
     }
     findings
 }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::fmt;
 
 use crate::ids::{self, Id, IdKind};
-use crate::schema::{Reference, Setting};
+use crate::schema::{Reference, Setting, first_sentence};
 
 /// Something that has a name and a description.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl fmt::Display for Topic {
 /// assert!(search("nonsense").is_empty());
 /// ```
 pub fn search(query: &str) -> Vec<(Topic, &'static str)> {
-    let query: Vec<_> = words(query).collect();
+    let query = words(query);
     let mut found: Vec<_> = all().into_iter().filter_map(|entry| Some((entry.score(&query)?, entry))).collect();
     // Then settings, first those that most people need, and those of all pods before those of a part of them.
     let depth = |entry: &Entry| entry.topic.to_string().split('.').count();
@@ -48,7 +48,7 @@ struct Entry {
     topic: Topic,
     other_names: Vec<&'static str>,
     text: &'static str,
-    more_text: &'static str,
+    more_text: String,
     /// The index in [`LEVELS`]. Topics without a level have a higher number.
     level: usize,
 }
@@ -63,7 +63,7 @@ fn all() -> Vec<Entry> {
     entries.extend(ids::all().filter(|id| id.kind != IdKind::Rule).map(|id| Entry {
         other_names: Vec::new(),
         text: id.meaning,
-        more_text: id.advice,
+        more_text: format!("{} {}", id.advice, id.reported),
         level: usize::MAX,
         topic: Topic::Id(id),
     }));
@@ -71,7 +71,7 @@ fn all() -> Vec<Entry> {
 }
 
 fn add_settings(parent: &Setting<'static>, prefix: &str, entries: &mut Vec<Entry>) {
-    for (name, _) in parent.properties() {
+    for name in parent.names() {
         let Some(setting) = parent.child(name) else { continue };
         let path = format!("{prefix}{name}");
         let is_list = setting.child("0").is_some();
@@ -79,7 +79,7 @@ fn add_settings(parent: &Setting<'static>, prefix: &str, entries: &mut Vec<Entry
         let (other_names, text) = (setting.also().collect(), setting.description());
         let level = setting.annotation("level").and_then(|level| LEVELS.iter().position(|known| level == known));
         let level = level.unwrap_or(LEVELS.len());
-        entries.push(Entry { topic: Topic::Setting(path), other_names, text, more_text: "", level });
+        entries.push(Entry { topic: Topic::Setting(path), other_names, text, more_text: String::new(), level });
     }
 }
 
@@ -88,18 +88,24 @@ impl Entry {
     fn score(&self, query: &[String]) -> Option<u32> {
         let name = self.topic.to_string();
         let (parents, last) = name.rsplit_once('.').unwrap_or(("", &name));
-        let best = |text: &str, word: &str| words(text).map(|found| similarity(&found, word)).max().unwrap_or(0);
         query.iter().try_fold(0, |sum, word| {
             let is_name = |name: &str| name.eq_ignore_ascii_case(word);
             let score = if is_name(last) || self.other_names.iter().any(|name| is_name(name)) {
                 100
             } else {
-                let text = best(self.text, word).max(best(self.more_text, word));
+                let text = best(self.text, word).max(best(&self.more_text, word));
                 (20 * best(last, word)).max(5 * best(parents, word)).max(text)
             };
             (score > 0).then_some(sum + score)
         })
     }
+}
+
+/// Returns the best [`similarity`] of a word in a text. Words that are written as one count too: `storageclass`, `crashloop`.
+fn best(text: &str, query: &str) -> u32 {
+    let words = words(text);
+    let is_compound = (2..=4).any(|length| words.windows(length).any(|run| run.concat() == query));
+    if is_compound { 2 } else { words.iter().map(|word| similarity(word, query)).max().unwrap_or(0) }
 }
 
 /// Returns 2 for equal words, 1 if one begins with the other, such as a plural, and otherwise 0.
@@ -110,7 +116,7 @@ fn similarity(word: &str, query: &str) -> u32 {
 }
 
 /// Splits names and sentences into words in lower case: `storageClassName` has three.
-fn words(text: &str) -> impl Iterator<Item = String> {
+fn words(text: &str) -> Vec<String> {
     let mut words = vec![String::new()];
     let mut was_lower = false;
     for c in text.chars() {
@@ -121,11 +127,7 @@ fn words(text: &str) -> impl Iterator<Item = String> {
         let word = words.last_mut().expect("there is always a word");
         word.extend(c.to_lowercase().filter(|c| c.is_alphanumeric()));
     }
-    words.into_iter().filter(|word| !word.is_empty())
-}
-
-fn first_sentence(text: &str) -> &str {
-    text.split_inclusive(". ").next().unwrap_or(text).trim_end()
+    words.into_iter().filter(|word| !word.is_empty()).collect()
 }
 
 #[cfg(test)]
@@ -144,6 +146,31 @@ mod tests {
             ("lose quorum", "scale-in-loses-quorum"),
             ("cordoned", "node-cordoned"),
             ("draining", "drain-blocked"),
+            // The words that people know from Kubernetes and from other databases.
+            ("rbac", "forbidden"),
+            ("preflight", "no-safe-steps"),
+            ("failover", "replicas"),
+            ("split brain", "two-clusters"),
+            ("splitbrain", "two-clusters"),
+            ("crashloop", "pod-failing"),
+            ("crash-looping", "pod-failing"),
+            ("CrashLoopBackOff", "pod-failing"),
+            ("ImagePullBackOff", "pod-failing"),
+            ("OOMKilled", "resources.limits"),
+            ("storageclass", "storage.storageClassName"),
+            ("persistentvolumeclaim", "storage"),
+            ("resize volume", "storage.size"),
+            ("corrupt", "data-damaged"),
+            ("canary", "updateStrategy.partition"),
+            ("rolling update", "updateStrategy"),
+            ("scale down", "replicas"),
+            ("idempotent", "services.client"),
+            ("retry writes", "services.client"),
+            ("eviction drain", "podDisruptionBudget"),
+            ("PDB", "podDisruptionBudget"),
+            ("disaster recovery", "membership.recovery"),
+            ("authentication", "auth"),
+            ("irsa", "serviceAccount.annotations"),
         ] {
             let found: Vec<_> = search(query).into_iter().map(|(topic, _)| topic.to_string()).collect();
             assert_eq!(found.first().map(String::as_str), Some(expected), "{query}: {found:?}");

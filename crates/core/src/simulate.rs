@@ -59,7 +59,7 @@ pub use builtin::{builtin, permanent_faults};
 pub use check::{MAX_STEPS, check, read};
 pub use lint::single_faults;
 pub use scenario::{Action, Ends, PARTS, Scenario, Step};
-#[doc(hidden)] // for the program and the page
+#[doc(hidden)] // for the CLI and the page
 pub use score::{Score, Until};
 pub use search::{FailedCombination, Search};
 pub use settings::MAX_PODS;

@@ -63,8 +63,10 @@ impl Summary {
         let backup_claim = topology.backup.scheduled.as_ref().and_then(|scheduled| scheduled.claim.as_ref());
         let storage =
             total(&|set| claims(set, &topology.names.volume)).plus(Sum::of(backup_claim.map(|claim| &claim.size)));
-        let amounts = Amounts { cpu: cpu.text(cores), memory: memory.text(bytes), storage: storage.text(bytes) };
         let is_partial = cpu.is_partial || memory.is_partial || storage.is_partial;
+        let (cpu, memory, storage) = (cpu.text(cores), memory.text(bytes), storage.text(bytes));
+        let amounts = [(&cpu, "CPU"), (&memory, "memory"), (&storage, "volumes")].into_iter();
+        let amounts = amounts.filter_map(|(amount, name)| Some(format!("{} of {name}", amount.as_ref()?)));
         let non_voters = cluster.replicas - cluster.voters;
         let readers = topology.readers.as_ref().map_or(0, |set| u32::try_from(set.members.len()).unwrap_or(u32::MAX));
         let max_readers = topology.autoscaler.as_ref().map_or(readers.into(), |autoscaler| autoscaler.max_replicas);
@@ -75,7 +77,7 @@ impl Summary {
             Some(node_drain(&topology.voters, cluster.replicas.into(), "pod")),
             topology.readers.as_ref().map(|set| node_drain(set, max_readers, "reader")),
             ephemeral_storage(topology),
-            amounts.sentence(),
+            enumerated(amounts).map(|amounts| format!("All pods together request {amounts}.")),
             is_partial.then(|| "These amounts are incomplete, because some quantities can't be read here.".to_owned()),
         ];
         Self {
@@ -85,9 +87,9 @@ impl Summary {
             may_lose: cluster.tolerated_losses,
             non_voters,
             readers,
-            cpu: amounts.cpu,
-            memory: amounts.memory,
-            storage: amounts.storage,
+            cpu,
+            memory,
+            storage,
         }
     }
 }
@@ -143,22 +145,6 @@ fn ephemeral_storage(topology: &Topology) -> Option<String> {
         (true, _) => "pod",
     };
     Some(format!("A deleted {noun} loses its data, because it has no volume."))
-}
-
-/// The requested resources, as Kubernetes quantities.
-struct Amounts {
-    cpu: Option<String>,
-    memory: Option<String>,
-    storage: Option<String>,
-}
-
-impl Amounts {
-    fn sentence(&self) -> Option<String> {
-        let resources = [(&self.cpu, "CPU"), (&self.memory, "memory"), (&self.storage, "volumes")];
-        let amounts =
-            resources.into_iter().filter_map(|(amount, name)| Some(format!("{} of {name}", amount.as_ref()?)));
-        Some(format!("All pods together request {}.", enumerated(amounts)?))
-    }
 }
 
 fn counted(count: i64, noun: &str) -> String {
@@ -255,29 +241,14 @@ fn cores(millis: u128) -> String {
 
 /// Formats an amount exactly and as short as possible: 384M instead of 375000Ki. Prefers units of 1024.
 fn bytes(millis: u128) -> String {
-    const UNITS: [(&str, u128, u32); 13] = [
-        ("", 1, 0),
-        ("Ki", 1024, 1),
-        ("Mi", 1024, 2),
-        ("Gi", 1024, 3),
-        ("Ti", 1024, 4),
-        ("Pi", 1024, 5),
-        ("Ei", 1024, 6),
-        ("k", 1000, 1),
-        ("M", 1000, 2),
-        ("G", 1000, 3),
-        ("T", 1000, 4),
-        ("P", 1000, 5),
-        ("E", 1000, 6),
-    ];
     if !millis.is_multiple_of(1000) {
         return format!("{millis}m");
     }
     let bytes = millis / 1000;
-    let exact = UNITS.iter().filter_map(|(unit, base, power)| {
-        let scale = base.pow(*power);
-        bytes.is_multiple_of(scale).then(|| (bytes / scale, *unit))
-    });
+    let binary = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"].into_iter().zip((0..).map(|power| 1024_u128.pow(power)));
+    let decimal = ["k", "M", "G", "T", "P", "E"].into_iter().zip((1..).map(|power| 1000_u128.pow(power)));
+    let exact = binary.chain(decimal).filter(|(_, scale)| bytes.is_multiple_of(*scale));
+    let exact = exact.map(|(unit, scale)| (bytes / scale, unit));
     let shortest = exact.min_by_key(|(count, unit)| (count.to_string().len(), unit.len() == 1, *count));
     shortest.map_or_else(String::new, |(count, unit)| format!("{count}{unit}"))
 }

@@ -356,19 +356,13 @@ mod tests {
     }
 
     #[test]
-    fn a_link_opens_with_its_release_and_values() {
-        let link = ask(share, &rqdb(), "replicas: 5\n")["link"].take();
-        let opened: Value = open(&json!({ "link": link }).to_string()).parse().unwrap();
-        assert_eq!((&opened["release"]["name"], &opened["text"]), (&json!("rqdb"), &json!("replicas: 5\n")));
-    }
-
-    #[test]
-    fn a_link_says_whether_its_release_runs() {
+    fn a_link_opens_with_its_release_its_values_and_whether_it_runs() {
         for running in [false, true] {
             let request = json!({ "release": rqdb(), "text": "replicas: 5", "running": running });
             let link = share(&request.to_string()).parse::<Value>().unwrap()["link"].take();
             let opened: Value = open(&json!({ "link": link }).to_string()).parse().unwrap();
             assert_eq!((&opened["running"], &opened["values"]), (&json!(running), &json!({ "replicas": 5 })));
+            assert_eq!((&opened["release"]["name"], &opened["text"]), (&json!("rqdb"), &json!("replicas: 5\n")));
         }
     }
 

@@ -109,7 +109,7 @@ pub(super) fn cases() -> Vec<Case> {
                 { "key": "a", "operator": "NotIn", "values": ["b"] }, { "key": "a", "operator": "DoesNotExist" },
             ] } } }),
             vec![
-                "error missing-key /storage/selector/matchExpressions/0",
+                "error missing-key /storage/selector/matchExpressions/0/values",
                 "error unused-value /storage/selector/matchExpressions/1/values",
             ],
         ),

@@ -81,7 +81,7 @@ export interface Budget {
 }
 
 /** A cluster, as `simulator` returns it. */
-export interface Cluster {
+export interface ScenariosRequest {
   simulator: Json;
 }
 
@@ -167,7 +167,7 @@ export interface Derived {
 
 /** Two texts of values, for one release. */
 export interface DiffRequest {
-  release: Release;
+  release: ReleaseTarget;
   from: string;
   to: string;
 }
@@ -219,7 +219,7 @@ export type DryRun = "apply" | "create" | "parse";
 /** A setting to write into the text or to remove from it. */
 export interface EditRequest {
   /** The release for the preview of the edited text. Absent if the text is a scenario. */
-  release?: Release | null;
+  release?: ReleaseTarget | null;
   text: string;
   /** JSON pointer to the setting. */
   path: string;
@@ -387,7 +387,7 @@ export interface Hunk {
 
 /** A release and the text of its values file. */
 export interface Input {
-  release: Release;
+  release: ReleaseTarget;
   /** The text of `values.yaml`. */
   text: string;
 }
@@ -497,7 +497,7 @@ export interface OpenRequest {
 
 /** The content of a link. */
 export interface Opened {
-  release: Release;
+  release: ReleaseTarget;
   /** Its values, as the text of `values.yaml`. */
   text: string;
   /** The same as JSON. */
@@ -890,7 +890,7 @@ export interface Preview {
 }
 
 /** The release that the values are for. */
-export interface Release {
+export interface ReleaseTarget {
   /** Its name, and the prefix of its objects. */
   name: string;
   /** The namespace of its objects. */
@@ -955,7 +955,7 @@ export interface RunningRequest {
   /** The new manifests. */
   new: string;
   /** The release to look for if `old` names none. */
-  release: Release;
+  release: ReleaseTarget;
 }
 
 /** What happens to a cluster, and what is expected of it. */
@@ -1070,7 +1070,7 @@ export interface SettingEffect {
 
 /** A release and its values, for a link. */
 export interface ShareRequest {
-  release: Release;
+  release: ReleaseTarget;
   /** The text of `values.yaml`. */
   text: string;
   /** Whether the release runs already. */
@@ -1270,7 +1270,7 @@ export interface Calls {
   /** Returns the manifests as files to download. */
   manifests: [request: Input, answer: Manifests];
   /** Returns the built-in scenarios. */
-  scenarios: [request: Cluster, answer: Offered[]];
+  scenarios: [request: ScenariosRequest, answer: Offered[]];
   /** Plays a scenario. */
   play: [request: PlayRequest, answer: Played];
   /** Plays all built-in scenarios, also with two other numbers of replicas. */

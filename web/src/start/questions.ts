@@ -1,7 +1,7 @@
 // The questions of the quick start. Each answer is a few settings, so the form and values.yaml always show the same.
 //
 // An answer is given only if all that its text says is true. The engine says which settings turn a feature on.
-import type { Json, Release } from "../engine/types.ts";
+import type { Json, ReleaseTarget } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
 import { has, isFilled, signsOf } from "../state/features.ts";
 import { parentOf, valueAt } from "../state/json.ts";
@@ -17,7 +17,7 @@ export interface Answer {
   /** Whether the values give this answer. */
   isGiven: (values: Json) => boolean;
   /** Returns the changes that give this answer. */
-  changes: (values: Json, release: Release) => Change[];
+  changes: (values: Json, release: ReleaseTarget) => Change[];
   /** Stores the part of the answer that is no setting. */
   remember?: () => void;
   /** The features that its text stands for. The question lists its other ones. */
@@ -33,7 +33,7 @@ export interface Question {
   paths: readonly string[];
   answers: readonly Answer[];
   /** Returns the settings that its answers have written. */
-  writtenPaths: (values: Json, release: Release) => readonly string[];
+  writtenPaths: (values: Json, release: ReleaseTarget) => readonly string[];
   /** The titles of settings that belong to the question, whatever the answer is, by path. */
   settings?: Readonly<Record<string, string>>;
   /** More of them, for a release that runs. */
@@ -95,13 +95,13 @@ const EXTERNAL = [
 const externalPaths = (services: readonly string[]): string[] => services.flatMap((service) => EXTERNAL.map((key) => `${service}/${key}`));
 
 /** Returns the path of the certificate, if the answer with a load balancer has proposed it. */
-function proposedCertificate(values: Json, { name }: Release): string[] {
+function proposedCertificate(values: Json, { name }: ReleaseTarget): string[] {
   // Any other certificate is the user's, and clients may rely on it.
   const { path, nameFor } = NAMED.certificate;
   return isLoadBalancer(values) && valueAt(values, path) === nameFor(name) && !mayExist(path, nameFor(name)) ? [path] : [];
 }
 
-function withoutExternalServices(values: Json, release: Release): Change[] {
+function withoutExternalServices(values: Json, release: ReleaseTarget): Change[] {
   const services = new Set(signsOf(values, "external-service").map(parentOf));
   return remove(values, ...externalPaths([...services]), ...proposedCertificate(values, release));
 }

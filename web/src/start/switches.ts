@@ -1,5 +1,5 @@
 // The switches of the quick start. Each adds a feature to whatever the values have.
-import type { Json, Release } from "../engine/types.ts";
+import type { Json, ReleaseTarget } from "../engine/types.ts";
 import { isFilled } from "../state/features.ts";
 import { valueAt } from "../state/json.ts";
 import { SAMPLE_ISSUER, SAMPLE_SQL } from "../state/samples.ts";
@@ -15,7 +15,7 @@ export interface Switch {
   /** The settings that it writes, and removes again. */
   paths: readonly string[];
   /** Returns the changes that turn it on. */
-  changes: (values: Json, release: Release) => Change[];
+  changes: (values: Json, release: ReleaseTarget) => Change[];
   /** Returns the titles of the settings that it needs, by path. */
   settings?: (values: Json) => Readonly<Record<string, string>>;
   /** Settings that get the same value as one of those, by its path. */

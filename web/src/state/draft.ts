@@ -1,12 +1,12 @@
 // The page's state: a release and the text of its values.yaml. The form, the editor and links all change this one draft.
 import { computed, signal } from "@preact/signals";
-import type { Json, Release } from "../engine/types.ts";
+import type { Json, ReleaseTarget } from "../engine/types.ts";
 import { addChange, type History, newHistory, redo as redoIn, undo as undoIn } from "./history.ts";
 import { isObject } from "./json.ts";
 import { load, NEW_TABS, save, THIS_TAB } from "./store.ts";
 
 export interface Draft {
-  readonly release: Release;
+  readonly release: ReleaseTarget;
   readonly text: string;
 }
 
@@ -114,9 +114,9 @@ export function typeText(to: string): void {
 }
 
 /** Changes fields of the release. `undefined` removes a field. */
-export function setRelease(fields: { [K in keyof Release]?: Release[K] | undefined }, field: string): void {
+export function setRelease(fields: { [K in keyof ReleaseTarget]?: ReleaseTarget[K] | undefined }, field: string): void {
   // JSON leaves out undefined fields, and the release is only ever used as JSON.
-  setDraft({ ...draft.peek(), release: { ...release.peek(), ...fields } as Release }, { field });
+  setDraft({ ...draft.peek(), release: { ...release.peek(), ...fields } as ReleaseTarget }, { field });
 }
 
 /** Whether the page was opened without values and without a link. */

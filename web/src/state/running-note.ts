@@ -1,10 +1,10 @@
 // The comment with which a downloaded values.yaml says that its release runs. The page reads it when the file is imported again.
-import type { Release } from "../engine/types.ts";
+import type { ReleaseTarget } from "../engine/types.ts";
 
 // These texts are a file format, so they aren't in text.ts.
 const NOTE = /^# The release ([a-z\d-]+) runs already in the namespace ([a-z\d-]+)\..*\r?\n(# Change it with: .*\r?\n)?/;
 
-export function addRunningNote(text: string, { name, namespace }: Release): string {
+export function addRunningNote(text: string, { name, namespace }: ReleaseTarget): string {
   const warning = `# The release ${name} runs already in the namespace ${namespace}. A plain kubectl apply can lose its data.\n`;
   return `${warning}# Change it with: rqchart apply ${name} --namespace ${namespace} --values values.yaml\n${text.replace(NOTE, "")}`;
 }

@@ -144,7 +144,7 @@ impl Translation<'_> {
         }
     }
 
-    /// clap prints the program's version for this flag, and ignores all other arguments.
+    /// clap prints the version of rqchart for this flag, and ignores all other arguments.
     fn version(&mut self, value: Option<&str>) {
         let is_value = |next: &OsString| {
             !next.as_encoded_bytes().starts_with(b"-") && self.command.find_subcommand(next).is_none()

@@ -15,6 +15,7 @@ use rqchart_core::manual::MANUAL;
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::flags::helm_variables::read as variable;
 use crate::input::files;
 use crate::verdict::Verdict;
 use crate::{output, report};
@@ -104,11 +105,8 @@ fn read_parameters() -> Result<(Value, Vec<Finding>), Failure> {
     Ok((parameters::values(&parameters), findings.into_iter().map(Finding::from).collect()))
 }
 
-fn variable(name: &str) -> Option<String> {
-    env::var(name).ok().filter(|value| !value.is_empty())
-}
-
 /// The manifests of a folder.
+#[derive(Default)]
 struct Folder {
     text: String,
     /// The values of each cluster.
@@ -119,14 +117,11 @@ struct Folder {
 /// Reads and renders the manifests in the current folder, but not in folders below it.
 fn render_folder(clusters: &Clusters<'_>) -> Result<Folder, Failure> {
     let folder = Path::new(".");
-    let failed = |error: std::io::Error| Failure::io("read", folder, &error);
-    let root = fs::canonicalize(folder).map_err(failed)?;
-    let entries = fs::read_dir(folder).map_err(failed)?.collect::<Result<Vec<_>, _>>().map_err(failed)?;
-    let mut names: Vec<_> = entries.into_iter().filter_map(|entry| entry.file_name().into_string().ok()).collect();
-    names.retain(|name| [".yaml", ".yml", ".json"].iter().any(|end| name.ends_with(end)));
-    names.sort();
+    let root = fs::canonicalize(folder).map_err(|error| Failure::io("read", folder, &error))?;
+    let names = files::entries(folder)?.into_iter().filter_map(|entry| entry.file_name().into_string().ok());
+    let names = names.filter(|name| [".yaml", ".yml", ".json"].iter().any(|end| name.ends_with(end)));
 
-    let mut result = Folder { text: String::new(), values: Vec::new(), findings: Vec::new() };
+    let mut result = Folder::default();
     // The namespace and name of each cluster, with its file.
     let mut known: Vec<((String, String), String)> = Vec::new();
     for name in names {

@@ -1,10 +1,9 @@
 //! `rqchart create`: writes the chart's files into a folder, to edit them.
 
+use std::fs;
 use std::path::PathBuf;
 
 use clap::Args;
-use std::fs;
-
 use rqchart::chart;
 
 use crate::failure::Failure;

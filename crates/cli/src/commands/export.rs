@@ -63,11 +63,8 @@ pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     helm_variables::warn_of_namespace(args.release.place.namespace.as_deref(), &topology.namespace);
     let files = helm::chart_files(&topology, &rendered.documents, &info);
     check_folder(&args.destination, &files)?;
-    output::change_files(&args.destination, |dir| Changes {
-        obsolete: obsolete(dir, &files),
-        files,
-        notes: Vec::new(),
-    })?;
+    let changes = |dir: &Path| Changes { obsolete: obsolete(dir, &files), files, notes: Vec::new() };
+    output::change_files(&args.destination, changes)?;
     Ok(verdict)
 }
 

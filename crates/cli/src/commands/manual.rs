@@ -63,7 +63,7 @@ fn scenarios() -> Result<Vec<(String, String)>, Failure> {
     Ok(scenarios)
 }
 
-/// Names the values of an argument in all subcommands that have it. Only scripts get them: the program accepts others, too.
+/// Names the values of an argument in all subcommands that have it. Only scripts get them: the CLI accepts others, too.
 fn with_values(command: Command, argument: &str, values: &[(String, String)]) -> Command {
     // clap keeps names for the whole run, which ends after this.
     let value = |(name, about): &(String, String)| PossibleValue::new(&*name.clone().leak()).help(about.clone());

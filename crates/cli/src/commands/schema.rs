@@ -16,10 +16,7 @@ pub(crate) struct SchemaArgs {
 }
 
 pub(crate) fn run(args: &SchemaArgs) -> Result<Verdict, Failure> {
-    if args.draft07 {
-        output::print(chart::embedded_file("values.schema.json").expect("the built-in chart has a schema"))?;
-    } else {
-        output::print(schema::TEXT)?;
-    }
+    let draft07 = || chart::embedded_file("values.schema.json").expect("the built-in chart has a schema");
+    output::print(if args.draft07 { draft07() } else { schema::TEXT })?;
     Ok(Verdict::Fine)
 }

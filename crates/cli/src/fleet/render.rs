@@ -6,7 +6,7 @@ use rqchart::{Chart, Input, Rendered, Renderer, Target};
 use rqchart_core::diagnostic::Finding;
 
 use super::report::Report;
-use super::{Fleet, Release};
+use super::{Fleet, ReleaseFile};
 use crate::failure::Failure;
 use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
 use crate::input::sources::Sources;
@@ -47,14 +47,12 @@ impl Fleet {
         operation: Operation,
         chart: Chart,
         options: &Options<'a>,
-        finish: impl Fn(&Release, &Renderer, Rendered) -> Result<T, Failure> + Sync,
+        finish: impl Fn(&ReleaseFile, &Renderer, Rendered) -> Result<T, Failure> + Sync,
         mut collect: impl FnMut(T) -> Result<(), Failure>,
     ) -> Result<Report<'a>, Failure> {
         let sources = Sources::read(options.values, &mut files::read)?;
         let shared = Shared { renderer: watchdog::renderer(chart)?, sources, options };
-        if let Err(findings) = shared.target(&self.releases[0]).versions() {
-            return Err(Failure::findings(&findings));
-        }
+        shared.target(&self.releases[0]).versions().map_err(|findings| Failure::findings(&findings))?;
         let mut report = Report::new(options.findings);
         let mut clashes = self.clashes(options.place.namespace.as_deref()).into_iter().peekable();
         let progress = Progress::new("releases");
@@ -95,7 +93,7 @@ impl Fleet {
 }
 
 impl Shared<'_> {
-    fn target(&self, release: &Release) -> Target {
+    fn target(&self, release: &ReleaseFile) -> Target {
         let place = self.options.place;
         let default = Target::default();
         let namespace = place.namespace.as_ref().or(release.namespace.as_ref());
@@ -107,7 +105,7 @@ impl Shared<'_> {
         }
     }
 
-    fn run(&self, operation: Operation, release: &Release, uploads: &mut Vec<Upload>) -> Result<Rendered, Failure> {
+    fn run(&self, operation: Operation, release: &ReleaseFile, uploads: &mut Vec<Upload>) -> Result<Rendered, Failure> {
         let text = files::read(&release.file)?;
         let mut layers = self.sources.layers();
         let shared = release.shared.iter().map(|file| (&file.0, &file.1));

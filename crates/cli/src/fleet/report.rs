@@ -30,11 +30,8 @@ impl<'a> Report<'a> {
     /// Adds the findings about a release.
     pub(super) fn add(&mut self, file: &str, findings: Vec<Finding>) {
         for finding in findings.iter().filter(|finding| self.args.names(finding)) {
-            if !self
-                .allowed
-                .iter()
-                .any(|known| (known.code, known.rule, known.severity) == (finding.code, finding.rule, finding.severity))
-            {
+            let kind = |it: &Finding| (it.code, it.rule, it.severity);
+            if !self.allowed.iter().any(|known| kind(known) == kind(finding)) {
                 self.allowed.push(finding.clone());
             }
         }

@@ -94,16 +94,12 @@ impl Fleet {
         let text = bundle::kustomization(releases.iter().map(String::as_str));
         let file = (bundle::KUSTOMIZATION.to_owned(), text);
         let Some(earlier) = Kustomization::read(dir).filter(|earlier| !earlier.has_text(&file.1)) else {
-            return Ok(Changes { files: vec![file], obsolete: Vec::new(), notes: Vec::new() });
+            return Ok(Changes { files: vec![file], ..Changes::default() });
         };
         let written = earlier.resources.union(&releases).filter(|path| folder(path).has_own_files()).cloned().collect();
         let obsolete: Vec<String> = earlier.resources.difference(&releases).cloned().collect();
         if !earlier.is_unedited(&written) {
-            return Ok(Changes {
-                files: Vec::new(),
-                obsolete: Vec::new(),
-                notes: vec![earlier.note(&releases, &obsolete)],
-            });
+            return Ok(Changes { notes: vec![earlier.note(&releases, &obsolete)], ..Changes::default() });
         }
         let names: Vec<_> = obsolete.iter().map(String::as_str).collect();
         let names = kustomization::enumerate(&names);
@@ -113,11 +109,10 @@ impl Fleet {
                 "{dir} has the releases of another fleet: {names}; write to another folder, or remove {dir} first"
             )));
         }
-        let mut changes = Changes { files: vec![file], obsolete: Vec::new(), notes: Vec::new() };
+        let mut changes = Changes { files: vec![file], ..Changes::default() };
         if !obsolete.is_empty() {
-            changes
-                .notes
-                .push(format!("removed from {}, because the fleet no longer has them: {names}", dir.display()));
+            let dir = dir.display();
+            changes.notes.push(format!("removed from {dir}, because the fleet no longer has them: {names}"));
         }
         for removal in obsolete.iter().map(|path| folder(path).removal()) {
             changes.obsolete.extend(removal.obsolete);

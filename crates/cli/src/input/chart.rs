@@ -14,8 +14,7 @@ pub(crate) fn load(path: Option<&Path>) -> Result<Chart, Failure> {
     let Some(path) = path else { return Ok(Chart::embedded()) };
     let metadata = fs::metadata(path).map_err(|error| Failure::io("read", path, &error))?;
     if !metadata.is_dir() {
-        let bytes = files::read_bytes_of(path)?;
-        return unpack(path, &bytes);
+        return unpack(path, &files::read_bytes_of(path)?);
     }
     let mut files = Vec::new();
     let root = fs::canonicalize(path).map_err(|error| Failure::io("read", path, &error))?;
@@ -23,7 +22,6 @@ pub(crate) fn load(path: Option<&Path>) -> Result<Chart, Failure> {
     Chart::from_files(files).map_err(|error| Failure::chart(path, &error))
 }
 
-/// Unpacks the chart of an archive.
 pub(crate) fn unpack(path: &Path, bytes: &[u8]) -> Result<Chart, Failure> {
     rqchart::archive::unpack(bytes).map_err(|error| Failure::chart(path, &error))
 }
@@ -33,10 +31,7 @@ pub(crate) fn unpack(path: &Path, bytes: &[u8]) -> Result<Chart, Failure> {
 /// Symbolic links are followed within the folder, because a mounted ConfigMap consists of them. A link that leads out of
 /// the folder is an error.
 fn collect(root: &Path, dir: &Path, prefix: &str, files: &mut Vec<(String, String)>) -> Result<(), Failure> {
-    let failed = |error: io::Error| Failure::io("read", dir, &error);
-    let mut entries = fs::read_dir(dir).map_err(failed)?.collect::<Result<Vec<_>, _>>().map_err(failed)?;
-    entries.sort_by_key(fs::DirEntry::file_name);
-    for entry in entries {
+    for entry in files::entries(dir)? {
         let Ok(name) = entry.file_name().into_string() else { continue };
         let path = format!("{prefix}{name}");
         let is_folder = Chart::has_folder(&path);
@@ -53,10 +48,7 @@ fn collect(root: &Path, dir: &Path, prefix: &str, files: &mut Vec<(String, Strin
         if is_folder && metadata.is_dir() {
             collect(root, &entry, &format!("{path}/"), files)?;
         } else if !is_folder && metadata.is_file() {
-            let bytes = files::read_bytes_of(&target)?;
-            let text =
-                String::from_utf8(bytes).map_err(|_| Failure::new(format!("{} is not UTF-8 text", entry.display())))?;
-            files.push((path, text));
+            files.push((path, files::to_text(&entry.to_string_lossy(), files::read_bytes_of(&target)?)?));
         } else {
             let expected = if is_folder { "folder" } else { "file" };
             return Err(Failure::new(format!("{} is not a {expected}", entry.display())));

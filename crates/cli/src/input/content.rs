@@ -5,8 +5,7 @@ use std::path::{Path, PathBuf};
 
 use rqchart::{Chart, export, objects};
 
-use super::chart;
-use super::files::{self, display_name};
+use super::{chart, files};
 use crate::failure::Failure;
 
 /// A file's name as the user gave it, and its content.
@@ -78,10 +77,7 @@ impl Content {
     }
 
     fn manifests(files: Vec<File>, folder: Option<PathBuf>) -> Result<Self, Failure> {
-        let text = |(name, bytes): File| match String::from_utf8(bytes) {
-            Ok(text) => Ok((name, text)),
-            Err(_) => Err(Failure::new(format!("{} is not UTF-8 text", display_name(&name)))),
-        };
+        let text = |(name, bytes): File| files::to_text(&name, bytes).map(|text| (name, text));
         Ok(Self::Manifests(files.into_iter().map(text).collect::<Result<_, _>>()?, folder))
     }
 }
@@ -94,11 +90,8 @@ pub(crate) fn is_manifest_name(path: &Path) -> bool {
 
 /// Collects the manifests below a folder. Symbolic links are skipped.
 fn collect_manifests(dir: &Path, found: &mut Vec<File>) -> Result<(), Failure> {
-    let failed = |error| Failure::io("read", dir, &error);
-    let mut entries = fs::read_dir(dir).map_err(failed)?.collect::<Result<Vec<_>, _>>().map_err(failed)?;
-    entries.sort_by_key(fs::DirEntry::file_name);
-    for entry in entries {
-        let (file_type, path) = (entry.file_type().map_err(failed)?, entry.path());
+    for entry in files::entries(dir)? {
+        let (file_type, path) = (entry.file_type().map_err(|error| Failure::io("read", dir, &error))?, entry.path());
         if file_type.is_dir() {
             collect_manifests(&path, found)?;
         } else if file_type.is_file() && is_manifest_name(&path) {

@@ -45,6 +45,14 @@ pub(crate) fn read_bytes_of(path: &Path) -> Result<Vec<u8>, Failure> {
     read_to_limit(file, path)
 }
 
+/// Returns the entries of a folder, ordered by name.
+pub(crate) fn entries(dir: &Path) -> Result<Vec<fs::DirEntry>, Failure> {
+    let entries = fs::read_dir(dir).and_then(Iterator::collect::<Result<Vec<_>, _>>);
+    let mut entries = entries.map_err(|error| Failure::io("read", dir, &error))?;
+    entries.sort_by_key(fs::DirEntry::file_name);
+    Ok(entries)
+}
+
 /// The largest input in bytes: 64 MiB. The exported objects of a whole cluster are smaller.
 const MAX_SIZE: u64 = 64 << 20;
 
@@ -57,9 +65,12 @@ fn read_to_limit(input: impl Read, name: &Path) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-/// Reads a file as UTF-8 text.
 pub(crate) fn read_text(name: &str) -> Result<String, Failure> {
-    String::from_utf8(read(name)?).map_err(|_| Failure::new(format!("{} is not UTF-8 text", display_name(name))))
+    to_text(name, read(name)?)
+}
+
+pub(crate) fn to_text(name: &str, bytes: Vec<u8>) -> Result<String, Failure> {
+    String::from_utf8(bytes).map_err(|_| Failure::new(format!("{} is not UTF-8 text", display_name(name))))
 }
 
 /// Returns a file's name as reports show it.

@@ -62,29 +62,6 @@ impl<'a> Sources<'a> {
         Err(Failure::list(&failures))
     }
 
-    /// Puts values below all others.
-    #[cfg_attr(not(feature = "live"), expect(dead_code))]
-    pub(crate) fn reuse(&mut self, values: &Value) {
-        self.reused = Some(rqchart::yaml_document(values));
-    }
-
-    #[cfg_attr(not(feature = "live"), expect(dead_code))]
-    pub(crate) fn reuses(&self) -> bool {
-        self.reused.is_some()
-    }
-
-    /// Returns whether a file of `-f` sets a value, or tries to.
-    #[cfg_attr(not(feature = "live"), expect(dead_code))]
-    pub(crate) fn has_file_with_content(&self) -> bool {
-        self.files.iter().any(|text| has_content(&[Layer::File { name: "", text }]))
-    }
-
-    /// Returns whether any source sets a value, or tries to.
-    #[cfg_attr(not(feature = "live"), expect(dead_code))]
-    pub(crate) fn has_values(&self) -> bool {
-        has_content(&self.layers())
-    }
-
     /// Returns a warning for each empty pipe. A shell doesn't notice if the command in `<(…)` fails.
     pub(crate) fn pipe_findings(&self) -> impl Iterator<Item = Finding> {
         self.empty_pipes.iter().map(|name| {
@@ -127,11 +104,32 @@ impl<'a> Sources<'a> {
     }
 }
 
-#[cfg_attr(not(feature = "live"), allow(dead_code))]
-fn has_content(layers: &[Layer<'_>]) -> bool {
-    let merged = values::merge(layers);
-    merged.values().as_object().is_some_and(|map| !map.is_empty())
-        || merged.diagnostics().iter().any(Diagnostic::is_error)
+#[cfg(feature = "live")]
+impl Sources<'_> {
+    /// Puts values below all others.
+    pub(crate) fn reuse(&mut self, values: &Value) {
+        self.reused = Some(rqchart::yaml_document(values));
+    }
+
+    pub(crate) fn reuses(&self) -> bool {
+        self.reused.is_some()
+    }
+
+    /// Returns whether a file of `-f` sets a value, or tries to.
+    pub(crate) fn has_file_with_content(&self) -> bool {
+        self.files.iter().any(|text| Self::has_content(&[Layer::File { name: "", text }]))
+    }
+
+    /// Returns whether any source sets a value, or tries to.
+    pub(crate) fn has_values(&self) -> bool {
+        Self::has_content(&self.layers())
+    }
+
+    fn has_content(layers: &[Layer<'_>]) -> bool {
+        let merged = values::merge(layers);
+        merged.values().as_object().is_some_and(|map| !map.is_empty())
+            || merged.diagnostics().iter().any(Diagnostic::is_error)
+    }
 }
 
 /// Returns the text of an example.

@@ -7,7 +7,7 @@ use crate::failure::Failure;
 use crate::report;
 
 /// What to do to the files below a folder.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Changes<T = String> {
     /// The paths and contents of the files to write.
     pub(crate) files: Vec<(String, T)>,

@@ -73,7 +73,7 @@ impl<'a> ReleaseFolder<'a> {
             Some(existing) if !(existing.has_text(&list) || existing.is_unedited(&self.own_files())) => {
                 notes.push(existing.note(&resources, &obsolete));
             }
-            // The list comes first. If the program is killed before the files follow, kustomize fails instead of leaving some out.
+            // The list comes first. If the process is killed before the files follow, kustomize fails instead of leaving some out.
             _ => files.insert(0, (bundle::KUSTOMIZATION.to_owned(), list)),
         }
         let below = |path: String| format!("{}/{path}", self.path);

@@ -4,7 +4,7 @@
 //! place. If a move fails, the moves before it are undone. Files that have the right content already, and all others in the
 //! folder, stay as they are.
 //!
-//! Moving several files isn't atomic: a program that is killed between two moves leaves new files beside old ones, each of
+//! Moving several files isn't atomic: a process that is killed between two moves leaves new files beside old ones, each of
 //! them complete.
 
 mod moves;
@@ -162,7 +162,7 @@ fn sync_file_system(_: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Defers signals that would end the program and leave temporary files.
+/// Defers signals that would end the process and leave temporary files.
 struct Interrupts(Arc<AtomicBool>);
 
 impl Interrupts {
@@ -176,7 +176,7 @@ impl Interrupts {
             for (signal, flag) in
                 [(SIGINT, &arrived), (SIGTERM, &arrived), (SIGQUIT, &arrived), (SIGHUP, &ignored), (SIGXFSZ, &ignored)]
             {
-                // If this fails, the signal ends the program as usual.
+                // If this fails, the signal ends the process as usual.
                 let _ = signal_hook::flag::register(signal, Arc::clone(flag));
             }
         }

@@ -1,7 +1,7 @@
 //! Limits time and memory of an edited chart's templates.
 //!
 //! Tera can't be interrupted, so it runs in a thread of its own. At a limit the command fails as usual, and that thread ends with the
-//! program.
+//! process.
 
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -13,7 +13,7 @@ use rqchart::{Chart, Document, Error, Renderer, TemplateJob};
 
 /// A release takes about a millisecond. A busy machine doesn't add to this time.
 const MAX_CPU_TIME: Duration = Duration::from_millis(900);
-/// How much the program may grow while the templates of one release run.
+/// How much the process may grow while the templates of one release run.
 const MAX_MEBIBYTES: u64 = 150;
 /// The only limit where Linux's `/proc` can't be read.
 const MAX_WALL_TIME: Duration = Duration::from_secs(10);

@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 use super::checked::{Annotation, Checked, Repository, annotations};
 use super::json::indented;
 
-/// Returns findings as a Code Quality report.
 pub(crate) fn report(checked: &[Checked], repository: &Repository) -> String {
     indented(&annotations(checked, repository).iter().map(entry).collect::<Vec<_>>())
 }

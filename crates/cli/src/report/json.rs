@@ -1,20 +1,18 @@
 //! `-o json`: findings for programs.
 
-use rqchart_core::diagnostic::{Finding, Severity};
+use rqchart_core::diagnostic::Finding;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::checked::Checked;
 
-/// Returns findings as JSON.
 pub(crate) fn report(findings: &[Finding]) -> String {
-    let count = |severity| findings.iter().filter(|finding| finding.severity == severity).count();
-    let report = json!({
-        "diagnostics": findings,
-        "errors": count(Severity::Error),
-        "warnings": count(Severity::Warning),
-    });
-    format!("{report:#}\n")
+    indented(&with_counts(&findings.iter().map(|finding| json!(finding)).collect::<Vec<_>>()))
+}
+
+fn with_counts(findings: &[Value]) -> Value {
+    let count = |severity: &str| findings.iter().filter(|finding| finding["severity"] == severity).count();
+    json!({ "diagnostics": findings, "errors": count("error"), "warnings": count("warning") })
 }
 
 /// Returns the findings about several files as JSON. The form is that of [`report`], and each finding has the key `file`.
@@ -26,13 +24,11 @@ pub(crate) fn report_files(checked: &[Checked]) -> String {
             finding
         })
     });
-    let findings: Vec<Value> = findings.collect();
-    let count = |severity: &str| findings.iter().filter(|finding| finding["severity"] == severity).count();
-    let (errors, warnings) = (count("error"), count("warning"));
-    indented(&json!({ "diagnostics": findings, "errors": errors, "warnings": warnings, "files": checked.len() }))
+    let mut report = with_counts(&findings.collect::<Vec<_>>());
+    report["files"] = checked.len().into();
+    indented(&report)
 }
 
-/// Returns data as indented JSON.
 pub(crate) fn indented(data: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(data).expect("it is plain data");
     format!("{text}\n")

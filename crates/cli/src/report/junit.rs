@@ -11,7 +11,6 @@ use super::checked::{Checked, unique};
 use super::text::{self, Style};
 use crate::verdict::Verdict;
 
-/// Returns findings as JUnit XML.
 pub(crate) fn report(checked: &[Checked], strict: bool) -> String {
     let has_failed = |checked: &&Checked| Verdict::from_findings(&checked.findings, strict) == Verdict::Findings;
     let (tests, failures) = (checked.len(), checked.iter().filter(has_failed).count());

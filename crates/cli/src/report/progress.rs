@@ -1,4 +1,4 @@
-//! Progress on terminals, while the program works.
+//! Progress on terminals, while a command works.
 
 use std::io::{self, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering};

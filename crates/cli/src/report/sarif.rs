@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Severity};
+use rqchart_core::diagnostic::Code;
 use rqchart_core::manual::MANUAL;
 use serde_json::{Value, json};
 
@@ -15,7 +15,6 @@ use super::json::indented;
 /// GitHub refuses files with more results.
 const MAX_RESULTS: usize = 25_000;
 
-/// Returns findings as SARIF.
 pub(crate) fn report(checked: &[Checked], repository: &Repository) -> String {
     let mut annotations = annotations(checked, repository);
     let count = annotations.len();
@@ -56,7 +55,7 @@ fn result(annotation: &Annotation<'_>) -> Value {
     let Annotation { finding, path, location, message, fingerprint } = annotation;
     let mut result = json!({
         "ruleId": finding.code.name(),
-        "level": match finding.severity { Severity::Error => "error", Severity::Warning => "warning" },
+        "level": finding.severity,
         "message": { "text": message },
         "partialFingerprints": { "rqchart/v1": fingerprint },
     });

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use super::routes::rendered_routes;
 use super::services::services;
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::latest::Issuer;
-use crate::settings::{Auth, CommonName, DnsName, Duration, ServiceType};
+use crate::settings::{Auth, Duration, ServiceType};
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
 /// Users must come either from values or from an existing Secret.
@@ -14,22 +14,22 @@ pub(super) fn users(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let auth = &topology.access.auth;
     let has_users = !auth.users.is_empty() || !auth.anonymous.is_empty();
     if has_users && auth.existing_secret.is_some() {
-        findings.push(if auth.users.is_empty() {
+        if auth.users.is_empty() {
             let message = "anonymous can't be combined with existingSecret";
-            Diagnostic::error(Code::Contradiction, "/auth/anonymous", message)
-                .with_hint("remove it, and add the user `*` to users.json in the Secret")
+            let hint = "remove it, and add the user `*` to users.json in the Secret";
+            findings.error(Code::Contradiction, "/auth/anonymous", message).hint(hint);
         } else {
             let message = "existingSecret can't be combined with users";
-            Diagnostic::error(Code::Contradiction, "/auth/existingSecret", message).with_hint("keep one of them")
-        });
+            findings.error(Code::Contradiction, "/auth/existingSecret", message).hint("keep one of them");
+        }
     } else {
         pod_passwords(auth, has_users, topology.backup.scheduled.is_some(), findings);
     }
     usernames(auth, findings);
     for (index, user) in auth.users.iter().enumerate().filter(|(_, user)| user.permissions.is_empty()) {
         let message = format!("the user {:?} has no permissions, so its password allows nothing", user.username);
-        let finding = Diagnostic::warning(Code::MissingKey, format!("/auth/users/{index}/permissions"), message);
-        findings.push(finding.with_hint("add query to read, execute to write, or all for full access"));
+        let hint = "add query to read, execute to write, or all for full access";
+        findings.warning(Code::MissingKey, format!("/auth/users/{index}/permissions"), message).hint(hint);
     }
 }
 
@@ -66,11 +66,10 @@ fn usernames(auth: &Auth, findings: &mut Vec<Diagnostic>) {
         let name = user.username.as_str();
         if !used.insert(name) {
             let message = format!("the username {name:?} is already used");
-            let finding = Diagnostic::error(Code::ReservedName, format!("/auth/users/{index}/username"), message);
-            findings.push(finding.with_hint(match name {
+            findings.error(Code::ReservedName, format!("/auth/users/{index}/username"), message).hint(match name {
                 "*" => "set auth.anonymous to allow requests without a password",
                 _ => "choose another name",
-            }));
+            });
         }
     }
 }
@@ -81,8 +80,8 @@ pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if let Some(permission) = access.harmful_anonymous_permission() {
         let name = serde_json::to_value(permission).unwrap_or_default();
         let message = format!("{name} is allowed without a password");
-        let finding = Diagnostic::warning(Code::OpenAccess, "/auth/anonymous", message);
-        findings.push(finding.with_hint("remove it here, and add a user with this permission"));
+        let hint = "remove it here, and add a user with this permission";
+        findings.warning(Code::OpenAccess, "/auth/anonymous", message).hint(hint);
     }
     if access.authenticates {
         return;
@@ -117,43 +116,37 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic
             ServiceType::ClusterIP => ("externalIPs", "the external IP address"),
         };
         let message = format!("clients send their passwords to {entry} without encryption");
-        let finding = Diagnostic::warning(Code::PlainPasswords, format!("{group}/{setting}"), message);
-        findings.push(finding.with_hint("set tls.client"));
+        findings.warning(Code::PlainPasswords, format!("{group}/{setting}"), message).hint("set tls.client");
     }
 }
 
 pub(super) fn certificates(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for side in topology.access.tls_values.sides() {
         let path = format!("/tls/{}", side.name);
-        certificate_source(&path, side.secret_name, side.issuer, findings);
+        if side.secret_name.is_none() && side.issuer.is_none() {
+            let hint = "set secretName, or set issuer to use cert-manager";
+            findings.error(Code::MissingKey, &path, "there is no certificate").hint(hint);
+        } else if side.secret_name.is_some() && side.issuer.is_some() {
+            let message = "issuer can't be combined with secretName";
+            findings.error(Code::Contradiction, format!("{path}/issuer"), message).hint("keep one of them");
+        }
         if let Some(issuer) = side.issuer {
             issuer_kind(&format!("{path}/issuer/kind"), issuer, findings);
             certificate_times(&format!("{path}/issuer"), issuer, findings);
         }
-        common_name(&path, side.common_name, side.mutual, findings);
-    }
-}
-
-fn certificate_source(path: &str, secret: Option<&DnsName>, issuer: Option<&Issuer>, findings: &mut Vec<Diagnostic>) {
-    match (secret, issuer) {
-        (None, None) => {
-            let finding = Diagnostic::error(Code::MissingKey, path, "there is no certificate");
-            findings.push(finding.with_hint("set secretName, or set issuer to use cert-manager"));
+        // rqlited exits if it should check the common name of certificates that it doesn't require.
+        if side.common_name.is_some() && !side.mutual {
+            let message = "the common name can only be checked if certificates are required";
+            findings.error(Code::UnusedValue, format!("{path}/commonName"), message).hint("set mutual to true");
         }
-        (Some(_), Some(_)) => {
-            let message = "issuer can't be combined with secretName";
-            let finding = Diagnostic::error(Code::Contradiction, format!("{path}/issuer"), message);
-            findings.push(finding.with_hint("keep one of them"));
-        }
-        (Some(_), None) | (None, Some(_)) => {}
     }
 }
 
 /// cert-manager refuses other kinds in its own group (`validateIssuerRef` in its webhook).
 fn issuer_kind(path: &str, issuer: &Issuer, findings: &mut Vec<Diagnostic>) {
     if !issuer.is_external() && !matches!(issuer.kind.as_str(), "Issuer" | "ClusterIssuer") {
-        let finding = Diagnostic::error(Code::InvalidValue, path, format!("cert-manager has no kind {}", issuer.kind));
-        findings.push(finding.with_hint("write Issuer or ClusterIssuer; for an external issuer, also set group"));
+        let hint = "write Issuer or ClusterIssuer; for an external issuer, also set group";
+        findings.error(Code::InvalidValue, path, format!("cert-manager has no kind {}", issuer.kind)).hint(hint);
     }
 }
 
@@ -161,36 +154,22 @@ fn issuer_kind(path: &str, issuer: &Issuer, findings: &mut Vec<Diagnostic>) {
 fn certificate_times(path: &str, issuer: &Issuer, findings: &mut Vec<Diagnostic>) {
     const MINUTE: u64 = 60_000;
     const DEFAULT_DURATION: u64 = 90 * 24 * 60 * MINUTE;
-    let mut refuse = |code, setting: &str, message: &str, hint: &str| {
-        findings.push(Diagnostic::error(code, format!("{path}/{setting}"), message).with_hint(hint));
-    };
+    let (duration_path, renew_path) = (format!("{path}/duration"), format!("{path}/renewBefore"));
     let duration = issuer.duration.as_ref().map_or(DEFAULT_DURATION, Duration::as_millis);
     if duration < 60 * MINUTE {
-        refuse(
-            Code::OutOfRange,
-            "duration",
-            "cert-manager requests no certificates for less than 1h",
-            "write 1h or more",
-        );
+        let message = "cert-manager requests no certificates for less than 1h";
+        findings.error(Code::OutOfRange, duration_path, message).hint("write 1h or more");
     }
     match issuer.renew_before.as_ref().map(Duration::as_millis) {
         Some(before) if before < 5 * MINUTE => {
             let message = "cert-manager renews certificates at least 5m before their end";
-            refuse(Code::OutOfRange, "renewBefore", message, "write 5m or more");
+            findings.error(Code::OutOfRange, renew_path, message).hint("write 5m or more");
         }
         Some(before) if before >= duration => {
             let message = "the certificate would be renewed before it is valid";
-            refuse(Code::Contradiction, "renewBefore", message, "write less than duration, which is 2160h by default");
+            let hint = "write less than duration, which is 2160h by default";
+            findings.error(Code::Contradiction, renew_path, message).hint(hint);
         }
         _ => {}
-    }
-}
-
-/// rqlited exits if it should check the common name of certificates that it doesn't require.
-fn common_name(path: &str, name: Option<&CommonName>, is_mutual: bool, findings: &mut Vec<Diagnostic>) {
-    if name.is_some() && !is_mutual {
-        let message = "the common name can only be checked if certificates are required";
-        let finding = Diagnostic::error(Code::UnusedValue, format!("{path}/commonName"), message);
-        findings.push(finding.with_hint("set mutual to true"));
     }
 }

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use super::names::is_like_a_url;
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::topology::{Argument, Topology, placeholder};
 
 /// Checks the addresses of the first and the last pod.
@@ -16,19 +16,18 @@ pub(super) fn addresses(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         return;
     };
     let addresses = [first, last].map(|member| placeholder::filled(template, member));
-    let mut reject = |code: Code, message: String, hint: &str| {
-        findings.push(Diagnostic::error(code, PATH, message).with_hint(hint));
-    };
     if addresses[0] == addresses[1] && members.len() > 1 {
-        reject(Code::NameClash, "all pods would have the same address".to_owned(), "add {ordinal} or {pod} to it");
+        let message = "all pods would have the same address";
+        findings.error(Code::NameClash, PATH, message).hint("add {ordinal} or {pod} to it");
     }
     let has_port = |address: &str| address.rsplit_once(':').and_then(|(_, port)| port.parse().ok()) > Some(0_u16);
     if let Some(address) = addresses.iter().find(|address| !has_port(address)) {
-        reject(Code::OutOfRange, format!("{address} has no valid port"), "use a port from 1 to 65535");
+        let message = format!("{address} has no valid port");
+        findings.error(Code::OutOfRange, PATH, message).hint("use a port from 1 to 65535");
     }
     if let Some(address) = addresses.iter().find(|address| is_like_a_url(address)) {
         let message = format!("rqlited doesn't start, because it takes {address} for a URL: it begins with \"http\"");
-        reject(Code::InvalidValue, message, "use another host name");
+        findings.error(Code::InvalidValue, PATH, message).hint("use another host name");
     }
     let is_unspecified = |address: &&String| {
         let host = address.rsplit_once(':').and_then(|(host, _)| host.parse::<IpAddr>().ok());
@@ -36,6 +35,6 @@ pub(super) fn addresses(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     };
     if let Some(address) = addresses.iter().find(is_unspecified) {
         let message = format!("rqlited doesn't start, because clients can't connect to {address}");
-        reject(Code::InvalidValue, message, "use the address at which clients reach the pod");
+        findings.error(Code::InvalidValue, PATH, message).hint("use the address at which clients reach the pod");
     }
 }

@@ -6,7 +6,7 @@ use super::bytes::MIN_SIZE_MILLIS;
 use super::cdc::port;
 use super::policy::blocked_egress;
 use super::proxy;
-use crate::diagnostic::{Code, Diagnostic, dotted};
+use crate::diagnostic::{Code, Diagnostic, Report, dotted};
 use crate::rqlited::Version;
 use crate::settings::{AutomaticBackup, Restore, S3};
 use crate::topology::{Place, Topology, contains_parent, lies_in};
@@ -24,12 +24,11 @@ pub(super) fn stores(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         ("/restore", &backup.begins_with, has_restore_settings, "set one of s3 and gcs"),
     ] {
         if places.is_empty() && has_settings {
-            let finding = Diagnostic::error(Code::MissingKey, group, "these settings have no effect without a store");
-            findings.push(finding.with_hint(hint));
+            findings.error(Code::MissingKey, group, "these settings have no effect without a store").hint(hint);
         }
         for (setting, _) in places.iter().skip(1) {
             let message = format!("rqlited uses only one store, and {} is set, too", dotted(places[0].0));
-            findings.push(Diagnostic::error(Code::Contradiction, *setting, message).with_hint("keep one of them"));
+            findings.error(Code::Contradiction, *setting, message).hint("keep one of them");
         }
     }
 }
@@ -41,8 +40,7 @@ pub(super) fn folder_support(topology: &Topology, findings: &mut Vec<Diagnostic>
     let Some(version) = topology.rqlite_version.filter(|version| *version < FOLDER_UPLOADS) else { return };
     for (setting, _) in topology.backup.uploads.iter().filter(|(_, place)| matches!(place, Place::File(_))) {
         let message = format!("rqlited {version} can't write backups into a folder; {FOLDER_UPLOADS} can");
-        let finding = Diagnostic::error(Code::UnknownFlag, *setting, message);
-        findings.push(finding.with_hint("use s3 or gcs, or a newer image.tag"));
+        findings.error(Code::UnknownFlag, *setting, message).hint("use s3 or gcs, or a newer image.tag");
     }
 }
 
@@ -54,8 +52,7 @@ pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         (!backup.begins_with.is_empty(), &settings.restore.timeout, "/restore/timeout"),
     ] {
         if is_used && duration.as_millis() == 0 {
-            let finding = Diagnostic::error(Code::OutOfRange, path, "rqlited doesn't start with a duration of 0");
-            findings.push(finding.with_hint("use 1s or more"));
+            findings.error(Code::OutOfRange, path, "rqlited doesn't start with a duration of 0").hint("use 1s or more");
         }
     }
 }
@@ -73,8 +70,8 @@ pub(super) fn credentials(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (setting, place) in topology.backup.places() {
         if let Place::S3(S3 { endpoint: Some(endpoint), credentials_secret: None, .. }) = place {
             let message = format!("there are no access keys for {endpoint}");
-            let finding = Diagnostic::warning(Code::MissingKey, format!("{setting}/credentialsSecret"), message);
-            findings.push(finding.with_hint("set it to a Secret with the keys, such as {name: s3-keys}"));
+            let hint = "set it to a Secret with the keys, such as {name: s3-keys}";
+            findings.warning(Code::MissingKey, format!("{setting}/credentialsSecret"), message).hint(hint);
         }
     }
 }
@@ -91,8 +88,8 @@ pub(super) fn path_style(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let is_private = port.is_some_and(|port| !["80", "443"].contains(&port));
         if is_address || is_service || is_private {
             let message = format!("the pods would look for the store at {bucket}.{host}, which probably doesn't exist");
-            let finding = Diagnostic::warning(Code::MissingKey, format!("{setting}/forcePathStyle"), message);
-            findings.push(finding.with_hint("set it to true, for MinIO and similar stores"));
+            let hint = "set it to true, for MinIO and similar stores";
+            findings.warning(Code::MissingKey, format!("{setting}/forcePathStyle"), message).hint(hint);
         }
     }
 }
@@ -102,8 +99,7 @@ pub(super) fn google_as_s3(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     for (setting, place) in topology.backup.uploads.iter().chain(&topology.backup.begins_with) {
         if matches!(place, Place::S3(S3 { endpoint: Some(endpoint), .. }) if endpoint.is_google()) {
             let message = "Google Cloud Storage may refuse the signatures of rqlited's S3 client";
-            let finding = Diagnostic::warning(Code::InvalidValue, format!("{setting}/endpoint"), message);
-            findings.push(finding.with_hint("use gcs instead of s3"));
+            findings.warning(Code::InvalidValue, format!("{setting}/endpoint"), message).hint("use gcs instead of s3");
         }
     }
 }
@@ -169,8 +165,8 @@ pub(super) fn scheduled_copies(topology: &Topology, findings: &mut Vec<Diagnosti
             && rest(restored, copies).is_some()
         {
             let message = format!("the backup job deletes this copy when there are {} newer ones", settings.keep);
-            let finding = Diagnostic::warning(Code::RestoreOwnBackup, format!("{setting}/path"), message);
-            findings.push(finding.with_hint("remove restore when the cluster runs, or restore another object"));
+            let hint = "remove restore when the cluster runs, or restore another object";
+            findings.warning(Code::RestoreOwnBackup, format!("{setting}/path"), message).hint(hint);
         }
     }
     for (setting, place) in &backup.uploads {
@@ -178,8 +174,8 @@ pub(super) fn scheduled_copies(topology: &Topology, findings: &mut Vec<Diagnosti
             && rest(copies, upload).is_some_and(|rest| rest.starts_with('/'))
         {
             let message = "backup.scheduled.s3 has a folder with this name, and many stores refuse to have both";
-            let finding = Diagnostic::warning(Code::NameClash, format!("{setting}/path"), message);
-            findings.push(finding.with_hint("use a name inside the folder, such as rqlite/db.sqlite.gz"));
+            let hint = "use a name inside the folder, such as rqlite/db.sqlite.gz";
+            findings.warning(Code::NameClash, format!("{setting}/path"), message).hint(hint);
         }
     }
 }
@@ -191,8 +187,7 @@ pub(super) fn startup_probe(topology: &Topology, findings: &mut Vec<Diagnostic>)
     let limit = probe.initial_delay_seconds + probe.period_seconds * probe.failure_threshold;
     if limit < download && !probe.is_foreign {
         let message = format!("the pod is restarted after {limit} s, but restore.timeout allows {download} s");
-        let finding = Diagnostic::error(Code::Contradiction, "/startupProbe", message);
-        findings.push(finding.with_hint("remove failureThreshold, or increase it"));
+        findings.error(Code::Contradiction, "/startupProbe", message).hint("remove failureThreshold, or increase it");
     }
 }
 
@@ -230,8 +225,8 @@ pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
                 _ => (format!(", and it needs {copies} copies"), format!("{}Gi", needed.div_ceil(1000 << 30))),
             };
             let message = format!("{purpose} has {room}, but the database can grow to {database}{times}: {effect}");
-            let finding = Diagnostic::warning(Code::InvalidQuantity, path, message);
-            findings.push(finding.with_hint(format!("set {} to {enough} or more", dotted(path))));
+            let hint = format!("set {} to {enough} or more", dotted(path));
+            findings.warning(Code::InvalidQuantity, path, message).hint(hint);
         }
     }
 }
@@ -273,8 +268,8 @@ pub(super) fn extensions(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             let message = format!(
                 "the backup job can't load {path}, because each pod has its own content in the volume {volume:?}"
             );
-            let finding = Diagnostic::error(Code::DanglingReference, argument.setting.clone(), message);
-            findings.push(finding.with_hint("use configMap or image, or a volume that all pods share"));
+            let hint = "use configMap or image, or a volume that all pods share";
+            findings.error(Code::DanglingReference, &argument.setting, message).hint(hint);
         }
     }
 }

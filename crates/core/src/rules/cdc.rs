@@ -3,7 +3,7 @@
 use regex_lite::Regex;
 
 use super::{go_regex, policy};
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::rqlited::Version;
 use crate::settings::{Cdc, CdcTls, Duration, RetryPolicy};
 use crate::topology::{MEMBER_USER, Topology};
@@ -11,19 +11,18 @@ use crate::topology::{MEMBER_USER, Topology};
 pub(super) fn endpoint(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.cdc;
     if !settings.is_on() && *settings != Cdc::default() {
-        let finding = Diagnostic::error(Code::UnusedValue, "/cdc", "these settings have no effect without an endpoint");
-        findings.push(finding.with_hint("set cdc.endpoint or cdc.endpointSecret"));
+        let message = "these settings have no effect without an endpoint";
+        findings.error(Code::UnusedValue, "/cdc", message).hint("set cdc.endpoint or cdc.endpointSecret");
     }
     if settings.endpoint.is_some() && settings.endpoint_secret.is_some() {
         let message = "endpointSecret can't be combined with endpoint";
-        let finding = Diagnostic::error(Code::Contradiction, "/cdc/endpointSecret", message);
-        findings.push(finding.with_hint("keep one of them"));
+        findings.error(Code::Contradiction, "/cdc/endpointSecret", message).hint("keep one of them");
     }
     let authority = settings.endpoint.as_ref().and_then(|url| split_url(url.as_str())).map(|(_, authority)| authority);
     if authority.is_some_and(|authority| authority.contains('@')) {
         let message = "the URL contains a user, which would be readable in a ConfigMap";
-        let finding = Diagnostic::error(Code::InvalidValue, "/cdc/endpoint", message);
-        findings.push(finding.with_hint("put the URL into a Secret, and set cdc.endpointSecret"));
+        let hint = "put the URL into a Secret, and set cdc.endpointSecret";
+        findings.error(Code::InvalidValue, "/cdc/endpoint", message).hint(hint);
     }
 }
 
@@ -31,13 +30,11 @@ pub(super) fn tls(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let Cdc { endpoint, tls, .. } = &topology.settings.cdc;
     if endpoint.as_ref().is_some_and(|url| url.as_str().starts_with("http://")) && *tls != CdcTls::default() {
         let message = "these settings have no effect, because the endpoint doesn't use TLS";
-        let finding = Diagnostic::error(Code::UnusedValue, "/cdc/tls", message);
-        findings.push(finding.with_hint("use https:// in cdc.endpoint"));
+        findings.error(Code::UnusedValue, "/cdc/tls", message).hint("use https:// in cdc.endpoint");
     }
     if tls.insecure_skip_verify && (tls.ca_secret_name.is_some() || tls.server_name.is_some()) {
         let message = "caSecretName and serverName have no effect if the certificate isn't verified";
-        let finding = Diagnostic::error(Code::Contradiction, "/cdc/tls/insecureSkipVerify", message);
-        findings.push(finding.with_hint("remove insecureSkipVerify"));
+        findings.error(Code::Contradiction, "/cdc/tls/insecureSkipVerify", message).hint("remove insecureSkipVerify");
     }
 }
 
@@ -51,8 +48,7 @@ pub(super) fn table_filter(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     };
     if let Some(error) = error {
         let message = format!("rqlited can't parse this regular expression: {error}");
-        let finding = Diagnostic::error(Code::InvalidValue, "/cdc/tableFilter", message);
-        findings.push(finding.with_hint("write it like ^(orders|invoices)$"));
+        findings.error(Code::InvalidValue, "/cdc/tableFilter", message).hint("write it like ^(orders|invoices)$");
     }
 }
 
@@ -63,20 +59,18 @@ pub(super) fn retries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
     if settings.transmit_max_retries.is_none() {
         let message = "while the endpoint is unreachable, changes are stored until the voters' disks are full";
-        let finding = Diagnostic::warning(Code::UnboundedQueue, "/cdc/transmitMaxRetries", message);
-        findings
-            .push(finding.with_hint("set it to drop changes after some retries, or use the alert RqliteCdcBacklog"));
+        let hint = "set it to drop changes after some retries, or use the alert RqliteCdcBacklog";
+        findings.warning(Code::UnboundedQueue, "/cdc/transmitMaxRetries", message).hint(hint);
     }
     let max = settings.max_backoff.as_ref();
     if max.is_some() && settings.retry_policy == RetryPolicy::Linear {
         let message = "maxBackoff has no effect with the linear retry policy";
-        let finding = Diagnostic::error(Code::UnusedValue, "/cdc/maxBackoff", message);
-        findings.push(finding.with_hint("set cdc.retryPolicy to exponential"));
+        findings.error(Code::UnusedValue, "/cdc/maxBackoff", message).hint("set cdc.retryPolicy to exponential");
     }
     let min_millis = settings.min_backoff.as_ref().map_or(1000, Duration::as_millis);
     if max.is_some_and(|max| max.as_millis() < min_millis) {
         let message = format!("maxBackoff is shorter than minBackoff, which is {min_millis} ms");
-        findings.push(Diagnostic::error(Code::InvalidValue, "/cdc/maxBackoff", message));
+        findings.error(Code::InvalidValue, "/cdc/maxBackoff", message);
     }
 }
 
@@ -95,8 +89,8 @@ pub(super) fn versions(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     ] {
         if is_set {
             let message = format!("rqlited {version} ignores this; {ALL_FIELDS} doesn't");
-            let finding = Diagnostic::error(Code::UnknownFlag, format!("/cdc/{name}"), message);
-            findings.push(finding.with_hint("remove it, or use a newer image.tag"));
+            let hint = "remove it, or use a newer image.tag";
+            findings.error(Code::UnknownFlag, format!("/cdc/{name}"), message).hint(hint);
         }
     }
 }
@@ -107,9 +101,8 @@ pub(super) fn user(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.cdc.is_some() && topology.access.authenticates && topology.rqlite_version.is_none() && !is_set {
         let message =
             "if this is rqlite 10.3.7 or later, followers never empty their queue of changes, and their disks fill";
-        let finding = Diagnostic::warning(Code::UnboundedQueue, "/image/tag", message);
-        findings
-            .push(finding.with_hint(format!("use a version as the tag, or add -cdc-as={MEMBER_USER} to extraArgs")));
+        let hint = format!("use a version as the tag, or add -cdc-as={MEMBER_USER} to extraArgs");
+        findings.warning(Code::UnboundedQueue, "/image/tag", message).hint(hint);
     }
 }
 
@@ -125,8 +118,7 @@ pub(super) fn durations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     ] {
         if settings.is_on() && duration.as_ref().map(Duration::as_millis) == Some(0) {
             let message = "rqlited uses its default instead of 0";
-            let finding = Diagnostic::error(Code::InvalidValue, format!("/cdc/{name}"), message);
-            findings.push(finding.with_hint("remove it, or use 1ms or more"));
+            findings.error(Code::InvalidValue, format!("/cdc/{name}"), message).hint("remove it, or use 1ms or more");
         }
     }
 }

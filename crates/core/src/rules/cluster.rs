@@ -1,6 +1,6 @@
 //! Rules about the size of the cluster and its members.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::rqlited::{Bug, is_true};
 use crate::topology::Topology;
 
@@ -12,13 +12,12 @@ pub(super) fn voters(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let path = if cluster.replicas > cluster.max_voters { "/maxVoters" } else { "/replicas" };
     if cluster.voters == 1 {
         let message = "with one voter, each restart is an outage, and all data is lost if its disk is lost";
-        findings.push(Diagnostic::warning(Code::SingleVoter, path, message).with_hint("use 3 in production"));
+        findings.warning(Code::SingleVoter, path, message).hint("use 3 in production");
     } else if cluster.voters.is_multiple_of(2) {
         let (fewer, more) = (cluster.voters - 1, cluster.voters + 1);
         let (voters, losses) = (cluster.voters, cluster.tolerated_losses);
         let message = format!("with {voters} voters, {losses} may fail, the same as with {fewer}");
-        let finding = Diagnostic::warning(Code::EvenVoters, path, message);
-        findings.push(finding.with_hint(format!("use {fewer} or {more}")));
+        findings.warning(Code::EvenVoters, path, message).hint(format!("use {fewer} or {more}"));
     }
 }
 
@@ -46,7 +45,7 @@ pub(super) fn scale_in(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
     let mut warn = |path: &str, pods: &str, hint: &str| {
         let message = format!("after a scale-in, {pods} that no longer exist remain members of the cluster");
-        findings.push(Diagnostic::warning(Code::ScaleInManual, path, message).with_hint(hint));
+        findings.warning(Code::ScaleInManual, path, message).hint(hint);
     };
     if !topology.prune {
         warn("/membership/grace", "pods", "set membership.grace or membership.prune");
@@ -78,7 +77,7 @@ pub(super) fn recovery_with_foreign_keys(topology: &Topology, findings: &mut Vec
     let has_keys = arguments.any(|argument| argument.flag() == "fk" && argument.value().is_none_or(is_true));
     if topology.recovery.is_some() && has_keys && topology.rqlite_version.is_none_or(|version| bug.affects(version)) {
         let message = "this rqlite may recover without foreign keys: deletes don't cascade, and refused rows appear";
-        let finding = Diagnostic::warning(Code::RecoveryAsked, "/membership/recovery", message);
-        findings.push(finding.with_hint("run PRAGMA foreign_key_check afterwards; see rqchart explain known-bugs"));
+        let hint = "run PRAGMA foreign_key_check afterwards; see rqchart explain known-bugs";
+        findings.warning(Code::RecoveryAsked, "/membership/recovery", message).hint(hint);
     }
 }

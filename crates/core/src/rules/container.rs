@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::VolumeMount;
 use crate::topology::{HTTP_PORT, RAFT_PORT, Topology, lies_in, may_leave_folder, path_segments};
 
@@ -14,19 +14,15 @@ pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let path = format!("/extraEnv/{index}");
         if !used.insert(variable.name.as_str()) {
             let message = format!("{} is already set", variable.name);
-            findings.push(Diagnostic::error(Code::ReservedName, path.clone(), message));
+            findings.error(Code::ReservedName, &path, message);
         }
-        if variable.value.is_some() && variable.value_from.is_some() {
+        let sources = variable.value_from.as_ref().map(|from| from.values().filter(|it| !it.is_null()).count());
+        if variable.value.is_some() && sources.is_some() {
             let message = format!("{} has both value and valueFrom", variable.name);
-            findings.push(Diagnostic::error(Code::InvalidValue, path, message).with_hint("keep one of them"));
-        } else if variable
-            .value_from
-            .as_ref()
-            .is_some_and(|sources| sources.values().filter(|it| !it.is_null()).count() != 1)
-        {
-            let finding =
-                Diagnostic::error(Code::InvalidValue, path + "/valueFrom", "valueFrom needs exactly one source");
-            findings.push(finding.with_hint("write it like secretKeyRef: {name: my-secret, key: password}"));
+            findings.error(Code::InvalidValue, path, message).hint("keep one of them");
+        } else if sources.is_some_and(|count| count != 1) {
+            let hint = "write it like secretKeyRef: {name: my-secret, key: password}";
+            findings.error(Code::InvalidValue, path + "/valueFrom", "valueFrom needs exactly one source").hint(hint);
         }
     }
 }
@@ -57,8 +53,7 @@ pub(super) fn entrypoint_variables(topology: &Topology, findings: &mut Vec<Diagn
         if !arguments.chain(values).chain(paths).any(|text| text.contains(&reference)) {
             let message =
                 format!("{name} has no effect: only the image's entrypoint reads it, which these pods don't run");
-            let finding = Diagnostic::warning(Code::UnusedValue, format!("/extraEnv/{index}/name"), message);
-            findings.push(finding.with_hint(*hint));
+            findings.warning(Code::UnusedValue, format!("/extraEnv/{index}/name"), message).hint(*hint);
         }
     }
 }
@@ -67,7 +62,7 @@ pub(super) fn environment_sources(topology: &Topology, findings: &mut Vec<Diagno
     for (index, source) in topology.voters.pod.conduct.env_from.iter().enumerate() {
         if source.config_map_ref.is_some() == source.secret_ref.is_some() {
             let message = "an entry needs exactly one of configMapRef and secretRef";
-            findings.push(Diagnostic::error(Code::InvalidValue, format!("/extraEnvFrom/{index}"), message));
+            findings.error(Code::InvalidValue, format!("/extraEnvFrom/{index}"), message);
         }
     }
 }
@@ -79,7 +74,7 @@ pub(super) fn unique_names(topology: &Topology, findings: &mut Vec<Diagnostic>) 
         for (index, name) in names.enumerate() {
             if !used.insert(name.to_owned()) {
                 let message = format!("the name {name:?} is already used");
-                findings.push(Diagnostic::error(Code::ReservedName, format!("/{setting}/{index}/name"), message));
+                findings.error(Code::ReservedName, format!("/{setting}/{index}/name"), message);
             }
         }
     };
@@ -109,10 +104,10 @@ pub(super) fn ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let path = setting.clone().unwrap_or_default();
         if others().any(|other| other.number == *number) {
             let message = format!("another container of the pod listens on port {number}");
-            findings.push(Diagnostic::error(Code::NameClash, path, message));
+            findings.error(Code::NameClash, path, message);
         } else if !name.is_empty() && others().any(|other| other.name == *name) {
             let message = format!("Services and probes use another container's port with the name {name:?}");
-            findings.push(Diagnostic::warning(Code::NameClash, path, message));
+            findings.warning(Code::NameClash, path, message);
         }
     }
 }
@@ -160,16 +155,15 @@ pub(super) fn mounts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let (name, path) = (mount.name.as_str(), mount.mount_path.as_str());
         if !volumes.contains(&name) {
             let message = format!("there is no volume {name:?}");
-            let finding = Diagnostic::error(Code::DanglingReference, format!("{setting}/name"), message);
-            findings.push(finding.with_hint("add it to extraVolumes"));
+            findings.error(Code::DanglingReference, format!("{setting}/name"), message).hint("add it to extraVolumes");
         }
         let mount_path = format!("{setting}/mountPath");
         if !used_paths.insert(path_segments(path)) {
             let message = format!("another volume is mounted at {path}");
-            findings.push(Diagnostic::error(Code::ReservedName, mount_path, message));
+            findings.error(Code::ReservedName, mount_path, message);
         } else if let Some(folder) = reserved_folders.iter().find(|folder| lies_in(path, folder)) {
             let message = format!("{folder} belongs to the chart, so nothing can be mounted in it");
-            findings.push(Diagnostic::error(Code::ReservedName, mount_path, message));
+            findings.error(Code::ReservedName, mount_path, message);
         }
         sub_path(mount, &setting, findings);
     }
@@ -179,13 +173,13 @@ fn sub_path(mount: &VolumeMount, setting: &str, findings: &mut Vec<Diagnostic>) 
     for (key, path) in [("subPath", &mount.sub_path), ("subPathExpr", &mount.sub_path_expr)] {
         if path.as_deref().is_some_and(may_leave_folder) {
             let message = "the path must be inside the volume";
-            let finding = Diagnostic::error(Code::InvalidValue, format!("{setting}/{key}"), message);
-            findings.push(finding.with_hint("use a relative path without `..`"));
+            let hint = "use a relative path without `..`";
+            findings.error(Code::InvalidValue, format!("{setting}/{key}"), message).hint(hint);
         }
     }
     if mount.sub_path.is_some() && mount.sub_path_expr.is_some() {
         let message = "subPath can't be combined with subPathExpr";
-        findings.push(Diagnostic::error(Code::InvalidValue, setting, message).with_hint("keep one of them"));
+        findings.error(Code::InvalidValue, setting, message).hint("keep one of them");
     }
 }
 

@@ -1,6 +1,6 @@
 //! Rules about disruption budgets.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::topology::{Budget, Limit, Topology};
 
 const VOTERS: &str = "/podDisruptionBudget";
@@ -19,8 +19,7 @@ pub(super) fn both_limits(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (budget, path) in [(topology.voters.budget.as_ref(), VOTERS), (readers, READERS)] {
         if budget.is_some_and(|budget| budget.limits.len() > 1) {
             let message = "minAvailable can't be combined with maxUnavailable";
-            let finding = Diagnostic::error(Code::DisruptionUnsafe, format!("{path}/minAvailable"), message);
-            findings.push(finding.with_hint("keep one of them"));
+            findings.error(Code::DisruptionUnsafe, format!("{path}/minAvailable"), message).hint("keep one of them");
         }
     }
 }
@@ -33,8 +32,8 @@ pub(super) fn quorum(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if evictable > losses && replicas > 1 {
         let message =
             format!("a drain may evict {evictable} pods at once, but the cluster tolerates the loss of {losses}");
-        let finding = Diagnostic::error(Code::DisruptionUnsafe, format!("{VOTERS}/{}", limit.field), message);
-        findings.push(finding.with_hint("remove it to use a safe default"));
+        let hint = "remove it to use a safe default";
+        findings.error(Code::DisruptionUnsafe, format!("{VOTERS}/{}", limit.field), message).hint(hint);
     }
 }
 
@@ -50,8 +49,8 @@ pub(super) fn blocked_drains(topology: &Topology, findings: &mut Vec<Diagnostic>
     for (set, path, replicas) in voters.into_iter().chain(readers) {
         if let Some(limit) = only_limit(set.budget.as_ref()).filter(|limit| limit.keeps_all(replicas)) {
             let message = "no pod may be evicted, so draining its node blocks forever";
-            let finding = Diagnostic::warning(Code::DrainBlocked, format!("{path}/{}", limit.field), message);
-            findings.push(finding.with_hint("remove it to use a safe default"));
+            let hint = "remove it to use a safe default";
+            findings.warning(Code::DrainBlocked, format!("{path}/{}", limit.field), message).hint(hint);
         }
     }
 }

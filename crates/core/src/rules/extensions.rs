@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::Extension;
 use crate::topology::Topology;
 
@@ -15,14 +15,13 @@ pub(super) fn files(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let sources = [builtin.is_some(), file_path.is_some(), config_map.is_some(), image.is_some()];
         if sources.into_iter().filter(|is_set| *is_set).count() != 1 {
             let message = "an extension needs exactly one of builtin, path, configMap and image";
-            let finding = Diagnostic::error(Code::InvalidValue, path, message);
-            findings.push(finding.with_hint("write it like {builtin: icu}"));
+            findings.error(Code::InvalidValue, path, message).hint("write it like {builtin: icu}");
             continue;
         }
         let Some(file) = file_name(extension) else { continue };
         if let Some(first) = files.get(&file) {
             let message = format!("rqlite.extensions[{first}] has the same file name, {file:?}, so only one is loaded");
-            findings.push(Diagnostic::error(Code::NameClash, path, message).with_hint("rename one of the files"));
+            findings.error(Code::NameClash, path, message).hint("rename one of the files");
         } else {
             files.insert(file, index);
         }

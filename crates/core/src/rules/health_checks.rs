@@ -1,6 +1,6 @@
 //! Rules about load balancers that check the pods' health. By default they ask for `/`, which rqlited answers with a redirect.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report, dotted};
 use crate::settings::{Formation, Permission, ServiceType};
 use crate::topology::{Ingress, Topology};
 
@@ -20,7 +20,7 @@ fn permission(topology: &Topology) -> &'static str {
 /// Checks Ingresses of controllers that create a load balancer of a cloud.
 pub(super) fn ingress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let (Some(ingress), Some(service)) = (&topology.ingress, &topology.services.client) else { return };
-    let has = |ingress: &Ingress, name: &str| ingress.annotations.keys().any(|key| key.ends_with(name));
+    let has = |name: &str| ingress.annotations.keys().any(|key| key.ends_with(name));
     let permission = permission(topology);
     let (cloud, hint) = match class(ingress) {
         Some("gce" | "gce-internal") if !service.annotations.keys().any(|key| key.ends_with("/backend-config")) => (
@@ -29,7 +29,7 @@ pub(super) fn ingress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
                 "add a BackendConfig with healthCheck.requestPath {PATH} to extraObjects, and its name to services.client.annotations{permission}: rqchart explain probe-fails"
             ),
         ),
-        Some("alb") if !has(ingress, "/healthcheck-path") && !has(ingress, "/success-codes") => (
+        Some("alb") if !has("/healthcheck-path") && !has("/success-codes") => (
             "Amazon's",
             format!(
                 "set the annotation alb.ingress.kubernetes.io/healthcheck-path: {PATH} in ingress.annotations{permission}"
@@ -38,7 +38,7 @@ pub(super) fn ingress(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         _ => return,
     };
     let message = format!("{cloud} load balancer asks for /, which rqlited redirects, so no pod counts as healthy");
-    findings.push(Diagnostic::warning(Code::ProbeFails, "/ingress/className", message).with_hint(hint));
+    findings.warning(Code::ProbeFails, "/ingress/className", message).hint(hint);
 }
 
 /// Returns the class of an Ingress, from its field or the old annotation.
@@ -53,23 +53,15 @@ pub(super) fn service(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (service, group) in super::services::services(topology) {
         let is_http = service.app_protocol.as_ref().is_some_and(|name| ["http", "https"].contains(&name.as_str()));
         // Annotations of another cloud show that it isn't Azure.
-        let may_be_azure = || {
-            service
-                .annotations
-                .keys()
-                .all(|key| key.starts_with("service.beta.kubernetes.io/azure") || !key.contains("load-balancer"))
-        };
+        let fits_azure =
+            |key: &String| key.starts_with("service.beta.kubernetes.io/azure") || !key.contains("load-balancer");
+        let may_be_azure = service.annotations.keys().all(fits_azure);
         let is_checked = service.annotations.contains_key(ANNOTATION);
-        if service.spec.kind == ServiceType::LoadBalancer && is_http && may_be_azure() && !is_checked {
+        if service.spec.kind == ServiceType::LoadBalancer && is_http && may_be_azure && !is_checked {
             let message =
                 "on Azure, the load balancer asks for /, which rqlited redirects, so no pod counts as healthy";
-            let finding = Diagnostic::warning(Code::ProbeFails, format!("{group}/appProtocol"), message);
-            let hint = format!(
-                "set the annotation {ANNOTATION}: {PATH} in {}{}",
-                crate::diagnostic::dotted(group),
-                permission(topology)
-            );
-            findings.push(finding.with_hint(hint));
+            let hint = format!("set the annotation {ANNOTATION}: {PATH} in {}{}", dotted(group), permission(topology));
+            findings.warning(Code::ProbeFails, format!("{group}/appProtocol"), message).hint(hint);
         }
     }
 }
@@ -80,8 +72,8 @@ pub(super) fn readiness_gates(topology: &Topology, findings: &mut Vec<Diagnostic
     for set in topology.sets() {
         if !set.pod.readiness_gates.is_empty() && set.formation == Formation::Ordered && topology.cluster.seeds > 1 {
             let message = "the second pod starts only when this gate of the first one is open, but a load balancer may open it only for a pod with a leader";
-            let finding = Diagnostic::warning(Code::Contradiction, set.setting("/readinessGates"), message);
-            findings.push(finding.with_hint("set formation to parallel"));
+            let hint = "set formation to parallel";
+            findings.warning(Code::Contradiction, set.setting("/readinessGates"), message).hint(hint);
         }
     }
 }

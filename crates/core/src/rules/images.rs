@@ -1,6 +1,6 @@
 //! Rules about the names of images.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{ExporterImage, UploaderImage};
 use crate::topology::Topology;
 
@@ -26,8 +26,8 @@ pub(super) fn registries(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         if is_registry && (first == registry || registry == DOCKER_HUB) {
             let name = rest.split([':', '@']).next().unwrap_or_default();
             let message = format!("the image would be {registry}/{first}/{name}, with two registries");
-            let finding = Diagnostic::error(Code::InvalidValue, format!("/{group}/repository"), message);
-            findings.push(finding.with_hint(format!("set registry to {first} and repository to {name}")));
+            let hint = format!("set registry to {first} and repository to {name}");
+            findings.error(Code::InvalidValue, format!("/{group}/repository"), message).hint(hint);
         }
     }
 }
@@ -43,9 +43,8 @@ pub(super) fn digests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     ] {
         let in_tag = tag.and_then(|tag| tag.as_str().split_once('@'));
         if in_tag.zip(digest).is_some_and(|((_, in_tag), digest)| in_tag != digest.as_str()) {
-            let finding =
-                Diagnostic::error(Code::Contradiction, format!("/{group}/digest"), "the tag has another digest");
-            findings.push(finding.with_hint("keep one of them"));
+            let message = "the tag has another digest";
+            findings.error(Code::Contradiction, format!("/{group}/digest"), message).hint("keep one of them");
         }
     }
 }
@@ -65,8 +64,8 @@ pub(super) fn mirrors(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     ] {
         if registry == Some(&default) {
             let message = format!("rqlite comes from {mirror}, but {name} from the public registry {default}");
-            let finding = Diagnostic::warning(Code::Contradiction, format!("/{group}/registry"), message);
-            findings.push(finding.with_hint(format!("set it to {mirror}, if that has the image")));
+            let hint = format!("set it to {mirror}, if that has the image");
+            findings.warning(Code::Contradiction, format!("/{group}/registry"), message).hint(hint);
         }
     }
 }

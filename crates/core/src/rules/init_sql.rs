@@ -1,6 +1,6 @@
 //! Rules about the SQL for the first start.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::InitSql;
 use crate::topology::{Place, Topology};
 
@@ -10,29 +10,26 @@ const MAX_TEXT: usize = 100_000;
 pub(super) fn source(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.init_sql;
     if settings.sources() > 1 {
-        let finding = Diagnostic::error(Code::Contradiction, "/initSql", "the SQL can come from only one place");
-        findings.push(finding.with_hint("keep one of text, configMapName and secretName"));
+        let message = "the SQL can come from only one place";
+        findings.error(Code::Contradiction, "/initSql", message).hint("keep one of text, configMapName and secretName");
     } else if settings.config_map_name.is_none()
         && settings.secret_name.is_none()
         && settings.key != InitSql::default().key
     {
-        let finding =
-            Diagnostic::error(Code::UnusedValue, "/initSql/key", "this has no effect without a ConfigMap or Secret");
-        findings.push(finding.with_hint("set configMapName or secretName"));
+        let message = "this has no effect without a ConfigMap or Secret";
+        findings.error(Code::UnusedValue, "/initSql/key", message).hint("set configMapName or secretName");
     }
     if let Some(length) = settings.text.as_ref().map(String::len).filter(|length| *length > MAX_TEXT) {
         let message = format!("the SQL has {length} bytes; {MAX_TEXT} are allowed");
-        let finding = Diagnostic::error(Code::OutOfRange, "/initSql/text", message);
-        findings.push(finding.with_hint("put it into a ConfigMap, and set configMapName"));
+        let hint = "put it into a ConfigMap, and set configMapName";
+        findings.error(Code::OutOfRange, "/initSql/text", message).hint(hint);
     }
 }
 
 pub(super) fn with_restore(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.settings.init_sql.sources() > 0 && !topology.backup.begins_with.is_empty() {
         let message = "the SQL never runs, because a new cluster restores a backup";
-        findings.push(
-            Diagnostic::warning(Code::UnusedValue, "/initSql", message).with_hint("remove it, or remove restore"),
-        );
+        findings.warning(Code::UnusedValue, "/initSql", message).hint("remove it, or remove restore");
     }
 }
 
@@ -47,7 +44,7 @@ pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     if runs && backup.uploads.first().is_some_and(outlasts_disk) && !settings.backup_values.automatic.timestamp {
         let message = "if all disks are lost and pod 0 can't read the upload of backup.automatic, the rows of initSql overwrite that only backup";
         let hint = "set backup.automatic.timestamp to true. Or, after the first upload, replace initSql by restore from the same object";
-        findings.push(Diagnostic::warning(Code::Contradiction, "/initSql", message).with_hint(hint));
+        findings.warning(Code::Contradiction, "/initSql", message).hint(hint);
     }
 }
 
@@ -63,7 +60,6 @@ pub(super) fn pragmas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if !names.is_empty() {
         let message =
             format!("PRAGMA {} has no effect, because rqlite decides how the file is written", names.join(" and "));
-        findings
-            .push(Diagnostic::warning(Code::UnusedValue, "/initSql/text", message).with_hint("remove it from the SQL"));
+        findings.warning(Code::UnusedValue, "/initSql/text", message).hint("remove it from the SQL");
     }
 }

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::Cidr;
 
 struct IpRange {
@@ -49,7 +49,7 @@ pub(super) fn first_address(range: &Cidr, path: String, findings: &mut Vec<Diagn
     let Some(parsed) = IpRange::parse(range) else { return };
     if parsed.prefix(parsed.prefix_length) != parsed.bits {
         let message = format!("{range} doesn't begin with the first address of the range");
-        let finding = Diagnostic::warning(Code::InvalidValue, path, message);
-        findings.push(finding.with_hint(format!("use {}/{}", parsed.first_address(), parsed.prefix_length)));
+        let hint = format!("use {}/{}", parsed.first_address(), parsed.prefix_length);
+        findings.warning(Code::InvalidValue, path, message).hint(hint);
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::policy::{blocked_egress, is_open};
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::topology::Topology;
 
 /// A way in which a mesh delivers connections.
@@ -41,8 +41,7 @@ pub(super) fn ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
                 let hint = format!(
                     "add {{ports: [{{port: {port}}}]}} to networkPolicy.ingress; it also opens Raft's port to the whole mesh, so limit that in the mesh: rqchart explain blocked-port"
                 );
-                findings
-                    .push(Diagnostic::warning(Code::BlockedPort, "/networkPolicy/ingress", message).with_hint(hint));
+                findings.warning(Code::BlockedPort, "/networkPolicy/ingress", message).hint(hint);
             }
             findings.extend(blocked_egress(topology, "/networkPolicy/egress/rules", [Some(*port)]));
         }

@@ -1,7 +1,7 @@
 //! Rules about metrics and alerts.
 
 use super::policy;
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{Duration, Otlp};
 use crate::topology::Topology;
 
@@ -17,14 +17,14 @@ pub(super) fn exporter(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         ("/metrics/exporter/scrapers", !settings.exporter.scrapers.is_empty()),
     ] {
         if is_set && monitoring.exporter.is_none() {
-            let finding = Diagnostic::error(Code::UnusedValue, path, "there are no metrics without the exporter");
-            findings.push(finding.with_hint("set metrics.exporter.enabled to true"));
+            let message = "there are no metrics without the exporter";
+            findings.error(Code::UnusedValue, path, message).hint("set metrics.exporter.enabled to true");
         }
     }
     if topology.network_policy.is_none() && !settings.exporter.scrapers.is_empty() {
         let message = "this has no effect without a network policy";
-        let finding = Diagnostic::error(Code::UnusedValue, "/metrics/exporter/scrapers", message);
-        findings.push(finding.with_hint("set networkPolicy.enabled to true"));
+        let hint = "set networkPolicy.enabled to true";
+        findings.error(Code::UnusedValue, "/metrics/exporter/scrapers", message).hint(hint);
     }
 }
 
@@ -34,8 +34,8 @@ pub(super) fn exposed_password(topology: &Topology, findings: &mut Vec<Diagnosti
     if topology.monitoring.exporter.is_some() && topology.access.authenticates && !is_restricted {
         let message =
             "anyone who can reach the exporter can make it send the password of rqchart-probe to another address";
-        let finding = Diagnostic::warning(Code::OpenAccess, "/metrics/exporter/scrapers", message);
-        findings.push(finding.with_hint("list the pods that may scrape metrics"));
+        let hint = "list the pods that may scrape metrics";
+        findings.warning(Code::OpenAccess, "/metrics/exporter/scrapers", message).hint(hint);
     }
 }
 
@@ -46,12 +46,12 @@ pub(super) fn scrape_durations(topology: &Topology, findings: &mut Vec<Diagnosti
     for (setting, millis) in [("interval", interval), ("scrapeTimeout", timeout)] {
         if millis == 0 {
             let path = format!("/metrics/podMonitor/{setting}");
-            findings.push(Diagnostic::error(Code::InvalidValue, path, "Prometheus rejects a duration of 0"));
+            findings.error(Code::InvalidValue, path, "Prometheus rejects a duration of 0");
         }
     }
     if timeout > interval {
         let message = "the timeout can't be longer than metrics.podMonitor.interval";
-        findings.push(Diagnostic::error(Code::InvalidValue, "/metrics/podMonitor/scrapeTimeout", message));
+        findings.error(Code::InvalidValue, "/metrics/podMonitor/scrapeTimeout", message);
     }
 }
 
@@ -65,12 +65,11 @@ pub(super) fn backup_age(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let age = &topology.settings.metrics.alerts.thresholds.backup_age;
     let interval = &topology.settings.backup_values.automatic.interval;
     if age.as_millis() == 0 {
-        let finding = Diagnostic::error(Code::InvalidValue, PATH, "Prometheus rejects a duration of 0");
-        findings.push(finding.with_hint("remove it, or add RqliteBackupOld to metrics.alerts.disabled"));
+        let hint = "remove it, or add RqliteBackupOld to metrics.alerts.disabled";
+        findings.error(Code::InvalidValue, PATH, "Prometheus rejects a duration of 0").hint(hint);
     } else if !topology.backup.uploads.is_empty() && age.as_millis() <= interval.as_millis() {
         let message = format!("backups are {interval} apart, so the alert RqliteBackupOld would fire between them");
-        let finding = Diagnostic::error(Code::Contradiction, PATH, message);
-        findings.push(finding.with_hint("use several times backup.automatic.interval"));
+        findings.error(Code::Contradiction, PATH, message).hint("use several times backup.automatic.interval");
     }
 }
 
@@ -85,16 +84,15 @@ pub(super) fn otlp(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         ("insecure", *insecure, false),
     ] {
         if is_set && endpoint.is_none() {
-            let finding = Diagnostic::error(Code::UnusedValue, path(name), "this has no effect without an endpoint");
-            findings.push(finding.with_hint("set metrics.otlp.endpoint"));
+            let message = "this has no effect without an endpoint";
+            findings.error(Code::UnusedValue, path(name), message).hint("set metrics.otlp.endpoint");
         } else if is_set && needs_tls && *insecure {
             let message = "this has no effect, because insecure turns TLS off";
-            let finding = Diagnostic::error(Code::Contradiction, path(name), message);
-            findings.push(finding.with_hint("remove metrics.otlp.insecure"));
+            findings.error(Code::Contradiction, path(name), message).hint("remove metrics.otlp.insecure");
         }
     }
     if interval.as_ref().map(Duration::as_millis) == Some(0) {
-        findings.push(Diagnostic::error(Code::InvalidValue, path("interval"), "the interval can't be 0"));
+        findings.error(Code::InvalidValue, path("interval"), "the interval can't be 0");
     }
 }
 

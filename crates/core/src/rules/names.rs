@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Diagnostic, dotted, pointer};
+use crate::diagnostic::{Code, Diagnostic, Report, dotted, pointer};
 use crate::topology::Topology;
 
 /// The longest label, and thus the longest host name of a pod.
@@ -17,8 +17,8 @@ pub(super) fn lengths(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let mut check = |kind: &str, name: &str, max: usize, path: &str| {
         if name.len() > max {
             let message = format!("the {kind}'s name {name:?} has {} characters; {max} are allowed", name.len());
-            let finding = Diagnostic::error(Code::NameTooLong, path, message);
-            findings.push(finding.with_hint("use a shorter release name, or set a shorter name here"));
+            let hint = "use a shorter release name, or set a shorter name here";
+            findings.error(Code::NameTooLong, path, message).hint(hint);
         }
     };
     for set in topology.sets() {
@@ -54,7 +54,7 @@ pub(super) fn same_service_names(topology: &Topology, findings: &mut Vec<Diagnos
     for (name, path) in services(topology).chain(per_pod) {
         if let Some(other) = settings.insert(name, path) {
             let message = format!("two Services have the name {name:?}; the other one comes from {}", dotted(other));
-            findings.push(Diagnostic::error(Code::NameClash, path, message));
+            findings.error(Code::NameClash, path, message);
         }
     }
 }
@@ -64,8 +64,8 @@ pub(super) fn like_a_url(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let name = &topology.names.fullname;
     if is_like_a_url(name) {
         let message = format!("rqlited doesn't start, because it takes {name}-0 for a URL: it begins with \"http\"");
-        let finding = Diagnostic::error(Code::InvalidName, FULLNAME, message);
-        findings.push(finding.with_hint("use another release name or fullnameOverride, such as \"db-http\""));
+        let hint = "use another release name or fullnameOverride, such as \"db-http\"";
+        findings.error(Code::InvalidName, FULLNAME, message).hint(hint);
     }
 }
 
@@ -88,8 +88,8 @@ pub(super) fn reserved_labels(topology: &Topology, findings: &mut Vec<Diagnostic
     for (setting, keys) in &topology.metadata.chosen {
         for key in keys.iter().filter(|key| RESERVED.contains(&key.as_str())) {
             let message = format!("rqchart sets the label {key:?} itself");
-            let finding = Diagnostic::error(Code::ReservedName, pointer(setting, key), message);
-            findings.push(finding.with_hint(if key == NAME { "set nameOverride instead" } else { "remove it" }));
+            let hint = if key == NAME { "set nameOverride instead" } else { "remove it" };
+            findings.error(Code::ReservedName, pointer(setting, key), message).hint(hint);
         }
     }
 }

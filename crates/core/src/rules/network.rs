@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::DnsPolicy;
 use crate::topology::Topology;
 
@@ -11,13 +11,13 @@ pub(super) fn dns(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let surroundings = &topology.voters.pod.surroundings;
     let config = &surroundings.dns_config;
     if surroundings.dns_policy == Some(DnsPolicy::None) && config.nameservers.is_empty() {
-        let finding = Diagnostic::error(Code::MissingKey, "/dnsPolicy", "with this policy, pods have no DNS server");
-        findings.push(finding.with_hint("set dnsConfig.nameservers"));
+        let message = "with this policy, pods have no DNS server";
+        findings.error(Code::MissingKey, "/dnsPolicy", message).hint("set dnsConfig.nameservers");
     }
     for (key, count, max) in [("nameservers", config.nameservers.len(), 3), ("searches", config.searches.len(), 32)] {
         if count > max {
             let message = format!("there are {count} entries; {max} are allowed");
-            findings.push(Diagnostic::error(Code::OutOfRange, format!("/dnsConfig/{key}"), message));
+            findings.error(Code::OutOfRange, format!("/dnsConfig/{key}"), message);
         }
     }
 }
@@ -30,7 +30,7 @@ pub(super) fn host_aliases(topology: &Topology, findings: &mut Vec<Diagnostic>) 
             if members.any(|member| member.address == name.as_str() || member.pod == name.as_str()) {
                 let path = format!("/hostAliases/{index}/hostnames/{number}");
                 let message = format!("{name} is a pod of this cluster, and its address changes");
-                findings.push(Diagnostic::error(Code::ReservedName, path, message).with_hint("remove it to use DNS"));
+                findings.error(Code::ReservedName, path, message).hint("remove it to use DNS");
             }
         }
     }
@@ -43,8 +43,8 @@ pub(super) fn same_alias(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         if !addresses.insert(alias.ip.as_str()) {
             let message =
                 format!("{} is listed twice, which rqchart apply, Flux and server-side apply refuse", alias.ip);
-            let finding = Diagnostic::warning(Code::NameClash, format!("/hostAliases/{index}/ip"), message);
-            findings.push(finding.with_hint("list all its hostnames in one entry"));
+            let hint = "list all its hostnames in one entry";
+            findings.warning(Code::NameClash, format!("/hostAliases/{index}/ip"), message).hint(hint);
         }
     }
 }

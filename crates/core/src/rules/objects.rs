@@ -1,6 +1,6 @@
 //! Rules about patches and extra objects.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::kinds;
 use crate::settings::{DnsLabel, DnsName, JsonOp, JsonOperation};
 use crate::topology::Topology;
@@ -23,11 +23,8 @@ pub(super) fn names(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             _ => continue,
         };
         if !is_valid {
-            let (path, message) = (
-                format!("/extraObjects/{index}/metadata/name"),
-                format!("{name:?} is not a valid name for the kind {kind}"),
-            );
-            findings.push(Diagnostic::error(Code::InvalidName, path, message).with_hint(hint));
+            let message = format!("{name:?} is not a valid name for the kind {kind}");
+            findings.error(Code::InvalidName, format!("/extraObjects/{index}/metadata/name"), message).hint(hint);
         }
     }
 }
@@ -38,12 +35,12 @@ pub(super) fn patches(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let path = format!("/patches/{index}");
         match (&patch.merge, &patch.json) {
             (None, None) => {
-                let finding = Diagnostic::error(Code::MissingKey, path, "a patch needs merge or json");
-                findings.push(finding.with_hint("write it like merge: {metadata: {labels: {team: storage}}}"));
+                let hint = "write it like merge: {metadata: {labels: {team: storage}}}";
+                findings.error(Code::MissingKey, path, "a patch needs merge or json").hint(hint);
             }
             (Some(_), Some(_)) => {
-                let finding = Diagnostic::error(Code::InvalidValue, path, "merge can't be combined with json");
-                findings.push(finding.with_hint("split it into two patches"));
+                let message = "merge can't be combined with json";
+                findings.error(Code::InvalidValue, path, message).hint("split it into two patches");
             }
             (None, Some(operations)) => {
                 for (number, operation) in operations.iter().enumerate() {

@@ -1,6 +1,6 @@
 //! Rules about how pods start, stop and use resources.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{Object, Quantity, Strategy};
 use crate::topology::{PAUSE_SECONDS, Topology, mentions_pre_stop};
 
@@ -17,12 +17,11 @@ pub(super) fn termination(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let remaining = grace - pod.conduct.lifecycle.pre_stop.as_ref().and_then(sleep_seconds).unwrap_or(0);
     if grace < MIN_STOP_SECONDS {
         let message = "a pod that is killed before it has stored a snapshot must restore all data at the next start";
-        let finding = Diagnostic::warning(Code::TerminationTooShort, "/terminationGracePeriodSeconds", message);
-        findings.push(finding.with_hint("use 90"));
+        findings.warning(Code::TerminationTooShort, "/terminationGracePeriodSeconds", message).hint("use 90");
     } else if remaining < MIN_STOP_SECONDS {
         let message = format!("of the {grace} s that a pod has to stop, this leaves rqlited {} s", remaining.max(0));
-        let finding = Diagnostic::warning(Code::TerminationTooShort, "/lifecycle/preStop", message);
-        findings.push(finding.with_hint("increase terminationGracePeriodSeconds"));
+        let hint = "increase terminationGracePeriodSeconds";
+        findings.warning(Code::TerminationTooShort, "/lifecycle/preStop", message).hint(hint);
     }
 }
 
@@ -37,7 +36,7 @@ pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         _ => return,
     };
     let message = "rqlited closes its port while Services still send to it, so requests fail at each restart";
-    findings.push(Diagnostic::warning(Code::TerminationTooShort, "/lifecycle/preStop", message).with_hint(hint));
+    findings.warning(Code::TerminationTooShort, "/lifecycle/preStop", message).hint(hint);
 }
 
 /// The chart leaves its pause out if a patch mentions `preStop`, because a handler can have only one action.
@@ -47,9 +46,8 @@ pub(super) fn patched_pause(topology: &Topology, findings: &mut Vec<Diagnostic>)
     }
     if let Some(index) = topology.patches.iter().position(mentions_pre_stop) {
         let message = "this patch mentions preStop, so the chart leaves out its pause. Without one, requests fail at each restart";
-        let finding = Diagnostic::warning(Code::TerminationTooShort, format!("/patches/{index}"), message);
-        findings
-            .push(finding.with_hint("set lifecycle.preStop instead, or put a sidecar's handler into extraContainers"));
+        let hint = "set lifecycle.preStop instead, or put a sidecar's handler into extraContainers";
+        findings.warning(Code::TerminationTooShort, format!("/patches/{index}"), message).hint(hint);
     }
 }
 
@@ -63,13 +61,12 @@ pub(super) fn lifecycle(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let path = format!("/lifecycle/{name}");
         if handler.len() != 1 || !handler.keys().all(|key| HANDLERS.contains(&key.as_str())) {
             let message = "a handler needs exactly one of exec, httpGet, sleep and tcpSocket";
-            let finding = Diagnostic::error(Code::InvalidValue, path.clone(), message);
-            findings.push(finding.with_hint("write it like {sleep: {seconds: 5}}"));
+            findings.error(Code::InvalidValue, &path, message).hint("write it like {sleep: {seconds: 5}}");
         }
         // The API server has this limit for both handlers.
         if sleep_seconds(handler).is_some_and(|seconds| !(0..=grace).contains(&seconds)) {
             let message = format!("the sleep must be between 0 and terminationGracePeriodSeconds, {grace} s");
-            findings.push(Diagnostic::error(Code::OutOfRange, path, message));
+            findings.error(Code::OutOfRange, path, message);
         }
     }
 }
@@ -79,8 +76,8 @@ pub(super) fn update_strategy(topology: &Topology, findings: &mut Vec<Diagnostic
         let strategy = &set.update_strategy;
         if strategy.kind == Strategy::OnDelete && strategy.partition.get() > 0 {
             let path = set.setting("/updateStrategy/partition");
-            let finding = Diagnostic::error(Code::UnusedValue, path, "the partition has no effect with OnDelete");
-            findings.push(finding.with_hint("set type to RollingUpdate"));
+            let message = "the partition has no effect with OnDelete";
+            findings.error(Code::UnusedValue, path, message).hint("set type to RollingUpdate");
         }
     }
 }
@@ -115,7 +112,7 @@ pub(super) fn memory(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         if let Some(limit) = limit.filter(|limit| too_small.contains(&limit.millis())) {
             let message =
                 format!("rqlited needs {MIN_MEMORY}Mi even without data, so it stalls or is killed with {limit}");
-            findings.push(Diagnostic::warning(Code::InvalidQuantity, path, message).with_hint("use 256Mi or more"));
+            findings.warning(Code::InvalidQuantity, path, message).hint("use 256Mi or more");
         }
     }
 }
@@ -131,12 +128,11 @@ fn amounts(path: &str, amounts: [(&str, Option<&Quantity>, Option<&Quantity>); 3
             let Some(amount) = amount.filter(|_| resource == "cpu") else { continue };
             let path = format!("{path}/{list}/{resource}");
             if amount.millis() >= IMPLAUSIBLE_CPU_MILLIS {
-                let finding = Diagnostic::error(Code::InvalidQuantity, path, format!("no node has {amount} CPUs"));
-                findings.push(finding.with_hint("write it like 500m or 2"));
+                let message = format!("no node has {amount} CPUs");
+                findings.error(Code::InvalidQuantity, path, message).hint("write it like 500m or 2");
             } else if amount.millis() >= EXCESSIVE_CPU_MILLIS {
-                let finding =
-                    Diagnostic::warning(Code::InvalidQuantity, path, format!("this asks for {amount} whole CPUs"));
-                findings.push(finding.with_hint(format!("for thousandths, write {amount}m")));
+                let hint = format!("for thousandths, write {amount}m");
+                findings.warning(Code::InvalidQuantity, path, format!("this asks for {amount} whole CPUs")).hint(hint);
             }
         }
         let (Some(request), Some(limit)) = (request, limit) else { continue };
@@ -144,7 +140,7 @@ fn amounts(path: &str, amounts: [(&str, Option<&Quantity>, Option<&Quantity>); 3
         let has_unit = resource == "cpu" || !(1..super::bytes::MIN_SIZE_MILLIS).contains(&limit.millis());
         if request.millis() > limit.millis() && has_unit {
             let message = format!("the limit {limit} is less than the request {request}");
-            findings.push(Diagnostic::error(Code::InvalidQuantity, format!("{path}/limits/{resource}"), message));
+            findings.error(Code::InvalidQuantity, format!("{path}/limits/{resource}"), message);
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Rules about the network policy.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::ip_range;
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{LabelSelector, NetworkPeer, NetworkPort, Port, Protocol};
 use crate::topology::{NetworkPolicy, Topology};
 
@@ -32,8 +32,7 @@ pub(super) fn peer_kinds(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             (true, true) => "ipBlock can't be combined with selectors",
             (true, false) | (false, true) => continue,
         };
-        let finding = Diagnostic::error(Code::InvalidValue, path, message);
-        findings.push(finding.with_hint("set podSelector and namespaceSelector, or ipBlock"));
+        findings.error(Code::InvalidValue, path, message).hint("set podSelector and namespaceSelector, or ipBlock");
     }
 }
 
@@ -47,7 +46,8 @@ pub(super) fn label_conditions(topology: &Topology, findings: &mut Vec<Diagnosti
     }
 }
 
-fn conditions(selector: &LabelSelector, path: &str, findings: &mut Vec<Diagnostic>) {
+/// Finds label conditions that the API server rejects.
+pub(super) fn conditions(selector: &LabelSelector, path: &str, findings: &mut Vec<Diagnostic>) {
     for (i, condition) in selector.match_expressions.iter().enumerate() {
         let path = format!("{path}/{i}/values");
         let operator = condition.operator;
@@ -65,7 +65,7 @@ pub(super) fn ip_blocks(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         for (i, exception) in block.except.iter().enumerate() {
             if !ip_range::is_inside(exception, &block.cidr) {
                 let message = format!("{exception} is not a smaller range inside {}", block.cidr);
-                findings.push(Diagnostic::error(Code::InvalidValue, format!("{path}/ipBlock/except/{i}"), message));
+                findings.error(Code::InvalidValue, format!("{path}/ipBlock/except/{i}"), message);
             }
         }
         ip_range::first_address(&block.cidr, format!("{path}/ipBlock/cidr"), findings);
@@ -84,11 +84,11 @@ pub(super) fn port_ranges(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             let path = format!("{path}/{i}/endPort");
             match (port.map(Port::get), end_port.map(Port::get)) {
                 (None, Some(_)) => {
-                    findings.push(Diagnostic::error(Code::InvalidValue, path, "endPort needs port, the first port"));
+                    findings.error(Code::InvalidValue, path, "endPort needs port, the first port");
                 }
                 (Some(first), Some(last)) if last < first => {
                     let message = format!("endPort {last} is less than port {first}");
-                    findings.push(Diagnostic::error(Code::OutOfRange, path, message));
+                    findings.error(Code::OutOfRange, path, message);
                 }
                 _ => {}
             }
@@ -103,11 +103,11 @@ pub(super) fn blocked_ports(topology: &Topology, findings: &mut Vec<Diagnostic>)
         for fields in container.fields.get("ports").and_then(Value::as_array).into_iter().flatten() {
             let Some(port) = fields["containerPort"].as_i64() else { continue };
             let protocol = fields["protocol"].as_str().unwrap_or("TCP");
-            let includes = |open: &NetworkPort| open.protocol.name() == protocol && includes(open, port);
+            let includes = |open: &NetworkPort| json!(open.protocol) == protocol && includes(open, port);
             if !policy.ingress.iter().any(|rule| rule.ports.is_empty() || rule.ports.iter().any(includes)) {
                 let message = format!("the network policy blocks port {port} of the container {}", container.name);
-                let finding = Diagnostic::warning(Code::BlockedPort, format!("/extraContainers/{i}"), message);
-                findings.push(finding.with_hint("add the port to networkPolicy.ingress"));
+                let hint = "add the port to networkPolicy.ingress";
+                findings.warning(Code::BlockedPort, format!("/extraContainers/{i}"), message).hint(hint);
             }
         }
     }
@@ -149,8 +149,7 @@ pub(super) fn blocked_egress(
 pub(super) fn unused_egress_rules(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.network_policy.iter().any(|policy| policy.egress_to_all && !policy.egress.is_empty()) {
         let message = "these rules have no effect, because allowAll is true";
-        let finding = Diagnostic::error(Code::UnusedValue, EGRESS, message);
-        findings.push(finding.with_hint("set networkPolicy.egress.allowAll to false"));
+        findings.error(Code::UnusedValue, EGRESS, message).hint("set networkPolicy.egress.allowAll to false");
     }
 }
 
@@ -161,7 +160,7 @@ pub(super) fn dns(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         |ports: &Vec<NetworkPort>| ports.is_empty() || ports.iter().any(|port| port.protocol == Protocol::UDP);
     if policy.dns_ports.is_empty() && !policy.egress.iter().any(|rule| may_be_dns(&rule.ports)) {
         let message = "the network policy blocks DNS, so the pods can't find each other";
-        let finding = Diagnostic::error(Code::BlockedPort, "/networkPolicy/egress/dnsPorts", message);
-        findings.push(finding.with_hint("remove it, or add the port of the DNS server's pods"));
+        let hint = "remove it, or add the port of the DNS server's pods";
+        findings.error(Code::BlockedPort, "/networkPolicy/egress/dnsPorts", message).hint(hint);
     }
 }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::Permission;
 use crate::topology::{HTTP_PORT, Probe, Probes, Topology};
 
@@ -19,9 +19,8 @@ pub(super) fn handlers(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (name, probe) in probes(topology) {
         if probe.handler.len() != 1 || !probe.handler.keys().all(|key| HANDLERS.contains(&key.as_str())) {
             let message = "a handler needs exactly one of exec, grpc, httpGet and tcpSocket";
-            let finding = Diagnostic::error(Code::InvalidValue, format!("/{name}/handler"), message);
-            findings
-                .push(finding.with_hint("write it like {tcpSocket: {port: http}}; set durations beside the handler"));
+            let hint = "write it like {tcpSocket: {port: http}}; set durations beside the handler";
+            findings.error(Code::InvalidValue, format!("/{name}/handler"), message).hint(hint);
         }
     }
 }
@@ -33,8 +32,8 @@ pub(super) fn early_readiness(topology: &Topology, findings: &mut Vec<Diagnostic
     if voters.storage.ephemeral && voters.replicas > Some(1) && !voters.pod.probes.readiness.as_ref().is_some_and(waits)
     {
         let message = "an update deletes the next pod before the last one has its data again, so all data may be lost";
-        let finding = Diagnostic::warning(Code::EphemeralStorage, "/readinessProbe", message);
-        findings.push(finding.with_hint("use the default probe, or set storage.ephemeral to false"));
+        let hint = "use the default probe, or set storage.ephemeral to false";
+        findings.warning(Code::EphemeralStorage, "/readinessProbe", message).hint(hint);
     }
 }
 
@@ -51,8 +50,7 @@ pub(super) fn http_requests(topology: &Topology, findings: &mut Vec<Diagnostic>)
         let needs_leader = path.starts_with("/readyz") && !parameters.any(|parameter| parameter == "noleader");
         if name == "livenessProbe" && needs_leader {
             let message = "the probe fails while there is no leader, so healthy pods restart during an election";
-            let finding = Diagnostic::warning(Code::ProbeFails, setting, message);
-            findings.push(finding.with_hint("use /readyz?noleader"));
+            findings.warning(Code::ProbeFails, setting, message).hint("use /readyz?noleader");
         }
     }
 }
@@ -79,7 +77,7 @@ fn tls(topology: &Topology, setting: &str, request: &Value, findings: &mut Vec<D
         ),
         (true, true) | (false, false) => return,
     };
-    findings.push(Diagnostic::error(Code::ProbeFails, setting, message).with_hint(hint));
+    findings.error(Code::ProbeFails, setting, message).hint(hint);
 }
 
 fn password(topology: &Topology, setting: &str, request: &Value, path: &str, findings: &mut Vec<Diagnostic>) {

@@ -1,6 +1,6 @@
 //! Rules about the reader pool.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::Readers;
 use crate::topology::Topology;
 
@@ -9,8 +9,7 @@ const AUTOSCALING: &str = "/readers/autoscaling";
 pub(super) fn unused(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.readers.is_none() && topology.settings.readers != Readers::default() {
         let message = "these settings have no effect, because there are no readers";
-        let finding = Diagnostic::warning(Code::UnusedValue, "/readers", message);
-        findings.push(finding.with_hint("set readers.replicas or readers.autoscaling"));
+        findings.warning(Code::UnusedValue, "/readers", message).hint("set readers.replicas or readers.autoscaling");
     }
 }
 
@@ -18,8 +17,8 @@ pub(super) fn unused(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn replicas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.autoscaler.is_some() && topology.settings.readers.replicas.get() > 0 {
         let message = "replicas can't be combined with autoscaling";
-        let finding = Diagnostic::error(Code::Contradiction, "/readers/replicas", message);
-        findings.push(finding.with_hint("set readers.autoscaling.minReplicas instead"));
+        let hint = "set readers.autoscaling.minReplicas instead";
+        findings.error(Code::Contradiction, "/readers/replicas", message).hint(hint);
     }
 }
 
@@ -28,11 +27,11 @@ pub(super) fn autoscaling(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let (min, max) = (autoscaler.min_replicas, autoscaler.max_replicas);
     if min > max {
         let message = format!("{max} is less than minReplicas, which is {min}");
-        findings.push(Diagnostic::error(Code::OutOfRange, format!("{AUTOSCALING}/maxReplicas"), message));
+        findings.error(Code::OutOfRange, format!("{AUTOSCALING}/maxReplicas"), message);
     }
     if autoscaler.metrics.is_empty() {
-        let finding = Diagnostic::error(Code::MissingKey, AUTOSCALING, "the autoscaler needs a metric");
-        findings.push(finding.with_hint("write it like targetCPUUtilizationPercentage: 80"));
+        let message = "the autoscaler needs a metric";
+        findings.error(Code::MissingKey, AUTOSCALING, message).hint("write it like targetCPUUtilizationPercentage: 80");
     }
     // The user's metrics follow those of the shares.
     for (index, metric) in autoscaler.metrics.iter().skip(autoscaler.shares.len()).enumerate() {
@@ -41,8 +40,8 @@ pub(super) fn autoscaling(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             kind.chars().take(1).map(|first| first.to_ascii_lowercase()).chain(kind.chars().skip(1)).collect();
         if metric[&field].is_null() {
             let message = format!("a metric of the type {kind} needs the field {field:?}");
-            let finding = Diagnostic::error(Code::MissingKey, format!("{AUTOSCALING}/metrics/{index}"), message);
-            findings.push(finding.with_hint(format!("add {field}, with what to measure and its target")));
+            let hint = format!("add {field}, with what to measure and its target");
+            findings.error(Code::MissingKey, format!("{AUTOSCALING}/metrics/{index}"), message).hint(hint);
         }
     }
     for (resource, setting) in &autoscaler.shares {
@@ -51,8 +50,8 @@ pub(super) fn autoscaling(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let request = amounts.and_then(|(_, request, limit)| request.or(limit));
         if request.is_none_or(|request| request.millis() == 0) {
             let message = format!("this is a percentage of the {resource} request, and readers have none");
-            let finding = Diagnostic::error(Code::MissingKey, format!("{AUTOSCALING}/{setting}"), message);
-            findings.push(finding.with_hint(format!("set readers.resources.requests.{resource}")));
+            let hint = format!("set readers.resources.requests.{resource}");
+            findings.error(Code::MissingKey, format!("{AUTOSCALING}/{setting}"), message).hint(hint);
         }
     }
 }

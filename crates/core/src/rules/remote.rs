@@ -1,6 +1,6 @@
 //! Rules about stores of rclone, and about encrypted copies.
 
-use crate::diagnostic::{Code, Diagnostic, closest, pointer};
+use crate::diagnostic::{Code, Diagnostic, Report, closest, pointer};
 use crate::rclone::{Backend, SECRET_FOLDER};
 use crate::settings::{Remote, Text};
 use crate::topology::Topology;
@@ -44,18 +44,17 @@ pub(super) fn store(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.backup_values.scheduled;
     let Some(remote) = &settings.remote else { return };
     if settings.s3.is_some() {
-        let finding = Diagnostic::error(Code::Contradiction, REMOTE, "the job uses only one store, and s3 is set, too");
-        findings.push(finding.with_hint("keep one of them"));
+        let message = "the job uses only one store, and s3 is set, too";
+        findings.error(Code::Contradiction, REMOTE, message).hint("keep one of them");
     }
     if ["local", "memory"].contains(&remote.kind.as_str()) {
         let message = "this store is in the job's pod, so each copy would be lost when the job ends";
-        let finding = Diagnostic::error(Code::InvalidValue, format!("{REMOTE}/type"), message);
-        findings.push(finding.with_hint("use backup.scheduled.volume for a folder"));
+        let hint = "use backup.scheduled.volume for a folder";
+        findings.error(Code::InvalidValue, format!("{REMOTE}/type"), message).hint(hint);
     }
     if remote.path.trim_matches('/').is_empty() || remote.path.contains(char::is_control) {
-        let finding =
-            Diagnostic::error(Code::InvalidValue, format!("{REMOTE}/path"), "this isn't the name of a folder");
-        findings.push(finding.with_hint("write it like \"backups/rqlite\""));
+        let message = "this isn't the name of a folder";
+        findings.error(Code::InvalidValue, format!("{REMOTE}/path"), message).hint("write it like \"backups/rqlite\"");
     }
     for name in remote.options.keys().map(Text::as_str) {
         let (message, hint) = if !name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_')) {
@@ -71,7 +70,7 @@ pub(super) fn store(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             continue;
         };
         let path = pointer(&format!("{REMOTE}/options"), name);
-        findings.push(Diagnostic::error(Code::InvalidValue, path, message).with_hint(hint));
+        findings.error(Code::InvalidValue, path, message).hint(hint);
     }
 }
 
@@ -91,11 +90,11 @@ pub(super) fn options(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             Some(_) => continue,
         };
         let message = format!("every backup fails without the option {option}{message}");
-        findings.push(Diagnostic::warning(Code::MissingKey, &path, message).with_hint(hint));
+        findings.warning(Code::MissingKey, &path, message).hint(hint);
     }
     for option in backend.secrets().filter(|option| has_option(remote, option) && !is_common_secret(option)) {
         let (message, hint) = VISIBLE_SECRET;
-        findings.push(Diagnostic::warning(Code::InvalidValue, pointer(&path, option), message).with_hint(hint));
+        findings.warning(Code::InvalidValue, pointer(&path, option), message).hint(hint);
     }
 }
 
@@ -129,7 +128,7 @@ pub(super) fn host_key(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let hint = format!(
             "put the output of ssh-keyscan into the Secret's key known_hosts, and set known_hosts_file: {SECRET_FOLDER}/known_hosts"
         );
-        findings.push(Diagnostic::warning(Code::MissingKey, format!("{REMOTE}/options"), message).with_hint(hint));
+        findings.warning(Code::MissingKey, format!("{REMOTE}/options"), message).hint(hint);
     }
 }
 
@@ -145,14 +144,14 @@ pub(super) fn token(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     };
     let message =
         format!("this store replaces its OAuth token, and the job can't save the new one, so backups fail {effect}");
-    findings.push(Diagnostic::warning(Code::InvalidValue, format!("{REMOTE}/type"), message).with_hint(hint));
+    findings.warning(Code::InvalidValue, format!("{REMOTE}/type"), message).hint(hint);
 }
 
 pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.backup_values.scheduled;
     if settings.encryption.is_some() && settings.store().is_none() {
         let message = "copies on a volume aren't encrypted";
-        let finding = Diagnostic::error(Code::UnusedValue, "/backup/scheduled/encryption", message);
-        findings.push(finding.with_hint("set s3 or remote, or remove it and use a StorageClass that encrypts"));
+        let hint = "set s3 or remote, or remove it and use a StorageClass that encrypts";
+        findings.error(Code::UnusedValue, "/backup/scheduled/encryption", message).hint(hint);
     }
 }

@@ -1,6 +1,6 @@
 //! Rules about the Ingress and the routes of the Gateway API.
 
-use crate::diagnostic::{Code, Diagnostic, dotted};
+use crate::diagnostic::{Code, Diagnostic, Report, dotted};
 use crate::settings::{IngressPath, ParentRef, PathType};
 use crate::topology::{Ingress, OPTIONAL_APIS, Topology};
 
@@ -23,8 +23,7 @@ pub(super) fn backend(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.services.client.is_none() {
         for (kind, path) in rendered_routes(topology) {
             let message = format!("{kind} needs the Service for clients, which is disabled");
-            let finding = Diagnostic::error(Code::DanglingReference, path, message);
-            findings.push(finding.with_hint("set services.client.enabled to true"));
+            findings.error(Code::DanglingReference, path, message).hint("set services.client.enabled to true");
         }
     }
 }
@@ -44,8 +43,7 @@ fn plain_ingress(topology: &Topology) -> Option<&Ingress> {
 pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.access.has_passwords() && plain_ingress(topology).is_some_and(|ingress| ingress.tls.is_empty()) {
         let message = "clients send their passwords to the Ingress without encryption";
-        let finding = Diagnostic::warning(Code::PlainPasswords, HOSTS, message);
-        findings.push(finding.with_hint("add a certificate to ingress.tls"));
+        findings.warning(Code::PlainPasswords, HOSTS, message).hint("add a certificate to ingress.tls");
     }
 }
 
@@ -53,7 +51,7 @@ pub(super) fn plain_passwords(topology: &Topology, findings: &mut Vec<Diagnostic
 pub(super) fn https_backend(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let Some(tls) = &topology.access.tls_values.client else { return };
     let mut warn = |path: &str, message: &str, hint: &str| {
-        findings.push(Diagnostic::warning(Code::Contradiction, path, message).with_hint(hint));
+        findings.warning(Code::Contradiction, path, message).hint(hint);
     };
     let is_certificate = |annotation: &String| {
         // The annotations of the controllers for nginx and HAProxy.
@@ -88,15 +86,15 @@ pub(super) fn hosts(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (i, host) in ingress.hosts.iter().enumerate() {
         if ingress.hosts[..i].iter().any(|other| other.host == host.host) {
             let message = format!("{} is listed twice", host.host);
-            let finding = Diagnostic::error(Code::NameClash, format!("{HOSTS}/{i}/host"), message);
-            findings.push(finding.with_hint("put all paths of a host into one entry"));
+            let hint = "put all paths of a host into one entry";
+            findings.error(Code::NameClash, format!("{HOSTS}/{i}/host"), message).hint(hint);
         }
     }
     for (i, tls) in ingress.tls.iter().enumerate() {
         for (j, host) in tls.hosts.iter().enumerate() {
             if !ingress.hosts.iter().any(|known| matches(host.as_str(), &known.host)) {
                 let message = format!("{host} is not in ingress.hosts");
-                findings.push(Diagnostic::error(Code::UnusedValue, format!("/ingress/tls/{i}/hosts/{j}"), message));
+                findings.error(Code::UnusedValue, format!("/ingress/tls/{i}/hosts/{j}"), message);
             }
         }
     }
@@ -119,7 +117,7 @@ pub(super) fn class(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         && annotation != class
     {
         let message = format!("the annotation {ANNOTATION} names another class, {annotation}");
-        findings.push(Diagnostic::error(Code::Contradiction, CLASS, message).with_hint("remove the annotation"));
+        findings.error(Code::Contradiction, CLASS, message).hint("remove the annotation");
     }
 }
 
@@ -141,7 +139,7 @@ pub(super) fn paths(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             || path.split('/').any(|part| part == "." || part == "..")
         {
             let message = format!("{path:?} contains `//`, `/./`, `/../` or `%2f`");
-            findings.push(Diagnostic::error(Code::InvalidValue, setting, message));
+            findings.error(Code::InvalidValue, setting, message);
         }
     }
 }
@@ -158,13 +156,13 @@ pub(super) fn route_lists(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         ] {
             if count > max {
                 let message = format!("the Gateway API allows {max} entries");
-                findings.push(Diagnostic::error(Code::OutOfRange, format!("/gateway/{setting}/{key}"), message));
+                findings.error(Code::OutOfRange, format!("/gateway/{setting}/{key}"), message);
             }
         }
     }
     if tls.as_ref().is_some_and(|route| route.hostnames.is_empty()) {
         let message = "a TLSRoute needs at least one host name";
-        findings.push(Diagnostic::error(Code::MissingKey, "/gateway/tlsRoute/hostnames", message));
+        findings.error(Code::MissingKey, "/gateway/tlsRoute/hostnames", message);
     }
 }
 
@@ -177,8 +175,7 @@ pub(super) fn parents(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             if parents[..i].iter().any(|other| is_same_parent(&other.reference, &parent.reference)) {
                 let message = format!("{} is listed twice for the same listener", parent.reference.name);
                 let path = format!("/gateway/{setting}/parentRefs/{i}");
-                let finding = Diagnostic::error(Code::NameClash, path, message);
-                findings.push(finding.with_hint("set a different sectionName for each of them"));
+                findings.error(Code::NameClash, path, message).hint("set a different sectionName for each of them");
             }
         }
     }
@@ -193,7 +190,7 @@ fn is_same_parent(a: &ParentRef, b: &ParentRef) -> bool {
 pub(super) fn unrendered(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (setting, needed) in &topology.unused_routes {
         let message = format!("this has no effect without {}", dotted(needed));
-        findings.push(Diagnostic::error(Code::UnusedValue, *setting, message));
+        findings.error(Code::UnusedValue, *setting, message);
     }
 }
 
@@ -202,8 +199,8 @@ pub(super) fn missing_apis(topology: &Topology, findings: &mut Vec<Diagnostic>) 
         if !topology.api_versions.has(api.api_version, api.kind) {
             let message =
                 format!("the cluster has no {} of {}, according to --api-versions", api.kind, api.api_version);
-            let finding = Diagnostic::error(Code::ApiMissing, api.setting, message);
-            findings.push(finding.with_hint(format!("install {}, or add it to --api-versions", api.from)));
+            let hint = format!("install {}, or add it to --api-versions", api.from);
+            findings.error(Code::ApiMissing, api.setting, message).hint(hint);
         }
     }
 }

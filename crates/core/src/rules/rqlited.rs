@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::diagnostic::{Code, Diagnostic, MAX_FINDINGS, closest, dotted};
+use crate::diagnostic::{Code, Diagnostic, MAX_FINDINGS, Report, closest, dotted};
 use crate::rqlited::{FLAGS, Flag, Kind, Version};
 use crate::settings::Duration;
 use crate::topology::{Argument, RaftTuning, Topology, flag_name, lies_in};
@@ -79,16 +79,15 @@ pub(super) fn version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     } else {
         format!("the chart is tested with rqlite {}, not with {version}", MIN_TESTED_VERSION.major)
     };
-    let finding = Diagnostic::warning(Code::UntriedVersion, "/image/tag", message);
-    findings.push(finding.with_hint("see rqchart explain untried-version"));
+    findings.warning(Code::UntriedVersion, "/image/tag", message).hint("see rqchart explain untried-version");
 }
 
 pub(super) fn newer_version(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let is_newer = |version: &Version| *version > NEWEST_KNOWN_VERSION && version.major == NEWEST_KNOWN_VERSION.major;
     let Some(version) = topology.rqlite_version.filter(is_newer) else { return };
     let tag = topology.settings.image.tag.as_ref().map_or_else(|| version.to_string(), ToString::to_string);
-    let finding = Diagnostic::warning(Code::UntriedVersion, "/image/tag", too_new(version));
-    findings.push(finding.with_hint(format!("try it in your cluster: rqchart test --set-string image.tag={tag}")));
+    let hint = format!("try it in your cluster: rqchart test --set-string image.tag={tag}");
+    findings.warning(Code::UntriedVersion, "/image/tag", too_new(version)).hint(hint);
 }
 
 fn too_new(version: Version) -> String {
@@ -117,15 +116,14 @@ pub(super) fn reserved_flags(topology: &Topology, findings: &mut Vec<Diagnostic>
     for argument in extra_arguments(topology).filter(|argument| RESERVED_FLAGS.contains(&argument.flag())) {
         let name = argument.flag();
         let message = format!("the start script sets -{name} for each pod");
-        let finding = Diagnostic::error(Code::ReservedArgument, argument.setting.clone(), message);
-        findings.push(finding.with_hint(match name {
+        findings.error(Code::ReservedArgument, &argument.setting, message).hint(match name {
             "raft-reap-node-timeout" | "raft-reap-read-only-node-timeout" => "set membership.grace",
             "raft-non-voter" => "set maxVoters",
             "raft-cluster-remove-shutdown" => {
                 "set membership.grace: this flag removes a member at every restart, and drains would end the cluster"
             }
             _ => "remove it",
-        }));
+        });
     }
 }
 
@@ -134,8 +132,7 @@ pub(super) fn flags_of_settings(topology: &Topology, findings: &mut Vec<Diagnost
     for argument in extra_arguments(topology) {
         let Some((name, setting)) = flag_of_setting(argument) else { continue };
         let message = format!("the pods' probes and scripts don't know about -{name}");
-        let finding = Diagnostic::error(Code::ReservedArgument, argument.setting.clone(), message);
-        findings.push(finding.with_hint(format!("set {setting} instead")));
+        findings.error(Code::ReservedArgument, &argument.setting, message).hint(format!("set {setting} instead"));
     }
 }
 
@@ -157,8 +154,7 @@ pub(super) fn repeated_flags(topology: &Topology, findings: &mut Vec<Diagnostic>
         let first = *first_places.entry(name).or_insert(index);
         if first != index && !is_rejected(argument) {
             let message = format!("{} already sets -{name}", dotted(&arguments[first].setting));
-            let finding = Diagnostic::error(Code::ReservedArgument, argument.setting.clone(), message);
-            findings.push(finding.with_hint("remove one of them"));
+            findings.error(Code::ReservedArgument, &argument.setting, message).hint("remove one of them");
         }
     }
 }
@@ -173,7 +169,7 @@ pub fn check_command_line(words: &[&str], version: Option<Version>) -> Vec<Diagn
             // Kubernetes replaces $(NAME) by the value of a variable.
             if !word.starts_with("$(") {
                 let message = "rqlited doesn't start, because one of its arguments is not a flag";
-                findings.push(Diagnostic::error(Code::InvalidValue, "", message));
+                findings.error(Code::InvalidValue, "", message);
             }
             break;
         }
@@ -196,12 +192,12 @@ fn check_names(arguments: &[Argument], version: Option<Version>, findings: &mut 
     let version = version.filter(|version| *version >= MIN_VERSION);
     for argument in arguments.iter().filter(|argument| !RESERVED_FLAGS.contains(&argument.flag())) {
         let name = argument.flag();
-        let finding = |message| Diagnostic::error(Code::UnknownFlag, argument.setting.clone(), message);
+        let finding = |message| Diagnostic::error(Code::UnknownFlag, &argument.setting, message);
         let Some(flag) = Flag::find(name) else {
             if let Some(version) = version.filter(|version| *version > NEWEST_KNOWN_VERSION) {
                 let message = format!("-{name} is new, or rqlited {version} doesn't start with it");
-                let finding = Diagnostic::warning(Code::UntriedVersion, argument.setting.clone(), message);
-                findings.push(finding.with_hint("see https://rqlite.io/docs/guides/config/ for all flags"));
+                let hint = "see https://rqlite.io/docs/guides/config/ for all flags";
+                findings.warning(Code::UntriedVersion, &argument.setting, message).hint(hint);
                 continue;
             }
             let finding = finding(format!("rqlited has no flag -{name}"));
@@ -216,13 +212,8 @@ fn check_names(arguments: &[Argument], version: Option<Version>, findings: &mut 
         };
         let Some(version) = version.filter(|version| !flag.is_known_to(*version)) else { continue };
         findings.push(match flag.removed.filter(|removed| *removed <= version) {
-            Some(removed) => {
-                let finding = finding(format!("rqlited {version} has no -{name}; it was removed in {removed}"));
-                match flag.instead {
-                    Some(instead) => finding.with_hint(format!("use -{instead}")),
-                    None => finding.with_hint("remove it"),
-                }
-            }
+            Some(removed) => finding(format!("rqlited {version} has no -{name}; it was removed in {removed}"))
+                .with_hint(flag.instead.map_or("remove it".to_owned(), |instead| format!("use -{instead}"))),
             None => finding(format!("rqlited {version} has no -{name}; it was added in {}", flag.since))
                 .with_hint("remove it, or use a newer image.tag"),
         });
@@ -237,7 +228,7 @@ pub(super) fn flag_values(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 fn check_values<'a>(arguments: impl Iterator<Item = &'a Argument>, findings: &mut Vec<Diagnostic>) {
     for argument in arguments {
         let Some(Flag { name, kind, .. }) = Flag::find(argument.flag()) else { continue };
-        let finding = |message| Diagnostic::error(Code::InvalidValue, argument.setting.clone(), message);
+        let finding = |message| Diagnostic::error(Code::InvalidValue, &argument.setting, message);
         findings.push(match argument.value() {
             None if *kind == Kind::Bool => continue,
             Some(value) if kind.takes(value) => continue,
@@ -262,15 +253,10 @@ fn check_timeouts(arguments: &[Argument], findings: &mut Vec<Diagnostic>) {
         let argument = flags.iter().find_map(|flag| arguments.iter().find(|argument| argument.flag() == *flag));
         if let Some(argument) = argument {
             let message = format!("rqlited doesn't start, because {reason}");
-            findings.push(Diagnostic::error(Code::InvalidValue, argument.setting.clone(), message));
+            findings.error(Code::InvalidValue, &argument.setting, message);
         }
     };
-    let RaftTuning {
-        heartbeat_timeout_millis: heartbeat,
-        election_timeout_millis: election,
-        leader_lease_timeout_millis: lease,
-        ..
-    } = RaftTuning::of(arguments);
+    let RaftTuning { heartbeat, election, lease, .. } = RaftTuning::of(arguments);
     if election < heartbeat {
         let reason =
             format!("the election timeout, {election} ms, is shorter than the heartbeat timeout, {heartbeat} ms");
@@ -310,8 +296,8 @@ pub(super) fn paths(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let Some(value) = argument.value() else { continue };
         for path in value.split(',').filter(|path| !is_available(path, folder)) {
             let message = format!("{path} {problem}");
-            let finding = Diagnostic::error(Code::DanglingReference, argument.setting.clone(), message);
-            findings.push(finding.with_hint(format!("use a path in {folder} or in extraVolumeMounts")));
+            let hint = format!("use a path in {folder} or in extraVolumeMounts");
+            findings.error(Code::DanglingReference, &argument.setting, message).hint(hint);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Rules about the schedule of the backup job.
 
 use crate::compat;
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::latest::ScheduledBackup;
 use crate::settings::{BackupVolume, CronSchedule, TimeZone};
 use crate::topology::Topology;
@@ -13,8 +13,8 @@ pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.backup_values.scheduled;
     if settings.schedule.is_none() {
         if *settings != ScheduledBackup::default() && !compat::released_backup_jobs().contains(settings) {
-            let finding = Diagnostic::error(Code::MissingKey, GROUP, "there are no backups without a schedule");
-            findings.push(finding.with_hint("set schedule, such as \"@daily\""));
+            let message = "there are no backups without a schedule";
+            findings.error(Code::MissingKey, GROUP, message).hint("set schedule, such as \"@daily\"");
         }
         return;
     }
@@ -23,16 +23,15 @@ pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if let Some((store, _)) = settings.store() {
         if *volume != BackupVolume::default() {
             let message = format!("backups go to the store of {store}, so there is no volume");
-            let finding = Diagnostic::error(Code::UnusedValue, format!("{GROUP}/volume"), message);
-            findings.push(finding.with_hint(format!("remove it, or remove {store}")));
+            let hint = format!("remove it, or remove {store}");
+            findings.error(Code::UnusedValue, format!("{GROUP}/volume"), message).hint(hint);
         }
     } else if volume.existing_claim.is_some() && *volume != only_claim {
         let message = "with an existing claim, the other settings of the volume have no effect";
-        let finding = Diagnostic::error(Code::UnusedValue, format!("{GROUP}/volume/existingClaim"), message);
-        findings.push(finding.with_hint("remove them"));
+        findings.error(Code::UnusedValue, format!("{GROUP}/volume/existingClaim"), message).hint("remove them");
     } else if volume.size.millis() == 0 {
-        let finding = Diagnostic::error(Code::InvalidQuantity, format!("{GROUP}/volume/size"), "the size can't be 0");
-        findings.push(finding.with_hint("write it like \"10Gi\""));
+        let message = "the size can't be 0";
+        findings.error(Code::InvalidQuantity, format!("{GROUP}/volume/size"), message).hint("write it like \"10Gi\"");
     }
 }
 
@@ -58,12 +57,12 @@ pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             if let Some(unknown) = [first, last].into_iter().find(|text| number(text).is_none()) {
                 let message = format!("{unknown:?} is not a valid {name}");
                 let words: Vec<_> = words.iter().filter(|word| !word.is_empty()).copied().collect();
-                let finding = Diagnostic::error(Code::InvalidValue, SCHEDULE, message);
-                findings.push(finding.with_hint(format!("use a number, or one of {}", words.join(", "))));
+                let hint = format!("use a number, or one of {}", words.join(", "));
+                findings.error(Code::InvalidValue, SCHEDULE, message).hint(hint);
             } else if number(first) > number(last) {
                 let message = format!("the range {range} for the {name} ends before it starts");
-                let finding = Diagnostic::error(Code::InvalidValue, SCHEDULE, message);
-                findings.push(finding.with_hint("write two ranges, such as 22-23,0-3 for hours"));
+                let hint = "write two ranges, such as 22-23,0-3 for hours";
+                findings.error(Code::InvalidValue, SCHEDULE, message).hint(hint);
             }
         }
     }
@@ -104,7 +103,7 @@ pub(super) fn days(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     };
     if !ranges(months).any(has_day) && !months.contains('/') {
         let message = format!("the job never runs, because no month of {months} has a day {earliest}");
-        findings.push(Diagnostic::error(Code::InvalidValue, SCHEDULE, message));
+        findings.error(Code::InvalidValue, SCHEDULE, message);
     }
 }
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::diagnostic::{Code, Diagnostic};
-use crate::settings::{Formation, TaintEffect, TolerationOperator, WhenUnsatisfiable};
+use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::settings::{Formation, TaintEffect, Toleration, TolerationOperator, WhenUnsatisfiable};
 use crate::topology::{PodSet, Topology};
 
 pub(super) fn anti_affinity(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -15,29 +15,30 @@ pub(super) fn anti_affinity(topology: &Topology, findings: &mut Vec<Diagnostic>)
             };
             let count = set.members.len();
             let message = format!("{count} pods need {count} {places}; with fewer, some pods stay Pending");
-            let finding = Diagnostic::warning(Code::HardAntiAffinity, set.setting(path), message);
-            findings.push(finding.with_hint("use soft to spread pods only where possible"));
+            let hint = "use soft to spread pods only where possible";
+            findings.warning(Code::HardAntiAffinity, set.setting(path), message).hint(hint);
         }
     }
 }
 
-/// Finds tolerations that the API server rejects.
-pub(super) fn tolerations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let tolerations = topology.sets().flat_map(|set| {
+/// Returns the tolerations of all pod sets, with their JSON pointers.
+fn all_tolerations(topology: &Topology) -> impl Iterator<Item = (&Toleration, String)> {
+    topology.sets().flat_map(|set| {
         let tolerations = set.pod.scheduling.tolerations.iter().enumerate();
         tolerations.map(|(index, toleration)| (toleration, set.setting(&format!("/tolerations/{index}"))))
-    });
-    for (toleration, path) in tolerations {
+    })
+}
+
+/// Finds tolerations that the API server rejects.
+pub(super) fn tolerations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    for (toleration, path) in all_tolerations(topology) {
         let mut reject = |key: &str, message: &str, hint: &str| {
-            findings.push(Diagnostic::error(Code::InvalidValue, format!("{path}/{key}"), message).with_hint(hint));
+            findings.error(Code::InvalidValue, format!("{path}/{key}"), message).hint(hint);
         };
         let is_exists = toleration.operator == Some(TolerationOperator::Exists);
         if toleration.key.is_none() && !is_exists {
-            reject(
-                "operator",
-                "a toleration without a key needs the operator Exists",
-                "set operator: Exists, or add a key",
-            );
+            let message = "a toleration without a key needs the operator Exists";
+            reject("operator", message, "set operator: Exists, or add a key");
         }
         if is_exists && toleration.value.as_ref().is_some_and(|value| !value.as_str().is_empty()) {
             reject("value", "the operator Exists takes no value", "remove the value, or set operator: Equal");
@@ -50,9 +51,7 @@ pub(super) fn tolerations(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 
 /// Finds spread constraints that the API server rejects.
 pub(super) fn topology_spread(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for set in topology.sets() {
-        spread_constraints(set, findings);
-    }
+    topology.sets().for_each(|set| spread_constraints(set, findings));
 }
 
 fn spread_constraints(set: &PodSet, findings: &mut Vec<Diagnostic>) {
@@ -62,18 +61,18 @@ fn spread_constraints(set: &PodSet, findings: &mut Vec<Diagnostic>) {
         let is_required = constraint.when_unsatisfiable == WhenUnsatisfiable::DoNotSchedule;
         if constraint.min_domains.is_some() && !is_required {
             let message = "minDomains needs whenUnsatisfiable: DoNotSchedule";
-            findings.push(Diagnostic::error(Code::UnusedValue, format!("{path}/minDomains"), message));
+            findings.error(Code::UnusedValue, format!("{path}/minDomains"), message);
         }
         for (number, key) in constraint.match_label_keys.iter().enumerate() {
             if set.selector.contains_key(key.as_str()) {
                 let message = format!("the constraint already selects pods by {key}");
-                let finding = Diagnostic::error(Code::ReservedName, format!("{path}/matchLabelKeys/{number}"), message);
-                findings.push(finding.with_hint("remove it"));
+                let hint = "remove it";
+                findings.error(Code::ReservedName, format!("{path}/matchLabelKeys/{number}"), message).hint(hint);
             }
         }
         if !seen.insert((constraint.topology_key.as_str(), is_required)) {
             let message = format!("another constraint has the same whenUnsatisfiable for {}", constraint.topology_key);
-            findings.push(Diagnostic::error(Code::NameClash, format!("{path}/topologyKey"), message));
+            findings.error(Code::NameClash, format!("{path}/topologyKey"), message);
         }
     }
 }
@@ -88,40 +87,35 @@ pub(super) fn strict_spread(topology: &Topology, findings: &mut Vec<Diagnostic>)
     if let Some(index) = constraints.position(|it| it.when_unsatisfiable == WhenUnsatisfiable::DoNotSchedule) {
         let path = format!("/topologySpreadConstraints/{index}/whenUnsatisfiable");
         let message = "a pod stays Pending while its zone or node is down, and no pod after it is replaced meanwhile";
-        let finding = Diagnostic::warning(Code::HardAntiAffinity, path, message);
-        findings.push(finding.with_hint("set formation to parallel, or use ScheduleAnyway"));
+        let hint = "set formation to parallel, or use ScheduleAnyway";
+        findings.warning(Code::HardAntiAffinity, path, message).hint(hint);
     }
+}
+
+/// Whether a pod is never evicted because of the taints that a toleration matches.
+fn prevents_eviction(toleration: &Toleration) -> bool {
+    toleration.effect.is_none_or(|effect| effect == TaintEffect::NoExecute) && toleration.toleration_seconds.is_none()
 }
 
 /// Kubernetes evicts the pods of a dead node through taints, also through `out-of-service`, and cordons a node with one.
 pub(super) fn all_taints(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for set in topology.sets() {
-        for (index, toleration) in set.pod.scheduling.tolerations.iter().enumerate() {
-            let is_for_all = toleration.key.is_none() && toleration.operator == Some(TolerationOperator::Exists);
-            let prevents_eviction = toleration.effect.is_none_or(|effect| effect == TaintEffect::NoExecute);
-            if is_for_all && prevents_eviction && toleration.toleration_seconds.is_none() {
-                let message = "this tolerates every taint, so a pod stays on a dead node forever";
-                let finding =
-                    Diagnostic::warning(Code::InvalidValue, set.setting(&format!("/tolerations/{index}")), message);
-                findings.push(finding.with_hint("add the key of the taint that you mean"));
-            }
+    for (toleration, path) in all_tolerations(topology).filter(|(it, _)| prevents_eviction(it)) {
+        if toleration.key.is_none() && toleration.operator == Some(TolerationOperator::Exists) {
+            let message = "this tolerates every taint, so a pod stays on a dead node forever";
+            findings.warning(Code::InvalidValue, path, message).hint("add the key of the taint that you mean");
         }
     }
 }
 
 /// Such a toleration replaces the default one, which ends after five minutes.
 pub(super) fn unreachable_node(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for set in topology.sets() {
-        for (index, toleration) in set.pod.scheduling.tolerations.iter().enumerate() {
-            let matches = toleration.key.as_ref().is_some_and(|key| key.as_str() == "node.kubernetes.io/unreachable")
-                && toleration.value.as_ref().is_none_or(|value| value.as_str().is_empty());
-            let prevents_eviction = toleration.effect.is_none_or(|effect| effect == TaintEffect::NoExecute);
-            if matches && prevents_eviction && toleration.toleration_seconds.is_none() {
-                let message = "this toleration has no time limit, so a pod stays on a dead node forever";
-                let finding =
-                    Diagnostic::warning(Code::InvalidValue, set.setting(&format!("/tolerations/{index}")), message);
-                findings.push(finding.with_hint("set tolerationSeconds, with the effect NoExecute"));
-            }
+    for (toleration, path) in all_tolerations(topology).filter(|(it, _)| prevents_eviction(it)) {
+        if toleration.key.as_ref().is_some_and(|key| key.as_str() == "node.kubernetes.io/unreachable")
+            && toleration.value.as_ref().is_none_or(|value| value.as_str().is_empty())
+        {
+            let message = "this toleration has no time limit, so a pod stays on a dead node forever";
+            let hint = "set tolerationSeconds, with the effect NoExecute";
+            findings.warning(Code::InvalidValue, path, message).hint(hint);
         }
     }
 }

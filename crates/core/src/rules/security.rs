@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{AppArmorType, Id, SeccompType};
 use crate::topology::{Topology, may_leave_folder};
 
@@ -26,11 +26,11 @@ pub(super) fn non_root_user(topology: &Topology, findings: &mut Vec<Diagnostic>)
     let is_for_openshift = pod.run_as_group.is_none() && pod.fs_group.is_none();
     if user == Some(0) {
         let message = "no pod starts, because user 0 is root, and runAsNonRoot is true";
-        findings.push(Diagnostic::error(Code::InvalidValue, path, message).with_hint("use 10050, the default"));
+        findings.error(Code::InvalidValue, path, message).hint("use 10050, the default");
     } else if user.is_none() && !is_for_openshift {
         let message = "no pod starts, because the image names its user, and runAsNonRoot needs a number";
-        let finding = Diagnostic::warning(Code::MissingKey, path, message);
-        findings.push(finding.with_hint("use 10050; on OpenShift, set runAsGroup and fsGroup to null, too"));
+        let hint = "use 10050; on OpenShift, set runAsGroup and fsGroup to null, too";
+        findings.warning(Code::MissingKey, path, message).hint(hint);
     }
 }
 
@@ -53,8 +53,8 @@ pub(super) fn root_containers(topology: &Topology, findings: &mut Vec<Diagnostic
         let user = context["runAsUser"].as_i64().or(pod.run_as_user.map(Id::get));
         if user == Some(0) && context["runAsNonRoot"].as_bool().unwrap_or(pod.run_as_non_root) {
             let message = "this container never starts, because user 0 is root, and runAsNonRoot is true";
-            let finding = Diagnostic::warning(Code::Contradiction, path, message);
-            findings.push(finding.with_hint("add runAsNonRoot: false to its securityContext, or use another user"));
+            let hint = "add runAsNonRoot: false to its securityContext, or use another user";
+            findings.warning(Code::Contradiction, path, message).hint(hint);
         }
     }
 }
@@ -68,8 +68,8 @@ pub(super) fn user_namespace(topology: &Topology, findings: &mut Vec<Diagnostic>
     let mut check = |group: &str, key: &str, id: Option<i64>| {
         if let Some(id) = id.filter(|id| *id > MAX_ID) {
             let message = format!("no pod starts, because there is no ID {id} with hostUsers: false");
-            let finding = Diagnostic::warning(Code::OutOfRange, format!("{group}/{key}"), message);
-            findings.push(finding.with_hint("use an ID up to 65535, or raise the kubelet's userNamespaces.idsPerPod"));
+            let hint = "use an ID up to 65535, or raise the kubelet's userNamespaces.idsPerPod";
+            findings.warning(Code::OutOfRange, format!("{group}/{key}"), message).hint(hint);
         }
     };
     let (pod, container) = (&topology.voters.pod.security.pod, &topology.voters.pod.security.container);
@@ -102,7 +102,7 @@ pub(super) fn volume_owner(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     } else {
         return;
     };
-    findings.push(Diagnostic::warning(Code::VolumeOwner, path, message).with_hint(hint));
+    findings.warning(Code::VolumeOwner, path, message).hint(hint);
 }
 
 pub(super) fn privilege_escalation(topology: &Topology, findings: &mut Vec<Diagnostic>) {
@@ -112,7 +112,7 @@ pub(super) fn privilege_escalation(topology: &Topology, findings: &mut Vec<Diagn
     if let Some(index) = index.filter(|_| !container.allow_privilege_escalation) {
         let path = format!("/securityContext/capabilities/add/{index}");
         let message = format!("Kubernetes rejects {SYS_ADMIN} while allowPrivilegeEscalation is false");
-        findings.push(Diagnostic::error(Code::Contradiction, path, message));
+        findings.error(Code::Contradiction, path, message);
     }
 }
 
@@ -121,7 +121,7 @@ pub(super) fn sysctls(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (index, sysctl) in sysctls.iter().enumerate() {
         if sysctls[..index].iter().any(|earlier| earlier.name == sysctl.name) {
             let path = format!("/podSecurityContext/sysctls/{index}/name");
-            findings.push(Diagnostic::error(Code::NameClash, path, format!("{} is set twice", sysctl.name)));
+            findings.error(Code::NameClash, path, format!("{} is set twice", sysctl.name));
         }
     }
 }
@@ -135,8 +135,7 @@ pub(super) fn profiles(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         let path = format!("/{setting}/seccompProfile/localhostProfile");
         if profile.localhost_profile.as_deref().is_some_and(may_leave_folder) {
             let message = "the path must be inside the kubelet's folder of profiles";
-            let finding = Diagnostic::error(Code::InvalidValue, path.clone(), message);
-            findings.push(finding.with_hint("write it like profiles/rqlite.json"));
+            findings.error(Code::InvalidValue, &path, message).hint("write it like profiles/rqlite.json");
         }
         localhost(profile.kind == SeccompType::Localhost, profile.localhost_profile.is_some(), path, findings);
     }
@@ -160,14 +159,14 @@ fn localhost(is_localhost: bool, has_profile: bool, path: String, findings: &mut
 pub(super) fn service_account(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.voters.pod.create_service_account && topology.names.service_account == "default" {
         let message = "each namespace already has a ServiceAccount default, and other pods would lose their token";
-        let finding = Diagnostic::error(Code::ReservedName, "/serviceAccount/name", message);
-        findings.push(finding.with_hint("set serviceAccount.create to false, or use another name"));
+        let hint = "set serviceAccount.create to false, or use another name";
+        findings.error(Code::ReservedName, "/serviceAccount/name", message).hint(hint);
     }
     let pod = &topology.voters.pod;
     if !pod.create_service_account && pod.service_account_annotations != topology.metadata.annotations {
         let message = "the existing ServiceAccount doesn't get these annotations, such as that of a workload identity";
-        let finding = Diagnostic::warning(Code::UnusedValue, "/serviceAccount/annotations", message);
-        findings.push(finding.with_hint("annotate it yourself, or set serviceAccount.create to true"));
+        let hint = "annotate it yourself, or set serviceAccount.create to true";
+        findings.warning(Code::UnusedValue, "/serviceAccount/annotations", message).hint(hint);
     }
 }
 
@@ -181,6 +180,6 @@ pub(super) fn openshift(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let fixed = fixed.find_map(|(id, path)| Some((id.filter(|id| *id < FIRST_ID)?, path)));
     if let Some((id, path)) = fixed.filter(|_| topology.api_versions.names_group("security.openshift.io")) {
         let message = format!("OpenShift chooses the user and groups itself, and refuses pods with the ID {id}");
-        findings.push(Diagnostic::warning(Code::InvalidValue, path, message).with_hint("add --preset openshift"));
+        findings.warning(Code::InvalidValue, path, message).hint("add --preset openshift");
     }
 }

@@ -5,11 +5,11 @@ use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
 use super::{ip_range, kubernetes};
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{
     Ip, IpFamily, IpFamilyPolicy, Port, ServiceType, SessionAffinity, TrafficDistribution, TrafficPolicy,
 };
-use crate::topology::{Families, Service, ServiceSpec, Topology, placeholder};
+use crate::topology::{Families, Service, Topology, placeholder};
 
 const CLIENT: &str = "/services/client";
 const READERS: &str = "/readers/service";
@@ -39,11 +39,11 @@ pub(super) fn node_ports(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         };
         let (path, last) = (format!("{group}/{setting}"), first + count - 1);
         if service.spec.kind == ServiceType::ClusterIP {
-            let finding = Diagnostic::error(Code::UnusedValue, path, "a Service of type ClusterIP has no node port");
-            findings.push(finding.with_hint("set type to NodePort or LoadBalancer"));
+            let message = "a Service of type ClusterIP has no node port";
+            findings.error(Code::UnusedValue, path, message).hint("set type to NodePort or LoadBalancer");
         } else if last > 65535 {
             let message = format!("the last pod would have the port {last}; 65535 is the highest");
-            findings.push(Diagnostic::error(Code::OutOfRange, path, message));
+            findings.error(Code::OutOfRange, path, message);
         } else {
             findings.extend(outside_node_ports(first, last, path));
         }
@@ -68,7 +68,7 @@ pub(super) fn same_address(topology: &Topology, findings: &mut Vec<Diagnostic>) 
         let Some(address) = service.spec.cluster_ip.as_ref().map(Ip::as_str) else { continue };
         if let Some(other) = names.insert(address, &service.name) {
             let message = format!("the Service {other} has the address {address}, too");
-            findings.push(Diagnostic::error(Code::NameClash, format!("{group}/clusterIP"), message));
+            findings.error(Code::NameClash, format!("{group}/clusterIP"), message);
         }
     }
 }
@@ -83,7 +83,7 @@ pub(super) fn same_node_port(topology: &Topology, findings: &mut Vec<Diagnostic>
             let Some(port) = port else { continue };
             if let Some(other) = names.insert(port, &service.name) {
                 let message = format!("the Service {other} has the node port {port}, too");
-                findings.push(Diagnostic::error(Code::NameClash, format!("{group}/{setting}"), message));
+                findings.error(Code::NameClash, format!("{group}/{setting}"), message);
             }
         }
     }
@@ -94,39 +94,35 @@ pub(super) fn traffic_policy(topology: &Topology, findings: &mut Vec<Diagnostic>
         let is_internal = spec.kind == ServiceType::ClusterIP && spec.external_ips.is_empty();
         if spec.external_traffic_policy.is_some() && is_internal {
             let message = "Kubernetes rejects this for a Service of type ClusterIP";
-            let finding = Diagnostic::error(Code::UnusedValue, format!("{group}/externalTrafficPolicy"), message);
-            findings.push(finding.with_hint("set type to NodePort or LoadBalancer"));
+            let hint = "set type to NodePort or LoadBalancer";
+            findings.error(Code::UnusedValue, format!("{group}/externalTrafficPolicy"), message).hint(hint);
         }
     }
 }
 
 pub(super) fn load_balancer(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for (Service { spec, .. }, group) in services(topology).filter(|(service, _)| !is_load_balancer(&service.spec)) {
+    for (Service { spec, .. }, group) in services(topology) {
         for (setting, is_set) in [
             ("loadBalancerClass", spec.load_balancer_class.is_some()),
             ("loadBalancerSourceRanges", !spec.load_balancer_source_ranges.is_empty()),
             ("allocateLoadBalancerNodePorts", spec.allocate_load_balancer_node_ports.is_some()),
         ] {
-            if is_set {
+            if is_set && spec.kind != ServiceType::LoadBalancer {
                 let message = "this needs a Service of type LoadBalancer";
-                let finding = Diagnostic::error(Code::UnusedValue, format!("{group}/{setting}"), message);
-                findings.push(finding.with_hint("set type to LoadBalancer"));
+                let hint = "set type to LoadBalancer";
+                findings.error(Code::UnusedValue, format!("{group}/{setting}"), message).hint(hint);
             }
         }
     }
 }
 
-fn is_load_balancer(spec: &ServiceSpec) -> bool {
-    spec.kind == ServiceType::LoadBalancer
-}
-
 pub(super) fn health_check(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (Service { spec, .. }, group) in services(topology) {
         let is_local = spec.external_traffic_policy == Some(TrafficPolicy::Local);
-        if spec.health_check_node_port.is_some() && !(is_load_balancer(spec) && is_local) {
+        if spec.health_check_node_port.is_some() && !(spec.kind == ServiceType::LoadBalancer && is_local) {
             let message = "this port is only used by load balancers with externalTrafficPolicy: Local";
-            let finding = Diagnostic::error(Code::UnusedValue, format!("{group}/healthCheckNodePort"), message);
-            findings.push(finding.with_hint("set type to LoadBalancer and externalTrafficPolicy to Local"));
+            let hint = "set type to LoadBalancer and externalTrafficPolicy to Local";
+            findings.error(Code::UnusedValue, format!("{group}/healthCheckNodePort"), message).hint(hint);
         }
     }
 }
@@ -135,8 +131,8 @@ pub(super) fn session_affinity(topology: &Topology, findings: &mut Vec<Diagnosti
     for (Service { spec, .. }, group) in services(topology) {
         if spec.session_affinity_config.is_some() && spec.session_affinity == SessionAffinity::None {
             let path = format!("{group}/sessionAffinityTimeoutSeconds");
-            let finding = Diagnostic::error(Code::UnusedValue, path, "this has no effect without session affinity");
-            findings.push(finding.with_hint("set sessionAffinity to ClientIP"));
+            let message = "this has no effect without session affinity";
+            findings.error(Code::UnusedValue, path, message).hint("set sessionAffinity to ClientIP");
         }
     }
 }
@@ -147,10 +143,10 @@ pub(super) fn ip_families(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (Families { ip_family_policy, ip_families }, group) in std::iter::once(headless).chain(others) {
         let path = format!("{group}/ipFamilies");
         if ip_families.iter().enumerate().any(|(i, family)| ip_families[..i].contains(family)) {
-            findings.push(Diagnostic::error(Code::NameClash, path, "an IP family is listed twice"));
+            findings.error(Code::NameClash, path, "an IP family is listed twice");
         } else if ip_families.len() > 1 && matches!(ip_family_policy, None | Some(IpFamilyPolicy::SingleStack)) {
-            let finding = Diagnostic::error(Code::InvalidValue, path, "two IP families need a dual-stack Service");
-            findings.push(finding.with_hint("set ipFamilyPolicy to PreferDualStack or RequireDualStack"));
+            let hint = "set ipFamilyPolicy to PreferDualStack or RequireDualStack";
+            findings.error(Code::InvalidValue, path, "two IP families need a dual-stack Service").hint(hint);
         }
     }
 }
@@ -163,7 +159,7 @@ pub(super) fn cluster_ip(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             && family != *first
         {
             let message = format!("this is an {family:?} address, but the first of ipFamilies is {first:?}");
-            findings.push(Diagnostic::error(Code::InvalidValue, format!("{group}/clusterIP"), message));
+            findings.error(Code::InvalidValue, format!("{group}/clusterIP"), message);
         }
     }
 }
@@ -183,8 +179,8 @@ pub(super) fn external_ips(topology: &Topology, findings: &mut Vec<Diagnostic>) 
             let address = text.as_str().parse::<IpAddr>().ok().map(|address| address.to_canonical());
             let Some(kind) = address.and_then(special_address) else { continue };
             let path = format!("{group}/externalIPs/{index}");
-            let finding = Diagnostic::error(Code::InvalidValue, path, format!("{text} is {kind}"));
-            findings.push(finding.with_hint("use an address that is routed to the nodes"));
+            let message = format!("{text} is {kind}");
+            findings.error(Code::InvalidValue, path, message).hint("use an address that is routed to the nodes");
         }
     }
 }
@@ -223,8 +219,8 @@ pub(super) fn placeholders(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     for (path, text) in &topology.services.templates {
         for word in placeholder::unknown(text) {
             let message = format!("{word} is not a placeholder and is kept as text");
-            let finding = Diagnostic::warning(Code::UnknownPlaceholder, path, message);
-            findings.push(finding.with_hint(format!("use {}", placeholder::PLACEHOLDERS.join(" or "))));
+            let hint = format!("use {}", placeholder::PLACEHOLDERS.join(" or "));
+            findings.warning(Code::UnknownPlaceholder, path, message).hint(hint);
         }
     }
 }

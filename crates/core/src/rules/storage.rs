@@ -1,13 +1,13 @@
 //! Rules about volumes and their claims.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{AccessMode, LabelCondition, LabelOperator, LabelSelector, RetentionPolicy};
 use crate::topology::{Topology, contains_parent};
 
 pub(super) fn ephemeral(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     if topology.voters.storage.ephemeral {
         let message = "a pod that is deleted or moved loses its data; if most voters do at once, all data is lost";
-        findings.push(Diagnostic::warning(Code::EphemeralStorage, "/storage/ephemeral", message));
+        findings.warning(Code::EphemeralStorage, "/storage/ephemeral", message);
     }
 }
 
@@ -15,10 +15,7 @@ pub(super) fn size(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for set in topology.sets() {
         if !set.storage.ephemeral && set.storage.size.millis() == 0 {
             let path = set.setting("/storage/size");
-            findings.push(
-                Diagnostic::error(Code::InvalidQuantity, path, "the size can't be 0")
-                    .with_hint("write it like \"10Gi\""),
-            );
+            findings.error(Code::InvalidQuantity, path, "the size can't be 0").hint("write it like \"10Gi\"");
         }
     }
 }
@@ -30,7 +27,7 @@ pub(super) fn access_modes(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     ] {
         if modes.len() > 1 && modes.contains(&AccessMode::ReadWriteOncePod) {
             let message = "ReadWriteOncePod can't be combined with other access modes";
-            findings.push(Diagnostic::error(Code::InvalidValue, path, message).with_hint("keep only one mode"));
+            findings.error(Code::InvalidValue, path, message).hint("keep only one mode");
         }
     }
 }
@@ -41,8 +38,8 @@ pub(super) fn network_file_system(topology: &Topology, findings: &mut Vec<Diagno
         if set.storage.access_modes.contains(&AccessMode::ReadWriteMany) {
             let message =
                 "this asks for a network file system, where SQLite's locks don't hold and databases get damaged";
-            let finding = Diagnostic::warning(Code::InvalidValue, set.setting("/storage/accessModes"), message);
-            findings.push(finding.with_hint("use ReadWriteOnce, with a storage class for disks"));
+            let hint = "use ReadWriteOnce, with a storage class for disks";
+            findings.warning(Code::InvalidValue, set.setting("/storage/accessModes"), message).hint(hint);
         }
     }
 }
@@ -52,17 +49,16 @@ pub(super) fn local_volumes(topology: &Topology, findings: &mut Vec<Diagnostic>)
     let Some(first) = storage.local_volumes.first() else { return };
     if contains_parent(&first.path) {
         let path = "/storage/localVolumes/pathPrefix";
-        findings.push(Diagnostic::error(Code::InvalidValue, path, "the path must not contain `..`"));
+        findings.error(Code::InvalidValue, path, "the path must not contain `..`");
     }
     if storage.storage_class_name.is_none() {
         let message = "without a class, claims get the cluster's default class and never bind to localVolumes";
-        let finding = Diagnostic::error(Code::MissingKey, "/storage/storageClassName", message);
-        findings.push(finding.with_hint("use a name that no provisioner has, such as local"));
+        let hint = "use a name that no provisioner has, such as local";
+        findings.error(Code::MissingKey, "/storage/storageClassName", message).hint(hint);
     }
     if storage.claim.selector.as_ref().is_some_and(requires_other_labels) {
         let message = "the volumes of localVolumes have only the labels of matchLabels, so they don't match";
-        let finding = Diagnostic::error(Code::Contradiction, "/storage/selector/matchExpressions", message);
-        findings.push(finding.with_hint("use matchLabels"));
+        findings.error(Code::Contradiction, "/storage/selector/matchExpressions", message).hint("use matchLabels");
     }
 }
 
@@ -81,8 +77,8 @@ pub(super) fn readers_on_local_volumes(topology: &Topology, findings: &mut Vec<D
     let has_same_class = storage.storage_class_name == readers.storage.storage_class_name;
     if !storage.local_volumes.is_empty() && !readers.storage.ephemeral && has_same_class {
         let message = "readers could take these volumes, which are for the voters";
-        let finding = Diagnostic::error(Code::Contradiction, "/storage/localVolumes", message);
-        findings.push(finding.with_hint("set readers.storage.ephemeral, or another readers.storage.storageClassName"));
+        let hint = "set readers.storage.ephemeral, or another readers.storage.storageClassName";
+        findings.error(Code::Contradiction, "/storage/localVolumes", message).hint(hint);
     }
 }
 
@@ -92,36 +88,24 @@ pub(super) fn data_source(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let storage = &topology.voters.storage;
     let Some(source) = &storage.claim.data_source_ref else { return };
     if storage.ephemeral {
-        let finding = Diagnostic::error(Code::UnusedValue, PATH, "this has no effect with storage.ephemeral");
-        findings.push(finding.with_hint("remove one of them"));
+        findings.error(Code::UnusedValue, PATH, "this has no effect with storage.ephemeral").hint("remove one of them");
         return;
     }
     if source.api_group.is_none() && source.kind.as_str() != "PersistentVolumeClaim" {
-        let finding = Diagnostic::error(Code::MissingKey, PATH, format!("a {} needs an apiGroup", source.kind));
-        findings.push(finding.with_hint("write it like apiGroup: snapshot.storage.k8s.io"));
+        let message = format!("a {} needs an apiGroup", source.kind);
+        findings.error(Code::MissingKey, PATH, message).hint("write it like apiGroup: snapshot.storage.k8s.io");
     }
     let (release, namespace) = (&topology.release, &topology.namespace);
     let message = format!(
         "all volumes start with a copy of this data, which must come from the release {release:?} in the namespace {namespace:?}"
     );
-    let finding = Diagnostic::warning(Code::CopiedVolumes, PATH, message);
-    findings
-        .push(finding.with_hint("load a backup to fill a new cluster; remove this setting when all pods are Ready"));
+    let hint = "load a backup to fill a new cluster; remove this setting when all pods are Ready";
+    findings.warning(Code::CopiedVolumes, PATH, message).hint(hint);
 }
 
-/// Finds label conditions that the API server rejects.
 pub(super) fn selector(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let conditions = topology.voters.storage.claim.selector.iter().flat_map(|selector| &selector.match_expressions);
-    for (index, condition) in conditions.enumerate() {
-        let path = format!("/storage/selector/matchExpressions/{index}");
-        let operator = condition.operator;
-        findings.push(match (operator.takes_values(), condition.values.is_empty()) {
-            (true, true) => Diagnostic::error(Code::MissingKey, path, format!("{operator:?} needs values")),
-            (false, false) => {
-                Diagnostic::error(Code::UnusedValue, format!("{path}/values"), format!("{operator:?} takes no values"))
-            }
-            (true, false) | (false, true) => continue,
-        });
+    if let Some(selector) = &topology.voters.storage.claim.selector {
+        super::policy::conditions(selector, "/storage/selector/matchExpressions", findings);
     }
 }
 
@@ -129,12 +113,10 @@ pub(super) fn selector(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn pause(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let storage = &topology.voters.storage;
     if topology.paused && storage.ephemeral {
-        let finding =
-            Diagnostic::warning(Code::EphemeralStorage, "/paused", "the data is in the pods, so a pause deletes it");
-        findings.push(finding.with_hint("take a backup first"));
+        let message = "the data is in the pods, so a pause deletes it";
+        findings.warning(Code::EphemeralStorage, "/paused", message).hint("take a backup first");
     } else if topology.paused && storage.retention.when_scaled == RetentionPolicy::Delete {
-        let finding =
-            Diagnostic::error(Code::Contradiction, "/paused", "Kubernetes would delete the volumes with the pods");
-        findings.push(finding.with_hint("first apply storage.retention.whenScaled: Retain"));
+        let hint = "first apply storage.retention.whenScaled: Retain";
+        findings.error(Code::Contradiction, "/paused", "Kubernetes would delete the volumes with the pods").hint(hint);
     }
 }

@@ -332,43 +332,25 @@ rules! {
 pub mod elsewhere {
     use super::{Code, Rule};
 
-    pub(in crate::rules) static ALL: [&Rule; 6] =
-        [&EMPTY_INPUT, &ENCRYPTED_VALUES, &SECRET_PLACEHOLDER, &UNUSABLE_ISSUER, &OLD_CHART, &SHARED_BACKUPS];
+    macro_rules! statics {
+        ($($name:ident $id:literal [$code:ident] $summary:literal)*) => {
+            $(pub static $name: Rule = Rule { id: $id, codes: &[Code::$code], summary: $summary, is_advice: false };)*
+            pub(in crate::rules) static ALL: &[&Rule] = &[$(&$name),*];
+        };
+    }
 
-    pub static EMPTY_INPUT: Rule = Rule {
-        id: "empty-input",
-        codes: &[Code::MissingKey],
-        summary: "A pipe with values is empty, so the command that writes into it has probably failed.",
-        is_advice: false,
-    };
-    pub static ENCRYPTED_VALUES: Rule = Rule {
-        id: "encrypted-values",
-        codes: &[Code::InvalidValue],
-        summary: "Values are still encrypted with SOPS, or are references of vals.",
-        is_advice: false,
-    };
-    pub static SECRET_PLACEHOLDER: Rule = Rule {
-        id: "secret-placeholder",
-        codes: &[Code::InvalidValue],
-        summary: "A secret looks like a variable or a template that nothing has replaced, such as `${PASSWORD}`.",
-        is_advice: false,
-    };
-    pub static UNUSABLE_ISSUER: Rule = Rule {
-        id: "unusable-issuer",
-        codes: &[Code::Contradiction],
-        summary: "A self-signed or ACME issuer signs the certificates of the pods.",
-        is_advice: false,
-    };
-    pub static OLD_CHART: Rule = Rule {
-        id: "old-chart",
-        codes: &[Code::InvalidManifest],
-        summary: "A copy of the chart is older than a setting, and ignores it.",
-        is_advice: false,
-    };
-    pub static SHARED_BACKUPS: Rule = Rule {
-        id: "shared-backups",
-        codes: &[Code::NameClash],
-        summary: "Two releases upload to the same place, so each overwrites or deletes the other's backups.",
-        is_advice: false,
-    };
+    statics! {
+        EMPTY_INPUT "empty-input" [MissingKey]
+            "A pipe with values is empty, so the command that writes into it has probably failed."
+        ENCRYPTED_VALUES "encrypted-values" [InvalidValue]
+            "Values are still encrypted with SOPS, or are references of vals."
+        SECRET_PLACEHOLDER "secret-placeholder" [InvalidValue]
+            "A secret looks like a variable or a template that nothing has replaced, such as `${PASSWORD}`."
+        UNUSABLE_ISSUER "unusable-issuer" [Contradiction]
+            "A self-signed or ACME issuer signs the certificates of the pods."
+        OLD_CHART "old-chart" [InvalidManifest]
+            "A copy of the chart is older than a setting, and ignores it."
+        SHARED_BACKUPS "shared-backups" [NameClash]
+            "Two releases upload to the same place, so each overwrites or deletes the other's backups."
+    }
 }

@@ -42,7 +42,6 @@ fn with_split_registry(finding: Finding, values: &Value) -> Finding {
     }
 }
 
-/// Explains a mistake.
 pub(super) fn finding(mistake: &Mistake<'_>) -> Finding {
     let Mistake { path, value, schema, root, problem } = mistake;
     match problem {
@@ -151,10 +150,8 @@ fn wrong_type(mistake: &Mistake<'_>) -> Finding {
         (Value::Object(inner), ["string"]) if inner.len() == 1 => {
             let (name, rest) = (path.rsplit('/').next().unwrap_or_default(), inner.keys().next().map_or("", |key| key));
             let key = format!("{name}.{rest}");
-            finding.with_hint(format!(
-                "for the key {key:?}, write it in quotes, and in --set as {}",
-                key.replace('.', "\\.")
-            ))
+            let escaped = key.replace('.', "\\.");
+            finding.with_hint(format!("for the key {key:?}, write it in quotes, and in --set as {escaped}"))
         }
         (Value::Object(_), ["array"]) => finding.with_hint("begin each entry with `- `"),
         (_, ["object"]) if !properties(schema).is_empty() => {

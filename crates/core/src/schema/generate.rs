@@ -3,7 +3,7 @@
 //! Only `cargo xtask codegen` calls this. All other programs use the generated files, so this code isn't part of them.
 
 use schemars::generate::SchemaSettings;
-use schemars::transform::{RecursiveTransform, transform_subschemas};
+use schemars::transform::RecursiveTransform;
 use schemars::{Schema, SchemaGenerator};
 use serde_json::Value;
 
@@ -47,7 +47,6 @@ pub fn generate(dialect: Dialect) -> Value {
 /// Removes formats such as `uint32`, which only mean something in Rust.
 fn drop_formats(schema: &mut Schema) {
     schema.remove("format");
-    transform_subschemas(&mut |_: &mut Schema| {}, schema);
 }
 
 /// Removes the defaults of objects that follow from the defaults of their fields. Otherwise each level would repeat all defaults

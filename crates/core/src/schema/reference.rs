@@ -72,9 +72,9 @@ impl Reference {
     /// assert!(reference.find("storage.sise").unwrap_err().contains(&"size".to_owned()));
     /// ```
     pub fn find(&self, path: &str) -> Result<Setting<'_>, Vec<String>> {
-        let mut setting = Setting::new(&self.schema, &self.schema, Some(&self.defaults));
+        let mut setting = self.root();
         for key in keys(path) {
-            let names = || setting.properties().map(|(name, _)| name.to_owned()).collect::<Vec<_>>();
+            let names = || setting.names().map(str::to_owned).collect::<Vec<_>>();
             setting = setting.child(&key).ok_or_else(names)?;
         }
         Ok(setting)

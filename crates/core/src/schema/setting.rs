@@ -197,10 +197,8 @@ impl<'a> Setting<'a> {
                     found.extend(others.concat().into_iter().chain(["text".to_owned()]).map(Value::from));
                 }
                 "array" => {
-                    let items = schema
-                        .get("items")
-                        .map_or_else(Vec::new, |items| Self::new(self.root, items, None).alternatives());
-                    found.extend(items.into_iter().map(|item| json!([item])).chain([json!([])]));
+                    let items = self.child("0").into_iter().flat_map(|item| item.alternatives());
+                    found.extend(items.map(|item| json!([item])).chain([json!([])]));
                 }
                 "object" if schema["properties"].is_null() => found.push(json!({ "example.com/key": "value" })),
                 _ => {}
@@ -263,10 +261,8 @@ impl<'a> Setting<'a> {
     /// Returns the settings inside this one, or inside each of its entries, with the first sentence about each.
     pub fn properties(&self) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
         let root = self.root;
-        self.inner_fields().map(move |(name, field)| {
-            let text = Self::new(root, field, None).description();
-            (name.as_str(), text.split_inclusive(". ").next().unwrap_or(text).trim_end())
-        })
+        self.inner_fields()
+            .map(move |(name, field)| (name.as_str(), first_sentence(Self::new(root, field, None).description())))
     }
 
     /// Returns the names of the settings inside this one, or inside each of its entries.
@@ -281,4 +277,8 @@ impl<'a> Setting<'a> {
         };
         inner.get("properties").and_then(Value::as_object).into_iter().flatten()
     }
+}
+
+pub(crate) fn first_sentence(text: &str) -> &str {
+    text.split_inclusive(". ").next().unwrap_or(text).trim_end()
 }

@@ -6,9 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::{CommonName, DnsName, Duration, HostPattern, Ip, Kind, Password, Username};
 
 /// Users of the HTTP API.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct Auth {
     /// A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password` and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and `rqchart-member` (join, join-read-only, remove, cdc-hwm-update); with backup.scheduled also `rqchart-backup` (backup) and the key `backup-password`. rqlited reads the Secret only at start: after a change, change `revision`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-auth", "docs": "https://rqlite.io/docs/guides/security/" }))]
@@ -75,9 +74,8 @@ pub enum Permission {
 }
 
 /// TLS settings.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 #[non_exhaustive]
 pub struct Tls {
     /// TLS between clients and nodes (HTTPS). null means plain HTTP.
@@ -123,9 +121,8 @@ impl Tls {
 }
 
 /// TLS between clients and nodes.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 #[non_exhaustive]
 pub struct ClientTls {
     /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names, such as `*.rqdb-headless.default.svc.cluster.local`, and for the names that clients use, such as `rqdb-client` and `localhost`: see docs/certificates.md. null uses the certificate of `issuer`. rqlited picks up a renewed certificate by itself; after a change of the CA, restart the pods (`revision`).
@@ -146,9 +143,8 @@ pub struct ClientTls {
 }
 
 /// TLS between nodes.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 #[non_exhaustive]
 pub struct NodeTls {
     /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names in the headless Service, or for serverName. null uses the certificate of `issuer`.

@@ -25,9 +25,8 @@ pub(super) fn objects<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<
 }
 
 /// When a probe runs and what it does.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct Probe {
     /// Seconds before the first check. null means the chart's default.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "probes", "effect": "roll", "unit": "s" }))]
@@ -47,9 +46,8 @@ pub struct Probe {
 }
 
 /// How pods are replaced.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct UpdateStrategy {
     /// Who replaces the pods.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "pods", "effect": "none" }))]

@@ -60,9 +60,8 @@ impl Default for Egress {
 }
 
 /// A rule for incoming traffic.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct IngressRule {
     /// Allowed sources. Empty means all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -73,9 +72,8 @@ pub struct IngressRule {
 }
 
 /// A rule for outgoing traffic.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct EgressRule {
     /// Allowed destinations. Empty means all.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -86,9 +84,8 @@ pub struct EgressRule {
 }
 
 /// The other side of a connection: pods, or a range of addresses.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct NetworkPeer {
     /// Pods with these labels, in the release's namespace or in those that namespaceSelector selects.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -113,9 +110,8 @@ pub struct IpBlock {
 }
 
 /// Ports of one protocol.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct NetworkPort {
     /// The protocol.
     pub protocol: Protocol,
@@ -137,15 +133,4 @@ pub enum Protocol {
     UDP,
     /// Rarely used.
     SCTP,
-}
-
-impl Protocol {
-    /// Returns Kubernetes' name for it.
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::TCP => "TCP",
-            Self::UDP => "UDP",
-            Self::SCTP => "SCTP",
-        }
-    }
 }

@@ -144,9 +144,8 @@ pub enum TaintEffect {
 }
 
 /// How many pods can be evicted at once, for example by a node drain.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct DisruptionBudget {
     /// How many pods may be unavailable. null, with minAvailable null too, means one if enough voters remain, otherwise none.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "scheduling", "effect": "none", "unit": "pods" }))]

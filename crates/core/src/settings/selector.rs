@@ -6,9 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::{LabelValue, Labels, QualifiedName};
 
 /// Selects objects by their labels. `{}` selects all.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct LabelSelector {
     /// Labels that must have these values.
     #[serde(skip_serializing_if = "Labels::is_empty")]

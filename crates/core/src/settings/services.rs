@@ -6,9 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::{AddressTemplate, Annotations, Cidr, Int, Ip, Labels, Port, QualifiedName, ServiceName};
 
 /// The Kubernetes Services of the pods.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct Services {
     /// The Service for clients. It reaches the pods that are Ready, and each of them takes reads and writes.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "network", "effect": "none", "also": ["service"] }))]
@@ -122,9 +121,8 @@ impl Default for ClientService {
 }
 
 /// The headless Service.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct HeadlessService {
     /// Its name, which is part of every node's address. null means the fullname with `-headless`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "network", "effect": "immutable" }))]

@@ -83,9 +83,8 @@ pub enum AccessMode {
 }
 
 /// What happens to the volumes of deleted pods.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
-#[derive(Default)]
 pub struct Retention {
     /// When the StatefulSet is deleted.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "storage", "effect": "data" }))]

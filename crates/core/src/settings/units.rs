@@ -15,19 +15,12 @@ impl Quantity {
         let unit = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
         let (number, unit) = text.split_at(unit);
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+        let power = |prefixes: &str| prefixes.find(&unit[..1]).map_or(0, |index| u32::try_from(index).unwrap_or(0) + 1);
         let scale: u128 = match unit {
             "m" => 1,
             "" => 1_000,
-            "k" => 1_000_000,
-            "M" => 1_000_000_000,
-            "G" => 1_000_000_000_000,
-            "T" => 1_000_000_000_000_000,
-            "P" => 1_000_000_000_000_000_000,
-            "E" => 1_000_000_000_000_000_000_000,
-            _ if unit.ends_with('i') => {
-                let power = "KMGTPE".find(&unit[..1]).map_or(0, |index| u32::try_from(index).unwrap_or(0) + 1);
-                1_000 * 1024_u128.pow(power)
-            }
+            "k" | "M" | "G" | "T" | "P" | "E" => 1_000 * 1000_u128.pow(power("kMGTPE")),
+            _ if unit.ends_with('i') => 1_000 * 1024_u128.pow(power("KMGTPE")),
             exponent => 1_000_u128.saturating_mul(10_u128.saturating_pow(exponent[1..].parse().unwrap_or(0))),
         };
         let whole = whole.parse::<u128>().unwrap_or(u128::MAX).saturating_mul(scale);

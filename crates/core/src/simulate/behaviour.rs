@@ -33,6 +33,7 @@ pub struct Behaviour {
 
 /// How a cluster is created, and how its members restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(alias = "bootstrap")]
 pub enum Founding {
     /// With `-bootstrap-expect`: ordinal 0 creates the cluster when all seeds are up. Seeds with data restart as members.
     Together,

@@ -7,7 +7,7 @@ use super::settings::{Place, Settings};
 use super::simulator::Simulator;
 use crate::quorum::{majority, tolerated_losses};
 
-/// How many seconds writes may stop for an election.
+/// How many seconds writes may stop for a failover.
 const ELECTION: u32 = 10;
 /// How many seconds writes may stop when a leader hands over.
 const HANDOVER: u32 = 5;
@@ -16,8 +16,8 @@ const HANDOVER: u32 = 5;
 ///
 /// They expect a cluster that survives the loss of a voter. One with fewer than three voters fails some of them.
 pub fn builtin(simulator: &Simulator) -> Vec<Scenario> {
-    let cluster = Cluster::of(&simulator.settings);
-    let groups = [cluster.single_faults(), cluster.scaling(), cluster.restarts_of_all(), cluster.lost_disks()];
+    let layout = Layout::of(&simulator.settings);
+    let groups = [layout.single_faults(), layout.scaling(), layout.restarts_of_all(), layout.lost_disks()];
     groups.into_iter().flatten().collect()
 }
 
@@ -26,16 +26,16 @@ pub fn builtin(simulator: &Simulator) -> Vec<Scenario> {
 /// Only a person can replace the pods of such a node, so the best verdict is [`Degraded`](super::Verdict::Degraded). That is why
 /// [`builtin`] doesn't have them.
 pub fn permanent_faults(simulator: &Simulator) -> Vec<Scenario> {
-    let cluster = Cluster::of(&simulator.settings);
+    let layout = Layout::of(&simulator.settings);
     let node = simulator.settings.nodes.iter().find(|node| node.pods.contains(&0));
-    let Some(node) = node.filter(|_| cluster.voters > 2) else { return Vec::new() };
+    let Some(node) = node.filter(|_| layout.voters > 2) else { return Vec::new() };
     // After 90 s Kubernetes has noticed the node.
-    let steps = vec![Step::new(0, Action::PowerCut, [&node.name]), Step::new(90, Action::Restart, [cluster.pod(1)])];
+    let steps = vec![Step::new(0, Action::PowerCut, [&node.name]), Step::new(90, Action::Restart, [layout.pod(1)])];
     vec![Scenario::new("node-gone", "The node of pod 0 never returns. Then pod 1 is deleted.", steps)]
 }
 
-/// The facts about a cluster that the scenarios depend on.
-struct Cluster<'a> {
+/// The size and placement of a cluster, which the scenarios are adapted to.
+struct Layout<'a> {
     /// The name of the voters' StatefulSet.
     set: &'a str,
     replicas: u32,
@@ -49,7 +49,7 @@ struct Cluster<'a> {
     zone: Option<String>,
 }
 
-impl<'a> Cluster<'a> {
+impl<'a> Layout<'a> {
     fn of(settings: &'a Settings) -> Self {
         let set = &settings.sets[0];
         let size = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
@@ -80,15 +80,9 @@ impl<'a> Cluster<'a> {
         let leader = |what| Step::new(0, what, ["leader"]);
         let follower = |what| Step::new(0, what, ["follower"]);
         let without_power = |place: &str| Step::new(0, Action::PowerCut, [place]).lasting(self.past_grace);
+        let initial = "The cluster is installed. Pod 0 creates it and is the first leader.";
         let mut list = vec![
-            Scenario {
-                from_nothing: true,
-                ..Scenario::new(
-                    "initial",
-                    "The cluster is installed. Pod 0 creates it and is the first leader.",
-                    vec![],
-                )
-            },
+            Scenario { from_nothing: true, ..Scenario::new("initial", initial, vec![]) },
             scenario(
                 "leader-kill",
                 if self.voters == 1 {
@@ -181,18 +175,15 @@ impl<'a> Cluster<'a> {
             Scenario::new("disk-lost-cold", "Pod 0 loses its disk while no pod runs.", cold),
         ];
         if self.voters > 2 {
-            list.extend([("lagging-and-empty", "other"), ("lagging-and-empty-leader", "leader")].map(
-                |(name, empty)| {
-                    let steps = vec![
-                        Step::new(0, Action::Freeze, ["follower"]).lasting(4),
-                        Step::to_all(4, Action::PowerCut).lasting(5),
-                        Step::new(5, Action::LoseDisk, [empty]),
-                    ];
-                    let about =
-                        "A follower lags behind, the power fails, and a pod with the latest rows loses its disk.";
-                    Scenario::new(name, about, steps)
-                },
-            ));
+            for (name, empty) in [("lagging-and-empty", "other"), ("lagging-and-empty-leader", "leader")] {
+                let steps = vec![
+                    Step::new(0, Action::Freeze, ["follower"]).lasting(4),
+                    Step::to_all(4, Action::PowerCut).lasting(5),
+                    Step::new(5, Action::LoseDisk, [empty]),
+                ];
+                let about = "A follower lags behind, the power fails, and a pod with the latest rows loses its disk.";
+                list.push(Scenario::new(name, about, steps));
+            }
         }
         if self.voters > 1 {
             let disks = majority(self.voters).min(self.voters - 1);

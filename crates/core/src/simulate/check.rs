@@ -6,7 +6,7 @@ use super::pods::Pods;
 use super::scenario::{Action, Ends, PARTS, Scenario, Step};
 use super::settings::Settings;
 use super::simulator::Simulator;
-use crate::diagnostic::{Code, Diagnostic, closest, pointer};
+use crate::diagnostic::{Code, Diagnostic, Report, closest, pointer};
 use crate::settings::Duration;
 
 /// The maximum number of steps in a scenario.
@@ -37,9 +37,9 @@ const STEP_KEYS: [&str; 5] = ["at", "what", "which", "for", "replicas"];
 /// assert_eq!(findings[0].message, "a time can't be negative");
 /// ```
 pub fn read(json: &Value, simulator: &Simulator) -> Result<Scenario, Vec<Diagnostic>> {
-    let mut reader = Reader { findings: Vec::new() };
+    let mut reader = Reader(Vec::new());
     let scenario = reader.scenario(json);
-    let mut findings = reader.findings;
+    let Reader(mut findings) = reader;
     let Some((scenario, steps)) = scenario else { return Err(findings) };
     findings.extend(check_steps(scenario.from_nothing, &steps, &simulator.settings));
     let steps: Option<Vec<_>> = steps.into_iter().collect();
@@ -50,22 +50,9 @@ pub fn read(json: &Value, simulator: &Simulator) -> Result<Scenario, Vec<Diagnos
 }
 
 /// Reads JSON and collects what is wrong with it.
-struct Reader {
-    findings: Vec<Diagnostic>,
-}
+struct Reader(Vec<Diagnostic>);
 
 impl Reader {
-    fn error(&mut self, code: Code, path: &str, message: impl Into<String>) {
-        self.findings.push(Diagnostic::error(code, path, message));
-    }
-
-    /// Adds a hint to the last finding.
-    fn hint(&mut self, hint: impl Into<String>) {
-        if let Some(finding) = self.findings.last_mut() {
-            finding.hint = Some(hint.into());
-        }
-    }
-
     /// Reads everything but the steps, and each step; `None` stands for a step with a mistake.
     fn scenario(&mut self, json: &Value) -> Option<(Scenario, Vec<Option<Step>>)> {
         let object = self.object(json, "", &KEYS)?;
@@ -82,12 +69,12 @@ impl Reader {
         for (path, text) in [("/name", &scenario.name), ("/about", &scenario.about)] {
             // A terminal would execute them.
             if text.contains(char::is_control) {
-                self.error(Code::InvalidValue, path, "control characters aren't allowed");
-                self.hint("write it on one line");
+                let message = "control characters aren't allowed";
+                self.0.error(Code::InvalidValue, path, message).hint("write it on one line");
             }
         }
         if scenario.name.is_empty() && object.get("name").is_none_or(Value::is_string) {
-            self.error(Code::MissingKey, "/name", "a scenario needs a name");
+            self.0.error(Code::MissingKey, "/name", "a scenario needs a name");
         }
         let steps = self.steps(object.get("steps"))?;
         Some((scenario, steps))
@@ -101,12 +88,12 @@ impl Reader {
             }
             Some(Value::Array(steps)) => {
                 let message = format!("{} steps are too many (limit: {MAX_STEPS})", steps.len());
-                self.error(Code::OutOfRange, "/steps", message);
+                self.0.error(Code::OutOfRange, "/steps", message);
             }
-            Some(_) => self.error(Code::WrongType, "/steps", "expected a list of steps"),
+            Some(_) => _ = self.0.error(Code::WrongType, "/steps", "expected a list of steps"),
             None => {
-                self.error(Code::MissingKey, "/steps", "a scenario needs steps");
-                self.hint("write it like `- { at: 0s, what: kill, which: leader }`");
+                let hint = "write it like `- { at: 0s, what: kill, which: leader }`";
+                self.0.error(Code::MissingKey, "/steps", "a scenario needs steps").hint(hint);
             }
         }
         None
@@ -118,12 +105,12 @@ impl Reader {
         let names = Action::ALL.map(Action::name);
         let (time, action) = (object.get("at"), object.get("what"));
         if time.is_none() {
-            self.error(Code::MissingKey, &at("at"), "a step needs a time");
-            self.hint("set `at` to the time since the beginning, such as 90s");
+            let hint = "set `at` to the time since the beginning, such as 90s";
+            self.0.error(Code::MissingKey, at("at"), "a step needs a time").hint(hint);
         }
         if action.is_none() {
-            self.error(Code::MissingKey, &at("what"), "a step needs an action");
-            self.hint(format!("set `what` to one of {}", names.join(", ")));
+            let hint = format!("set `what` to one of {}", names.join(", "));
+            self.0.error(Code::MissingKey, at("what"), "a step needs an action").hint(hint);
         }
         let time = time.and_then(|time| self.time(time, &at("at")));
         let action = self.choice(action, &at("what"), &names).map(|index| Action::ALL[index]);
@@ -134,13 +121,13 @@ impl Reader {
             Some(_) => None,
         };
         if which.is_none() {
-            self.error(Code::WrongType, &at("which"), "expected the name of a pod, or a list of names");
+            self.0.error(Code::WrongType, at("which"), "expected the name of a pod, or a list of names");
         }
         let duration = object.get("for").map(|time| self.time(time, &at("for")));
         let replicas = object.get("replicas").map(|replicas| {
             let number = replicas.as_u64().and_then(|number| u32::try_from(number).ok());
             if number.is_none() {
-                self.error(Code::WrongType, &at("replicas"), "expected a number of pods");
+                self.0.error(Code::WrongType, at("replicas"), "expected a number of pods");
             }
             number
         });
@@ -152,12 +139,11 @@ impl Reader {
 
     fn object<'a>(&mut self, json: &'a Value, path: &str, keys: &[&str]) -> Option<&'a Map<String, Value>> {
         let Some(object) = json.as_object() else {
-            self.error(Code::WrongType, path, "expected a mapping");
+            self.0.error(Code::WrongType, path, "expected a mapping");
             return None;
         };
         for key in object.keys().filter(|key| !keys.contains(&key.as_str())) {
-            self.error(Code::UnknownKey, &pointer(path, key), "unknown key");
-            self.suggest(key, keys);
+            self.0.error(Code::UnknownKey, pointer(path, key), "unknown key").hint(suggestion(key, keys));
         }
         Some(object)
     }
@@ -165,45 +151,40 @@ impl Reader {
     fn text(&mut self, json: Option<&Value>, path: &str) -> Option<String> {
         let text = json?.as_str().map(str::to_owned);
         if text.is_none() {
-            self.error(Code::WrongType, path, "expected text");
+            self.0.error(Code::WrongType, path, "expected text");
         }
         text
     }
 
     fn boolean(&mut self, json: Option<&Value>, path: &str) -> bool {
-        match json {
-            None | Some(Value::Null) => false,
-            Some(Value::Bool(value)) => *value,
-            Some(_) => {
-                self.error(Code::WrongType, path, "expected true or false");
-                false
-            }
+        if json.is_some_and(|json| !json.is_null() && !json.is_boolean()) {
+            self.0.error(Code::WrongType, path, "expected true or false");
         }
+        json.and_then(Value::as_bool).unwrap_or_default()
     }
 
     fn time(&mut self, json: &Value, path: &str) -> Option<Duration> {
         let text = match json {
             Value::String(text) => text,
             Value::Number(number) => {
-                self.error(Code::WrongType, path, format!("{number} has no unit"));
-                self.hint(format!("{}s for seconds", number.to_string().trim_start_matches('-')));
+                let hint = format!("{}s for seconds", number.to_string().trim_start_matches('-'));
+                self.0.error(Code::WrongType, path, format!("{number} has no unit")).hint(hint);
                 return None;
             }
             _ => {
-                self.error(Code::WrongType, path, "expected a time");
-                self.hint("write it like 90s");
+                self.0.error(Code::WrongType, path, "expected a time").hint("write it like 90s");
                 return None;
             }
         };
         if text.starts_with('-') {
-            self.error(Code::OutOfRange, path, "a time can't be negative");
-            self.hint("times are counted from the scenario's beginning, such as 90s");
+            let hint = "times are counted from the scenario's beginning, such as 90s";
+            self.0.error(Code::OutOfRange, path, "a time can't be negative").hint(hint);
             return None;
         }
         let time = Duration::new(text.as_str()).filter(|time| time.as_millis() <= MAX_TIME);
         if time.is_none() {
-            self.error(Code::InvalidValue, path, format!("{text:?} is not a time of up to a week"));
-            self.hint("write it like 90s, 1m30s or 0.5s");
+            let message = format!("{text:?} is not a time of up to a week");
+            self.0.error(Code::InvalidValue, path, message).hint("write it like 90s, 1m30s or 0.5s");
         }
         time
     }
@@ -213,18 +194,17 @@ impl Reader {
         let text = self.text(Some(json?), path)?;
         let index = words.iter().position(|word| *word == text);
         if index.is_none() {
-            self.error(Code::InvalidValue, path, format!("unknown value {text:?}"));
-            self.suggest(&text, words);
+            self.0.error(Code::InvalidValue, path, format!("unknown value {text:?}")).hint(suggestion(&text, words));
         }
         index
     }
+}
 
-    /// Adds a hint to the last finding: the most similar word, or all of them.
-    fn suggest(&mut self, text: &str, words: &[&str]) {
-        self.hint(match closest(text, words.iter().copied()) {
-            Some(similar) => format!("did you mean {similar:?}?"),
-            None => format!("use one of {}", words.join(", ")),
-        });
+/// Returns a hint with the most similar word, or with all of them.
+fn suggestion(text: &str, words: &[&str]) -> String {
+    match closest(text, words.iter().copied()) {
+        Some(similar) => format!("did you mean {similar:?}?"),
+        None => format!("use one of {}", words.join(", ")),
     }
 }
 
@@ -242,7 +222,7 @@ fn check_steps(from_nothing: bool, steps: &[Option<Step>], settings: &Settings) 
         let mut earlier = readable().take_while(|(earlier, _)| *earlier < index);
         if let Some((earlier, _)) = earlier.find(|(_, earlier)| contradict(earlier, step, settings)) {
             let message = format!("it contradicts step {earlier}, which affects the same pods at the same time");
-            findings.push(Diagnostic::error(Code::Contradiction, format!("/steps/{index}"), message));
+            findings.error(Code::Contradiction, format!("/steps/{index}"), message);
         }
     }
     findings
@@ -251,14 +231,12 @@ fn check_steps(from_nothing: bool, steps: &[Option<Step>], settings: &Settings) 
 fn check_step(from_nothing: bool, step: &Step, path: &str, settings: &Settings, findings: &mut Vec<Diagnostic>) {
     let action = step.what;
     let name = action.name();
-    let mut error = |code, key: &str, message: String, hint: String| {
-        findings.push(Diagnostic::error(code, format!("{path}/{key}"), message).with_hint(hint));
-    };
+    let at = |key: &str| format!("{path}/{key}");
     for pod in &step.which {
         let is_role = PARTS.contains(&pod.as_str());
         if is_role && from_nothing {
             let message = format!("nobody is the {pod} yet, because the scenario begins before the installation");
-            error(Code::Contradiction, "which", message, "name a pod".to_owned());
+            findings.error(Code::Contradiction, at("which"), message).hint("name a pod");
         } else if !is_role && settings.pods_named(pod).is_none() {
             let pods = settings.installed_pods().map(|pod| settings.pods[pod].name.as_str());
             let hint = match closest(pod, pods.chain(PARTS)) {
@@ -266,45 +244,34 @@ fn check_step(from_nothing: bool, step: &Step, path: &str, settings: &Settings, 
                 None => format!("name a pod, or use one of {}", PARTS.join(", ")),
             };
             let message = format!("there is no pod, StatefulSet, node or zone {pod:?}");
-            error(Code::DanglingReference, "which", message, hint);
+            findings.error(Code::DanglingReference, at("which"), message).hint(hint);
         }
     }
     if step.which.is_empty() && !action.can_be_general() {
-        error(
-            Code::MissingKey,
-            "which",
-            format!("{name} needs the name of a pod"),
-            "write it like `which: leader`".to_owned(),
-        );
+        let message = format!("{name} needs the name of a pod");
+        findings.error(Code::MissingKey, at("which"), message).hint("write it like `which: leader`");
     } else if !step.which.is_empty() && matches!(action, Action::Upgrade | Action::SlowDns | Action::Quiet) {
-        error(Code::UnusedValue, "which", format!("{name} always affects the whole cluster"), "remove it".to_owned());
+        let message = format!("{name} always affects the whole cluster");
+        findings.error(Code::UnusedValue, at("which"), message).hint("remove it");
     }
     if step.time.is_none() && action == Action::SlowDns {
-        error(Code::MissingKey, "for", "slowDns needs a time".to_owned(), "write it like `for: 30s`".to_owned());
+        findings.error(Code::MissingKey, at("for"), "slowDns needs a time").hint("write it like `for: 30s`");
     } else if step.time.is_some() && !action.lasts() && action != Action::SlowDns {
-        error(Code::UnusedValue, "for", format!("{name} doesn't last for a time"), "remove it".to_owned());
+        findings.error(Code::UnusedValue, at("for"), format!("{name} doesn't last for a time")).hint("remove it");
     }
     let set = &settings.sets[settings.set_to_scale(&step.which)];
     match step.replicas {
         None if action == Action::Scale => {
-            error(
-                Code::MissingKey,
-                "replicas",
-                "scale needs the new number of pods".to_owned(),
-                "write it like `replicas: 5`".to_owned(),
-            );
+            let message = "scale needs the new number of pods";
+            findings.error(Code::MissingKey, at("replicas"), message).hint("write it like `replicas: 5`");
         }
         Some(_) if action != Action::Scale => {
-            error(
-                Code::UnusedValue,
-                "replicas",
-                format!("{name} doesn't change the number of pods"),
-                "remove it".to_owned(),
-            );
+            let message = format!("{name} doesn't change the number of pods");
+            findings.error(Code::UnusedValue, at("replicas"), message).hint("remove it");
         }
         Some(replicas) if replicas as usize > set.room => {
             let message = format!("at most {} pods of {} are simulated", set.room, set.name);
-            error(Code::OutOfRange, "replicas", message, "use a smaller number".to_owned());
+            findings.error(Code::OutOfRange, at("replicas"), message).hint("use a smaller number");
         }
         None | Some(_) => {}
     }

@@ -88,7 +88,7 @@ impl World<'_> {
         }
     }
 
-    /// The claim is deleted together with its pod, unless the node of the pod has no power.
+    /// The PVC is deleted together with its pod, unless the node of the pod has no power.
     fn lose_volume(&mut self, pod: usize) {
         if self.pods[pod].exists && self.pods[pod].powered {
             self.remove_pod(pod);
@@ -156,15 +156,7 @@ impl World<'_> {
                 pods.iter().for_each(|pod| self.pods[pod].cordoned = false);
             }
             Action::Quiet => self.quiet = !self.affected(action).is_empty(),
-            Action::Kill
-            | Action::Restart
-            | Action::Crash
-            | Action::LoseDisk
-            | Action::Restore
-            | Action::Scale
-            | Action::Upgrade
-            | Action::SlowDns
-            | Action::Recover => {} // these don't last
+            _ => debug_assert!(!action.lasts()),
         }
     }
 

@@ -72,7 +72,7 @@ impl World<'_> {
         self.crash(pod);
     }
 
-    /// The container ends, and Kubernetes starts it again after a delay that grows with each crash.
+    /// The container exits, and Kubernetes restarts it after a back-off that grows with each crash.
     pub(super) fn crash(&mut self, pod: usize) {
         self.end_process(pod);
         let state = &mut self.pods[pod];
@@ -150,20 +150,9 @@ impl World<'_> {
         state.stuck_terminating = false;
         state.ready = false;
         state.in_dns = false;
-        // The other timers are about the member, which the cluster still has.
-        for timer in [
-            Timer::Start,
-            Timer::Stop,
-            Timer::StartRqlited,
-            Timer::Join,
-            Timer::GiveUpJoining,
-            Timer::Bootstrap,
-            Timer::Dns,
-            Timer::Ready,
-            Timer::Unready,
-            Timer::Restart,
-            Timer::Evict,
-        ] {
+        // These timers are about the member, which the cluster still has.
+        let kept = [Timer::Election, Timer::LeaseEnd, Timer::CatchUp, Timer::Reap, Timer::Prune];
+        for timer in Timer::ALL.into_iter().filter(|timer| !kept.contains(timer)) {
             self.stop_timer(pod, timer);
         }
         let scaled_in = id.ordinal >= self.replicas[id.set];

@@ -110,12 +110,6 @@ impl Log {
         self.member_changes.push((entry.last, members));
     }
 
-    /// Becomes a copy of the leader's log.
-    pub(super) fn copy_from(&mut self, leader: &Self) {
-        self.entries.clone_from(&leader.entries);
-        self.member_changes.clone_from(&leader.member_changes);
-    }
-
     /// Loses up to so many entries at the end: those that were still on their way. Keeps changes of members, and at least one
     /// entry of the last term.
     pub(super) fn lose_last(&mut self, count: u64) {

@@ -66,8 +66,9 @@ impl Timer {
 }
 
 /// What runs in a pod.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Process {
+    #[default]
     None,
     /// `start.sh`, which hasn't started rqlited yet. If the disk is empty, its placeholder answers requests.
     StartScript,
@@ -100,7 +101,7 @@ pub(super) struct Disk {
 }
 
 /// A pod that a StatefulSet has or could have.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each can be true or false whatever the others are")]
 pub(super) struct Pod {
     pub(super) exists: bool,
@@ -116,7 +117,7 @@ pub(super) struct Pod {
     pub(super) stuck_terminating: bool,
     /// The node that it runs on takes no new pods.
     pub(super) cordoned: bool,
-    /// Its processes are stopped, but not ended.
+    /// Its processes are suspended.
     pub(super) frozen: bool,
     /// The pods in the same part of the network after all cuts; empty if no cut concerns it. Pods with the same value reach
     /// each other.
@@ -127,7 +128,7 @@ pub(super) struct Pod {
     pub(super) process_started: u64,
     /// How long its container waits before it starts.
     pub(super) start_delay: u64,
-    /// How often its container has ended by itself.
+    /// How often its container has crashed.
     pub(super) crashes: u32,
     /// The non-voters that had data when they last answered its start script.
     pub(super) non_voters_with_data: Pods,
@@ -146,31 +147,7 @@ pub(super) struct Pod {
 impl Pod {
     /// A pod that doesn't exist yet.
     pub(super) fn absent() -> Self {
-        Self {
-            exists: false,
-            terminating: false,
-            terminating_since: 0,
-            revision: 0,
-            ready: false,
-            ready_since: 0,
-            powered: true,
-            stuck_terminating: false,
-            cordoned: false,
-            frozen: false,
-            network: Pods::NONE,
-            in_dns: false,
-            process: Process::None,
-            process_started: 0,
-            start_delay: 0,
-            crashes: 0,
-            non_voters_with_data: Pods::NONE,
-            joining: false,
-            disk: Disk::default(),
-            leader: None,
-            leaderless_since: 0,
-            synced: false,
-            timers: [NEVER; Timer::ALL.len()],
-        }
+        Self { powered: true, timers: [NEVER; Timer::ALL.len()], ..Self::default() }
     }
 
     /// The members that its log defines.

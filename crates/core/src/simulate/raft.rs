@@ -236,7 +236,7 @@ impl World<'_> {
         self.pods[pod].leaderless_since = self.now;
     }
 
-    /// A leader that stops gives the lead to a follower.
+    /// A leader that stops transfers its leadership to a follower.
     pub(super) fn hand_over(&mut self, leader: usize) {
         if !self.leads(leader) {
             return;
@@ -255,8 +255,7 @@ impl World<'_> {
     /// The follower has received everything from its leader.
     pub(super) fn catch_up(&mut self, pod: usize) {
         let Some(leader) = self.pods[pod].leader else { return };
-        let log = self.pods[leader].disk.log.clone();
-        self.pods[pod].disk.log.copy_from(&log);
+        self.pods[pod].disk.log = self.pods[leader].disk.log.clone();
         self.pods[pod].synced = true;
     }
 

@@ -37,6 +37,7 @@ pub struct Step {
     /// The time since the scenario began.
     pub at: Duration,
     /// What happens.
+    #[doc(alias = "action")]
     pub what: Action,
     /// The names of pods, StatefulSets, nodes or zones, or `leader`, `follower` or `other`. Without a name, it happens to all pods.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -61,7 +62,7 @@ pub enum Action {
     Crash,
     /// rqlited is frozen: it answers nothing, but keeps its state.
     Freeze,
-    /// The pods are cut off from the network: they only reach each other.
+    /// A network partition: the pods only reach each other.
     CutOff,
     /// The nodes of the pods lose power: everything on them ends at once, and starts when the power is back.
     PowerCut,
@@ -83,20 +84,6 @@ pub enum Action {
     Recover,
 }
 
-/// The facts about an action.
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
-struct Properties {
-    name: &'static str,
-    /// Whether it lasts for some time.
-    lasts: bool,
-    /// Whether a step must name the pods.
-    needs_pods: bool,
-    /// Whether it happens to single pods, and not to the whole cluster or its clients.
-    concerns_pods: bool,
-    /// Whether processes or connections end without warning, so that writes may be on their way.
-    is_abrupt: bool,
-}
-
 impl Action {
     /// All actions.
     pub const ALL: [Self; 14] = [
@@ -116,56 +103,48 @@ impl Action {
         Self::Recover,
     ];
 
-    const fn properties(self) -> Properties {
-        const FAULT: Properties =
-            Properties { name: "", lasts: false, needs_pods: true, concerns_pods: true, is_abrupt: true };
-        const OPERATION: Properties = Properties { needs_pods: false, is_abrupt: false, ..FAULT };
-        const CLUSTER: Properties = Properties { concerns_pods: false, ..OPERATION };
-        match self {
-            Self::Kill => Properties { name: "kill", ..FAULT },
-            Self::Restart => Properties { name: "restart", ..OPERATION },
-            Self::Crash => Properties { name: "crash", ..FAULT },
-            Self::Freeze => Properties { name: "freeze", lasts: true, ..FAULT },
-            Self::CutOff => Properties { name: "cutOff", lasts: true, ..FAULT },
-            Self::PowerCut => Properties { name: "powerCut", lasts: true, needs_pods: false, ..FAULT },
-            Self::LoseDisk => Properties { name: "loseDisk", ..FAULT },
-            Self::Drain => Properties { name: "drain", lasts: true, ..OPERATION },
-            Self::Restore => Properties { name: "restore", ..OPERATION },
-            Self::Scale => Properties { name: "scale", ..CLUSTER },
-            Self::Upgrade => Properties { name: "upgrade", ..CLUSTER },
-            Self::SlowDns => Properties { name: "slowDns", ..CLUSTER },
-            Self::Quiet => Properties { name: "quiet", lasts: true, ..CLUSTER },
-            Self::Recover => Properties { name: "recover", needs_pods: true, ..OPERATION },
-        }
-    }
-
     /// Returns the action's name in a scenario file.
     pub const fn name(self) -> &'static str {
-        self.properties().name
+        match self {
+            Self::Kill => "kill",
+            Self::Restart => "restart",
+            Self::Crash => "crash",
+            Self::Freeze => "freeze",
+            Self::CutOff => "cutOff",
+            Self::PowerCut => "powerCut",
+            Self::LoseDisk => "loseDisk",
+            Self::Drain => "drain",
+            Self::Restore => "restore",
+            Self::Scale => "scale",
+            Self::Upgrade => "upgrade",
+            Self::SlowDns => "slowDns",
+            Self::Quiet => "quiet",
+            Self::Recover => "recover",
+        }
     }
 
     /// Whether the action lasts for some time, which a step may set with `for`.
     pub const fn lasts(self) -> bool {
-        self.properties().lasts
+        matches!(self, Self::Freeze | Self::CutOff | Self::PowerCut | Self::Drain | Self::Quiet)
     }
 
     /// Whether a step may leave out the names of pods, and means all of them then.
     pub const fn can_be_general(self) -> bool {
-        !self.properties().needs_pods
+        !matches!(self, Self::Kill | Self::Crash | Self::Freeze | Self::CutOff | Self::LoseDisk | Self::Recover)
     }
 
     /// Whether the action happens to single pods, and not to the whole cluster or its clients.
     pub(super) const fn concerns_pods(self) -> bool {
-        self.properties().concerns_pods
+        !matches!(self, Self::Scale | Self::Upgrade | Self::SlowDns | Self::Quiet)
     }
 
-    /// Whether processes or connections end without warning, so that writes may be on their way.
+    /// Whether processes or connections end without warning, so that writes may be in flight.
     pub(super) const fn is_abrupt(self) -> bool {
-        self.properties().is_abrupt
+        matches!(self, Self::Kill | Self::Crash | Self::Freeze | Self::CutOff | Self::PowerCut | Self::LoseDisk)
     }
 }
 
-/// The expected state of the cluster at the end of a scenario. Lost rows and second clusters are never expected.
+/// The expected state of the cluster at the end of a scenario. Lost rows and a split brain are never expected.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Ends {
@@ -180,6 +159,7 @@ pub enum Ends {
 
 /// Names for pods by their role when the scenario begins: the leader, the other voter with the highest ordinal, and the
 /// remaining voter with the lowest one.
+#[doc(alias = "roles")]
 pub const PARTS: [&str; 3] = ["leader", "follower", "other"];
 
 impl Scenario {

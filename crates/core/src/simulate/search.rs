@@ -54,14 +54,6 @@ pub struct FailedCombination {
     pub alike: u64,
 }
 
-/// One fault of a combination.
-#[derive(Debug, Clone, Copy)]
-struct Fault {
-    action: Action,
-    pods: Pods,
-    duration: Option<u64>,
-}
-
 /// The first of several failures of the same kind.
 struct Failure {
     judgement: Judgement,
@@ -75,7 +67,7 @@ impl Simulator {
     /// all pods lose power; a rolling update replaces all pods. `progress` is called regularly with the number of finished
     /// runs and of all runs.
     ///
-    /// A combination fails if it creates a second cluster. As long as a majority of the voters keeps its disks, it also fails if
+    /// A combination fails if it causes a split brain. As long as a majority of the voters keeps its disks, it also fails if
     /// it loses a row or leaves the cluster without a leader.
     pub fn search(&self, faults: u32, seed: u64, mut progress: impl FnMut(u64, u64)) -> Search {
         let kinds = self.possible_faults();
@@ -110,19 +102,15 @@ impl Simulator {
         Search { faults, runs, verdicts, worst }
     }
 
-    fn possible_faults(&self) -> Vec<Fault> {
+    /// Returns each fault as a step at the time 0.
+    fn possible_faults(&self) -> Vec<ResolvedStep> {
+        let fault = |action, pods, duration| ResolvedStep { at: 0, action, pods, roles: 0, duration, scale: None };
         let pods: Pods = self.settings.installed_pods().collect();
         let of_pod = |pod| {
-            [Action::Kill, Action::Freeze, Action::CutOff, Action::PowerCut, Action::LoseDisk].map(|action| Fault {
-                action,
-                pods: Pods::one(pod),
-                duration: action.lasts().then_some(DURATION),
-            })
+            [Action::Kill, Action::Freeze, Action::CutOff, Action::PowerCut, Action::LoseDisk]
+                .map(|action| fault(action, Pods::one(pod), action.lasts().then_some(DURATION)))
         };
-        let of_all = [
-            Fault { action: Action::PowerCut, pods, duration: Some(5000) },
-            Fault { action: Action::Upgrade, pods, duration: None },
-        ];
+        let of_all = [fault(Action::PowerCut, pods, Some(5000)), fault(Action::Upgrade, pods, None)];
         pods.iter().flat_map(of_pod).chain(of_all).collect()
     }
 
@@ -176,7 +164,7 @@ fn add_failure(failures: &mut Vec<Failure>, judgement: Judgement, steps: Vec<Res
     }
 }
 
-/// A combination of faults: indexes of [`Fault`]s, and of the [`DELAYS`] between them.
+/// A combination of faults: indexes of the possible faults, and of the [`DELAYS`] between them.
 struct Combination {
     faults: Vec<usize>,
     delays: Vec<usize>,
@@ -200,13 +188,12 @@ impl Combination {
         None
     }
 
-    fn steps(&self, faults: &[Fault]) -> Vec<ResolvedStep> {
+    fn steps(&self, faults: &[ResolvedStep]) -> Vec<ResolvedStep> {
         let mut at = 0;
         let delays = std::iter::once(0).chain(self.delays.iter().map(|index| DELAYS[*index]));
         let step = |(index, delay): (&usize, u64)| {
             at += delay;
-            let Fault { action, pods, duration } = faults[*index];
-            ResolvedStep { at, action, pods, roles: 0, duration, scale: None }
+            ResolvedStep { at, ..faults[*index] }
         };
         self.faults.iter().zip(delays).map(step).collect()
     }

@@ -90,10 +90,10 @@ impl Trace {
         let ends = self.states.iter().skip(1).map(|state| state.from).chain([self.lasts]);
         let mut bars: Vec<(u64, u64, (&str, String))> = Vec::new();
         for (state, end) in self.states.iter().zip(ends) {
-            let Some(look) = bar(state) else { continue };
+            let Some(style) = bar(state) else { continue };
             match bars.last_mut() {
-                Some((_, last, same)) if *last == state.from && *same == look => *last = end,
-                _ => bars.push((state.from, end, look)),
+                Some((_, last, same)) if *last == state.from && *same == style => *last = end,
+                _ => bars.push((state.from, end, style)),
             }
         }
         for (from, to, (colour, name)) in bars {

@@ -41,12 +41,8 @@ impl Trace {
         if let Some(cause) = &self.cause {
             let _ = write!(text, ": {cause}");
         }
-        let _ = write!(
-            text,
-            " (longest time without writes: {}, acknowledged rows: {}",
-            seconds(self.longest_outage),
-            self.acknowledged
-        );
+        let (outage, rows) = (seconds(self.longest_outage), self.acknowledged);
+        let _ = write!(text, " (longest time without writes: {outage}, acknowledged rows: {rows}");
         if self.cut_short {
             text.push_str(", stopped early: too many events");
         }

@@ -24,7 +24,8 @@ pub struct Trace {
     pub acknowledged: u64,
     /// How many acknowledged rows were lost.
     pub lost: u64,
-    /// How many clusters were created. More than one is a split.
+    /// How many clusters were created. More than one is a split brain.
+    #[doc(alias = "bootstraps")]
     pub foundings: u32,
     /// What happened, in order.
     pub events: Vec<Event>,
@@ -58,7 +59,8 @@ pub enum Verdict {
     Led,
     /// Acknowledged rows were lost.
     Lost,
-    /// There was a second cluster, or a second leader in one term.
+    /// A split brain: there was a second cluster, or a second leader in one term.
+    #[doc(alias = "split brain")]
     Split,
 }
 

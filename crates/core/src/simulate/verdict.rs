@@ -30,7 +30,7 @@ impl World<'_> {
     pub(super) fn judge(&self, expected: Expected) -> Judgement {
         let lost = self.lost_rows();
         let (verdict, cause) = self
-            .split()
+            .split_brain()
             .or_else(|| (lost > 0).then(|| (Verdict::Lost, self.why_lost(lost))))
             .or_else(|| self.wrong_end(expected.ends))
             .or_else(|| self.interruption(expected))
@@ -38,7 +38,7 @@ impl World<'_> {
         Judgement { verdict, cause, longest_outage: self.recorder.longest_outage(self.now), lost }
     }
 
-    fn split(&self) -> Option<(Verdict, String)> {
+    fn split_brain(&self) -> Option<(Verdict, String)> {
         let second_cluster = self.recorder.causes.iter().find_map(|(pod, kind)| match kind {
             EventKind::Bootstrapped { beside: Some(other) } => Some((*pod, *other)),
             _ => None,

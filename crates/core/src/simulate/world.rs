@@ -42,8 +42,6 @@ pub(super) struct World<'s> {
     pub(super) on_gone_nodes: Pods,
     /// Whether clients have stopped writing.
     pub(super) quiet: bool,
-    /// Up to when the rows that clients write are counted.
-    pub(super) written_until: u64,
     /// The rows whose writes were acknowledged.
     pub(super) acknowledged: Vec<Entries>,
     /// How many clusters were created.
@@ -80,7 +78,6 @@ impl<'s> World<'s> {
             faults: Vec::new(),
             on_gone_nodes: Pods::NONE,
             quiet: false,
-            written_until: 0,
             acknowledged: Vec::new(),
             clusters: 0,
             recorder: Recorder::default(),
@@ -105,7 +102,6 @@ impl<'s> World<'s> {
         self.controller_timers.iter_mut().for_each(shift);
         shift(&mut self.eviction_timer);
         self.now = 0;
-        self.written_until = 0;
     }
 
     pub(super) fn name(&self, pod: usize) -> String {

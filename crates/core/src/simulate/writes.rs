@@ -11,8 +11,7 @@ impl World<'_> {
     /// Moves the clock, and gives the rows of that time to each leader that can commit them.
     pub(super) fn advance(&mut self, to: u64) {
         let rows_until = |time: u64| time * ROWS_PER_SECOND / 1000;
-        let rows = rows_until(to) - rows_until(self.written_until);
-        self.written_until = to;
+        let rows = rows_until(to) - rows_until(self.now);
         self.now = to;
         if rows == 0 || self.quiet {
             return;

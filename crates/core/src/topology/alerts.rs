@@ -213,7 +213,7 @@ impl Series<'_> {
             ),
             AlertName::RqliteRestarting => warning(
                 {
-                    // Prometheus may never see a process that soon ends again, but Kubernetes counts its containers.
+                    // Prometheus may never see a process that is crash-looping, but Kubernetes counts its containers.
                     let containers = self.metric("kube_pod_container_status_restarts_total", r#"container="rqlite""#);
                     let seen = format!("resets({}[1h])", self.metric("rqlite_gc_cycles_total", ""));
                     let all = format!("{} or {seen}", increase(&containers, "1h"));

@@ -9,7 +9,7 @@ use super::{Access, Backup, Cdc, extensions, otlp};
 use crate::diagnostic::pointer;
 use crate::rqlited::{Flag, Version};
 use crate::settings::latest::{Tls, Values};
-use crate::settings::{Duration, Membership, Otlp, Quantity, Rqlite};
+use crate::settings::{Duration, Membership, Otlp, Rqlite};
 
 /// An argument of rqlited.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,12 +39,12 @@ pub fn flag_name(argument: &str) -> &str {
     flag.split_once('=').map_or(flag, |(name, _)| name)
 }
 
-/// Raft's timeouts and thresholds in a node.
+/// Raft's timeouts, in milliseconds, and its thresholds in a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct RaftTuning {
-    pub(crate) heartbeat_timeout_millis: u64,
-    pub(crate) election_timeout_millis: u64,
-    pub(crate) leader_lease_timeout_millis: u64,
+    pub(crate) heartbeat: u64,
+    pub(crate) election: u64,
+    pub(crate) lease: u64,
     /// How many log entries make a snapshot.
     pub(crate) snapshot_threshold: u64,
     /// Whether a leader hands over before it stops.
@@ -61,9 +61,9 @@ impl RaftTuning {
             timeout.filter(|millis| *millis > 0).unwrap_or(default)
         };
         Self {
-            heartbeat_timeout_millis: millis("raft-heartbeat-timeout", 1000),
-            election_timeout_millis: millis("raft-election-timeout", 1000),
-            leader_lease_timeout_millis: millis("raft-leader-lease-timeout", 500),
+            heartbeat: millis("raft-heartbeat-timeout", 1000),
+            election: millis("raft-election-timeout", 1000),
+            lease: millis("raft-leader-lease-timeout", 500),
             snapshot_threshold: value("raft-snap").and_then(|entries| entries.parse().ok()).unwrap_or(8192),
             steps_down_at_shutdown: value("raft-shutdown-stepdown") != Some("false"),
         }
@@ -190,7 +190,8 @@ fn rqlite_flags(line: &mut CommandLine, rqlite: &Rqlite) {
     line.flag("/rqlite/raft/commitTimeout", "raft-commit-timeout", raft.commit_timeout.as_ref());
     line.flag("/rqlite/raft/applyTimeout", "raft-apply-timeout", raft.apply_timeout.as_ref());
     line.flag("/rqlite/raft/snapshotThreshold", "raft-snap", raft.snapshot_threshold);
-    line.flag("/rqlite/raft/snapshotWalSize", "raft-snap-wal-size", raft.snapshot_wal_size.as_ref().map(bytes));
+    let wal_bytes = raft.snapshot_wal_size.as_ref().map(|size| size.millis() / 1000);
+    line.flag("/rqlite/raft/snapshotWalSize", "raft-snap-wal-size", wal_bytes);
     line.flag("/rqlite/raft/snapshotInterval", "raft-snap-int", raft.snapshot_interval.as_ref());
     line.flag("/rqlite/raft/shutdownStepdown", "raft-shutdown-stepdown", raft.shutdown_stepdown);
 
@@ -218,11 +219,6 @@ fn otlp_flags(line: &mut CommandLine, settings: &Otlp) {
         let path = secret_name.as_ref().map(|_| format!("{}/{file}", otlp::CERTIFICATE_PATH));
         line.flag("/metrics/otlp/secretName", flag, path);
     }
-}
-
-/// Converts a quantity to bytes, the unit of rqlited's flags.
-fn bytes(quantity: &Quantity) -> u128 {
-    quantity.millis() / 1000
 }
 
 #[cfg(test)]

@@ -45,6 +45,7 @@ pub struct Backup {
     pub uploads: Vec<(&'static str, Place)>,
     /// The backup that a new cluster restores, by the JSON pointer of the setting. Again only the first one counts.
     #[serde(skip)]
+    #[doc(alias = "restore")]
     pub begins_with: Vec<(&'static str, Place)>,
     /// The CronJob that takes backups, if it has a schedule.
     pub scheduled: Option<Scheduled>,
@@ -52,6 +53,7 @@ pub struct Backup {
 
 /// The place of a backup.
 #[derive(Debug, Clone, PartialEq)]
+#[doc(alias = "store")]
 pub enum Place {
     /// An object in an S3 bucket.
     S3(S3),
@@ -91,6 +93,7 @@ pub struct Scheduled {
     pub uploader: Option<Uploader>,
     /// The place of the backups in that bucket. Its path is the start of their names.
     #[serde(skip)]
+    #[doc(alias = "backups")]
     pub copies: Option<Place>,
 }
 
@@ -119,6 +122,7 @@ pub struct ScheduleSpec {
 /// The PersistentVolumeClaim for scheduled backups.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[non_exhaustive]
+#[doc(alias = "PVC")]
 pub struct BackupClaim {
     /// The volume's size.
     pub size: Quantity,
@@ -132,21 +136,15 @@ impl Backup {
     /// Decides everything but the CronJob, which needs the resolved pods.
     pub(super) fn resolve(values: &Values, names: &Names) -> Self {
         let (automatic, restore) = (&values.backup.automatic, &values.restore);
-        let uploads: Vec<_> = [
+        let uploads = [
             automatic.s3.clone().map(|s3| ("/backup/automatic/s3", Place::S3(s3))),
             automatic.gcs.clone().map(|gcs| ("/backup/automatic/gcs", Place::Gcs(gcs))),
             automatic.file.clone().map(|file| ("/backup/automatic/file", Place::File(file))),
-        ]
-        .into_iter()
-        .flatten()
-        .collect();
-        let begins_with: Vec<_> = [
-            restore.s3.clone().map(|s3| ("/restore/s3", Place::S3(s3))),
-            restore.gcs.clone().map(|gcs| ("/restore/gcs", Place::Gcs(gcs))),
-        ]
-        .into_iter()
-        .flatten()
-        .collect();
+        ];
+        let uploads: Vec<_> = uploads.into_iter().flatten().collect();
+        let from_s3 = restore.s3.clone().map(|s3| ("/restore/s3", Place::S3(s3)));
+        let from_gcs = restore.gcs.clone().map(|gcs| ("/restore/gcs", Place::Gcs(gcs)));
+        let begins_with: Vec<_> = from_s3.into_iter().chain(from_gcs).collect();
         let upload = uploads.first().map(|(_, place)| place);
         let restored = begins_with.first().map(|(_, place)| place);
         let upload_file = upload.map(|place| place.upload_config(automatic).to_string());
@@ -171,8 +169,8 @@ impl Backup {
 
     /// Returns all places that pods connect to or write to, by the JSON pointer of the setting.
     pub fn places(&self) -> impl Iterator<Item = (&'static str, &Place)> {
-        let copies = self.scheduled.iter().filter_map(|job| Some(("/backup/scheduled/s3", job.copies.as_ref()?)));
-        self.uploads.iter().chain(&self.begins_with).map(|(setting, place)| (*setting, place)).chain(copies)
+        let scheduled = self.scheduled.iter().filter_map(|job| Some(("/backup/scheduled/s3", job.copies.as_ref()?)));
+        self.uploads.iter().chain(&self.begins_with).map(|(setting, place)| (*setting, place)).chain(scheduled)
     }
 }
 

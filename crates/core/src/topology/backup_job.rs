@@ -29,7 +29,7 @@ pub(super) fn resolve(values: &Values, release: &Release, names: &Names, voters:
     let mounts = mounts(settings, names, &voters.pod.mounts);
     Some(Scheduled {
         uploader: Uploader::resolve(values, &mounts, &extra_mounts),
-        copies: settings.s3.as_ref().and_then(|store| copies(store, release, names)),
+        copies: settings.s3.as_ref().and_then(|store| place_in_bucket(store, release, names)),
         spec: ScheduleSpec {
             schedule: schedule.to_string(),
             time_zone: settings.time_zone.as_ref().map(ToString::to_string),
@@ -53,8 +53,8 @@ pub(super) fn resolve(values: &Values, release: &Release, names: &Names, voters:
     })
 }
 
-/// Returns the place of all copies in a bucket: the path is the part that their names have in common.
-fn copies(store: &S3Folder, release: &Release, names: &Names) -> Option<Place> {
+/// Returns the place of all backups in a bucket: the path is the part that their names have in common.
+fn place_in_bucket(store: &S3Folder, release: &Release, names: &Names) -> Option<Place> {
     let S3Folder { bucket, folder, region, endpoint, force_path_style, credentials_secret, image: _ } = store.clone();
     let folder = folder.map_or_else(String::new, |folder| format!("{folder}/"));
     let path = ObjectKey::new(format!("{folder}{}.{}-", names.fullname, release.namespace))?;

@@ -10,6 +10,7 @@ use crate::settings::{EvictionPolicy, ReaderBudget, Share};
 /// A PodDisruptionBudget.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
+#[doc(alias("PDB", "PodDisruptionBudget"))]
 pub struct Budget {
     /// `maxUnavailable` or `minAvailable`. It has both only if values set both, which a rule reports.
     pub limits: Vec<Limit>,
@@ -25,35 +26,30 @@ impl Budget {
     /// pod has no default budget: that would only block drains forever, and restarting the pod is an outage anyway.
     pub(super) fn for_voters(values: &Values, cluster: &Cluster) -> Option<Self> {
         let settings = values.pod_disruption_budget.as_ref()?;
-        let mut limits = limits(
-            settings.max_unavailable.map(|pods| Amount::Pods(pods.get())),
-            settings.min_available.map(|pods| Amount::Pods(pods.get())),
-        );
-        if limits.is_empty() {
-            if cluster.replicas == 1 {
-                return None;
-            }
-            limits.push(Limit::max_unavailable(cluster.tolerated_losses.min(1).into()));
+        let limits = [settings.max_unavailable, settings.min_available].map(|pods| Some(Amount::Pods(pods?.get())));
+        if limits == [None, None] && cluster.replicas == 1 {
+            return None;
         }
-        Some(Self { limits, unhealthy_pod_eviction_policy: settings.unhealthy_pod_eviction_policy })
+        Some(Self::new(limits, cluster.tolerated_losses.min(1), settings.unhealthy_pod_eviction_policy))
     }
 
     /// Resolves the budget of the reader pool. By default one reader may be evicted at a time: the quorum needs none of
     /// them, but clients need the others.
     pub(super) fn for_readers(settings: &ReaderBudget) -> Self {
-        let mut limits = limits(
-            settings.max_unavailable.as_ref().map(Amount::from_share),
-            settings.min_available.as_ref().map(Amount::from_share),
-        );
-        if limits.is_empty() {
-            limits.push(Limit::max_unavailable(1));
-        }
-        Self { limits, unhealthy_pod_eviction_policy: settings.unhealthy_pod_eviction_policy }
+        let limits = [&settings.max_unavailable, &settings.min_available].map(|it| it.as_ref().map(Amount::from_share));
+        Self::new(limits, 1, settings.unhealthy_pod_eviction_policy)
+    }
+
+    /// Takes `maxUnavailable` and `minAvailable`. Without either, `default` pods may be unavailable.
+    fn new(amounts: [Option<Amount>; 2], default: u32, unhealthy_pod_eviction_policy: EvictionPolicy) -> Self {
+        let amounts = if amounts == [None, None] { [Some(Amount::Pods(default.into())), None] } else { amounts };
+        let fields = [MAX_UNAVAILABLE, "minAvailable"].into_iter().zip(amounts);
+        let limits = fields.filter_map(|(field, pods)| Some(Limit { field, pods: pods? })).collect();
+        Self { limits, unhealthy_pod_eviction_policy }
     }
 }
 
 const MAX_UNAVAILABLE: &str = "maxUnavailable";
-const MIN_AVAILABLE: &str = "minAvailable";
 
 /// One limit of a disruption budget.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -65,19 +61,11 @@ pub struct Limit {
     pub pods: Amount,
 }
 
-fn limits(max_unavailable: Option<Amount>, min_available: Option<Amount>) -> Vec<Limit> {
-    let fields = [(MAX_UNAVAILABLE, max_unavailable), (MIN_AVAILABLE, min_available)];
-    fields.into_iter().filter_map(|(field, pods)| Some(Limit { field, pods: pods? })).collect()
-}
-
 impl Limit {
-    fn max_unavailable(pods: i64) -> Self {
-        Self { field: MAX_UNAVAILABLE, pods: Amount::Pods(pods) }
-    }
-
     /// Returns how many of `replicas` pods may be evicted at once, or `None` if the limit is a percentage.
     ///
     /// The result is negative if `minAvailable` is higher than `replicas`.
+    #[doc(alias = "evictable")]
     pub fn away(&self, replicas: i64) -> Option<i64> {
         let Amount::Pods(pods) = self.pods else { return None };
         Some(if self.field == MAX_UNAVAILABLE { pods.min(replicas) } else { replicas - pods })

@@ -57,20 +57,17 @@ fn mounts(cdc: &settings::Cdc, names: &Names) -> Vec<Mount> {
         let items: Vec<_> = keys.iter().map(|(key, file)| json!({ "key": key, "path": file })).collect();
         json!({ "secret": { "secretName": name, "items": items } })
     };
-    let config = Mount::for_rqlited("cdc", CONFIG_PATH, json!({ "configMap": { "name": names.cdc } }));
-    let endpoint = cdc.endpoint_secret.as_ref().map(|endpoint| {
-        let source = secret(&endpoint.name, &[(endpoint.key.as_str(), "endpoint")]);
-        Mount::for_rqlited("cdc-endpoint", ENDPOINT_PATH, source)
-    });
-    let ca = cdc.tls.ca_secret_name.as_ref().map(|name| {
-        let source = secret(name, &[("ca.crt", "ca.crt")]);
-        Mount::for_rqlited("cdc-ca", CA_PATH, source)
-    });
-    let certificate = cdc.tls.secret_name.as_ref().map(|name| {
-        let source = secret(name, &[("tls.crt", "tls.crt"), ("tls.key", "tls.key")]);
-        Mount::for_rqlited("cdc-tls", CERTIFICATE_PATH, source)
-    });
-    [Some(config), endpoint, ca, certificate].into_iter().flatten().collect()
+    let (endpoint, tls) = (cdc.endpoint_secret.as_ref(), &cdc.tls);
+    let endpoint = endpoint.map(|it| secret(&it.name, &[(it.key.as_str(), "endpoint")]));
+    let ca = tls.ca_secret_name.as_ref().map(|name| secret(name, &[("ca.crt", "ca.crt")]));
+    let pair = tls.secret_name.as_ref().map(|name| secret(name, &[("tls.crt", "tls.crt"), ("tls.key", "tls.key")]));
+    let mounts = [
+        ("cdc", CONFIG_PATH, Some(json!({ "configMap": { "name": names.cdc } }))),
+        ("cdc-endpoint", ENDPOINT_PATH, endpoint),
+        ("cdc-ca", CA_PATH, ca),
+        ("cdc-tls", CERTIFICATE_PATH, pair),
+    ];
+    mounts.into_iter().filter_map(|(name, path, source)| Some(Mount::for_rqlited(name, path, source?))).collect()
 }
 
 /// Returns the content of rqlited's configuration file.

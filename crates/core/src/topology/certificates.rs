@@ -46,7 +46,7 @@ pub struct Certificate {
 pub(super) fn resolve(values: &Values, names: &Names, release: &Release, members: &[Member]) -> Vec<Certificate> {
     let certificate = |side: TlsSide<'_>| {
         let issuer = side.issuer?;
-        let server_names = server_names(&side, values, names, release, members);
+        let server_names = server_names(&side, values, names, release.namespace.as_str(), members);
         let (ip_addresses, dns_names) = server_names.into_iter().partition(|name| name.parse::<IpAddr>().is_ok());
         Some(Certificate {
             name: issued_secret(&side, names),
@@ -79,25 +79,13 @@ pub(super) fn issued_secret(side: &TlsSide<'_>, names: &Names) -> String {
 }
 
 /// Lists the DNS names and IP addresses that clients, or other nodes, connect to.
-fn server_names(
-    side: &TlsSide<'_>,
-    values: &Values,
-    names: &Names,
-    release: &Release,
-    members: &[Member],
-) -> Vec<String> {
-    let (namespace, domain) = (&release.namespace, &names.service_domain);
+fn server_names(side: &TlsSide<'_>, values: &Values, names: &Names, namespace: &str, pods: &[Member]) -> Vec<String> {
+    let domain = &names.service_domain;
     let pods_behind = |headless: &str| {
         [format!("*.{headless}.{domain}"), format!("*.{headless}.{namespace}.svc"), format!("{headless}.{domain}")]
     };
-    let service_names = |service: &str| {
-        [
-            service.to_owned(),
-            format!("{service}.{namespace}"),
-            format!("{service}.{namespace}.svc"),
-            format!("{service}.{domain}"),
-        ]
-    };
+    let suffixes = [String::new(), format!(".{namespace}"), format!(".{namespace}.svc"), format!(".{domain}")];
+    let service_names = |service: &str| suffixes.each_ref().map(|suffix| format!("{service}{suffix}"));
     let mut list = Vec::from(pods_behind(&names.headless));
     if values.services.client.enabled {
         list.extend(service_names(&names.client));
@@ -116,10 +104,10 @@ fn server_names(
     } else {
         let per_pod = &values.services.per_pod;
         if per_pod.enabled {
-            list.extend(members.iter().flat_map(|member| service_names(&member.pod)));
+            list.extend(pods.iter().flat_map(|member| service_names(&member.pod)));
         }
         if let Some(template) = &per_pod.advertise {
-            let addresses = members.iter().map(|member| placeholder::filled(template.as_str(), member));
+            let addresses = pods.iter().map(|member| placeholder::filled(template.as_str(), member));
             list.extend(addresses.filter_map(|address| Some(address.rsplit_once(':')?.0.to_owned())));
         }
         list.extend(values.gateway.tls_route.hostnames.iter().map(ToString::to_string));

@@ -35,7 +35,6 @@ pub(super) struct MountPoint {
 }
 
 impl Mount {
-    /// Makes a read-only mount.
     pub(super) fn read_only(
         name: impl Into<Cow<'static, str>>,
         path: impl Into<Cow<'static, str>>,
@@ -45,11 +44,7 @@ impl Mount {
     }
 
     /// Makes a read-only mount for the rqlite container alone.
-    pub(super) fn for_rqlited(
-        name: impl Into<Cow<'static, str>>,
-        path: impl Into<Cow<'static, str>>,
-        source: Value,
-    ) -> Self {
+    pub(super) fn for_rqlited(name: &'static str, path: &'static str, source: Value) -> Self {
         Self { only_nodes: true, ..Self::read_only(name, path, source) }
     }
 

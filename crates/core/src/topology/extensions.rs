@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::Mount;
-use crate::settings::Extension;
 use crate::settings::latest::Values;
+use crate::settings::{Extension, ImageFile};
 
 /// The folder with the extensions of rqlite's image.
 const BUILTIN_PATH: &str = "/opt/extensions";
@@ -41,11 +41,9 @@ pub(super) fn mounts(values: &Values) -> Vec<Mount> {
             let items = [json!({ "key": file.key, "path": file.key })];
             json!({ "configMap": { "name": file.name, "items": items } })
         });
-        let image = extension
-            .image
-            .as_ref()
-            .map(|file| json!({ "image": { "reference": file.reference, "pullPolicy": file.pull_policy } }));
-        let source = config_map.or(image)?;
+        let image =
+            |file: &ImageFile| json!({ "image": { "reference": file.reference, "pullPolicy": file.pull_policy } });
+        let source = config_map.or(extension.image.as_ref().map(image))?;
         Some(Mount::read_only(format!("{VOLUME_PREFIX}{index}"), format!("{MOUNTED_PATH}/{index}"), source))
     };
     values.rqlite.extensions.iter().enumerate().filter_map(mount).collect()

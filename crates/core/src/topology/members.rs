@@ -79,6 +79,7 @@ pub struct Member {
     /// The pod's role.
     pub role: Role,
     /// The name of the pod's PersistentVolumeClaim.
+    #[doc(alias = "PVC")]
     pub claim: String,
 }
 

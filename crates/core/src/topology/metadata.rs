@@ -98,9 +98,9 @@ const ARGO_CD_OPTIONS: &str = "argocd.argoproj.io/sync-options";
 /// Argo CD deletes the object neither when it is no longer rendered nor with its Application.
 const ARGO_CD_KEEP: &str = "Prune=false,Delete=false";
 
-/// Returns the annotations of claims that belong to a StatefulSet.
+/// Returns the annotations of PVCs that belong to a StatefulSet.
 ///
-/// By default, Argo CD recognizes its objects by the label `app.kubernetes.io/instance`, which these claims have, too. It
+/// By default, Argo CD recognizes its objects by the label `app.kubernetes.io/instance`, which these PVCs have, too. It
 /// would delete them, because they are in no manifest.
 pub(super) fn claim_annotations(own: &Annotations) -> TextMap {
     let keep = [(ARGO_CD_OPTIONS, ARGO_CD_KEEP), ("argocd.argoproj.io/compare-options", "IgnoreExtraneous")];

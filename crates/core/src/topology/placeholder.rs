@@ -9,23 +9,8 @@ pub const PLACEHOLDERS: &[&str] = &["{ordinal}", "{pod}"];
 ///
 /// Other braces stay, because annotations may contain JSON. Inserted text is not searched for placeholders again.
 pub fn filled(text: &str, member: &Member) -> String {
-    let mut rest = text;
-    let mut filled = String::with_capacity(text.len());
-    while let Some(at) = rest.find('{') {
-        let (before, braced) = rest.split_at(at);
-        filled.push_str(before);
-        rest = if let Some(after) = braced.strip_prefix("{ordinal}") {
-            filled.push_str(&member.ordinal.to_string());
-            after
-        } else if let Some(after) = braced.strip_prefix("{pod}") {
-            filled.push_str(&member.pod);
-            after
-        } else {
-            filled.push('{');
-            &braced[1..]
-        };
-    }
-    filled + rest
+    // A pod's number has no braces, so it can't complete the other placeholder.
+    text.replace("{ordinal}", &member.ordinal.to_string()).replace("{pod}", &member.pod)
 }
 
 /// Finds words in braces that are not placeholders, such as `{pod_name}`.

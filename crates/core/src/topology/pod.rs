@@ -99,6 +99,7 @@ pub struct Security {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[doc(alias = "PodSpec")]
 pub struct Surroundings {
     /// The scheduler.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -137,6 +138,7 @@ impl Surroundings {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[doc(alias("lifecycle", "envFrom"))]
 pub struct Conduct {
     /// ConfigMaps and Secrets whose keys become environment variables.
     #[serde(skip_serializing_if = "Vec::is_empty")]

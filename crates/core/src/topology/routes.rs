@@ -162,19 +162,14 @@ pub(super) fn unused(values: &Values) -> Vec<(&'static str, &'static str)> {
 mod tests {
     use serde_json::json;
 
-    use super::*;
-    use crate::release;
-    use crate::topology::Names;
+    use crate::topology::resolved;
 
     #[test]
     fn nginx_is_told_to_use_https_unless_an_annotation_says_otherwise() {
-        let release = release::example();
-        let annotations = |own: serde_json::Value, https| {
-            let ingress = json!({ "ingress": { "hosts": [{ "host": "db.example.com" }], "annotations": own } });
-            let values = crate::schema::read(&ingress).unwrap();
-            let names = Names::resolve(&values, &release);
-            let metadata = Metadata::resolve(&values, &release, &names);
-            Ingress::resolve(&values, &metadata, https).unwrap().annotations
+        let annotations = |own: serde_json::Value, https: bool| {
+            let ingress = json!({ "hosts": [{ "host": "db.example.com" }], "annotations": own });
+            let tls = json!({ "client": https.then(|| json!({ "secretName": "tls" })) });
+            resolved(&json!({ "ingress": ingress, "tls": tls })).ingress.unwrap().annotations
         };
         let key = "nginx.ingress.kubernetes.io/backend-protocol";
         assert!(annotations(json!({}), false).is_empty());

@@ -73,16 +73,11 @@ impl Rollout {
 impl PodSet {
     /// Resolves the StatefulSet with the voters.
     pub(super) fn voters(values: &Values, parts: SharedParts<'_>, members: Vec<Member>) -> Self {
+        let version = values.image.version(parts.release);
         Self {
             replicas: Some(parts.cluster.replicas),
             budget: Budget::for_voters(values, parts.cluster),
-            arguments: arguments::resolve(
-                values,
-                parts.access,
-                parts.backup,
-                parts.cdc,
-                values.image.version(parts.release),
-            ),
+            arguments: arguments::resolve(values, parts.access, parts.backup, parts.cdc, version),
             ..Self::resolve(values, parts, Component::Database, members)
         }
     }

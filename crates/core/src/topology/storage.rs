@@ -1,4 +1,4 @@
-//! The pods' volumes and their claims.
+//! The pods' volumes and their PersistentVolumeClaims (claims).
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::Member;
 use super::metadata::{claim_annotations, merge};
 use crate::settings::latest::Values;
-use crate::settings::{AccessMode, ClaimTemplate, DataSource, LabelSelector, Quantity, Retention};
+use crate::settings::{AccessMode, ClaimTemplate, DataSource, LabelSelector, LocalVolumes, Quantity, Retention};
 
 /// The volumes of a pod set.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -44,6 +44,7 @@ pub struct Storage {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[doc(alias("PVC", "PersistentVolumeClaim"))]
 pub struct Claim {
     /// The VolumeAttributesClass.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -70,25 +71,20 @@ impl Storage {
     pub(super) fn resolve(values: &Values, selector: &BTreeMap<String, String>, members: &[Member]) -> Self {
         let storage = values.storage.clone();
         let local = storage.local_volumes.filter(|_| !storage.ephemeral);
+        let local_volume = |Member { ordinal, .. }: &Member| {
+            let LocalVolumes { name_prefix, path_prefix } = local.as_ref()?;
+            Some(LocalVolume { name: format!("{name_prefix}{ordinal}"), path: format!("{path_prefix}{ordinal}") })
+        };
+        let extra_claims = &values.extra_volume_claim_templates;
         Self {
-            local_volumes: local.map_or_else(Vec::new, |local| {
-                let volume = |member: &Member| LocalVolume {
-                    name: format!("{}{}", local.name_prefix, member.ordinal),
-                    path: format!("{}{}", local.path_prefix, member.ordinal),
-                };
-                members.iter().map(volume).collect()
-            }),
+            local_volumes: members.iter().filter_map(local_volume).collect(),
             claim: Claim {
                 volume_attributes_class_name: storage.volume_attributes_class_name.map(|name| name.to_string()),
                 selector: storage.selector,
                 data_source_ref: storage.data_source_ref,
             },
-            has_claims: !(storage.ephemeral && values.extra_volume_claim_templates.is_empty()),
-            extra_claims: values
-                .extra_volume_claim_templates
-                .iter()
-                .map(|claim| claim_template(claim, selector))
-                .collect(),
+            has_claims: !(storage.ephemeral && extra_claims.is_empty()),
+            extra_claims: extra_claims.iter().map(|claim| claim_template(claim, selector)).collect(),
             ephemeral: storage.ephemeral,
             size: storage.size,
             storage_class_name: storage.storage_class_name.map(|name| name.to_string()),

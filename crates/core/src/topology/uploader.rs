@@ -34,7 +34,7 @@ pub struct Uploader {
 }
 
 impl Uploader {
-    /// Returns `None` if the copies stay on a volume.
+    /// Returns `None` if the backups stay on a volume.
     pub(super) fn resolve(values: &Values, mounts: &[Mount], extra_mounts: &[VolumeMount]) -> Option<Self> {
         let settings = &values.backup.scheduled;
         let (_, image) = settings.store()?;

@@ -1,4 +1,4 @@
-//! Archives, with the same bytes as those of the program.
+//! Archives, with the same bytes as those of the CLI.
 //!
 //! These functions check nothing, because the page has rendered the values before.
 

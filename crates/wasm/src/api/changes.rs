@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::RENDERER;
 use super::preview::{FILE, Preview, render};
-use super::request::{Input, Release};
+use super::request::{Input, ReleaseTarget};
 
 /// A setting to write into the text or to remove from it.
 #[derive(Deserialize, JsonSchema)]
@@ -18,7 +18,7 @@ use super::request::{Input, Release};
 pub(super) struct EditRequest {
     /// The release for the preview of the edited text. Absent if the text is a scenario.
     #[serde(default)]
-    release: Option<Release>,
+    release: Option<ReleaseTarget>,
     text: String,
     /// JSON pointer to the setting.
     path: String,
@@ -75,7 +75,7 @@ pub(super) fn locate(request: &LocateRequest) -> Option<usize> {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DiffRequest {
-    release: Release,
+    release: ReleaseTarget,
     from: String,
     to: String,
 }

@@ -1,5 +1,6 @@
 //! Commands and GitOps manifests that install the release.
 
+use rqchart_core::diagnostic::Diagnostic;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -36,15 +37,12 @@ enum Tool {
 
 pub(super) fn commands(input: &Input) -> Result<Commands, String> {
     // The names of a valid release need no quotes in a shell or in YAML.
-    let release = input
-        .release
-        .check()
-        .map_err(|findings| findings.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))?;
+    let lines = |findings: Vec<Diagnostic>| findings.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
+    let release = input.release.check().map_err(lines)?;
     let (name, namespace) = (release.name.to_string(), release.namespace.to_string());
     let mut render = format!("rqchart template {name} --namespace {namespace}");
     if input.release.kube_version.is_some() {
-        let version = release.kube_version;
-        render.push_str(&format!(" --kube-version {}.{}", version.major, version.minor));
+        render.push_str(&format!(" --kube-version {}", release.kube_version));
     }
     if !input.release.api_versions.is_empty() {
         render.push_str(&format!(" --api-versions {}", input.release.api_versions.join(",")));

@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::changes::values;
-use super::request::Release;
+use super::request::ReleaseTarget;
 
 /// A release and its values, for a link.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ShareRequest {
-    release: Release,
+    release: ReleaseTarget,
     /// The text of `values.yaml`.
     text: String,
     /// Whether the release runs already.
@@ -32,7 +32,7 @@ pub(super) struct OpenRequest {
 /// The content of a link.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Opened {
-    release: Release,
+    release: ReleaseTarget,
     /// Its values, as the text of `values.yaml`.
     text: String,
     /// The same as JSON.

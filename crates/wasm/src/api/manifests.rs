@@ -1,4 +1,4 @@
-//! The manifests as files to download, with the same text as the program prints.
+//! The manifests as files to download, with the same text as the CLI prints.
 
 use rqchart::bundle;
 use schemars::JsonSchema;

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::changes::{DiffRequest, new_warnings};
 use super::preview::Finding;
-use super::request::Release;
+use super::request::ReleaseTarget;
 
 /// The manifests before and after a change.
 #[derive(Deserialize, JsonSchema)]
@@ -59,7 +59,7 @@ pub(super) struct RunningRequest {
     /// The new manifests.
     new: String,
     /// The release to look for if `old` names none.
-    release: Release,
+    release: ReleaseTarget,
 }
 
 /// A running release.
@@ -93,7 +93,7 @@ struct Derived {
 }
 
 pub(super) fn running(request: &RunningRequest) -> Result<Running, String> {
-    let RunningRequest { old, new, release: Release { name, namespace, .. } } = request;
+    let RunningRequest { old, new, release: ReleaseTarget { name, namespace, .. } } = request;
     let (old, new) = (read("the pasted text", old)?, read("the new manifests", new)?);
     let found = plan::running_releases(&old);
     // Objects of several releases are all compared, so the draft's own release is as good as any.
@@ -131,7 +131,7 @@ pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {
     }
     let sources = Sources { old: Source::Unknown, new: Source::Rendered(request.command.clone()) };
     let mut plan = plan::plan(&old, &new, &sources);
-    // The page shows them in the order of the program's text.
+    // The page shows them in the order of the CLI's text.
     plan.consequences.sort_by_key(|consequence| !consequence.id.is_lost_protection());
     let lost = plan.consequences.iter().filter(|consequence| consequence.id.is_lost_protection()).count();
     let mut warnings = request.values.as_ref().map(new_warnings).transpose()?.unwrap_or_default();

@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::RENDERER;
-use super::request::Release;
+use super::request::ReleaseTarget;
 
 /// Name of the text in findings.
 pub(super) const FILE: &str = "values.yaml";
@@ -85,18 +85,18 @@ pub(super) struct File {
 }
 
 /// Renders a text of values.
-pub(super) fn render(release: &Release, text: &str) -> Result<Rendered, String> {
+pub(super) fn render(release: &ReleaseTarget, text: &str) -> Result<Rendered, String> {
     render_merged(release, &values::file(FILE, text.as_bytes()))
 }
 
-fn render_merged(release: &Release, values: &Merged<'_>) -> Result<Rendered, String> {
+fn render_merged(release: &ReleaseTarget, values: &Merged<'_>) -> Result<Rendered, String> {
     let input = rqchart::Input { renderer: &RENDERER, target: &release.clone().into(), values };
     input.run(Operation::Render).map_err(|error| error.to_string())
 }
 
 impl Preview {
     /// Renders a text that was parsed before.
-    pub(super) fn of(release: &Release, merged: &Merged<'_>) -> Result<Self, String> {
+    pub(super) fn of(release: &ReleaseTarget, merged: &Merged<'_>) -> Result<Self, String> {
         let rendered = render_merged(release, merged)?;
         Ok(Self {
             findings: rendered.findings.into_iter().map(Finding::from).collect(),

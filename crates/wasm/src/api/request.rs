@@ -1,11 +1,12 @@
 //! The parts that requests share: a release, and the text of its values.
 
+use std::sync::LazyLock;
+
 use rqchart::{Chart, Target};
 use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::release::ChartInfo;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::sync::LazyLock;
 
 static CHART: LazyLock<ChartInfo> = LazyLock::new(|| Chart::embedded().info().clone());
 
@@ -14,10 +15,10 @@ pub(super) fn chart() -> &'static ChartInfo {
     &CHART
 }
 
-/// The release that the values are for.
+/// The release that the values are for, before it is checked: a `Target` as JSON.
 #[derive(Debug, Clone, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-pub(super) struct Release {
+pub(super) struct ReleaseTarget {
     /// Its name, and the prefix of its objects.
     pub(super) name: String,
     /// The namespace of its objects.
@@ -30,20 +31,20 @@ pub(super) struct Release {
     pub(super) api_versions: Vec<String>,
 }
 
-impl Release {
+impl ReleaseTarget {
     /// Returns the checked release, or a finding for each mistake.
     pub(super) fn check(&self) -> Result<rqchart_core::release::Release, Vec<Diagnostic>> {
         Target::from(self.clone()).check(chart())
     }
 }
 
-impl From<Release> for Target {
-    fn from(Release { name, namespace, kube_version, api_versions }: Release) -> Self {
+impl From<ReleaseTarget> for Target {
+    fn from(ReleaseTarget { name, namespace, kube_version, api_versions }: ReleaseTarget) -> Self {
         Self { name, namespace, kube_version, api_versions }
     }
 }
 
-impl From<Target> for Release {
+impl From<Target> for ReleaseTarget {
     fn from(Target { name, namespace, kube_version, api_versions }: Target) -> Self {
         Self { name, namespace, kube_version, api_versions }
     }
@@ -53,7 +54,7 @@ impl From<Target> for Release {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Input {
-    pub(super) release: Release,
+    pub(super) release: ReleaseTarget,
     /// The text of `values.yaml`.
     pub(super) text: String,
 }

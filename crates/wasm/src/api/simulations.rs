@@ -23,7 +23,7 @@ pub(super) fn simulator(input: &Input) -> Result<Option<Simulator>, String> {
 /// A cluster, as `simulator` returns it.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Cluster {
+pub(super) struct ScenariosRequest {
     #[schemars(with = "Value")]
     simulator: Simulator,
 }
@@ -42,13 +42,13 @@ fn offered(simulator: &Simulator) -> impl Iterator<Item = Scenario> {
     simulate::builtin(simulator).into_iter().chain(simulate::permanent_faults(simulator))
 }
 
-pub(super) fn scenarios(cluster: &Cluster) -> Vec<Offered> {
+pub(super) fn scenarios(request: &ScenariosRequest) -> Vec<Offered> {
     let describe = |scenario: Scenario| Offered {
         text: rqchart::yaml_document(&json!(scenario)),
         name: scenario.name,
         about: scenario.about,
     };
-    offered(&cluster.simulator).map(describe).collect()
+    offered(&request.simulator).map(describe).collect()
 }
 
 /// A cluster, and the text of its values.

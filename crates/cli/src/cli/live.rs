@@ -1,0 +1,69 @@
+//! The subcommands that talk to a running cluster.
+
+use crate::commands::{apply, backup, delete, history, list, logs, recover, restore, rollback, shell, status, test};
+use crate::failure::Failure;
+use crate::verdict::Verdict;
+
+#[derive(Debug, clap::Subcommand)]
+pub(super) enum Command {
+    /// Install or change a release: run the preflight checks, and then the safe steps
+    Apply(apply::ApplyArgs),
+    /// Apply a release that doesn't exist yet
+    #[command(hide = true)]
+    Install(apply::ApplyArgs),
+    /// Apply a release that exists. Without any values, it keeps the stored ones
+    #[command(hide = true)]
+    Upgrade(apply::UpgradeArgs),
+    /// List the releases
+    #[command(alias = "ls")]
+    List(list::ListArgs),
+    /// List the revisions of a release
+    #[command(alias = "hist")]
+    History(history::HistoryArgs),
+    /// Print a part of a revision: its values or its manifests
+    Get(history::GetArgs),
+    /// Return to the manifests of an earlier revision; the rows stay as they are
+    Rollback(rollback::RollbackArgs),
+    /// Delete a release, and keep its volumes
+    Delete(delete::DeleteArgs),
+    /// Delete a release, and keep its volumes
+    #[command(hide = true, aliases = ["un", "del"])]
+    Uninstall(delete::DeleteArgs),
+    /// Try values on a cluster, with failures and scaling of a throwaway release
+    Test(test::TestArgs),
+    /// Show whether a running cluster is healthy, who leads, and what is wrong
+    Status(status::StatusArgs),
+    /// Print the logs of all pods of a release, by time
+    Logs(logs::LogsArgs),
+    /// Save a checked backup of a running database, or use the scheduled backups
+    Backup(backup::BackupArgs),
+    /// Replace the data of a running cluster with a backup
+    Restore(restore::RestoreArgs),
+    /// Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
+    Recover(recover::RecoverArgs),
+    /// Open rqlite's shell in a running cluster
+    Shell(shell::ShellArgs),
+}
+
+impl Command {
+    pub(super) fn run(self) -> Result<Verdict, Failure> {
+        match self {
+            Self::Apply(args) => apply::run(&args),
+            Self::Install(args) => apply::install(&args),
+            Self::Upgrade(args) => apply::upgrade(&args),
+            Self::List(args) => list::run(&args),
+            Self::Logs(args) => logs::run(&args),
+            Self::History(args) => history::history(&args),
+            Self::Get(args) => history::get(&args),
+            Self::Rollback(args) => rollback::run(&args),
+            Self::Delete(args) => delete::run(&args),
+            Self::Uninstall(args) => delete::uninstall(&args),
+            Self::Test(args) => test::run(&args),
+            Self::Status(args) => status::run(&args),
+            Self::Backup(args) => backup::run(&args),
+            Self::Restore(args) => restore::run(&args),
+            Self::Recover(args) => recover::run(&args),
+            Self::Shell(args) => shell::run(&args),
+        }
+    }
+}

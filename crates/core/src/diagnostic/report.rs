@@ -1,0 +1,29 @@
+//! How a check adds its findings to a list: `findings.error(code, path, message).hint(hint)`.
+
+use super::{Code, Diagnostic};
+
+/// A list that checks report to. Each method returns the new finding, so that it can get a hint.
+pub(crate) trait Report {
+    fn add(&mut self, finding: Diagnostic) -> &mut Diagnostic;
+
+    fn error(&mut self, code: Code, path: impl Into<String>, message: impl Into<String>) -> &mut Diagnostic {
+        self.add(Diagnostic::error(code, path, message))
+    }
+
+    fn warning(&mut self, code: Code, path: impl Into<String>, message: impl Into<String>) -> &mut Diagnostic {
+        self.add(Diagnostic::warning(code, path, message))
+    }
+}
+
+impl Report for Vec<Diagnostic> {
+    fn add(&mut self, finding: Diagnostic) -> &mut Diagnostic {
+        self.push(finding);
+        self.last_mut().expect("it was just added")
+    }
+}
+
+impl Diagnostic {
+    pub(crate) fn hint(&mut self, hint: impl Into<String>) {
+        self.hint = Some(hint.into());
+    }
+}
