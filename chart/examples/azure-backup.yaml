@@ -1,5 +1,5 @@
 # Encrypted nightly backups in Azure Blob Storage
-# Create the two Secrets first. Keep the file with the key somewhere else, too: without it, nobody can read the copies.
+# Create the two Secrets first. Keep the file with the key somewhere else, too: without it, nobody can read the backups.
 #   kubectl create secret generic rqdb-azure --from-file=key=account-key.txt
 #   openssl rand -hex 32 > backup.key
 #   kubectl create secret generic rqdb-backup-key --from-file=key=backup.key

@@ -9,7 +9,7 @@
 #   (ignoreDifferences, with RespectIgnoreDifferences=true).
 # - A sync is healthy when the cluster accepts writes: Argo CD and Flux (`wait: true`) wait for the pods, which are Ready
 #   when they know a leader.
-# - Deleting the Application keeps the data: the volume claims have annotations that forbid Argo CD to delete them.
+# - Deleting the Application keeps the data: the PersistentVolumeClaims have annotations that forbid Argo CD to delete them.
 replicas: 3
 membership: { prune: true }
 auth: { existingSecret: rqlite-users }

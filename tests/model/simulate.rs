@@ -134,7 +134,7 @@ fn pods_that_only_join_never_recover_in_an_ordered_formation() {
         behaviour.join_attempts = 5;
         behaviour.join_interval_millis = 3000;
     });
-    assert_fails(&played, Verdict::Stuck, "rqdb-1 was not created, because rqdb-0 is not Ready and keeps crashing");
+    assert_fails(&played, Verdict::Stuck, "rqdb-1 was not created, because rqdb-0 is not Ready and is crash-looping");
 }
 
 #[test]

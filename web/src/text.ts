@@ -160,9 +160,9 @@ export const TEXT = {
   engine: {
     loading: "Loading your values…",
     ready: "",
-    failed: "The page could not start its engine. Reload the page, or use the command-line program rqchart instead.",
+    failed: "The page could not start its engine. Reload the page, or use the rqchart CLI instead.",
     unsupported:
-      "This page needs WebAssembly and module workers, which this browser doesn’t support or blocks. Use the command-line program rqchart instead.",
+      "This page needs WebAssembly and module workers, which this browser doesn’t support or blocks. Use the rqchart CLI instead.",
     missing: "This needs the page’s engine, which could not be loaded.",
     crashed: "The engine crashed and was restarted. Your values are unchanged.",
     report: "Report this problem",
@@ -318,7 +318,7 @@ export const TEXT = {
     scenario: "The link includes your scenario.",
     running: "The link says that this release runs already, so it offers no commands for a first install.",
     copy: "Copy the link",
-    cli: "The command-line program reads the same link:",
+    cli: "The rqchart CLI reads the same link:",
     link: "Link",
     tooLong: "Your values are too long for a link. Download values.yaml instead.",
     opened: "Opened from the link. Undo restores your previous values.",
@@ -402,7 +402,7 @@ export const TEXT = {
         `The user ${name} gets all permissions: it can also replace the database and remove members. For users with fewer permissions, use rqchart users.`,
       isShort: (length: number): string => `This password is easy to guess. Use at least ${length} characters.`,
       isNew: "This password is new: it only counts once you download and use this file. This page doesn’t store it.",
-      keep: "Copy the password to where your program finds it. This page doesn’t store it.",
+      keep: "Copy the password to where your application finds it. This page doesn’t store it.",
       create: "Create the Secret with the user",
       forgotten: (file: string): string => `You downloaded ${file} earlier. The password is in that file: this page doesn’t store it.`,
       read: "Read the password from the cluster",
@@ -415,8 +415,8 @@ export const TEXT = {
         `This page doesn’t store the passwords and keys for ${names.join(", ")}. If you haven’t downloaded them yet, import the old values again.`,
       again: "Import the old values",
     },
-    program: {
-      about: "It checks the cluster, shows its plan, and asks before it changes anything.",
+    cli: {
+      about: "It runs preflight checks, shows its plan, and asks before it changes anything.",
       get: "Get rqchart",
       url: INSTALL_DOCS,
     },
@@ -425,7 +425,7 @@ export const TEXT = {
     aboutFiles: {
       manifests: "The manifests for kubectl.",
       values: "Keep it: later changes start from it.",
-      valuesForPlan: "The commands below read it. They need the program rqchart.",
+      valuesForPlan: "The commands below read it. They need the rqchart CLI.",
       valuesForApply: "The command below reads it.",
     },
     states: { missing: "", current: "Downloaded.", outdated: "Changed since the download: download it again." },
@@ -450,7 +450,7 @@ export const TEXT = {
       title: "Test the backup",
       scheduled: "This makes a backup now. If the job doesn’t complete, its log says why.",
       automatic: "Write a row and wait for the backup interval. “Last backup” must then show a time.",
-      restore: "Try a restore now, while the database is new. It replaces all rows, and needs the program rqchart.",
+      restore: "Try a restore now, while the database is new. It replaces all rows, and needs the rqchart CLI.",
     },
     application: {
       title: "Connect your application",
@@ -459,9 +459,9 @@ export const TEXT = {
       ca: "Fetch the CA that clients must trust",
     },
     links: {
-      about: "The program rqchart applies changes safely, and checks, backs up and restores a cluster.",
+      about: "The rqchart CLI applies changes safely, and checks, backs up and restores a cluster.",
       pages: [
-        { title: "Get the program", url: INSTALL_DOCS },
+        { title: "Get the CLI", url: INSTALL_DOCS },
         { title: "Read the docs", url: `${REPOSITORY}#readme` },
       ],
     },
@@ -569,7 +569,6 @@ export const TEXT = {
       recovery: { short: "down until you recover it", text: "No data was lost, but writes stop until you recover the cluster" },
     } satisfies Record<Until, { short: string; text: string }>,
     repair: "What to do:",
-    /** `release` is the release with its namespace, as commands take them. */
     heldWithoutWrites: "As expected, writes stopped until somebody decides how to recover",
     heldWithOutage: (outage: number): string => `No data was lost, but writes stopped for ${seconds(outage)}`,
     /** `outage` is null if writes don't resume. */
@@ -628,7 +627,7 @@ export const TEXT = {
     noEvents: "No events.",
     yaml: "Scenario as YAML",
     line: (line: number): string => `line ${line}`,
-    cli: "Links to this page include your scenario. To run it with the command-line program:",
+    cli: "Links to this page include your scenario. To run it with the rqchart CLI:",
     command: "Command",
     copy: "Copy the scenario",
   },

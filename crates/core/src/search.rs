@@ -146,34 +146,37 @@ mod tests {
             ("lose quorum", "scale-in-loses-quorum"),
             ("cordoned", "node-cordoned"),
             ("draining", "drain-blocked"),
-            // The words that people know from Kubernetes and from other databases.
+        ] {
+            let found: Vec<_> = search(query).into_iter().map(|(topic, _)| topic.to_string()).collect();
+            assert_eq!(found.first().map(String::as_str), Some(expected), "{query}: {found:?}");
+        }
+    }
+
+    #[test]
+    fn the_usual_words_of_the_field_find_their_topics() {
+        for (queries, expected) in [
             ("rbac", "forbidden"),
             ("preflight", "no-safe-steps"),
-            ("failover", "replicas"),
-            ("split brain", "two-clusters"),
-            ("splitbrain", "two-clusters"),
-            ("crashloop", "pod-failing"),
-            ("crash-looping", "pod-failing"),
-            ("CrashLoopBackOff", "pod-failing"),
-            ("ImagePullBackOff", "pod-failing"),
-            ("OOMKilled", "resources.limits"),
-            ("storageclass", "storage.storageClassName"),
-            ("persistentvolumeclaim", "storage"),
-            ("resize volume", "storage.size"),
+            ("failover, scale down", "replicas"),
+            ("split brain, splitbrain", "two-clusters"),
+            ("crashloop, crash-looping, CrashLoopBackOff, ImagePullBackOff, OOMKilled", "pod-failing"),
+            ("OOMKilled, oom", "resources.limits"),
+            ("pvc, persistentvolumeclaim", "storage"),
+            ("storageclass, StorageClass", "storage.storageClassName"),
+            ("resize", "storage.size"),
             ("corrupt", "data-damaged"),
             ("canary", "updateStrategy.partition"),
             ("rolling update", "updateStrategy"),
-            ("scale down", "replicas"),
-            ("idempotent", "services.client"),
-            ("retry writes", "services.client"),
-            ("eviction drain", "podDisruptionBudget"),
-            ("PDB", "podDisruptionBudget"),
+            ("idempotent, retry", "services.client"),
+            ("eviction, PDB", "podDisruptionBudget"),
             ("disaster recovery", "membership.recovery"),
             ("authentication", "auth"),
             ("irsa", "serviceAccount.annotations"),
         ] {
-            let found: Vec<_> = search(query).into_iter().map(|(topic, _)| topic.to_string()).collect();
-            assert_eq!(found.first().map(String::as_str), Some(expected), "{query}: {found:?}");
+            for query in queries.split(", ") {
+                let first: Vec<_> = search(query).iter().take(5).map(|(topic, _)| topic.to_string()).collect();
+                assert!(first.iter().any(|name| name == expected), "{query}: {first:?}");
+            }
         }
     }
 

@@ -77,7 +77,7 @@ export async function importFile(file: File): Promise<void> {
     return;
   }
   try {
-    // Like the command-line program, this accepts UTF-8 only.
+    // Like the CLI, this accepts UTF-8 only.
     await importText(new TextDecoder("utf-8", { fatal: true }).decode(await file.arrayBuffer()), file.name);
   } catch {
     // Another encoding, a folder, or a file that was deleted.

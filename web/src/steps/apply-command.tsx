@@ -2,7 +2,7 @@
 import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 
-const { program: TEXTS } = TEXT.install;
+const { cli: TEXTS } = TEXT.install;
 
 export const ApplyCommand = ({ title, command }: { title: string; command: string }) => (
   <div class="apply-command">

@@ -279,7 +279,7 @@ fn help_and_version_go_to_standard_output() {
     Usage: rqchart <COMMAND>
 
     Install and change:
-      apply        Install or change a release: check everything first, and then run the safe steps
+      apply        Install or change a release: run the preflight checks, and then the safe steps
       plan         Show what a change does to a running cluster, and the safe steps
       list         List the releases
       history      List the revisions of a release
@@ -291,8 +291,8 @@ fn help_and_version_go_to_standard_output() {
       status       Show whether a running cluster is healthy, who leads, and what is wrong
       logs         Print the logs of all pods of a release, by time
       shell        Open rqlite's shell in a running cluster
-      backup       Save a checked copy of a running database, or use the scheduled copies
-      restore      Replace the data of a running cluster by a copy
+      backup       Save a checked backup of a running database, or use the scheduled backups
+      restore      Replace the data of a running cluster with a backup
       recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
 
     Write values:

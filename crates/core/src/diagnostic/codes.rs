@@ -162,7 +162,7 @@ codes! {
         Warning Values "auth: { existingSecret: users }\ntls:\n  client: { secretName: rqlite-tls }\ngateway:\n  httpRoute: { parentRefs: [{ name: public }] }\n"
     }
     RestoreOwnBackup "restore-own-backup" {
-        because "restore names the object that backup.automatic writes. It doesn't exist before the first upload, so the first install can't download it. With restore.continueOnFailure, the cluster would start empty after any failed download and then overwrite the last backup. With backup.automatic.timestamp, uploads have other names and this one is never found. Or restore names a copy of backup.scheduled, whose job deletes the oldest ones."
+        because "restore names the object that backup.automatic writes. It doesn't exist before the first upload, so the first install can't download it. With restore.continueOnFailure, the cluster would start empty after any failed download and then overwrite the last backup. With backup.automatic.timestamp, uploads have other names and this one is never found. Or restore names a backup of backup.scheduled, whose job deletes the oldest ones."
         fix "Install without restore and add it after the first upload, or name a backup that is neither overwritten nor deleted."
         Warning Values "backup:\n  automatic:\n    s3: { bucket: copies, path: db.sqlite.gz }\nrestore:\n  s3: { bucket: copies, path: db.sqlite.gz }\n"
         Error Values "backup:\n  automatic:\n    s3: { bucket: copies, path: db.sqlite.gz }\nrestore:\n  continueOnFailure: true\n  s3: { bucket: copies, path: db.sqlite.gz }\n"
@@ -178,7 +178,7 @@ codes! {
         Warning Values "auth: { existingSecret: users }\ningress:\n  hosts: [{ host: db.example.com }]\n"
     }
     UnknownFlag "unknown-flag" {
-        because "rqlited, or the version in image.tag, doesn't know a flag or its value. It would exit at once, in every pod."
+        because "rqlited, or the version in image.tag, doesn't know a flag or its value. It would exit at once, in every pod, and at every restart."
         fix "Check the spelling: the hint names a similar flag if there is one. Otherwise remove the flag, or use a version that has it."
         Error Values "extraArgs: [-raft-timeout=1s]\n"
     }
@@ -193,12 +193,12 @@ codes! {
         Error Values "extraContainers:\n  - { name: rqlite, image: busybox }\n"
     }
     DisruptionUnsafe "disruption-unsafe" {
-        because "The disruption budget allows more voters to be evicted at once than the cluster can lose: a node drain would stop all writes."
+        because "The PodDisruptionBudget (PDB) allows more voters to be evicted at once than the cluster can lose: a node drain would stop all writes."
         fix "Remove podDisruptionBudget from your values. Its default fits the number of voters."
         Error Values "podDisruptionBudget:\n  maxUnavailable: 2\n"
     }
     DrainBlocked "drain-blocked" {
-        because "The disruption budget allows no pod to be evicted. Draining a node that runs one blocks forever, and so does every node upgrade."
+        because "The PodDisruptionBudget (PDB) allows no eviction. Draining a node that runs one of the pods blocks forever, and so does every node upgrade."
         fix "Remove podDisruptionBudget from your values, or allow one pod to be evicted."
         Warning Values "podDisruptionBudget:\n  minAvailable: 3\n"
     }
@@ -278,7 +278,7 @@ codes! {
         Error Values "patches:\n  - kind: StatefulSet\n    json: [{ op: remove, path: /spec/nothing }]\n"
     }
     PatchIdentity "patch-identity" {
-        because "A patch changes something that the pods' scripts rely on: the names of objects, the StatefulSet's selector, Service or replicas, the command, arguments or mounts of the rqlite container, or how pods find each other. That can start a second cluster, lose members, data or passwords, or be refused by Kubernetes. Arguments are replaced as a whole list, so those that the patch leaves out are lost."
+        because "A patch changes something that the pods' scripts rely on: the names of objects, the StatefulSet's selector, Service or replicas, the command, arguments or mounts of the rqlite container, or how pods find each other. That can start a second cluster (split brain), lose members, data or passwords, or be refused by Kubernetes. Arguments are replaced as a whole list, so those that the patch leaves out are lost."
         fix "Use the setting that the hint names. Only wrapping the start script in another command is a warning."
         Error Values "patches:\n  - kind: StatefulSet\n    merge: { spec: { replicas: 5 } }\n"
         Warning Values "patches:\n  - kind: StatefulSet\n    json: [{ op: add, path: /spec/template/spec/containers/0/command/0, value: /bin/tini }]\n"

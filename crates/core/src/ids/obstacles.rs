@@ -1,4 +1,4 @@
-//! The reasons why `rqchart apply` refuses a change.
+//! The results of the preflight checks for which `rqchart apply` refuses a change.
 
 use super::Row;
 use crate::plan::ConsequenceKind;
@@ -14,7 +14,7 @@ macro_rules! obstacles {
 
 obstacles! {
     NO_SAFE_STEPS "no-safe-steps"
-        "The plan has no safe way, such as with a storage class that doesn't exist or can't expand."
+        "The plan has no safe way, such as with a StorageClass that doesn't exist or can't expand."
         "Correct what the message names. `--allow` doesn't accept this."
     NAME_TAKEN "name-taken"
         "An object with one of the new names exists, and isn't a part of this release."
@@ -24,15 +24,15 @@ obstacles! {
         "Create it, or add `--create-namespace`."
     FORBIDDEN "forbidden"
         "You lack an RBAC permission in Kubernetes. Or the change needs a backup, and no user of rqlite may take or load one."
-        "Ask for the rights of docs/apply.md#rights. `--allow` doesn't accept this."
+        "Ask for the permissions in docs/apply.md#rights. `--allow` doesn't accept this."
     REJECTED "rejected"
-        "The API server's dry run refuses an object, a change of a claim, or the revision, which may be too large. Or the cluster lacks a CustomResourceDefinition. Or Pod Security, a LimitRange, a quota or another policy refuses a sample of the pods and claims that the StatefulSet would create."
+        "The API server's dry run refuses an object, a change of a PersistentVolumeClaim (PVC), or the revision, which may be too large. Or the cluster lacks a CustomResourceDefinition. Or Pod Security, a LimitRange, a quota or another policy refuses a sample of the pods and PVCs that the StatefulSet would create."
         "Correct what the message names. `--allow rejected` accepts only refused samples: use it if the policy judges you, and not the controller."
     MISSING_OBJECT "missing-object"
-        "Pods need something that doesn't exist: a Secret or one of its keys, a ConfigMap, claim, account, class or issuer."
+        "Pods need something that doesn't exist: a Secret or one of its keys, a ConfigMap, PersistentVolumeClaim (PVC), ServiceAccount, issuer, or a class such as a PriorityClass."
         "Create it. If a controller creates it, add `--allow missing-object`."
     QUOTA "quota"
-        "All pods and claims together exceed a ResourceQuota. Quotas with scopes, or for the default storage class, are tried with one sample."
+        "All pods and PersistentVolumeClaims (PVCs) together exceed a ResourceQuota. Quotas with scopes, or for the default StorageClass, are tried with one sample."
         "Request less, or raise the quota. If the room is about to be free, add `--allow quota`."
     NO_NODE "no-node"
         "No node has the labels, tolerated taints, CPU and memory for a pod, or too few have for a hard antiAffinity. A pod with a volume needs a node that can reach it. The resources that other pods use aren't counted."

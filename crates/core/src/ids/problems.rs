@@ -42,7 +42,7 @@ pub(super) const ERRORS: &[Row] = &[
     ),
     (
         "data-damaged",
-        "rqlited can't open its log or its snapshots, and ends at every start.",
+        "rqlited's log or snapshots are corrupt or can't be opened, so it exits at every start.",
         "Rebuild the pod from the others, or rescue the database of a single node: docs/repairs.md.",
     ),
     (
@@ -77,13 +77,13 @@ pub(super) const ERRORS: &[Row] = &[
     ),
     (
         "no-leader",
-        "A majority of the voters runs, but has no leader. That is normal for a few seconds.",
+        "A majority of the voters runs, but has no leader. That is normal for a few seconds, during a failover.",
         "If it lasts, see docs/operations.md#rqlitenoleader.",
     ),
     ("stopped", "The voters have 0 replicas.", "Scale the StatefulSet up again. The disks keep all data."),
     (
         "two-clusters",
-        "Several pods lead. If they know the same members, one of them is cut off and accepts no writes. Otherwise they are separate clusters.",
+        "Several pods lead. If they know the same members, one of them is cut off and accepts no writes. Otherwise they are separate clusters (split brain).",
         "Stop the clients that write, back up both, and decide which one is right: docs/operations.md#rqlitetwoleaders.",
     ),
     (
@@ -91,7 +91,11 @@ pub(super) const ERRORS: &[Row] = &[
         "A pod hasn't started, or waits behind another. This also shows while an update restarts a pod.",
         NEXT,
     ),
-    ("pod-failing", "The container of a pod keeps ending.", NEXT),
+    (
+        "pod-failing",
+        "A pod is crash-looping (CrashLoopBackOff), as after OOMKilled. Or its container can't start, as with ImagePullBackOff.",
+        "`kubectl describe pod` and `kubectl logs --previous` show the cause. After OOMKilled, raise resources.limits.memory.",
+    ),
     (
         "pod-not-ready",
         "A pod is no working member, or is stuck in Terminating. This also shows while an update restarts a pod.",
@@ -140,11 +144,15 @@ pub(super) const ERRORS: &[Row] = &[
 ];
 
 pub(super) const WARNINGS: &[Row] = &[
-    ("claims-too-small", "Volumes are smaller than their claim template.", NEXT),
+    (
+        "claims-too-small",
+        "Volumes are smaller than the StatefulSet's template for PersistentVolumeClaims (PVCs).",
+        NEXT,
+    ),
     (
         "unfinished-revision",
         "The newest revision is unfinished: `apply` or `rollback` is still running, or was interrupted.",
-        "If it was interrupted, run the same command again: docs/apply.md#when-it-is-interrupted.",
+        "If it was interrupted, run the same command again. Its steps are idempotent: docs/apply.md#when-it-is-interrupted.",
     ),
     ("update-held", "A partition or OnDelete keeps pods on an older template.", NEXT),
     (
@@ -162,7 +170,11 @@ pub(super) const WARNINGS: &[Row] = &[
         "One zone has so many voters that writes stop with it, and a pod could move to a better one.",
         "Move it with `rqchart recover --move POD`.",
     ),
-    ("claim-deleted", "The claim of a running pod is deleted, so its disk goes when the pod stops.", NEXT),
+    (
+        "claim-deleted",
+        "The PersistentVolumeClaim (PVC) of a running pod is deleted, so its disk goes when the pod stops.",
+        NEXT,
+    ),
     (
         "known-bugs",
         "This version of rqlite has known bugs that can affect data, and that the chart can't prevent.",
@@ -180,8 +192,8 @@ pub(super) const WARNINGS: &[Row] = &[
     ),
     (
         "backup-claim-lost",
-        "The PersistentVolumeClaim with the scheduled backups is gone, or is being deleted.",
-        "Save the database with `rqchart backup -o FILE`. Then apply the release again, or create the claim of existingClaim.",
+        "The PersistentVolumeClaim (PVC) with the scheduled backups is gone, or is being deleted.",
+        "Save the database with `rqchart backup -o FILE`. Then apply the release again, or create the PVC of existingClaim.",
     ),
     (
         "backup-secret-missing",
@@ -195,14 +207,14 @@ pub(super) const WARNINGS: &[Row] = &[
     ),
     (
         "backup-disk",
-        "The backup job needs more local disk for its copies of the database than it requests. A node may evict it, and GKE Autopilot does.",
+        "The backup job needs more local disk to check a backup than it requests. A node may evict it, and GKE Autopilot does.",
         "Raise backup.scheduled.resources.requests.ephemeral-storage, and its limit if that is lower.",
     ),
     ("backup-suspended", "The schedule of backup.scheduled is paused.", "Set backup.scheduled.suspend to false."),
     ("certificate-expires", "A certificate expires within a week.", "Renew it: docs/certificates.md."),
     (
         "not-checked",
-        "Disks, nodes, volumes, backups or certificates can't be read, such as without a right.",
+        "Disks, nodes, volumes, backups or certificates can't be read, for example because an RBAC permission is missing.",
         "Correct the cause in the message. Until then, `status` can miss problems.",
     ),
 ];

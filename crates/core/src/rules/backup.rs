@@ -153,25 +153,25 @@ pub(super) fn restored_upload(topology: &Topology, findings: &mut Vec<Diagnostic
 }
 
 /// Finds other settings that use the objects of the scheduled backups.
-pub(super) fn scheduled_copies(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn scheduled_objects(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let (backup, settings) = (&topology.backup, &topology.settings.backup_values.scheduled);
-    let Some(Place::S3(copies)) = backup.scheduled.as_ref().and_then(|job| job.copies.as_ref()) else { return };
+    let Some(Place::S3(scheduled)) = backup.scheduled.as_ref().and_then(|job| job.copies.as_ref()) else { return };
     let rest = |long: &S3, short: &S3| {
         let is_same_bucket = (&long.bucket, &long.endpoint) == (&short.bucket, &short.endpoint);
         long.path.as_str().strip_prefix(short.path.as_str()).filter(|_| is_same_bucket).map(str::to_owned)
     };
     for (setting, place) in &backup.begins_with {
         if let Place::S3(restored) = place
-            && rest(restored, copies).is_some()
+            && rest(restored, scheduled).is_some()
         {
-            let message = format!("the backup job deletes this copy when there are {} newer ones", settings.keep);
+            let message = format!("the backup job deletes this backup when there are {} newer ones", settings.keep);
             let hint = "remove restore when the cluster runs, or restore another object";
             findings.warning(Code::RestoreOwnBackup, format!("{setting}/path"), message).hint(hint);
         }
     }
     for (setting, place) in &backup.uploads {
         if let Place::S3(upload) = place
-            && rest(copies, upload).is_some_and(|rest| rest.starts_with('/'))
+            && rest(scheduled, upload).is_some_and(|rest| rest.starts_with('/'))
         {
             let message = "backup.scheduled.s3 has a folder with this name, and many stores refuse to have both";
             let hint = "use a name inside the folder, such as rqlite/db.sqlite.gz";
@@ -198,14 +198,14 @@ pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let uploads = topology.backup.uploads.iter().any(|(_, place)| !matches!(place, Place::File(_)));
     let job = topology.backup.scheduled.as_ref();
     let volume = job.and_then(|job| job.claim.as_ref()).map(|claim| &claim.size);
-    // The job restores the copy, takes a snapshot and copies it again. For a bucket, the copy and its gzip file are local, too.
+    // The job restores the backup, takes a snapshot and copies it again. For a bucket, the backup and its gzip file are local, too.
     let job_copies = if settings.store().is_some() { 5 } else { 3 };
     for (room, copies, path, purpose, effect) in [
         (
             topology.voters.pod.resources.limits.ephemeral_storage.as_ref().filter(|_| uploads),
             1,
             "/resources/limits/ephemeral-storage",
-            "the copy for an upload",
+            "the backup for an upload",
             "the leader would be evicted",
         ),
         (

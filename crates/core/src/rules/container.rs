@@ -190,7 +190,7 @@ fn chart_volumes(topology: &Topology) -> impl Iterator<Item = &str> {
     mounts.chain([topology.names.volume.as_str()])
 }
 
-/// Returns the names of the claim templates of `extraVolumeClaimTemplates`.
+/// Returns the names of the PVC templates of `extraVolumeClaimTemplates`.
 fn extra_claims(topology: &Topology) -> impl Iterator<Item = &str> {
     topology.voters.storage.extra_claims.iter().filter_map(|claim| claim.pointer("/metadata/name")?.as_str())
 }

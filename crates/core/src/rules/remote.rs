@@ -1,4 +1,4 @@
-//! Rules about stores of rclone, and about encrypted copies.
+//! Rules about stores of rclone, and about encrypted backups.
 
 use crate::diagnostic::{Code, Diagnostic, Report, closest, pointer};
 use crate::rclone::{Backend, SECRET_FOLDER};
@@ -48,7 +48,7 @@ pub(super) fn store(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         findings.error(Code::Contradiction, REMOTE, message).hint("keep one of them");
     }
     if ["local", "memory"].contains(&remote.kind.as_str()) {
-        let message = "this store is in the job's pod, so each copy would be lost when the job ends";
+        let message = "this store is in the job's pod, so each backup would be lost when the job ends";
         let hint = "use backup.scheduled.volume for a folder";
         findings.error(Code::InvalidValue, format!("{REMOTE}/type"), message).hint(hint);
     }
@@ -150,7 +150,7 @@ pub(super) fn token(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let settings = &topology.settings.backup_values.scheduled;
     if settings.encryption.is_some() && settings.store().is_none() {
-        let message = "copies on a volume aren't encrypted";
+        let message = "backups on a volume aren't encrypted";
         let hint = "set s3 or remote, or remove it and use a StorageClass that encrypts";
         findings.error(Code::UnusedValue, "/backup/scheduled/encryption", message).hint(hint);
     }

@@ -27,7 +27,7 @@ pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             findings.error(Code::UnusedValue, format!("{GROUP}/volume"), message).hint(hint);
         }
     } else if volume.existing_claim.is_some() && *volume != only_claim {
-        let message = "with an existing claim, the other settings of the volume have no effect";
+        let message = "with an existing PersistentVolumeClaim, the other settings of the volume have no effect";
         findings.error(Code::UnusedValue, format!("{GROUP}/volume/existingClaim"), message).hint("remove them");
     } else if volume.size.millis() == 0 {
         let message = "the size can't be 0";

@@ -1,4 +1,4 @@
-//! Rules about volumes and their claims.
+//! Rules about volumes and their PersistentVolumeClaims (PVCs).
 
 use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{AccessMode, LabelCondition, LabelOperator, LabelSelector, RetentionPolicy};
@@ -32,13 +32,13 @@ pub(super) fn access_modes(topology: &Topology, findings: &mut Vec<Diagnostic>) 
     }
 }
 
-/// `ReadWriteMany` means a network file system, in nearly all storage classes.
+/// `ReadWriteMany` means a network file system, in nearly every StorageClass.
 pub(super) fn network_file_system(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for set in topology.sets().filter(|set| !set.storage.ephemeral) {
         if set.storage.access_modes.contains(&AccessMode::ReadWriteMany) {
             let message =
                 "this asks for a network file system, where SQLite's locks don't hold and databases get damaged";
-            let hint = "use ReadWriteOnce, with a storage class for disks";
+            let hint = "use ReadWriteOnce, with a StorageClass for disks";
             findings.warning(Code::InvalidValue, set.setting("/storage/accessModes"), message).hint(hint);
         }
     }
@@ -52,7 +52,7 @@ pub(super) fn local_volumes(topology: &Topology, findings: &mut Vec<Diagnostic>)
         findings.error(Code::InvalidValue, path, "the path must not contain `..`");
     }
     if storage.storage_class_name.is_none() {
-        let message = "without a class, claims get the cluster's default class and never bind to localVolumes";
+        let message = "without a StorageClass, PersistentVolumeClaims get the cluster's default one and never bind to localVolumes";
         let hint = "use a name that no provisioner has, such as local";
         findings.error(Code::MissingKey, "/storage/storageClassName", message).hint(hint);
     }
@@ -70,7 +70,7 @@ fn requires_other_labels(selector: &LabelSelector) -> bool {
     })
 }
 
-/// A claim binds to any volume that fits, also to one for a voter. That voter's pod then stays Pending.
+/// A PVC binds to any volume that fits, also to one for a voter. That voter's pod then stays Pending.
 pub(super) fn readers_on_local_volumes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let Some(readers) = &topology.readers else { return };
     let storage = &topology.voters.storage;

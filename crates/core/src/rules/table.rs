@@ -211,14 +211,14 @@ rules! {
         "rqlited can't write into the folder for backups."
     backup::restored_upload "restore-of-upload" [RestoreOwnBackup]
         "The cluster restores the same object that it uploads."
-    backup::scheduled_copies "scheduled-copies" [RestoreOwnBackup, NameClash]
+    backup::scheduled_objects "scheduled-copies" [RestoreOwnBackup, NameClash]
         "An upload or a restore uses the objects of the scheduled backups."
     backup::startup_probe "restore-time" [Contradiction]
         "The startup probe doesn't wait for the download of the backup."
     backup::egress "backup-egress" [BlockedPort]
         "The NetworkPolicy blocks the store for backups."
     backup::room "backup-room" [InvalidQuantity]
-        "The local disk or the volume for backups is too small for copies of the database."
+        "The local disk or the volume for backups is too small for the database."
     schedule::job "backup-job" [MissingKey, UnusedValue, InvalidQuantity]
         "The settings of scheduled backups are incomplete, or have no effect."
     remote::store "backup-remote" [Contradiction, InvalidValue]
@@ -230,7 +230,7 @@ rules! {
     remote::token "backup-token" [InvalidValue]
         "The store replaces its OAuth token, and the backup job can't save the new one."
     remote::encryption "backup-encryption" [UnusedValue]
-        "There is a key for encryption, but copies stay on a volume, where they aren't encrypted."
+        "There is a key for encryption, but backups stay on a volume, where they aren't encrypted."
     backup::extensions "backup-extensions" [DanglingReference]
         "The backup job can't reach an extension that it needs to check a backup."
     schedule::fields "schedule-fields" [InvalidValue]

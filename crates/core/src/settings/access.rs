@@ -61,7 +61,7 @@ pub enum Permission {
     Status,
     /// Check whether a node is ready.
     Ready,
-    /// Download a copy of the database.
+    /// Download a backup of the database.
     Backup,
     /// Replace the database.
     Load,

@@ -13,7 +13,7 @@ use super::{
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Backup {
-    /// Uploads by rqlited itself: the leader writes the whole database to one place if it has changed. This is active if s3, gcs or file is set. The copy is made in /tmp, so resources.limits.ephemeral-storage must have room for it.
+    /// Uploads by rqlited itself: the leader writes the whole database to one place if it has changed. This is active if s3, gcs or file is set. The backup is made in /tmp, so resources.limits.ephemeral-storage must have room for it.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll", "docs": "https://rqlite.io/docs/guides/backup/#automatic-backups", "also": ["config.backup"] }))]
     pub automatic: AutomaticBackup,
     /// A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket, in another store or on a volume. It is rendered if it has a schedule.
@@ -37,13 +37,13 @@ pub struct AutomaticBackup {
     /// How often the leader checks whether there are changes to upload. If the cluster is lost, so is everything written since the last upload.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll", "unit": "duration" }))]
     pub interval: Duration,
-    /// Makes the copy smaller with VACUUM, which reads and writes the whole database.
+    /// Makes the backup smaller with VACUUM, which reads and writes the whole database.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "roll" }))]
     pub vacuum: bool,
-    /// Compresses the copy with gzip. Restoring detects that by itself.
+    /// Compresses the backup with gzip. Restoring detects that by itself.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "roll" }))]
     pub compress: bool,
-    /// Gives each copy its own name, with the time and `_` before the last part. Otherwise each copy overwrites the one before. rqlited never deletes old copies: use a lifecycle rule of the bucket.
+    /// Gives each backup its own name, with the time and `_` before the last part. Otherwise each backup overwrites the one before. rqlited never deletes old backups: use a lifecycle rule of the bucket.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll" }))]
     pub timestamp: bool,
 }
@@ -184,7 +184,7 @@ pub struct ScheduledBackup {
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none" }))]
     pub suspend: bool,
     /// How many backups to keep. Older ones are deleted only after a new one has passed its check.
-    #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none", "unit": "copies" }))]
+    #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none", "unit": "backups" }))]
     pub keep: Int<1, 10000>,
     /// Keeps backups in a bucket of Amazon S3 or a compatible store, not on a volume.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none" }))]
@@ -192,7 +192,7 @@ pub struct ScheduledBackup {
     /// Keeps backups in another store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV or B2.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none", "docs": "https://rclone.org/overview/", "also": ["rclone", "Azure", "SFTP", "WebDAV"] }))]
     pub remote: Option<Remote>,
-    /// Encrypts each copy for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends with `.bin`.
+    /// Encrypts each backup for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends with `.bin`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none", "docs": "https://rclone.org/crypt/" }))]
     pub encryption: Option<Encryption>,
     /// Where backups are kept without s3 or remote, as uncompressed files `<fullname>-<UTC time>.sqlite`.
@@ -236,7 +236,7 @@ impl Default for ScheduledBackup {
 }
 
 impl ScheduledBackup {
-    /// Returns the name of the setting with the store, and the image that uploads to it. `None` if copies stay on a volume.
+    /// Returns the name of the setting with the store, and the image that uploads to it. `None` if backups stay on a volume.
     pub(crate) fn store(&self) -> Option<(&'static str, &UploaderImage)> {
         let s3 = self.s3.as_ref().map(|store| ("s3", &store.image));
         s3.or(self.remote.as_ref().map(|store| ("remote", &store.image)))
@@ -273,7 +273,7 @@ pub struct S3Folder {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct BackupVolume {
-    /// Size of the volume. Allow for `keep` + 2 copies of the database.
+    /// Size of the volume. Allow for `keep` + 2 backups of the database.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "none", "unit": "bytes" }))]
     pub size: Quantity,
     /// The StorageClass. null means the cluster's default. Kubernetes refuses to change it.

@@ -225,7 +225,7 @@ impl Default for Thresholds {
 pub enum AlertName {
     /// There is no leader: no writes, and only reads with level none.
     RqliteNoLeader,
-    /// Two nodes claim to be the leader.
+    /// Two nodes claim to be the leader, as in a split brain.
     RqliteTwoLeaders,
     /// If one more voter fails, writes stop. Only with three or more voters.
     RqliteNoMargin,
@@ -235,7 +235,7 @@ pub enum AlertName {
     RqliteFollowerLagging,
     /// The leader changes often.
     RqliteLeaderChanging,
-    /// A node keeps restarting.
+    /// A node restarts often, as in a crash loop.
     RqliteRestarting,
     /// A volume is nearly full.
     RqliteDiskFilling,

@@ -53,7 +53,7 @@ pub struct UpdateStrategy {
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "pods", "effect": "none" }))]
     #[serde(rename = "type")]
     pub kind: Strategy,
-    /// Replaces only pods with this number or a higher one. Use it to try an update on the last pods first.
+    /// Replaces only pods with this number or a higher one. Use it for a canary: try an update on the last pods first.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "pods", "effect": "none" }))]
     pub partition: Int<0, 999>,
 }

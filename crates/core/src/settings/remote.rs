@@ -1,4 +1,4 @@
-//! Stores of rclone for scheduled backups, and the encryption of copies.
+//! Stores of rclone for scheduled backups, and their encryption.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -27,7 +27,7 @@ pub struct Remote {
     pub image: UploaderImage,
 }
 
-/// The key with which copies are encrypted.
+/// The key with which backups are encrypted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[non_exhaustive]

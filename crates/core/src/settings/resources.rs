@@ -53,7 +53,7 @@ macro_rules! resources {
             /// What must be free on a node to run the container.
             #[schemars(extend("x-rqchart" = { "level": $level, "group": $group, "effect": $effect }))]
             pub requests: $requests,
-            /// What the container may use at most. Above the memory limit it is killed. A CPU limit slows a Raft leader down.
+            /// What the container may use at most. Above the memory limit it is killed (OOMKilled). A CPU limit slows a Raft leader down.
             #[schemars(extend("x-rqchart" = { "level": $level, "group": $group, "effect": $effect }))]
             pub limits: $limits,
         }

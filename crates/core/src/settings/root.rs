@@ -17,7 +17,7 @@ use super::{
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Values {
-    /// Number of pods. Use 3 or 5: the cluster works as long as more than half of its voters run. Pods beyond maxVoters hold all data and serve reads, but don't vote.
+    /// Number of pods. Use 3 or 5: the cluster works as long as more than half of its voters run. Pods beyond maxVoters hold all data and serve reads, but don't vote. If the leader fails, the other voters elect a new one within seconds (failover). Scale up or down with `rqchart apply`, which keeps the quorum.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "cluster", "effect": "none", "unit": "pods", "docs": "https://rqlite.io/docs/clustering/general-guidelines/", "also": ["replicaCount", "HA", "high availability"] }))]
     pub replicas: Int<1, 999>,
     /// How many pods vote, counted from pod 0. Voters elect the leader and confirm writes. Use an odd number: 5 voters survive the loss of any 2. A pod changes its role only when it joins the cluster again.
@@ -38,7 +38,7 @@ pub struct Values {
     /// Settings of rqlited, the database server.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "rqlite", "effect": "roll", "docs": "https://rqlite.io/docs/guides/config/" }))]
     pub rqlite: Rqlite,
-    /// Users of the HTTP API. Without users, everyone who can reach the API has full access.
+    /// Authentication: the users of the HTTP API. Without users, everyone who can reach the API has full access.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "docs": "https://rqlite.io/docs/guides/security/" }))]
     pub auth: Auth,
     /// TLS for the traffic with clients and between nodes.
@@ -56,7 +56,7 @@ pub struct Values {
     /// The container image of rqlite.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "image", "effect": "roll" }))]
     pub image: Image,
-    /// The volumes that hold the database.
+    /// The volumes that hold the database: one PersistentVolumeClaim (PVC) for each pod.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "storage", "effect": "immutable", "also": ["persistence", "PVC"] }))]
     pub storage: Storage,
     /// Backups of the database, made by rqlited itself or by a scheduled job.
@@ -119,7 +119,7 @@ pub struct Values {
     /// Extra settings for the pods' DNS resolver.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "network", "effect": "roll" }))]
     pub dns_config: DnsConfig,
-    /// Limits how many pods can be evicted at once, for example by a node drain. null renders no PodDisruptionBudget.
+    /// Limits evictions: how many pods a node drain, for example, can evict at once. null renders no PodDisruptionBudget.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "scheduling", "effect": "none", "also": ["PDB"] }))]
     pub pod_disruption_budget: Option<DisruptionBudget>,
     /// Gives a container time to start before livenessProbe applies. null renders no probe.
@@ -143,7 +143,7 @@ pub struct Values {
     /// What `kubectl describe` shows about an rqlite container that has exited.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "pods", "effect": "roll" }))]
     pub termination_message_policy: TerminationMessagePolicy,
-    /// How pods are replaced after a change that needs a restart.
+    /// How pods are replaced after a change that needs a restart. The default is a rolling update.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "pods", "effect": "none" }))]
     pub update_strategy: UpdateStrategy,
     /// How long a pod must be Ready before the next one is replaced.
@@ -164,7 +164,7 @@ pub struct Values {
     /// Security settings of the rqlite container. The defaults meet the restricted Pod Security Standard.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "security", "effect": "roll" }))]
     pub security_context: ContainerSecurity,
-    /// The ServiceAccount of the pods. rqlite doesn't use the Kubernetes API.
+    /// The ServiceAccount of the pods. rqlite doesn't use the Kubernetes API, so it needs no RBAC permissions.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "security", "effect": "roll" }))]
     pub service_account: ServiceAccount,
     /// Labels for every object.

@@ -61,7 +61,7 @@ pub struct Raft {
     /// Which messages of Raft are logged. null means WARN.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-raft-log-level" }))]
     pub log_level: Option<RaftLogLevel>,
-    /// How long a follower waits for the leader's heartbeat before it calls an election. Use more than the longest pause of network and disk, or leaders change without need. null means 1s.
+    /// How long a follower waits for the leader's heartbeat before it calls an election. A failover takes at least this long. Use more than the longest pause of network and disk, or leaders change without need. null means 1s.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "rqlite", "effect": "roll", "flag": "-raft-heartbeat-timeout", "unit": "duration", "since": "10.0.0" }))]
     pub heartbeat_timeout: Option<Duration>,
     /// How long a candidate waits for votes. At least heartbeatTimeout. null means 1s.

@@ -164,6 +164,6 @@ pub enum EvictionPolicy {
     /// Only while enough others are Ready: a voter that is catching up still counts for the quorum.
     #[default]
     IfHealthyBudget,
-    /// Always, so a drain never waits for a crashing pod.
+    /// Always, so a drain never waits for a pod that is crash-looping.
     AlwaysAllow,
 }

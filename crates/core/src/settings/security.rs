@@ -260,7 +260,7 @@ pub struct ServiceAccount {
     /// Its name. null means the fullname, or `default` if it isn't rendered.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "security", "effect": "roll" }))]
     pub name: Option<DnsName>,
-    /// Its annotations, for example for a cloud's workload identity.
+    /// Its annotations, for example for a cloud's workload identity, such as IRSA on EKS.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "security", "effect": "none" }))]
     pub annotations: Annotations,
     /// Gives the pods a token for the Kubernetes API.

@@ -9,7 +9,7 @@ use super::{AddressTemplate, Annotations, Cidr, Int, Ip, Labels, Port, Qualified
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct Services {
-    /// The Service for clients. It reaches the pods that are Ready, and each of them takes reads and writes.
+    /// The Service for clients. It reaches the pods that are Ready, and each of them takes reads and writes. Writes stop during a failover, so clients should retry. Make writes idempotent, because one can be applied twice.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "network", "effect": "none", "also": ["service"] }))]
     pub client: ClientService,
     /// The Service that gives each pod its DNS name. Nodes find each other by it, so it includes pods that aren't Ready.

@@ -10,7 +10,7 @@ use super::{AbsolutePath, Annotations, DnsLabel, DnsName, Kind, LabelSelector, L
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct Storage {
-    /// Size of each volume. Use two to three times the size of the database.
+    /// Size of each volume. Use two to three times the size of the database. To resize the volumes of a running cluster, use `rqchart apply`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "storage", "effect": "immutable", "unit": "bytes" }))]
     pub size: Quantity,
     /// The StorageClass. null means the cluster's default.
@@ -138,13 +138,14 @@ pub struct DataSource {
 /// An extra volume for each pod.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[doc(alias = "PVC")]
 pub struct ClaimTemplate {
-    /// The volume's name within the pod, and the start of its claims' names.
+    /// The volume's name within the pod, and the start of the names of its PersistentVolumeClaims (PVCs).
     pub name: DnsLabel,
-    /// Labels of the claims.
+    /// Labels of the PVCs.
     #[serde(default)]
     pub labels: Labels,
-    /// Annotations of the claims.
+    /// Annotations of the PVCs.
     #[serde(default)]
     pub annotations: Annotations,
     /// The `spec` of a Kubernetes PersistentVolumeClaim.

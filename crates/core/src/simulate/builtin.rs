@@ -88,7 +88,7 @@ impl<'a> Layout<'a> {
                 if self.voters == 1 {
                     "The only voter is killed. Writes stop until it has started again."
                 } else {
-                    "The leader is killed. Another pod takes over within seconds."
+                    "The leader is killed. The failover to another pod takes seconds."
                 },
                 leader(Action::Kill),
             ),

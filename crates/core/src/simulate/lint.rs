@@ -66,6 +66,6 @@ const fn consequence(verdict: Verdict) -> Option<&'static str> {
         Verdict::Interrupted => Some("stops all writes for too long"),
         Verdict::Stuck | Verdict::Led => Some("leaves the cluster without a leader"),
         Verdict::Lost => Some("loses acknowledged rows"),
-        Verdict::Split => Some("creates a second cluster"),
+        Verdict::Split => Some("causes a split brain"),
     }
 }

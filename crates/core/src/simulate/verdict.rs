@@ -149,7 +149,7 @@ impl World<'_> {
                 self.name(earlier)
             ));
         }
-        let crashes = if self.pods[earlier].crashes > 0 { " and keeps crashing" } else { "" };
+        let crashes = if self.pods[earlier].crashes > 0 { " and is crash-looping" } else { "" };
         Some(format!(", because {} is not Ready{crashes}", self.name(earlier)))
     }
 
@@ -180,7 +180,7 @@ impl World<'_> {
         match state.process {
             _ if !state.exists => "does not exist",
             _ if !state.powered => "has no power",
-            Process::None => "keeps crashing",
+            Process::None => "is crash-looping",
             Process::StartScript if !state.disk.used => {
                 "has an empty disk, so it can't vote before it has joined a leader"
             }
