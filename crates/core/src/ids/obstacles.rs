@@ -24,7 +24,7 @@ obstacles! {
         "Create it, or add `--create-namespace`."
     FORBIDDEN "forbidden"
         "You lack an RBAC permission in Kubernetes. Or the change needs a backup, and no user of rqlite may take or load one."
-        "Ask for the permissions in docs/apply.md#rights. `--allow` doesn't accept this."
+        "Ask for the RBAC permissions in docs/apply.md#rbac-permissions. `--allow` doesn't accept this."
     REJECTED "rejected"
         "The API server's dry run refuses an object, a change of a PersistentVolumeClaim (PVC), or the revision, which may be too large. Or the cluster lacks a CustomResourceDefinition. Or Pod Security, a LimitRange, a quota or another policy refuses a sample of the pods and PVCs that the StatefulSet would create."
         "Correct what the message names. `--allow rejected` accepts only refused samples: use it if the policy judges you, and not the controller."
