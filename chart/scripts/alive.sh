@@ -7,12 +7,12 @@ if ! ask "$here" 'readyz?noleader' >/dev/null; then
   # A node that restores a backup opens its port after the download, and exits by itself if that fails.
   [ -e "$restoring" ] && exit 0 || exit 1
 fi
-rm -f "$restoring"
+[ ! -e "$restoring" ] || rm -f "$restoring"
 [ ! -d "$waiting" ] || exit 0 # start.sh is still deciding
 case $(ask "$here" 'status?key=store.leader') in
 *'"node_id":""'*) ;;
 *) # it knows a leader, so it has joined
-  rm -f "$joining"
+  [ ! -e "$joining" ] || rm -f "$joining"
   exit 0
   ;;
 esac

@@ -4,8 +4,9 @@
 # the voters that the values ask for), MAX_VOTERS (those from this ordinal on never vote), SET and HEADLESS (the voters'
 # StatefulSet and headless Service). If there are non-voters, also REPLICAS, or READERS, READER_SET and READER_HEADLESS
 # for the readers. In a recovery, also SURVIVOR (the ordinal whose data is kept) and RECOVERY (its name).
+# QUICK_READINESS is set if the readiness probe may have less time than the chart gives it.
 # Variables with these names in the container's environment are not meant for the scripts.
-unset REPLICAS READERS READER_SET READER_HEADLESS SURVIVOR RECOVERY
+unset REPLICAS READERS READER_SET READER_HEADLESS SURVIVOR RECOVERY QUICK_READINESS
 scripts=${0%/*}
 # shellcheck source=/dev/null
 . "$scripts/cluster.env"
@@ -42,8 +43,16 @@ waiting=/tmp/waiting # exists while start.sh holds back a node without data
 noted=${data%/*}/recovery # the last recovery that this disk took part in
 joining=/tmp/joining # exists while rqlited tries to join
 restoring=/tmp/restoring # exists while rqlited may be downloading a backup
+last_probe=/tmp/last-probe # when the last readiness probe found this node in sync, or "lingering"
+silent=/tmp/silent # a named pipe that nobody writes to
 cdc_endpoint=/etc/rqlite-cdc-endpoint/endpoint # if it comes from a Secret
 cdc_config=/tmp/cdc.json
+
+# doze SECONDS: waits without starting a process, for loops that run as long as rqlited. It never fails.
+doze() {
+  # shellcheck disable=SC3045 # busybox's shell has -t
+  if [ -p "$silent" ]; then read -r -t "$1" _ <>"$silent"; else sleep "$1"; fi || :
+}
 
 # configuration HOST: prints the members that HOST knows, "[]" if it has no data, or nothing if it doesn't answer.
 configuration() {

@@ -14,11 +14,44 @@ synced() {
   ask "$here" 'readyz?sync&timeout=3s' 4 >/dev/null
 }
 
+# read_clock: sets now to the seconds since the machine has started.
+read_clock() {
+  read -r now _ </proc/uptime && now=${now%.*}
+}
+
+# linger: checks every 2 s, for 20 s or until a check fails. The kubelet starts no other probe meanwhile, and starting one
+# costs ten times as much as a check. This never reports a failure: the next probe follows at once, and decides.
+linger() {
+  echo lingering >"$last_probe"
+  end=$((now + 20))
+  while read_clock && [ "$now" -lt "$end" ]; do
+    doze 2
+    ask "$here" 'readyz?sync&timeout=1s' 1 >/dev/null && continue
+    true >"$last_probe"
+    doze 1 # on average, the next two probes then fail when they would have without lingering
+    return
+  done
+  echo "$now" >"$last_probe"
+}
+
+# succeed: lingers only if the probe before has just succeeded, so that no pod becomes Ready later. If that probe didn't
+# come back from lingering, its time limit may be too short, and no other lingers.
+succeed() {
+  if [ -z "${QUICK_READINESS-}" ] && [ "$last" != lingering ] && [ -n "$now" ]; then
+    if [ -n "$last" ] && [ "$((now - last))" -le 3 ]; then linger; else echo "$now" >"$last_probe"; fi
+  fi 2>/dev/null
+  exit 0
+}
+
 case ${1-} in
 answers) answers && exit 0 || exit 1 ;;
 synced) synced && exit 0 || exit 1 ;;
 esac
-synced && exit 0
+last='' now=''
+read_clock 2>/dev/null
+[ ! -e "$last_probe" ] || read -r last <"$last_probe"
+[ -z "$last" ] || [ "$last" = lingering ] || true >"$last_probe"
+synced && succeed
 answers || exit 1
 
 # voters MEMBERS: prints the ordinals of the voters, each followed by a comma.

@@ -49,16 +49,23 @@ keep_database() {
   ! mkdir "$kept" || ln "$data"/db.sqlite* "$kept" 2>/dev/null || :
 }
 
+# read_mark: sets current to the text of the mark, or fails without one. Unlike cat, it starts no process.
+read_mark() {
+  current=''
+  while read -r line; do current=$current$line; done 2>/dev/null <"$mark" && current=$current$line
+}
+
 # watch_restores: ends rqlited if it fails to load a snapshot. Before 10.3.1 it goes on, even if it has replaced the file
 # already, and applies rows twice. It writes a new mark just before that can happen, so only then it is asked.
 # This loop also removes the kept files.
 watch_restores() {
-  checked=$(cat "$mark" 2>/dev/null) || :
-  while sleep 1 || :; do
+  read_mark || :
+  checked=$current
+  while doze 1; do
     [ ! -d "$kept" ] || ! ask "$here" 'readyz?sync&timeout=1s' >/dev/null || rm -rf "$kept" || :
-    current=$(cat "$mark" 2>/dev/null) || continue
+    read_mark || continue
     [ "$current" != "$checked" ] || continue
-    sleep 1 || :
+    doze 1
     answer=$(ask "$here" 'debug/vars?key=store') || continue
     case $answer in *'"num_restores_failed": '[1-9]*) break ;; esac
     checked=$current

@@ -20,7 +20,7 @@ wait_for_space() {
 # watch_space: ends rqlited when the volume is full. At its next start it makes all writes since its last snapshot again.
 # After SIGTERM it would take a snapshot, and process 1 gets no SIGKILL from inside its container.
 watch_space() {
-  until full; do sleep 1 || :; done
+  until full; do doze 1; done
   echo 'start.sh: the volume is full: ending rqlited'
   kill -ABRT "$$"
 }

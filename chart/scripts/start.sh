@@ -265,7 +265,7 @@ run_rqlited() {
 
   # Without -join a node would start its own cluster. A cluster's only member can't start with -join alone, but it can
   # with -bootstrap-expect.
-  rm -f "$joining" "$restoring"
+  rm -f "$joining" "$restoring" "$last_probe"
   if [ "$decision" = join ]; then
     # Only joins, and keeps trying even after a late heartbeat.
     set -- -join="$(join_addresses)" -join-attempts=600 -join-interval=1s "$@"
@@ -301,6 +301,7 @@ else
   decide_without_data "$@"
 fi
 strip_line_breaks
+[ -p "$silent" ] || mkfifo "$silent" || :
 watch_space &
 watch_restores &
 run_rqlited "$@"

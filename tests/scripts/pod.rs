@@ -39,9 +39,9 @@ const STUBS: [(&str, &str); 7] = [
 ];
 
 /// The other programs that the scripts may use, besides the shell's built-in commands.
-const APPLETS: [&str; 16] = [
-    "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "rm", "sed", "sh", "sort", "sync", "tail", "tr",
-    "wc",
+const APPLETS: [&str; 17] = [
+    "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "mkfifo", "rm", "sed", "sh", "sort", "sync", "tail",
+    "tr", "wc",
 ];
 
 /// The limit for a script. A run takes much less, even on a busy machine.
@@ -150,6 +150,7 @@ impl Pod {
             text = text.replace("/rqlite/file/data", &format!("{here}/data"));
             text = text.replace("/etc/rqlite-", &format!("{here}/etc/rqlite-"));
             text = text.replace(" /etc/hosts)", &format!(" {here}/etc/hosts)"));
+            text = text.replace("/proc/uptime", &format!("{here}/uptime"));
             text = text.replace("=/backups", &format!("={here}/backups"));
             // They would run on after the test, and use up its rounds. `space.rs` and `snapshots.rs` run them alone.
             text = text.replace("watch_space &", "").replace("watch_restores &", "");
@@ -159,6 +160,7 @@ impl Pod {
             pod.write(&format!("scripts/{name}"), &text);
         }
         pod.write("signal", "TERM");
+        pod.write("uptime", "100.25 7.00\n");
         pod.named(&fqdn(name)).cluster(3, 5).rounds(0)
     }
 

@@ -128,7 +128,10 @@ pub fn tests() -> Vec<Test> {
             with_synced_only_a_synced_node_is_ready,
             with_answers_any_answer_is_enough,
             a_node_that_does_not_answer_is_not_ready,
-            each_request_has_a_time_limit
+            each_request_has_a_time_limit,
+            a_ready_pod_is_checked_for_20_seconds_by_one_probe,
+            a_failed_check_is_left_to_the_next_probe,
+            no_probe_lingers_if_that_could_delay_or_fail_it
         ])
         .collect()
 }
@@ -194,4 +197,48 @@ fn each_request_has_a_time_limit() {
             format!("2 wget -q -O - http://{}:4001/{CONFIGURATION}", fqdn("rqdb-1")),
         ]
     );
+}
+
+const LINGERING: &str = "readyz?sync&timeout=1s";
+
+/// Returns a pod that is in sync, and whose last probe has just succeeded. Each sleep takes 2 s.
+fn ready_pod() -> Pod {
+    let pod = Pod::new("rqdb-2").answers("127.0.0.1", "readyz?sync&timeout=3s", "ok").answers("127.0.0.1", LINGERING, "ok");
+    let pod = (1..=30).fold(pod, |pod, n| pod.with_text(&format!("round/{n}/uptime"), &format!("{}.5 7\n", 100 + 2 * n)));
+    assert_eq!(sleeps(&pod), 0, "a pod becomes Ready at once");
+    pod.rounds(30)
+}
+
+/// Runs a probe that must succeed, and returns how often it has slept.
+fn sleeps(pod: &Pod) -> usize {
+    let before = pod.read("slept").len();
+    assert!(ready(pod));
+    pod.read("slept").len() - before
+}
+
+fn a_ready_pod_is_checked_for_20_seconds_by_one_probe() {
+    let pod = ready_pod();
+    assert_eq!([sleeps(&pod), sleeps(&pod)], [10, 10]);
+    assert_eq!(pod.read("log").matches(LINGERING).count(), 20);
+}
+
+fn a_failed_check_is_left_to_the_next_probe() {
+    let pod = ready_pod().answers_after(3, "127.0.0.1", LINGERING, "");
+    assert_eq!([sleeps(&pod), sleeps(&pod)], [4, 0]);
+    let pod = pod.answers("127.0.0.1", "readyz?sync&timeout=3s", "");
+    assert!(!ready(&pod));
+    assert_eq!(sleeps(&pod.answers("127.0.0.1", "readyz?sync&timeout=3s", "ok")), 0);
+}
+
+fn no_probe_lingers_if_that_could_delay_or_fail_it() {
+    let was_killed = ready_pod().with_text("tmp/last-probe", "lingering\n");
+    let after_a_gap = ready_pod().with_text("uptime", "104.0 7\n");
+    let has_little_time = ready_pod();
+    let variables = has_little_time.read("scripts/cluster.env") + "QUICK_READINESS=yes\n";
+    let has_restarted = ready_pod().with_data();
+    assert!(has_restarted.run("start.sh", &[]).status.success());
+    assert_eq!([sleeps(&was_killed), sleeps(&was_killed)], [0, 0]);
+    for pod in [after_a_gap, has_little_time.with_text("scripts/cluster.env", &variables), has_restarted] {
+        assert_eq!(sleeps(&pod), 0);
+    }
 }

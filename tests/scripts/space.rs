@@ -1,5 +1,7 @@
 //! Tests `space.sh`, which keeps rqlited from running on a full volume.
 
+use std::time::Instant;
+
 use crate::pod::Pod;
 use crate::{Test, tests};
 
@@ -7,7 +9,12 @@ const FULL: &str = "262144 1023 4096";
 const ENOUGH: &str = "262144 1024 4096";
 
 pub fn tests() -> Vec<Test> {
-    tests![only_a_full_volume_prevents_the_start, rqlited_starts_when_there_is_space, a_full_volume_ends_rqlited]
+    tests![
+        only_a_full_volume_prevents_the_start,
+        rqlited_starts_when_there_is_space,
+        a_full_volume_ends_rqlited,
+        after_the_start_loops_wait_without_a_process
+    ]
 }
 
 fn only_a_full_volume_prevents_the_start() {
@@ -31,4 +38,13 @@ fn a_full_volume_ends_rqlited() {
     let run = pod.run("test.sh", &[]);
     assert_eq!(run.status.code(), Some(2));
     assert_eq!(run.log, ["sleep 1", "sleep 1"]);
+}
+
+fn after_the_start_loops_wait_without_a_process() {
+    let pod = Pod::new("rqdb-0").with_data().with_text("scripts/test.sh", "set -eu; . scripts/env.sh; doze 1");
+    assert!(pod.run("start.sh", &[]).status.success());
+    let start = Instant::now();
+    let run = pod.run("test.sh", &[]);
+    assert!(run.status.success() && run.log.is_empty(), "{run:?}");
+    assert!(start.elapsed().as_millis() >= 900, "a loop that doesn't wait would use a whole core");
 }
