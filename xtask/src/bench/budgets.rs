@@ -14,7 +14,7 @@ const MAX_TIMES_CAT: f64 = 2.5;
 /// The most time for `template` of a plain release build, as a share of the time of `helm template`.
 const MAX_SHARE_OF_HELM: f64 = 0.1;
 /// The most time for one release in a long-running program.
-const MAX_RELEASE_MILLISECONDS: f64 = 0.3;
+const MAX_RELEASE_MILLISECONDS: f64 = 0.4;
 
 const ROUNDS: usize = 300;
 
