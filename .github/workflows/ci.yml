@@ -147,3 +147,6 @@ jobs:
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
       - uses: EmbarkStudios/cargo-deny-action@a531616d8ce3b9177443e48a1159bc945a099823 # v2, runs `cargo deny check` with deny.toml
+        with:
+          arguments: --workspace # otherwise it checks only the package in the root
+          rust-version: 1.95.0
