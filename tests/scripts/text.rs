@@ -42,7 +42,8 @@ fn shellcheck_finds_nothing() -> Completion {
     check.args(scripts().into_iter().map(|(name, _)| name));
     // The program runs these in pods.
     let live = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/live/src");
-    check.args(["recover/survivor.sh", "scheduled/copies.sh", "volume.sh"].map(|script| format!("{live}/{script}")));
+    let in_pods = ["act/recover/survivor.sh", "act/volume.sh", "observe/scheduled/copies.sh"];
+    check.args(in_pods.map(|script| format!("{live}/{script}")));
     assert_no_output("shellcheck", &check.output().unwrap());
     Completion::Completed
 }

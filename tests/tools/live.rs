@@ -81,7 +81,7 @@ fn copies_in_a_bucket_are_listed_and_read_with_rclone() {
     std::os::unix::fs::symlink(rclone.canonicalize().unwrap(), programs.path().join("rclone")).unwrap();
     let path = format!("{}:{}", programs.path().display(), std::env::var("PATH").unwrap());
     let run = |arguments: &[&str]| {
-        let script = include_str!("../../crates/live/src/scheduled/copies.sh");
+        let script = include_str!("../../crates/live/src/observe/scheduled/copies.sh");
         let mut shell = Command::new("sh");
         shell.args(["-c", script, concat!(env!("CARGO_MANIFEST_DIR"), "/../chart/scripts/x")]).args(arguments);
         shell.env("PATH", &path).env("NAME", "rqdb").env("NAMESPACE", "db").env("FOLDER", bucket.path());

@@ -14,7 +14,7 @@ pub struct Error {
     kind: ErrorKind,
     message: String,
     source: Option<Arc<dyn std::error::Error + Send + Sync>>,
-    is_of_connection: bool,
+    is_transport_error: bool,
 }
 
 /// The error of a library.
@@ -45,7 +45,7 @@ impl Error {
     }
 
     fn new(kind: ErrorKind, message: String) -> Self {
-        Self { kind, message, source: None, is_of_connection: false }
+        Self { kind, message, source: None, is_transport_error: false }
     }
 
     pub(crate) fn forbidden(message: impl Into<String>) -> Self {
@@ -69,22 +69,22 @@ impl Error {
     }
 
     /// Whether the same request may succeed later.
-    pub(crate) fn may_pass(&self) -> bool {
+    pub(crate) fn is_retryable(&self) -> bool {
         matches!(self.kind, ErrorKind::NoAnswer | ErrorKind::Conflict | ErrorKind::Failed)
     }
 
     /// Whether a request is forbidden although the credentials are good.
-    pub(crate) fn is_missing_right(&self) -> bool {
-        self.kind == ErrorKind::Forbidden && !self.is_of_connection
+    pub(crate) fn is_missing_permission(&self) -> bool {
+        self.kind == ErrorKind::Forbidden && !self.is_transport_error
     }
 
     /// Whether the API server or the way to it has failed. That says nothing about the release.
-    pub(crate) fn is_of_connection(&self) -> bool {
-        self.is_of_connection
+    pub(crate) fn is_transport_error(&self) -> bool {
+        self.is_transport_error
     }
 
-    pub(crate) fn of_connection(self) -> Self {
-        Self { is_of_connection: true, ..self }
+    pub(crate) fn into_transport_error(self) -> Self {
+        Self { is_transport_error: true, ..self }
     }
 
     pub(crate) fn with_source(self, source: impl Into<Cause>) -> Self {
@@ -127,7 +127,7 @@ impl Error {
 /// Tells a failed connection, which becomes the outer error, from all answers.
 pub(crate) fn answered<T>(result: Result<T>) -> Result<Result<T>> {
     match result {
-        Err(error) if error.is_of_connection() => Err(error),
+        Err(error) if error.is_transport_error() => Err(error),
         answer => Ok(answer),
     }
 }

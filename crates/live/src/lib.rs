@@ -20,67 +20,21 @@
 //! Each request is an event of [`tracing`](https://docs.rs/tracing) at the level `DEBUG`, with the target `rqchart_live::request_log`. It has no
 //! query, header or body.
 //!
-//! A module uses only those in the lines below its own:
+//! The code has four floors. Each uses only those before it:
 //!
-//! 1. `trial` tests values with a throwaway release.
-//! 2. `apply` runs the steps of a plan; `delete` removes a release; `list` sums up all releases; `users` edits their Secret.
-//! 3. `inventory` and `owner` read its objects; `revision` keeps its history, of which `status` reads the newest.
-//! 4. `cluster` finds releases.
-//! 5. `restore` and `recover` change data; `shell` lets a person do that.
-//! 6. `status`, `rows`, `backup` and `scheduled` only read it; `pods` reads logs.
-//! 7. `outage` tells why a cluster has no leader, and `placement` where its pods can run; `volume` reads the files of a broken pod.
-//! 8. `release` and `observe` ask Kubernetes and all pods, and return an `observation`.
-//! 9. `lock` keeps other runs out.
-//! 10. `kubernetes` and `rqlite` send requests; `content` reads SQLite files; `waiting` repeats what may succeed later;
-//!     `scheduling` has the rules of Kubernetes' scheduler, and `templates` those of its StatefulSet controller.
-//! 11. `connection` reads the kubeconfig, and renews credentials; `pem` reads certificates, `json` lists, and `refusal`
-//!     the errors of the API server; `request_log` logs requests.
-//!
-//! Decisions are pure functions of an observation: `outage`, `placement`, `status/problems`, `recover/decide` and `apply/quorum`.
+//! 1. `connect` reaches the API server and rqlited.
+//! 2. `observe` reads the state of a release.
+//! 3. `judge` decides, without any request.
+//! 4. `act` has the operations.
 
 #![warn(missing_debug_implementations)]
 
-mod apply;
-mod backup;
-mod cluster;
-mod connection;
-mod content;
-mod delete;
+mod act;
+mod connect;
 mod error;
-mod init_sql;
-mod inventory;
-mod json;
-mod kubernetes;
-mod left_claims;
-mod list;
-mod lock;
-mod observation;
+mod judge;
 mod observe;
 mod options;
-mod outage;
-mod owner;
-mod pause;
-mod pem;
-mod placement;
-mod pods;
-mod recover;
-mod refusal;
-mod release;
-mod request_log;
-mod restore;
-mod revision;
-mod rows;
-mod rqlite;
-mod scheduled;
-mod scheduling;
-mod shell;
-mod sql;
-mod status;
-mod templates;
-mod trial;
-mod users;
-mod volume;
-mod waiting;
 
 #[doc(no_inline)]
 pub use k8s_openapi::jiff::Timestamp;
@@ -88,28 +42,30 @@ pub use k8s_openapi::jiff::Timestamp;
 #[cfg(feature = "unstable-kube")]
 pub use kube;
 
-pub use apply::{ApplyOptions, Change, CurrentValues, Desired, Obstacle, StoreCheck, Unfinished};
-pub use backup::NewestCopy;
-pub use cluster::Cluster;
-pub use content::{Content, Table};
-pub use delete::Deletion;
+pub use act::apply::{ApplyOptions, Change, CurrentValues, Desired, Obstacle, StoreCheck, Unfinished};
+pub use act::backup::NewestCopy;
+pub use connect::cluster::Cluster;
+pub use observe::content::{Content, Table};
+pub use act::delete::Deletion;
 pub use error::{Error, ErrorKind};
-pub use list::ReleaseSummary;
-pub use observation::{Backups, Certificate, Disk};
+pub use observe::list::ReleaseSummary;
+pub use observe::observation::{Backups, Certificate, Disk};
 pub use options::{Login, Options, Progress};
-pub use owner::Owner;
-pub use pods::{LogLine, LogOptions, Logs};
-pub use recover::{DiskState, Recovery};
-pub use release::Release;
-pub use restore::{FirstCopy, Restore, Source};
-pub use revision::{Revision, RevisionStatus};
-pub use rows::{Comparison, Difference, NotCompared, TableDifference};
-pub use scheduled::ScheduledCopy;
-pub use shell::Shell;
-pub use sql::{PipedInput, SqlAnswer, StatementResult};
-pub use status::{PodStatus, Problem, ProblemKind, Role, Status};
-pub use trial::{CaseResult, Outcome, Trial};
-pub use users::{UserEdit, UsersChange};
+pub use observe::owner::Owner;
+pub use observe::logs::{LogLine, LogOptions, Logs};
+pub use judge::recovery::{DiskState, Recovery};
+pub use connect::release::Release;
+pub use act::install_from_backup::FirstCopy;
+pub use act::restore::{Restore, Source};
+pub use observe::revision::{Revision, RevisionStatus};
+pub use observe::rows::{Comparison, Difference, NotCompared, TableDifference};
+pub use observe::scheduled::ScheduledCopy;
+pub use act::shell::Shell;
+pub use act::sql::{PipedInput, SqlAnswer, StatementResult};
+pub use judge::problems::{Problem, ProblemKind};
+pub use act::status::{PodStatus, Role, Status};
+pub use act::trial::{CaseResult, Outcome, Trial};
+pub use act::users::{UserEdit, UsersChange};
 
 /// Fails to compile unless each operation can run in a task of its own.
 #[cfg(test)]

@@ -1,0 +1,15 @@
+//! The operations. Each observes, decides and acts, and then observes again.
+
+pub(crate) mod apply;
+pub(crate) mod backup;
+pub(crate) mod delete;
+pub(crate) mod install_from_backup;
+mod recover;
+pub(crate) mod restore;
+pub(crate) mod shell;
+pub(crate) mod sql;
+pub(crate) mod status;
+mod templates;
+pub(crate) mod trial;
+pub(crate) mod users;
+mod volume;

@@ -1,0 +1,128 @@
+//! Runs one action of a plan. Each can be run again after it was interrupted.
+
+mod data;
+mod delete;
+mod manifests;
+mod members;
+mod patch;
+mod replace;
+mod scale;
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::Service;
+use rqchart::Manifest;
+use rqchart::plan::inventory::api_version;
+use rqchart_core::kinds;
+use rqchart_core::plan::{Action, ObjectRef, Pods};
+
+use crate::judge::quorum::check_pods;
+use super::run::Run;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{Objects, ordinal, replicas};
+
+pub(super) use manifests::for_server;
+
+impl Run<'_> {
+    /// `text` is that of the action's step.
+    pub(super) async fn act(&mut self, action: &Action, text: &str) -> Result<()> {
+        match action {
+            Action::Confirm => self.confirm(text).await,
+            Action::Check { condition, .. } => self.check(condition).await,
+            Action::Wait { condition, .. } => self.wait(condition).await,
+            Action::Apply { manifests, helm: None, .. } if !manifests.is_old && manifests.settings.is_empty() => {
+                self.apply().await
+            }
+            Action::Scale { set, replicas, .. } => self.scale(&set.name, *replicas).await,
+            Action::ForgetReplicas { set, .. } => self.hand_over_replicas(&set.name).await,
+            Action::SetImage { set, container, image, .. } => self.set_image(&set.name, container, image).await,
+            Action::Patch { objects, patch, .. } => self.patch(objects, patch).await,
+            Action::PatchClaims { pods, claim, patch, .. } => self.patch_claims(pods, claim, patch).await,
+            Action::Delete { objects, .. } => self.delete(objects).await,
+            Action::DeleteClaims { claims, .. } => self.delete_claims(claims).await,
+            Action::OrphanPods { set, .. } => self.orphan_pods(&set.name).await,
+            Action::ReplacePod { pod, .. } => self.replace_pod(&pod.name).await,
+            Action::ReplacePods { pods, upwards, claim, .. } => {
+                self.replace_pods(pods, *upwards, claim.as_deref()).await
+            }
+            Action::RemoveMembers { cluster, members, .. } => self.remove_members(&cluster.set.name, members).await,
+            Action::BackUp { cluster, allows_writes, .. } => self.back_up(&cluster.set.name, *allows_writes).await,
+            Action::Load { cluster, .. } => self.load(&cluster.set.name).await,
+            Action::Stop => Err(Error::refused(format!("rqchart can't do this itself: {text}"))),
+            _ => Err(Error::refused(format!("this version of rqchart can't run the step: {text}"))),
+        }
+    }
+
+    async fn confirm(&self, text: &str) -> Result<()> {
+        let (options, text) = (self.options.clone(), text.to_owned());
+        let is_done = tokio::task::spawn_blocking(move || options.ask(&text)).await.unwrap_or(false);
+        if is_done { Ok(()) } else { Err(Error::refused("it wasn't confirmed")) }
+    }
+
+    /// Returns the objects of a reference's kind. The manifests know the API of a custom resource.
+    pub(super) async fn kind_of(&self, object: &ObjectRef) -> Result<Objects> {
+        let mut known =
+            self.revision.objects.iter().chain(&self.journal.previous).filter(|it| it["kind"] == object.kind);
+        let version = known.next().and_then(|it| it["apiVersion"].as_str().map(str::to_owned));
+        let version = version.or_else(|| kinds::find(&object.kind).map(api_version)).unwrap_or_default();
+        let api = self.cluster.api.in_namespace(object.namespace.as_deref().or(Some(self.cluster.namespace())));
+        let objects = self.cluster.options.retry(|| api.kind(&version, &object.kind)).await?;
+        objects.ok_or_else(|| Error::refused(format!("the cluster has no kind {}", object.kind)))
+    }
+
+    pub(super) async fn set(&self, name: &str) -> Result<Option<Manifest>> {
+        self.cluster.options.retry(|| self.cluster.api.get::<StatefulSet>(name)).await
+    }
+
+    pub(super) async fn count(&self, pods: &Pods) -> Result<u32> {
+        match pods.count {
+            Some(count) => Ok(count),
+            None => Ok(self.set(&pods.set.name).await?.as_ref().and_then(replicas).unwrap_or(0)),
+        }
+    }
+
+    /// Whether it has readers whose voters are being replaced. They can't be observed then, and no quorum depends on them.
+    async fn has_lost_its_voters(&self, set: &Manifest) -> Result<bool> {
+        let is_readers = set.object["spec"]["selector"]["matchLabels"]["app.kubernetes.io/component"] == "reader";
+        Ok(is_readers && self.cluster.options.retry(|| self.cluster.release_of(&set.name)).await?.is_none())
+    }
+
+    /// Waits until the pods of a running StatefulSet can take a restart. Those from the ordinal `end` on don't matter.
+    async fn wait_before_restart(&self, set: &Manifest, end: Option<u32>) -> Result<()> {
+        if self.journal.repairs || replicas(set) == Some(0) || rqchart::plan::scripts_of(set).is_none() {
+            return Ok(());
+        }
+        // An earlier step may have deleted it, and pods can't be Ready until it is applied again.
+        let service = set.text("/spec/serviceName").unwrap_or_default();
+        if self.cluster.options.retry(|| self.cluster.api.get::<Service>(service)).await?.is_none() {
+            return Ok(());
+        }
+        if self.has_lost_its_voters(set).await? {
+            return Ok(());
+        }
+        let stays = |pod: &str| ordinal(&set.name, pod).is_some_and(|ordinal| ordinal < end.unwrap_or(u32::MAX));
+        self.wait_until(&set.name, |seen| check_pods(seen, |pod| stays(&pod.name))).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rqchart_core::plan::{Action, Condition};
+
+    /// The enums are `non_exhaustive`, so the compiler demands a new variant only from the shell's printer in their own crate.
+    #[test]
+    fn each_action_and_condition_is_run_and_has_its_rights() {
+        let rights = include_str!("checks/rights.rs");
+        for (name, schema, tag, runner) in [
+            ("Action", schemars::schema_for!(Action), "action", include_str!("actions.rs")),
+            ("Condition", schemars::schema_for!(Condition), "is", include_str!("conditions.rs")),
+        ] {
+            for variant in schema.as_value()["oneOf"].as_array().unwrap() {
+                let words = variant["properties"][tag]["const"].as_str().unwrap().split('-');
+                let variant: String = words.map(|word| word[..1].to_uppercase() + &word[1..]).collect();
+                let pattern = format!("{name}::{variant} ");
+                assert!(runner.contains(&pattern), "apply can't run {pattern}");
+                assert!(rights.replace('\n', " ").contains(&pattern), "the check of rights doesn't know {pattern}");
+            }
+        }
+    }
+}

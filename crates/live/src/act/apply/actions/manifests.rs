@@ -1,0 +1,81 @@
+//! Applies the manifests on the server's side.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use rqchart::Manifest;
+use rqchart::plan::LAST_APPLIED;
+use serde_json::{Value, json};
+
+use crate::act::apply::run::Run;
+use crate::act::apply::takeover;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference, replicas};
+
+/// Kubernetes allows 256 KiB for all annotations of an object.
+const MAX_ANNOTATION: usize = 128 << 10;
+
+impl Run<'_> {
+    pub(super) async fn apply(&self) -> Result<()> {
+        let objects = self.objects();
+        for set in of_kind(&objects, "StatefulSet") {
+            let Some(live) = self.set(&set.name).await? else { continue };
+            if let Some(count) = replicas(set) {
+                self.wait_before_scale_in(&live, count).await?;
+            }
+            if annotation(&live.object) != annotation(&for_server(set)) {
+                self.wait_before_restart(&live, replicas(set)).await?;
+            }
+        }
+        for object in &objects {
+            let applied = self.cluster.options.retry(|| self.apply_object(object)).await;
+            applied.map_err(|error| error.after(&reference(object)))?;
+        }
+        Ok(())
+    }
+
+    async fn apply_object(&self, object: &Manifest) -> Result<()> {
+        // The definition of its kind may have been applied a moment ago.
+        let objects =
+            self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
+        let is_kept = |kept: &&Value| object.kind == "StatefulSet" && kept["metadata"]["name"] == object.name;
+        if let Some(kept) = self.journal.kept.iter().find(is_kept) {
+            create_as_before(&objects, object, kept).await?;
+        }
+        takeover::take(&objects, &object.name).await?;
+        objects.apply(MANAGER, &object.name, &for_server(object)).await.map(drop)
+    }
+}
+
+/// Creates a StatefulSet with the pods, metadata and field managers of the one that it replaces. The next apply then keeps the
+/// fields of others, as in an update.
+async fn create_as_before(sets: &Objects, new: &Manifest, kept: &Value) -> Result<()> {
+    let mut set = new.object.clone();
+    set["spec"]["template"] = kept["template"].clone();
+    for field in ["labels", "annotations", "ownerReferences"] {
+        if let Some(value) = kept["metadata"].get(field) {
+            set["metadata"][field] = value.clone();
+        }
+    }
+    sets.apply(MANAGER, &new.name, &set).await?;
+    sets.patch(&new.name, &json!({ "metadata": { "managedFields": kept["metadata"]["managedFields"] } })).await
+}
+
+fn annotation(object: &Value) -> &Value {
+    &object["metadata"]["annotations"][LAST_APPLIED]
+}
+
+/// Returns an object as it is sent.
+pub(in crate::act::apply) fn for_server(manifest: &Manifest) -> Value {
+    let mut object = manifest.object.clone();
+    if manifest.kind == "Secret" {
+        // The server would keep a key that is removed from `stringData`.
+        let texts = object.as_object_mut().and_then(|map| map.shift_remove("stringData")).unwrap_or_default();
+        for (key, text) in texts.as_object().into_iter().flatten() {
+            object["data"][key] = STANDARD.encode(text.as_str().unwrap_or_default()).into();
+        }
+    } else if let Some(text) = Some(format!("{object}\n")).filter(|text| text.len() <= MAX_ANNOTATION) {
+        // With this, `kubectl apply` and the steps of `plan` can go on from here.
+        object["metadata"]["annotations"][LAST_APPLIED] = text.into();
+    }
+    object
+}

@@ -1,0 +1,64 @@
+//! Restarts pods by deleting them, with or without their disks.
+
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
+use kube::api::DeleteParams;
+use rqchart::Manifest;
+use rqchart_core::plan::Pods;
+
+use crate::judge::quorum::check_stop;
+use crate::act::apply::run::Run;
+use crate::error::Result;
+
+impl Run<'_> {
+    pub(super) async fn replace_pod(&self, name: &str) -> Result<()> {
+        let (set, _) = name.rsplit_once('-').unwrap_or_default();
+        // A recovery restarts its survivor because there is no leader.
+        if !self.journal.repairs {
+            self.wait_until(set, |seen| check_stop(seen, &[name.to_owned()], true)).await?;
+        }
+        self.restart(name).await
+    }
+
+    pub(super) async fn replace_pods(&self, pods: &Pods, upwards: bool, claim: Option<&str>) -> Result<()> {
+        let (set, count) = (&pods.set.name, self.count(pods).await?);
+        for step in 0..count {
+            let name = format!("{set}-{}", if upwards { step } else { count - 1 - step });
+            if self.is_replaced(set, &name, claim).await? {
+                continue;
+            }
+            self.wait_for_pods(set, Some(count), false).await?;
+            if self.cluster.release_of(set).await?.is_some() {
+                self.wait_until(set, |seen| check_stop(seen, std::slice::from_ref(&name), claim.is_none())).await?;
+            }
+            if let Some(template) = claim {
+                self.delete_claim(&format!("{template}-{name}")).await?;
+            }
+            self.restart(&name).await?;
+        }
+        self.wait_for_pods(set, Some(count), false).await
+    }
+
+    /// Whether an earlier try of this step has replaced a pod, or has at least deleted it.
+    async fn is_replaced(&self, set: &str, name: &str, claim: Option<&str>) -> Result<bool> {
+        let (options, api) = (&self.cluster.options, &self.cluster.api);
+        if let Some(template) = claim {
+            let name = format!("{template}-{name}");
+            let claim = options.retry(|| api.get::<PersistentVolumeClaim>(&name)).await?;
+            return Ok(claim.is_none_or(|claim| !self.is_original(&claim)));
+        }
+        let newest = self.set(set).await?.map(|set| set.object["status"]["updateRevision"].clone()).unwrap_or_default();
+        let is_new = |pod: Manifest| {
+            !self.is_original(&pod) && pod.object["metadata"]["labels"]["controller-revision-hash"] == newest
+        };
+        Ok(options.retry(|| api.get::<Pod>(name)).await?.is_some_and(is_new))
+    }
+
+    async fn restart(&self, name: &str) -> Result<()> {
+        let (options, pods) = (&self.cluster.options, self.cluster.api.all::<Pod>());
+        if let Some(pod) = options.retry(|| pods.get(name)).await? {
+            options.retry(|| pods.delete_exactly(&pod, DeleteParams::background())).await?;
+            options.retry(|| pods.check_gone(&pod)).await?;
+        }
+        self.wait_for_pod(name).await
+    }
+}

@@ -1,0 +1,46 @@
+//! Sets the number of pods, or leaves that to an autoscaler.
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use rqchart::Manifest;
+use serde_json::json;
+
+use crate::judge::quorum::check_stop;
+use crate::act::apply::run::Run;
+use crate::error::Result;
+use crate::connect::kubernetes::replicas;
+
+impl Run<'_> {
+    pub(in crate::act::apply) async fn scale(&self, name: &str, count: u32) -> Result<()> {
+        if let Some(set) = self.set(name).await? {
+            self.wait_before_scale_in(&set, count).await?;
+        }
+        let patch = json!({ "spec": { "replicas": count } });
+        self.cluster.options.retry(|| self.cluster.api.patch::<StatefulSet>(name, patch.clone())).await
+    }
+
+    /// Waits until the cluster can do without the pods from the ordinal `count` on. A stop of all pods needs no quorum.
+    pub(super) async fn wait_before_scale_in(&self, set: &Manifest, count: u32) -> Result<()> {
+        let leaving: Vec<_> =
+            (count..replicas(set).unwrap_or(0)).map(|ordinal| format!("{}-{ordinal}", set.name)).collect();
+        if count == 0 || leaving.is_empty() || rqchart::plan::scripts_of(set).is_none() {
+            return Ok(());
+        }
+        if self.has_lost_its_voters(set).await? {
+            return Ok(());
+        }
+        self.wait_until(&set.name, |seen| {
+            let has_voters = seen.pods.iter().any(|pod| pod.may_vote && leaving.contains(&pod.name));
+            let has_data = seen.pods.iter().any(|pod| pod.has_data() || pod.state.is_none() && pod.has_volume);
+            if has_voters && has_data { check_stop(seen, &leaving, false) } else { Ok(()) }
+        })
+        .await
+    }
+
+    /// Gives `spec.replicas` a second manager. Otherwise the server would reset it when the next apply leaves it out.
+    pub(super) async fn hand_over_replicas(&self, name: &str) -> Result<()> {
+        let Some(count) = self.set(name).await?.as_ref().and_then(replicas) else { return Ok(()) };
+        let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name }, "spec": { "replicas": count } });
+        let sets = self.cluster.api.all::<StatefulSet>();
+        self.cluster.options.retry(|| sets.apply("rqchart-for-autoscaler", name, &set)).await.map(drop)
+    }
+}

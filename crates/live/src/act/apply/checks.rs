@@ -1,0 +1,177 @@
+//! Finds everything that speaks against a change, before anything is changed.
+
+mod admission;
+mod dry_run;
+mod health;
+mod nodes;
+mod quota;
+mod requirements;
+mod rights;
+mod spread;
+
+use std::fmt;
+
+use rqchart::Manifest;
+use rqchart_core::ids::obstacles::{
+    self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_SAFE_STEPS, QUOTA,
+    REJECTED, UNHEALTHY,
+};
+use rqchart_core::manual::MANUAL;
+use rqchart_core::plan::{Action, ConsequenceKind, Fate};
+use serde::Serialize;
+
+use super::Change;
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{reference, replicas};
+use crate::observe::revision::RevisionStatus;
+
+/// A reason not to apply a change. `rqchart explain ID` explains each.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Obstacle {
+    /// Its stable id.
+    pub id: &'static str,
+    /// What is wrong, and what to do.
+    pub message: String,
+    /// Whether [`ApplyOptions::allow`](super::ApplyOptions::allow) can accept it.
+    pub can_be_allowed: bool,
+}
+
+impl Obstacle {
+    fn new(id: &'static str, message: String) -> Self {
+        // A rejection can be allowed only for the pods and claims that controllers create.
+        Self { id, message, can_be_allowed: id != REJECTED && Self::allowable().any(|other| other == id) }
+    }
+
+    /// Returns the ids that can be allowed.
+    pub fn allowable() -> impl Iterator<Item = &'static str> {
+        let kinds = ConsequenceKind::ALL.iter().filter(|kind| obstacles::is_obstacle(**kind));
+        // These checks can be wrong, such as with an autoscaler for nodes.
+        kinds.map(|kind| kind.name()).chain([MISSING_OBJECT, NO_NODE, UNHEALTHY, QUOTA, REJECTED, BACKUP_NOT_LOADED])
+    }
+
+    pub(super) fn check_ids(ids: &[String]) -> Result<()> {
+        let Some(unknown) = ids.iter().find(|id| Self::allowable().all(|known| known != *id)) else { return Ok(()) };
+        Err(Error::refused(format!(
+            "{unknown:?} can't be allowed. These can: {}",
+            Self::allowable().collect::<Vec<_>>().join(", ")
+        )))
+    }
+
+    /// Returns whether it only says that the nodes have no room.
+    pub(crate) fn is_lack_of_nodes(&self) -> bool {
+        self.id == NO_NODE
+    }
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "[{}] {}", self.id, self.message)
+    }
+}
+
+/// What a check has found.
+#[derive(Default)]
+struct Findings {
+    obstacles: Vec<Obstacle>,
+    warnings: Vec<String>,
+    /// Dry runs that a quota has refused, with their messages. They become obstacles unless the quota is counted exactly.
+    over_quota: Vec<(String, Error)>,
+}
+
+impl Findings {
+    fn add(&mut self, id: &'static str, message: String) {
+        self.obstacles.push(Obstacle::new(id, message));
+    }
+}
+
+impl Cluster {
+    /// Adds the obstacles and warnings of a change.
+    pub(super) async fn check(&self, change: &mut Change) -> Result<()> {
+        let found = tokio::try_join!(
+            self.check_rights(change),
+            self.check_dry_run(change),
+            self.check_admission(change),
+            self.check_requirements(change),
+            self.check_nodes(change),
+            self.check_health(change),
+            self.check_unloaded_backup(change),
+        )?;
+        for Findings { obstacles, warnings, .. } in
+            [check_plan(change), check_names(change)].into_iter().chain(<[_; 7]>::from(found))
+        {
+            change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);
+            for obstacle in obstacles {
+                let is_allowed = obstacle.can_be_allowed && change.options.allow.iter().any(|id| id == obstacle.id);
+                if !is_allowed && !change.obstacles.contains(&obstacle) {
+                    change.obstacles.push(obstacle);
+                }
+            }
+            change.warnings.extend(warnings);
+        }
+        Ok(())
+    }
+}
+
+impl Change {
+    fn actions(&self) -> impl Iterator<Item = &Action> {
+        self.plan.steps.iter().flat_map(|step| &step.actions)
+    }
+
+    /// Returns what happens to the object of a manifest, unless it stays as it is.
+    fn fate(&self, object: &Manifest) -> Option<Fate> {
+        super::fate(&self.plan.objects, object)
+    }
+
+    fn starts_pods(&self, set: &Manifest) -> bool {
+        self.found.find(set).is_none_or(|live| replicas(set) > replicas(live))
+            || self.plan.restarts.iter().any(|it| it.pod.starts_with(&set.name))
+    }
+
+    /// Whether the last run has left the release broken. Then it needs no extra consent to correct that.
+    fn follows_failure(&self) -> bool {
+        self.history
+            .last()
+            .is_some_and(|last| matches!(last.status, RevisionStatus::Failed | RevisionStatus::Unfinished))
+    }
+}
+
+/// Finds what the plan refuses, or leaves to a person's decision.
+fn check_plan(change: &Change) -> Findings {
+    let mut found = Findings::default();
+    for step in change.plan.steps.iter().filter(|step| step.actions.contains(&Action::Stop)) {
+        found.add(NO_SAFE_STEPS, step.text.clone());
+    }
+    if change.actions().any(|action| matches!(action, Action::BackUp { cluster, .. } if !cluster.has_scripts)) {
+        found.add(
+            NO_SAFE_STEPS,
+            format!("rqchart can't copy the rows of another chart's release itself: follow {MANUAL}/migrating.md"),
+        );
+    }
+    for consequence in &change.plan.consequences {
+        if consequence.id.may_lose_data() {
+            found.add(consequence.id.name(), format!("data can be lost or left behind: {}", consequence.message));
+        } else if consequence.id == ConsequenceKind::NoBackup {
+            found.add(consequence.id.name(), consequence.message.clone());
+        } else if obstacles::is_obstacle(consequence.id) && !change.rescues && !change.follows_failure() {
+            found.add(consequence.id.name(), format!("the cluster isn't healthy: {}", consequence.message));
+        }
+    }
+    found
+}
+
+/// Finds objects of others that have the names of new ones.
+fn check_names(change: &Change) -> Findings {
+    let mut found = Findings::default();
+    for new in change.desired.objects.iter().filter(|new| !new.is_extra() && new.release().is_some()) {
+        if let Some(live) = change.found.find(new).filter(|live| live.release() != new.release()) {
+            let other = live
+                .release()
+                .map_or_else(|| "isn't a part of this release".to_owned(), |it| format!("belongs to the release {it}"));
+            found.add(NAME_TAKEN, format!("{} exists and {other}: choose another name", reference(new)));
+        }
+    }
+    found
+}

@@ -1,0 +1,97 @@
+//! Lets the API server try the manifests, the changes of claims, and the revision.
+
+use futures_util::future::try_join_all;
+use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim};
+use rqchart::Manifest;
+use rqchart_core::plan::{Action, Fate};
+use rqchart_core::topology::OPTIONAL_APIS;
+
+use super::{Findings, MISSING_NAMESPACE, REJECTED};
+use crate::act::apply::Change;
+use crate::act::apply::actions::for_server;
+use crate::act::apply::sizes::needs_patch;
+use crate::act::apply::takeover::has_other_appliers;
+use crate::connect::cluster::Cluster;
+use crate::error::{ErrorKind, Result, answered};
+use crate::observe::inventory::is_same;
+use crate::connect::kubernetes::{MANAGER, of_kind, ordinal, reference};
+use crate::connect::refusal::Refusal;
+
+impl Cluster {
+    pub(super) async fn check_dry_run(&self, change: &Change) -> Result<Findings> {
+        let (mut found, name, objects) = (Findings::default(), self.namespace(), &change.desired.objects);
+        let has_namespace = !matches!(self.api.get::<Namespace>(name).await, Ok(None));
+        if !has_namespace && !change.options.create_namespace {
+            found.add(
+                MISSING_NAMESPACE,
+                format!("the namespace {name} doesn't exist: create it, or add --create-namespace"),
+            );
+        }
+        let changed = objects.iter().filter(|object| change.fate(object).is_some()).collect::<Vec<_>>();
+        for (object, result) in
+            changed.iter().zip(try_join_all(changed.iter().map(|it| self.try_object(change, it, has_namespace))).await?)
+        {
+            if let Some(reason) = result {
+                found.add(REJECTED, format!("{}: {reason}", reference(object)));
+            }
+        }
+        for action in change.actions().collect::<Vec<_>>() {
+            let Action::PatchClaims { pods, claim: template, patch, .. } = action else { continue };
+            let prefix = format!("{template}-{}", pods.set.name);
+            let is_patched = |claim: &&Manifest| ordinal(&prefix, &claim.name).is_some() && needs_patch(claim, patch);
+            let Some(claim) = change.found.claims.iter().find(is_patched) else {
+                continue;
+            };
+            if let Err(error) =
+                answered(self.api.all::<PersistentVolumeClaim>().dry_run().patch(&claim.name, patch).await)?
+            {
+                found.add(REJECTED, error.to_string());
+            }
+        }
+        if !change.plan.steps.is_empty() || change.history.is_empty() {
+            let stored = answered(self.try_revision(&change.desired.release, &change.revision(), has_namespace).await)?;
+            if let Some(error) = stored.err().filter(|error| !error.is_missing_permission()) {
+                found.add(REJECTED, format!("the revision can't be stored: {error}"));
+            }
+        }
+        Ok(found)
+    }
+
+    /// Returns why the server refuses an object.
+    async fn try_object(&self, change: &Change, object: &Manifest, has_namespace: bool) -> Result<Option<String>> {
+        let all = &change.desired.objects;
+        let Some(kind) = self.api.like(object).await? else {
+            let is_defined = of_kind(all, "CustomResourceDefinition")
+                .iter()
+                .any(|it| it.text("/spec/names/kind") == Some(&object.kind));
+            let from = OPTIONAL_APIS
+                .iter()
+                .find(|api| api.kind == object.kind)
+                .map_or("its CustomResourceDefinition", |api| api.from);
+            let version = object.text("/apiVersion").unwrap_or_default();
+            return Ok(
+                (!is_defined).then(|| format!("the cluster doesn't have this kind in {version}: install {from}"))
+            );
+        };
+        let is_in_new_namespace =
+            of_kind(all, "Namespace").iter().any(|it| object.namespace.as_ref() == Some(&it.name));
+        if is_in_new_namespace || !has_namespace && !object.is_cluster_scoped() {
+            return Ok(None);
+        }
+        let (kind, sent) = (kind.dry_run(), for_server(object));
+        let mut result = kind.apply(MANAGER, &object.name, &sent).await.map(drop);
+        // The real apply comes after a deletion, a takeover or the removal of a partition. So only the object by itself must be valid.
+        let is_prepared = change.fate(object) == Some(Fate::Replaced)
+            || change.leftovers.iter().any(|old| is_same(old, object))
+            || change.found.find(object).is_some_and(has_other_appliers)
+            || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
+        if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {
+            result = kind
+                .create(&sent)
+                .await
+                .map(drop)
+                .or_else(|it| if Refusal::Taken.has_caused(&it) { Ok(()) } else { Err(it) });
+        }
+        Ok(answered(result)?.err().map(|error| error.to_string()))
+    }
+}

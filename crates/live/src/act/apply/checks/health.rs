@@ -1,0 +1,153 @@
+//! Checks what only rqlite knows: that the cluster has a leader and all its members, and that a user may back up and load.
+
+use std::time::Duration;
+
+use rqchart::Manifest;
+use rqchart_core::plan::{Action, quoted};
+
+use super::{BACKUP_NOT_LOADED, FORBIDDEN, Findings, UNHEALTHY};
+use crate::act::apply::Change;
+use crate::act::apply::actions::for_server;
+use crate::judge::quorum::check_pods;
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, ErrorKind, Result, answered};
+use crate::connect::kubernetes::{has_init_sql, manifest, of_kind, ordinal, replicas, runs_rqlite};
+use crate::observe::observation::{Observation, SeenPod};
+use crate::connect::release::Release;
+use crate::observe::revision::RevisionStatus;
+use crate::connect::rqlite::Access;
+
+/// That is enough for an election.
+const PATIENCE: Duration = Duration::from_secs(10);
+/// The size of a database without a table: one page.
+const EMPTY: u64 = 4096;
+
+impl Cluster {
+    pub(super) async fn check_health(&self, change: &Change) -> Result<Findings> {
+        let mut found = Findings::default();
+        let mut sets: Vec<_> =
+            change.found.objects.iter().filter(|set| runs_rqlite(set) && replicas(set) != Some(0)).collect();
+        sets.sort_by_key(|set| change.desired.objects.iter().all(|new| new.name != set.name));
+        let Some(set) = sets.first() else { return Ok(found) };
+        let Some(release) = self.release_of(&set.name).await? else { return Ok(found) };
+        // The plan reports pods that Kubernetes knows to be broken.
+        if !change.repairs {
+            let check = || async { judge(&release.observe_settled().await?.seen, &change.desired.objects) };
+            if let Err(error) = answered(self.options.retry_for(PATIENCE, check).await)? {
+                let status = release.commands().rqchart("status", "");
+                let is_forbidden = error.kind() == ErrorKind::Forbidden;
+                found.add(if is_forbidden { FORBIDDEN } else { UNHEALTHY }, format!("{error}. See {status}"));
+            }
+        }
+        for action in change.actions().collect::<Vec<_>>() {
+            let result = match action {
+                Action::BackUp { cluster, .. } => {
+                    check_user(&release, &change.found.objects, &cluster.set.name, "backup").await
+                }
+                Action::Load { cluster, .. } => {
+                    let may_compare = check_user(&release, &change.desired.objects, &cluster.set.name, "backup").await;
+                    may_compare.and(check_user(&release, &change.desired.objects, &cluster.set.name, "load").await)
+                }
+                _ => Ok(()),
+            };
+            // Other checks report a missing Secret.
+            if let Some(error) = result.err().filter(|error| error.kind() == ErrorKind::Forbidden) {
+                found.add(FORBIDDEN, format!("this change needs a backup, but {error}"));
+            }
+        }
+        Ok(found)
+    }
+
+    /// A run that has failed before its load may have left an empty database. The next one must not call that a success.
+    pub(super) async fn check_unloaded_backup(&self, change: &Change) -> Result<Findings> {
+        let (mut found, name) = (Findings::default(), &change.desired.release);
+        let mut failures =
+            change.history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);
+        let Some((number, file)) = failures.find_map(|it| Some((it.number, it.journal.as_ref()?.unloaded_backup()?)))
+        else {
+            return Ok(found);
+        };
+        let has_init_sql = change.found.objects.iter().any(|it| has_init_sql(&it.object));
+        let attempt = || async {
+            let release = self.release(Some(name)).await?;
+            let current = release.observe().await?;
+            let (node, leader) = current.leader()?;
+            let has_only_first_rows = match node.has_only_restored_rows().await? {
+                false if has_init_sql => release.init_log().await.has_only_first_rows(leader),
+                is_restored => Some(is_restored),
+            };
+            Ok((leader.database_bytes, has_only_first_rows))
+        };
+        let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
+        let restore = self.commands(name).rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
+        match answered(self.options.retry_for(PATIENCE, attempt).await)? {
+            Ok((0..=EMPTY, _)) => found.add(BACKUP_NOT_LOADED, format!("{failure}, and the database is empty. This loads it: {restore}")),
+            Ok((_, Some(true))) => found.add(
+                BACKUP_NOT_LOADED,
+                format!("{failure}, and the database has only the rows of initSql or restore. This loads it: {restore}"),
+            ),
+            Ok((_, Some(false))) => found.warnings.push(format!("{failure}. This change doesn't load it")),
+            Ok((_, None)) => found.add(
+                BACKUP_NOT_LOADED,
+                format!(
+                    "{failure}. If you have loaded it since, or clients have written, allow this change. If the database has only \
+                     the rows of initSql, this replaces them: {restore}"
+                ),
+            ),
+            Err(_) => found.add(
+                BACKUP_NOT_LOADED,
+                format!("{failure}, which may be the only copy.\n{}", self.way_to_load(name, file)),
+            ),
+        }
+        Ok(found)
+    }
+}
+
+/// Only the pods that stay count.
+fn judge(seen: &Observation, new: &[Manifest]) -> Result<()> {
+    if seen.sets.iter().any(|set| set.replicas_before_restore.is_some() || set.recovering.is_some()) {
+        return Err(Error::refused("a restore or a recovery hasn't finished"));
+    }
+    let stays = |pod: &SeenPod| {
+        let is_kept =
+            |set: &&Manifest| ordinal(&set.name, &pod.name).is_some_and(|it| it < replicas(set).unwrap_or(u32::MAX));
+        of_kind(new, "StatefulSet").iter().any(is_kept)
+    };
+    check_pods(seen, stays)?;
+    let mut voters = seen.leader().into_iter().flat_map(|(_, leader)| leader.voters());
+    let gone = voters.find(|voter| seen.pod(&voter.id).is_none());
+    gone.map_or(Ok(()), |voter| {
+        Err(Error::refused(format!("the voter {} has no pod, but still counts for the quorum", voter.id)))
+    })
+}
+
+/// Checks that the pods of a StatefulSet among some objects have a user with a permission.
+async fn check_user(release: &Release, objects: &[Manifest], set: &str, permission: &str) -> Result<()> {
+    let Some(set) = of_kind(objects, "StatefulSet").into_iter().find(|it| it.name == set) else { return Ok(()) };
+    let (pod, login) = (manifest(set.object["spec"]["template"].clone()), release.options.login.as_ref());
+    let mut secrets = release.secrets(&[&pod], ["auth"]).await?;
+    secrets.extend(
+        of_kind(objects, "Secret").into_iter().map(|secret| (secret.name.clone(), manifest(for_server(secret)))),
+    );
+    Access::without_tls(&release.files(&pod), &secrets, login)?.login(permission).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::observe::observation::Phase;
+    use crate::observe::observation::examples::healthy;
+
+    #[test]
+    fn a_broken_pod_matters_unless_the_change_removes_it() {
+        let new = |count: u32| {
+            [manifest(json!({ "kind": "StatefulSet", "metadata": { "name": "a" }, "spec": { "replicas": count } }))]
+        };
+        let mut seen = healthy(5, 0).with_down(&[4], Phase::Pending, "no node");
+        assert!(judge(&seen, &new(5)).is_err() && judge(&seen, &new(4)).is_ok());
+        seen.pods.pop();
+        assert!(judge(&seen, &new(4)).unwrap_err().to_string().contains("a-4 has no pod"));
+    }
+}

@@ -1,0 +1,73 @@
+//! Checks that the objects exist that the manifests use, with their keys.
+
+use futures_util::future::join_all;
+use rqchart::Manifest;
+use rqchart::plan::inventory::api_version;
+use rqchart::requirements::{self, Requirement};
+use rqchart_core::kinds;
+
+use super::{Findings, MISSING_OBJECT};
+use crate::act::apply::{Change, optional};
+use crate::connect::cluster::Cluster;
+use crate::error::Result;
+
+/// Without one of these, no pod starts. The plan checks storage classes.
+const KINDS: [&str; 8] = [
+    "Secret",
+    "ConfigMap",
+    "ServiceAccount",
+    "PersistentVolumeClaim",
+    "PriorityClass",
+    "RuntimeClass",
+    "Issuer",
+    "ClusterIssuer",
+];
+
+impl Cluster {
+    pub(super) async fn check_requirements(&self, change: &Change) -> Result<Findings> {
+        // The certificate of an Ingress is often issued only after the Ingress exists.
+        let mut objects = change.desired.objects.clone();
+        objects.retain(|object| object.kind != "Ingress");
+        // A cluster that has started doesn't need its first SQL.
+        if change.found.all().iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.kind.as_str())) {
+            let volumes = objects
+                .iter_mut()
+                .filter_map(|it| it.object.pointer_mut("/spec/template/spec/volumes")?.as_array_mut());
+            volumes.for_each(|volumes| volumes.retain(|volume| volume["name"] != requirements::FIRST_SQL_VOLUME));
+        }
+        let mut needed = requirements::find(&objects);
+        needed.retain(|requirement| KINDS.contains(&requirement.kind.as_str()) && !change.plan.objects.is_empty());
+        let read = join_all(needed.iter().map(|Requirement { kind, name, .. }| async move {
+            let version = kinds::find(kind).map_or_else(|| "cert-manager.io/v1".to_owned(), api_version);
+            let Some(objects) = self.api.kind(&version, kind).await? else { return Ok(None) };
+            objects.get(name).await
+        }));
+        let mut found = Findings::default();
+        for (requirement, object) in needed.iter().zip(read.await) {
+            let object = optional(&format!("{} objects", requirement.kind), object, &mut found.warnings)?;
+            if let Some(message) = object.and_then(|object| lack(requirement, object.as_ref())) {
+                found.add(MISSING_OBJECT, message);
+            }
+        }
+        Ok(found)
+    }
+}
+
+fn lack(
+    Requirement { kind, name, purpose, keys, command, .. }: &Requirement,
+    object: Option<&Manifest>,
+) -> Option<String> {
+    let Some(Manifest { object, .. }) = object else {
+        let create = command
+            .as_ref()
+            .map_or_else(|| "Create it, or correct its name".to_owned(), |it| format!("To create it: {it}"));
+        return Some(format!("{kind}/{name} doesn't exist, and is needed for {purpose}. {create}"));
+    };
+    // A Secret for a registry has one of two keys.
+    let is_missing = |key: &&String| {
+        *key != ".dockerconfigjson" && object["data"][*key].is_null() && object["binaryData"][*key].is_null()
+    };
+    let missing: Vec<_> = keys.iter().filter(is_missing).map(String::as_str).collect();
+    (!missing.is_empty())
+        .then(|| format!("{kind}/{name} lacks these keys: {}. It is needed for {purpose}", missing.join(", ")))
+}

@@ -1,0 +1,261 @@
+//! Waits for pods, and says why they don't come up.
+
+use std::ops::ControlFlow::{Break, Continue};
+use std::time::Duration;
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::{Event, Pod};
+use kube::api::ListParams;
+use rqchart::Manifest;
+use rqchart::plan::{scripts_of, unready_reason};
+use serde_json::Value;
+
+use crate::judge::quorum::check_pods;
+use crate::act::apply::run::Run;
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::init_sql::InitLog;
+use crate::connect::kubernetes::{has_init_sql, items, ordinal, replicas, uid};
+use crate::judge::outage::dead_end;
+
+/// A liveness probe needs half a minute to restart a container.
+const WATCH: Duration = Duration::from_mins(1);
+
+impl Run<'_> {
+    /// Waits until the first pods of a StatefulSet, or all of them, are Ready members that have caught up.
+    pub(in crate::act::apply) async fn wait_for_pods(
+        &self,
+        name: &str,
+        count: Option<u32>,
+        are_updated: bool,
+    ) -> Result<()> {
+        let check = || async {
+            let (set, pods) = self.set_with_pods(name).await?;
+            let count = count.or(replicas(&set)).unwrap_or(1);
+            first_trouble(&set, &pods, count, are_updated).map_or(Ok(()), |trouble| Err(Error::failed(trouble)))?;
+            if count == 0 || scripts_of(&set).is_none() {
+                return Ok(());
+            }
+            check_pods(&self.observe(name).await?.seen, |pod| {
+                ordinal(name, &pod.name).is_some_and(|ordinal| ordinal < count)
+            })
+        };
+        self.wait_for_set(name, check).await
+    }
+
+    /// Waits until a StatefulSet has no more pods than that.
+    pub(in crate::act::apply) async fn wait_for_count(&self, name: &str, count: u32) -> Result<()> {
+        let check = || async {
+            let surplus =
+                self.set_with_pods(name).await?.1.into_iter().find(|pod| ordinal(name, &pod.name) >= Some(count));
+            surplus.map_or(Ok(()), |pod| Err(Error::failed(format!("{} hasn't stopped", pod.name))))
+        };
+        self.wait_for_set(name, check).await
+    }
+
+    /// Waits for a check. The time limit begins again with each pod that Kubernetes creates, updates or deletes.
+    pub(super) async fn wait_for_set<F: Future<Output = Result<()>>>(
+        &self,
+        name: &str,
+        check: impl Fn() -> F,
+    ) -> Result<()> {
+        let mut stages = Vec::new();
+        loop {
+            let attempt = || async {
+                let error = match check().await {
+                    Err(error) if error.is_retryable() => error,
+                    result => return result.map(|()| Break(Ok(()))),
+                };
+                if self.init_sql_failure(name).await.is_some() || self.dead_end(name).await.is_some() {
+                    return Ok(Break(Err(error)));
+                }
+                let status = self
+                    .cluster
+                    .api
+                    .get::<StatefulSet>(name)
+                    .await?
+                    .map(|set| set.object["status"].clone())
+                    .unwrap_or_default();
+                let stage = ["observedGeneration", "replicas", "updatedReplicas"].map(|key| status[key].as_u64());
+                if stages.contains(&stage) { Err(error) } else { Ok(Continue(stage)) }
+            };
+            match self.cluster.options.retry(attempt).await {
+                Ok(Break(Ok(()))) => return Ok(()),
+                Ok(Continue(stage)) => stages.push(stage),
+                Ok(Break(Err(error))) => return Err(self.with_causes(name, Error::failed(error.to_string())).await),
+                Err(error) if error.kind() == ErrorKind::Failed => return Err(self.with_causes(name, error).await),
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    pub(in crate::act::apply) async fn wait_for_pod(&self, name: &str) -> Result<()> {
+        match self.cluster.options.retry(|| self.check_pod(name)).await {
+            Ok(_) => Ok(()),
+            Err(error) => Err(self.with_causes(name.rsplit_once('-').unwrap_or_default().0, error).await),
+        }
+    }
+
+    /// Returns a pod if it is Ready.
+    pub(super) async fn check_pod(&self, name: &str) -> Result<Manifest> {
+        let pod =
+            self.cluster.api.get::<Pod>(name).await?.ok_or_else(|| Error::failed(format!("{name} doesn't exist")))?;
+        unready(&pod).map_or(Ok(pod), |trouble| Err(Error::failed(trouble)))
+    }
+
+    /// Checks that no container of a pod restarts for a while.
+    pub(super) async fn watch_pod(&self, name: &str) -> Result<()> {
+        let options = &self.cluster.options;
+        let starts = |pod: Manifest| {
+            let counts: Vec<_> =
+                items(&pod.object["status"]["containerStatuses"]).map(|it| it["restartCount"].clone()).collect();
+            (uid(&pod).to_owned(), counts)
+        };
+        let before = starts(options.retry(|| self.check_pod(name)).await?);
+        tokio::time::sleep(WATCH.min(options.timeout / 10)).await;
+        let after = starts(options.retry_for(WATCH / 4, || self.check_pod(name)).await?);
+        if before == after { Ok(()) } else { Err(Error::failed(format!("{name} has restarted"))) }
+    }
+
+    pub(in crate::act::apply) async fn set_with_pods(&self, name: &str) -> Result<(Manifest, Vec<Manifest>)> {
+        let set = self.cluster.api.get::<StatefulSet>(name).await?;
+        let set = set.ok_or_else(|| Error::failed(format!("StatefulSet/{name} is gone")))?;
+        let pods = self.cluster.api.pods_of(&set).await?;
+        Ok((set, pods))
+    }
+
+    /// Returns `None` if the revision has no `initSql`.
+    pub(in crate::act::apply) async fn init_log(&self, set: &str) -> Option<InitLog> {
+        self.revision.objects.iter().find(|object| has_init_sql(object))?;
+        Some(self.release_of(set).await.ok()?.init_log().await)
+    }
+
+    async fn init_sql_failure(&self, set: &str) -> Option<String> {
+        self.init_log(set).await?.failure()
+    }
+
+    /// Returns why an install can never elect a leader with the data that it has found, and the way out.
+    async fn dead_end(&self, set: &str) -> Option<String> {
+        self.journal.previous.is_empty().then_some(())?;
+        dead_end(&self.release_of(set).await.ok()?.observe().await.ok()?.seen)
+    }
+
+    /// Adds what only events tell: a volume that can't be made or mounted, or a pod that can't be created.
+    async fn with_causes(&self, name: &str, mut error: Error) -> Error {
+        let Ok((set, pods)) = self.set_with_pods(name).await else { return error };
+        let broken: Vec<_> = pods.iter().filter(|pod| unready(pod).is_some()).collect();
+        if let Some(trouble) =
+            broken.first().and_then(|pod| unready(pod)).filter(|trouble| !error.to_string().contains(trouble))
+        {
+            error = error.and(&trouble);
+        }
+        let warnings = self
+            .cluster
+            .api
+            .all::<Event>()
+            .list_with(&ListParams::default().fields("type=Warning"))
+            .await
+            .unwrap_or_default();
+        let is_cause = |event: &&Manifest| {
+            let subject = &event.object["involvedObject"];
+            let is_claim_of = |pod: &&Manifest| {
+                subject["name"].as_str().is_some_and(|claim| claim.ends_with(&format!("-{}", pod.name)))
+            };
+            match event.text("/reason").unwrap_or_default() {
+                "FailedCreate" => subject["uid"] == uid(&set) && broken.is_empty(),
+                "FailedMount" | "FailedAttachVolume" | "FailedCreatePodSandBox" => {
+                    broken.iter().any(|pod| subject["uid"] == uid(pod))
+                }
+                "ProvisioningFailed" => broken.iter().any(is_claim_of),
+                _ => false,
+            }
+        };
+        if let Some(message) = warnings
+            .iter()
+            .filter(is_cause)
+            .max_by_key(|event| event.text("/lastTimestamp"))
+            .and_then(|it| it.text("/message"))
+        {
+            error = error.and(&format!("Kubernetes reports: {message}"));
+        }
+        if let Some(reason) = self.init_sql_failure(name).await {
+            return error.and(&format!("The SQL of initSql fails: {reason}\nCorrect it, and run this again"));
+        }
+        if let Some(advice) = self.dead_end(name).await {
+            return error.and(&advice);
+        }
+        match broken.first() {
+            Some(pod) if self.journal.previous.is_empty() => error.and(&format!(
+                "Its log: {}",
+                self.cluster.commands(self.release).kubectl(&format!("logs {}", pod.name))
+            )),
+            _ => error,
+        }
+    }
+}
+
+pub(in crate::act::apply) fn unready(pod: &Manifest) -> Option<String> {
+    let container = pod.text("/spec/containers/0/name").unwrap_or_default();
+    unready_reason(pod, container).map(|reason| format!("{} isn't Ready: {reason}", pod.name))
+}
+
+/// Returns why Kubernetes doesn't have `count` Ready pods. With `are_updated`, those down to the partition need the newest template.
+pub(in crate::act::apply) fn first_trouble(
+    set: &Manifest,
+    pods: &[Manifest],
+    count: u32,
+    are_updated: bool,
+) -> Option<String> {
+    let (spec, status) = (&set.object["spec"], &set.object["status"]);
+    if status["observedGeneration"] != set.object["metadata"]["generation"] {
+        return Some(format!("Kubernetes hasn't seen the change of {} yet", set.name));
+    }
+    let pod = |wanted: u32| pods.iter().find(|pod| ordinal(&set.name, &pod.name) == Some(wanted));
+    let partition = spec.pointer("/updateStrategy/rollingUpdate/partition").and_then(Value::as_u64).unwrap_or(0);
+    let is_outdated =
+        |pod: &&Manifest| pod.object["metadata"]["labels"]["controller-revision-hash"] != status["updateRevision"];
+    let must_be_updated = (0..count).rev().filter(|ordinal| are_updated && u64::from(*ordinal) >= partition);
+    // A pod that isn't Ready is the reason why others are missing or outdated.
+    (0..count)
+        .filter_map(pod)
+        .find_map(unready)
+        .or_else(|| {
+            (0..count)
+                .find(|ordinal| pod(*ordinal).is_none())
+                .map(|ordinal| format!("{}-{ordinal} doesn't exist", set.name))
+        })
+        .or_else(|| must_be_updated.filter_map(pod).find(is_outdated).map(|pod| format!("{} isn't updated", pod.name)))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::connect::kubernetes::manifest;
+
+    #[test]
+    fn a_rollout_is_done_when_all_pods_down_to_the_partition_are_new_and_ready() {
+        let trouble = |observed: u32, partition: u32, pods: &[(&str, &str)]| {
+            let set = json!({
+                "metadata": { "name": "a", "generation": 2 },
+                "spec": { "updateStrategy": { "rollingUpdate": { "partition": partition } } },
+                "status": { "observedGeneration": observed, "updateRevision": "new" },
+            });
+            let pod = |(ordinal, (revision, ready)): (usize, &(&str, &str))| {
+                let metadata =
+                    json!({ "name": format!("a-{ordinal}"), "labels": { "controller-revision-hash": revision } });
+                manifest(
+                    json!({ "metadata": metadata, "status": { "phase": "Pending", "conditions": [{ "type": "Ready", "status": ready }] } }),
+                )
+            };
+            first_trouble(&manifest(set), &pods.iter().enumerate().map(pod).collect::<Vec<_>>(), 2, true)
+                .unwrap_or_default()
+        };
+        let (old, new, broken) = (("old", "True"), ("new", "True"), ("new", "False"));
+        assert_eq!([trouble(2, 0, &[new, new]), trouble(2, 1, &[old, new])], ["", ""]);
+        assert_eq!(trouble(1, 0, &[new, new]), "Kubernetes hasn't seen the change of a yet");
+        assert_eq!(trouble(2, 0, &[old, new]), "a-0 isn't updated");
+        assert_eq!(trouble(2, 0, &[old, broken]), "a-1 isn't Ready: Pending");
+        assert_eq!(trouble(2, 0, &[new]), "a-1 doesn't exist");
+    }
+}

@@ -1,0 +1,155 @@
+//! Starts an install over that has no data yet, so that any value can be corrected.
+//!
+//! - None of its claims has ever got a volume. The claims are deleted too, because their class can't change.
+//! - Its SQL for the first start fails. All claims stay. New pods get the present SQL at once; running ones would try the old one for a minute.
+
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+use kube::api::{DeleteParams, Preconditions};
+use rqchart::Manifest;
+use rqchart_core::plan::{Fate, ObjectChange};
+
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, Result};
+use crate::observe::inventory::Inventory;
+use crate::connect::kubernetes::{has_init_sql, named, of_kind, runs_rqlite, uid};
+use crate::observe::observation::{Observation, Phase, SeenPod};
+use crate::observe::revision::{Revision, last_success};
+
+/// Takes the StatefulSets and their claims if no claim has a volume.
+fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
+    let fate = |object: &Manifest| super::fate(changes, object);
+    let sets = of_kind(&found.objects, "StatefulSet");
+    let needs_claim = |set: &&Manifest| {
+        runs_rqlite(set) && named(&set.object["spec"]["template"]["spec"]["volumes"], "data").is_null()
+    };
+    let has_never_run = last_success(history).is_none()
+        && sets.iter().all(needs_claim)
+        && found.claims.iter().all(is_unbound)
+        && found.pods.iter().all(|pod| pod.text("/status/phase") == Some("Pending"));
+    // Without a StatefulSet, an earlier run was interrupted between the deletions.
+    let is_corrected = if sets.is_empty() { !history.is_empty() } else { sets.iter().any(|set| fate(set).is_some()) };
+    if !(has_never_run && is_corrected) {
+        return Vec::new();
+    }
+    let is_leftover = |object: &mut Manifest| {
+        object.kind == "StatefulSet" || is_unbound(object) && fate(object) == Some(Fate::Replaced)
+    };
+    found.pods.clear();
+    // Only Kubernetes gives a claim this label. A person may have prepared others.
+    let claims = found.claims.extract_if(.., |claim| claim.has_rqlite_label());
+    found.objects.extract_if(.., is_leftover).chain(claims).collect()
+}
+
+/// Whether a claim has no volume, and asks for no data.
+fn is_unbound(claim: &Manifest) -> bool {
+    claim.kind == "PersistentVolumeClaim"
+        && claim.text("/status/phase") == Some("Pending")
+        && ["volumeName", "dataSource", "dataSourceRef"].iter().all(|field| claim.object["spec"][field].is_null())
+}
+
+/// Whether no data is lost with the pods. Every voter must have said that it is empty, and so must a reader whose data would go with its pod.
+fn is_empty(seen: &Observation) -> bool {
+    let has_started = |pod: &SeenPod| !matches!(pod.phase, Phase::Missing | Phase::Pending);
+    let must_answer = |pod: &SeenPod| pod.may_vote || !seen.set_of(pod).has_claims && has_started(pod);
+    !seen.pods.iter().any(|pod| pod.has_data() || pod.state.is_none() && must_answer(pod))
+}
+
+impl Cluster {
+    /// Takes the objects out of the inventory that are deleted before the install. Returns them, and why there is no data.
+    pub(super) async fn take_leftovers(
+        &self,
+        found: &mut Inventory,
+        history: &[Revision],
+        changes: &[ObjectChange],
+    ) -> Result<(Vec<Manifest>, &'static str)> {
+        if found.owner.is_some() {
+            return Ok(Default::default());
+        }
+        if self.is_stopped_by_init_sql(found).await? {
+            found.pods.clear();
+            return Ok((found.objects.extract_if(.., |it| runs_rqlite(it)).collect(), "initSql hasn't succeeded yet"));
+        }
+        Ok((take_without_volumes(found, history, changes), "no claim has a volume"))
+    }
+
+    async fn is_stopped_by_init_sql(&self, found: &Inventory) -> Result<bool> {
+        let sets: Vec<_> = found.objects.iter().filter(|object| runs_rqlite(object)).collect();
+        if sets.is_empty() || !found.objects.iter().any(|it| has_init_sql(&it.object)) {
+            return Ok(false);
+        }
+        let Some(release) = self.release_of(&sets[0].name).await? else { return Ok(false) };
+        Ok(release.init_log().await.failure().is_some() && is_empty(&release.observe().await?.seen))
+    }
+
+    pub(super) async fn delete_leftovers(&self, release: &str, leftovers: &[Manifest]) -> Result<()> {
+        let (sets, claims): (Vec<_>, Vec<_>) =
+            leftovers.iter().cloned().partition(|object| object.kind == "StatefulSet");
+        if !sets.is_empty() {
+            self.keep_claims(release, &sets).await?;
+        }
+        self.delete_all(&sets, &DeleteParams::foreground()).await?;
+        let all = self.api.all::<PersistentVolumeClaim>();
+        for claim in &claims {
+            let delete = || async {
+                let Some(now) = all.get(&claim.name).await?.filter(|now| uid(now) == uid(claim)) else { return Ok(()) };
+                if !is_unbound(&now) {
+                    return Err(Error::refused(format!(
+                        "{} has got a volume meanwhile, so it stays. Try again",
+                        claim.name
+                    )));
+                }
+                let unchanged = Preconditions {
+                    resource_version: now.text("/metadata/resourceVersion").map(str::to_owned),
+                    uid: None,
+                };
+                all.delete(&claim.name, DeleteParams::background().preconditions(unchanged)).await?;
+                all.check_gone(claim).await
+            };
+            self.options.retry(delete).await?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::connect::kubernetes::manifest;
+    use crate::observe::observation::examples::healthy;
+    use crate::observe::revision::{RevisionStatus, examples};
+
+    #[test]
+    fn failing_sql_starts_an_install_over_only_if_all_pods_are_empty() {
+        let empty = || healthy(3, 0).with_state(&[0, 1, 2], |state| state.members.clear());
+        assert!(is_empty(&empty()));
+        assert!(!is_empty(&healthy(3, 0).with_state(&[0, 1], |state| state.members.clear())));
+        assert!(!is_empty(&empty().with_down(&[2], Phase::Failing, "")));
+
+        let with_reader = healthy(3, 1).with_state(&[0, 1, 2], |state| state.members.clear());
+        assert!(!is_empty(&with_reader));
+        let mut silent = with_reader.with_down(&[3], Phase::Failing, "");
+        for has_claims in [true, false] {
+            silent.sets.iter_mut().for_each(|set| set.has_claims = has_claims);
+            assert_eq!(is_empty(&silent), has_claims);
+        }
+    }
+
+    #[test]
+    fn nothing_is_deleted_if_the_release_may_have_data() {
+        let count = |values: &str, spec: Value, status| {
+            let objects = rqchart::render(values, &rqchart::Target::default()).unwrap().objects();
+            let metadata = json!({ "labels": { "app.kubernetes.io/name": "rqlite" } });
+            let claim = json!({ "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec, "status": { "phase": "Pending" } });
+            let mut found = Inventory { objects, pods: Vec::new(), claims: vec![manifest(claim)], owner: None };
+            let change = ObjectChange::new("StatefulSet", None, "rqlite", Fate::Replaced);
+            take_without_volumes(&mut found, &examples(&[status]), &[change]).len()
+        };
+        assert_eq!(count("", json!({}), RevisionStatus::Failed), 2);
+        assert_eq!(count("", json!({}), RevisionStatus::Succeeded), 0);
+        assert_eq!(count("", json!({ "volumeName": "a" }), RevisionStatus::Failed), 0);
+        assert_eq!(count("", json!({ "dataSource": {} }), RevisionStatus::Failed), 0);
+        assert_eq!(count("storage: {ephemeral: true}", json!({}), RevisionStatus::Failed), 0);
+    }
+}

@@ -1,0 +1,131 @@
+//! Recognizes the changes that need no healthy cluster: larger volumes, and the parallel formation during an outage.
+//!
+//! Their steps neither check nor delete pods. `settle` then waits for the pods that can run.
+
+use rqchart::Manifest;
+use rqchart_core::plan::{
+    Action, Condition, ConsequenceKind, Fate, FieldChange, ObjectChange, Plan, PlanVerdict, Step,
+};
+
+use super::BROKEN;
+use super::sizes::small_volumes;
+use crate::observe::inventory::Inventory;
+use crate::connect::kubernetes::{is_deleted, named, of_kind};
+use crate::observe::observation::{RECOVERING, REPLICAS_BEFORE_RESTORE};
+
+/// The consequences that these changes can have, apart from safe ones.
+const EXPECTED: [ConsequenceKind; 4] = [
+    ConsequenceKind::VolumeExpansion,
+    ConsequenceKind::ClaimsDiffer,
+    ConsequenceKind::ImmutableField,
+    ConsequenceKind::WritePause,
+];
+
+pub(super) fn is_rescue(plan: &Plan, found: &Inventory) -> bool {
+    let sets = of_kind(&found.objects, "StatefulSet");
+    let has = |kind| plan.consequences.iter().any(|it| it.id == kind);
+    // A new StatefulSet would forget these.
+    let is_busy = |set: &&Manifest| {
+        [RECOVERING, REPLICAS_BEFORE_RESTORE].iter().any(|key| set.object["metadata"]["annotations"][key].is_string())
+    };
+    // The formation restarts pods. So they must keep their data, and have no quorum that a restart could cost.
+    let ends_order = |object: &ObjectChange| {
+        let keeps_data = |set: &&Manifest| named(&set.object["spec"]["template"]["spec"]["volumes"], "data").is_null();
+        has(ConsequenceKind::NoQuorum)
+            && sets.iter().filter(|set| set.name == object.name).all(keeps_data)
+            && object.fields.iter().any(is_parallel)
+    };
+    let only_helps = |object: &ObjectChange| {
+        let helps = |field: &FieldChange| {
+            let is_size =
+                field.path.starts_with("spec.volumeClaimTemplates") && field.path.ends_with(".requests.storage");
+            let is_formation = is_parallel(field) || field.path.contains(".readinessProbe");
+            // `kubectl scale` leaves the budget as it was.
+            let follows_replicas = object.kind == "PodDisruptionBudget";
+            is_size || follows_replicas || is_formation && ends_order(object) || is_upkeep(object, field)
+        };
+        matches!(object.change, Fate::Changed | Fate::Replaced) && object.fields.iter().all(helps)
+    };
+    let is_expected = |kind| BROKEN.contains(&kind) || EXPECTED.contains(&kind);
+    let grows =
+        has(ConsequenceKind::VolumeExpansion) || sets.iter().any(|set| !small_volumes(set, &found.claims).is_empty());
+    let may_lose_disk = !plan.restarts.is_empty() && found.claims.iter().any(is_deleted);
+    (grows || plan.objects.iter().any(ends_order))
+        && plan.objects.iter().all(only_helps)
+        && plan.consequences.iter().all(|it| it.verdict == PlanVerdict::Safe || is_expected(it.id))
+        && !(may_lose_disk || found.owner.is_some() || sets.iter().any(is_busy))
+}
+
+fn is_parallel(field: &FieldChange) -> bool {
+    field.path == "spec.podManagementPolicy" && field.to.as_deref() == Some("Parallel")
+}
+
+/// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.
+pub(super) fn is_upkeep(object: &ObjectChange, field: &FieldChange) -> bool {
+    object.kind == "ConfigMap" && (field.path.ends_with(".sh]") || field.path == "data[cluster.env]")
+        || field.path.starts_with("metadata.labels") && field.path.contains("helm.sh/chart")
+}
+
+/// Keeps only the steps that change claims and manifests.
+pub(super) fn shorten(plan: &mut Plan) {
+    let is_kept = |action: &Action| {
+        matches!(
+            action,
+            Action::Check { condition: Condition::Accepted { .. }, .. }
+                | Action::Patch { .. }
+                | Action::PatchClaims { .. }
+                | Action::OrphanPods { .. }
+                | Action::Apply { .. }
+        )
+    };
+    plan.steps.retain(|step| step.actions.iter().all(is_kept));
+    let mut last = Step::manual(
+        "Wait until the volumes have their size, and the pods on working nodes are Ready. Restart pods that keep ending",
+    );
+    last.actions.clear();
+    plan.steps.push(last);
+    for restart in &mut plan.restarts {
+        restart.standing = None; // it assumes that all other pods are up
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rqchart::plan::plan_direct;
+    use rqchart::{Target, render};
+    use rqchart_core::release::KubeVersion;
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_more_space_and_the_end_of_the_order_need_no_healthy_cluster() {
+        for (old, new, ready, expected) in [
+            ("", "storage: {size: 20Gi}", 0, true),
+            ("", "storage: {size: 20Gi}", 2, true),
+            ("readers: {replicas: 3}", "{readers: {replicas: 3}, storage: {size: 20Gi}}", 0, true),
+            ("", "formation: parallel", 0, true),
+            ("", "{formation: parallel, storage: {size: 20Gi}}", 1, true),
+            ("", "formation: parallel", 2, false),
+            ("formation: parallel", "", 0, false),
+            ("", "", 0, false),
+            ("", "storage: {size: 5Gi}", 0, false),
+            ("", "{storage: {size: 20Gi}, replicas: 5}", 0, false),
+            ("", "{formation: parallel, revision: a}", 0, false),
+            ("storage: {ephemeral: true}", "{storage: {ephemeral: true}, formation: parallel}", 0, false),
+        ] {
+            let [mut objects, wanted] = [old, new].map(|values| render(values, &Target::default()).unwrap().objects());
+            for set in objects.iter_mut().filter(|object| object.kind == "StatefulSet") {
+                set.object = crate::act::apply::actions::for_server(set);
+                set.object["metadata"]["uid"] = "1".into();
+                set.object["status"] = json!({ "replicas": 3, "readyReplicas": ready });
+            }
+            let mut plan = plan_direct(&objects, &wanted, KubeVersion::DEFAULT);
+            let found = Inventory { objects, pods: Vec::new(), claims: Vec::new(), owner: None };
+            assert_eq!(is_rescue(&plan, &found), expected, "{old} to {new}: {plan:#?}");
+            shorten(&mut plan);
+            let applies = plan.steps.iter().flat_map(|step| &step.actions).any(|it| matches!(it, Action::Apply { .. }));
+            assert!(applies || !expected, "{new}");
+        }
+    }
+}

@@ -1,0 +1,231 @@
+//! Runs the steps of a revision, and notes in it how far they have come.
+//!
+//! The revision is stored before the first change, and then before each step. A step can be run again from its first action.
+
+use std::path::Path;
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
+use rqchart::Manifest;
+use rqchart_core::plan::{Action, quoted};
+
+use super::ApplyOptions;
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{manifest, replicas, runs_rqlite, uid};
+use crate::observe::observation::Observation;
+use crate::observe::gather::LiveObservation;
+use crate::connect::release::Release;
+use crate::observe::revision::{Journal, Revision, RevisionStatus};
+
+pub(super) struct Run<'a> {
+    pub(super) cluster: &'a Cluster,
+    pub(super) release: &'a str,
+    pub(super) options: &'a ApplyOptions,
+    pub(super) revision: Revision,
+    pub(super) journal: Journal,
+    /// An interrupted revision that this one replaces.
+    replaced: Option<Revision>,
+    is_stored: bool,
+}
+
+impl Cluster {
+    /// Returns how to load the backup of a failed run. A change of the values can't repair its pods, because it would begin with
+    /// another backup.
+    pub(super) fn way_to_load(&self, release: &str, file: &Path) -> String {
+        let commands = self.commands(release);
+        let restore = commands.rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
+        let delete = commands.rqchart("delete", "");
+        format!(
+            "If the pods don't come up, delete the release, and apply values that work: {delete}\n\
+             When they run, load the backup: {restore}"
+        )
+    }
+}
+
+impl<'a> Run<'a> {
+    /// `last` is the revision before a new one.
+    pub(super) fn new(
+        cluster: &'a Cluster,
+        release: &'a str,
+        options: &'a ApplyOptions,
+        mut revision: Revision,
+        last: Option<&Revision>,
+    ) -> Self {
+        let journal = revision.journal.take().unwrap_or_default();
+        let replaced = last.filter(|last| last.status == RevisionStatus::Unfinished).cloned();
+        Self { cluster, release, options, revision, journal, replaced, is_stored: false }
+    }
+
+    pub(super) async fn resume(mut self) -> Result<Revision> {
+        self.is_stored = true;
+        if let Err(error) = self.check_backup_is_current().await {
+            return Err(self.end_after(error, RevisionStatus::Failed, "The remaining steps weren't run").await);
+        }
+        self.run().await
+    }
+
+    pub(super) async fn run(mut self) -> Result<Revision> {
+        if self.journal.goes_back {
+            let error = Error::failed(self.revision.failure.clone().unwrap_or_default());
+            return Err(self.go_back(error).await);
+        }
+        match self.run_steps().await {
+            Ok(()) => Box::pin(self.conclude()).await,
+            Err(error) if self.is_stored => Err(self.go_back(error).await),
+            Err(error) => Err(error.and("Nothing was changed")),
+        }
+    }
+
+    /// Ends a run whose steps are done. Going back would help neither a volume that doesn't grow nor a pod that was down before.
+    async fn conclude(mut self) -> Result<Revision> {
+        match self.settle().await {
+            Ok(pods) => {
+                self.revision.stranded_pods = pods;
+                self.report_init_warnings().await;
+                self.end(RevisionStatus::Succeeded).await.map(|()| self.revision)
+            }
+            Err(error) => {
+                let status = self.cluster.commands(self.release).rqchart("status", "");
+                let result =
+                    format!("The new manifests and the requested sizes stay. This says what to do next: {status}");
+                Err(self.end_after(error, RevisionStatus::Failed, &result).await)
+            }
+        }
+    }
+
+    /// An install succeeds also if `initSql` was skipped or has left no table. Only the log of pod 0 says so.
+    async fn report_init_warnings(&self) {
+        let Some(set) = self.running_sets().pop().filter(|_| self.journal.previous.is_empty()) else { return };
+        let Some(log) = self.init_log(&set.name).await else { return };
+        log.warnings().for_each(|warning| self.cluster.options.step(&format!("warning: {warning}")));
+    }
+
+    /// Runs the remaining steps. Unless they are a rescue, waits until all pods are members that have caught up.
+    pub(super) async fn run_steps(&mut self) -> Result<()> {
+        let (cluster, release, sets) = (self.cluster, self.release, self.running_sets());
+        let rescues = self.journal.rescues && !self.journal.goes_back;
+        while let Some(step) = self.journal.steps.get(self.journal.done).cloned() {
+            let number = self.journal.done + 1;
+            self.cluster.options.step(&format!("Step {number} of {}: {}", self.journal.steps.len(), step.text));
+            if self.journal.before.is_none() && (self.is_stored || step.actions.iter().any(Action::changes_cluster)) {
+                self.journal.before = Some(self.cluster.options.retry(|| self.uids()).await?);
+                self.store().await?;
+            }
+            for action in &step.actions {
+                let work = Box::pin(self.act(action, &step.text));
+                let needs_no_node =
+                    rescues || matches!(action, Action::Confirm | Action::BackUp { .. } | Action::Load { .. });
+                let result =
+                    if needs_no_node { work.await } else { cluster.while_nodes_are_up(release, &sets, work).await };
+                result.map_err(|error| error.after(&format!("step {number} failed")))?;
+            }
+            (self.journal.done, self.journal.before) = (number, None);
+        }
+        if !rescues {
+            for set in &sets {
+                cluster
+                    .while_nodes_are_up(release, &sets, Box::pin(self.wait_for_pods(&set.name, None, false)))
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the StatefulSets that run rqlite after the steps.
+    pub(super) fn running_sets(&self) -> Vec<Manifest> {
+        let mut sets = self.objects();
+        sets.retain(|set| runs_rqlite(set) && replicas(set) != Some(0));
+        sets
+    }
+
+    /// Returns the manifests that the steps lead to.
+    pub(super) fn objects(&self) -> Vec<Manifest> {
+        let objects = if self.journal.goes_back { &self.journal.previous } else { &self.revision.objects };
+        objects.iter().cloned().map(manifest).collect()
+    }
+
+    /// Whether an object was there when this step began. Otherwise an earlier try of the step has replaced it.
+    pub(super) fn is_original(&self, object: &Manifest) -> bool {
+        self.journal.before.as_ref().is_none_or(|before| before.iter().any(|known| known == uid(object)))
+    }
+
+    pub(super) async fn uids(&self) -> Result<Vec<String>> {
+        let api = &self.cluster.api;
+        let mut sets = api.list::<StatefulSet>("").await?;
+        sets.retain(|set| rqchart::plan::scripts_of(set).is_some() || set.release() == Some(self.release));
+        let (pods, claims) = tokio::try_join!(
+            api.list::<Pod>("statefulset.kubernetes.io/pod-name"),
+            api.list::<PersistentVolumeClaim>("")
+        )?;
+        let is_related = |object: &&Manifest| sets.iter().any(|set| object.name.contains(&set.name));
+        Ok(sets
+            .iter()
+            .chain(pods.iter().chain(&claims).filter(is_related))
+            .map(|object| uid(object).to_owned())
+            .collect())
+    }
+
+    pub(super) async fn store(&mut self) -> Result<()> {
+        let journal = (self.revision.status != RevisionStatus::Succeeded).then(|| self.journal.clone());
+        self.cluster.save_revision(self.release, &Revision { journal, ..self.revision.clone() }).await?;
+        self.is_stored = true;
+        if let Some(replaced) = self.replaced.take() {
+            let failure = Some(format!("it was interrupted, and revision {} has replaced it", self.revision.number));
+            self.cluster
+                .save_revision(self.release, &Revision { status: RevisionStatus::Failed, failure, ..replaced })
+                .await?;
+        }
+        Ok(())
+    }
+
+    async fn end(&mut self, status: RevisionStatus) -> Result<()> {
+        self.revision.status = status;
+        self.store().await?;
+        _ = self.cluster.prune_revisions(self.release).await; // the next run tries again
+        Ok(())
+    }
+
+    /// Returns what to tell if the connection has failed. That is no fault of the change, so the next run goes on with it.
+    pub(super) fn leave_unfinished(&self, error: Error) -> Error {
+        let error = error.and(&format!("Revision {} is unfinished: run the command again", self.revision.number));
+        match self.journal.unloaded_backup() {
+            Some(file) => error.and(&format!("Keep {}: it may be the only copy of the data", file.display())),
+            None => error,
+        }
+    }
+
+    /// Ends a run that has failed, and returns what to tell.
+    pub(super) async fn end_after(&mut self, error: Error, status: RevisionStatus, result: &str) -> Error {
+        if error.is_transport_error() {
+            return self.leave_unfinished(error);
+        }
+        self.revision.failure = Some(error.to_string());
+        let mut error = error.and(result);
+        if let Some(file) = self.journal.unloaded_backup() {
+            error =
+                error.and(&format!("The data from before the change is in {}, and may be only there", file.display()));
+            error = error.and(&self.cluster.way_to_load(self.release, file));
+        } else if let Some(file) = &self.journal.backup {
+            error = error.and(&format!("A backup from before the change is in {}", file.display()));
+        }
+        match self.end(status).await {
+            Ok(()) => error,
+            Err(other) => error.and(&format!("The revision still counts as unfinished: {other}")),
+        }
+    }
+
+    /// Returns the cluster that a StatefulSet belongs to, as it is now.
+    pub(super) async fn release_of(&self, set: &str) -> Result<Release> {
+        self.cluster.release_of(set).await?.ok_or_else(|| Error::failed(format!("StatefulSet/{set} is gone")))
+    }
+
+    pub(super) async fn observe(&self, set: &str) -> Result<LiveObservation> {
+        self.release_of(set).await?.observe_settled().await
+    }
+
+    /// Waits until a check of the quorum passes.
+    pub(super) async fn wait_until(&self, set: &str, check: impl Fn(&Observation) -> Result<()>) -> Result<()> {
+        self.cluster.options.retry(|| async { check(&self.observe(set).await?.seen) }).await
+    }
+}

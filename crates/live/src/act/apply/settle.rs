@@ -1,0 +1,187 @@
+//! Ends a run that enlarges volumes or is a [rescue](super::rescue): waits for the volumes and the pods that can run.
+
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
+use kube::api::DeleteParams;
+use rqchart::Manifest;
+use rqchart_core::plan::Action;
+use serde_json::json;
+
+use super::conditions::{first_trouble, unready};
+use super::place::{Place, Stranded, claims_of, takes};
+use crate::judge::quorum::check_pods;
+use super::run::Run;
+use super::sizes::{needs_patch, request, small_volumes};
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{is_deleted, is_ordered, items, ordinal, owner_reference, replicas, uid};
+use crate::observe::observation::{Observation, SeenPod};
+
+/// The work that waiting can't finish.
+#[derive(Default)]
+struct Rest {
+    pods: Vec<Stranded>,
+    /// Why the change hasn't reached its goal.
+    failures: Vec<String>,
+}
+
+impl Run<'_> {
+    /// Returns a sentence for each pod that can't run because of a node.
+    pub(super) async fn settle(&self) -> Result<Vec<String>> {
+        let enlarges = self.journal.steps.iter().flat_map(|step| &step.actions).any(|action| {
+            matches!(action, Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } if request(patch).is_some())
+        });
+        if !(enlarges || self.journal.rescues) {
+            return Ok(Vec::new());
+        }
+        let options = &self.cluster.options;
+        let originals = options.retry(|| self.uids()).await?;
+        let Rest { pods, failures } = options.retry(|| self.check_settled(&originals)).await?;
+        let pods: Vec<_> = pods.into_iter().map(|pod| pod.message).collect();
+        if failures.is_empty() && (pods.is_empty() || self.options.accept_stranded_pods) {
+            return Ok(pods);
+        }
+        Err(Error::failed([failures, pods].concat().join("\n")))
+    }
+
+    /// Fails while waiting can help. Only pods with the UIDs `originals` are restarted, so each at most once.
+    async fn check_settled(&self, originals: &[String]) -> Result<Rest> {
+        let (api, sets) = (&self.cluster.api, self.running_sets());
+        let claims = api.list::<PersistentVolumeClaim>("").await?;
+        let (mut rest, mut growing, mut starting) = (Rest::default(), None, None);
+        for set in &sets {
+            let (set, pods) = self.set_with_pods(&set.name).await?;
+            self.adopt_terminating(&set, &pods).await?;
+            let (place, small) = (self.cluster.place_of_unready(&pods).await?, small_volumes(&set, &claims));
+            let stranded = with_waiting(&set, &pods, place.stranded(&pods));
+            let is_stranded = |name: &str| stranded.iter().any(|it| it.pod == name);
+            for volume in &small {
+                // It may have been bound after the step that enlarged the others.
+                let patch =
+                    json!({ "spec": { "resources": { "requests": { "storage": volume.wanted.to_string() } } } });
+                if needs_patch(volume.claim, &patch) {
+                    api.patch::<PersistentVolumeClaim>(&volume.claim.name, patch).await?;
+                }
+                if is_stranded(&volume.pod) {
+                    rest.failures.push(volume.message());
+                } else {
+                    growing.get_or_insert(volume.message());
+                }
+            }
+            for pod in &pods {
+                let has_space = small.iter().all(|volume| volume.pod != pod.name) && keeps_disk(pod, &claims);
+                if has_space && originals.iter().any(|it| it == uid(pod)) && restart_helps(&set, pod, &pods, &place) {
+                    self.cluster.options.step(&format!("  Restarting {}, which keeps ending", pod.name));
+                    api.all::<Pod>().delete_exactly(pod, DeleteParams::background()).await?;
+                }
+            }
+            let count = if stranded.is_empty() { replicas(&set).unwrap_or(1) } else { 0 };
+            let is_rolling = set.text("/spec/updateStrategy/type") != Some("OnDelete");
+            starting = starting.or(first_trouble(&set, &pods, count, is_rolling));
+            rest.pods.extend(stranded);
+        }
+        growing.map_or(Ok(()), |reason| Err(Error::failed(reason)))?;
+        let Some(set) = sets.first() else { return Ok(rest) };
+        if check_members(&self.observe(&set.name).await?.seen, &rest.pods)? {
+            starting.map_or(Ok(()), |reason| Err(Error::failed(reason)))?;
+        } else {
+            rest.failures.push("too few voters can run for a quorum".to_owned());
+        }
+        Ok(rest)
+    }
+
+    /// A new StatefulSet doesn't adopt a pod in Terminating. It fails to create one with that name, and never gets to the next.
+    async fn adopt_terminating(&self, set: &Manifest, pods: &[Manifest]) -> Result<()> {
+        for pod in pods {
+            if is_deleted(pod) && pod.text("/metadata/ownerReferences/0/uid").is_none() {
+                let version = pod.text("/metadata/resourceVersion");
+                let patch = json!({ "metadata": { "resourceVersion": version, "ownerReferences": [owner_reference(set, true)] } });
+                self.cluster.api.patch::<Pod>(&pod.name, patch).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Adds the pods that an ordered StatefulSet doesn't create, because an earlier one is stranded.
+fn with_waiting(set: &Manifest, pods: &[Manifest], mut stranded: Vec<Stranded>) -> Vec<Stranded> {
+    let first = stranded.iter().filter_map(|it| ordinal(&set.name, &it.pod)).min().filter(|_| is_ordered(set));
+    let Some(first) = first else { return stranded };
+    for pod in (first..replicas(set).unwrap_or(1)).map(|ordinal| format!("{}-{ordinal}", set.name)) {
+        if pods.iter().all(|it| it.name != pod) {
+            let message = format!("{pod} isn't created until {}-{first} is Ready", set.name);
+            stranded.push(Stranded { pod, message, may_move: false });
+        }
+    }
+    stranded
+}
+
+fn keeps_disk(pod: &Manifest, claims: &[Manifest]) -> bool {
+    let name = format!("data-{}", pod.name);
+    claims_of(pod).any(|it| it == name) && claims.iter().any(|claim| claim.name == name && !is_deleted(claim))
+}
+
+/// Whether rqlited waits for the end of a back-off, which takes up to five minutes, while a new pod would start at once.
+fn restart_helps(set: &Manifest, pod: &Manifest, pods: &[Manifest], place: &Place) -> bool {
+    let has_ended = items(&pod.object["status"]["containerStatuses"]).any(|it| {
+        let is_down = it["state"]["waiting"]["reason"] == "CrashLoopBackOff" || it["state"]["terminated"].is_object();
+        is_down && it["name"].as_str() == pod.text("/spec/containers/0/name")
+    });
+    let is_ready = |wanted| pods.iter().any(|it| ordinal(&set.name, &it.name) == Some(wanted) && unready(it).is_none());
+    let has_turn = !is_ordered(set) || (0..ordinal(&set.name, &pod.name).unwrap_or(0)).all(is_ready);
+    let node = pod.text("/spec/nodeName").and_then(|name| place.node(name));
+    has_ended && has_turn && !is_deleted(pod) && node.is_none_or(|node| takes(node, pod))
+}
+
+/// Checks that the other pods are working members. Returns false if they run, but are too few for a quorum.
+fn check_members(seen: &Observation, stranded: &[Stranded]) -> Result<bool> {
+    let can_run = |pod: &SeenPod| stranded.iter().all(|it| it.pod != pod.name);
+    let (able, unable): (Vec<_>, Vec<_>) =
+        seen.pods.iter().filter(|pod| pod.is_wanted && pod.may_vote).partition(|pod| can_run(pod));
+    if seen.leader().is_some() || able.len() > unable.len() {
+        return check_pods(seen, can_run).map(|()| true);
+    }
+    let silent = able.iter().find(|pod| pod.state.is_none());
+    silent.map_or(Ok(false), |pod| Err(Error::failed(format!("{} doesn't run: {}", pod.name, pod.trouble()))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::connect::kubernetes::manifest;
+    use crate::observe::observation::Phase;
+    use crate::observe::observation::examples::healthy;
+
+    fn set(policy: &str) -> Manifest {
+        manifest(json!({ "metadata": { "name": "a" }, "spec": { "replicas": 3, "podManagementPolicy": policy } }))
+    }
+
+    fn crashing(name: &str) -> Manifest {
+        manifest(json!({
+            "metadata": { "name": name },
+            "spec": { "containers": [{ "name": "rqlite" }] },
+            "status": { "containerStatuses": [{ "name": "rqlite", "state": { "waiting": { "reason": "CrashLoopBackOff" } } }] },
+        }))
+    }
+
+    fn stranded(pods: &[&str]) -> Vec<Stranded> {
+        pods.iter().map(|pod| Stranded { pod: (*pod).to_owned(), message: String::new(), may_move: false }).collect()
+    }
+
+    #[test]
+    fn a_pod_is_restarted_or_awaited_only_if_kubernetes_would_create_it() {
+        let pods = ["a-0", "a-1"].map(crashing);
+        let restarts = |policy| pods.each_ref().map(|pod| restart_helps(&set(policy), pod, &pods, &Place::default()));
+        assert_eq!(["OrderedReady", "Parallel"].map(restarts), [[true, false], [true, true]]);
+        let last = |policy| with_waiting(&set(policy), &pods, stranded(&["a-0"])).pop().unwrap().pod;
+        assert_eq!(["OrderedReady", "Parallel"].map(last), ["a-2", "a-0"]);
+    }
+
+    #[test]
+    fn a_leader_is_awaited_only_if_enough_voters_can_run() {
+        let one_down = healthy(3, 0).with_down(&[1], Phase::Failing, "");
+        assert_eq!(check_members(&one_down, &stranded(&["a-1"])), Ok(true));
+        assert!(check_members(&one_down, &[]).is_err());
+        let two_down = one_down.with_down(&[2], Phase::Failing, "").without_leader();
+        assert!(check_members(&two_down, &stranded(&["a-1"])).is_err());
+        assert_eq!(check_members(&two_down, &stranded(&["a-1", "a-2"])), Ok(false));
+    }
+}

@@ -1,0 +1,169 @@
+//! After a change of the place that backups go to, says whether they arrive there.
+
+use k8s_openapi::api::batch::v1::CronJob;
+use rqchart::Manifest;
+use serde_json::{Value, json};
+
+use super::{Change, Desired, fate};
+use crate::connect::cluster::Cluster;
+use crate::error::Error;
+use crate::connect::kubernetes::{items, named, of_kind};
+use crate::act::backup::TEST_VARIABLE;
+use crate::observe::scheduled::Jobs;
+
+/// What is known about a new or changed store of backups.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StoreCheck {
+    /// Whether a test has failed.
+    pub has_failed: bool,
+    /// The result, or the command that finds it out.
+    pub message: String,
+}
+
+impl Cluster {
+    /// Tests the store of `backup.scheduled` after a change that has added or changed it. That takes up to two minutes, and
+    /// neither adds nor deletes a backup. Without `change`, each store counts as new.
+    ///
+    /// A volume and the store of `backup.automatic` aren't tested. Their results name the command that shows whether they work.
+    pub async fn check_backup_stores(&self, desired: &Desired, change: Option<&Change>) -> Vec<StoreCheck> {
+        let is_changed = |store: fn(&[Manifest]) -> Option<(&Manifest, Value)>| {
+            let (object, new) = store(&desired.objects)?;
+            let is_same = change.is_some_and(|change| {
+                let is_used = |it: &&Manifest| new.to_string().contains(&json!(it.name).to_string());
+                let mut credentials = desired.objects.iter().filter(|it| holds_credentials(it)).filter(is_used);
+                store(&change.found.objects).is_some_and(|(_, old)| old == new)
+                    && credentials.all(|it| !has_changed(change, it))
+            });
+            (!is_same).then_some(object)
+        };
+        let mut checks = Vec::new();
+        if let Some(cron_job) = is_changed(scheduled_store) {
+            checks.push(Box::pin(self.check_scheduled(desired, cron_job)).await);
+        }
+        if is_changed(automatic_store).is_some() {
+            let status = self.commands(&desired.release).rqchart("status", "");
+            let message = format!(
+                "The store of backup.automatic isn't tested yet. After a write and one interval, this shows the result: {status}"
+            );
+            checks.push(StoreCheck { has_failed: false, message });
+        }
+        checks
+    }
+
+    async fn check_scheduled(&self, desired: &Desired, cron_job: &Manifest) -> StoreCheck {
+        let commands = self.commands(&desired.release);
+        let command = commands.rqchart("backup", "--job");
+        let untested = |reason: &str| {
+            (
+                false,
+                format!("The store of backup.scheduled isn't tested yet{reason}. This makes a backup now: {command}"),
+            )
+        };
+        let has_test =
+            |it: &Manifest| it.object["data"]["upload.sh"].as_str().is_some_and(|it| it.contains(TEST_VARIABLE));
+        let test = async {
+            let found = self.api.get::<CronJob>(&cron_job.name).await?;
+            let found = found.ok_or_else(|| Error::failed(format!("CronJob/{} is gone", cron_job.name)))?;
+            Jobs { api: &self.api, options: &self.options, commands }.test_store(&found).await
+        };
+        let (has_failed, message) = if desired.objects.iter().any(Manifest::is_paused) {
+            untested(", because the release is paused")
+        } else if !desired.objects.iter().any(has_test) {
+            untested("")
+        } else {
+            match test.await {
+                Ok(None) => {
+                    (false, "A test backup has arrived in the store, was read back, and was deleted.".to_owned())
+                }
+                Ok(Some(cause)) => (
+                    true,
+                    format!(
+                        "the test backup has failed, and the change stays: {cause}\nCorrect that, then run: {command}"
+                    ),
+                ),
+                Err(error) => untested(&format!(" ({})", error.to_string().lines().next().unwrap_or_default())),
+            }
+        };
+        StoreCheck { has_failed, message }
+    }
+}
+
+fn holds_credentials(object: &Manifest) -> bool {
+    ["Secret", "ServiceAccount"].contains(&object.kind.as_str())
+}
+
+/// Labels change with each version, and don't matter to a store.
+fn has_changed(change: &Change, new: &Manifest) -> bool {
+    let differs = |old: &Manifest| {
+        let mut annotations = new.object["metadata"]["annotations"].as_object().into_iter().flatten();
+        new.kind == "Secret" || annotations.any(|(key, value)| old.object["metadata"]["annotations"][key] != *value)
+    };
+    fate(&change.plan.objects, new).is_some() && change.found.find(new).is_none_or(differs)
+}
+
+/// Returns the variables without the fields that an API server adds.
+fn variables(container: &Value, is_wanted: impl Fn(&str) -> bool) -> Value {
+    let wanted = items(&container["env"]).filter(|it| it["name"].as_str().is_some_and(&is_wanted));
+    wanted
+        .map(|it| json!([it["name"], it["value"].as_str().unwrap_or_default(), it["valueFrom"]["secretKeyRef"]]))
+        .collect()
+}
+
+/// Returns the backup job, and the fields that decide whether it reaches its store.
+fn scheduled_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
+    of_kind(objects, "CronJob").into_iter().filter(|job| !job.is_extra()).find_map(|job| {
+        let pod = &job.pod_template()?["spec"];
+        let (upload, backups) = (named(&pod["containers"], "upload"), named(&pod["volumes"], "backups").as_object()?);
+        let remote = &named(&pod["volumes"], "remote")["secret"]["secretName"];
+        if let Some(claim) = backups.get("persistentVolumeClaim") {
+            return Some((job, claim["claimName"].clone()));
+        }
+        let variables = variables(upload, |name| name != "KEEP");
+        let settings = json!([variables, upload["envFrom"], upload["image"], remote, pod["serviceAccountName"]]);
+        Some((job, settings))
+    })
+}
+
+/// The same for the uploads of rqlited, with the ConfigMap that has their settings.
+fn automatic_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
+    let (files, text) = objects.iter().find_map(|it| Some((it, it.object["data"]["backup.json"].as_str()?)))?;
+    let config: Value = serde_json::from_str(text).ok()?;
+    let voters = of_kind(objects, "StatefulSet").into_iter().min_by_key(|set| set.name.len())?;
+    let pod = &voters.pod_template()?["spec"];
+    let keys: Vec<_> =
+        items(&pod["containers"]).map(|it| variables(it, |name| name.starts_with("RQCHART_BACKUP_"))).collect();
+    let keys: Vec<_> = keys.iter().flat_map(items).collect();
+    let key_file = &named(&pod["volumes"], "backup-key")["secret"]["secretName"];
+    Some((files, json!([config["type"], config["sub"], keys, key_file, pod["serviceAccountName"]])))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn stores(backup: &str) -> [Option<Value>; 2] {
+        let objects = rqchart::render(&format!("backup: {backup}"), &rqchart::Target::default()).unwrap().objects();
+        [scheduled_store(&objects), automatic_store(&objects)].map(|store| Some(store?.1))
+    }
+
+    #[test]
+    fn only_the_place_and_the_credentials_make_another_store() {
+        let backup = "{scheduled: {schedule: '@daily', keep: 3, s3: {bucket: one, credentialsSecret: {name: first}}}, \
+                      automatic: {interval: 5m, s3: {bucket: two, path: a, credentialsSecret: {name: second}}}}";
+        for (from, to, expected) in [
+            ("keep: 3", "keep: 4", [false, false]),
+            ("@daily", "@hourly", [false, false]),
+            ("5m", "6m", [false, false]),
+            ("one", "other", [true, false]),
+            ("first", "other", [true, false]),
+            ("keep: 3", "encryption: {secretName: key}", [true, false]),
+            ("path: a", "path: b", [false, true]),
+            ("second", "other", [false, true]),
+        ] {
+            let (old, new) = (stores(backup), stores(&backup.replace(from, to)));
+            assert_eq!([0, 1].map(|at| old[at] != new[at]), expected, "{to}");
+        }
+        assert_eq!(stores("{}"), [None, None]);
+    }
+}

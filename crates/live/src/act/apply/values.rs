@@ -1,0 +1,177 @@
+//! Finds the values that a release has now. They count only if applying them would change nothing.
+
+use rqchart::import::manifests::convert;
+use rqchart::plan::{plan_direct, state};
+use rqchart::{Manifest, Target, render, yaml_document};
+use rqchart_core::plan::{Fate, ObjectChange, SetRole};
+use rqchart_core::release::KubeVersion;
+use serde_json::Value;
+
+use super::rescue::is_upkeep;
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::of_kind;
+use crate::observe::revision::{Revision, RevisionStatus, applied_by, last_success};
+
+/// The values that a release has now. `Debug` doesn't show them.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct CurrentValues {
+    /// The values, with any passwords among them.
+    pub values: Value,
+    /// Where they come from, in words: `revision 3`.
+    pub origin: String,
+}
+
+impl std::fmt::Debug for CurrentValues {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("CurrentValues").field("origin", &self.origin).finish_non_exhaustive()
+    }
+}
+
+impl Cluster {
+    /// Returns the values of the revision that a release has. If it has none, or was changed since, derives them from its objects.
+    ///
+    /// # Errors
+    /// If there is no such release, or no values were found that render its objects.
+    pub async fn current_values(&self, release: &str) -> Result<CurrentValues> {
+        let (history, commands) = (self.history(release).await?, self.commands(release));
+        let (mut live, version) =
+            (self.inventory(release, &applied_by(&history)).await?.objects, self.version().await?);
+        if let Some(last) = history.iter().rfind(|revision| revision.status != RevisionStatus::Reverted) {
+            self.hide_fields_of_others(&mut live, &last.objects(), version).await?;
+        }
+        if history.is_empty() && of_kind(&live, "StatefulSet").is_empty() {
+            let namespace = self.namespace();
+            return Err(Error::refused(format!(
+                "there is no release {release} in {namespace}, so there are no values to reuse"
+            )));
+        }
+        choose(&history, &live, &self.target(release).await?, version).map_err(|reason| {
+            let (state, print) = match last_success(&history) {
+                Some(Revision { number, .. }) => (
+                    format!("was changed after revision {number}"),
+                    commands.rqchart("get values", &format!("--revision {number}")),
+                ),
+                None => (
+                    "has no stored values".to_owned(),
+                    format!("rqchart import manifests --from-cluster -r {release} {}", commands.flags),
+                ),
+            };
+            Error::refused(format!("{release} {state}, and its values can't be derived exactly: {reason}"))
+                .and("Run this command with -f and the release's values file instead of --reuse-values, and read its plan")
+                .and(&format!("If you have no such file, this prints one to start from: {print}"))
+        })
+    }
+}
+
+/// Returns the values, or what speaks against the derived ones.
+fn choose(
+    history: &[Revision],
+    live: &[Manifest],
+    target: &Target,
+    version: KubeVersion,
+) -> Result<CurrentValues, String> {
+    let changes = |new: &[Manifest]| plan_direct(live, new, version).objects;
+    let first = last_success(history).map_or(0, |revision| revision.number);
+    let is_candidate =
+        |it: &&Revision| it.number >= first && it.status != RevisionStatus::Reverted && it.values.is_object();
+    for revision in history.iter().rev().filter(is_candidate) {
+        let goes_on = revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.goes_back);
+        let changes = if goes_on { Vec::new() } else { changes(&revision.objects()) };
+        if let Some(current) = with_changes(revision, &changes, live) {
+            return Ok(current);
+        }
+    }
+    let imported = convert(live, Some(&target.name)).ok().filter(|imported| imported.is_own);
+    let imported = imported.ok_or("its objects aren't a complete release of this chart")?;
+    let rendered = render(&yaml_document(&imported.values), target).map_err(|_| "they aren't valid")?;
+    let origin = imported
+        .notes
+        .iter()
+        .fold("the objects in the cluster".to_owned(), |text, note| format!("{}. {note}", text.trim_end_matches('.')));
+    let current = CurrentValues { values: imported.values, origin };
+    changes(&rendered.objects()).iter().find_map(difference).map_or(Ok(current), Err)
+}
+
+/// Returns the values of a revision, if the cluster differs from it only by `kubectl scale` and by missing objects.
+fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]) -> Option<CurrentValues> {
+    let (mut values, mut origin) = (revision.values.clone(), format!("revision {}", revision.number));
+    for object in changes.iter().filter(|object| object.change != Fate::Added) {
+        let is_scaled =
+            object.kind == "StatefulSet" && matches!(&object.fields[..], [it] if it.path == "spec.replicas");
+        let set = state(live).sets.into_iter().find(|set| is_scaled && set.name == object.name)?;
+        let settings = match set.role {
+            SetRole::Voters { .. } => &mut values,
+            SetRole::Readers => &mut values["readers"],
+            SetRole::Other => return None,
+        };
+        settings.as_object_mut()?.insert("replicas".to_owned(), set.replicas?.into());
+        origin = format!("{origin}, with the {} replicas that {} has now", set.replicas?, set.name);
+    }
+    Some(CurrentValues { values, origin })
+}
+
+/// Describes a change that would undo something.
+fn difference(object: &ObjectChange) -> Option<String> {
+    let reference = object.reference();
+    match object.change {
+        Fate::Added => Some(format!("they would add {reference}")),
+        Fate::Removed => Some(format!("they wouldn't render {reference}")),
+        Fate::Changed | Fate::Replaced => {
+            let field = object.fields.iter().find(|field| !is_upkeep(object, field))?;
+            Some(format!("they would change {} of {reference}", field.path))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::RevisionStatus::{Failed, Reverted, Succeeded, Unfinished};
+    use super::*;
+    use crate::observe::revision::examples;
+
+    fn objects(values: &Value) -> Vec<Manifest> {
+        render(&values.to_string(), &Target::default()).unwrap().objects()
+    }
+
+    fn chosen(runs: &[(RevisionStatus, &Value)], live: &[Manifest]) -> Result<CurrentValues, String> {
+        let mut history = examples(&runs.iter().map(|run| run.0).collect::<Vec<_>>());
+        for (revision, (_, values)) in history.iter_mut().zip(runs) {
+            revision.values = (*values).clone();
+            revision.objects = objects(values).into_iter().map(|it| it.object).collect();
+        }
+        choose(&history, live, &Target::default(), KubeVersion::DEFAULT)
+    }
+
+    #[test]
+    fn the_values_are_those_that_the_cluster_has_or_is_getting() {
+        let [old, new] = ["1Gi", "2Gi"].map(|size| json!({ "storage": { "size": size } }));
+        let scaled = json!({ "storage": { "size": "2Gi" }, "replicas": 5 });
+        for (status, live, values, origin) in [
+            (Succeeded, &new, &new, "revision 2"),
+            (Reverted, &old, &old, "revision 1"),
+            (Failed, &old, &old, "revision 1"),
+            (Failed, &new, &new, "revision 2"),
+            (Unfinished, &old, &new, "revision 2"),
+            (Succeeded, &old, &old, "the objects"),
+        ] {
+            let found = chosen(&[(Succeeded, &old), (status, &new)], &objects(live)).unwrap();
+            assert!(found.values == *values && found.origin.starts_with(origin), "{status:?} {live}: {found:?}");
+        }
+        assert_eq!(chosen(&[], &objects(&scaled)).unwrap().values, scaled);
+        let mut live = objects(&new);
+        live.iter_mut().find(|it| it.kind == "StatefulSet").unwrap().object["spec"]["replicas"] = 5.into();
+        assert_eq!(chosen(&[(Succeeded, &new)], &live).unwrap().values, scaled);
+    }
+
+    #[test]
+    fn derived_values_that_lose_something_are_refused() {
+        let secret =
+            json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "a" }, "stringData": { "a": "b" } });
+        let reason = chosen(&[], &objects(&json!({ "extraObjects": [secret] }))).unwrap_err();
+        assert_eq!(reason, "they wouldn't render Secret/a");
+    }
+}

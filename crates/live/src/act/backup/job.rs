@@ -1,0 +1,93 @@
+//! Runs the job of `backup.scheduled` now.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+use k8s_openapi::api::batch::v1::Job;
+use rqchart::Manifest;
+use serde_json::json;
+
+use crate::error::{Error, ErrorKind, Result};
+use crate::connect::kubernetes::items;
+use crate::connect::release::Release;
+use crate::observe::scheduled::{Jobs, new_job};
+
+/// The label of the Jobs that only test the store. Its value is the name of their CronJob.
+pub(super) const TEST_LABEL: &str = "rqchart/tests-store";
+
+/// How many lines of each container's log were shown.
+type ShownLines = Mutex<BTreeMap<String, usize>>;
+
+impl Release {
+    /// Runs the job of `backup.scheduled` now, and waits for its end. `show` gets each line of its log as it appears.
+    ///
+    /// # Errors
+    /// If the release has no such job or is paused, another one runs, or it fails.
+    pub async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
+        let cron_job = self.required_cron_job().await?;
+        self.check_not_stopped().await?;
+        let uid = &cron_job.object["metadata"]["uid"];
+        let is_own =
+            |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && !is_test(job);
+        if let Some(job) = self.api.list::<Job>("").await?.iter().filter(is_own).find(|job| ending(job).is_none()) {
+            let (name, delete) = (&job.name, self.commands().kubectl(&format!("delete job {}", job.name)));
+            return Err(Error::refused(format!(
+                "Job/{name} is making a copy. Two jobs would delete each other's files. If it hangs: {delete}"
+            )));
+        }
+        let mut job = new_job(&cron_job, "now");
+        // As with `kubectl create job --from`, the CronJob counts it as one of its own.
+        job["metadata"]["annotations"]["cronjob.kubernetes.io/instantiate"] = json!("manual");
+        job["metadata"]["ownerReferences"] = json!([{ "apiVersion": "batch/v1", "kind": "CronJob", "name": cron_job.name, "uid": uid, "controller": true }]);
+        let name = self.api.create::<Job>(&job).await?.name;
+        self.options.step(&format!("Waiting for Job/{name}"));
+        let (jobs, shown) = (self.jobs(), Mutex::default());
+        let has_succeeded = self.options.retry(|| async {
+            let job =
+                self.api.get::<Job>(&name).await?.ok_or_else(|| Error::refused(format!("Job/{name} was deleted")))?;
+            jobs.show_new_lines(&name, &shown, &show).await?;
+            match ending(&job) {
+                Some(ending) => Ok(ending),
+                None => Err(Error::failed(format!("Job/{name} goes on: {}", jobs.explain(&name).await?))),
+            }
+        });
+        if has_succeeded.await? { Ok(()) } else { Err(Error::failed(format!("Job/{name} has failed"))) }
+    }
+}
+
+impl Jobs<'_> {
+    /// Shows the complete lines that a Job's containers have printed since the last call.
+    async fn show_new_lines(&self, job: &str, shown: &ShownLines, show: impl Fn(&str)) -> Result<()> {
+        for pod in self.pods_of(job).await? {
+            let statuses = ["initContainerStatuses", "containerStatuses"].map(|key| &pod.object["status"][key]);
+            for status in statuses.into_iter().flat_map(items).filter(|status| status["state"]["waiting"].is_null()) {
+                let container = status["name"].as_str().unwrap_or_default();
+                let log = match self.api.log(&pod.name, container).await {
+                    Ok(log) => log,
+                    Err(error) if error.kind() == ErrorKind::Forbidden => return Err(error),
+                    Err(_) => continue, // a log can be gone with its node, and the Job's result counts
+                };
+                let has_ended = status["state"]["terminated"].is_object();
+                let lines = log.split_inclusive('\n').filter(|line| has_ended || line.ends_with('\n'));
+                let mut shown = shown.lock().expect("no holder panics");
+                let count = shown.entry(format!("{}/{container}/{}", pod.name, status["restartCount"])).or_default();
+                for line in lines.skip(*count) {
+                    show(line.trim_end());
+                    *count += 1;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns whether a Job has succeeded, if it has ended.
+pub(super) fn ending(job: &Manifest) -> Option<bool> {
+    let has =
+        |kind: &str| items(&job.object["status"]["conditions"]).any(|it| it["type"] == kind && it["status"] == "True");
+    (has("Complete") || has("Failed")).then(|| has("Complete"))
+}
+
+fn is_test(job: &Manifest) -> bool {
+    job.object["metadata"]["labels"][TEST_LABEL].is_string()
+}

@@ -1,0 +1,40 @@
+//! Annotates the claims that a deleted release leaves, so that a later install can check that it fits their data.
+
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
+use rqchart::plan::left_claims::{NOTE, notes};
+use serde_json::json;
+
+use crate::connect::cluster::Cluster;
+use crate::error::Result;
+use crate::connect::kubernetes::{of_kind, runs_rqlite};
+use crate::observe::observation::Observation;
+use crate::judge::outage::{self, Outage};
+
+impl Cluster {
+    /// Notes on the claims that stay what a new install must agree with. `objects` are those of the release.
+    pub(super) async fn write_notes(&self, objects: &[Manifest], kept: &[Manifest]) -> Result<()> {
+        let Some(set) = objects.iter().find(|object| runs_rqlite(object)) else { return Ok(()) };
+        let Some(release) = self.release_of(&set.name).await? else { return Ok(()) };
+        // Without a leader, the manifests may be the wrong ones for this data. A note would then keep the right ones out.
+        let fits_data = |seen: &Observation| seen.leader().is_some() || outage::explain(seen) == Outage::Stopped;
+        if !release.observe().await.is_ok_and(|current| fits_data(&current.seen)) {
+            return Ok(());
+        }
+        let claims = of_kind(kept, "PersistentVolumeClaim");
+        for (name, note) in notes(objects, &Timestamp::now().strftime("%FT%TZ").to_string()) {
+            if claims.iter().any(|claim| claim.name == name) {
+                let patch = json!({ "metadata": { "annotations": { NOTE: note } } });
+                match self.api.patch::<PersistentVolumeClaim>(&name, patch).await {
+                    Err(error) if error.is_missing_permission() => {
+                        self.options.step(&format!("The claims get no note for a later install: {error}"));
+                        break;
+                    }
+                    result => result?,
+                }
+            }
+        }
+        Ok(())
+    }
+}

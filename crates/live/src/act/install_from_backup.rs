@@ -1,0 +1,139 @@
+//! Starts a new release from a scheduled copy, which any release may have made.
+//!
+//! The copy is downloaded and checked before the install, so a wrong name or key leaves no empty cluster behind.
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+use kube::api::DeleteParams;
+use rqchart::Manifest;
+use rqchart_core::plan::quoted;
+
+use crate::act::restore::newest;
+use crate::act::restore::source::Checked;
+use crate::act::apply::{Change, Desired};
+use crate::connect::cluster::Cluster;
+use crate::observe::content::Content;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{named, of_kind, runs_rqlite};
+use crate::observe::revision::Revision;
+use crate::observe::scheduled::Jobs;
+
+/// The kinds of the release's objects that the pod with the download needs.
+const NEEDED: [&str; 3] = ["ServiceAccount", "ConfigMap", "Secret"];
+
+/// A checked copy for a release that isn't installed yet.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct FirstCopy {
+    /// Its name in the store.
+    pub name: String,
+    /// What it contains.
+    pub content: Content,
+    file: Checked,
+    job: NewJob,
+}
+
+/// The backup job of a release that isn't installed yet.
+#[derive(Debug)]
+struct NewJob {
+    release: String,
+    cron_job: Manifest,
+    /// The objects of the release that its pod needs.
+    needed: Vec<Manifest>,
+}
+
+impl Cluster {
+    /// Downloads a copy from the store that `backup.scheduled` of a new release names, and checks it. Leaves nothing in the cluster.
+    ///
+    /// `copy` is as in [`Source::Scheduled`](crate::Source::Scheduled). `None` means the newest copy with the release's own name and namespace.
+    ///
+    /// # Errors
+    /// If the release exists or has no scheduled backups, or if the copy is missing, damaged, or encrypted with another key.
+    pub async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
+        let cron_job = self.backup_job_of_new(desired, copy).await?.clone();
+        let is_needed = |it: &&Manifest| NEEDED.contains(&it.kind.as_str()) && it.namespace == cron_job.namespace;
+        let needed = desired.objects.iter().filter(is_needed).cloned().collect();
+        let job = NewJob { release: desired.release.clone(), cron_job, needed };
+        let jobs = self.jobs(&job);
+        let (name, file, content) =
+            self.with_objects(&job.needed, Box::pin(newest::fetch(&jobs, &job.cron_job, copy))).await?;
+        Ok(FirstCopy { name, content, file, job })
+    }
+
+    /// Applies the change that installs a release, and loads the copy. The release's job never deletes the copies that exist now.
+    ///
+    /// # Errors
+    /// As for [`apply`](Self::apply) and [`Release::restore`](crate::Release::restore). The release may be empty then, and the
+    /// error names the command that loads the copy.
+    pub async fn install_from_copy(&self, change: &Change, copy: FirstCopy) -> Result<Revision> {
+        let FirstCopy { name, content, file, job } = copy;
+        // First, because the job can run as soon as it is installed, also if this is interrupted.
+        self.with_objects(&job.needed, self.jobs(&job).protect_copies(&job.cron_job)).await?;
+        let restore = self.commands(&job.release).rqchart("restore", &format!("--from-copy {}", quoted(&name)));
+        let install = async {
+            let revision = self.apply(change).await?;
+            let release = self.release(Some(&job.release)).await?;
+            let restore = release.prepare_checked(name, file, content).await?;
+            release.lock().hold(release.replace_data(&restore)).await.map(|()| revision)
+        };
+        let advice = format!("The release may be empty. Once it runs, this loads the copy: {restore}");
+        Box::pin(install).await.map_err(|error| error.and(&advice))
+    }
+
+    fn jobs(&self, job: &NewJob) -> Jobs<'_> {
+        Jobs { api: &self.api, options: &self.options, commands: self.commands(&job.release) }
+    }
+
+    /// Creates the objects that don't exist, does some work, and deletes them again.
+    async fn with_objects<T>(&self, needed: &[Manifest], work: impl Future<Output = Result<T>>) -> Result<T> {
+        let mut created = Vec::new();
+        let create_and_work = async {
+            for object in needed {
+                let Some(objects) = self.api.like(object).await? else { continue };
+                if objects.get(&object.name).await?.is_none() {
+                    created.push((objects.create(&object.object).await?, objects));
+                }
+            }
+            work.await
+        };
+        let result = Box::pin(create_and_work).await;
+        for (object, objects) in created {
+            objects.delete_exactly(&object, DeleteParams::background()).await?;
+        }
+        result
+    }
+
+    /// Returns the CronJob of a release that can start from a copy.
+    async fn backup_job_of_new<'d>(&self, desired: &'d Desired, copy: Option<&str>) -> Result<&'d Manifest> {
+        let (release, commands) = (&desired.release, self.commands(&desired.release));
+        for set in desired.objects.iter().filter(|object| runs_rqlite(object)) {
+            let claim = format!("data-{}-0", set.name);
+            if self.api.get::<StatefulSet>(&set.name).await?.is_some() {
+                let restore = commands.rqchart("restore", &format!("--from-copy {}", quoted(copy.unwrap_or("latest"))));
+                return Err(Error::refused(format!("{release} exists already. This replaces its data: {restore}")));
+            } else if self.api.get::<PersistentVolumeClaim>(&claim).await?.is_some() {
+                return Err(Error::refused(format!(
+                    "the claim {claim} may have data, which the copy would replace. Install without a copy to use it, or delete the claims"
+                )));
+            } else if set.is_paused() {
+                return Err(Error::refused("a paused release can't load a copy: set paused to false"));
+            }
+        }
+        let volume =
+            |job: &'d Manifest| named(&job.pod_template().unwrap_or(&job.object)["spec"]["volumes"], "backups");
+        let jobs = of_kind(&desired.objects, "CronJob");
+        let job = jobs.into_iter().find(|job| !job.is_extra() && volume(job).is_object()).ok_or_else(|| {
+            Error::refused(
+                "the values don't say where the copies are: set backup.scheduled as in the release that made them",
+            )
+        })?;
+        if let Some(claim) = volume(job)["persistentVolumeClaim"]["claimName"].as_str()
+            && self.api.get::<PersistentVolumeClaim>(claim).await?.is_none()
+        {
+            return Err(Error::refused(format!(
+                "the claim {claim} doesn't exist, so it has no copies. Name the old one in backup.scheduled.volume.existingClaim"
+            )));
+        }
+        Ok(job)
+    }
+}

@@ -1,0 +1,159 @@
+//! Repairs a cluster that can't repair itself: one without a quorum, a node whose rows differ, or a pod on the wrong machine.
+
+mod blockers;
+mod lost;
+mod rebuild;
+mod relocate;
+mod start;
+mod survivor;
+
+use std::path::Path;
+use std::time::Duration;
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use serde_json::json;
+
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::observation::{Observation, RECOVERING};
+use crate::observe::gather::LiveObservation;
+use crate::judge::outage;
+use crate::connect::release::Release;
+use crate::observe::rows::Comparison;
+use crate::judge::recovery::{self, Action, Recovery};
+
+/// How long pods that are starting, or an election, are waited for before a decision.
+const SETTLING: Duration = Duration::from_secs(20);
+
+impl Release {
+    /// Proposes how a cluster without a quorum gets one again, or to start the pods that wait behind one that is down.
+    /// `survivor` chooses among pods whose logs are equally new.
+    ///
+    /// # Errors
+    /// If no pod waits and there is a leader, if the quorum can return by itself, or if a pod that doesn't answer may have newer rows.
+    pub async fn prepare_recovery(&self, survivor: Option<&str>) -> Result<Recovery> {
+        self.check_not_stopped().await?;
+        let decide = || async { recovery::propose(&self.observe_in_detail().await?.seen, survivor) };
+        // An interrupted recovery has restarted a pod, which can take long.
+        let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
+        let is_resumed = set.is_some_and(|set| set.object["metadata"]["annotations"][RECOVERING].is_string());
+        if is_resumed { self.options.retry(decide).await } else { self.options.retry_for(SETTLING, decide).await }
+    }
+
+    /// Proposes to replace the disk of a pod, so that it gets all rows from the others.
+    ///
+    /// # Errors
+    /// Unless a majority of the voters is without it and has equal rows. Also if the pod works and has those rows.
+    pub async fn prepare_rebuild(&self, pod: &str) -> Result<Recovery> {
+        self.check_not_stopped().await?;
+        let current = self.options.retry_for(SETTLING, || async {
+            let current = self.observe_in_detail().await?;
+            recovery::check_rebuild(&current.seen, pod).map(|()| current)
+        });
+        let current = current.await?;
+        recovery::rebuild(&current.seen, pod, &self.compare(&current).await?)
+    }
+
+    /// Proposes to give up Kubernetes nodes. The caller vouches that these machines are off, and won't return.
+    ///
+    /// # Errors
+    /// If one of them is Ready or its pods still answer, or if a disk would be given up without bringing a quorum.
+    pub async fn prepare_node_loss(&self, nodes: &[String]) -> Result<Recovery> {
+        Ok(self.plan_loss(nodes).await?.1)
+    }
+
+    /// Proposes to move a pod off a Kubernetes node that works. A disk that can't go along is replaced.
+    ///
+    /// # Errors
+    /// If no other node can run it, or the cluster can't spare it or its disk.
+    pub async fn prepare_move(&self, pod: &str) -> Result<Recovery> {
+        self.check_not_stopped().await?;
+        let (current, plan) = self.plan_move(pod).await?;
+        let rows = if plan.keeps_disk { None } else { Some(self.compare(&current).await?) };
+        recovery::propose_move(&current.seen, plan, rows.as_ref())
+    }
+
+    /// Makes a repair, waits until the pods are members, and compares their rows. Pods that stay down for another reason, such
+    /// as a dead node, are listed as not compared.
+    ///
+    /// A rebuild first saves the pod's data in a new file, if it answers. Without a leader, the newest database is saved there.
+    ///
+    /// If this is interrupted, no data is lost, and a second run finishes the work.
+    ///
+    /// # Errors
+    /// If another run is changing the release, the cluster has changed since the proposal, or a step fails.
+    pub async fn recover(&self, recovery: &Recovery, save_as: &Path) -> Result<Comparison> {
+        let work = async {
+            self.remove_blockers().await?;
+            let repaired = Box::pin(self.repair(&recovery.action, save_as)).await;
+            let removed = self.remove_blockers().await;
+            repaired.and_then(|rows| removed.map(|()| rows))
+        };
+        self.lock().hold(work).await
+    }
+
+    async fn repair(&self, action: &Action, save_as: &Path) -> Result<Comparison> {
+        match action {
+            Action::Survive { survivor, leader } => {
+                self.save_before_repair(save_as).await?;
+                // Kubernetes may have begun to start another pod since the proposal. That one must answer first.
+                match self.prepare_recovery(Some(survivor)).await?.action {
+                    now if now == *action => self.survive(survivor, leader).await?,
+                    Action::Finish => {} // an interrupted run had just restarted the survivor
+                    _ => return Err(changed()),
+                }
+            }
+            Action::Rebuild(pod) => self.rebuild(pod, save_as).await?,
+            Action::Start(_) => self.save_before_repair(save_as).await?,
+            Action::GiveUp(loss) => self.give_up(loss, save_as).await?,
+            Action::Move(plan) => self.relocate(plan).await?,
+            Action::Finish => {}
+        }
+        self.restart_outsiders().await?;
+        self.options.step("Waiting for all pods");
+        let current = self.wait_for(|seen| recovery::check_done(seen, action)).await?;
+        current.leader().map_err(|error| error.after("this step is done, but it wasn't enough"))?;
+        self.note_repair(None).await?;
+        match self.compare(&current).await {
+            // The repair needs no user who may take backups.
+            Err(error) if error.kind() == ErrorKind::Forbidden => Ok(Comparison::impossible(&current.seen, &error)),
+            result => result,
+        }
+    }
+
+    /// Waits until a check passes, and meanwhile starts the pods that wait for their turn.
+    async fn wait_for(&self, check: impl Fn(&Observation) -> Result<()>) -> Result<LiveObservation> {
+        let attempt = || async {
+            let current = self.observe_in_detail().await?;
+            match self.start_waiting_pods(&current).await {
+                // The pod that they wait for may still come up.
+                Err(error) if current.seen.sets[0].recovering.is_some() => Err(Error::failed(error.to_string())),
+                started => started.and_then(|()| check(&current.seen)).map(|()| current),
+            }
+        };
+        self.options.retry(attempt).await
+    }
+
+    /// Saves the newest database if there is no leader. A failure doesn't stop the repair, which leaves that disk in place.
+    async fn save_before_repair(&self, file: &Path) -> Result<()> {
+        let current = self.observe().await?;
+        let Some((pod, state)) = outage::newest(&current.seen).filter(|_| current.seen.leader().is_none()) else {
+            return Ok(());
+        };
+        self.options.step(&format!("Saving the data of {} in {}", pod.name, file.display()));
+        match self.save_follower(&current, pod, state, file).await {
+            Ok(copy) => copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}"))),
+            Err(error) => self.options.step(&format!("warning: no copy was saved: {error}")),
+        }
+        Ok(())
+    }
+
+    /// Notes on the StatefulSet which pod is being repaired, for `status` and for a second run.
+    async fn note_repair(&self, pod: Option<&str>) -> Result<()> {
+        let patch = json!({ "metadata": { "annotations": { RECOVERING: pod } } });
+        self.api.patch::<StatefulSet>(&self.voters().name, patch).await
+    }
+}
+
+fn changed() -> Error {
+    Error::refused("the cluster has changed meanwhile: start again")
+}

@@ -1,0 +1,70 @@
+//! Keeps the scheduler from putting a pod on a machine, without changing that machine or the StatefulSet.
+//!
+//! The scheduler also obeys the anti-affinity of the pods that are on a machine already. A blocker is such a pod, which only sleeps.
+
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::DeleteParams;
+use rqchart::Manifest;
+use serde_json::{Value, json};
+
+use crate::error::Result;
+use crate::judge::recovery::Blocker;
+use crate::connect::kubernetes::{named, owner_reference};
+use crate::observe::gather::LiveObservation;
+use crate::connect::release::Release;
+use crate::observe::scheduler::{HOSTNAME, REQUIRED, ZONE};
+use crate::act::templates::POD_NAME;
+
+/// Its value is the voters' StatefulSet.
+const LABEL: &str = "rqchart/blocker-for";
+/// A blocker that an interrupted run has left ends after this time.
+const SECONDS: u32 = 600;
+
+impl Release {
+    pub(super) async fn add_blockers(&self, current: &LiveObservation, blockers: &[Blocker]) -> Result<()> {
+        for blocker in blockers {
+            let set = current.set_of(current.seen.pod(&blocker.pod).expect("it was planned from this look"));
+            let mut pod = blocker_pod(blocker, set, &self.voters().container);
+            pod["metadata"]["labels"][LABEL] = json!(self.voters().name);
+            let purpose = format!("cannot create the pod that keeps {} off {}", blocker.pod, blocker.node);
+            self.api.create::<Pod>(&pod).await.map_err(|error| error.after(&purpose))?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn remove_blockers(&self) -> Result<()> {
+        let pods = self.api.all::<Pod>();
+        for pod in pods.list(&format!("{LABEL}={}", self.voters().name)).await? {
+            pods.delete(&pod.name, DeleteParams::background().grace_period(0)).await?;
+        }
+        Ok(())
+    }
+}
+
+/// It has the image and the security settings of the database, so that the same policies admit it.
+fn blocker_pod(blocker: &Blocker, set: &Manifest, container: &str) -> Value {
+    let template = &set.object["spec"]["template"]["spec"];
+    let rqlite = named(&template["containers"], container);
+    let key = if blocker.covers_zone { ZONE } else { HOSTNAME };
+    let term = json!({ "topologyKey": key, "labelSelector": { "matchLabels": { POD_NAME: blocker.pod } } });
+    let size = json!({ "cpu": "10m", "memory": "32Mi" });
+    let mut spec = json!({
+        "nodeName": blocker.node,
+        "affinity": { "podAntiAffinity": { REQUIRED: [term] } },
+        "restartPolicy": "Never",
+        "activeDeadlineSeconds": SECONDS,
+        "automountServiceAccountToken": false,
+        "containers": [{
+            "name": "sleep",
+            "image": rqlite["image"],
+            "command": ["sleep", SECONDS.to_string()],
+            "securityContext": rqlite["securityContext"],
+            "resources": { "requests": size, "limits": size },
+        }],
+    });
+    for field in ["securityContext", "serviceAccountName", "imagePullSecrets", "tolerations"] {
+        spec[field] = template[field].clone();
+    }
+    let metadata = json!({ "generateName": format!("{}-blocker-", blocker.pod), "ownerReferences": [owner_reference(set, false)] });
+    json!({ "metadata": metadata, "spec": spec })
+}

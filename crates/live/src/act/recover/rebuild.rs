@@ -1,0 +1,41 @@
+//! Replaces the disk of one pod.
+
+use std::path::Path;
+
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+
+use crate::judge::recovery;
+use crate::error::{ErrorKind, Result};
+use crate::observe::observation::SeenPod;
+use crate::connect::release::Release;
+
+impl Release {
+    pub(super) async fn rebuild(&self, name: &str, save_as: &Path) -> Result<()> {
+        if self.observe().await?.seen.pod(name).is_some_and(SeenPod::has_data) {
+            self.options.step(&format!("Saving the data of {name} in {}", save_as.display()));
+            self.save_pod(name, save_as).await?;
+        }
+        let seen = self.observe_in_detail().await?.seen;
+        recovery::check_rebuild(&seen, name)?;
+        let old = seen.pod(name).expect("it was checked");
+        self.options.step(&format!("Deleting {name} and its disk"));
+        // The claim stays until its pod is gone.
+        if let Some(claim) = &old.claim {
+            self.api.delete::<PersistentVolumeClaim>(&claim.name).await?;
+        }
+        self.note_repair(Some(name)).await?;
+        self.replace_pod(name).await
+    }
+
+    async fn save_pod(&self, name: &str, file: &Path) -> Result<()> {
+        let saved = self.options.retry_for(super::SETTLING, || async {
+            let current = self.observe().await?;
+            let node = current.node(name)?;
+            self.save(node, &node.state().await?, false, file).await
+        });
+        saved.await.map(drop).map_err(|error| match error.kind() {
+            ErrorKind::Forbidden => error,
+            _ => error.and(&format!("To go on without a copy, delete the claim and the pod of {name} yourself")),
+        })
+    }
+}

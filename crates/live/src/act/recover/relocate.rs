@@ -1,0 +1,68 @@
+//! Moves a pod off a machine that works.
+
+use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+
+use super::{SETTLING, changed};
+use crate::judge::recovery::{self, Move};
+use crate::error::{Error, Result};
+use crate::observe::observation::Observation;
+use crate::observe::gather::LiveObservation;
+use crate::connect::release::Release;
+
+impl Release {
+    pub(super) async fn plan_move(&self, pod: &str) -> Result<(LiveObservation, Move)> {
+        let plan = || async {
+            let current = self.observe_in_detail().await?.with_places()?;
+            recovery::plan_move(&current.seen, pod).map(|plan| (current, plan))
+        };
+        self.options.retry_for(SETTLING, plan).await
+    }
+
+    pub(super) async fn relocate(&self, plan: &Move) -> Result<()> {
+        let name = &plan.pod;
+        self.hand_over(name).await?;
+        let (current, now) = self.plan_move(name).await?;
+        if now != *plan {
+            return Err(changed());
+        }
+        self.add_blockers(&current, &plan.blockers).await?;
+        self.options.step(&format!("Deleting {name}{}", if plan.keeps_disk { "" } else { " and its disk" }));
+        if let Some(claim) = current.seen.pod(name).and_then(|pod| pod.claim.as_ref()).filter(|_| !plan.keeps_disk) {
+            self.api.delete::<PersistentVolumeClaim>(&claim.name).await?;
+        }
+        self.replace_pod(name).await?;
+        let has_joined = |seen: &Observation| {
+            seen.first_absent_among(|pod| pod.name == *name).map_or(Ok(()), |it| Err(Error::failed(it)))
+        };
+        let current = self.wait_for(has_joined).await?;
+        let node = current.seen.pod(name).and_then(|pod| pod.node.clone()).unwrap_or_default();
+        if plan.from.as_ref() == Some(&node) {
+            return Err(Error::failed(format!("{name} runs on {node} again: cordon that node, and try again")));
+        }
+        self.options.step(&format!("{name} runs on {node}"));
+        Ok(())
+    }
+
+    async fn hand_over(&self, pod: &str) -> Result<()> {
+        let current = self.observe().await?;
+        let (leader, state) = current.leader()?;
+        if leader.pod == pod && state.voters().count() > 1 {
+            self.options.step(&format!("Handing over the leadership of {pod}"));
+            // The pods' own users lack the permission for this.
+            if let Err(error) = leader.step_down().await {
+                self.options.step(&format!("  rqlited does that when it stops, because: {error}"));
+            }
+            // The others hear of the new leader a moment later.
+            let followers = |current: &LiveObservation| current.seen.in_contact().count();
+            let check = || async {
+                if followers(&self.observe().await?) < followers(&current) {
+                    Err(Error::failed("the pods are electing a leader"))
+                } else {
+                    Ok(())
+                }
+            };
+            self.options.retry_for(SETTLING, check).await?;
+        }
+        Ok(())
+    }
+}

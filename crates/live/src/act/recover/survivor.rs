@@ -1,0 +1,75 @@
+//! Makes one pod the only member, with the data of the survivor.
+//!
+//! Containers are restarted and no pod is deleted, so this also works with `storage.ephemeral`.
+
+use std::time::Duration;
+
+use crate::error::{Error, Result};
+use crate::observe::observation::{Observation, SeenPod};
+use crate::connect::release::Release;
+
+const SCRIPT: &str = include_str!("survivor.sh");
+const SHORT: Duration = Duration::from_secs(30);
+/// In this time, the start script of an empty pod asks all others.
+const SURVEY: Duration = Duration::from_secs(3);
+
+impl Release {
+    pub(super) async fn survive(&self, survivor: &str, leader: &str) -> Result<()> {
+        self.note_repair(Some(leader)).await?;
+        if survivor != leader {
+            self.options.step(&format!("Copying the data of {survivor} to {leader}"));
+            self.copy_data(survivor, leader).await?;
+        }
+        self.options.step(&format!("Restarting {leader} as the only member"));
+        let task = if survivor == leader { "lead" } else { "lead-with-copy" };
+        self.api.run(self.container_of(leader), SCRIPT, &[task], SHORT).await?;
+        self.options
+            .retry(|| async {
+                let seen = self.observe().await?.seen;
+                let trouble = || {
+                    Error::failed(format!(
+                        "{leader} doesn't lead: {}",
+                        seen.pod(leader).map_or("missing", |pod| pod.trouble())
+                    ))
+                };
+                seen.leader().map(drop).ok_or_else(trouble)
+            })
+            .await
+    }
+
+    /// Restarts the pods with data that aren't members, so that they join. Their liveness probe would do that a minute later.
+    pub(super) async fn restart_outsiders(&self) -> Result<()> {
+        if outsiders(&self.observe().await?.seen).is_empty() {
+            return Ok(());
+        }
+        // An empty pod would vote for an outsider, so it waits until that has joined. It must have seen it to know that.
+        let have_started = || async {
+            let seen = self.observe().await?.seen;
+            let is_starting = |pod: &SeenPod| pod.may_vote && pod.node.is_some() && pod.state.is_none();
+            seen.first_absent_among(is_starting).map_or(Ok(()), |reason| Err(Error::failed(reason)))
+        };
+        _ = self.options.retry_for(super::SETTLING, have_started).await; // such a pod may be down for good
+        tokio::time::sleep(SURVEY).await;
+        for pod in outsiders(&self.observe().await?.seen) {
+            self.options.step(&format!("Restarting {}, so that it joins", pod.name));
+            // It may be restarting by itself.
+            _ = self.api.run(self.container_of(&pod.name), SCRIPT, &["restart"], SHORT).await;
+        }
+        Ok(())
+    }
+
+    async fn copy_data(&self, from: &str, to: &str) -> Result<()> {
+        let (from, to) = (self.container_of(from), self.container_of(to));
+        let measured = self.api.run(from, SCRIPT, &["measure"], self.options.timeout).await?;
+        let arguments: Vec<_> = ["receive"].into_iter().chain(measured.split_whitespace()).collect();
+        let (mut writer, mut reader) = tokio::io::duplex(1 << 20);
+        let mut nothing = tokio::io::sink();
+        let send = self.api.pipe(from, SCRIPT, &["send"], None, &mut writer);
+        tokio::try_join!(send, self.api.pipe(to, SCRIPT, &arguments, Some(&mut reader), &mut nothing)).map(drop)
+    }
+}
+
+fn outsiders(seen: &Observation) -> Vec<&SeenPod> {
+    let is_outside = |pod: &&SeenPod| seen.leader().is_some_and(|(_, leader)| leader.member(&pod.name).is_none());
+    seen.pods.iter().filter(|pod| pod.has_data()).filter(is_outside).collect()
+}

@@ -1,0 +1,210 @@
+//! Replaces the data of a running cluster by a copy.
+
+mod damaged;
+pub(super) mod newest;
+mod single;
+pub(super) mod source;
+
+use std::path::Path;
+use std::time::Duration;
+
+use crate::observe::content::Content;
+use crate::error::{Error, Result};
+use crate::observe::observation::Observation;
+use crate::observe::gather::{Depth, LiveObservation};
+use crate::connect::release::Release;
+use source::Checked;
+
+pub use source::Source;
+
+/// A copy that passes through the Raft log is in each node's memory several times, and must arrive within the time limit
+/// for a write. Larger ones are loaded into one node.
+const MAX_THROUGH_LOG: u64 = 16 << 20;
+/// It may be this part of the smallest memory limit at most.
+const MEMORY_FACTOR: u64 = 32;
+/// A node has the copy as its database and as a snapshot, and for a while as a temporary file.
+const DISK_FACTOR: u64 = 3;
+/// How long a load is tried again. That is enough for an election, or for another snapshot to end.
+const LOAD_RETRIES: Duration = Duration::from_secs(30);
+
+/// A checked copy, and what restoring it does. Nothing has changed yet.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Restore {
+    /// What messages call the copy.
+    pub name: String,
+    /// What it contains.
+    pub content: Content,
+    /// The size of the database that it replaces.
+    pub replaced_bytes: u64,
+    /// Whether the cluster is scaled to one pod meanwhile, because the copy is too large for the Raft log.
+    pub scales_in: bool,
+    /// Whether the only pod starts without data first, because rqlited can't open what it has.
+    pub starts_empty: bool,
+    file: Checked,
+}
+
+impl Release {
+    /// Checks a copy, and whether the cluster can take it. Changes nothing.
+    ///
+    /// # Errors
+    /// If the copy is empty, cut off, damaged or no SQLite file, if the cluster has no leader or too little disk space, or if
+    /// its users lack a permission.
+    pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
+        self.check_not_stopped().await?;
+        let (name, file, content) = self.check_source(source).await?;
+        self.prepare_checked(name, file, content).await
+    }
+
+    pub(super) async fn prepare_checked(&self, name: String, file: Checked, content: Content) -> Result<Restore> {
+        let current = self.observe_before_restore().await?;
+        if current.seen.only_pod_if_damaged().is_some() {
+            return Ok(Restore { name, content, replaced_bytes: 0, scales_in: false, starts_empty: true, file });
+        }
+        let (leader, state) = current.leader()?;
+        let scales_in = needs_scale_in(&current.seen, content.bytes);
+        for permission in ["backup", "load"].into_iter().chain(scales_in.then_some("remove")) {
+            leader.access.login(permission)?;
+        }
+        check_disks(&current.seen, content.bytes)?;
+        Ok(Restore { name, content, replaced_bytes: state.database_bytes, scales_in, starts_empty: false, file })
+    }
+
+    async fn observe_before_restore(&self) -> Result<LiveObservation> {
+        // An interrupted restore can leave the cluster in an election.
+        let attempt = || async {
+            let current = self.observe_at(Depth::AllDisks).await?.reached()?;
+            if current.seen.only_pod_if_damaged().is_none() {
+                current.leader()?;
+            }
+            Ok(current)
+        };
+        self.options.retry_for(Duration::from_secs(15), attempt).await
+    }
+
+    /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the copy. Returns what was saved.
+    /// That has 0 bytes, and there is no file, if a pod that [starts empty](Restore::starts_empty) had no usable database.
+    ///
+    /// If this is interrupted, the cluster has either its old data or the copy, and a second run finishes the work.
+    ///
+    /// # Errors
+    /// If another run is changing the release, a step fails, or a node ends up with other rows than the copy, as it does if clients write.
+    pub async fn restore(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
+        let work = async {
+            self.options.step(&format!("Saving the present data in {}", save_as.display()));
+            let saved = if restore.starts_empty {
+                self.start_empty(restore, save_as).await?
+            } else {
+                self.back_up(save_as).await?
+            };
+            let replaced = self.replace_data(restore).await;
+            replaced.map_err(|error| {
+                if saved.bytes == 0 {
+                    error
+                } else {
+                    error.and(&format!("The earlier data is in {}", save_as.display()))
+                }
+            })?;
+            Ok(saved)
+        };
+        self.lock().hold(work).await
+    }
+
+    pub(crate) async fn replace_data(&self, restore: &Restore) -> Result<()> {
+        // A node whose load has failed half way may have the copy without a snapshot of it. Pods that joined it would get the old rows.
+        let unfinished =
+            |error: Error| error.and("Run this again, and don't scale the cluster out before it has succeeded");
+        let may_have_loaded =
+            self.options.retry_for(LOAD_RETRIES, || self.observe()).await?.seen.sets[0].replicas_before_restore.is_some();
+        if restore.scales_in
+            && let Err(error) = self.leave_one_member().await
+        {
+            return if may_have_loaded { Err(unfinished(error)) } else { self.scale_back().await.and(Err(error)) };
+        }
+        self.options.retry_for(LOAD_RETRIES, || self.load(restore)).await.map_err(unfinished)?;
+        self.scale_back().await?;
+        self.options.step("Waiting for all pods");
+        self.check_nodes(&self.wait_for_all_pods().await?, restore).await
+    }
+
+    async fn load(&self, restore: &Restore) -> Result<()> {
+        let current = self.observe().await?;
+        let (leader, state) = current.leader()?;
+        self.options.step(&format!("Loading {} into {}", restore.name, leader.pod));
+        let is_alone = state.members.len() == 1 && current.seen.pods.len() == 1;
+        if !is_alone && needs_scale_in(&current.seen, restore.content.bytes) {
+            return Err(Error::refused(
+                "somebody has scaled the cluster out meanwhile: pause Argo CD or Flux, and try again",
+            ));
+        }
+        let path = if is_alone { "/boot" } else { "/db/load?redirect" };
+        leader.connect().await?.load(path, restore.file.path(), &self.options).await
+    }
+
+    async fn check_nodes(&self, current: &LiveObservation, restore: &Restore) -> Result<()> {
+        let index = current.leader()?.1.database_index;
+        let mut wrong = Vec::new();
+        for (pod, _) in current.seen.in_contact() {
+            self.options.step(&format!("Comparing {} with the copy", pod.name));
+            let node = current.node(&pod.name)?;
+            let content = self.options.retry(|| async {
+                let state = node.state().await?;
+                if state.database_index.max(state.snapshot_index) < index {
+                    return Err(Error::failed(format!("{} hasn't caught up", pod.name)));
+                }
+                self.content_of(node, &state).await
+            });
+            let tables = content.await?.differences(&restore.content);
+            wrong.extend((!tables.is_empty()).then(|| format!("{} in {tables:?}", pod.name)));
+        }
+        if wrong.is_empty() {
+            return Ok(());
+        }
+        let rows = current.seen.commands.rqchart("status", "--rows");
+        let message = format!("the copy was loaded, but these pods differ from it: {}", wrong.join("; "));
+        Err(Error::failed(message)
+            .and(&format!("If clients are writing, that is expected. This compares the pods with each other: {rows}")))
+    }
+}
+
+fn needs_scale_in(seen: &Observation, bytes: u64) -> bool {
+    let memory = seen.pods.iter().filter_map(|pod| pod.memory_limit).min().unwrap_or(u64::MAX);
+    let has_others = seen.pods.len() > 1 || seen.leader().is_some_and(|(_, leader)| leader.members.len() > 1);
+    has_others && bytes > MAX_THROUGH_LOG.min(memory / MEMORY_FACTOR)
+}
+
+fn check_disks(seen: &Observation, bytes: u64) -> Result<()> {
+    let needed = bytes.saturating_mul(DISK_FACTOR);
+    let small =
+        seen.pods.iter().filter_map(|pod| Some((&pod.name, pod.disk?.free_bytes))).find(|(_, free)| *free < needed);
+    small.map_or(Ok(()), |(pod, free)| {
+        let (free, needed) = (free / 1_000_000, needed.div_ceil(1_000_000));
+        Err(Error::refused(format!(
+            "{pod} has {free} MB of free disk space, but this copy needs {needed} MB: enlarge the volumes"
+        )))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::observe::observation::Disk;
+    use crate::observe::observation::examples::healthy;
+
+    #[test]
+    fn only_small_copies_pass_through_the_log() {
+        assert!(!needs_scale_in(&healthy(3, 0), 16 << 20) && needs_scale_in(&healthy(3, 0), 17 << 20));
+        assert!(needs_scale_in(&healthy(3, 1).with(&[3], |pod| pod.memory_limit = Some(128 << 20)), 5 << 20));
+        assert!(!needs_scale_in(&healthy(1, 0), 1 << 30) && needs_scale_in(&healthy(1, 1), 1 << 30));
+        // The other pod was removed by an interrupted restore, and would join during the upload.
+        assert!(needs_scale_in(&healthy(2, 0).with_state(&[0], |state| state.members.truncate(1)), 1 << 30));
+    }
+
+    #[test]
+    fn a_copy_must_fit_on_each_disk() {
+        let seen =
+            healthy(3, 0).with(&[2], |pod| pod.disk = Some(Disk { total_bytes: 1 << 30, free_bytes: 300_000_000 }));
+        assert!(check_disks(&seen, 100_000_000).is_ok());
+        assert!(check_disks(&seen, 100_000_001).unwrap_err().to_string().starts_with("a-2 has 300 MB"));
+    }
+}

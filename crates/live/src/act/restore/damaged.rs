@@ -1,0 +1,41 @@
+//! Lets the only pod of a release start empty if rqlited can't open its data, so that a copy can be loaded.
+
+use std::path::Path;
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use serde_json::json;
+
+use super::{Restore, check_disks};
+use crate::observe::content::Content;
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
+use crate::connect::release::Release;
+
+impl Release {
+    /// Returns what was saved. There is no file if the volume has no usable database.
+    pub(super) async fn start_empty(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
+        let mut current = self.observe_before_restore().await?;
+        if current.seen.only_pod_if_damaged().is_none() {
+            return Err(Error::refused("the cluster has changed meanwhile: start again"));
+        }
+        let (pod, part) = (&current.pods[0], crate::act::backup::new_part(save_as)?);
+        let volume = self.open_volume(pod).await?;
+        current.seen.pods[0].disk = self.disk(volume.container(), self.options.timeout).await?;
+        check_disks(&current.seen, restore.content.bytes)?;
+        let saved = match crate::act::backup::save_volume(&volume, part, save_as).await {
+            Err(error) if error.kind() == ErrorKind::Refused => {
+                self.options.step(&format!("  nothing was saved: {error}"));
+                Content::default()
+            }
+            saved => saved?.content,
+        };
+        // Without this, `status` would call the empty database healthy after an interruption.
+        let unfinished = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: "1" } } });
+        self.api.patch::<StatefulSet>(&self.voters().name, unfinished).await?;
+        let folder = volume.set_data_aside().await?;
+        self.options
+            .step(&format!("Restarting {} without data. Its old files are in {folder}: delete them later", pod.name));
+        self.replace_pod(&pod.name).await?;
+        self.wait_for_all_pods().await.map(|_| saved)
+    }
+}

@@ -1,0 +1,106 @@
+//! Downloads a scheduled backup and checks it. If the newest one of a release is damaged, takes the one before.
+
+use rqchart::Manifest;
+
+use super::source::{Checked, check, temporary};
+use crate::observe::content::Content;
+use crate::error::{Error, Result};
+use crate::observe::scheduled::{Jobs, ScheduledCopy, Store};
+
+/// rclone encrypts blocks of 64 KiB. This is the size of a file with one block.
+const ONE_BLOCK: u64 = 32 + 16 + (64 << 10);
+
+/// The name of a backup, its file and its content.
+type Fetched = (String, Checked, Content);
+
+/// Why a backup can't be used.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Fault {
+    Damaged,
+    /// rclone can't tell these apart in the first block.
+    DamagedOrOtherKey,
+    /// The backup may be good, as when the store or the local disk fails. An older one would lose data.
+    Other,
+}
+
+/// `wanted` is the name of a backup or of a release. `None` is the CronJob's own release.
+pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&str>) -> Result<Fetched> {
+    jobs.with_store(cron_job, |store| async move {
+        let mut copies = store.list().await?.candidates(wanted)?;
+        let mut first_error = None;
+        while let Some(copy) = copies.pop() {
+            let (fault, error) = match fetch_one(jobs, &store, &copy).await {
+                Ok(fetched) => return Ok(fetched),
+                Err((Fault::Other, error)) => return Err(error),
+                Err(failure) => failure,
+            };
+            // Only a backup that opens with this key shows that the key isn't simply wrong.
+            copies.retain(|older| fault == Fault::Damaged || older.is_encrypted());
+            if let Some(older) = copies.last() {
+                let reason = error.to_string();
+                let reason = reason.lines().last().unwrap_or_default();
+                jobs.options.step(&format!("warning: {reason}. Trying the older backup {}", older.name));
+            }
+            first_error.get_or_insert(error);
+        }
+        Err(first_error.expect("there is a candidate"))
+    })
+    .await
+}
+
+async fn fetch_one(jobs: &Jobs<'_>, store: &Store<'_>, copy: &ScheduledCopy) -> Result<Fetched, (Fault, Error)> {
+    let name = &copy.name;
+    let path = temporary().map_err(|error| (Fault::Other, error))?.into_temp_path();
+    if let Err(error) = store.download(name, &path).await {
+        let has_begun = path.metadata().is_ok_and(|file| file.len() > 0);
+        let (fault, advice) = download_fault(copy, &error.to_string(), has_begun);
+        return Err((fault, advice.into_iter().fold(error, |error, advice| error.and(&format!("{name} {advice}")))));
+    }
+    let checked = check(Checked::Temporary(path), name, jobs.options).await;
+    checked.map(|(file, content)| (name.clone(), file, content)).map_err(|it| (check_fault(name, &it.to_string()), it))
+}
+
+/// Also returns the end of a sentence that begins with the backup's name.
+fn download_fault(copy: &ScheduledCopy, message: &str, has_begun: bool) -> (Fault, Option<&'static str>) {
+    let has = |texts: &[&str]| copy.is_encrypted() && texts.iter().any(|text| message.contains(text));
+    let is_refused = has(&["failed to authenticate decrypted block"]);
+    if is_refused && has_begun || has(&["too short to be encrypted", "truncated block header", "bad magic"]) {
+        (Fault::Damaged, Some("is cut off or damaged"))
+    } else if is_refused {
+        let advice =
+            "is encrypted. It is cut off, or backup.scheduled.encryption doesn't name the key that it was made with";
+        (if copy.bytes < ONE_BLOCK { Fault::DamagedOrOtherKey } else { Fault::Other }, Some(advice))
+    } else {
+        (Fault::Other, None)
+    }
+}
+
+/// The messages about a file's content say what it "is". The others say what "can't" be done with it.
+fn check_fault(name: &str, message: &str) -> Fault {
+    let is_local = ["disk I/O error", "disk is full", "out of memory"].iter().any(|text| message.contains(text));
+    if message.starts_with(&format!("{name} is ")) && !is_local { Fault::Damaged } else { Fault::Other }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backup_is_skipped_only_if_its_own_bytes_are_wrong() {
+        let refused = "failed to authenticate decrypted block - bad password?";
+        for (bytes, message, has_begun, expected) in [
+            (100_000, refused, true, Fault::Damaged),
+            (100_000, refused, false, Fault::Other),
+            (900, refused, false, Fault::DamagedOrOtherKey),
+            (10, "file is too short to be encrypted", false, Fault::Damaged),
+            (100_000, "unexpected EOF", true, Fault::Other),
+            (900, "401 Unauthorized", false, Fault::Other),
+        ] {
+            let copy = ScheduledCopy { name: "a.gz.bin".to_owned(), bytes };
+            assert_eq!(download_fault(&copy, message, has_begun).0, expected, "{bytes}: {message}");
+        }
+        assert_eq!(check_fault("a", "a is cut off: its gzip data ends too early"), Fault::Damaged);
+        assert_eq!(check_fault("a", "a can't be decompressed: No space left on device"), Fault::Other);
+        assert_eq!(check_fault("a", "a is damaged: disk I/O error"), Fault::Other);
+    }
+}

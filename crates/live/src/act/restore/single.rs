@@ -1,0 +1,97 @@
+//! Makes the first pod the only member for a while. rqlited takes a copy of any size only then.
+//!
+//! The other pods must not run meanwhile: one that joined during the upload would never get the copy.
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use serde_json::json;
+
+use crate::error::{Error, Result};
+use crate::observe::observation::{Observation, REPLICAS_BEFORE_RESTORE, replicas_before_restore};
+use crate::connect::release::Release;
+
+impl Release {
+    /// Removes all other members, and scales their pods away. The StatefulSets remember their sizes.
+    pub(super) async fn leave_one_member(&self) -> Result<()> {
+        let first = &format!("{}-0", self.voters().name);
+        self.options.step(&format!("Making {first} the only member"));
+        // This shows a missing right before any member is removed.
+        self.api.patch::<StatefulSet>(&self.voters().name, json!({})).await?;
+        let current = self.options.retry(|| async {
+            loop {
+                let current = self.observe().await?;
+                let (leader, _) = current.leader()?;
+                let Some(member) = next_removal(&current.seen, first)? else { return Ok(current) };
+                leader.remove(&member).await?;
+            }
+        });
+        // A removed pod restarts by itself after half a minute, and joins again. So until here, an interruption does no harm.
+        for (index, set) in current.await?.seen.sets.iter().enumerate() {
+            let before = set.replicas_before_restore.unwrap_or(set.replicas).to_string();
+            let (annotations, replicas) = (json!({ REPLICAS_BEFORE_RESTORE: before }), u32::from(index == 0));
+            let patch = json!({ "metadata": { "annotations": annotations }, "spec": { "replicas": replicas } });
+            self.api.patch::<StatefulSet>(&set.name, patch).await?;
+        }
+        self.options
+            .retry(|| async {
+                let current = self.observe().await?;
+                if current.seen.pods.iter().any(|pod| pod.is_wanted && pod.name != *first) {
+                    return Err(Error::refused(
+                        "somebody has scaled the cluster out again: pause Argo CD or Flux, and try again",
+                    ));
+                }
+                let (leader, state) = current.leader()?;
+                if let Some(member) = state.members.iter().find(|member| member.id != *first) {
+                    leader.remove(&member.id).await?;
+                    return Err(Error::failed(format!("{} has joined again", member.id)));
+                }
+                current.seen
+                    .pods
+                    .get(1)
+                    .map(|pod| Error::failed(format!("{} hasn't stopped", pod.name)))
+                    .map_or(Ok(()), Err)
+            })
+            .await
+    }
+
+    /// Gives the StatefulSets the sizes that they remember, if any.
+    pub(super) async fn scale_back(&self) -> Result<()> {
+        // The voters come last, so that their annotation stays until all is done.
+        for set in self.sets.iter().rev() {
+            let found = self.options.retry(|| self.api.get::<StatefulSet>(&set.name)).await?;
+            let Some(replicas) = found.as_ref().and_then(replicas_before_restore) else { continue };
+            self.options.step(&format!("Scaling {} back to {replicas}", set.name));
+            let patch = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: null } }, "spec": { "replicas": replicas } });
+            self.options.retry(|| self.api.patch::<StatefulSet>(&set.name, patch.clone())).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns the member to remove next. Those that are away come first, so the quorum holds, and the leader comes last.
+fn next_removal(seen: &Observation, first: &str) -> Result<Option<String>> {
+    let (leader, state) = seen.leader().expect("the caller has found one");
+    if !seen.is_in_contact(first) || !state.member(first).is_some_and(|member| member.votes) {
+        return Err(Error::failed(format!("{first} must be a voter that follows the leader")));
+    }
+    let others = state.members.iter().filter(|member| member.id != first);
+    Ok(others
+        .min_by_key(|member| (seen.is_in_contact(&member.id), member.id == leader.name, member.votes))
+        .map(|it| it.id.clone()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::observe::observation::Phase;
+    use crate::observe::observation::examples::healthy;
+
+    #[test]
+    fn removals_keep_the_quorum_and_the_first_pod() {
+        let next = |seen: &Observation, first| next_removal(seen, first).map_err(|error| error.to_string());
+        assert_eq!(next(&healthy(3, 0).with_down(&[2], Phase::Failing, ""), "a-0"), Ok(Some("a-2".to_owned())));
+        assert_eq!(next(&healthy(3, 0), "a-1"), Ok(Some("a-2".to_owned())));
+        assert_eq!(next(&healthy(2, 0), "a-1"), Ok(Some("a-0".to_owned())));
+        assert_eq!(next(&healthy(1, 0), "a-0"), Ok(None));
+        assert!(next(&healthy(3, 0).with_down(&[1], Phase::Failing, ""), "a-1").is_err());
+    }
+}

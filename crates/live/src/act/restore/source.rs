@@ -1,0 +1,148 @@
+//! Gets the copy to restore as a plain SQLite file, and checks it.
+
+use std::fs::File;
+use std::io::{self, Read as _, Seek as _};
+use std::path::{Path, PathBuf};
+
+use flate2::read::MultiGzDecoder;
+use tempfile::TempPath;
+
+use crate::observe::content::Content;
+use crate::error::{Error, Result};
+use crate::options::Options;
+use crate::connect::release::Release;
+
+const GZIP: [u8; 2] = [0x1f, 0x8b];
+
+/// Where a copy comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Source<'a> {
+    /// A SQLite file, which may be compressed with gzip.
+    File(&'a Path),
+    /// A copy in the store of `backup.scheduled`, by its name. The start of names, `RELEASE.NAMESPACE`, means the newest such copy.
+    Scheduled(&'a str),
+    /// The newest copy of `backup.scheduled`. A damaged one is skipped, and a step of the progress warns of it.
+    LatestScheduled,
+}
+
+/// A file that is ready to be loaded.
+#[derive(Debug)]
+pub(crate) enum Checked {
+    Given(PathBuf),
+    Temporary(TempPath),
+}
+
+impl Checked {
+    pub(super) fn path(&self) -> &Path {
+        match self {
+            Self::Given(path) => path,
+            Self::Temporary(path) => path,
+        }
+    }
+}
+
+impl Release {
+    /// Returns the copy's name, its file and its content.
+    pub(super) async fn check_source(&self, source: Source<'_>) -> Result<(String, Checked, Content)> {
+        let wanted = match source {
+            Source::File(path) => {
+                check_journal(path)?;
+                let name = path.display().to_string();
+                let (file, content) = check(Checked::Given(path.to_owned()), &name, &self.options).await?;
+                return Ok((name, file, content));
+            }
+            Source::Scheduled(name) => Some(name),
+            Source::LatestScheduled => None,
+        };
+        Box::pin(super::newest::fetch(&self.jobs(), &self.required_cron_job().await?, wanted)).await
+    }
+}
+
+/// Decompresses a copy if necessary, and reads all of it.
+pub(super) async fn check(file: Checked, name: &str, options: &Options) -> Result<(Checked, Content)> {
+    options.step(&format!("Checking {name}"));
+    let unpacked = tokio::task::spawn_blocking(move || unpack(file)).await.expect("it returns its errors");
+    let file = unpacked.map_err(|error| Error::refused(format!("{name} {error}")))?;
+    let content = Content::read(file.path(), name).await?;
+    Ok((file, content))
+}
+
+/// A database that is open, or wasn't closed, has changes in another file.
+fn check_journal(path: &Path) -> Result<()> {
+    for ending in ["-wal", "-journal"] {
+        let mut journal = path.as_os_str().to_owned();
+        journal.push(ending);
+        if Path::new(&journal).metadata().is_ok_and(|journal| journal.len() > 0) {
+            let (file, journal) = (path.display(), journal.display());
+            let message = format!(
+                "{journal} has changes that {file} lacks. Make one file of both: sqlite3 FILE '.backup NEW.sqlite'"
+            );
+            return Err(Error::refused(message));
+        }
+    }
+    Ok(())
+}
+
+/// Decompresses a file if it is compressed. An error completes a sentence that begins with its name.
+fn unpack(file: Checked) -> Result<Checked, String> {
+    let unreadable = |error: io::Error| format!("can't be read: {error}");
+    let (mut input, mut start) = (File::open(file.path()).map_err(unreadable)?, Vec::new());
+    // The copy is read several times, which a pipe doesn't allow.
+    if !input.metadata().map_err(unreadable)?.is_file() {
+        return Err("is no regular file".to_owned());
+    }
+    (&input).take(2).read_to_end(&mut start).and_then(|_| input.rewind()).map_err(unreadable)?;
+    if start != GZIP {
+        return Ok(file);
+    }
+    let mut output = temporary().map_err(|error| format!("can't be decompressed: {error}"))?;
+    match io::copy(&mut MultiGzDecoder::new(input), &mut output) {
+        Ok(_) => Ok(Checked::Temporary(output.into_temp_path())),
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+            Err("is cut off: its gzip data ends too early".to_owned())
+        }
+        Err(error) if error.raw_os_error().is_none() => Err(format!("is damaged, and can't be decompressed: {error}")),
+        Err(error) => Err(format!("can't be decompressed: {error}")),
+    }
+}
+
+pub(super) fn temporary() -> Result<tempfile::NamedTempFile> {
+    tempfile::NamedTempFile::with_prefix("rqchart-").map_err(|error| Error::cannot("create a temporary file", error))
+}
+
+#[cfg(test)]
+#[expect(clippy::disallowed_methods, reason = "these tests write files")]
+mod tests {
+    use std::fs;
+    use std::io::Write as _;
+
+    use super::*;
+
+    fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, String> {
+        let path = temporary().unwrap().into_temp_path();
+        fs::write(&path, bytes).unwrap();
+        Ok(fs::read(unpack(Checked::Temporary(path))?.path()).unwrap())
+    }
+
+    #[test]
+    fn gzip_is_unpacked_only_if_it_is_whole() {
+        let mut packer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        packer.write_all(b"rows").unwrap();
+        let packed = packer.finish().unwrap();
+        assert_eq!([unpacked(&packed), unpacked(b"rows")], [Ok(b"rows".to_vec()), Ok(b"rows".to_vec())]);
+        for length in 2..packed.len() {
+            assert!(unpacked(&packed[..length]).unwrap_err().starts_with("is cut off"), "{length}");
+        }
+    }
+
+    #[test]
+    fn a_file_with_a_wal_is_refused() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("db");
+        fs::write(folder.path().join("db-wal"), "").unwrap();
+        assert_eq!(check_journal(&path), Ok(()));
+        fs::write(folder.path().join("db-wal"), "rows").unwrap();
+        assert!(check_journal(&path).unwrap_err().to_string().contains("db-wal has changes"));
+    }
+}

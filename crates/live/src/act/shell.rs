@@ -1,0 +1,88 @@
+//! Opens rqlite's shell in a pod.
+
+use std::time::Duration;
+
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
+
+use crate::error::{Error, Result};
+use crate::observe::gather::Depth;
+use crate::options::Login;
+use crate::connect::release::Release;
+use crate::connect::rqlite::Node;
+
+/// Keeps a login from the input in a file, and prints its name. A terminal would echo the password.
+const KEEP_LOGIN: &str = r#"file=$(mktemp) && head -n 1 >"$file" && echo "$file""#;
+/// Its argument is the file with the login, if there is one. It keeps its standard error open, because closing that also ends its input.
+const SHELL: &str = r#". /etc/rqlite/env.sh
+if [ -n "$1" ]; then file=$1; set -- -u "$(cat "$file")"; rm "$file"; else shift; fi
+[ ! -d "$tls" ] || set -- "$@" -s https -c "$tls/ca.crt" -d "$tls/tls.crt" -k "$tls/tls.key"
+HOME=/tmp NO_PROXY='*' exec rqlite -H "$here" "$@" 3>&2 2>&1"#;
+
+/// rqlite's shell in a pod, ready to be started.
+#[derive(Debug)]
+pub struct Shell<'a> {
+    release: &'a Release,
+    pod: String,
+    /// The pod's file with the login. Empty without users.
+    login_file: String,
+}
+
+impl Release {
+    /// Chooses the leader's pod for a shell, or without a leader any that answers. The user is that of the options, or the one
+    /// of the Secret with the most permissions.
+    ///
+    /// # Errors
+    /// If no pod answers.
+    pub async fn prepare_shell(&self) -> Result<Shell<'_>> {
+        let node = self.node_for_shell().await?;
+        let login_file = match node.access.personal_login() {
+            Some(login) => self.keep_login(self.container_of(&node.pod), login).await?,
+            None => String::new(),
+        };
+        Ok(Shell { release: self, pod: node.pod, login_file })
+    }
+
+    async fn node_for_shell(&self) -> Result<Node> {
+        let current = self.observe_at(Depth::Pods).await?;
+        if let Some(node) = current.node_without_status() {
+            // The shell would start with a wrong password, too.
+            node.connect().await?.query("SELECT 1").await?;
+            return Ok(node.clone());
+        }
+        let current = current.reached()?;
+        let Some((pod, _)) = current.seen.leader().or(current.seen.states().next()) else {
+            current.seen.check_not_stopped()?;
+            return Err(Error::failed("no pod answers"));
+        };
+        current.node(&pod.name).cloned()
+    }
+
+    async fn keep_login(&self, at: (&str, &str), login: &Login) -> Result<String> {
+        self.options.step(&format!("Logging in as {}", login.name));
+        let (line, mut file) = (format!("{}:{}\n", login.name, login.password), Vec::new());
+        let mut input = line.as_bytes();
+        let keep = self.api.pipe(at, KEEP_LOGIN, &[], Some(&mut input), &mut file);
+        tokio::time::timeout(Duration::from_secs(30), keep).await.map_err(|_| Error::no_answer(at.0))??;
+        Ok(String::from_utf8_lossy(&file).into_owned())
+    }
+}
+
+impl Shell<'_> {
+    /// Runs it until it or its input ends. `terminal` has the columns and rows, if the input is a terminal in raw mode.
+    ///
+    /// Each line runs as a statement of its own. Use [`Release::run_sql`] for SQL whose statements may span lines.
+    ///
+    /// # Errors
+    /// If the connection breaks. The shell reports errors of statements only in its output.
+    pub async fn run(
+        self,
+        input: impl AsyncRead + Unpin,
+        output: impl AsyncWrite + Unpin,
+        terminal: Option<(u16, u16)>,
+    ) -> Result<()> {
+        let at = self.release.container_of(&self.pod);
+        // Older API servers can't pass on the end of the input.
+        let input = input.chain(&b"\n.exit\n"[..]);
+        self.release.api.attach(at, SHELL, &[self.login_file.trim()], (input, output), terminal).await
+    }
+}

@@ -1,0 +1,37 @@
+//! Makes pods and claims from the templates of a StatefulSet, as its controller does.
+
+use rqchart::Manifest;
+use serde_json::{Value, json};
+
+use crate::connect::kubernetes::{items, owner_reference};
+
+pub(crate) const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
+
+pub(crate) fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal: u32) -> Value {
+    let name = format!("{}-{ordinal}", set.name);
+    let (mut metadata, mut spec) = (template["metadata"].clone(), template["spec"].clone());
+    (metadata["name"], metadata["ownerReferences"]) = (json!(name), json!([owner_reference(set, true)]));
+    metadata["labels"][POD_NAME] = json!(name);
+    metadata["labels"]["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());
+    metadata["labels"]["controller-revision-hash"] = json!(revision);
+    (spec["hostname"], spec["subdomain"]) = (json!(name), set.object["spec"]["serviceName"].clone());
+    let claims = || items(&set.object["spec"]["volumeClaimTemplates"]);
+    let volume = |claim: &Value| json!({ "name": claim["metadata"]["name"], "persistentVolumeClaim": { "claimName": claim_name(claim, &name) } });
+    let others =
+        items(&template["spec"]["volumes"]).filter(|it| claims().all(|claim| claim["metadata"]["name"] != it["name"]));
+    spec["volumes"] = claims().map(volume).chain(others.cloned()).collect();
+    json!({ "metadata": metadata, "spec": spec })
+}
+
+pub(crate) fn new_claim(set: &Manifest, template: &Value, pod: &str) -> Value {
+    let mut metadata = template["metadata"].clone();
+    metadata["name"] = json!(claim_name(template, pod));
+    for (key, value) in set.object["spec"]["selector"]["matchLabels"].as_object().into_iter().flatten() {
+        metadata["labels"][key] = value.clone();
+    }
+    json!({ "metadata": metadata, "spec": template["spec"] })
+}
+
+pub(crate) fn claim_name(template: &Value, pod: &str) -> String {
+    format!("{}-{pod}", template["metadata"]["name"].as_str().unwrap_or_default())
+}

@@ -1,0 +1,139 @@
+//! Tries values on this Kubernetes cluster, with a release that is thrown away afterwards.
+
+mod cases;
+mod values;
+mod writer;
+
+use std::hash::{BuildHasher as _, RandomState};
+use std::time::Duration;
+
+use k8s_openapi::api::coordination::v1::Lease;
+use k8s_openapi::api::core::v1::{Secret, Service};
+use kube::api::DeleteParams;
+use rqchart::Renderer;
+use serde_json::Value;
+use tokio::time::Instant;
+
+use crate::act::apply::Desired;
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::of_kind;
+use crate::connect::lease::lease_name;
+use cases::{CASES, Cases};
+use writer::Writer;
+
+/// A throwaway release, rendered and checked. Nothing is installed yet.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Trial {
+    /// Its random name.
+    pub release: String,
+    /// The settings that it leaves out, because they would reach the outside or belong to the real release.
+    pub left_out: Vec<String>,
+    /// The ids of [obstacles](crate::Obstacle) to accept, such as `no-node` where nodes are made on demand.
+    pub allow: Vec<String>,
+    /// The release with three voters, with five, and with five and a non-voter.
+    sizes: [Desired; 3],
+}
+
+/// The result of one test case.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CaseResult {
+    /// What was tried.
+    pub name: &'static str,
+    /// How long it took.
+    pub time: Duration,
+    /// How it has ended.
+    pub outcome: Outcome,
+}
+
+/// How a test case has ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Outcome {
+    /// It holds, and every node has all acknowledged rows.
+    Passed,
+    /// It doesn't hold, for this reason.
+    Failed(String),
+    /// It wasn't tried, for this reason.
+    Skipped(String),
+}
+
+impl Cluster {
+    /// Renders a throwaway release from values. Changes nothing.
+    ///
+    /// # Errors
+    /// If the values have errors, or the release could touch something that exists.
+    pub async fn prepare_trial(&self, renderer: &Renderer, values: &Value) -> Result<Trial> {
+        let release = format!("rqchart-test-{:06x}", RandomState::new().hash_one(()) >> 40);
+        let target = self.target(&release).await?.check(renderer.chart().info());
+        let target = target.map_err(|findings| Error::refused(rqchart::Findings::from(findings).to_string()))?;
+        let (values, left_out) = values::for_trial(values);
+        let render = |replicas: u32| {
+            let mut values = values.clone();
+            values["replicas"] = replicas.into();
+            let rendering =
+                renderer.render(&values, &target).map_err(|error| Error::cannot("render the chart", error))?;
+            let manifests =
+                rendering.into_manifests().map_err(|it| Error::refused(format!("with {replicas} replicas: {it}")))?;
+            Ok(Desired::new(&release, &manifests, values))
+        };
+        let sizes = [render(3)?, render(5)?, render(6)?];
+        let services = self.api.list::<Service>("").await?;
+        sizes.iter().try_for_each(|size| values::check_isolation(&release, &size.objects, &services))?;
+        if !self.inventory(&release, &sizes[2].objects).await?.all().is_empty() {
+            return Err(Error::refused(format!("objects of {release} exist already")));
+        }
+        Ok(Trial { release, left_out, allow: Vec::new(), sizes })
+    }
+
+    /// Installs the release, and runs the test cases while a client writes. `report` gets each result at once.
+    ///
+    /// Call [`end_trial`](Self::end_trial) afterwards, also if you drop this future.
+    pub async fn run_trial(&self, trial: &Trial, report: impl Fn(&CaseResult)) -> Vec<CaseResult> {
+        let writer = Writer::default();
+        let cases = Cases { cluster: self, trial, writer: &writer };
+        let run = async {
+            let mut results: Vec<CaseResult> = Vec::new();
+            for (case, name) in CASES {
+                let (start, has_failed) =
+                    (Instant::now(), results.iter().any(|it| matches!(it.outcome, Outcome::Failed(_))));
+                let outcome = if has_failed {
+                    Outcome::Skipped("an earlier case has failed".to_owned())
+                } else {
+                    Box::pin(cases.run(case)).await.unwrap_or_else(|error| Outcome::Failed(error.to_string()))
+                };
+                let result = CaseResult { name, time: start.elapsed(), outcome };
+                report(&result);
+                results.push(result);
+            }
+            results
+        };
+        tokio::select! {
+            results = run => results,
+            never = Box::pin(writer.write(self, &trial.release)) => match never {},
+        }
+    }
+
+    /// Deletes the release with its claims, and waits until it is gone.
+    ///
+    /// # Errors
+    /// If something of it is left. The message says how to delete that.
+    pub async fn end_trial(&self, trial: &Trial) -> Result<()> {
+        let remove = async {
+            self.remove(&trial.release, true).await?;
+            // That can miss a claim that Kubernetes was just creating.
+            let rest = self.inventory(&trial.release, &trial.sizes[2].objects).await?.all();
+            self.delete_all(&rest, &DeleteParams::foreground()).await?;
+            // cert-manager keeps the Secrets of deleted certificates.
+            let certificates = of_kind(&trial.sizes[0].objects, "Certificate");
+            for name in certificates.iter().filter_map(|it| it.text("/spec/secretName")).collect::<Vec<_>>() {
+                self.api.delete::<Secret>(name).await?;
+            }
+            self.api.delete::<Lease>(&lease_name(&trial.release)).await
+        };
+        let command = self.commands(&trial.release).rqchart("delete", "--delete-volumes");
+        remove.await.map_err(|error| error.and(&format!("This deletes the rest of the test: {command}")))
+    }
+}

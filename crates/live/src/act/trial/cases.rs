@@ -1,0 +1,177 @@
+//! The test cases. Each ends with the check that every node has all acknowledged rows.
+
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::DeleteParams;
+
+use super::writer::{Writer, check_rows};
+use super::{Outcome, Trial};
+use crate::act::apply::{ApplyOptions, Desired, Obstacle, service_answers};
+use crate::judge::quorum::check_pods;
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{of_kind, ordinal};
+use crate::observe::observation::Observation;
+use crate::observe::gather::LiveObservation;
+use crate::connect::release::Release;
+
+/// How long a node may take for the last acknowledged row.
+const CATCHING_UP: Duration = Duration::from_secs(15);
+const ON_DEMAND: &str = "If nodes are made on demand, add --allow no-node";
+
+#[derive(Clone, Copy)]
+pub(super) enum Case {
+    Install,
+    Replication,
+    Service,
+    FollowerFails,
+    LeaderFails,
+    ScaleOut,
+    NonVoter,
+    ScaleIn,
+}
+
+pub(super) const CASES: [(Case, &str); 8] = [
+    (Case::Install, "pods start in order, and claims are bound"),
+    (Case::Replication, "a row is on every replica"),
+    (Case::Service, "the Service answers"),
+    (Case::FollowerFails, "a follower fails"),
+    (Case::LeaderFails, "the leader fails"),
+    (Case::ScaleOut, "scale out to 5 voters"),
+    (Case::NonVoter, "the sixth replica doesn't vote"),
+    (Case::ScaleIn, "scale in to 3 voters"),
+];
+
+pub(super) struct Cases<'a> {
+    pub(super) cluster: &'a Cluster,
+    pub(super) trial: &'a Trial,
+    pub(super) writer: &'a Writer,
+}
+
+impl Cases<'_> {
+    pub(super) async fn run(&self, case: Case) -> Result<Outcome> {
+        let [three, five, six] = &self.trial.sizes;
+        let skipped = |reason: &str| Ok(Outcome::Skipped(reason.to_owned()));
+        let mut options = ApplyOptions::default();
+        options.allow.clone_from(&self.trial.allow);
+        match case {
+            Case::Install => {
+                let change = self.cluster.prepare_apply(three, &options).await?;
+                let lacks_nodes = change.obstacles.iter().any(Obstacle::is_lack_of_nodes);
+                self.cluster
+                    .apply(&change)
+                    .await
+                    .map_err(|error| if lacks_nodes { error.and(ON_DEMAND) } else { error })?;
+                return self.check_start(three).await.map(|()| Outcome::Passed);
+            }
+            Case::Replication => {}
+            Case::Service => {
+                let Some(service) = rqchart::connect::service(&three.objects) else {
+                    return skipped("the chart has none");
+                };
+                let release = self.release().await?;
+                service_answers(self.cluster, release.container_of(&format!("{}-0", release.voters().name)), service)
+                    .await?;
+            }
+            Case::FollowerFails => self.fail(false).await?,
+            Case::LeaderFails => self.fail(true).await?,
+            Case::ScaleOut | Case::NonVoter => {
+                let (desired, others) = if matches!(case, Case::ScaleOut) { (five, 0) } else { (six, 1) };
+                let change = self.cluster.prepare_apply(desired, &options).await?;
+                if let Some(obstacle) =
+                    change.obstacles.first().filter(|_| change.obstacles.iter().all(Obstacle::is_lack_of_nodes))
+                {
+                    return skipped(&format!("{}. {ON_DEMAND}", obstacle.message));
+                }
+                self.cluster.apply(&change).await?;
+                check_members(&self.settled().await?.seen, 5, others)?;
+            }
+            Case::ScaleIn => {
+                let change = self.cluster.prepare_apply(three, &options).await?;
+                if change.plan.objects.is_empty() {
+                    return skipped("there was no scale-out");
+                }
+                self.cluster.apply(&change).await?;
+                check_members(&self.settled().await?.seen, 3, 0)?;
+            }
+        }
+        self.check_rows().await.map(|()| Outcome::Passed)
+    }
+
+    async fn release(&self) -> Result<Release> {
+        self.cluster.release(Some(&self.trial.release)).await
+    }
+
+    /// Waits until all pods are members that have caught up.
+    async fn settled(&self) -> Result<LiveObservation> {
+        let release = self.release().await?;
+        let check = || async {
+            let current = release.observe_settled().await?;
+            check_pods(&current.seen, |_| true).map(|()| current)
+        };
+        self.cluster.options.retry(check).await
+    }
+
+    async fn check_start(&self, desired: &Desired) -> Result<()> {
+        check_members(&self.settled().await?.seen, 3, 0)?;
+        let mut found = self.cluster.inventory(&self.trial.release, &desired.objects).await?;
+        if let Some(claim) = found.claims.iter().find(|claim| claim.text("/status/phase") != Some("Bound")) {
+            return Err(Error::failed(format!("the claim {} isn't bound", claim.name)));
+        }
+        let release = self.release().await?;
+        let voters = release.voters();
+        if found.claims.len() < 3 * voters.claims.len() {
+            return Err(Error::failed(format!("there are only {} claims", found.claims.len())));
+        }
+        found.pods.sort_by_key(|pod| ordinal(&voters.name, &pod.name));
+        let is_ordered = of_kind(&found.objects, "StatefulSet")
+            .iter()
+            .all(|set| set.text("/spec/podManagementPolicy") != Some("Parallel"));
+        if is_ordered && !found.pods.is_sorted_by_key(|pod| pod.text("/metadata/creationTimestamp").map(str::to_owned))
+        {
+            return Err(Error::failed("the pods weren't created in the order of their ordinals"));
+        }
+        Ok(())
+    }
+
+    /// Deletes a pod without time to hand over, and waits until rows are written again.
+    async fn fail(&self, leader: bool) -> Result<()> {
+        let (current, options, pods) = (self.settled().await?, &self.cluster.options, self.cluster.api.all::<Pod>());
+        let name =
+            &current.seen.states().find(|(_, state)| state.is_leader == leader).expect("there are three voters").0.name;
+        let pod = current.pods.iter().find(|pod| pod.name == *name).expect("it has answered");
+        pods.delete_exactly(pod, DeleteParams::background().grace_period(1)).await?;
+        options.retry(|| pods.check_gone(pod)).await?;
+        self.wait_for_a_write().await
+    }
+
+    async fn wait_for_a_write(&self) -> Result<()> {
+        let rows = self.writer.acknowledged().len();
+        self.cluster.options.retry(|| async { self.writer.check_more_than(rows) }).await
+    }
+
+    async fn check_rows(&self) -> Result<()> {
+        let current = self.settled().await?;
+        self.wait_for_a_write().await?;
+        let expected = self.writer.acknowledged();
+        for pod in &current.seen.pods {
+            let node = current.node(&pod.name)?;
+            self.cluster.options.retry_for(CATCHING_UP, || check_rows(node, &expected)).await?;
+        }
+        Ok(())
+    }
+}
+
+fn check_members(seen: &Observation, voters: usize, others: usize) -> Result<()> {
+    let found = seen
+        .leader()
+        .map_or((0, 0), |(_, leader)| (leader.voters().count(), leader.members.len() - leader.voters().count()));
+    if found == (voters, others) {
+        return Ok(());
+    }
+    Err(Error::failed(format!(
+        "the cluster has {} voters and {} non-voters, and not {voters} and {others}",
+        found.0, found.1
+    )))
+}

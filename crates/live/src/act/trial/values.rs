@@ -1,0 +1,156 @@
+//! Makes the user's values fit for a throwaway release, and checks that it can't touch anything else.
+
+use rqchart::Manifest;
+use rqchart_core::topology::flag_name;
+use serde_json::{Value, json};
+
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{items, of_kind, reference};
+
+/// Settings that stop the pods, reach the outside, or name something that the real release has.
+const LEFT_OUT: [&str; 23] = [
+    "/paused",
+    "/backup",
+    "/restore",
+    "/cdc",
+    "/ingress",
+    "/gateway",
+    "/metrics/otlp",
+    "/metrics/podMonitor",
+    "/metrics/alerts",
+    "/metrics/dashboard",
+    "/metrics/exporter/scrapeAnnotations",
+    "/services/perPod",
+    "/readers",
+    "/fullnameOverride",
+    "/storage/localVolumes",
+    "/storage/selector",
+    "/storage/dataSourceRef",
+    "/membership/recovery",
+    "/updateStrategy",
+    "/podDisruptionBudget",
+    "/extraObjects",
+    "/extraContainers",
+    "/extraVolumeClaimTemplates",
+];
+/// The settings of a Service that stay.
+const OF_SERVICES: [&str; 4] = ["port", "ipFamilies", "ipFamilyPolicy", "appProtocol"];
+/// The beginnings of rqlited's flags that make it talk to other systems.
+const OUTSIDE_FLAGS: [&str; 4] = ["auto-backup", "auto-restore", "cdc-", "otlp-"];
+
+/// Returns the values for a trial, and the settings that it leaves out.
+pub(super) fn for_trial(values: &Value) -> (Value, Vec<String>) {
+    let mut pointers = LEFT_OUT.map(str::to_owned).to_vec();
+    for service in ["client", "headless"] {
+        let keys = values["services"][service].as_object().into_iter().flatten().map(|(key, _)| key);
+        pointers.extend(
+            keys.filter(|key| !OF_SERVICES.contains(&key.as_str())).map(|key| format!("/services/{service}/{key}")),
+        );
+    }
+    // An existing certificate has the names of the real pods.
+    let sides = ["client", "node"].into_iter().filter(|side| values["tls"][side]["secretName"].is_string());
+    pointers.extend(sides.map(|side| format!("/tls/{side}")));
+    pointers.extend((values["serviceAccount"]["create"] != false).then(|| "/serviceAccount/name".to_owned()));
+    let mut values = if values.is_object() { values.clone() } else { json!({}) };
+    let mut remove = |pointer: &str| {
+        let (parent, key) = pointer.rsplit_once('/')?;
+        values.pointer_mut(parent)?.as_object_mut()?.shift_remove(key).filter(|value| !value.is_null())
+    };
+    let left_out = pointers
+        .iter()
+        .filter(|pointer| remove(pointer).is_some())
+        .map(|pointer| pointer[1..].replace('/', "."))
+        .collect();
+    values["maxVoters"] = 5.into();
+    (values, left_out)
+}
+
+/// Checks the manifests, because patches and edited charts can add anything. `services` are those of the namespace.
+pub(super) fn check_isolation(release: &str, objects: &[Manifest], services: &[Manifest]) -> Result<()> {
+    let mut problems: Vec<_> =
+        objects.iter().filter_map(|it| Some(format!("{} {}", reference(it), contact(release, it)?))).collect();
+    for set in of_kind(objects, "StatefulSet") {
+        let labels = &set.object["spec"]["template"]["metadata"]["labels"];
+        let selects = |service: &&Manifest| {
+            service.object["spec"]["selector"]
+                .as_object()
+                .is_some_and(|it| !it.is_empty() && it.iter().all(|(key, value)| labels[key] == *value))
+        };
+        problems.extend(
+            services
+                .iter()
+                .filter(selects)
+                .map(|it| format!("{} would send its clients to the pods of the test", reference(it))),
+        );
+    }
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(Error::refused(problems.join("\n")).and("Remove the settings that cause this, or test in another namespace"))
+}
+
+/// Returns how an object could affect others.
+fn contact(release: &str, manifest: &Manifest) -> Option<&'static str> {
+    let (spec, pod) = (&manifest.object["spec"], manifest.pod_template().map_or(&Value::Null, |pod| &pod["spec"]));
+    let is_public_service = manifest.kind == "Service"
+        && (spec["type"].as_str().is_some_and(|it| it != "ClusterIP") || spec["externalIPs"].is_array());
+    let mut flags = items(&pod["containers"])
+        .flat_map(|container| items(&container["args"]))
+        .filter_map(Value::as_str)
+        .map(flag_name);
+    if !manifest.name.contains(release) || manifest.is_cluster_scoped() {
+        Some("could be an object of another release")
+    } else if is_public_service || ["Ingress", "HTTPRoute", "TLSRoute", "CronJob"].contains(&manifest.kind.as_str()) {
+        Some("would reach the outside")
+    } else if flags.any(|flag| OUTSIDE_FLAGS.iter().any(|start| flag.starts_with(start))) {
+        Some("has a flag for backups, restores, change data capture or metrics, which would reach the outside")
+    } else if items(&pod["volumes"])
+        .any(|volume| ["persistentVolumeClaim", "hostPath", "nfs"].iter().any(|kind| volume[kind].is_object()))
+    {
+        Some("mounts a volume that another release may use")
+    } else {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rqchart::values::Layer;
+    use rqchart::{Target, render};
+
+    use super::*;
+    use crate::connect::kubernetes::manifest;
+
+    fn check(values: &str, services: &[Manifest]) -> Result<Vec<String>> {
+        let (mut values, left_out) =
+            for_trial(rqchart::values::merge(&[Layer::File { name: "f", text: values.as_bytes() }]).values());
+        values["replicas"] = 6.into();
+        check_isolation("trial", &render(values, &Target::new("trial", "db")).unwrap().objects(), services)
+            .map(|()| left_out)
+    }
+
+    #[test]
+    fn every_example_can_be_tried_without_reaching_the_outside() {
+        for (name, text) in rqchart::chart::examples() {
+            assert!(check(text, &[]).is_ok(), "{name}: {:?}", check(text, &[]));
+        }
+        let values =
+            "{fullnameOverride: prod, services: {client: {type: LoadBalancer, port: 80}}, cdc: {endpoint: 'http://a'}}";
+        assert_eq!(check(values, &[]).unwrap(), ["cdc", "fullnameOverride", "services.client.type"]);
+    }
+
+    #[test]
+    fn what_would_touch_others_is_refused() {
+        let service = manifest(
+            json!({ "kind": "Service", "metadata": { "name": "db" }, "spec": { "selector": { "app": "db" } } }),
+        );
+        for (values, expected) in [
+            ("podLabels: {app: db}", "Service/db would send its clients"),
+            ("extraVolumes: [{name: a, persistentVolumeClaim: {claimName: prod}}]", "mounts a volume"),
+            ("extraArgs: [-auto-backup=/a.json]", "has a flag for backups"),
+        ] {
+            let error = check(values, std::slice::from_ref(&service)).unwrap_err().to_string();
+            assert!(error.contains(expected), "{values}: {error}");
+        }
+    }
+}

@@ -1,0 +1,271 @@
+//! Edits some users in the Secret of `auth.existingSecret`, and keeps the others.
+
+use std::collections::BTreeMap;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::{Secret, Service};
+use rqchart::Manifest;
+use rqchart::users::{ADDRESS_KEY, client_keys};
+use rqchart_core::settings::{Password, Permission, Username};
+use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
+use serde_json::{Map, Value, json};
+
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{items, manifest};
+use crate::options::Login;
+use crate::observe::owner::Owner;
+use crate::connect::release::Release;
+use crate::connect::rqlite::{Mounted, parse_users};
+
+/// A user of rqlite with the permissions.
+type Account = (Login, Vec<String>);
+
+/// A change of one user. `Debug` doesn't show it.
+#[derive(Clone)]
+#[non_exhaustive]
+pub enum UserEdit {
+    /// Sets the permissions of a user. Only a new user gets the password.
+    Grant(Username, Vec<Permission>, Password),
+    /// Changes the password of a user who exists.
+    SetPassword(Username, Password),
+    /// Removes a user who exists.
+    Remove(Username),
+}
+
+impl std::fmt::Debug for UserEdit {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("UserEdit").finish_non_exhaustive()
+    }
+}
+
+/// A checked change of the users' Secret. Nothing has changed yet.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct UsersChange {
+    /// The name of the Secret.
+    pub secret: String,
+    /// A sentence for each change of a user, or of the address.
+    pub changes: Vec<String>,
+    /// The keys that applications can read afterwards.
+    pub client_keys: Vec<String>,
+    /// The command that restarts the pods, because rqlited reads its users only at start. `None` if another tool manages the release.
+    pub restart: Option<String>,
+    patch: Value,
+}
+
+impl std::fmt::Debug for UsersChange {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("UsersChange").field("changes", &self.changes).finish_non_exhaustive()
+    }
+}
+
+impl Release {
+    /// Checks edits of the users. Changes nothing.
+    ///
+    /// # Errors
+    /// If the release has no Secret of its user's own, something else writes that Secret, or an edit doesn't fit its users.
+    pub async fn prepare_users(&self, edits: &[UserEdit]) -> Result<UsersChange> {
+        let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
+        let set = set.ok_or_else(|| Error::failed(format!("StatefulSet/{} is gone", self.voters().name)))?;
+        let template = manifest(set.object["spec"]["template"].clone());
+        let files = Mounted::new(&template, &self.voters().container);
+        let (name, key) = files.source("auth").ok_or_else(|| {
+            Error::refused(format!("{} has no users", self.name()))
+                .and("Make a Secret with rqchart users, and name it in auth.existingSecret")
+        })?;
+        let secret = self.api.get::<Secret>(name).await?;
+        let secret = secret.ok_or_else(|| Error::refused(format!("the Secret {name} doesn't exist")))?;
+        check_writer(&secret)?;
+        let file = files.read("auth", &BTreeMap::from([(name.to_owned(), secret.clone())]))?.unwrap_or_default();
+        let before = read_accounts(&file)?;
+        let after = edit(&before, edits)?;
+        let address = self.address(&set).await?;
+        let old_address = secret.object["data"][ADDRESS_KEY].as_str();
+        let mut changes = describe(&before, &after);
+        // The scheme changes with TLS, and another release can use the same Secret.
+        let other_address = address.as_ref().filter(|new| old_address.is_some_and(|old| encoded(new) != old));
+        changes.extend(other_address.map(|new| format!("the key {ADDRESS_KEY} becomes {new}")));
+        let mut data = keys_for_clients(&secret, &after, address.as_deref());
+        let client_keys = data.iter().filter(|(_, text)| !text.is_null()).map(|(key, _)| key.clone()).collect();
+        if after != before {
+            data.insert(key.to_owned(), encoded(&write_accounts(&after)));
+        }
+        let version = secret.text("/metadata/resourceVersion").unwrap_or_default();
+        let restart = self.commands().rqchart("apply", &format!("--reuse-values --set revision=users-{version}"));
+        Ok(UsersChange {
+            secret: name.to_owned(),
+            changes,
+            client_keys,
+            restart: Owner::of(&set).is_none().then_some(restart),
+            patch: json!({ "metadata": { "resourceVersion": version }, "data": data }),
+        })
+    }
+
+    /// Writes the Secret. The pods keep their users until they restart.
+    ///
+    /// # Errors
+    /// If the Secret has changed since the change was prepared.
+    pub async fn change_users(&self, change: &UsersChange) -> Result<()> {
+        self.api.patch::<Secret>(&change.secret, change.patch.clone()).await
+    }
+
+    /// Returns the URL of the client Service, if there is one.
+    async fn address(&self, set: &Manifest) -> Result<Option<String>> {
+        let mut objects = self.api.list::<Service>("").await?;
+        let labels = &set.object["spec"]["template"]["metadata"]["labels"];
+        objects.retain(|service| {
+            let selector = service.object["spec"]["selector"].as_object();
+            selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
+        });
+        objects.sort_by_key(|service| !service.name.ends_with("-client"));
+        objects.push(set.clone());
+        Ok(rqchart::connect::address(&objects))
+    }
+}
+
+/// Fails if something would undo an edit of the Secret.
+fn check_writer(secret: &Manifest) -> Result<()> {
+    let name = &secret.name;
+    if secret.is_from_chart() {
+        return Err(Error::refused(format!("the Secret {name} comes from the values: change auth.users there")));
+    }
+    let controller = items(&secret.object["metadata"]["ownerReferences"]).find_map(|owner| owner["kind"].as_str());
+    match controller.map(|kind| format!("its {kind}")).or_else(|| Some(Owner::of(secret)?.to_string())) {
+        Some(writer) => {
+            Err(Error::refused(format!("{writer} would undo a change of the Secret {name}: change the users there")))
+        }
+        None => Ok(()),
+    }
+}
+
+/// rqlited also accepts keys in other cases, whose content would be lost.
+fn read_accounts(file: &[u8]) -> Result<Vec<Account>> {
+    let is_known = |key: &String| ["username", "password", "perms"].contains(&key.as_str());
+    let entries: Option<Vec<Map<String, Value>>> = serde_json::from_slice(file).ok();
+    if entries.is_some_and(|entries| entries.iter().flat_map(Map::keys).all(is_known)) {
+        return parse_users(file);
+    }
+    Err(Error::refused("users.json must be a list of users with only the keys username, password and perms"))
+}
+
+/// Each entry gets all keys, or rqlited would take the missing ones from the entry before.
+fn write_accounts(accounts: &[Account]) -> String {
+    let entry =
+        |(login, perms): &Account| json!({ "username": login.name, "password": login.password, "perms": perms });
+    accounts.iter().map(entry).collect::<Value>().to_string()
+}
+
+/// Returns the accounts after the edits, or all mistakes.
+fn edit(before: &[Account], edits: &[UserEdit]) -> Result<Vec<Account>> {
+    let (mut accounts, mut mistakes) = (before.to_vec(), Vec::new());
+    for edit in edits {
+        let (UserEdit::Grant(name, ..) | UserEdit::SetPassword(name, _) | UserEdit::Remove(name)) = edit;
+        let name = name.as_str();
+        // As in rqlited, the last entry with a name counts.
+        match (edit, accounts.iter_mut().rfind(|(login, _)| login.name == name)) {
+            _ if [PROBE_USER, MEMBER_USER, BACKUP_USER].contains(&name) => {
+                mistakes.push(format!("{name} belongs to the pods, which would fail until all have restarted"));
+            }
+            (UserEdit::SetPassword(..), _) if name == "*" => mistakes.push("the user * has no password".to_owned()),
+            (UserEdit::Grant(_, permissions, password), account) => {
+                let granted = items(&json!(permissions)).filter_map(Value::as_str).map(str::to_owned).collect();
+                match account {
+                    Some(account) => account.1 = granted,
+                    None => {
+                        accounts.push((Login::new(name, if name == "*" { "" } else { password.as_str() }), granted));
+                    }
+                }
+            }
+            (_, None) => mistakes.push(format!("there is no user {name}")),
+            (UserEdit::SetPassword(_, password), Some((login, _))) => *login = Login::new(name, password.as_str()),
+            (UserEdit::Remove(_), Some(_)) => accounts.retain(|(login, _)| login.name != name),
+        }
+    }
+    if mistakes.is_empty() { Ok(accounts) } else { Err(Error::refused(mistakes.join("\n"))) }
+}
+
+fn describe(before: &[Account], after: &[Account]) -> Vec<String> {
+    let by_name = |accounts: &[Account]| -> BTreeMap<_, _> {
+        accounts.iter().map(|(login, perms)| (login.name.clone(), (login.password.clone(), perms.join(", ")))).collect()
+    };
+    let (mut before, mut changes) = (by_name(before), Vec::new());
+    for (name, (password, perms)) in by_name(after) {
+        let Some((old_password, old_perms)) = before.remove(&name) else {
+            changes.push(format!("{name} is added, with the permissions {perms}"));
+            continue;
+        };
+        changes.extend(
+            (perms != old_perms).then(|| format!("{name} gets the permissions {perms} instead of {old_perms}")),
+        );
+        changes.extend((password != old_password).then(|| format!("{name} gets a new password")));
+    }
+    changes.extend(before.keys().map(|name| format!("{name} is removed")));
+    changes
+}
+
+/// Returns the data of a merge patch: the keys of all users, and null for those of removed users.
+fn keys_for_clients(secret: &Manifest, accounts: &[Account], address: Option<&str>) -> Map<String, Value> {
+    let old = &secret.object["data"];
+    let is_of_user =
+        |key: &&String| key.starts_with("user.") && (key.ends_with(".username") || key.ends_with(".password"));
+    let old_keys = old.as_object().into_iter().flat_map(Map::keys).filter(is_of_user);
+    let mut data: Map<_, _> = old_keys.map(|key| (key.clone(), Value::Null)).collect();
+    data.extend(address.map(|address| (ADDRESS_KEY.to_owned(), encoded(address))));
+    for (Login { name, password }, _) in accounts {
+        data.extend(client_keys(name).into_iter().flatten().zip([encoded(name), encoded(password)]));
+    }
+    data.sort_keys();
+    data
+}
+
+fn encoded(text: &str) -> Value {
+    STANDARD.encode(text).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `web` has the password and the permissions of the entry before.
+    const FILE: &[u8] = br#"[{"username": "rqchart-probe", "password": "p", "perms": ["status"]},
+        {"username": "app", "password": "a", "perms": ["query"]}, {"username": "web"}]"#;
+
+    fn name(text: &str) -> Username {
+        Username::new(text).unwrap()
+    }
+
+    fn password() -> Password {
+        Password::new("new").unwrap()
+    }
+
+    #[test]
+    fn other_users_keep_their_passwords_and_permissions() {
+        let before = read_accounts(FILE).unwrap();
+        let edits = [UserEdit::Remove(name("app")), UserEdit::Grant(name("backup"), vec![Permission::All], password())];
+        let after = edit(&before, &edits).unwrap();
+        assert_eq!(describe(&before, &after), ["backup is added, with the permissions all", "app is removed"]);
+        assert!(write_accounts(&after).contains(r#"{"username":"web","password":"a","perms":["query"]}"#));
+        let secret = manifest(json!({ "data": { "backup-password": "", "user.app.password": "" } }));
+        let data = Value::from(keys_for_clients(&secret, &after, None));
+        let expected = json!({
+            "user.app.password": null,
+            "user.backup.password": encoded("new"), "user.backup.username": encoded("backup"),
+            "user.web.password": encoded("a"), "user.web.username": encoded("web"),
+        });
+        assert_eq!(data, expected);
+        let after = edit(&before, &[UserEdit::Grant(name("app"), vec![Permission::Load], password())]).unwrap();
+        assert_eq!(describe(&before, &after), ["app gets the permissions load instead of query"]);
+    }
+
+    #[test]
+    fn edits_that_would_lose_something_are_refused() {
+        let edits = [UserEdit::Remove(name("rqchart-probe")), UserEdit::SetPassword(name("ap"), password())];
+        let error = edit(&read_accounts(FILE).unwrap(), &edits).unwrap_err().to_string();
+        assert!(error.contains("belongs to the pods") && error.contains("there is no user ap"), "{error}");
+        assert!(read_accounts(br#"[{"Username": "app", "Password": "a"}]"#).is_err());
+        let sealed = manifest(json!({ "metadata": { "ownerReferences": [{ "kind": "SealedSecret" }] } }));
+        assert!(check_writer(&sealed).unwrap_err().to_string().starts_with("its SealedSecret would undo"));
+    }
+}

@@ -1,0 +1,89 @@
+//! Reaches the files of a pod whose rqlited doesn't start, through an ephemeral container.
+
+use std::path::Path;
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Pod;
+use rqchart::Manifest;
+use serde_json::json;
+
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{items, named};
+use crate::connect::release::Release;
+
+const SCRIPT: &str = include_str!("volume.sh");
+const SHORT: Duration = Duration::from_secs(30);
+
+/// The volume of a pod's database.
+pub(crate) struct Volume<'a> {
+    release: &'a Release,
+    pod: &'a str,
+    container: String,
+}
+
+impl Release {
+    /// Another pod couldn't mount an `emptyDir`, or a claim with `ReadWriteOncePod`.
+    pub(crate) async fn open_volume<'a>(&'a self, pod: &'a Manifest) -> Result<Volume<'a>> {
+        let rqlite = named(&pod.object["spec"]["containers"], &self.voters().container);
+        let name = format!("rqchart-{}", items(&pod.object["spec"]["ephemeralContainers"]).count());
+        // It can't be removed, so it must end by itself. A download may take longer than any wait.
+        let seconds = self.options.timeout.as_secs().saturating_mul(3).max(3 * 3600).to_string();
+        let container = json!({
+            "name": name,
+            "image": rqlite["image"],
+            "command": ["sh", "-c", "trap exit TERM; sleep $0 & wait", seconds],
+            "securityContext": rqlite["securityContext"],
+            "volumeMounts": [named(&rqlite["volumeMounts"], "data")],
+        });
+        self.options.step(&format!("Adding a container to {}, which reads its volume", pod.name));
+        self.api.add_container(&pod.name, container).await?;
+        let check = || async {
+            let status =
+                self.api.get::<Pod>(&pod.name).await?.map(|pod| pod.object["status"].clone()).unwrap_or_default();
+            let runs = named(&status["ephemeralContainerStatuses"], &name)["state"]["running"].is_object();
+            if runs { Ok(()) } else { Err(Error::failed(format!("the container {name} hasn't started"))) }
+        };
+        self.options.retry(check).await?;
+        Ok(Volume { release: self, pod: &pod.name, container: name })
+    }
+}
+
+impl Volume<'_> {
+    /// Returns the names of the pod and of the container.
+    pub(crate) fn container(&self) -> (&str, &str) {
+        (self.pod, &self.container)
+    }
+
+    /// Downloads the database with its WAL as one file. Returns when it was last written.
+    pub(crate) async fn download_database(&self, file: &Path) -> Result<String> {
+        let folder = self.run(&["folder"]).await?;
+        if folder.is_empty() {
+            return Err(Error::refused(format!("the volume of {} has no database file", self.pod)));
+        }
+        let time = self.run(&["time", &folder]).await?;
+        let mut wal = file.as_os_str().to_owned();
+        wal.push("-wal");
+        let wal = tempfile::TempPath::try_from_path(wal).map_err(|error| Error::file("write", file, error))?;
+        self.download(&format!("{folder}/db.sqlite"), file).await?;
+        self.download(&format!("{folder}/db.sqlite-wal"), &wal).await?;
+        let path = file.to_owned();
+        let merge = move || rusqlite::Connection::open(path)?.pragma_update(None, "journal_mode", "DELETE");
+        let merged = tokio::task::spawn_blocking(merge).await.expect("it returns its errors");
+        merged.map_err(|error| Error::refused(format!("the database file of {} is damaged: {error}", self.pod)))?;
+        Ok(time)
+    }
+
+    /// Moves all files of rqlited into another folder of the volume, and returns that.
+    pub(crate) async fn set_data_aside(&self) -> Result<String> {
+        self.run(&["set-aside"]).await
+    }
+
+    async fn download(&self, from: &str, to: &Path) -> Result<()> {
+        let (Release { api, options, .. }, arguments) = (self.release, ["read", from]);
+        options.reconnect(|| api.download(self.container(), SCRIPT, &arguments, to)).await
+    }
+
+    async fn run(&self, arguments: &[&str]) -> Result<String> {
+        Ok(self.release.api.run(self.container(), SCRIPT, arguments, SHORT).await?.trim().to_owned())
+    }
+}

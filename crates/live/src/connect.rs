@@ -1,0 +1,20 @@
+//! Reaches the API server and rqlited: credentials, requests, retries and the lock.
+//!
+//! `cluster` and `release` are the handles, to which the other floors add their methods.
+
+mod client;
+pub(crate) mod cluster;
+pub(crate) mod commands;
+mod connection;
+mod credentials;
+pub(crate) mod json;
+mod kubeconfig;
+pub(crate) mod kubernetes;
+pub(crate) mod lease;
+pub(crate) mod pem;
+mod proxy;
+pub(crate) mod refusal;
+pub(crate) mod release;
+mod request_log;
+mod retry;
+pub(crate) mod rqlite;

@@ -1,0 +1,97 @@
+//! Builds a client from kube's parts. Its own builder refuses certificates of X.509 version 1, which `MicroK8s` makes.
+
+use std::time::Duration;
+
+use hyper::Uri;
+use hyper::header::{AUTHORIZATION, HeaderValue};
+use hyper_rustls::{FixedServerNameResolver, HttpsConnectorBuilder, MaybeHttpsStream};
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::proxy::{SocksV5, Tunnel};
+use hyper_util::client::proxy::matcher::Intercept;
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use kube::client::ConfigExt as _;
+use kube::config::AuthInfo;
+use rustls::ClientConfig;
+use tokio::net::TcpStream;
+use tower::util::BoxCloneSyncService;
+use tower::{BoxError, ServiceBuilder, ServiceExt as _};
+
+use super::credentials::{Credentials, oidc};
+use super::kubeconfig::{Context, content, unusable};
+use super::proxy;
+use crate::error::{Error, Result};
+use crate::connect::pem;
+
+/// Load balancers drop idle connections without a word, so they aren't kept long.
+const IDLE: Duration = Duration::from_secs(10);
+
+/// Opens connections to the server, directly or through a proxy.
+type Dialer = BoxCloneSyncService<Uri, MaybeHttpsStream<TokioIo<TcpStream>>, BoxError>;
+
+#[expect(clippy::disallowed_methods, reason = "variables name the proxy")]
+pub(super) fn build(context: &Context, credentials: &Credentials) -> Result<kube::Client> {
+    let invalid = |error| Error::cannot("use the kubeconfig", error);
+    let (cluster, mut config) = (&context.cluster, kube::Config::new(context.server.clone()));
+    let authority = content(cluster, "certificate-authority")?;
+    config.root_cert = authority.map(|file| pem::certificates(&file).iter().map(|it| it.to_vec()).collect());
+    config.accept_invalid_certs = cluster["insecure-skip-tls-verify"] == true;
+    let mut tls = config.rustls_client_config().map_err(invalid)?;
+    if let Some((certificate, key)) = &credentials.identity {
+        let identity = pem::identity(certificate, key);
+        tls.client_auth_cert_resolver =
+            identity.ok_or_else(|| unusable("its client certificate and key must be PEM"))?;
+    }
+    // kube adds basic authentication, other auth providers and impersonation.
+    let user: AuthInfo = serde_json::from_value(context.user.clone()).map_err(|_| unusable("its user is invalid"))?;
+    let auth_provider = user.auth_provider.clone().filter(|_| oidc(&context.user).is_none());
+    config.auth_info = AuthInfo { token: None, token_file: None, exec: None, auth_provider, ..user };
+    if let Some(token) = &credentials.token {
+        let header = HeaderValue::try_from(format!("Bearer {}", token.trim()));
+        let mut header = header.map_err(|_| unusable("its token has a line break or another control character"))?;
+        header.set_sensitive(true);
+        config.headers.push((AUTHORIZATION, header));
+    }
+    let proxy = proxy::choose(&context.server, cluster["proxy-url"].as_str(), |name| std::env::var(name).ok())?;
+    let dialer = dialer(proxy, tls.clone());
+    let mut https = HttpsConnectorBuilder::new().with_tls_config(tls).https_or_http();
+    if let Some(name) = cluster["tls-server-name"].as_str() {
+        let name = name.to_owned().try_into().map_err(|_| unusable("tls-server-name is no host name"))?;
+        https = https.with_server_name_resolver(FixedServerNameResolver::new(name));
+    }
+    let mut pool = hyper_util::client::legacy::Builder::new(TokioExecutor::new());
+    let service = ServiceBuilder::new()
+        .layer(config.base_uri_layer())
+        .option_layer(config.auth_layer().map_err(invalid)?)
+        .layer(config.extra_headers_layer().map_err(invalid)?)
+        .map_err(BoxError::from)
+        .service(
+            pool.pool_timer(TokioTimer::new())
+                .pool_idle_timeout(IDLE)
+                .build(https.enable_http1().wrap_connector(dialer)),
+        );
+    Ok(kube::Client::new(service, &context.namespace))
+}
+
+fn dialer(proxy: Option<Intercept>, tls: ClientConfig) -> Dialer {
+    let mut tcp = HttpConnector::new();
+    tcp.enforce_http(false);
+    tcp.set_nodelay(true);
+    tcp.set_keepalive(Some(IDLE));
+    let Some(proxy) = proxy else {
+        return Dialer::new(tcp.map_response(MaybeHttpsStream::Http).map_err(BoxError::from));
+    };
+    if matches!(proxy.uri().scheme_str(), Some("http" | "https")) {
+        let to_proxy =
+            HttpsConnectorBuilder::new().with_tls_config(tls).https_or_http().enable_http1().wrap_connector(tcp);
+        let mut tunnel = Tunnel::new(proxy.uri().clone(), to_proxy);
+        if let Some(login) = proxy.basic_auth() {
+            tunnel = tunnel.with_auth(login.clone());
+        }
+        return Dialer::new(tunnel.map_err(BoxError::from));
+    }
+    let mut socks = SocksV5::new(proxy.uri().clone(), tcp);
+    if let Some((user, password)) = proxy.raw_auth() {
+        socks = socks.with_auth(user.to_owned(), password.to_owned());
+    }
+    Dialer::new(socks.map_response(MaybeHttpsStream::Http).map_err(BoxError::from))
+}

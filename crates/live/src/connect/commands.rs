@@ -1,0 +1,34 @@
+//! The commands that messages propose. They reach the same cluster as the caller.
+
+use std::collections::BTreeSet;
+
+use rqchart_core::plan::KubeContext;
+
+use crate::options::Options;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Commands {
+    pub(crate) release: String,
+    pub(crate) flags: String,
+}
+
+impl Commands {
+    pub(crate) fn new(release: &str, namespace: &str, options: &Options) -> Self {
+        let context = KubeContext::new(options.context.as_deref(), options.kubeconfig.as_deref());
+        Self { release: release.to_owned(), flags: format!("-n {namespace}{}", context.flags()) }
+    }
+
+    pub(crate) fn kubectl(&self, arguments: &str) -> String {
+        format!("kubectl {arguments} {}", self.flags)
+    }
+
+    /// Returns the command that gives up some machines.
+    pub(crate) fn give_up<'a>(&self, nodes: impl Iterator<Item = &'a str>) -> String {
+        let flags: BTreeSet<_> = nodes.map(|node| format!("--lost-node {node} ")).collect();
+        self.rqchart("recover", &flags.into_iter().collect::<String>())
+    }
+
+    pub(crate) fn rqchart(&self, command: &str, arguments: &str) -> String {
+        format!("rqchart {command} {} {} {arguments}", self.release, self.flags).trim_end().to_owned()
+    }
+}

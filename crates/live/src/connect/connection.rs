@@ -1,0 +1,132 @@
+//! The connection to an API server. It gets new credentials when the old ones end.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use k8s_openapi::jiff::Timestamp;
+
+use super::kubeconfig::{self, Context};
+use super::{client, credentials};
+use crate::error::{Error, Result};
+use crate::options::Options;
+
+/// Credentials are kept at least so long, because many requests are refused at the same time.
+const MIN_AGE: Duration = Duration::from_secs(2);
+
+pub(crate) struct Connection {
+    /// `None` if the caller has brought the client.
+    context: Option<Context>,
+    session: Mutex<Session>,
+    /// Is held while credentials are renewed.
+    renewal: Mutex<()>,
+    has_worked: AtomicBool,
+    /// The holder of each Lease that was taken through this connection, by release.
+    locks: Mutex<BTreeMap<String, String>>,
+    /// The longest silence that the caller accepts.
+    pub(crate) timeout: Duration,
+}
+
+/// A client with one set of credentials.
+#[derive(Clone)]
+struct Session {
+    client: kube::Client,
+    began: Timestamp,
+    ends: Option<Timestamp>,
+}
+
+impl Connection {
+    /// Reads the kubeconfig and runs its exec plugin. Sends no request.
+    pub(crate) async fn open(options: &Options) -> Result<Self> {
+        let options = options.clone();
+        blocking(move || {
+            let context = kubeconfig::choose(options.kubeconfig.as_deref(), options.context.as_deref())?;
+            let session = Session::begin(&context)?;
+            Ok(Self::new(Some(context), session, &options))
+        })
+        .await
+    }
+
+    #[cfg(any(test, feature = "unstable-kube"))]
+    pub(crate) fn with_client(client: kube::Client, options: &Options) -> Self {
+        Self::new(None, Session { client, began: Timestamp::now(), ends: None }, options)
+    }
+
+    fn new(context: Option<Context>, session: Session, options: &Options) -> Self {
+        Self {
+            context,
+            session: session.into(),
+            renewal: ().into(),
+            has_worked: false.into(),
+            locks: Mutex::default(),
+            timeout: options.timeout,
+        }
+    }
+
+    pub(crate) fn namespace(&self) -> String {
+        self.session().client.default_namespace().to_owned()
+    }
+
+    pub(crate) fn context(&self) -> Option<&str> {
+        self.context.as_ref()?.name.as_deref()
+    }
+
+    /// Returns the URL without a user and password.
+    pub(crate) fn server(&self) -> Option<String> {
+        let url = &self.context.as_ref()?.server;
+        let address = url.authority()?.as_str().rsplit('@').next()?;
+        Some(format!("{}://{address}{}", url.scheme()?, url.path().trim_end_matches('/')))
+    }
+
+    /// Whether the server has ever answered. Before that, a failure is more likely a wrong address than an outage.
+    pub(crate) fn has_worked(&self) -> bool {
+        self.has_worked.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn note_answer(&self) {
+        self.has_worked.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns a client whose credentials haven't ended. With `was_refused`, they count as ended.
+    pub(crate) async fn client(self: &Arc<Self>, was_refused: bool) -> Result<kube::Client> {
+        let (session, now) = (self.session().clone(), Timestamp::now());
+        let has_ended = was_refused || session.ends.is_some_and(|end| end <= now);
+        if !has_ended || self.has_worked() && now < session.began + MIN_AGE {
+            return Ok(session.client);
+        }
+        // The renewal goes on if this request is dropped, so a plugin that waits for a login runs only once.
+        let connection = Arc::clone(self);
+        blocking(move || connection.renew(session.began)).await
+    }
+
+    /// Replaces the session that began at a time, unless another request has done so.
+    fn renew(&self, began: Timestamp) -> Result<kube::Client> {
+        let _alone = self.renewal.lock().expect("no holder panics");
+        if let Some(context) = self.context.as_ref().filter(|_| self.session().began == began) {
+            credentials::refresh_oidc(context)?;
+            let session = Session::begin(&context.with_current_user()).map_err(Error::into_transport_error)?;
+            *self.session() = session;
+        }
+        Ok(self.session().client.clone())
+    }
+
+    pub(crate) fn locks(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, String>> {
+        self.locks.lock().expect("no holder panics")
+    }
+
+    fn session(&self) -> std::sync::MutexGuard<'_, Session> {
+        self.session.lock().expect("no holder panics")
+    }
+}
+
+impl Session {
+    fn begin(context: &Context) -> Result<Self> {
+        let credentials = credentials::get(context)?;
+        Ok(Self { client: client::build(context, &credentials)?, began: Timestamp::now(), ends: credentials.ends })
+    }
+}
+
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+    tokio::task::spawn_blocking(work).await.map_err(|error| Error::cannot("use the kubeconfig", error))?
+}

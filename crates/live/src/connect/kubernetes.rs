@@ -1,0 +1,173 @@
+//! Requests to the API server. Objects are [`Manifest`]s, as in the rest of rqchart.
+
+mod calls;
+mod exec;
+mod objects;
+mod ports;
+mod socket;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use hyper::upgrade::Upgraded;
+use hyper_util::rt::TokioIo;
+use k8s_openapi::Resource;
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::{DeleteParams, LogParams};
+use rqchart::Manifest;
+use rqchart::plan::inventory::pod_selector;
+use serde_json::{Value, json};
+use tokio_tungstenite::WebSocketStream;
+
+use crate::connect::connection::Connection;
+use crate::error::{Error, Result};
+use calls::{Built, RbacRule, Tries, logged};
+
+pub(crate) use crate::connect::json::{items, named};
+pub(crate) use objects::{MANAGER, Objects, manifest};
+pub(crate) use ports::{NotForwarded, Tunnel};
+
+/// The API server, for one namespace or for all.
+#[derive(Clone)]
+pub(crate) struct Api {
+    pub(crate) connection: Arc<Connection>,
+    namespace: Option<String>,
+}
+
+impl Api {
+    /// Objects without a namespace need `None`.
+    pub(crate) fn new(connection: Arc<Connection>, namespace: Option<&str>) -> Self {
+        Self { connection, namespace: namespace.map(str::to_owned) }
+    }
+
+    pub(crate) fn in_namespace(&self, namespace: Option<&str>) -> Self {
+        Self::new(Arc::clone(&self.connection), namespace)
+    }
+
+    pub(crate) async fn get<K: Resource>(&self, name: &str) -> Result<Option<Manifest>> {
+        self.all::<K>().get(name).await
+    }
+
+    /// Lists the objects that match a label selector. An empty one matches all.
+    pub(crate) async fn list<K: Resource>(&self, selector: &str) -> Result<Vec<Manifest>> {
+        self.all::<K>().list(selector).await
+    }
+
+    pub(crate) async fn create<K: Resource>(&self, object: &Value) -> Result<Manifest> {
+        self.all::<K>().create(object).await
+    }
+
+    /// Applies a JSON merge patch.
+    pub(crate) async fn patch<K: Resource>(&self, name: &str, patch: Value) -> Result<()> {
+        self.all::<K>().patch(name, &patch).await
+    }
+
+    /// Asks for a deletion, and doesn't wait for it. The object may be gone already.
+    pub(crate) async fn delete<K: Resource>(&self, name: &str) -> Result<()> {
+        self.all::<K>().delete(name, DeleteParams::background()).await
+    }
+
+    /// Lists the pods that a StatefulSet selects.
+    pub(crate) async fn pods_of(&self, set: &Manifest) -> Result<Vec<Manifest>> {
+        let mut pods = self.list::<Pod>(&pod_selector(set)).await?;
+        pods.retain(|pod| ordinal(&set.name, &pod.name).is_some());
+        Ok(pods)
+    }
+
+    /// Returns the version of Kubernetes: `v1.34.2`.
+    pub(crate) async fn version(&self) -> Result<String> {
+        let rule = RbacRule { group: "", resource: "/version", verbs: "get" };
+        let version = self.get_path(rule, "/version").await?["gitVersion"].as_str().map(str::to_owned);
+        version.ok_or_else(|| Error::failed("the server has no /version, so it isn't Kubernetes. Check its URL"))
+    }
+
+    /// Returns a container's log so far, up to a megabyte.
+    pub(crate) async fn log(&self, pod: &str, container: &str) -> Result<String> {
+        self.read_log(pod, container, LogParams::default()).await
+    }
+
+    /// Returns enough lines to see why rqlited has ended, also before the stacks of all its goroutines.
+    pub(crate) async fn end_of_log(&self, (pod, container): (&str, &str)) -> Result<String> {
+        self.read_log(pod, container, LogParams { tail_lines: Some(5000), ..LogParams::default() }).await
+    }
+
+    /// The same, but only from the last seconds.
+    pub(crate) async fn recent_log(&self, (pod, container): (&str, &str), seconds: i64) -> Result<String> {
+        let params = LogParams { tail_lines: Some(5000), since_seconds: Some(seconds), ..LogParams::default() };
+        self.read_log(pod, container, params).await
+    }
+
+    async fn read_log(&self, pod: &str, container: &str, lines: LogParams) -> Result<String> {
+        let params = LogParams { container: Some(container.to_owned()), limit_bytes: Some(1 << 20), ..lines };
+        self.log_with(pod, &params).await
+    }
+
+    pub(crate) async fn log_with(&self, pod: &str, params: &LogParams) -> Result<String> {
+        let rule = RbacRule { group: "", resource: "pods/log", verbs: "get" };
+        let request = self.all::<Pod>().path().logs(pod, params);
+        self.call((rule, Tries::Two), request, |client, request| async move {
+            logged(request, |it| client.request_text(it)).await
+        })
+        .await
+    }
+
+    async fn upgrade(
+        &self,
+        resource: &str,
+        tries: Tries,
+        request: Built,
+    ) -> Result<WebSocketStream<TokioIo<Upgraded>>> {
+        // A WebSocket begins with a GET request, and newer servers also ask for `create`.
+        let rule = RbacRule { group: "", resource, verbs: "get, create" };
+        let connect = |client: kube::Client, request| async move { logged(request, |it| client.connect(it)).await };
+        Ok(self.call((rule, tries), request, connect).await?.into_stream())
+    }
+}
+
+/// Returns the ordinal of a StatefulSet's pod, if that is one.
+pub(crate) fn ordinal(set: &str, pod: &str) -> Option<u32> {
+    pod.strip_prefix(set)?.strip_prefix('-')?.parse().ok()
+}
+
+/// Returns the number of pods that a StatefulSet asks for, unless it leaves that to an autoscaler.
+pub(crate) fn replicas(set: &Manifest) -> Option<u32> {
+    set.object["spec"]["replicas"].as_u64()?.try_into().ok()
+}
+
+/// Whether an object is a StatefulSet that runs rqlite with the chart's scripts.
+pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
+    object.kind == "StatefulSet" && rqchart::plan::scripts_of(object).is_some()
+}
+
+/// Whether an object is the ConfigMap with the scripts of a release that has `initSql`.
+pub(crate) fn has_init_sql(object: &Value) -> bool {
+    object["kind"] == "ConfigMap" && object["data"]["init.sh"].is_string()
+}
+
+pub(crate) fn is_deleted(object: &Manifest) -> bool {
+    object.text("/metadata/deletionTimestamp").is_some()
+}
+
+pub(crate) fn is_ordered(set: &Manifest) -> bool {
+    set.text("/spec/podManagementPolicy") != Some("Parallel")
+}
+
+/// Returns a reference to a StatefulSet. It doesn't block a deletion, because some clusters ask for another right for that.
+pub(crate) fn owner_reference(set: &Manifest, controls: bool) -> Value {
+    json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": uid(set), "controller": controls })
+}
+
+/// Returns the objects of one kind.
+pub(crate) fn of_kind<'a>(objects: &'a [Manifest], kind: &str) -> Vec<&'a Manifest> {
+    objects.iter().filter(|object| object.kind == kind).collect()
+}
+
+/// Returns `Kind/name`.
+pub(crate) fn reference(object: &Manifest) -> String {
+    format!("{}/{}", object.kind, object.name)
+}
+
+pub(crate) fn uid(object: &Manifest) -> &str {
+    object.text("/metadata/uid").unwrap_or_default()
+}

@@ -1,0 +1,110 @@
+//! Runs shell commands in pods. `at` has the names of a pod and of its container.
+
+use std::path::Path;
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::AttachParams;
+use serde_json::Value;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use super::Api;
+use super::calls::Tries;
+use super::socket::{Ending, Socket};
+use crate::error::{Error, Result};
+
+impl Api {
+    /// Starts a script, which can use the variables and functions of the chart's `env.sh` if it sources that.
+    ///
+    /// The script and its arguments are in the audit log of the API server, so secrets must come from its input.
+    pub(super) async fn start(
+        &self,
+        at: (&str, &str),
+        script: &str,
+        arguments: &[&str],
+        params: AttachParams,
+    ) -> Result<Socket> {
+        // env.sh finds the other scripts by the name of the running one.
+        let command = [&["sh", "-c", script, "/etc/rqlite/x"], arguments].concat();
+        let request = self.all::<Pod>().path().exec(at.0, command, &params.container(at.1));
+        Ok(Socket {
+            stream: self.upgrade("pods/exec", Tries::One, request).await?,
+            pod: at.0.to_owned(),
+            is_port: false,
+        })
+    }
+
+    /// Runs a script without input, and returns its output.
+    pub(crate) async fn run(
+        &self,
+        at: (&str, &str),
+        script: &str,
+        arguments: &[&str],
+        limit: Duration,
+    ) -> Result<String> {
+        let mut output = Vec::new();
+        let run = async {
+            let socket = self.start(at, script, arguments, AttachParams::default()).await?;
+            check(at.0, &socket.exchange(tokio::io::empty(), &mut output, Duration::MAX).await?)
+        };
+        let late = |_| Error::failed(format!("a command in {} didn't end within {} s", at.0, limit.as_secs()));
+        tokio::time::timeout(limit, Box::pin(run)).await.map_err(late)??;
+        Ok(String::from_utf8_lossy(&output).into_owned())
+    }
+
+    /// Runs a script for as long as data flows. Fails unless it exits with 0.
+    ///
+    /// Older API servers can't pass on the end of the input, so the script must know how much to read.
+    pub(crate) async fn pipe(
+        &self,
+        at: (&str, &str),
+        script: &str,
+        arguments: &[&str],
+        input: Option<&mut (dyn AsyncRead + Unpin + Send)>,
+        output: &mut (dyn AsyncWrite + Unpin + Send),
+    ) -> Result<()> {
+        let socket = self.start(at, script, arguments, AttachParams::default().stdin(input.is_some())).await?;
+        let mut nothing = tokio::io::empty();
+        let input = input.map_or::<&mut (dyn AsyncRead + Unpin + Send), _>(&mut nothing, |input| input);
+        check(at.0, &Box::pin(socket.exchange(input, output, self.connection.timeout)).await?)
+    }
+
+    /// Writes the output of a script into a file that only its owner may read.
+    pub(crate) async fn download(&self, at: (&str, &str), script: &str, arguments: &[&str], path: &Path) -> Result<()> {
+        let mut options = tokio::fs::File::options();
+        #[cfg(unix)]
+        options.mode(0o600);
+        let file = options.write(true).create(true).truncate(true).open(path).await;
+        self.pipe(at, script, arguments, None, &mut file.map_err(|error| Error::file("write", path, error))?).await
+    }
+
+    /// Runs a script for a person, without a time limit. `terminal` has the columns and rows.
+    pub(crate) async fn attach(
+        &self,
+        at: (&str, &str),
+        script: &str,
+        arguments: &[&str],
+        (input, output): (impl AsyncRead + Unpin, impl AsyncWrite + Unpin),
+        terminal: Option<(u16, u16)>,
+    ) -> Result<()> {
+        let params = AttachParams::default().stdin(true).stderr(false).tty(terminal.is_some());
+        let mut socket = self.start(at, script, arguments, params).await?;
+        if let Some(size) = terminal {
+            socket.resize(size).await;
+        }
+        check(at.0, &socket.exchange(input, output, Duration::MAX).await?)
+    }
+}
+
+/// Fails unless a command has exited with 0.
+pub(super) fn check(pod: &str, Ending { errors, status }: &Ending) -> Result<()> {
+    match serde_json::from_slice::<Value>(status) {
+        Ok(status) if status["status"] == "Success" => Ok(()),
+        Ok(status) if errors.is_empty() => Err(Error::failed(format!(
+            "a command in {pod} has failed: {}",
+            status["message"].as_str().unwrap_or_default()
+        ))),
+        Ok(_) => Err(Error::failed(format!("{pod}: {}", String::from_utf8_lossy(errors).trim()))),
+        Err(_) => Err(Error::failed(format!("the connection to {pod} broke while a command ran")).into_transport_error()),
+    }
+}

@@ -1,0 +1,211 @@
+//! Requests for the objects of one kind, which may be known only at run time.
+
+use std::hash::{BuildHasher as _, RandomState};
+
+use k8s_openapi::Resource;
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::{DeleteParams, GetParams, ListParams, Patch, PatchParams, PostParams, Preconditions};
+use kube::core::Request;
+use rqchart::Manifest;
+use rqchart_core::kinds;
+use serde_json::{Value, json};
+
+use super::calls::{Built, RbacRule, Tries, logged};
+use super::{Api, items, reference, uid};
+use crate::error::{Error, ErrorKind, Result};
+
+/// The name under which the API server notes the fields that rqchart has set.
+pub(crate) const MANAGER: &str = "rqchart";
+
+/// The objects of one kind, in one namespace or in all.
+pub(crate) struct Objects {
+    api: Api,
+    api_version: String,
+    kind: String,
+    /// The plural name in paths and Roles.
+    pub(crate) resource: String,
+    is_dry_run: bool,
+}
+
+impl Api {
+    pub(crate) fn all<K: Resource>(&self) -> Objects {
+        self.objects(K::API_VERSION, K::KIND, K::URL_PATH_SEGMENT.to_owned(), !kinds::is_cluster_scoped(K::KIND))
+    }
+
+    /// Returns `None` if the cluster doesn't have this kind.
+    pub(crate) async fn kind(&self, api_version: &str, name: &str) -> Result<Option<Objects>> {
+        // Other groups come from CustomResourceDefinitions, so the server must be asked.
+        let is_built_in = |group: &str| !group.contains('.') || group == "networking.k8s.io";
+        if let Some(kind) = kinds::find(name).filter(|kind| kind.group == group(api_version) && is_built_in(kind.group))
+        {
+            return Ok(Some(self.objects(api_version, name, kind.resource(), kind.is_namespaced)));
+        }
+        let rule = RbacRule { group: group(api_version), resource: name, verbs: "get" };
+        let known = self.get_path(rule, &root(api_version)).await?;
+        Ok(items(&known["resources"]).filter(|it| it["kind"] == name).find_map(|it| {
+            let resource = it["name"].as_str().filter(|name| !name.contains('/'))?;
+            Some(self.objects(api_version, name, resource.to_owned(), it["namespaced"] == true))
+        }))
+    }
+
+    /// Returns the objects of the same kind and namespace as one.
+    pub(crate) async fn like(&self, object: &Manifest) -> Result<Option<Objects>> {
+        let api = self.in_namespace(object.namespace.as_deref().or(self.namespace.as_deref()));
+        api.kind(object.text("/apiVersion").unwrap_or_default(), &object.kind).await
+    }
+
+    /// Adds an ephemeral container to a pod.
+    pub(crate) async fn add_container(&self, pod: &str, container: Value) -> Result<()> {
+        let patch = Patch::Strategic(json!({ "spec": { "ephemeralContainers": [container] } }));
+        let request =
+            self.all::<Pod>().path().patch_subresource("ephemeralcontainers", pod, &PatchParams::default(), &patch);
+        let rule = RbacRule { group: "", resource: "pods/ephemeralcontainers", verbs: "patch" };
+        self.send(rule, request).await?.map(drop).ok_or_else(|| Error::failed(format!("{pod} is gone")))
+    }
+
+    fn objects(&self, api_version: &str, kind: &str, resource: String, is_namespaced: bool) -> Objects {
+        let api = if is_namespaced { self.clone() } else { self.in_namespace(None) };
+        Objects { api, api_version: api_version.to_owned(), kind: kind.to_owned(), resource, is_dry_run: false }
+    }
+
+    /// Returns null if there is no such path.
+    pub(super) async fn get_path(&self, rule: RbacRule<'_>, path: &str) -> Result<Value> {
+        let request = hyper::Request::get(path).body(Vec::new()).map_err(kube::core::request::Error::BuildRequest);
+        Ok(self.send(rule, request).await?.unwrap_or_default())
+    }
+
+    /// Returns `None` if there is no such object.
+    async fn send(&self, rule: RbacRule<'_>, request: Built) -> Result<Option<Value>> {
+        let send = |client: kube::Client, request| async move {
+            match logged(request, |it| client.request(it)).await {
+                Err(kube::Error::Api(status)) if status.code == 404 => Ok(None),
+                answer => answer.map(Some),
+            }
+        };
+        self.call((rule, Tries::Many), request, send).await
+    }
+}
+
+impl Objects {
+    /// Lets the server check each write, and then drop it.
+    pub(crate) fn dry_run(self) -> Self {
+        Self { is_dry_run: true, ..self }
+    }
+
+    pub(crate) fn group(&self) -> &str {
+        group(&self.api_version)
+    }
+
+    pub(crate) async fn get(&self, name: &str) -> Result<Option<Manifest>> {
+        let found = self.send("get", self.path().get(name, &GetParams::default())).await?;
+        Ok(found.map(manifest))
+    }
+
+    /// Lists the objects that match a label selector. An empty one matches all.
+    pub(crate) async fn list(&self, selector: &str) -> Result<Vec<Manifest>> {
+        self.list_with(&ListParams::default().labels(selector)).await
+    }
+
+    pub(crate) async fn list_with(&self, params: &ListParams) -> Result<Vec<Manifest>> {
+        let mut list = self.send("list", self.path().list(params)).await?.unwrap_or_default();
+        let Some(Value::Array(items)) = list.get_mut("items").map(Value::take) else { return Ok(Vec::new()) };
+        let complete = |mut item: Value| {
+            (item["apiVersion"], item["kind"]) = (self.api_version.as_str().into(), self.kind.as_str().into());
+            manifest(item)
+        };
+        Ok(items.into_iter().filter(Value::is_object).map(complete).collect())
+    }
+
+    pub(crate) async fn create(&self, object: &Value) -> Result<Manifest> {
+        let params = PostParams { dry_run: self.is_dry_run, field_manager: Some(MANAGER.to_owned()) };
+        // If the server chose the name, a repeated request would create a second object.
+        let random = RandomState::new().hash_one(()) >> 36;
+        let name = object["metadata"]["generateName"].as_str().map(|prefix| format!("{prefix:.56}{random:07x}"));
+        let mut object = object.clone();
+        if let Some(name) = &name {
+            object["metadata"]["name"] = json!(name);
+        }
+        let created =
+            match (self.send("create", self.path().create(&params, object.to_string().into_bytes())).await, name) {
+                (Err(error), Some(name)) if error.kind() == ErrorKind::Conflict => {
+                    return self.get(&name).await?.ok_or(error);
+                }
+                (created, _) => created?,
+            };
+        created.map(manifest).ok_or_else(|| self.no_place())
+    }
+
+    /// Applies a JSON merge patch. With a `resourceVersion` in it, that fails if the object has another one.
+    pub(crate) async fn patch(&self, name: &str, patch: &Value) -> Result<()> {
+        let patched = self.send("patch", self.path().patch(name, &self.params(MANAGER), &Patch::Merge(patch))).await?;
+        patched.map(drop).ok_or_else(|| Error::failed(format!("{}/{name} is gone", self.kind)))
+    }
+
+    /// Creates or changes an object with a server-side apply, which takes its fields from other managers.
+    pub(crate) async fn apply(&self, manager: &str, name: &str, object: &Value) -> Result<Manifest> {
+        let request = self.path().patch(name, &self.params(manager).force(), &Patch::Apply(object));
+        self.send("create, patch", request).await?.map(manifest).ok_or_else(|| self.no_place())
+    }
+
+    /// Asks for a deletion, and doesn't wait for it. The object may be gone already.
+    pub(crate) async fn delete(&self, name: &str, params: DeleteParams) -> Result<()> {
+        self.send("delete", self.path().delete(name, &DeleteParams { dry_run: self.is_dry_run, ..params }))
+            .await
+            .map(drop)
+    }
+
+    /// Deletes an object, but not a successor with its name.
+    pub(crate) async fn delete_exactly(&self, object: &Manifest, params: DeleteParams) -> Result<()> {
+        self.delete_by_uid(&object.name, uid(object), params).await
+    }
+
+    pub(crate) async fn delete_by_uid(&self, name: &str, wanted: &str, params: DeleteParams) -> Result<()> {
+        let same = Preconditions { uid: Some(wanted.to_owned()), resource_version: None };
+        match self.delete(name, params.preconditions(same)).await {
+            Err(error) if error.kind() == ErrorKind::Conflict => {
+                if self.get(name).await?.is_some_and(|found| uid(&found) == wanted) { Err(error) } else { Ok(()) }
+            }
+            result => result,
+        }
+    }
+
+    /// Fails while an object exists. A successor with its name doesn't count.
+    pub(crate) async fn check_gone(&self, object: &Manifest) -> Result<()> {
+        let is_there = self.get(&object.name).await?.is_some_and(|found| uid(&found) == uid(object));
+        if is_there { Err(Error::failed(format!("{} is still being deleted", reference(object)))) } else { Ok(()) }
+    }
+
+    fn params(&self, manager: &str) -> PatchParams {
+        PatchParams { dry_run: self.is_dry_run, ..PatchParams::apply(manager) }
+    }
+
+    fn no_place(&self) -> Error {
+        let namespace =
+            self.api.namespace.as_ref().map_or_else(String::new, |name| format!("the namespace {name}, or "));
+        Error::refused(format!("the cluster doesn't have {namespace}{} of {}", self.kind, self.api_version))
+    }
+
+    pub(super) fn path(&self) -> Request {
+        let namespace = self.api.namespace.as_ref().map_or_else(String::new, |name| format!("namespaces/{name}/"));
+        Request::new(format!("{}/{namespace}{}", root(&self.api_version), self.resource))
+    }
+
+    async fn send(&self, verbs: &'static str, request: Built) -> Result<Option<Value>> {
+        self.api.send(RbacRule { group: self.group(), resource: &self.resource, verbs }, request).await
+    }
+}
+
+fn group(api_version: &str) -> &str {
+    api_version.split_once('/').map_or("", |(group, _)| group)
+}
+
+fn root(api_version: &str) -> String {
+    format!("/{}/{api_version}", if api_version.contains('/') { "apis" } else { "api" })
+}
+
+pub(crate) fn manifest(object: Value) -> Manifest {
+    let text = |pointer: &str| object.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
+    let (kind, name) = (text("/kind").unwrap_or_default(), text("/metadata/name").unwrap_or_default());
+    let namespace = text("/metadata/namespace");
+    Manifest { template: String::new(), path: String::new(), kind, name, namespace, object }
+}

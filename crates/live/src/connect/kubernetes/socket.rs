@@ -1,0 +1,110 @@
+//! The WebSocket of a forwarded port or a command. The first byte of each message is its channel.
+//!
+//! kube's own code sends no pings for a port, and one a minute for a command, so load balancers cut these connections.
+
+use std::time::Duration;
+
+use futures_util::{SinkExt as _, StreamExt as _};
+use hyper::upgrade::Upgraded;
+use hyper_util::rt::TokioIo;
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
+use tokio_tungstenite::WebSocketStream;
+use tokio_tungstenite::tungstenite::Message;
+
+use crate::error::{Error, Result};
+
+/// The time between two pings, as with kubectl.
+const PING: Duration = Duration::from_secs(5);
+const MAX_MESSAGE: usize = 1 << 16;
+/// The most bytes that are kept of a command's errors.
+const MAX_ERRORS: usize = 4096;
+
+pub(super) struct Socket {
+    pub(super) stream: WebSocketStream<TokioIo<Upgraded>>,
+    pub(super) pod: String,
+    pub(super) is_port: bool,
+}
+
+/// What has come besides the data.
+#[derive(Default)]
+pub(super) struct Ending {
+    /// The standard error of a command.
+    pub(super) errors: Vec<u8>,
+    /// The `Status` of a command, or why a port can't be forwarded.
+    pub(super) status: Vec<u8>,
+}
+
+impl Socket {
+    /// Tells a command the size of its terminal.
+    pub(super) async fn resize(&mut self, (columns, rows): (u16, u16)) {
+        let message = format!("\x04{{\"Width\":{columns},\"Height\":{rows}}}");
+        _ = self.stream.send(Message::binary(message)).await; // the exchange reports a broken connection
+    }
+
+    /// Passes data both ways until the other side ends, or until no data has passed for `silence`.
+    pub(super) async fn exchange(
+        self,
+        mut input: impl AsyncRead + Unpin,
+        mut output: impl AsyncWrite + Unpin,
+        silence: Duration,
+    ) -> Result<Ending> {
+        let Self { stream, pod, is_port } = self;
+        let ((mut sink, mut stream), activity) = (stream.split(), Notify::new());
+        let local = |error| Error::cannot(&format!("pass on the data of {pod}"), error);
+        let send = async {
+            let mut buffer = vec![0; MAX_MESSAGE];
+            loop {
+                let message = match timeout(PING, input.read(&mut buffer[1..])).await {
+                    Ok(Ok(count @ 1..)) => {
+                        activity.notify_one();
+                        Message::binary(buffer[..=count].to_vec())
+                    }
+                    Ok(Err(error)) => return local(error),
+                    Ok(Ok(0)) => {
+                        sleep(PING).await;
+                        Message::Ping(Vec::new().into())
+                    }
+                    Err(_) => Message::Ping(Vec::new().into()),
+                };
+                if sink.send(message).await.is_err() {
+                    return std::future::pending().await; // the answer may still be on its way
+                }
+            }
+        };
+        let receive = async {
+            // Both channels of a port begin with its number.
+            let (mut ending, mut greetings) = (Ending::default(), if is_port { 2 } else { 0 });
+            let (data, status) = if is_port { (0, 1) } else { (1, 3) };
+            while let Some(message) = stream.next().await {
+                let broken = |error| Error::cannot(&format!("keep the connection to {pod}"), error).into_transport_error();
+                let bytes = match message.map_err(broken)? {
+                    Message::Binary(bytes) if bytes.len() > 1 => bytes,
+                    Message::Close(_) => break,
+                    _ => continue,
+                };
+                activity.notify_one();
+                if greetings > 0 {
+                    greetings -= 1;
+                } else if bytes[0] == data {
+                    output.write_all(&bytes[1..]).await.map_err(local)?;
+                    output.flush().await.map_err(local)?;
+                } else if bytes[0] == status {
+                    ending.status = bytes[1..].to_vec();
+                    break;
+                } else {
+                    ending.errors.extend(bytes[1..].iter().take(MAX_ERRORS - ending.errors.len()));
+                }
+            }
+            Ok(ending)
+        };
+        let watch = async { while timeout(silence, activity.notified()).await.is_ok() {} };
+        tokio::select! {
+            biased;
+            ending = receive => ending,
+            error = send => Err(error),
+            () = watch => Err(Error::failed(format!("{pod} was silent for {} s", silence.as_secs()))),
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! Requests to a server that answers as each test says.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use http_body_util::BodyExt as _;
+use hyper::{Method, Request, Response};
+use k8s_openapi::api::batch::v1::Job;
+use kube::client::Body;
+use serde_json::{Value, json};
+
+use crate::{Cluster, ErrorKind, Options, Progress};
+
+/// `answer` gets the number, the method and the body of each request. It returns a status and an object, or `None` to hang.
+fn cluster(
+    options: Options,
+    answer: impl Fn(usize, Method, Value) -> Option<(u16, Value)> + Send + Sync + 'static,
+) -> Cluster {
+    let (answer, count) = (Arc::new(answer), AtomicUsize::new(0));
+    let server = tower::service_fn(move |request: Request<Body>| {
+        let (answer, number) = (Arc::clone(&answer), count.fetch_add(1, Ordering::Relaxed));
+        async move {
+            let (head, body) = request.into_parts();
+            let body = serde_json::from_slice(&body.collect().await.unwrap().to_bytes()).unwrap_or_default();
+            let Some((code, object)) = answer(number, head.method, body) else { return std::future::pending().await };
+            let object = if code < 300 { object } else { json!({ "kind": "Status", "code": code, "message": "no" }) };
+            Response::builder().status(code).body(Body::from(object.to_string().into_bytes()))
+        }
+    });
+    Cluster::from_client(kube::Client::new(server, "db"), options).unwrap()
+}
+
+#[tokio::test]
+async fn a_refusal_is_not_repeated_and_keeps_its_source() {
+    let cluster = cluster(Options::default(), |number, _, _| Some((if number == 0 { 422 } else { 200 }, json!({}))));
+    let error = cluster.history("a").await.unwrap_err();
+    let source = std::error::Error::source(&error).unwrap().downcast_ref();
+    assert!(matches!(source, Some(kube::Error::Api(status)) if status.code == 422), "{error:?}");
+}
+
+#[tokio::test]
+async fn a_server_without_a_version_is_an_error() {
+    let error = cluster(Options::default(), |_, _, _| Some((404, Value::Null))).version().await.unwrap_err();
+    assert!(error.to_string().contains("has no /version"), "{error}");
+}
+
+#[tokio::test]
+async fn a_lost_answer_creates_no_second_job() {
+    let first = Mutex::new(Value::Null);
+    let cluster = cluster(Options::default(), move |number, method, body| {
+        let mut first = first.lock().unwrap();
+        if number == 0 {
+            *first = body;
+            return Some((502, Value::Null));
+        }
+        assert!(method == Method::GET || body["metadata"]["name"].is_string() && body == *first);
+        Some((if method == Method::GET { 200 } else { 409 }, first.clone()))
+    });
+    let job = cluster.api.create::<Job>(&json!({ "metadata": { "generateName": "a-" } })).await.unwrap();
+    assert!(job.name.starts_with("a-"));
+}
+
+#[tokio::test]
+async fn a_command_is_never_sent_twice() {
+    let cluster = cluster(Options::default(), |number, _, _| Some((if number == 0 { 500 } else { 422 }, Value::Null)));
+    assert!(cluster.api.run(("a", "b"), "", &[], Duration::from_mins(1)).await.unwrap_err().is_transport_error());
+}
+
+/// Returns a server that stores one Lease. `fault` gets the number of a request, can edit the Lease, and says whether to answer.
+fn with_lease(fault: impl Fn(usize, &mut Value) -> bool + Send + Sync + 'static) -> Cluster {
+    let lease = Mutex::new(Value::Null);
+    cluster(Options::default(), move |number, _, body| {
+        let mut lease = lease.lock().unwrap();
+        if body["spec"].is_object() {
+            *lease = body;
+        }
+        fault(number, &mut lease).then(|| (if lease.is_null() { 404 } else { 200 }, lease.clone()))
+    })
+}
+
+#[tokio::test]
+async fn a_renewal_that_hangs_is_repeated() {
+    let renewed = Arc::new(tokio::sync::Notify::new());
+    let signal = Arc::clone(&renewed);
+    let cluster = with_lease(move |number, _| {
+        if number == 4 {
+            signal.notify_one();
+        }
+        number != 2
+    });
+    let work = async {
+        renewed.notified().await;
+        Ok(())
+    };
+    assert_eq!(cluster.lock("a").hold(work).await, Ok(()));
+}
+
+#[tokio::test]
+async fn work_ends_when_another_run_has_the_lease() {
+    let cluster = with_lease(|number, lease| {
+        if number == 2 {
+            lease["spec"]["holderIdentity"] = json!("other");
+        }
+        true
+    });
+    assert_eq!(cluster.lock("a").hold::<()>(std::future::pending()).await.unwrap_err().kind(), ErrorKind::Conflict);
+}
+
+#[tokio::test]
+async fn a_closure_is_told_the_progress() {
+    let (sender, steps) = std::sync::mpsc::channel();
+    let options =
+        Options::default().with_progress(move |it| sender.send(it == Progress::Step("Stopping the pods")).unwrap());
+    cluster(options, |_, _, _| Some((404, Value::Null))).remove("a", false).await.unwrap();
+    assert_eq!(steps.try_recv(), Ok(true));
+}

@@ -1,0 +1,92 @@
+//! A release in a cluster. Its operations are in the modules that have their names.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::jiff::Timestamp;
+use kube::api::DeleteParams;
+use rqchart_core::plan::Set;
+use rqchart_core::settings::DnsLabel;
+
+use crate::connect::commands::Commands;
+use crate::error::Result;
+use crate::connect::kubernetes::Api;
+use crate::connect::lease::Lock;
+use crate::options::Options;
+
+/// A release of rqchart that runs in a cluster.
+#[derive(Clone)]
+pub struct Release {
+    pub(crate) api: Api,
+    name: String,
+    /// The StatefulSets as they were found, the voters first.
+    pub(crate) sets: Vec<Set>,
+    /// The ConfigMap of its scripts.
+    pub(crate) scripts: String,
+    pub(crate) options: Options,
+}
+
+impl fmt::Debug for Release {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Release")
+            .field("name", &self.name)
+            .field("namespace", &self.namespace())
+            .finish_non_exhaustive()
+    }
+}
+
+impl Release {
+    pub(crate) fn new(api: Api, label: Option<String>, sets: Vec<Set>, scripts: &str, options: Options) -> Self {
+        Self { api, name: label.unwrap_or_else(|| sets[0].name.clone()), sets, scripts: scripts.to_owned(), options }
+    }
+
+    /// Argo CD and kustomize can give several releases the same label.
+    pub(crate) fn use_name_of_voters(&mut self) {
+        self.name = self.voters().name.clone();
+    }
+
+    /// Returns its name.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns its namespace.
+    pub fn namespace(&self) -> &str {
+        self.voters().namespace.as_deref().unwrap_or_default()
+    }
+
+    pub(crate) fn voters(&self) -> &Set {
+        &self.sets[0]
+    }
+
+    /// Returns the names of a pod and of its container that runs rqlited.
+    pub(crate) fn container_of<'a>(&'a self, pod: &'a str) -> (&'a str, &'a str) {
+        (pod, &self.voters().container)
+    }
+
+    pub(crate) fn lock(&self) -> Lock<'_> {
+        // Other tools overwrite the label with texts that can't name a Lease, such as `apps_rqdb`.
+        let name = if DnsLabel::new(self.name()).is_some() { self.name() } else { &self.voters().name };
+        Lock::new(&self.api, &self.options, name)
+    }
+
+    /// Deletes a pod, and waits until it is gone.
+    pub(crate) async fn replace_pod(&self, name: &str) -> Result<()> {
+        let pods = self.api.all::<Pod>();
+        let Some(old) = pods.get(name).await? else { return Ok(()) };
+        pods.delete_exactly(&old, DeleteParams::background()).await?;
+        self.options.retry(|| pods.check_gone(&old)).await
+    }
+
+    pub(crate) fn commands(&self) -> Commands {
+        Commands::new(&self.name, self.namespace(), &self.options)
+    }
+
+    /// Returns a name in a folder for data that is saved before a change, which no file has yet.
+    pub fn name_for_saved(&self, folder: &Path, subject: &str) -> PathBuf {
+        let start = format!("{}-{subject}-{}", self.namespace(), Timestamp::now().strftime("%Y%m%dT%H%M%SZ"));
+        let name = |number| if number == 1 { format!("{start}.sqlite") } else { format!("{start}-{number}.sqlite") };
+        (1..u32::MAX).map(|number| folder.join(name(number))).find(|name| !name.exists()).expect("there are many names")
+    }
+}

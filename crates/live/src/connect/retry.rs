@@ -1,0 +1,62 @@
+//! Repeats what may succeed later, within the caller's time limit, and reports progress.
+
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+
+use crate::error::{Result, answered};
+use crate::options::{Options, Progress};
+
+/// The time between two looks at something that is awaited.
+const PAUSE: Duration = Duration::from_millis(500);
+/// The least time between two reports of why something takes long.
+const REPORTS: Duration = Duration::from_secs(10);
+
+impl Options {
+    pub(crate) fn step(&self, text: &str) {
+        self.report(Progress::Step(text));
+    }
+
+    /// Repeats something until it succeeds. After the time limit, returns its last error.
+    pub(crate) async fn retry<T, F: Future<Output = Result<T>>>(&self, attempt: impl Fn() -> F) -> Result<T> {
+        self.retry_for(self.timeout, attempt).await
+    }
+
+    /// Repeats something only if its connection has failed.
+    pub(crate) async fn reconnect<T, F: Future<Output = Result<T>>>(&self, attempt: impl Fn() -> F) -> Result<T> {
+        self.retry(|| async { answered(attempt().await) }).await?
+    }
+
+    /// Like [`retry`](Self::retry), with a shorter limit. A refusal ends it at once.
+    ///
+    /// Attempts whose connection has failed don't use up that limit. They end when such failures have lasted for the whole time limit.
+    pub(crate) async fn retry_for<T, F>(&self, limit: Duration, attempt: impl Fn() -> F) -> Result<T>
+    where
+        F: Future<Output = Result<T>>,
+    {
+        let (start, limit) = (Instant::now(), limit.min(self.timeout));
+        let (mut reported, mut lost, mut first_break) = ((start, String::new()), Duration::ZERO, None);
+        loop {
+            let begin = Instant::now();
+            let error = match attempt().await {
+                Err(error) if error.is_retryable() => error,
+                result => return result,
+            };
+            let is_over = if error.is_transport_error() {
+                lost += begin.elapsed() + PAUSE;
+                first_break.get_or_insert_with(Instant::now).elapsed() >= self.timeout
+            } else {
+                start.elapsed().saturating_sub(lost) >= limit
+            };
+            if is_over {
+                return Err(error.after_waiting(start.elapsed().as_secs()));
+            }
+            let reason = error.to_string();
+            if reported.0.elapsed() >= REPORTS && reported.1 != reason {
+                self.report(Progress::Waiting(&reason));
+                reported = (Instant::now(), reason);
+            }
+            sleep(PAUSE).await;
+        }
+    }
+}

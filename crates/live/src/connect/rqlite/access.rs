@@ -1,0 +1,233 @@
+//! The users and certificates that a pod's rqlited accepts. They are in the Secrets that the pod mounts.
+
+use std::collections::BTreeMap;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use rqchart::Manifest;
+use rqchart::plan::flag;
+use serde_json::Value;
+
+use super::tls::Tls;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{items, named};
+use crate::options::Login;
+
+/// The start of the names of the pods' own users.
+const POD_USERS: &str = "rqchart-";
+/// The user whose permissions everybody has.
+const EVERYBODY: &str = "*";
+
+/// The files that rqlited's flags name.
+pub(crate) struct Mounted<'a> {
+    spec: &'a Value,
+    container: &'a Value,
+}
+
+impl<'a> Mounted<'a> {
+    pub(crate) fn new(pod: &'a Manifest, container: &str) -> Self {
+        let spec = &pod.object["spec"];
+        Self { spec, container: named(&spec["containers"], container) }
+    }
+
+    pub(crate) fn flag(&self, name: &str) -> Option<&'a str> {
+        flag(self.container, name)
+    }
+
+    /// Returns the Secret and the key that the file of a flag comes from.
+    pub(crate) fn source(&self, flag: &str) -> Option<(&'a str, &'a str)> {
+        let path = self.flag(flag)?;
+        let below =
+            |mount: &'a Value| Some((mount, path.strip_prefix(mount["mountPath"].as_str()?)?.strip_prefix('/')?));
+        let (mount, file) =
+            items(&self.container["volumeMounts"]).filter_map(below).min_by_key(|(_, file)| file.len())?;
+        let volume = named(&self.spec["volumes"], mount["name"].as_str()?);
+        let projected = items(&volume["projected"]["sources"]).map(|source| &source["secret"]);
+        projected.chain([&volume["secret"]]).find_map(|secret| {
+            let name = secret["secretName"].as_str().or(secret["name"].as_str())?;
+            if secret["items"].is_null() {
+                return Some((name, file));
+            }
+            Some((name, items(&secret["items"]).find(|item| item["path"] == file)?["key"].as_str()?))
+        })
+    }
+
+    /// Returns the content of a flag's file. `None` if the flag isn't set.
+    pub(crate) fn read(&self, flag: &str, secrets: &BTreeMap<String, Manifest>) -> Result<Option<Vec<u8>>> {
+        let Some(path) = self.flag(flag) else { return Ok(None) };
+        let (name, key) = self.source(flag).ok_or_else(|| Error::failed(format!("{path} comes from no Secret")))?;
+        let secret = secrets.get(name).ok_or_else(|| Error::failed(format!("the Secret {name} doesn't exist")))?;
+        let content = secret.object["data"][key].as_str().and_then(|text| STANDARD.decode(text).ok());
+        content.map(Some).ok_or_else(|| Error::failed(format!("the Secret {name} has no key {key}")))
+    }
+}
+
+/// What a client needs for one pod.
+#[derive(Clone)]
+pub(crate) struct Access {
+    pub(super) tls: Option<Tls>,
+    users: Users,
+}
+
+#[derive(Clone)]
+enum Users {
+    /// rqlited asks for no password.
+    Off,
+    /// The caller has chosen one.
+    Given(Login),
+    /// Those of the Secret, with their permissions.
+    Known(Vec<(Login, Vec<String>)>),
+}
+
+impl Access {
+    /// Returns the flags whose files are read.
+    pub(crate) fn flags(login: Option<&Login>) -> impl Iterator<Item = &'static str> {
+        ["http-cert", "http-key", "http-ca-cert"].into_iter().chain(login.is_none().then_some("auth"))
+    }
+
+    pub(crate) fn new(
+        files: &Mounted<'_>,
+        secrets: &BTreeMap<String, Manifest>,
+        login: Option<&Login>,
+    ) -> Result<Self> {
+        let plain = Self::without_tls(files, secrets, login)?;
+        let Some(certificate) = files.read("http-cert", secrets)? else { return Ok(plain) };
+        let is_mutual = files.flag("http-verify-client") == Some("true");
+        let key = if is_mutual { files.read("http-key", secrets)? } else { None };
+        let ca = files.read("http-ca-cert", secrets)?.unwrap_or_default();
+        Ok(Self { tls: Some(Tls::new(&ca, &certificate, key.as_deref())?), ..plain })
+    }
+
+    pub(crate) fn without_tls(
+        files: &Mounted<'_>,
+        secrets: &BTreeMap<String, Manifest>,
+        login: Option<&Login>,
+    ) -> Result<Self> {
+        let users = match (files.flag("auth"), login) {
+            (None, _) => Users::Off,
+            (Some(_), Some(login)) => Users::Given(login.clone()),
+            (Some(_), None) => Users::Known(parse_users(&files.read("auth", secrets)?.unwrap_or_default())?),
+        };
+        Ok(Self { tls: None, users })
+    }
+
+    /// Returns the user for a request that needs a permission, or `None` if it needs no user. The pods' own users come first.
+    pub(crate) fn login(&self, permission: &str) -> Result<Option<&Login>> {
+        let users = match &self.users {
+            Users::Off => return Ok(None),
+            Users::Given(login) => return Ok(Some(login)),
+            Users::Known(users) => users,
+        };
+        let allowed = users.iter().filter(|(_, granted)| granted.iter().any(|it| it == permission || it == "all"));
+        match allowed
+            .map(|(login, _)| login)
+            .min_by_key(|login| (login.name != EVERYBODY, !login.name.starts_with(POD_USERS)))
+        {
+            Some(login) => Ok(Some(login).filter(|login| login.name != EVERYBODY)),
+            None => Err(Error::forbidden(format!(
+                "no user of rqlite has the permission {permission}: give it to one, and restart the pods"
+            ))),
+        }
+    }
+
+    /// Returns the user for a person: the one with the most permissions who isn't a pod's.
+    pub(crate) fn personal_login(&self) -> Option<&Login> {
+        match &self.users {
+            Users::Off => None,
+            Users::Given(login) => Some(login),
+            Users::Known(users) => {
+                let people =
+                    users.iter().filter(|(login, _)| login.name != EVERYBODY && !login.name.starts_with(POD_USERS));
+                let best =
+                    people.rev().max_by_key(|(_, granted)| (granted.iter().any(|it| it == "all"), granted.len()));
+                best.map(|(login, _)| login)
+            }
+        }
+    }
+
+    /// Returns the access in which all requests have the [user for a person](Self::personal_login).
+    pub(crate) fn for_person(&self) -> Self {
+        let users = self.personal_login().cloned().map_or_else(|| self.users.clone(), Users::Given);
+        Self { tls: self.tls.clone(), users }
+    }
+
+    /// Explains the status 401.
+    pub(super) fn explain_refusal(&self, pod: &str, permission: &str) -> String {
+        match &self.users {
+            Users::Given(Login { name, .. }) => {
+                format!(
+                    "{pod} refuses the user {name}: the password is wrong, or the permission {permission} is missing"
+                )
+            }
+            _ => {
+                format!("{pod} refuses the users of its Secret. rqlited reads them only at its start: restart the pods")
+            }
+        }
+    }
+}
+
+/// As in rqlited, a key that is missing has the value of the entry before.
+pub(crate) fn parse_users(file: &[u8]) -> Result<Vec<(Login, Vec<String>)>> {
+    // The parser's error can quote a password.
+    let entries: Vec<Value> = serde_json::from_slice(file).map_err(|_| Error::failed("users.json is no JSON list"))?;
+    let mut user = (Login::new("", ""), Vec::new());
+    let users = entries.iter().map(|entry| {
+        let text = |key: &str, before: &str| entry[key].as_str().unwrap_or(before).to_owned();
+        user.0 = Login { name: text("username", &user.0.name), password: text("password", &user.0.password) };
+        if entry["perms"].is_array() {
+            user.1 = items(&entry["perms"]).filter_map(Value::as_str).map(str::to_owned).collect();
+        }
+        user.clone()
+    });
+    Ok(users.collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn access(users: &str) -> Access {
+        Access { tls: None, users: Users::Known(parse_users(users.as_bytes()).unwrap()) }
+    }
+
+    #[test]
+    fn each_request_has_a_user_who_may_send_it() {
+        let access = access(
+            r#"[{"username": "app", "password": "a", "perms": ["query", "execute"]},
+                {"username": "admin", "password": "b", "perms": ["all"]},
+                {"username": "rqchart-probe", "password": "c", "perms": ["status"]},
+                {"username": "*", "password": "", "perms": ["ready"]}]"#,
+        );
+        let name = |permission| access.login(permission).unwrap().map(|login| login.name.as_str());
+        assert_eq!(
+            ["status", "query", "load", "ready"].map(name),
+            [Some("rqchart-probe"), Some("app"), Some("admin"), None]
+        );
+        assert_eq!(access.personal_login().unwrap().name, "admin");
+    }
+
+    #[test]
+    fn a_permission_that_nobody_has_is_named() {
+        let error = access(r#"[{"username": "app", "password": "a", "perms": ["query"]}]"#).login("load").unwrap_err();
+        assert!(error.to_string().contains("the permission load"), "{error}");
+    }
+
+    #[test]
+    fn no_message_has_a_password() {
+        let error = parse_users(br#""hunter2""#).unwrap_err();
+        assert!(!format!("{error} {:?}", Login::new("ada", "hunter2")).contains("hunter2"));
+    }
+
+    #[test]
+    fn files_are_found_in_plain_and_projected_volumes() {
+        let values = "{auth: {existingSecret: users}, tls: {client: {secretName: leaf, caSecretName: root}}}";
+        let objects = rqchart::render(values, &rqchart::Target::default()).unwrap().objects();
+        let mut pod = objects.into_iter().find(|object| object.kind == "StatefulSet").unwrap();
+        pod.object = pod.object["spec"]["template"].take();
+        let files = Mounted::new(&pod, "rqlite");
+        assert_eq!(
+            ["auth", "http-key", "http-ca-cert", "node-cert"].map(|flag| files.source(flag)),
+            [Some(("users", "users.json")), Some(("leaf", "tls.key")), Some(("root", "ca.crt")), None]
+        );
+    }
+}

@@ -1,0 +1,7 @@
+//! Decisions, as pure functions of an observation. They send no request, so their tests need no cluster.
+
+pub(crate) mod outage;
+pub(crate) mod placement;
+pub(crate) mod problems;
+pub(crate) mod quorum;
+pub(crate) mod recovery;

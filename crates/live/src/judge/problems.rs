@@ -1,0 +1,332 @@
+//! Decides what is wrong with a release, and what to do next.
+
+mod backups;
+mod disks;
+mod kube_nodes;
+mod pods;
+
+use std::collections::BTreeSet;
+
+use k8s_openapi::jiff::SignedDuration;
+use rqchart_core::rqlited::{BUGS, Remedy, Version};
+use serde::Serialize;
+
+use crate::error::Error;
+use crate::observe::observation::{Backups, Certificate, JobDisk, Observation, Phase, SeenPod};
+use crate::judge::outage::{self, Outage};
+
+/// Pods are asked at slightly different times, so a small lag is normal while clients write.
+const MAX_LAG: u64 = 1000;
+const CERTIFICATE_NOTICE: SignedDuration = SignedDuration::from_hours(7 * 24);
+
+/// Something that is wrong with a release.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Problem {
+    /// Its kind.
+    pub id: ProblemKind,
+    /// Whether the release is unhealthy because of it. Otherwise it is a warning.
+    pub is_error: bool,
+    /// What is wrong, and why.
+    pub message: String,
+    /// The next command, or what else to do.
+    pub next: String,
+    /// The command to run instead if the node or zone won't return, which only a person knows. It can give up a disk.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub if_lost: Option<String>,
+    /// The Kubernetes node that it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
+}
+
+/// The kind of a [`Problem`]. `rqchart explain ID` explains each.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(serde::Deserialize))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the texts are in the table of all ids")]
+pub enum ProblemKind {
+    Stopped,
+    NoLeader,
+    QuorumLost,
+    ScaledInTooFast,
+    DisksLost,
+    VolumesMoved,
+    TwoClusters,
+    PodPending,
+    PodFailing,
+    PodNotReady,
+    MemberWithoutPod,
+    UpdateStopped,
+    DiskNearlyFull,
+    CertificateExpired,
+    UnfinishedRestore,
+    UnfinishedRecovery,
+    UpdateHeld,
+    Lagging,
+    ClaimsTooSmall,
+    OneNode,
+    KnownBugs,
+    BackupFailed,
+    BackupSuspended,
+    CertificateExpires,
+    NotChecked,
+    NodeDown,
+    NodeSilent,
+    NodeCordoned,
+    NodePressure,
+    VolumeUnreachable,
+    VolumeNotAttached,
+    DataDamaged,
+    ClaimDeleted,
+    OneZone,
+    LeaderSilent,
+    Busy,
+    InitSqlFailed,
+    BackupDisk,
+    UnfinishedRevision,
+    BackupMissed,
+    BackupClaimLost,
+    BackupSecretMissing,
+    UploadFailed,
+}
+
+impl Problem {
+    fn error(id: ProblemKind, message: String, next: String) -> Self {
+        Self { id, is_error: true, message, next, if_lost: None, node: None }
+    }
+
+    pub(crate) fn warning(id: ProblemKind, message: String, next: String) -> Self {
+        Self { is_error: false, ..Self::error(id, message, next) }
+    }
+
+    fn about(self, node: &str) -> Self {
+        Self { node: Some(node.to_owned()), ..self }
+    }
+
+    /// Takes the advice of its cause, if that is known.
+    fn caused_by(self, cause: Option<&Self>) -> Self {
+        match cause {
+            Some(cause) => Self { id: self.id, message: self.message, ..cause.clone() },
+            None => self,
+        }
+    }
+
+    pub(crate) fn not_checked(subject: &str, error: &Error) -> Self {
+        let error = error.to_string();
+        let (reason, next) = error.split_once('\n').unwrap_or((&error, "try again"));
+        Self::warning(ProblemKind::NotChecked, format!("{subject} weren't checked: {reason}"), next.to_owned())
+    }
+}
+
+/// Returns all problems. Errors come first, and causes before their effects.
+pub(crate) fn find(seen: &Observation, backups: Option<&Backups>, certificates: &[Certificate]) -> Vec<Problem> {
+    if seen.is_paused() {
+        return Vec::new();
+    }
+    let causes = pods::causes(seen);
+    // Unfinished work needs the machines, and `apply` enlarges no disk before it is finished.
+    let first_disk = causes.iter().position(|cause| cause.id == ProblemKind::DiskNearlyFull);
+    let (before, after) = causes.split_at(first_disk.unwrap_or(causes.len()));
+    let mut problems = [before, &unfinished_work(seen), after].concat();
+    problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
+    problems.extend(seen.pods.iter().filter_map(|pod| disks::no_room_for_snapshot(seen, pod)));
+    // Pods refuse an expired certificate, so their silence says nothing about the quorum.
+    let is_locked_out =
+        seen.states().next().is_none() && problems.iter().any(|it| it.id == ProblemKind::CertificateExpired);
+    if !is_locked_out {
+        problems.extend(leadership(seen, causes.first()));
+        problems.extend(busy_pods(seen));
+        problems.extend(updates(seen));
+        problems.extend(seen.pods.iter().filter_map(|pod| pods::absence(seen, pod)));
+    }
+    problems.extend(members_without_pods(seen));
+    problems.extend(seen.pods.iter().filter_map(|pod| lag(seen, pod)));
+    problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
+    problems.extend(seen.pods.iter().filter_map(|pod| kube_nodes::threat(seen, pod)));
+    problems.extend(disks::small_claims(seen));
+    problems.extend(backups.into_iter().flat_map(|backups| backups::find(&seen.commands, backups)));
+    problems.extend(backups.and_then(|backups| small_backup_disk(seen, backups)));
+    problems.extend([kube_nodes::single_point(seen), known_bugs(seen)].into_iter().flatten());
+    let mut messages = BTreeSet::new();
+    problems.retain(|problem| messages.insert(problem.message.clone()));
+    problems.sort_by_key(|problem| !problem.is_error);
+    problems
+}
+
+fn unfinished_work(seen: &Observation) -> Vec<Problem> {
+    let restore = seen.sets.iter().find(|set| set.replicas_before_restore.is_some()).map(|set| {
+        let message =
+            format!("a restore has scaled {} in, and hasn't finished. Unless it still runs, start it again", set.name);
+        Problem::error(ProblemKind::UnfinishedRestore, message, seen.commands.rqchart("restore", "--from FILE"))
+    });
+    let recovery = seen.sets.iter().find_map(|set| set.recovering.as_ref()).map(|pod| {
+        let message = format!("the repair of {pod} hasn't finished. Unless it still runs, start it again");
+        let flag =
+            if seen.pod(pod).is_some_and(SeenPod::is_losing_disk) { format!("--rebuild {pod}") } else { String::new() };
+        Problem::error(ProblemKind::UnfinishedRecovery, message, seen.commands.rqchart("recover", &flag))
+    });
+    restore.into_iter().chain(recovery).collect()
+}
+
+fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
+    let (commands, voters) = (&seen.commands, seen.sets.first()?);
+    let leaders: Vec<_> = seen.leaders().map(|(pod, _)| pod.name.as_str()).collect();
+    if leaders.len() > 1 {
+        let message = format!("{} both lead. If that lasts, they are separate clusters", leaders.join(" and "));
+        let next = "stop the clients that write, and see rqchart explain two-clusters";
+        return Some(Problem::error(ProblemKind::TwoClusters, message, next.to_owned()));
+    }
+    if leaders.len() == 1 || seen.pods.iter().any(|pod| pod.leader_while_busy.is_some()) {
+        return None;
+    }
+    let scale = |replicas: &str| commands.kubectl(&format!("scale statefulset/{} --replicas={replicas}", voters.name));
+    let log = commands.kubectl(&format!("logs {}-0", voters.name));
+    let (id, message, next) = match outage::explain(seen) {
+        Outage::Stopped => {
+            (ProblemKind::Stopped, format!("{} has 0 replicas", voters.name), seen.scale_up_command(voters))
+        }
+        Outage::SilentLeader(pod) => {
+            let message = format!("other pods still follow {pod}, which doesn't answer here. Writes may work");
+            let next = commands.kubectl(&format!("describe pod {pod}"));
+            (ProblemKind::LeaderSilent, message, next)
+        }
+        Outage::Forming if cause.is_some_and(|cause| cause.id == ProblemKind::InitSqlFailed) => return None,
+        Outage::Forming => (ProblemKind::NoLeader, "no pod has data: they are starting a new cluster".to_owned(), log),
+        Outage::NoElection => {
+            let message = "a majority of the voters runs, but has elected no leader. If that lasts, they can't reach each other \
+                           on port 4002: check network policies, DNS and tls.node";
+            (ProblemKind::NoLeader, message.to_owned(), log)
+        }
+        Outage::Down(pods) => {
+            let message = format!(
+                "too few voters answer for a quorum. It returns when these start with their data: {}",
+                pods.join(", ")
+            );
+            let next = commands.kubectl(&format!("describe pod {}", pods.join(" ")));
+            return Some(Problem::error(ProblemKind::QuorumLost, message, next).caused_by(cause));
+        }
+        Outage::ScaledIn(before) => {
+            let message = format!("a scale-in has left {} of {before} voters, which is no quorum", voters.replicas);
+            (ProblemKind::ScaledInTooFast, message, scale(&before.to_string()))
+        }
+        Outage::LostDisks(pods) => {
+            let message = format!("the data of {} is lost, and the other voters are no quorum", pods.join(", "));
+            (ProblemKind::DisksLost, message, commands.rqchart("recover", ""))
+        }
+        Outage::Moved(address) => {
+            let message =
+                format!("the volumes come from another namespace or release: they know a member at {address}");
+            (ProblemKind::VolumesMoved, message, commands.rqchart("recover", ""))
+        }
+    };
+    Some(Problem::error(id, message, next))
+}
+
+/// A disk that hangs looks the same, so this is an error.
+fn busy_pods(seen: &Observation) -> Option<Problem> {
+    let pods: Vec<_> =
+        seen.pods.iter().filter(|pod| pod.leader_while_busy.is_some()).map(|pod| pod.name.as_str()).collect();
+    let log = seen.commands.kubectl(&format!("logs {}", pods.first()?));
+    let message = format!(
+        "these pods have a leader, but don't tell their state, as during a long write: {}. If no client runs one, read {log}",
+        pods.join(", ")
+    );
+    Some(Problem::error(ProblemKind::Busy, message, seen.commands.rqchart("status", "")))
+}
+
+fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {
+    seen.sets.iter().filter_map(|set| {
+        let pods = || seen.pods.iter().filter(|pod| pod.set == set.name && pod.is_wanted);
+        let old = pods().filter(|pod| !pod.is_updated).count();
+        let is_stuck = |pod: &&SeenPod| {
+            let is_unschedulable = pod.phase == Phase::Pending && pod.node.is_none();
+            pod.is_updated
+                && pod.unready.is_some()
+                && (pod.phase == Phase::Failing || is_unschedulable || pod.phase == Phase::Running && pod.restarts > 0)
+        };
+        if let Some(pod) = pods().find(is_stuck).filter(|_| old > 0) {
+            let message = format!("the update of {} has stopped at {}: {}", set.name, pod.name, pod.trouble());
+            let next = format!("correct the values, and follow: {}", plan(seen));
+            return Some(Problem::error(ProblemKind::UpdateStopped, message, next));
+        }
+        (old > 0 && !set.updates_all).then(|| {
+            let message =
+                format!("{old} pods of {} have an older template: a partition or OnDelete holds them back", set.name);
+            let next = "lower updateStrategy.partition, or with OnDelete delete these pods one after the other";
+            Problem::warning(ProblemKind::UpdateHeld, message, next.to_owned())
+        })
+    })
+}
+
+fn members_without_pods(seen: &Observation) -> impl Iterator<Item = Problem> {
+    let members = seen.leader().into_iter().flat_map(|(_, leader)| &leader.members);
+    members.filter(|member| seen.pod(&member.id).is_none()).map(|member| {
+        let effect = if member.votes { ", and still counts for the quorum" } else { "" };
+        let message = format!("the member {} has no pod{effect}", member.id);
+        let next = "wait for membership.grace, or see rqchart explain member-without-pod".to_owned();
+        Problem { is_error: member.votes, ..Problem::error(ProblemKind::MemberWithoutPod, message, next) }
+    })
+}
+
+fn lag(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
+    let lag = seen.lag(pod).filter(|lag| *lag > MAX_LAG)?;
+    let next = "if that doesn't shrink, see rqchart explain lagging".to_owned();
+    Some(Problem::warning(ProblemKind::Lagging, format!("{} is {lag} log entries behind", pod.name), next))
+}
+
+fn known_bugs(seen: &Observation) -> Option<Problem> {
+    let versions: BTreeSet<_> = seen.states().filter_map(|(_, state)| Version::from_tag(&state.version)).collect();
+    let count =
+        |version| BUGS.iter().filter(|bug| bug.affects(version) && matches!(bug.remedy, Remedy::User(_))).count();
+    let (count, version) = versions.into_iter().map(|version| (count(version), version)).max()?;
+    let message =
+        format!("rqlite {version} has known bugs that can affect data; the chart can't prevent {count} of them");
+    let next = "rqchart explain known-bugs".to_owned();
+    (count > 0).then(|| Problem::warning(ProblemKind::KnownBugs, message, next))
+}
+
+fn small_backup_disk(seen: &Observation, backups: &Backups) -> Option<Problem> {
+    let JobDisk { request, limit, copies } = backups.disk?;
+    let needed = seen.leader()?.1.database_bytes.saturating_mul(copies);
+    (needed > request).then(|| {
+        let (request, needed) = (request >> 20, needed.div_ceil(1 << 20));
+        let message = format!(
+            "the backup job requests {request}Mi of local disk, but its {copies} copies of the database need {needed}Mi"
+        );
+        let gibibytes = (needed * 3 / 2).div_ceil(1024);
+        // A request above the limit is refused.
+        let keys = ["requests"].into_iter().chain(limit.filter(|limit| limit >> 30 < gibibytes).map(|_| "limits"));
+        let flags: String = keys
+            .map(|key| format!(" --set backup.scheduled.resources.{key}.ephemeral-storage={gibibytes}Gi"))
+            .collect();
+        Problem::warning(
+            ProblemKind::BackupDisk,
+            message,
+            seen.commands.rqchart("apply", &format!("--reuse-values{flags}")),
+        )
+    })
+}
+
+fn expiring(seen: &Observation, certificate: &Certificate) -> Option<Problem> {
+    let Certificate { expires, secret, key } = certificate;
+    let (left, day) = (expires.duration_since(seen.time), expires.strftime("%F %R UTC"));
+    let next = "renew it: rqchart explain certificate-expires".to_owned();
+    if certificate.is_expired(seen.time) {
+        return Some(Problem::error(
+            ProblemKind::CertificateExpired,
+            format!("{key} of Secret/{secret} expired on {day}"),
+            next,
+        ));
+    }
+    let message = format!("{key} of Secret/{secret} expires on {day}");
+    (left < CERTIFICATE_NOTICE).then(|| Problem::warning(ProblemKind::CertificateExpires, message, next))
+}
+
+fn plan(seen: &Observation) -> String {
+    format!("rqchart plan --from-cluster VALUES -r {} {}", seen.commands.release, seen.commands.flags)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,216 @@
+use ProblemKind::*;
+use k8s_openapi::jiff::Timestamp;
+
+use super::*;
+use crate::observe::observation::examples::{healthy, spread};
+use crate::observe::observation::{Disk, Fault};
+
+fn kinds(seen: &Observation) -> Vec<ProblemKind> {
+    find(seen, None, &[]).into_iter().map(|problem| problem.id).collect()
+}
+
+#[test]
+fn each_state_has_its_cause_first() {
+    let lost = || healthy(3, 0).without_leader();
+    let old_pods = || healthy(3, 0).with(&[0, 1], |pod| pod.is_updated = false);
+    let small = |pod: &mut SeenPod| pod.claim.as_mut().unwrap().too_small = Some(("1Gi".to_owned(), "2Gi".to_owned()));
+    let cases: Vec<(Observation, &[ProblemKind])> = vec![
+        (healthy(3, 2), &[]),
+        (healthy(1, 0), &[]),
+        (lost(), &[NoLeader]),
+        (lost().with_empty_disks(&[0, 1, 2]), &[NoLeader]),
+        (lost().with_empty_disks(&[1]), &[NoLeader]),
+        (lost().with_down(&[1, 2], Phase::Pending, "Unschedulable"), &[QuorumLost, PodPending, PodPending]),
+        // The silent disk and the one that is left are still a majority.
+        (lost().with_empty_disks(&[1]).with_down(&[2], Phase::Failing, "OOMKilled"), &[QuorumLost, PodFailing]),
+        (lost().with_empty_disks(&[0, 1]), &[DisksLost]),
+        (healthy(3, 1).without_leader().with_empty_disks(&[0, 1, 2]), &[DisksLost]),
+        (lost().scaled_to_one(), &[ScaledInTooFast]),
+        (healthy(3, 0).moved(), &[VolumesMoved]),
+        (healthy(3, 0).with_state(&[2], |state| state.is_leader = true), &[TwoClusters]),
+        (healthy(3, 0).with_down(&[1], Phase::Failing, "CrashLoopBackOff"), &[PodFailing]),
+        (healthy(3, 0).with_state(&[1], |state| state.leader = None), &[PodNotReady]),
+        (healthy(3, 0).with_state(&[0], |state| state.members.truncate(2)), &[PodNotReady]),
+        (healthy(2, 0).scaled_to_one(), &[MemberWithoutPod]),
+        (old_pods().with_down(&[2], Phase::Failing, "ErrImagePull"), &[UpdateStopped, PodFailing]),
+        // An update that goes on.
+        (old_pods().with_down(&[2], Phase::Pending, "ContainerCreating"), &[PodPending]),
+        (old_pods(), &[]),
+        (healthy(3, 0).with(&[1], small), &[ClaimsTooSmall]),
+        (
+            healthy(3, 0).with_state(&[0], |state| (state.commit_index, state.applied_index) = (5000, 5000)),
+            &[Lagging, Lagging],
+        ),
+        (healthy(3, 1).with(&[0, 1, 2], |pod| pod.node = Some("one".to_owned())), &[OneNode]),
+        (healthy(3, 0).with_state(&[1], |state| state.version = "10.2.7".to_owned()), &[KnownBugs]),
+    ];
+    for (index, (seen, expected)) in cases.iter().enumerate() {
+        let mut found = kinds(seen);
+        found.retain(|kind| *kind != KnownBugs || expected.contains(kind));
+        assert_eq!(found, *expected, "case {index}");
+    }
+}
+
+#[test]
+fn the_advice_for_a_small_backup_disk_raises_a_limit_that_is_too_low() {
+    let seen = healthy(1, 0).with_state(&[0], |state| state.database_bytes = 400 << 20);
+    let advice = |request: u64, limit: Option<u64>| {
+        let disk = JobDisk { request: request << 30, limit: limit.map(|limit| limit << 30), copies: 5 };
+        let problem = small_backup_disk(&seen, &Backups { disk: Some(disk), ..Backups::default() })?;
+        Some(problem.next.split(" --set backup.scheduled.resources.").skip(1).collect::<Vec<_>>().join(" "))
+    };
+    assert_eq!(advice(2, None), None);
+    assert_eq!(advice(1, None).unwrap(), "requests.ephemeral-storage=3Gi");
+    assert_eq!(advice(1, Some(3)).unwrap(), "requests.ephemeral-storage=3Gi");
+    assert_eq!(advice(1, Some(2)).unwrap(), "requests.ephemeral-storage=3Gi limits.ephemeral-storage=3Gi");
+}
+
+#[test]
+fn the_margin_counts_voters_that_follow_the_leader() {
+    assert_eq!(
+        [healthy(1, 0), healthy(3, 2), healthy(4, 0), healthy(5, 0)].map(|seen| seen.margin()),
+        [0, 1, 1, 2].map(Some)
+    );
+    assert_eq!(healthy(5, 0).with_state(&[4], |state| state.leader = None).margin(), Some(1));
+    assert_eq!(healthy(3, 1).with_down(&[3], Phase::Failing, "").margin(), Some(1));
+    assert_eq!(healthy(3, 0).without_leader().margin(), None);
+}
+
+#[test]
+fn a_scale_in_that_lost_the_quorum_is_undone() {
+    let problems = find(&healthy(3, 0).without_leader().scaled_to_one(), None, &[]);
+    assert_eq!(problems[0].next, "kubectl scale statefulset/a --replicas=3 -n db");
+}
+
+#[test]
+fn certificates_are_reported_a_week_before_they_expire() {
+    let found = |days: i64| {
+        let expires = Timestamp::from_second(days * 86400).unwrap();
+        let certificate = Certificate { expires, secret: "tls".to_owned(), key: "tls.crt".to_owned() };
+        expiring(&healthy(1, 0), &certificate).map(|problem| (problem.id, problem.is_error))
+    };
+    assert_eq!([8, 6, -1].map(found), [None, Some((CertificateExpires, false)), Some((CertificateExpired, true))]);
+}
+
+#[test]
+fn pods_that_refuse_an_expired_certificate_are_no_lost_quorum() {
+    let expires = Timestamp::from_second(-1).unwrap();
+    let expired = [Certificate { expires, secret: "tls".to_owned(), key: "tls.crt".to_owned() }];
+    let kinds = |down: &[usize]| {
+        let seen = healthy(3, 0).without_leader().with_down(down, Phase::Running, "not Ready");
+        find(&seen, None, &expired).into_iter().filter(|it| it.is_error).map(|it| it.id).collect::<Vec<_>>()
+    };
+    assert_eq!(kinds(&[0, 1, 2]), [CertificateExpired]);
+    assert_eq!(kinds(&[1, 2]), [CertificateExpired, QuorumLost, PodNotReady, PodNotReady]);
+}
+
+/// Returns the first problem and its advice, without the name and the namespace of the release.
+fn advice(seen: &Observation) -> String {
+    let first = find(seen, None, &[]).into_iter().find(|problem| problem.id != KnownBugs);
+    let text = first.map(|it| format!("{:?}: {} | {}", it.id, it.next, it.if_lost.unwrap_or_default()));
+    text.unwrap_or_default().replace(" a -n db", "").replace(" -n db", "").trim_end_matches(" | ").to_owned()
+}
+
+#[test]
+fn trouble_with_nodes_has_a_way_out() {
+    let start = |node: &str, lost: &str| {
+        format!("NodeDown: start {node} again, or reconnect it: no data is lost then | rqchart recover {lost}")
+    };
+    let outage = || spread().without_leader().with_dead_node(0);
+    let attaching = spread()
+        .with_down(&[2], Phase::Pending, "")
+        .with(&[2], |pod| pod.fault = Some(Fault::NotAttached(String::new())));
+    let mut pressed = spread();
+    pressed.kube_nodes[1].pressure = Some("DiskPressure");
+    for (seen, expected) in [
+        (spread(), ""),
+        (spread().with_dead_node(1), &start("n1", "--lost-node n1")),
+        (spread().with_dead_node(1).with_deleted(&[1]), &start("n1", "--lost-node n1")),
+        (outage().with_dead_node(2), &start("n0", "--lost-node n0 --lost-node n2")),
+        (outage().with_deleted(&[1]), "PodPending: rqchart recover"),
+        (outage().with_deleted(&[1]).with(&[1], |pod| pod.has_volume = false), &start("n0", "--lost-node n0")),
+        (outage().with_cordon(1).with_deleted(&[1]), "NodeCordoned: kubectl uncordon n1"),
+        (spread().with(&[1], |pod| (pod.state, pod.is_unreachable) = (None, true)), "NodeSilent: kubectl get node n1"),
+        (spread().with_down(&[0], Phase::Running, ""), "LeaderSilent: kubectl describe pod a-0"),
+        (spread().with_cordon(1), "NodeCordoned: rqchart recover --move a-1"),
+        (pressed, "NodePressure: rqchart recover --move a-1"),
+        (spread().with_cordon(1).with_deleted(&[1]), "NodeCordoned: kubectl uncordon n1 | rqchart recover --move a-1"),
+        (
+            spread().with_zonal_disks().with_dead_node(1).with_deleted(&[1]),
+            "VolumeUnreachable: bring back or add a node in the zone z1 | rqchart recover --rebuild a-1",
+        ),
+        (attaching, "VolumeNotAttached: kubectl wait pod/a-2 --for=condition=Ready --timeout=8m"),
+        (healthy(3, 0).on_nodes(&[0, 1, 1]), "OneNode: rqchart recover --move a-2"),
+        (
+            healthy(3, 0).on_nodes(&[0, 1, 1]).with_cordon(2).with_cordon(3),
+            "OneNode: add a node, and then: rqchart recover --move a-2",
+        ),
+        (healthy(3, 0).on_nodes(&[0, 3, 1]), "OneZone: rqchart recover --move a-1"),
+        (healthy(3, 0).on_nodes(&[0, 3, 1]).with_cordon(2), ""),
+        (healthy(5, 0).on_nodes(&[0, 0, 1, 1, 2]), ""),
+    ] {
+        assert_eq!(advice(&seen), expected);
+    }
+}
+
+#[test]
+fn no_advice_needs_a_dead_node() {
+    let seen =
+        spread().without_leader().with_dead_node(0).with_deleted(&[1]).with(&[0], |pod| pod.is_terminating = true);
+    let problems = find(&seen, None, &[]);
+    assert!(problems.iter().all(|problem| !problem.next.starts_with("kubectl")), "{problems:#?}");
+    for message in [
+        "a-0 is stuck in Terminating on n0, and its volume binds it",
+        "a-1 waits behind a-0",
+        "the node n0 is NotReady",
+    ] {
+        assert_eq!(problems.iter().filter(|problem| problem.message.starts_with(message)).count(), 1, "{message}");
+    }
+}
+
+#[test]
+fn a_disk_needs_room_for_a_snapshot() {
+    const ENLARGE: &str = "DiskNearlyFull: rqchart apply --reuse-values --set storage.size=1Gi";
+    let sized = |[database, free, total, claim]: [u64; 4]| {
+        let disk = Disk { total_bytes: total << 20, free_bytes: free << 20 };
+        let seen = spread().with_state(&[0, 1, 2], |state| state.database_bytes = database << 20);
+        seen.with(&[0, 1, 2], |pod| (pod.disk, pod.volume_bytes) = (Some(disk), Some(claim << 20)))
+    };
+    let ended = |seen: Observation, pod, fault: Fault| {
+        seen.with_down(&[pod], Phase::Failing, "exit code 2")
+            .with(&[pod], |pod| (pod.disk, pod.fault) = (None, Some(fault.clone())))
+    };
+    for (seen, expected) in [
+        (sized([150, 70, 352, 400]), ENLARGE),
+        (sized([150, 500, 10_000, 10_240]), ""),
+        (sized([150, 70, 90_000, 400]), "DiskNearlyFull: rqchart recover --move a-0"),
+        (ended(sized([10, 300, 352, 400]), 1, Fault::FullDisk), ENLARGE),
+        (ended(spread(), 1, Fault::DamagedData), "DataDamaged: rqchart recover --rebuild a-1"),
+        (
+            ended(healthy(1, 0), 0, Fault::DamagedData),
+            "DataDamaged: rqchart backup --without-leader -o a-0-rescued.sqlite && rqchart restore --from a-0-rescued.sqlite",
+        ),
+    ] {
+        assert_eq!(advice(&seen), expected);
+    }
+}
+
+#[test]
+fn a_recovery_is_finished_before_disks_are_enlarged() {
+    let mut seen = spread().with_down(&[1], Phase::Failing, "").with(&[1], |pod| pod.fault = Some(Fault::FullDisk));
+    seen.sets[0].recovering = Some("a-0".to_owned());
+    assert_eq!(advice(&seen), "UnfinishedRecovery: rqchart recover");
+}
+
+#[test]
+fn each_kind_of_problem_is_explained() {
+    use rqchart_core::ids::{self, IdKind};
+
+    // serde's error lists all variants.
+    let error = serde_json::from_str::<ProblemKind>(r#""""#).unwrap_err().to_string();
+    let kinds: Vec<_> = error.split('`').skip(3).step_by(2).collect();
+    assert!(kinds.contains(&"stopped") && kinds.contains(&"busy"), "{error}");
+    for kind in kinds {
+        assert!(ids::find(kind).iter().any(|id| (id.name, id.kind) == (kind, IdKind::Problem)), "{kind}");
+    }
+}

@@ -1,0 +1,272 @@
+//! Decides whether a repair is needed and safe, and whose data it keeps.
+//!
+//! An error of the kind `Failed` can pass by itself, so the caller looks again for a while.
+
+mod lost;
+mod proposal;
+mod relocate;
+
+use crate::error::{Error, Result};
+use crate::observe::observation::{Fault, KubeNode, Observation, SeenPod};
+use crate::judge::outage::{self, Outage};
+use crate::judge::placement;
+use crate::observe::rows::Comparison;
+use crate::connect::rqlite::NodeState;
+use proposal::proposal;
+
+pub use proposal::{DiskState, Recovery};
+
+pub(crate) use proposal::{Action, Blocker, Loss, Move};
+pub(crate) use lost::{give_up, without_disks};
+pub(crate) use relocate::{plan_move, propose_move};
+
+const ROWS_LOST: &str =
+    "Rows that only the lost disks had are gone. If you can bring one of those disks back, do that instead.";
+
+pub(crate) fn propose(seen: &Observation, choice: Option<&str>) -> Result<Recovery> {
+    let waiting = seen.pods.iter().filter(|pod| placement::waits_for_its_turn(seen, pod));
+    let waiting: Vec<_> = waiting.map(|pod| pod.name.clone()).collect();
+    match repair_members(seen, choice) {
+        Err(_) if !waiting.is_empty() && seen.leaders().count() < 2 => {
+            let summary = format!(
+                "This starts {}, which the ordered formation holds back behind a pod that is down. No disk is given up.",
+                waiting.join(", ")
+            );
+            Ok(proposal(seen, summary, Vec::new(), Action::Start(waiting)))
+        }
+        result => result,
+    }
+}
+
+fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> {
+    let status = seen.commands.rqchart("status", "");
+    if seen.leaders().count() > 1 {
+        return Err(Error::failed(
+            "there are several leaders. Only you can decide which one is right: rqchart explain two-clusters",
+        ));
+    }
+    if let Some((leader, _)) = seen.leader() {
+        return match &seen.sets[0].recovering {
+            Some(pod) if seen.pod(pod).is_some_and(SeenPod::is_losing_disk) => {
+                let command = seen.commands.rqchart("recover", &format!("--rebuild {pod}"));
+                Err(Error::refused(format!("a rebuild was interrupted. This finishes it: {command}")))
+            }
+            Some(pod) => Ok(proposal(
+                seen,
+                format!("The repair of {pod} was interrupted. This finishes it."),
+                Vec::new(),
+                Action::Finish,
+            )),
+            None => Err(Error::refused(format!(
+                "{} leads, so there is no quorum to recover. For other problems: {status}",
+                leader.name
+            ))),
+        };
+    }
+    let (cause, mut risks) = match outage::explain(seen) {
+        Outage::LostDisks(pods) => (format!("The data of {} is lost.", pods.join(", ")), vec![ROWS_LOST.to_owned()]),
+        Outage::Moved(address) => {
+            let risk = "Rows that were written after the volumes were copied are gone.";
+            (format!("The volumes come from a cluster with a member at {address}."), vec![risk.to_owned()])
+        }
+        Outage::Down(pods) => return Err(silent(seen, &pods)),
+        Outage::SilentLeader(pod) => return Err(Error::failed(format!("other pods still follow {pod}: {status}"))),
+        Outage::ScaledIn(_) => {
+            return Err(Error::refused(format!(
+                "the deleted pods still have their data, so scale out again: {status}"
+            )));
+        }
+        Outage::Stopped => return Err(Error::refused(format!("no pod runs: {status}"))),
+        Outage::Forming => {
+            return Err(Error::failed("no pod has any data. When they have started a new cluster, restore a backup"));
+        }
+        Outage::NoElection => {
+            return Err(Error::failed(format!("a majority has its data, and can elect a leader by itself: {status}")));
+        }
+    };
+    let (survivor, state) = survivor(seen, choice)?;
+    let unknown: Vec<_> = seen.pods.iter().filter(|pod| outage::is_silent(seen, &pod.name)).collect();
+    let mut unknown_voters: Vec<_> = unknown.iter().filter(|pod| pod.may_vote).map(|pod| pod.name.clone()).collect();
+    unknown_voters.extend(state.voters().map(|voter| voter.id.clone()).filter(|id| seen.kept_claims.contains(id)));
+    // Each committed row is on one disk of any majority.
+    let answering = seen.pods.iter().filter(|pod| pod.may_vote && pod.has_data()).count();
+    if !unknown_voters.is_empty() && answering < state.majority() {
+        return Err(silent(seen, &unknown_voters));
+    }
+    risks.extend(
+        unknown.iter().map(|pod| format!("{} doesn't answer. Rows that only its disk has are left out.", pod.name)),
+    );
+    risks.extend(survival_risks(seen));
+    let name = &survivor.name;
+    let (leader, plan) = if survivor.may_vote {
+        (name, format!("{name} has the newest log. It becomes the only member"))
+    } else {
+        let empty = seen.states().find(|(pod, state)| pod.may_vote && !state.has_data()).map(|(pod, _)| &pod.name);
+        let empty = empty
+            .ok_or_else(|| Error::failed(format!("{name} has the newest log, but no voter with an empty disk runs")))?;
+        (
+            empty,
+            format!(
+                "{name} has the newest log, but never votes. Its data is copied to {empty}, which becomes the only member"
+            ),
+        )
+    };
+    let action = Action::Survive { survivor: name.clone(), leader: leader.clone() };
+    Ok(proposal(seen, format!("{cause} {plan}, and the other pods join it. No disk is deleted."), risks, action))
+}
+
+fn survival_risks(seen: &Observation) -> impl Iterator<Item = String> {
+    let unchecked = "rqlite before 10.3.3 recovers without foreign keys: run PRAGMA foreign_key_check afterwards.";
+    let unchecked = seen.pods.iter().any(|pod| pod.checks_foreign_keys).then_some(unchecked);
+    ["The last writes that were never confirmed to a client may be applied."]
+        .into_iter()
+        .chain(unchecked)
+        .map(str::to_owned)
+}
+
+/// A pod with an older log must not lead: the others would join it, and keep rows that it doesn't have.
+fn survivor<'a>(seen: &'a Observation, choice: Option<&str>) -> Result<(&'a SeenPod, &'a NodeState)> {
+    let (newest, newest_state) = outage::newest(seen).expect("this outage has a pod with data");
+    let Some(choice) = choice else { return Ok((newest, newest_state)) };
+    match seen.states().find(|(pod, _)| pod.name == choice) {
+        Some((pod, state)) if state.has_data() && state.last_entry == newest_state.last_entry => Ok((pod, state)),
+        Some((_, state)) if state.has_data() => Err(Error::refused(format!(
+            "{0} has a newer log than {choice}. Choose {0}, or its rows would stay only there",
+            newest.name
+        ))),
+        _ => Err(Error::refused(format!("{choice} is no pod that answers and has data. {} is", newest.name))),
+    }
+}
+
+fn silent(seen: &Observation, pods: &[String]) -> Error {
+    let reason = |name: &String| match seen.pod(name) {
+        Some(pod) => {
+            format!("{name} ({})", seen.dead_home_of(pod).map_or_else(|| pod.trouble().to_owned(), KubeNode::describe))
+        }
+        None => format!("{name} (scaled in)"),
+    };
+    let pods: Vec<_> = pods.iter().map(reason).collect();
+    let error =
+        Error::failed(format!("these voters don't answer, and their disks may have newer rows: {}", pods.join(", ")))
+            .and(&format!("This says how to bring them back: {}", seen.commands.rqchart("status", "")));
+    let mut dead = seen.pods.iter().filter_map(|pod| Some(seen.dead_home_of(pod)?.name.as_str())).peekable();
+    match dead.peek() {
+        Some(_) => error.and(&format!("If the nodes that are down won't return: {}", seen.commands.give_up(dead))),
+        None => error,
+    }
+}
+
+fn wanted_pod<'a>(seen: &'a Observation, name: &str) -> Result<&'a SeenPod> {
+    seen.pod(name).filter(|pod| pod.is_wanted).ok_or_else(|| Error::refused(format!("the release has no pod {name}")))
+}
+
+/// Only its kubelet can end the deletion of a pod.
+fn check_node_works(seen: &Observation, pod: &SeenPod) -> Result<()> {
+    let Some(node) = pod.node.as_deref().filter(|_| pod.is_unreachable || seen.dead_home_of(pod).is_some()) else {
+        return Ok(());
+    };
+    let command = seen.commands.give_up([node].into_iter());
+    Err(Error::refused(format!(
+        "{} can't be stopped, because its node {node} doesn't answer. If that won't return: {command}",
+        pod.name
+    )))
+}
+
+/// Checks that the cluster keeps its quorum without a pod.
+fn check_spare(seen: &Observation, name: &str) -> Result<()> {
+    let Some((_, leader)) = seen.leader() else {
+        return Err(Error::failed(format!(
+            "this repair needs one leader. This says more: {}",
+            seen.commands.rqchart("status", "")
+        )));
+    };
+    let others = leader.voters().filter(|voter| voter.id != name && seen.is_in_contact(&voter.id)).count();
+    match leader.majority() {
+        needed if others < needed => {
+            Err(Error::refused(format!("without {name}, {others} voters would be left, but a quorum needs {needed}")))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks what needs no comparison of rows.
+pub(crate) fn check_rebuild(seen: &Observation, name: &str) -> Result<()> {
+    let pod = wanted_pod(seen, name)?;
+    check_node_works(seen, pod)?;
+    check_spare(seen, name)?;
+    match pod.claim.as_ref().filter(|claim| pod.has_volume && !claim.is_provisioned) {
+        Some(claim) => Err(Error::refused(format!(
+            "the volume of {} was made by hand, so a new claim would get none. Replace the volume, the claim and the pod yourself",
+            claim.name
+        ))),
+        None => Ok(()),
+    }
+}
+
+fn check_others_agree(seen: &Observation, name: &str, rows: &Comparison) -> Result<()> {
+    let (_, leader) = seen.leader().expect("check_rebuild has found it");
+    let agreeing = leader.voters().filter(|voter| voter.id != name && rows.equal.contains(&voter.id)).count();
+    if agreeing < leader.majority() {
+        let command = seen.commands.rqchart("status", "--rows");
+        return Err(Error::refused(format!(
+            "the other voters aren't known to have equal rows, so {name} may be the one that is right: {command}"
+        )));
+    }
+    Ok(())
+}
+
+pub(crate) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Result<Recovery> {
+    check_others_agree(seen, name, rows)?;
+    let pod = wanted_pod(seen, name)?;
+    let is_deleted = pod.is_losing_disk();
+    if seen.sets[0].recovering.as_deref() == Some(name)
+        && !is_deleted
+        && !rows.different.iter().any(|it| it.pod == name)
+    {
+        return propose(seen, None);
+    }
+    if rows.equal.iter().any(|pod| pod == name) && !is_deleted {
+        return Err(Error::refused(format!(
+            "{name} works and has the same rows as the others: there is nothing to repair"
+        )));
+    }
+    let summary =
+        format!("The pod {name} and its disk are deleted. It gets all rows from the leader, like a new member.");
+    let risk = match &pod.state {
+        Some(state) if state.has_data() => {
+            format!("Rows that only {name} has are gone from the cluster. Its data is saved in a file first.")
+        }
+        _ => format!("The data of {name} can't be saved first. A majority of the voters has all confirmed rows."),
+    };
+    Ok(proposal(seen, summary, vec![risk], Action::Rebuild(name.to_owned())))
+}
+
+/// Checks that a repair has done all that it can. Pods with a problem that it doesn't repair aren't waited for.
+pub(crate) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
+    let is_needed = |pod: &SeenPod| match action {
+        Action::Move(plan) => plan.pod == pod.name,
+        Action::Start(_) | Action::GiveUp(_) => {
+            let has_bad_disk = matches!(pod.fault, Some(Fault::FullDisk | Fault::DamagedData));
+            let is_other = matches!(action, Action::Start(pods) if !pods.contains(&pod.name));
+            !(has_bad_disk || placement::is_stranded(seen, pod) || is_other && placement::is_stuck(seen, pod))
+        }
+        Action::Finish if pod.fault == Some(Fault::FullDisk) => false,
+        _ => seen.dead_home_of(pod).is_none(),
+    };
+    if seen.leaders().count() == 0 {
+        // These two can end without a quorum. `status` then tells the next step.
+        let all_answer =
+            seen.pods.iter().all(|pod| pod.state.is_some() || !pod.has_volume || !pod.is_wanted || !is_needed(pod));
+        let is_final = all_answer
+            && seen.pods.iter().any(|pod| pod.has_data() || !is_needed(pod))
+            && matches!(outage::explain(seen), Outage::Down(_) | Outage::LostDisks(_));
+        if is_final && matches!(action, Action::Start(_) | Action::GiveUp(_)) {
+            return Ok(());
+        }
+    }
+    let silent = seen.first_absent_among(|pod| pod.state.is_none() && is_needed(pod));
+    silent.or_else(|| seen.first_absent_among(is_needed)).map_or(Ok(()), |reason| Err(Error::failed(reason)))
+}
+
+#[cfg(test)]
+mod tests;

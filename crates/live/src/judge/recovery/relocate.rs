@@ -1,0 +1,80 @@
+//! Decides whether a pod can leave its machine, whether its disk goes along, and where it must not land.
+
+use super::{Action, Blocker, Move, Recovery, check_node_works, check_others_agree, check_rebuild, check_spare, proposal, wanted_pod};
+use crate::error::{Error, Result};
+use crate::observe::observation::Observation;
+use crate::judge::placement::{self, best_move, crowding};
+use crate::observe::rows::Comparison;
+
+/// The observation must know the machines and the volumes.
+pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
+    let pod = wanted_pod(seen, name)?;
+    check_node_works(seen, pod)?;
+    let places = placement::places_with_new_disk(seen, pod);
+    let Some(with_new_disk) = best_move(seen, pod, &places) else {
+        return Err(Error::refused(format!("no other node can run {name}: add one first")));
+    };
+    // A disk that can move is replaced only if that is the way to spread the voters, and not for a drain.
+    let must_leave = seen.home_of(pod).is_none_or(|home| !home.is_usable());
+    let with_own_disk = best_move(seen, pod, &placement::places(seen, pod))
+        .filter(|best| seen.set_of(pod).has_claims && !pod.is_losing_disk() && (must_leave || *best <= with_new_disk));
+    let (voters, spare) = placement::voters(seen);
+    if with_own_disk.is_none() && pod.may_vote && spare == 0 {
+        let command = seen.commands.rqchart("apply", "--reuse-values --set replicas=3");
+        return Err(Error::refused(format!(
+            "the disk of {name} can't move, and only three voters can spare one. First: {command}"
+        )));
+    }
+    if with_own_disk.is_none() {
+        check_rebuild(seen, name)?;
+    } else if spare > 0 || seen.first_absent().is_some() {
+        check_spare(seen, name)?;
+    }
+    let best = with_own_disk.unwrap_or(with_new_disk);
+    let occupied = seen.kube_nodes.iter().filter(|node| {
+        !node.is_down() && voters.iter().chain([&pod]).any(|voter| voter.home() == Some(&node.name))
+    });
+    let blockers = occupied.filter_map(|node| {
+        let there = crowding(seen, pod, node);
+        let is_avoided = pod.home() == Some(&node.name) || there > best;
+        let covers_zone = there.fills_zone && !best.fills_zone;
+        (covers_zone || is_avoided && pod.allowed_nodes.contains(&node.name)).then(|| Blocker {
+            pod: name.to_owned(),
+            node: node.name.clone(),
+            covers_zone,
+        })
+    });
+    let from = pod.home().map(str::to_owned);
+    Ok(Move { pod: name.to_owned(), from, keeps_disk: with_own_disk.is_some(), blockers: blockers.collect() })
+}
+
+/// `rows` must be there if the disk is replaced.
+pub(crate) fn propose_move(seen: &Observation, plan: Move, rows: Option<&Comparison>) -> Result<Recovery> {
+    let name = &plan.pod;
+    let mut summary = format!(
+        "{name} moves{} to another node.",
+        plan.from.as_ref().map(|it| format!(" from {it}")).unwrap_or_default()
+    );
+    if seen.leader().is_some_and(|(leader, state)| leader.name == *name && state.voters().count() > 1) {
+        summary.push_str(" It hands the leadership over first.");
+    }
+    if let Some(rows) = rows {
+        check_others_agree(seen, name, rows)?;
+        if rows.different.iter().any(|it| it.pod == *name) {
+            let command = seen.commands.rqchart("recover", &format!("--rebuild {name}"));
+            return Err(Error::refused(format!(
+                "{name} has other rows than the majority. This saves them first: {command}"
+            )));
+        }
+        summary.push_str(" Its disk can't go there, so that is DELETED, and it gets all rows from the leader.");
+    } else {
+        summary.push_str(" It keeps its disk.");
+    }
+    let risk = if placement::voters(seen).1 == 0 {
+        "Writes stop until it runs again."
+    } else {
+        "Until it has caught up, one voter less may fail."
+    };
+    let risks = seen.pod(name).filter(|pod| pod.may_vote).map(|_| risk.to_owned());
+    Ok(proposal(seen, summary, Vec::from_iter(risks), Action::Move(plan)))
+}

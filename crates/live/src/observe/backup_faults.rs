@@ -1,0 +1,187 @@
+//! Reads what shows whether backups work. It leaves out Jobs, Secrets and logs if the user may not read them.
+
+use std::time::Duration;
+
+use futures_util::future::try_join_all;
+use k8s_openapi::api::batch::v1::Job;
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
+use rqchart::Manifest;
+use rqchart::requirements;
+use rqchart::schedule::longest_gap;
+use serde_json::Value;
+use tokio::time::timeout;
+
+use crate::error::Result;
+use crate::connect::kubernetes::{is_deleted, items, named, uid};
+use crate::observe::observation::{BackupFault, Backups, JobDisk};
+use crate::observe::gather::LiveObservation;
+use crate::observe::gather::objects::bytes;
+use crate::connect::release::Release;
+use crate::connect::rqlite::{NodeState, UploadCounts};
+use crate::observe::scheduled::cause;
+
+/// How long a pod of the job may be Pending, and how late a job may start.
+const GRACE: SignedDuration = SignedDuration::from_mins(5);
+/// The limit for reading the leader's counters and log.
+const PATIENCE: Duration = Duration::from_secs(5);
+
+impl Release {
+    pub(crate) async fn scheduled_backups(&self) -> Result<Backups> {
+        let Some(job) = self.cron_job().await? else { return Ok(Backups::default()) };
+        let template = job.pod_template().unwrap_or(&Value::Null);
+        let claim = named(&template["spec"]["volumes"], "backups")["persistentVolumeClaim"]["claimName"].as_str();
+        let find_claim = async {
+            let Some(name) = claim else { return Ok(None) };
+            self.api.get::<PersistentVolumeClaim>(name).await
+        };
+        let (found, jobs, pods, secrets) = tokio::try_join!(
+            find_claim,
+            async { permitted(self.api.list::<Job>("").await) },
+            self.api.list::<Pod>("app.kubernetes.io/component=backup"),
+            self.missing_secrets(&job, |_| true),
+        )?;
+        let (now, mut last_copy) = (Timestamp::now(), time(&job, "/status/lastSuccessfulTime"));
+        let failure = job_failure(&job, &jobs.unwrap_or_default(), &pods, now);
+        let lost = claim.filter(|_| found.as_ref().is_none_or(is_deleted));
+        let lost = lost.map(|name| BackupFault::Claim { name: name.to_owned(), exists: found.is_some() });
+        // The backups have gone with their claim, also if a new one has its name.
+        last_copy.take_if(|last| claim.is_some() && found.as_ref().is_none_or(|it| created(it) > Some(*last)));
+        Ok(Backups {
+            disk: job_disk(&template["spec"]),
+            cron_job: Some(job.name.clone()),
+            last_copy,
+            has_failed: failure.is_some(),
+            is_suspended: job.object["spec"]["suspend"] == true,
+            faults: lost.into_iter().chain(secrets).chain(failure).chain(missed(&job, now)).collect(),
+            ..Backups::default()
+        })
+    }
+
+    /// Returns the faults of `backup.automatic`.
+    pub(crate) async fn upload_faults(&self, current: &LiveObservation) -> Vec<BackupFault> {
+        let Some((pod, state)) = current.seen.leader().filter(|(_, state)| state.uploads) else { return Vec::new() };
+        // A failed upload is repeated after each interval, so older lines don't count.
+        let window = state.upload_interval.as_secs().saturating_mul(2).saturating_add(120);
+        let (counts, log, secrets) = tokio::join!(
+            timeout(PATIENCE, async { current.node(&pod.name)?.upload_counts().await }),
+            timeout(PATIENCE, self.api.recent_log(self.container_of(&pod.name), window)),
+            self.missing_secrets(current.set_of(pod), |purpose| purpose == requirements::BACKUPS),
+        );
+        let counts = counts.ok().and_then(Result::ok).unwrap_or_default();
+        let log = log.ok().and_then(Result::ok);
+        let failure = upload_failure(&pod.name, state, counts, log.as_deref(), current.seen.time);
+        secrets.unwrap_or_default().into_iter().chain(failure).collect()
+    }
+
+    /// Returns the Secrets of a workload that are missing or lack a key.
+    async fn missing_secrets(&self, workload: &Manifest, is_wanted: fn(&str) -> bool) -> Result<Vec<BackupFault>> {
+        let mut needed = requirements::find(std::slice::from_ref(workload));
+        // A node can have the image, or credentials of its own.
+        needed.retain(|it| it.kind == "Secret" && is_wanted(&it.purpose) && it.keys != [".dockerconfigjson"]);
+        let found = permitted(try_join_all(needed.iter().map(|it| self.api.get::<Secret>(&it.name))).await)?;
+        let faults = needed.into_iter().zip(found.unwrap_or_default()).filter_map(|(mut needed, secret)| {
+            let is_encryption_key = needed.purpose == requirements::ENCRYPTION;
+            needed.keys.retain(|key| secret.as_ref().is_some_and(|it| it.object["data"][key].is_null()));
+            let is_fault = secret.is_none() || !needed.keys.is_empty();
+            is_fault.then_some(BackupFault::Secret { name: needed.name, keys: needed.keys, is_encryption_key })
+        });
+        Ok(faults.collect())
+    }
+}
+
+/// Turns a missing permission into `None`.
+fn permitted<T>(result: Result<T>) -> Result<Option<T>> {
+    result.map(Some).or_else(|error| if error.is_missing_permission() { Ok(None) } else { Err(error) })
+}
+
+fn time(object: &Manifest, pointer: &str) -> Option<Timestamp> {
+    object.text(pointer)?.parse().ok()
+}
+
+fn created(object: &Manifest) -> Option<Timestamp> {
+    time(object, "/metadata/creationTimestamp")
+}
+
+fn job_disk(pod: &Value) -> Option<JobDisk> {
+    let disk = |key: &str| bytes(&pod["containers"][0]["resources"][key]["ephemeral-storage"]);
+    // With an upload, the copy and its gzip file are on the local disk, too.
+    let copies = if named(&pod["containers"], "upload").is_null() { 3 } else { 5 };
+    disk("requests").map(|request| JobDisk { request, limit: disk("limits"), copies })
+}
+
+/// Whether a pod makes backups for a CronJob. Others mount the same scripts only to read backups.
+fn is_pod_of(cron_job: &Manifest, pod: &Manifest) -> bool {
+    let scripts = |pod: &Value| named(&pod["spec"]["volumes"], "scripts")["configMap"]["name"].clone();
+    cron_job.pod_template().is_some_and(|template| scripts(template) == scripts(&pod.object))
+        && items(&pod.object["spec"]["containers"]).all(|container| container["command"][0] != "sleep")
+}
+
+/// Returns the last failure since the last success. Pods know its cause, but a Job deletes them at its deadline.
+fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: Timestamp) -> Option<BackupFault> {
+    let pods = || pods.iter().filter(|pod| is_pod_of(cron_job, pod));
+    let succeeded = pods().filter(|pod| pod.text("/status/phase") == Some("Succeeded")).filter_map(created).max();
+    let success = succeeded.max(time(cron_job, "/status/lastSuccessfulTime"));
+    let from_pods = pods().filter_map(|pod| {
+        let is_late = pod.text("/status/phase") == Some("Pending")
+            && items(&pod.object["status"]["initContainerStatuses"]).all(|it| it["state"]["waiting"].is_object())
+            && now.duration_since(created(pod)?) > GRACE;
+        let cause = cause::failure(pod).or_else(|| is_late.then(|| cause::explain(pod)))?;
+        Some((created(pod), cause))
+    });
+    let own_jobs = jobs.iter().filter(|job| job.text("/metadata/ownerReferences/0/uid") == Some(uid(cron_job)));
+    let from_jobs = own_jobs.filter_map(|job| {
+        let failed =
+            items(&job.object["status"]["conditions"]).find(|it| it["type"] == "Failed" && it["status"] == "True")?;
+        Some((created(job), failed["message"].as_str()?.to_owned()))
+    });
+    // Of equal times, the last one wins.
+    let last = from_jobs.chain(from_pods).filter(|(time, _)| *time > success).max_by_key(|(time, _)| *time);
+    let has_ended_badly = time(cron_job, "/status/lastScheduleTime") > success
+        && items(&cron_job.object["status"]["active"]).next().is_none();
+    (last.is_some() || has_ended_badly).then(|| BackupFault::Job { cause: last.map(|(_, cause)| cause) })
+}
+
+/// The controller's time zone is unknown, so this waits for the longest gap of the schedule.
+fn missed(cron_job: &Manifest, now: Timestamp) -> Option<BackupFault> {
+    let gap = i64::from(longest_gap(cron_job.text("/spec/schedule")?)?);
+    let summer_time = if gap > 60 { 60 } else { 0 };
+    let since = time(cron_job, "/status/lastScheduleTime").or(created(cron_job))?;
+    let is_late = now.duration_since(since) > SignedDuration::from_mins(gap + summer_time) + GRACE
+        && time(cron_job, "/status/lastSuccessfulTime").is_none_or(|last| now.duration_since(last).as_mins() > gap);
+    let running = cron_job.text("/status/active/0/name").map(str::to_owned);
+    (is_late && cron_job.object["spec"]["suspend"] != true).then_some(BackupFault::Missed { since, running })
+}
+
+/// The log knows the result of the last upload. The counters only know all results since rqlited has started.
+fn upload_failure(
+    pod: &str,
+    state: &NodeState,
+    counts: UploadCounts,
+    log: Option<&str>,
+    now: Timestamp,
+) -> Option<BackupFault> {
+    let is_result = |line: &&str| line.contains(" failed to upload to ") || line.contains(" completed auto upload ");
+    let last = log.and_then(|log| log.lines().filter(|line| line.starts_with("[uploader] ")).rfind(is_result));
+    let cause = last.and_then(|line| line.rsplit_once(" failed to upload to ")).map(|(_, cause)| shorten(cause));
+    let is_overdue =
+        state.last_upload.is_some_and(|last| now.duration_since(last) > state.upload_interval.saturating_mul(2));
+    let has_never_worked = state.last_upload.is_none() && counts.found_in_store == 0;
+    let seems_to_fail = counts.failed > 0 && (has_never_worked || is_overdue && log.is_none());
+    let has_changes = state.write_index > state.uploaded_index;
+    (has_changes && (cause.is_some() || last.is_none() && seems_to_fail)).then(|| BackupFault::Upload {
+        pod: pod.to_owned(),
+        count: counts.failed,
+        cause,
+    })
+}
+
+/// Leaves out the ids that S3 gives to each request.
+fn shorten(cause: &str) -> String {
+    let parts: Vec<_> =
+        cause.split(", ").filter(|part| !part.starts_with("RequestID: ") && !part.starts_with("HostID: ")).collect();
+    parts.join(", ").chars().take(600).collect()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,111 @@
+//! Asks the pods for their state, and in another way if they give none.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use rqchart::Manifest;
+use tokio::time::timeout;
+
+use super::PATIENCE;
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::observation::{Observation, Phase, SeenPod};
+use crate::connect::release::Release;
+use crate::connect::rqlite::{Access, Node, NodeState};
+
+/// How long a pod may take to name its leader. It waits a second for the other members.
+const BRIEF: Duration = Duration::from_millis(1500);
+
+/// The result of asking a pod.
+pub(super) struct Answer {
+    pub(super) result: Result<(Node, NodeState)>,
+    /// Whether the API server couldn't forward a port.
+    pub(super) is_unreachable: bool,
+    /// See [`SeenPod::leader_while_busy`].
+    pub(super) leader_while_busy: Option<String>,
+    /// The node, if the request for its state was forbidden.
+    pub(super) forbidding: Option<Node>,
+}
+
+impl Release {
+    /// Asks the pods that run. `delay` is the time that the API server has just taken for a request.
+    pub(super) async fn ask_all(
+        &self,
+        seen: &Observation,
+        pods: &[Manifest],
+        delay: Duration,
+    ) -> Result<Vec<Option<Answer>>> {
+        let is_running = |pod: &&Manifest| seen.pod(&pod.name).is_some_and(|pod| pod.phase == Phase::Running);
+        let running: &Vec<_> = &pods.iter().filter(is_running).collect();
+        let secrets = &self.secrets(running, Access::flags(self.options.login.as_ref())).await?;
+        // The API server waits long for a machine that is gone.
+        let ask_within = |limit: Duration| {
+            join_all(seen.pods.iter().map(move |pod| async move {
+                let limit = if pod.has_lost_its_kubelet { limit / 3 } else { limit };
+                Some(self.ask(pod, running.iter().find(|it| it.name == pod.name)?, secrets, limit).await)
+            }))
+        };
+        let answers = ask_within((5 * delay).clamp(PATIENCE, 4 * PATIENCE)).await;
+        // Its way to all machines can also be slow.
+        let is_slow = answers.iter().flatten().all(|answer| answer.is_unreachable)
+            && seen.pods.iter().any(|pod| pod.unready.is_none());
+        Ok(if is_slow { ask_within(3 * PATIENCE).await } else { answers })
+    }
+
+    async fn ask(
+        &self,
+        pod: &SeenPod,
+        object: &Manifest,
+        secrets: &BTreeMap<String, Manifest>,
+        for_server: Duration,
+    ) -> Answer {
+        let node = match Access::new(&self.files(object), secrets, self.options.login.as_ref()) {
+            Ok(access) => Node { api: self.api.clone(), pod: pod.name.clone(), access, relay: None },
+            Err(error) => return Answer::failure(error),
+        };
+        let relayed = Node { relay: Some(self.voters().container.clone()), ..node.clone() };
+        let answer = Box::pin(ask_node(node, for_server)).await;
+        // A Ready pod has an open port, so it is in a sandbox if that can't be forwarded.
+        let may_be_sandboxed = pod.unready.is_none() || object.text("/spec/runtimeClassName").is_some();
+        let Some(error) = answer.result.as_ref().err().filter(|error| may_be_sandboxed && is_of_forwarding(error))
+        else {
+            return answer;
+        };
+        let context =
+            format!("no port can be forwarded to {}, as with gVisor or Kata, and a command in it has failed", pod.name);
+        let (first, mut second) = (error.clone(), Box::pin(ask_node(relayed, for_server)).await);
+        second.result = second.result.map_err(|error| match error.kind() {
+            ErrorKind::NoAnswer => error,
+            // Its container has ended a moment ago.
+            _ if error.to_string().contains("container") => first,
+            _ => error.after(&context),
+        });
+        Answer { is_unreachable: false, ..second }
+    }
+}
+
+impl Answer {
+    fn failure(error: Error) -> Self {
+        Self { result: Err(error), is_unreachable: false, leader_while_busy: None, forbidding: None }
+    }
+}
+
+async fn ask_node(node: Node, for_server: Duration) -> Answer {
+    let port = match node.open_within(for_server).await {
+        Ok(port) => port,
+        Err(error) => return Answer { is_unreachable: true, ..Answer::failure(error) },
+    };
+    let delay = port.1;
+    let result = node.state_through(port, PATIENCE).await;
+    let mut leader_while_busy = None;
+    if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::NoAnswer && !is_of_forwarding(error)) {
+        leader_while_busy = timeout(BRIEF + 5 * delay, node.leader()).await.ok().and_then(Result::ok).flatten();
+    }
+    let forbidding = result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Forbidden).then(|| node.clone());
+    Answer { result: result.map(|state| (node, state)), is_unreachable: false, leader_while_busy, forbidding }
+}
+
+fn is_of_forwarding(error: &Error) -> bool {
+    let mut causes = std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source());
+    causes.any(<dyn std::error::Error>::is::<crate::connect::kubernetes::NotForwarded>)
+}

@@ -1,0 +1,171 @@
+//! Reads the facts about a StatefulSet, its pods and their claims from the objects.
+
+use std::collections::BTreeSet;
+
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
+use rqchart::Manifest;
+use rqchart::plan::{flag, unready_reason};
+use rqchart_core::plan::{Set, SetRole};
+use rqchart_core::settings::Quantity;
+use serde::Deserialize as _;
+use serde_json::Value;
+
+use crate::connect::kubernetes::{is_deleted, is_ordered, items, named, ordinal, replicas, uid};
+use crate::observe::observation::{Claim, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore};
+use crate::observe::scheduler::{ZONE, has_lost_its_kubelet, has_reason};
+
+/// The most pods of one StatefulSet that are looked for.
+const MAX_PODS: u32 = 1000;
+/// The claim template for the database.
+const DATA: &str = "data";
+/// How long after its grace period a kubelet may take to remove a pod.
+const CLEANUP: SignedDuration = SignedDuration::from_secs(30);
+
+pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods: &[Manifest], claims: &[Manifest]) {
+    let (spec, annotations) = (&set.object["spec"], &set.object["metadata"]["annotations"]);
+    let replicas = replicas(set).unwrap_or(1);
+    let strategy = &spec["updateStrategy"];
+    let templates = || items(&spec["volumeClaimTemplates"]);
+    let template = templates().find(|template| template["metadata"]["name"] == DATA);
+    seen.sets.push(SeenSet {
+        name: set.name.clone(),
+        replicas,
+        updates_all: strategy["type"] != "OnDelete"
+            && strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) == 0,
+        is_ordered: is_ordered(set),
+        has_claims: template.is_some(),
+        is_paused: set.is_paused(),
+        replicas_before_restore: replicas_before_restore(set),
+        recovering: annotations[RECOVERING].as_str().map(str::to_owned),
+    });
+    let ordinal = |pod: &str| ordinal(&set.name, pod);
+    let ordinals: BTreeSet<_> =
+        (0..replicas.min(MAX_PODS)).chain(pods.iter().filter_map(|pod| ordinal(&pod.name))).collect();
+    for ordinal in &ordinals {
+        let name = format!("{}-{ordinal}", set.name);
+        let pod = pods.iter().find(|pod| pod.name == name);
+        let claim_from = |template: &Value| {
+            let wanted = format!("{}-{name}", template["metadata"]["name"].as_str()?);
+            claims.iter().find(|claim| claim.name == wanted)
+        };
+        let claim = template.and_then(claim_from).zip(template);
+        let others = templates().filter(|other| Some(*other) != template);
+        let size = match claim {
+            Some((claim, _)) => &claim.object["status"]["capacity"]["storage"],
+            None => &named(&spec["template"]["spec"]["volumes"], DATA)["emptyDir"]["sizeLimit"],
+        };
+        let missing = || SeenPod { unready: Some("missing".to_owned()), is_updated: true, ..SeenPod::default() };
+        seen.pods.push(SeenPod {
+            set: set.name.clone(),
+            may_vote: matches!(facts.role, SetRole::Voters { max_voters } if *ordinal < max_voters),
+            is_wanted: *ordinal < replicas,
+            has_volume: if template.is_some() {
+                claim.is_some_and(|(claim, _)| may_have_data(claim))
+            } else {
+                pod.is_some()
+            },
+            claim: claim.map(|(claim, template)| read_claim(claim, template)),
+            other_claims: others.filter_map(|template| Some(read_claim(claim_from(template)?, template))).collect(),
+            volume_bytes: bytes(size),
+            name,
+            ..pod.map_or_else(missing, |pod| read_pod(pod, set, &facts.container, seen.time))
+        });
+    }
+    let owners =
+        claims.iter().filter(|claim| may_have_data(claim)).filter_map(|claim| claim.name.strip_prefix("data-"));
+    let kept = owners.filter(|pod| ordinal(pod).is_some_and(|ordinal| !ordinals.contains(&ordinal)));
+    seen.kept_claims.extend(kept.map(str::to_owned));
+}
+
+fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> SeenPod {
+    let (labels, spec) = (&pod.object["metadata"]["labels"], &pod.object["spec"]);
+    let status = named(&pod.object["status"]["containerStatuses"], container);
+    let phase = match status["state"]["waiting"]["reason"].as_str() {
+        _ if status["state"]["running"].is_object() => Phase::Running,
+        _ if pod.object["metadata"]["deletionTimestamp"].is_string() => Phase::Stopping,
+        _ if status["state"]["terminated"].is_object() => Phase::Failing,
+        None | Some("ContainerCreating" | "PodInitializing") => Phase::Pending,
+        Some(_) => Phase::Failing,
+    };
+    let rqlite = named(&spec["containers"], container);
+    let text = |value: &Value| value.as_str().map(str::to_owned);
+    let deadline = pod.text("/metadata/deletionTimestamp").and_then(|time| time.parse::<Timestamp>().ok());
+    SeenPod {
+        phase,
+        is_unschedulable: has_reason(pod, "Unschedulable"),
+        is_terminating: deadline.is_some(),
+        is_stuck_terminating: deadline.is_some_and(|deadline| now.duration_since(deadline) > CLEANUP),
+        has_ended: matches!(pod.text("/status/phase"), Some("Failed" | "Succeeded")),
+        has_lost_its_kubelet: has_lost_its_kubelet(pod),
+        unready: unready_reason(pod, container),
+        is_updated: labels["controller-revision-hash"] == set.object["status"]["updateRevision"],
+        uid: text(&pod.object["metadata"]["uid"]).unwrap_or_default(),
+        restarts: status["restartCount"].as_u64().unwrap_or_default(),
+        node: text(&spec["nodeName"]),
+        zone: text(&labels[ZONE]),
+        memory_limit: bytes(&rqlite["resources"]["limits"]["memory"]),
+        checks_foreign_keys: flag(rqlite, "fk") == Some("true"),
+        ..SeenPod::default()
+    }
+}
+
+/// Annotations of a claim whose volume is provisioned. The scheduler sets the second, and a quick provisioner doesn't wait for the first.
+const PROVISIONED: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.kubernetes.io/selected-node"];
+
+fn read_claim(claim: &Manifest, template: &Value) -> Claim {
+    let request = |claim: &Value| quantity(&claim["spec"]["resources"]["requests"]["storage"]);
+    let size = quantity(&claim.object["status"]["capacity"]["storage"]).or_else(|| request(&claim.object));
+    let sizes = size.zip(request(template)).filter(|(size, wanted)| size.millis() < wanted.millis());
+    let metadata = &claim.object["metadata"];
+    Claim {
+        name: claim.name.clone(),
+        too_small: sizes.map(|(size, wanted)| (size.to_string(), wanted.to_string())),
+        is_provisioned: PROVISIONED.iter().any(|key| metadata["annotations"][key].is_string()),
+        is_deleted: is_deleted(claim),
+        uid: uid(claim).to_owned(),
+        volume: claim.text("/spec/volumeName").map(str::to_owned),
+        ..Claim::default()
+    }
+}
+
+/// A claim that is being restored from a snapshot or a volume may not be bound before its pod starts.
+fn may_have_data(claim: &Manifest) -> bool {
+    let sources = ["volumeName", "dataSource", "dataSourceRef", "selector"];
+    claim.text("/status/phase") != Some("Lost") && sources.iter().any(|field| !claim.object["spec"][field].is_null())
+}
+
+pub(crate) fn bytes(value: &Value) -> Option<u64> {
+    (quantity(value)?.millis() / 1000).try_into().ok()
+}
+
+fn quantity(value: &Value) -> Option<Quantity> {
+    Quantity::deserialize(value).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn either_annotation_marks_a_provisioned_volume() {
+        for (key, expected) in [("storage-provisioner", true), ("selected-node", true), ("other", false)] {
+            let metadata = format!("{{name: a, annotations: {{volume.kubernetes.io/{key}: b}}}}");
+            let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {metadata}}}");
+            let claim = &rqchart::objects::parse_text("claim", &text).unwrap()[0];
+            assert_eq!(read_claim(claim, &Value::Null).is_provisioned, expected, "{key}");
+        }
+    }
+
+    #[test]
+    fn only_a_new_or_lost_claim_is_known_to_have_no_data() {
+        for (fields, expected) in [
+            ("spec: {volumeName: a}, status: {phase: Bound}", true),
+            ("spec: {dataSource: {kind: VolumeSnapshot, name: a}}, status: {phase: Pending}", true),
+            ("spec: {}, status: {phase: Pending}", false),
+            ("spec: {volumeName: a}, status: {phase: Lost}", false),
+        ] {
+            let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: a}}, {fields}}}");
+            assert_eq!(may_have_data(&rqchart::objects::parse_text("claim", &text).unwrap()[0]), expected, "{fields}");
+        }
+    }
+}

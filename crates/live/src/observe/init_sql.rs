@@ -1,0 +1,65 @@
+//! Reads from the log of pod 0 what `init.sh` has done with the SQL for the first start.
+
+use crate::connect::release::Release;
+use crate::connect::rqlite::NodeState;
+
+/// The private rqlited of `init.sh` wins the first election of its log, which has this term. The real one begins a later term.
+const PRIVATE_TERM: u64 = 2;
+
+/// The log of pod 0 since its container has started. Empty if it can't be read.
+pub(crate) struct InitLog(String);
+
+impl Release {
+    pub(crate) async fn init_log(&self) -> InitLog {
+        let pod = format!("{}-0", self.voters().name);
+        InitLog(self.api.end_of_log(self.container_of(&pod)).await.unwrap_or_default())
+    }
+}
+
+impl InitLog {
+    /// Returns why the last attempt to run the SQL has failed. `start.sh` prints its decision when the SQL has run, or is no longer wanted.
+    pub(crate) fn failure(&self) -> Option<String> {
+        let mut since_decision =
+            self.0.lines().rev().take_while(|line| !["start.sh: bootstrap", "start.sh: join"].contains(line));
+        Some(since_decision.find_map(|line| line.strip_prefix("init.sh: failed: "))?.chars().take(300).collect())
+    }
+
+    /// Returns the warnings of the last attempt.
+    pub(crate) fn warnings(&self) -> impl Iterator<Item = &str> {
+        let last = self.0.rsplit("init.sh: failed: ").next().unwrap_or_default();
+        last.lines().filter_map(|line| line.strip_prefix("init.sh: warning: "))
+    }
+
+    /// Returns whether a node has only the rows of the SQL: nothing was written or restored since. `None` if the log doesn't show that the SQL has run.
+    pub(crate) fn has_only_first_rows(&self, node: &NodeState) -> Option<bool> {
+        let has_run = self.0.lines().any(|line| line == "init.sh: the SQL has run");
+        has_run.then_some(node.snapshot_term == PRIVATE_TERM && node.write_index <= node.snapshot_index)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failure_counts_until_the_pod_goes_on() {
+        let log = "init.sh: warning: w\ninit.sh: failed: a\ninit.sh: running the SQL\ninit.sh: failed: b\ninit.sh: warning: x\n";
+        assert_eq!(InitLog(log.to_owned()).failure().as_deref(), Some("b"));
+        let log = InitLog(format!("{log}start.sh: bootstrap\n"));
+        assert_eq!((log.failure(), log.warnings().collect()), (None, vec!["x"]));
+    }
+
+    #[test]
+    fn a_write_or_a_later_snapshot_ends_the_first_rows() {
+        let node = |snapshot_term, write_index| NodeState {
+            snapshot_term,
+            snapshot_index: 4,
+            write_index,
+            ..NodeState::default()
+        };
+        let log = InitLog("init.sh: the SQL has run\n".to_owned());
+        let nodes = [node(2, 4), node(2, 7), node(3, 4)];
+        assert_eq!(nodes.map(|node| log.has_only_first_rows(&node)), [true, false, false].map(Some));
+        assert_eq!(InitLog(String::new()).has_only_first_rows(&node(2, 4)), None);
+    }
+}

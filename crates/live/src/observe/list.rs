@@ -1,0 +1,102 @@
+//! Sums up releases from their StatefulSets and revisions. No pod is asked.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::apps::v1::StatefulSet;
+use k8s_openapi::api::core::v1::Secret;
+use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
+use serde::Serialize;
+
+use crate::connect::cluster::Cluster;
+use crate::error::Result;
+use crate::connect::kubernetes::replicas;
+use crate::observe::owner::Owner;
+use crate::connect::release::Release;
+use crate::observe::revision::{LABEL, RevisionStatus, newest};
+
+/// A release, as Kubernetes knows it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ReleaseSummary {
+    /// Its name.
+    pub name: String,
+    /// Its namespace.
+    pub namespace: String,
+    /// The number of its newest revision. `None` if it has none, or if that can't be read.
+    pub revision: Option<u32>,
+    /// When that revision began.
+    pub updated: Option<Timestamp>,
+    /// How that revision has ended.
+    pub status: Option<RevisionStatus>,
+    /// How many of its pods are Ready.
+    pub ready_replicas: u64,
+    /// How many pods it should have.
+    pub replicas: u64,
+    /// The image of the voters. `None` without a StatefulSet.
+    pub image: Option<String>,
+    /// The other tool that manages it.
+    pub managed_by: Option<String>,
+}
+
+impl Cluster {
+    /// Returns the releases of the namespace or of all namespaces, also those that have only revisions.
+    ///
+    /// # Errors
+    /// If StatefulSets and ConfigMaps can't be read. Without the right to list Secrets, the revisions are left out.
+    pub async fn list(&self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>> {
+        let namespace = (!all_namespaces).then(|| self.namespace());
+        let api = self.api.in_namespace(namespace);
+        let (releases, sets, secrets) =
+            tokio::join!(self.find(namespace), api.list::<StatefulSet>(""), api.list::<Secret>(LABEL));
+        let (releases, sets) = (releases?, sets?);
+        let secrets = secrets.or_else(|error| if error.is_missing_permission() { Ok(Vec::new()) } else { Err(error) })?;
+        let mut found: BTreeMap<_, _> =
+            releases.iter().map(|it| ((it.namespace(), it.name()), summarize(it, &sets))).collect();
+        for key in secrets.iter().filter_map(revision_of) {
+            found.entry(key).or_default();
+        }
+        let complete = |(key @ (namespace, name), summary): ((&str, &str), ReleaseSummary)| {
+            let revision = newest(secrets.iter().filter(|secret| revision_of(secret) == Some(key)));
+            ReleaseSummary {
+                name: name.to_owned(),
+                namespace: namespace.to_owned(),
+                revision: revision.as_ref().map(|it| it.number),
+                updated: revision.as_ref().map(|it| it.time),
+                status: revision.map(|it| it.status),
+                ..summary
+            }
+        };
+        Ok(found.into_iter().map(complete).collect())
+    }
+
+    /// Whether the namespace has revisions or objects of a release, whoever has installed it. Volumes that it has left don't count.
+    ///
+    /// # Errors
+    /// If these can't be read.
+    pub async fn has_release(&self, release: &str) -> Result<bool> {
+        if !self.revision_secrets(release).await?.is_empty() {
+            return Ok(true);
+        }
+        Ok(self.inventory(release, &[]).await?.objects.iter().any(|it| !it.kind.starts_with("PersistentVolume")))
+    }
+}
+
+/// Returns the namespace and the release of a revision's Secret.
+fn revision_of(secret: &Manifest) -> Option<(&str, &str)> {
+    secret.namespace.as_deref().zip(secret.object["metadata"]["labels"][LABEL].as_str())
+}
+
+fn summarize(release: &Release, all_sets: &[Manifest]) -> ReleaseSummary {
+    let is_own =
+        |set: &&Manifest| release.sets.iter().any(|it| (&it.namespace, &it.name) == (&set.namespace, &set.name));
+    let sets = || all_sets.iter().filter(is_own);
+    ReleaseSummary {
+        ready_replicas: sets().filter_map(|set| set.object["status"]["readyReplicas"].as_u64()).sum(),
+        replicas: sets().filter_map(replicas).map(u64::from).sum(),
+        image: Some(release.voters().image.clone()),
+        managed_by: sets().find_map(Owner::of).map(|owner| owner.to_string()),
+        ..ReleaseSummary::default()
+    }
+}

@@ -1,0 +1,349 @@
+//! Everything that one look at a release has shown, as plain data.
+
+mod kube_node;
+mod stopped;
+
+use std::collections::BTreeSet;
+
+use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
+use serde::Serialize;
+
+use crate::connect::commands::Commands;
+use crate::connect::rqlite::NodeState;
+
+pub(crate) use kube_node::{Health, KubeNode, Reach};
+
+/// The annotation of a StatefulSet that `restore` has scaled in. Its value is the number of replicas to return to.
+pub(crate) const REPLICAS_BEFORE_RESTORE: &str = "rqchart/replicas-before-restore";
+/// The annotation of the voters' StatefulSet while `recover` works. Its value is the pod that is being repaired.
+pub(crate) const RECOVERING: &str = "rqchart/recovering";
+
+/// Returns the number of replicas that a StatefulSet remembers for the end of a restore.
+pub(crate) fn replicas_before_restore(set: &Manifest) -> Option<u32> {
+    set.object["metadata"]["annotations"][REPLICAS_BEFORE_RESTORE].as_str()?.parse().ok()
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Observation {
+    /// The voters first.
+    pub(crate) sets: Vec<SeenSet>,
+    /// In the order of their sets and ordinals: the pods that should exist, and those that still do.
+    pub(crate) pods: Vec<SeenPod>,
+    /// The pods that a scale-in has deleted, and whose claims still have a volume.
+    pub(crate) kept_claims: Vec<String>,
+    /// Whether `kube_nodes` has all nodes of Kubernetes. Only a close look reads them, and only with the right to.
+    pub(crate) knows_kube_nodes: bool,
+    pub(crate) kube_nodes: Vec<KubeNode>,
+    pub(crate) commands: Commands,
+    pub(crate) time: Timestamp,
+}
+
+#[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+pub(crate) struct SeenSet {
+    pub(crate) name: String,
+    pub(crate) replicas: u32,
+    /// Whether Kubernetes updates all pods by itself.
+    pub(crate) updates_all: bool,
+    /// Whether it creates a pod only when all earlier ones are Ready.
+    pub(crate) is_ordered: bool,
+    /// Whether the database is on a claim, and not in the pod.
+    pub(crate) has_claims: bool,
+    /// Whether it has no pods because of the setting `paused`.
+    pub(crate) is_paused: bool,
+    pub(crate) replicas_before_restore: Option<u32>,
+    pub(crate) recovering: Option<String>,
+}
+
+#[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+pub(crate) struct SeenPod {
+    pub(crate) name: String,
+    /// The name of its StatefulSet.
+    pub(crate) set: String,
+    /// Whether the chart starts it as a voter.
+    pub(crate) may_vote: bool,
+    /// Whether its StatefulSet asks for it.
+    pub(crate) is_wanted: bool,
+    pub(crate) phase: Phase,
+    /// Why it isn't Ready.
+    pub(crate) unready: Option<String>,
+    pub(crate) is_unschedulable: bool,
+    pub(crate) is_terminating: bool,
+    /// Whether it is still there well after its grace period.
+    pub(crate) is_stuck_terminating: bool,
+    /// Whether its containers won't start again, as after an eviction by its kubelet.
+    pub(crate) has_ended: bool,
+    /// Whether the control plane has marked it because its node isn't Ready.
+    pub(crate) has_lost_its_kubelet: bool,
+    /// Whether the API server couldn't forward a port to it.
+    pub(crate) is_unreachable: bool,
+    /// Only a close look finds it.
+    pub(crate) fault: Option<Fault>,
+    /// The machines that the scheduler may choose for a new pod in its place, whatever its volumes.
+    pub(crate) allowed_nodes: BTreeSet<String>,
+    /// Whether it has the newest template of its StatefulSet.
+    pub(crate) is_updated: bool,
+    pub(crate) uid: String,
+    pub(crate) restarts: u64,
+    pub(crate) node: Option<String>,
+    pub(crate) zone: Option<String>,
+    pub(crate) memory_limit: Option<u64>,
+    pub(crate) checks_foreign_keys: bool,
+    /// Whether its disk may have data, as far as Kubernetes knows.
+    pub(crate) has_volume: bool,
+    /// The claim for its database.
+    pub(crate) claim: Option<Claim>,
+    pub(crate) other_claims: Vec<Claim>,
+    /// The size that Kubernetes has given the volume of its database.
+    pub(crate) volume_bytes: Option<u64>,
+    pub(crate) disk: Option<Disk>,
+    /// rqlited's answer.
+    pub(crate) state: Option<NodeState>,
+    /// Why there is none, although its container runs.
+    pub(crate) silence: Option<String>,
+    /// The leader that it knows, if it tells that but not its state. rqlited's `/status` waits for a running write.
+    pub(crate) leader_while_busy: Option<String>,
+}
+
+/// How far a pod has come.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Phase {
+    #[default]
+    Missing,
+    /// It has no node, or its container hasn't started yet.
+    Pending,
+    /// Its container has ended, or can't be started.
+    Failing,
+    Running,
+    /// It is being deleted, and its container has ended.
+    Stopping,
+}
+
+/// Why a pod doesn't run, from its events, its log or its disk.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Fault {
+    /// With the text of the event.
+    NotAttached(String),
+    FullDisk,
+    /// rqlited can't open its Raft log or its snapshots.
+    DamagedData,
+    /// The SQL for the first start fails, with this message.
+    InitSql(String),
+}
+
+/// A claim from a template of a StatefulSet.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Claim {
+    pub(crate) name: String,
+    /// Its size and that of its template, if it is smaller.
+    pub(crate) too_small: Option<(String, String)>,
+    /// Whether a provisioner has made its volume, and would make another one.
+    pub(crate) is_provisioned: bool,
+    pub(crate) is_deleted: bool,
+    pub(crate) uid: String,
+    pub(crate) volume: Option<String>,
+    pub(crate) reach: Reach,
+}
+
+/// The file system of a pod's database.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Disk {
+    /// Its size.
+    pub total_bytes: u64,
+    /// What rqlited can still use.
+    pub free_bytes: u64,
+}
+
+impl Disk {
+    /// Returns how much of it is used, from 0 to 100.
+    pub fn used_percent(self) -> u64 {
+        100_u64.saturating_sub(self.free_bytes.saturating_mul(100).checked_div(self.total_bytes).unwrap_or(100))
+    }
+}
+
+/// The backups of a release.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Backups {
+    /// Whether `backup.automatic` is on.
+    pub uploads: bool,
+    /// The newest upload of a running node. Nodes forget it when they restart.
+    pub last_upload: Option<Timestamp>,
+    /// The CronJob of `backup.scheduled`.
+    pub cron_job: Option<String>,
+    /// When its last successful job has ended. `None` also if that backup has gone with its claim.
+    pub last_copy: Option<Timestamp>,
+    /// Whether its last job has failed.
+    pub has_failed: bool,
+    /// Whether it is suspended.
+    pub is_suspended: bool,
+    #[serde(skip)]
+    pub(crate) disk: Option<JobDisk>,
+    #[serde(skip)]
+    pub(crate) faults: Vec<BackupFault>,
+}
+
+/// Why backups don't work. Causes come before their effects.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum BackupFault {
+    /// The claim for backups is gone. If it exists, it is being deleted.
+    Claim {
+        name: String,
+        exists: bool,
+    },
+    /// A Secret lacks these keys. Without any, it doesn't exist.
+    Secret {
+        name: String,
+        keys: Vec<String>,
+        is_encryption_key: bool,
+    },
+    Job {
+        cause: Option<String>,
+    },
+    /// The CronJob starts no job, perhaps because an earlier one is still running.
+    Missed {
+        since: Timestamp,
+        running: Option<String>,
+    },
+    /// The leader's uploads fail. The cause begins with their destination.
+    Upload {
+        pod: String,
+        count: u64,
+        cause: Option<String>,
+    },
+}
+
+/// The local disk of the backup job, in bytes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct JobDisk {
+    pub(crate) request: u64,
+    pub(crate) limit: Option<u64>,
+    /// How many copies of the database the job holds there.
+    pub(crate) copies: u64,
+}
+
+/// A certificate that the pods use.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[non_exhaustive]
+pub struct Certificate {
+    /// When it expires.
+    pub expires: Timestamp,
+    /// Its Secret.
+    pub secret: String,
+    /// Its key in the Secret.
+    pub key: String,
+}
+
+impl Certificate {
+    pub(crate) fn is_expired(&self, now: Timestamp) -> bool {
+        self.expires < now
+    }
+}
+
+impl Observation {
+    pub(crate) fn pod(&self, name: &str) -> Option<&SeenPod> {
+        self.pods.iter().find(|pod| pod.name == name)
+    }
+
+    /// Whether the setting `paused` has stopped the pods.
+    pub(crate) fn is_paused(&self) -> bool {
+        self.sets.first().is_some_and(|voters| voters.is_paused)
+    }
+
+    pub(crate) fn set_of(&self, pod: &SeenPod) -> &SeenSet {
+        self.sets.iter().find(|set| set.name == pod.set).expect("pods are found by their set")
+    }
+
+    /// Returns the pod of a release that has no other, if rqlited can't open its data.
+    pub(crate) fn only_pod_if_damaged(&self) -> Option<&SeenPod> {
+        self.pods.first().filter(|pod| self.pods.len() == 1 && pod.fault == Some(Fault::DamagedData))
+    }
+
+    /// Returns the pods that have answered.
+    pub(crate) fn states(&self) -> impl Iterator<Item = (&SeenPod, &NodeState)> {
+        self.pods.iter().filter_map(|pod| Some((pod, pod.state.as_ref()?)))
+    }
+
+    pub(crate) fn leaders(&self) -> impl Iterator<Item = (&SeenPod, &NodeState)> {
+        self.states().filter(|(_, state)| state.is_leader)
+    }
+
+    /// Returns the leader, if there is exactly one.
+    pub(crate) fn leader(&self) -> Option<(&SeenPod, &NodeState)> {
+        self.leaders().next().filter(|_| self.leaders().count() == 1)
+    }
+
+    /// Returns the leader and the members that follow it.
+    pub(crate) fn in_contact(&self) -> impl Iterator<Item = (&SeenPod, &NodeState)> {
+        let leader = self.leader().map(|(_, state)| state);
+        self.states().filter(move |(pod, state)| {
+            let known = leader.zip(state.leader.as_ref());
+            known.is_some_and(|(leader, known)| known.address == leader.address && leader.member(&pod.name).is_some())
+        })
+    }
+
+    pub(crate) fn is_in_contact(&self, pod: &str) -> bool {
+        self.in_contact().any(|(other, _)| other.name == pod)
+    }
+
+    /// Returns how many more voters may fail before writes stop. `None` without a leader.
+    pub(crate) fn margin(&self) -> Option<usize> {
+        let (_, leader) = self.leader()?;
+        Some(leader.voters().filter(|voter| self.is_in_contact(&voter.id)).count().saturating_sub(leader.majority()))
+    }
+
+    /// Returns how many of the leader's committed entries a pod with data hasn't applied.
+    pub(crate) fn lag(&self, pod: &SeenPod) -> Option<u64> {
+        let ((_, leader), state) = self.leader().zip(pod.state.as_ref().filter(|state| state.has_data()))?;
+        Some(leader.commit_index.saturating_sub(state.applied_index))
+    }
+
+    /// Returns the first pod that should be a Ready member and isn't, with the reason.
+    pub(crate) fn first_absent(&self) -> Option<String> {
+        self.first_absent_among(|_| true)
+    }
+
+    pub(crate) fn first_absent_among(&self, is_needed: impl Fn(&SeenPod) -> bool) -> Option<String> {
+        let is_absent = |pod: &&SeenPod| pod.is_wanted && (pod.unready.is_some() || !self.is_in_contact(&pod.name));
+        let first = self.pods.iter().filter(is_absent).find(|pod| is_needed(pod));
+        first.map(|pod| format!("{} hasn't joined: {}", pod.name, pod.trouble()))
+    }
+}
+
+impl SeenPod {
+    pub(crate) fn claims(&self) -> impl Iterator<Item = &Claim> {
+        self.claim.iter().chain(&self.other_claims)
+    }
+
+    /// Whether the claim for its database is deleted, and only waits for the pod to stop.
+    pub(crate) fn is_losing_disk(&self) -> bool {
+        self.claim.as_ref().is_some_and(|claim| claim.is_deleted)
+    }
+
+    pub(crate) fn has_data(&self) -> bool {
+        self.state.as_ref().is_some_and(NodeState::has_data)
+    }
+
+    /// Returns the best explanation of why it isn't a working member.
+    pub(crate) fn trouble(&self) -> &str {
+        match &self.state {
+            Some(state) if !state.has_data() => "it has no data, and waits for a leader",
+            Some(state) if state.leader.is_none() => "it knows no leader",
+            None if self.leader_while_busy.is_some() => "it is busy, as during a long write",
+            None if self.has_lost_its_kubelet => "its node is down",
+            None if self.fault == Some(Fault::FullDisk) => "its disk is full",
+            None if matches!(self.fault, Some(Fault::NotAttached(_))) => "its disk isn't attached yet",
+            _ => {
+                self.silence.as_deref().or(self.unready.as_deref()).unwrap_or("the leader doesn't list it as a member")
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod examples;

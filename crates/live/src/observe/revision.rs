@@ -1,0 +1,170 @@
+//! The revisions of a release, each in a Secret. docs/apply.md has the format.
+
+mod format;
+
+use k8s_openapi::api::core::v1::Secret;
+use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
+use rqchart_core::settings::DnsLabel;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::connect::cluster::Cluster;
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{MANAGER, manifest};
+
+pub(crate) use format::{Journal, LABEL, Task, secret_name};
+
+/// How many revisions are kept.
+const KEPT: usize = 10;
+
+/// One run of `apply` or `rollback` that has changed a release. `Debug` doesn't show its values.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Revision {
+    /// It counts from 1.
+    pub number: u32,
+    /// When it began.
+    pub time: Timestamp,
+    /// How it has ended.
+    pub status: RevisionStatus,
+    /// What it does: `install`, `change` or `rollback to 3`.
+    pub description: String,
+    /// Why it has failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+    /// A sentence for each pod that couldn't run at its end: see [`accept_stranded_pods`](crate::ApplyOptions::accept_stranded_pods).
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stranded_pods: Vec<String>,
+    /// The values that the user has given, with any passwords among them.
+    pub values: Value,
+    pub(crate) objects: Vec<Value>,
+    /// The work that is left, unless it has succeeded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) journal: Option<Journal>,
+}
+
+/// How a [`Revision`] has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum RevisionStatus {
+    /// It is running, or was interrupted.
+    Unfinished,
+    /// All its steps have succeeded.
+    Succeeded,
+    /// It has failed, and the release is back in its earlier state.
+    Reverted,
+    /// It has failed, and the release is half changed.
+    Failed,
+}
+
+impl std::fmt::Debug for Revision {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Revision").field("number", &self.number).field("status", &self.status).finish_non_exhaustive()
+    }
+}
+
+impl Revision {
+    /// Returns its manifests.
+    pub fn objects(&self) -> Vec<Manifest> {
+        self.objects.iter().cloned().map(manifest).collect()
+    }
+}
+
+/// Returns the newest revision that has succeeded.
+pub(crate) fn last_success(history: &[Revision]) -> Option<&Revision> {
+    history.iter().rfind(|revision| revision.status == RevisionStatus::Succeeded)
+}
+
+/// Returns the objects that the last success and the runs after it have applied. Some of them have no label.
+pub(crate) fn applied_by(history: &[Revision]) -> Vec<Manifest> {
+    let first = last_success(history).map_or(0, |revision| revision.number);
+    let applied =
+        history.iter().filter(|revision| revision.number >= first && revision.status != RevisionStatus::Reverted);
+    applied.flat_map(Revision::objects).collect()
+}
+
+/// Returns the newest revision among the Secrets of one release, unless it is damaged.
+pub(crate) fn newest<'a>(secrets: impl IntoIterator<Item = &'a Manifest>) -> Option<Revision> {
+    let number = |secret: &&Manifest| secret.name.rsplit_once(".v").and_then(|(_, it)| it.parse::<u32>().ok());
+    format::read(secrets.into_iter().max_by_key(number)?).ok()
+}
+
+impl Cluster {
+    /// Returns the revisions of a release, the oldest first. A release that another tool has installed has none.
+    ///
+    /// # Errors
+    /// If Secrets can't be listed, or a revision is damaged or comes from a newer rqchart.
+    pub async fn history(&self, release: &str) -> Result<Vec<Revision>> {
+        let mut history = self.revision_secrets(release).await?.iter().map(format::read).collect::<Result<Vec<_>>>()?;
+        history.sort_by_key(|revision| revision.number);
+        Ok(history)
+    }
+
+    pub(crate) async fn revision_secrets(&self, release: &str) -> Result<Vec<Manifest>> {
+        if DnsLabel::new(release).is_none() {
+            return Err(Error::refused(format!("{release:?} can't be the name of a release")));
+        }
+        self.api.list::<Secret>(&format!("{LABEL}={release}")).await
+    }
+
+    pub(crate) async fn save_revision(&self, release: &str, revision: &Revision) -> Result<()> {
+        let (secrets, secret) = (self.api.all::<Secret>(), format::write(release, revision)?);
+        let name = secret_name(release, revision.number);
+        self.options.retry(|| secrets.apply(MANAGER, &name, &secret)).await.map(drop)
+    }
+
+    /// Fails if a revision couldn't be stored, with the room that its journal needs later.
+    pub(crate) async fn try_revision(&self, release: &str, revision: &Revision, has_namespace: bool) -> Result<()> {
+        let secret = format::write_within(release, revision, format::MAX_AT_START)?;
+        if has_namespace {
+            self.api.all::<Secret>().dry_run().apply(MANAGER, &secret_name(release, revision.number), &secret).await?;
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn prune_revisions(&self, release: &str) -> Result<()> {
+        for number in surplus(&self.history(release).await?) {
+            self.api.delete::<Secret>(&secret_name(release, number)).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns the revisions to delete. The last success stays, however many runs have failed since.
+fn surplus(history: &[Revision]) -> Vec<u32> {
+    let needed = last_success(history).map(|revision| revision.number);
+    let numbers = history.iter().map(|revision| revision.number).filter(|number| Some(*number) != needed);
+    numbers.take(history.len().saturating_sub(KEPT)).collect()
+}
+
+#[cfg(test)]
+pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
+    let revision = |(number, status): (u32, &RevisionStatus)| Revision {
+        number,
+        time: Timestamp::UNIX_EPOCH,
+        status: *status,
+        description: "change".to_owned(),
+        failure: None,
+        stranded_pods: Vec::new(),
+        values: Value::Null,
+        objects: Vec::new(),
+        journal: None,
+    };
+    (1..).zip(statuses).map(revision).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::RevisionStatus::{Failed, Succeeded};
+    use super::*;
+
+    #[test]
+    fn ten_revisions_stay_with_the_last_success_among_them() {
+        assert_eq!(surplus(&examples(&[Succeeded; 10])), [0; 0]);
+        assert_eq!(surplus(&examples(&[Succeeded; 12])), [1, 2]);
+        assert_eq!(surplus(&examples(&[[Succeeded; 2].as_slice(), &[Failed; 10]].concat())), [1, 3]);
+    }
+}

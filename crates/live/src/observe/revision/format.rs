@@ -1,0 +1,189 @@
+//! A revision as a Secret. Later versions of rqchart must be able to read what this writes.
+
+use std::io::{Read as _, Write as _};
+use std::path::PathBuf;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use flate2::Compression;
+use flate2::read::GzDecoder;
+use flate2::write::GzEncoder;
+use rqchart::Manifest;
+use rqchart_core::plan::{Action, Step};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::Revision;
+use crate::error::{Error, Result};
+
+/// The label with the name of the release. It isn't `app.kubernetes.io/instance`, or plans would take revisions for its objects.
+pub(crate) const LABEL: &str = "rqchart/revision-of";
+const TYPE: &str = "rqchart.github.io/revision.v1";
+const KEY: &str = "revision.json.gz";
+/// Kubernetes' limit for a Secret.
+const MAX_STORED: usize = 1 << 20;
+/// A run adds UIDs, an error and the steps back.
+pub(super) const MAX_AT_START: usize = MAX_STORED - (8 << 10);
+const MAX_UNPACKED: usize = 32 << 20;
+
+/// What a run needs to go on, also in another process.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Journal {
+    pub(crate) steps: Vec<Task>,
+    /// How many of them are done.
+    pub(crate) done: usize,
+    /// The UIDs of the StatefulSets, pods and claims when the next step began. Those with another one have been replaced by it.
+    pub(crate) before: Option<Vec<String>>,
+    /// Whether the cluster was broken before, so that the steps can't wait for it to be healthy.
+    pub(crate) repairs: bool,
+    /// Whether the steps leave it to the end of the run to wait for the pods that can run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) rescues: bool,
+    /// The last working state. Empty if there is none.
+    pub(crate) previous: Vec<Value>,
+    /// The metadata and pod templates of StatefulSets that are replaced while their pods stay as they are.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) kept: Vec<Value>,
+    /// Whether the steps lead back to it.
+    pub(crate) goes_back: bool,
+    /// The backup that a step has taken.
+    pub(crate) backup: Option<PathBuf>,
+    /// The revision that a rollback returns to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) rollback_to: Option<u32>,
+}
+
+/// A step of a plan, without its shell commands.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Task {
+    pub(crate) text: String,
+    pub(crate) actions: Vec<Action>,
+}
+
+impl From<&Step> for Task {
+    fn from(step: &Step) -> Self {
+        Self { text: step.text.clone(), actions: step.actions.clone() }
+    }
+}
+
+impl Journal {
+    /// Returns the actions of the steps that aren't done.
+    pub(crate) fn remaining(&self) -> impl Iterator<Item = &Action> {
+        self.steps.iter().skip(self.done).flat_map(|step| &step.actions)
+    }
+
+    /// Returns the backup if a step has yet to load it. It may be the only copy of the data then.
+    pub(crate) fn unloaded_backup(&self) -> Option<&PathBuf> {
+        self.backup.as_ref().filter(|_| self.remaining().any(|action| matches!(action, Action::Load { .. })))
+    }
+}
+
+pub(crate) fn secret_name(release: &str, number: u32) -> String {
+    format!("rqchart.{release}.v{number}")
+}
+
+pub(super) fn write(release: &str, revision: &Revision) -> Result<Value> {
+    write_within(release, revision, MAX_STORED)
+}
+
+pub(super) fn write_within(release: &str, revision: &Revision, limit: usize) -> Result<Value> {
+    let text =
+        serde_json::to_vec(revision).map_err(|error| Error::refused(format!("cannot store the revision: {error}")))?;
+    let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
+    let packed = packer.write_all(&text).and_then(|()| packer.finish()).expect("it writes to memory");
+    if packed.len() > limit || text.len() > MAX_UNPACKED {
+        return Err(Error::refused(
+            "the values and manifests don't fit into a Secret of 1 MiB: apply large extraObjects by themselves",
+        ));
+    }
+    Ok(json!({
+        "apiVersion": "v1",
+        "kind": "Secret",
+        "metadata": { "name": secret_name(release, revision.number), "labels": { LABEL: release } },
+        "type": TYPE,
+        "data": { KEY: STANDARD.encode(packed) },
+    }))
+}
+
+pub(super) fn read(secret: &Manifest) -> Result<Revision> {
+    if secret.object["type"] != TYPE {
+        return Err(Error::refused(format!("Secret/{} has a format that only a newer rqchart can read", secret.name)));
+    }
+    let unpack = || {
+        let (packed, mut text) = (STANDARD.decode(secret.object["data"][KEY].as_str()?).ok()?, Vec::new());
+        GzDecoder::new(packed.as_slice()).take(MAX_UNPACKED as u64).read_to_end(&mut text).ok()?;
+        serde_json::from_slice(&text).ok().map(complete) // the parser's error can quote a password
+    };
+    unpack().ok_or_else(|| {
+        Error::refused(format!(
+            "Secret/{} is damaged, or from a newer rqchart. Without it, you lose only that revision",
+            secret.name
+        ))
+    })
+}
+
+/// Adds the target of a rollback to a revision in the format of commit c343ead, which has it only in its description.
+fn complete(mut revision: Revision) -> Revision {
+    if let Some(journal) = revision.journal.as_mut().filter(|journal| journal.rollback_to.is_none()) {
+        journal.rollback_to = revision.description.strip_prefix("rollback to ").and_then(|number| number.parse().ok());
+    }
+    revision
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::connect::kubernetes::manifest;
+    use crate::observe::revision::RevisionStatus;
+
+    /// Never change this text: clusters have stored such revisions.
+    const VERSION_1: &str = r#"{"number":2,"time":"2026-01-02T03:04:05Z","status":"unfinished","description":"change",
+        "values":{"replicas":1},"objects":[{"apiVersion":"v1","kind":"Service","metadata":{"name":"a"}}],
+        "journal":{"steps":[
+            {"text":"Apply","actions":[{"action":"apply","manifests":{"isOld":false}},
+                {"action":"wait","condition":{"is":"rolled-out","set":{"kind":"StatefulSet","name":"a"}}}]},
+            {"text":"Load","actions":[{"action":"load","backup":{"kind":"StatefulSet","name":"a"},"isSingleNode":true,
+                "cluster":{"set":{"kind":"StatefulSet","name":"a"},"pod":"a-0","container":"rqlite","hasScripts":true,"tls":false,
+                "authenticates":false}}]}],
+        "done":1,"before":["uid"],"repairs":false,"previous":[],"goesBack":false,"backup":"/a.sqlite"}}"#;
+
+    #[test]
+    fn version_1_is_read_and_written_unchanged() {
+        let revision: Revision = serde_json::from_str(VERSION_1).unwrap();
+        assert_eq!((revision.status, revision.objects()[0].name.as_str()), (RevisionStatus::Unfinished, "a"));
+        assert_eq!(revision.journal.as_ref().unwrap().unloaded_backup().unwrap().as_os_str(), "/a.sqlite");
+        assert_eq!(serde_json::to_value(&revision).unwrap(), VERSION_1.parse::<Value>().unwrap());
+        assert_eq!(read(&manifest(write("a", &revision).unwrap())), Ok(revision));
+    }
+
+    /// `apply` of that commit was killed while it changed the replicas and the formation. Never change the file.
+    #[test]
+    fn a_secret_of_commit_c343ead_is_read() {
+        let revision = read(&manifest(include_str!("c343ead.json").parse().unwrap())).unwrap();
+        assert_eq!((revision.number, revision.status), (2, RevisionStatus::Unfinished));
+        assert_eq!(revision.values, json!({ "replicas": 1, "formation": "parallel" }));
+        assert_eq!(revision.objects().len(), 6);
+        let journal = revision.journal.unwrap();
+        assert_eq!((journal.done, journal.steps.len(), journal.previous.len()), (2, 7, 7));
+    }
+
+    #[test]
+    fn a_rollback_in_version_1_keeps_its_target() {
+        let old = serde_json::from_str(&VERSION_1.replace("change", "rollback to 1")).unwrap();
+        assert_eq!(read(&manifest(write("a", &old).unwrap())).unwrap().journal.unwrap().rollback_to, Some(1));
+    }
+
+    #[test]
+    fn other_formats_and_damage_are_named() {
+        let secret = write("a", &serde_json::from_str(VERSION_1).unwrap()).unwrap();
+        for (pointer, value, expected) in [
+            ("/type", "rqchart.github.io/revision.v2", "only a newer rqchart"),
+            ("/data/revision.json.gz", "AAAA", "is damaged"),
+        ] {
+            let mut secret = secret.clone();
+            *secret.pointer_mut(pointer).unwrap() = value.into();
+            assert!(read(&manifest(secret)).unwrap_err().to_string().contains(expected));
+        }
+    }
+}

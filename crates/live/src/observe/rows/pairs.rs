@@ -1,0 +1,168 @@
+//! Gets copies of two nodes at the same log index, also while clients write.
+//!
+//! rqlited can't be asked for a copy at an index. But it takes a snapshot before it sends one, and reports that snapshot's index.
+//! So both nodes are asked at about the same time, again and again, and only a pair with one index is downloaded.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+
+use super::TableDifference;
+use crate::observe::content::Content;
+use crate::error::{Error, Result};
+use crate::observe::gather::LiveObservation;
+use crate::connect::rqlite::{Connection, Download, Node, NodeState};
+
+/// How long the nodes are asked for a pair with the same index.
+const LIMIT: Duration = Duration::from_mins(1);
+/// How much later the node that was behind is asked the next time, in milliseconds.
+const STEP: i64 = 7;
+
+pub(super) struct Copies<'a> {
+    leader: &'a Node,
+    folder: &'a Path,
+    /// The last copy of each pod, with its index. Without writes, the leader's is needed only once.
+    known: BTreeMap<String, (u64, Content)>,
+}
+
+impl<'a> Copies<'a> {
+    pub(super) fn new(leader: &'a Node, folder: &'a Path) -> Self {
+        Self { leader, folder, known: BTreeMap::new() }
+    }
+
+    /// Returns how a pod differs from each of some others, up to the first that is equal.
+    pub(super) async fn compare_with_each(
+        &mut self,
+        current: &LiveObservation,
+        pod: &str,
+        others: Vec<String>,
+    ) -> Result<Vec<Vec<TableDifference>>> {
+        let mut differences = Vec::new();
+        for other in others {
+            differences.push(self.compare(current.node(pod)?, current.node(&other)?).await?);
+            if differences.last().is_some_and(Vec::is_empty) {
+                break;
+            }
+        }
+        Ok(differences)
+    }
+
+    async fn compare(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
+        let first = self.compare_once(node, other).await?;
+        if first.is_empty() {
+            return Ok(first);
+        }
+        // rqlited may have taken another snapshot between the copy and the question for its index.
+        self.known.clear();
+        self.compare_once(node, other).await
+    }
+
+    async fn compare_once(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
+        let (index, downloads) = self.begin_together(node, other).await?;
+        let [own, expected] = downloads;
+        let (own, expected) = tokio::try_join!(self.read(node, index, own), self.read(other, index, expected))?;
+        let rows = |content: &Content, name: &str| content.table(name).map(|table| table.rows);
+        let table =
+            |name: String| TableDifference { rows: rows(&own, &name), expected_rows: rows(&expected, &name), name };
+        let tables = own.differences(&expected).into_iter().map(table).collect();
+        self.known.extend([(node.pod.clone(), (index, own)), (other.pod.clone(), (index, expected))]);
+        Ok(tables)
+    }
+
+    async fn begin_together<'n>(&self, one: &'n Node, other: &'n Node) -> Result<(u64, [Download<'n>; 2])> {
+        // A follower learns of a commit later than the leader. This is how much later `one` is asked, or if negative `other`.
+        let (start, mut offset, mut is_aligned) = (Instant::now(), 0_i64, false);
+        loop {
+            let delay = |millis: i64| Duration::from_millis(millis.try_into().unwrap_or(0));
+            let pair = async {
+                let (one, other) = tokio::try_join!(Prepared::new(one), Prepared::new(other))?;
+                tokio::try_join!(one.begin(delay(offset)), other.begin(delay(-offset)))
+            };
+            let failure = match Box::pin(pair).await {
+                Ok(((Some(index), one), (Some(same), other))) if index == same => return Ok((index, [one, other])),
+                Ok(((first, _), (second, _))) => {
+                    if let Some((first, second)) = first.zip(second) {
+                        let distance = i64::try_from(first.abs_diff(second).min(5)).expect("it is small");
+                        offset += STEP * if first < second { distance } else { -distance };
+                    }
+                    Error::failed(format!(
+                        "{} and {} never had the same log index: try again with fewer writes",
+                        one.pod, other.pod
+                    ))
+                }
+                // A node refuses a snapshot while it is busy with the last one.
+                Err(error) if error.is_retryable() => error,
+                Err(error) => return Err(error),
+            };
+            if start.elapsed() > LIMIT {
+                return Err(failure);
+            }
+            // Without writes, a node that has started from a snapshot can count another index than the others.
+            is_aligned = is_aligned || self.leader.align().await.is_ok();
+            sleep(Duration::from_millis(100)).await;
+        }
+    }
+
+    async fn read(&self, node: &Node, index: u64, download: Download<'_>) -> Result<Content> {
+        if let Some((_, content)) = self.known.get(&node.pod).filter(|(known, _)| *known == index) {
+            return Ok(content.clone());
+        }
+        let file = tempfile::NamedTempFile::new_in(self.folder)
+            .map_err(|error| Error::file("write to", self.folder, error))?;
+        download.save(file.path(), |_| {}).await?;
+        Content::read(file.path(), &format!("the copy of {}", node.pod)).await
+    }
+}
+
+/// Open connections to a node, so that the requests of two nodes can start together.
+struct Prepared<'n> {
+    for_state: Connection<'n>,
+    for_copy: Connection<'n>,
+    before: NodeState,
+}
+
+impl<'n> Prepared<'n> {
+    async fn new(node: &'n Node) -> Result<Self> {
+        let (mut for_state, for_copy) = tokio::try_join!(node.connect(), node.connect())?;
+        Ok(Self { before: for_state.state().await?, for_state, for_copy })
+    }
+
+    async fn begin(mut self, delay: Duration) -> Result<(Option<u64>, Download<'n>)> {
+        sleep(delay).await;
+        let download = self.for_copy.back_up(false).await?;
+        Ok((index_of_copy(&self.before, &self.for_state.state().await?), download))
+    }
+}
+
+/// Returns the log index of a copy that a node began between two of its states, if they tell it.
+fn index_of_copy(before: &NodeState, after: &NodeState) -> Option<u64> {
+    if before.database_index == after.database_index {
+        // A node that has just started may report 0 for a database with rows.
+        return Some(after.database_index).filter(|index| *index > 0 || before.snapshot_index == 0);
+    }
+    let is_new = after.snapshot_index > before.snapshot_index && after.snapshot_index >= before.database_index;
+    is_new.then_some(after.snapshot_index)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_has_an_index_only_if_it_is_certain() {
+        let state =
+            |(database_index, snapshot_index)| NodeState { database_index, snapshot_index, ..NodeState::default() };
+        for (before, after, index) in [
+            ((9, 5), (9, 9), Some(9)),
+            ((9, 5), (14, 11), Some(11)),
+            ((9, 9), (14, 9), None),
+            ((9, 5), (14, 8), None),
+            ((0, 5), (0, 5), None),
+            ((0, 0), (0, 0), Some(0)),
+        ] {
+            assert_eq!(index_of_copy(&state(before), &state(after)), index, "{before:?} {after:?}");
+        }
+    }
+}

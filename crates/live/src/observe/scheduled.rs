@@ -1,0 +1,126 @@
+//! The copies of `backup.scheduled`: lists them, and downloads one.
+//!
+//! Only a pod can reach the volume or has the keys of the bucket. So a Job is made from the CronJob's template, which also meets
+//! the same policies.
+
+pub(crate) mod cause;
+mod store;
+
+use std::path::Path;
+
+use k8s_openapi::api::batch::v1::CronJob;
+use k8s_openapi::api::core::v1::Pod;
+use rqchart::Manifest;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::{Api, named};
+use crate::options::Options;
+use crate::connect::commands::Commands;
+use crate::connect::release::Release;
+
+pub(crate) use store::Store;
+
+/// A copy that `backup.scheduled` has made.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[non_exhaustive]
+pub struct ScheduledCopy {
+    /// The name of its file, which ends with its time.
+    pub name: String,
+    /// The size of that file. In a bucket it is compressed.
+    pub bytes: u64,
+}
+
+impl ScheduledCopy {
+    /// Returns the part of the name before the time: the release, and in a store also its namespace.
+    fn owner(&self) -> &str {
+        self.name.rsplit_once('-').unwrap_or_default().0
+    }
+
+    /// Whether it is of a release, given as `RELEASE.NAMESPACE` or as the start of its name. Names on a volume have no namespace.
+    fn belongs_to(&self, release: &str) -> bool {
+        self.owner() == release
+            || release.split_once('.').is_some_and(|(name, namespace)| name == self.owner() && !namespace.contains('.'))
+    }
+
+    pub(crate) fn is_encrypted(&self) -> bool {
+        Path::new(&self.name).extension().is_some_and(|extension| extension == "bin")
+    }
+
+    fn time(&self) -> &str {
+        self.name.rsplit_once('-').unwrap_or_default().1
+    }
+}
+
+/// The Jobs of a namespace.
+pub(crate) struct Jobs<'a> {
+    pub(crate) api: &'a Api,
+    pub(crate) options: &'a Options,
+    pub(crate) commands: Commands,
+}
+
+impl Release {
+    /// Lists the copies of `backup.scheduled`, the oldest first. That starts a pod for a moment. If the store has
+    /// copies of other releases, a step of the progress names these.
+    ///
+    /// # Errors
+    /// If the release has no such backups, or the pod can't read them.
+    pub async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
+        let cron_job = self.required_cron_job().await?;
+        let listing = self.jobs().with_store(&cron_job, |store| async move { store.list().await }).await?;
+        let others = listing.other_releases();
+        if !others.is_empty() {
+            let restore = self.commands().rqchart("restore", "--from-copy RELEASE");
+            let others = others.join(", ");
+            self.options
+                .step(&format!("note: the store also has backups of {others}. This loads the newest one: {restore}"));
+        }
+        Ok(listing.own())
+    }
+
+    pub(crate) fn jobs(&self) -> Jobs<'_> {
+        Jobs { api: &self.api, options: &self.options, commands: self.commands() }
+    }
+
+    /// Returns the CronJob that mounts the release's scripts.
+    pub(crate) async fn cron_job(&self) -> Result<Option<Manifest>> {
+        let is_own = |job: &Manifest| {
+            let volumes = &job.object["spec"]["jobTemplate"]["spec"]["template"]["spec"]["volumes"];
+            named(volumes, "scripts")["configMap"]["name"] == self.scripts
+        };
+        Ok(self.api.list::<CronJob>("").await?.into_iter().find(is_own))
+    }
+
+    pub(crate) async fn required_cron_job(&self) -> Result<Manifest> {
+        let missing =
+            || Error::refused(format!("{} has no scheduled backups: set backup.scheduled.schedule", self.name()));
+        self.cron_job().await?.ok_or_else(missing)
+    }
+}
+
+impl Jobs<'_> {
+    /// Keeps a CronJob from deleting the copies that have its release's name now.
+    pub(crate) async fn protect_copies(&self, cron_job: &Manifest) -> Result<()> {
+        self.with_store(cron_job, |store| async move { store.protect_copies().await }).await
+    }
+
+    /// Returns the pods of a Job, the oldest first.
+    pub(crate) async fn pods_of(&self, job: &str) -> Result<Vec<Manifest>> {
+        let mut pods = self.api.list::<Pod>(&format!("job-name={job}")).await?;
+        pods.sort_by_key(|pod| pod.text("/metadata/creationTimestamp").map(str::to_owned));
+        Ok(pods)
+    }
+
+    pub(crate) async fn explain(&self, job: &str) -> Result<String> {
+        let no_pod = || format!("it has no pod. See: {}", self.commands.kubectl(&format!("describe job {job}")));
+        Ok(self.pods_of(job).await?.last().map_or_else(no_pod, cause::explain))
+    }
+}
+
+pub(crate) fn new_job(cron_job: &Manifest, purpose: &str) -> Value {
+    let mut job = cron_job.object["spec"]["jobTemplate"].clone();
+    (job["apiVersion"], job["kind"]) = (json!("batch/v1"), json!("Job"));
+    job["metadata"]["generateName"] = json!(format!("{}-{purpose}-", cron_job.name));
+    job
+}

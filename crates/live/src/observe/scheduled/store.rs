@@ -1,0 +1,194 @@
+//! Reaches the copies of `backup.scheduled` through a Job that only waits.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
+
+use k8s_openapi::api::batch::v1::Job;
+use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
+use serde_json::{Value, json};
+
+use super::{Jobs, ScheduledCopy, new_job};
+use crate::error::{Error, Result};
+use crate::connect::kubernetes::items;
+
+const COPIES: &str = include_str!("copies.sh");
+/// A Job that this program has left behind ends after so many seconds.
+const HELPER_SECONDS: u64 = 3 * 3600;
+/// How far the clock of this machine may be behind.
+const CLOCK_ERROR: Duration = Duration::from_hours(1);
+
+/// A pod that can reach the copies.
+pub(crate) struct Store<'a> {
+    jobs: &'a Jobs<'a>,
+    pod: String,
+    container: String,
+}
+
+/// The copies in a store, also those of other releases.
+pub(crate) struct Listing {
+    /// How the names of the release's own copies begin.
+    own: String,
+    copies: Vec<ScheduledCopy>,
+}
+
+impl Jobs<'_> {
+    /// Does some work with a pod like those of a CronJob.
+    pub(crate) async fn with_store<'s, T, F: Future<Output = Result<T>>>(
+        &'s self,
+        cron_job: &Manifest,
+        work: impl FnOnce(Store<'s>) -> F,
+    ) -> Result<T> {
+        let (job, container) = helper_job(cron_job);
+        let name = self.api.create::<Job>(&job).await?.name;
+        self.options.step(&format!("Waiting for the pod of Job/{name}, which reads the copies"));
+        let running = self.options.retry(|| async {
+            match self.pods_of(&name).await?.pop().filter(|pod| pod.text("/status/phase") == Some("Running")) {
+                Some(pod) => Ok(pod.name),
+                None => Err(Error::failed(format!("Job/{name} hasn't started: {}", self.explain(&name).await?))),
+            }
+        });
+        let result = async { work(Store { jobs: self, pod: running.await?, container }).await }.await;
+        let deleted = self.api.delete::<Job>(&name).await;
+        result.and_then(|result| deleted.map(|()| result))
+    }
+}
+
+impl Store<'_> {
+    async fn run(&self, arguments: &[&str]) -> Result<String> {
+        let Jobs { api, options, .. } = self.jobs;
+        options.reconnect(|| api.run((&self.pod, &self.container), COPIES, arguments, options.timeout)).await
+    }
+
+    pub(crate) async fn list(&self) -> Result<Listing> {
+        let text = self.run(&["list"]).await?;
+        let mut lines = text.lines();
+        let own = lines.next().unwrap_or_default().to_owned();
+        let copy = |line: &str| {
+            let (bytes, name) = line.split_once(';')?;
+            Some(ScheduledCopy { name: name.to_owned(), bytes: bytes.trim().parse().ok()? })
+        };
+        let mut copies: Vec<_> = lines.filter_map(copy).collect();
+        let count = sort(&mut copies, Timestamp::now());
+        for ScheduledCopy { name, .. } in copies[..count].iter().filter(|copy| copy.owner() == own) {
+            let warning =
+                format!("warning: {name} has a date in the future, so it counts as the oldest. Check the clocks");
+            self.jobs.options.step(&warning);
+        }
+        Ok(Listing { own, copies })
+    }
+
+    pub(crate) async fn download(&self, name: &str, path: &Path) -> Result<()> {
+        let (Jobs { api, options, .. }, arguments) = (self.jobs, ["read", name]);
+        options.step(&format!("Downloading {name}"));
+        options.reconnect(|| api.download((&self.pod, &self.container), COPIES, &arguments, path)).await
+    }
+
+    /// Keeps the job from deleting the copies that have its release's name now.
+    pub(super) async fn protect_copies(&self) -> Result<()> {
+        match self.list().await?.own().pop() {
+            Some(newest) => self.run(&["keep", &newest.name]).await.map(drop),
+            None => Ok(()),
+        }
+    }
+}
+
+impl Listing {
+    /// Returns the release's copies, the oldest first.
+    pub(super) fn own(self) -> Vec<ScheduledCopy> {
+        self.copies.into_iter().filter(|copy| copy.owner() == self.own).collect()
+    }
+
+    /// Returns the other releases that have copies here.
+    pub(super) fn other_releases(&self) -> Vec<&str> {
+        let owners: BTreeSet<_> = self.copies.iter().map(ScheduledCopy::owner).collect();
+        owners.into_iter().filter(|owner| *owner != self.own).collect()
+    }
+
+    /// Returns the copy with a name, or all copies of a release, the oldest first. `None` is the release itself. There is at least one.
+    pub(crate) fn candidates(&self, wanted: Option<&str>) -> Result<Vec<ScheduledCopy>> {
+        let wanted = wanted.unwrap_or(&self.own);
+        let is_wanted = |copy: &&ScheduledCopy| copy.name == wanted || copy.belongs_to(wanted);
+        let found: Vec<_> = self.copies.iter().filter(is_wanted).cloned().collect();
+        if !found.is_empty() {
+            return Ok(found);
+        }
+        let mut newest: Vec<_> = self.copies.iter().rev().collect();
+        newest.sort_by_key(|copy| copy.owner());
+        newest.dedup_by_key(|copy| copy.owner());
+        let names: String = newest.iter().map(|copy| format!("\n  {}", copy.name)).collect();
+        let others = if names.is_empty() { "It is empty" } else { "These are the newest copies of each release:" };
+        Err(Error::refused(format!("the store has no such copy, and none of a release {wanted}. {others}{names}")))
+    }
+}
+
+/// Sorts copies by age. Those from the future come first, as in the scripts that delete old ones. Returns their number.
+fn sort(copies: &mut [ScheduledCopy], now: Timestamp) -> usize {
+    let limit = (now + CLOCK_ERROR).strftime("%Y%m%dT%H%M%SZ").to_string();
+    copies.sort_by(|one, other| one.time().cmp(other.time()));
+    let count = copies.iter().filter(|copy| *copy.time() > *limit).count();
+    copies.rotate_right(count);
+    count
+}
+
+/// Returns a Job whose only container waits, and its name. It is the one that stores the copies.
+fn helper_job(cron_job: &Manifest) -> (Value, String) {
+    let mut job = new_job(cron_job, "read");
+    let spec = &mut job["spec"];
+    (spec["backoffLimit"], spec["ttlSecondsAfterFinished"]) = (json!(0), json!(0));
+    spec["activeDeadlineSeconds"] = json!(HELPER_SECONDS);
+    let pod = &mut spec["template"]["spec"];
+    let mut container = pod["containers"][0].take();
+    (container["command"], container["args"]) = (json!(["sleep", HELPER_SECONDS.to_string()]), Value::Null);
+    // A release that isn't installed yet has no certificates.
+    let is_needed = |entry: &&Value| !["client-tls", "node-tls"].iter().any(|name| entry["name"] == *name);
+    container["volumeMounts"] = items(&container["volumeMounts"]).filter(is_needed).cloned().collect();
+    pod["volumes"] = items(&pod["volumes"]).filter(is_needed).cloned().collect();
+    let name = container["name"].as_str().unwrap_or_default().to_owned();
+    (pod["containers"], pod["initContainers"]) = (json!([container]), Value::Null);
+    pod["terminationGracePeriodSeconds"] = json!(1);
+    (job, name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn listing(names: &[&str]) -> Listing {
+        let copy = |name: &&str| ScheduledCopy { name: (*name).to_owned(), bytes: 1 };
+        let mut copies: Vec<_> = names.iter().map(copy).collect();
+        sort(&mut copies, "2026-01-02T00:00:00Z".parse().unwrap());
+        Listing { own: "a-b.db".to_owned(), copies }
+    }
+
+    #[test]
+    fn the_latest_copy_is_neither_from_the_future_nor_of_another_release() {
+        let names = [
+            "a-b.db-20260102T000500Z.sqlite.gz.bin",
+            "a-b.db-20990101T000000Z.sqlite.gz",
+            "a-b.db-20260101T000000Z.sqlite.gz",
+            "a-b.db-2-20260102T000600Z.sqlite.gz",
+        ];
+        let choose = |wanted| {
+            listing(&names).candidates(wanted).map(|mut copies| copies.pop().unwrap().name).map_err(|it| it.to_string())
+        };
+        assert_eq!(
+            [choose(None), choose(Some(names[1])), choose(Some("a-b.db-2"))],
+            [0, 1, 3].map(|at| Ok(names[at].to_owned()))
+        );
+        assert!(choose(Some("a-b")).unwrap_err().ends_with(&format!("each release:\n  {}\n  {}", names[0], names[3])));
+        assert_eq!(listing(&names).own().len(), 3);
+        assert_eq!(listing(&names).other_releases(), ["a-b.db-2"]);
+    }
+
+    #[test]
+    fn a_release_is_found_with_its_namespace_although_names_on_a_volume_have_none() {
+        let volume = listing(&["old-20260101T000000Z.sqlite"]);
+        let is_found = |wanted| volume.candidates(Some(wanted)).is_ok();
+        assert_eq!(
+            ["old", "old.db", "other.db", "old.db-20250101T000000Z.sqlite.gz"].map(is_found),
+            [true, true, false, false]
+        );
+    }
+}
