@@ -86,7 +86,7 @@ pub fn kill_restore(release: &Release) -> Outcome {
 }
 
 pub fn scheduled_copies(release: &Release) -> Outcome {
-    release.expect("rqchart restore --from-copy latest --yes", 2, &["no such copy"])?;
+    release.expect("rqchart restore --from-copy latest --yes", 2, &["no such backup"])?;
     release.expect("rqchart backup --job", 0, &["can be restored"])?;
     release.execute("DELETE FROM t WHERE id > 500")?;
     release.ok("rqchart backup --job")?;

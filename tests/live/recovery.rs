@@ -23,7 +23,7 @@ pub fn lost_disks(release: &Release) -> Outcome {
         let cause = format!("[disks-lost]: the data of rqdb-{}, rqdb-{} is lost", lost[0], lost[1]);
         release.wait_for("rqchart status", 1, &[&cause])?;
         release.expect("rqchart recover", 2, &[&format!("rqdb-{survivor} has the newest log"), "Add --yes"])?;
-        let texts = [&format!("1000 rows. It comes from rqdb-{survivor}"), "The copy lacks any rows that only"];
+        let texts = [&format!("1000 rows. It comes from rqdb-{survivor}"), "The backup lacks any rows that only"];
         release.expect(&format!("rqchart backup --without-leader -o {survivor}.sqlite"), 0, &texts)?;
         step.map(|step| release.kill_at("recover --yes", step)).transpose()?;
         release.ok(&format!("{RECOVER}; rm *-before-recovery-*.sqlite"))?;
@@ -142,7 +142,7 @@ pub fn only_node_does_not_start(release: &Release) -> Outcome {
     release.ok("kubectl exec rqdb-0 -c rqlite -- sh -c 'rm -r /rqlite/file/data/wsnapshots/*; kill -ABRT 1' || :")?;
     let advice = "rqchart status | sed -n 's/^  next: //p' | grep -m 1 without-leader >advice";
     release.wait_for(advice, 0, &[])?;
-    release.expect("eval \"$(cat advice) --yes\"", 0, &["1013 rows", "The copy lacks", "Restored"])?;
+    release.expect("eval \"$(cat advice) --yes\"", 0, &["1013 rows", "The backup lacks", "Restored"])?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1013])
 }

@@ -60,7 +60,7 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
     let cut = oldest.replacen("rqdb.", "cut.", 1);
     in_store(&format!("head -c 900 {oldest} >{cut}; sleep 1"))?;
     other.expect(&format!("{APPLY} --from-copy {cut}"), 2, &["cut off"])?;
-    other.expect(&format!("{APPLY} --from-copy latest"), 2, &["no such copy", newest])?;
+    other.expect(&format!("{APPLY} --from-copy latest"), 2, &["no such backup", newest])?;
     other.ok(
         "test -z \"$(kubectl get statefulsets,configmaps,serviceaccounts -l app.kubernetes.io/instance=rqdb -o name)\"",
     )?;
@@ -87,7 +87,7 @@ pub fn copies_on_a_volume(release: &Release) -> Outcome {
     let old = old.lines().last().expect("there is a copy");
     release.ok("rqchart delete rqdb --yes")?;
     let apply = "rqchart apply rqdb -f values.yaml --set backup.scheduled.volume.existingClaim=rqdb-backup --from-copy latest --yes";
-    release.expect(apply, 2, &["the claim data-rqdb-0 may have data"])?;
+    release.expect(apply, 2, &["the PVC data-rqdb-0 may have data"])?;
     release.ok("kubectl delete pvc data-rqdb-0")?;
     release.expect(apply, 0, &["Restored"])?;
     release.expect_rows(&[1000])?;

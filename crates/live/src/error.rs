@@ -28,7 +28,7 @@ pub enum ErrorKind {
     Forbidden,
     /// Somebody else has changed an object, or is changing the release.
     Conflict,
-    /// The operation doesn't fit its input or the state of the cluster, so trying again won't help.
+    /// The operation doesn't fit its input or the state of the cluster, so it isn't retryable.
     Refused,
     /// A pod gives no answer.
     NoAnswer,
@@ -68,12 +68,15 @@ impl Error {
         Self::new(ErrorKind::NoAnswer, format!("{pod} doesn't answer"))
     }
 
-    /// Whether the same request may succeed later.
+    pub(crate) fn cluster_changed() -> Self {
+        Self::refused("the cluster has changed meanwhile: start again")
+    }
+
     pub(crate) fn is_retryable(&self) -> bool {
         matches!(self.kind, ErrorKind::NoAnswer | ErrorKind::Conflict | ErrorKind::Failed)
     }
 
-    /// Whether a request is forbidden although the credentials are good.
+    /// Whether RBAC forbids a request although the credentials are good.
     pub(crate) fn is_missing_permission(&self) -> bool {
         self.kind == ErrorKind::Forbidden && !self.is_transport_error
     }
@@ -124,7 +127,12 @@ impl Error {
     }
 }
 
-/// Tells a failed connection, which becomes the outer error, from all answers.
+/// Turns a missing RBAC permission into `None`.
+pub(crate) fn permitted<T>(result: Result<T>) -> Result<Option<T>> {
+    result.map(Some).or_else(|error| if error.is_missing_permission() { Ok(None) } else { Err(error) })
+}
+
+/// Tells a transport error, which becomes the outer error, from all answers.
 pub(crate) fn answered<T>(result: Result<T>) -> Result<Result<T>> {
     match result {
         Err(error) if error.is_transport_error() => Err(error),

@@ -200,7 +200,7 @@ impl Set {
     }
 
     /// Whether the database is in claims, and not in the pods.
-    pub(super) fn has_claims(&self) -> bool {
+    pub fn has_claims(&self) -> bool {
         self.claims.iter().any(|claim| claim.name == DATABASE)
     }
 

@@ -1,4 +1,4 @@
-//! Saves a copy of the database in a file.
+//! Saves a backup of the database in a file.
 
 mod job;
 mod store_test;
@@ -21,9 +21,10 @@ pub(super) use store_test::TEST_VARIABLE;
 /// How long a backup is tried again. That is enough for an election, or for another snapshot to end.
 const RETRIES: Duration = Duration::from_secs(15);
 
-/// A copy that may not come from a leader.
+/// A backup that may not come from a leader.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
+#[doc(alias = "backup")]
 pub struct NewestCopy {
     /// The pod that it comes from.
     pub pod: String,
@@ -37,24 +38,23 @@ impl Release {
     /// Downloads the leader's database. The file appears only if SQLite finds it intact, and only its owner may read it.
     ///
     /// # Errors
-    /// If the file exists, there is no leader, or the copy is damaged.
+    /// If the file exists, there is no leader, or the backup is damaged.
     pub async fn back_up(&self, file: &Path) -> Result<Content> {
-        self.options
-            .retry_for(RETRIES, || async {
+        let attempt = || async {
                 let current = self.observe().await?;
                 let hint = "With --without-leader, rqchart backup saves the newest data that a pod has";
                 let can_help = current.seen.leaders().count() == 0 && !current.seen.pods.is_empty();
                 let (leader, state) = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
                 self.save(leader, state, true, file).await
-            })
-            .await
+            };
+        self.options.retry_for(RETRIES, attempt).await
     }
 
     /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. If no pod has
-    /// any, it saves the database file from the volume of one whose rqlited keeps ending.
+    /// any, it saves the database file from the volume of one that is crash-looping.
     ///
     /// # Errors
-    /// If the file exists, several pods lead, no data can be reached, or the copy is damaged.
+    /// If the file exists, several pods lead, no data can be reached, or the backup is damaged.
     pub async fn back_up_newest(&self, file: &Path) -> Result<NewestCopy> {
         let attempt = || async {
             let current = self.observe().await?;
@@ -66,12 +66,12 @@ impl Release {
             if let Some((pod, state)) = outage::newest(&current.seen) {
                 return self.save_follower(&current, pod, state, file).await;
             }
-            let keeps_ending = |pod: &SeenPod| pod.phase == Phase::Failing && pod.restarts > 0;
-            let Some(pod) = current.pods.iter().find(|pod| current.seen.pod(&pod.name).is_some_and(keeps_ending)) else {
+            let is_crash_looping = |pod: &SeenPod| pod.phase == Phase::Failing && pod.restarts > 0;
+            let Some(pod) = current.pods.iter().find(|pod| current.seen.pod(&pod.name).is_some_and(is_crash_looping)) else {
                 current.seen.check_not_stopped()?;
                 return Err(Error::failed(format!(
                     "no pod with data answers. This says why: {}",
-                    self.commands().rqchart("status", "")
+                    self.commands().status()
                 )));
             };
             let part = new_part(file)?;
@@ -97,7 +97,7 @@ impl Release {
     /// Returns what a node's own database contains.
     pub(crate) async fn content_of(&self, node: &Node, state: &NodeState) -> Result<Content> {
         let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", error))?;
-        self.save(node, state, false, &folder.path().join("copy")).await
+        self.save(node, state, false, &folder.path().join("backup")).await
     }
 
     /// Saves the database of a node in a new file. With `must_lead`, only if the node still is the leader.
@@ -107,7 +107,7 @@ impl Release {
         let progress =
             |bytes: u64| self.options.report(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
         download.save(part.path(), progress).await?;
-        let content = Content::read(part.path(), &format!("the copy of {}", node.pod)).await?;
+        let content = Content::read(part.path(), &format!("the backup of {}", node.pod)).await?;
         keep(part, file)?;
         Ok(content)
     }
@@ -124,7 +124,7 @@ pub(crate) async fn save_volume(volume: &Volume<'_>, part: tempfile::NamedTempFi
         )));
     }
     keep(part, file)?;
-    let gap = format!("The file was last written at {time}. The copy lacks rows that were only in the Raft log then.");
+    let gap = format!("The file was last written at {time}. The backup lacks rows that were only in the Raft log then.");
     Ok(NewestCopy { pod: pod.to_owned(), content, gaps: vec![gap] })
 }
 
@@ -132,14 +132,14 @@ pub(crate) async fn save_volume(volume: &Volume<'_>, part: tempfile::NamedTempFi
 fn unapplied(pod: &str, state: &NodeState) -> Option<String> {
     let entries = state.last_entry.1.saturating_sub(state.applied_index);
     (entries > 0).then(|| {
-        format!("The copy lacks the end of the log of {pod} (entries: {entries}), which may have acknowledged rows. A recovery keeps them.")
+        format!("The backup lacks the end of the log of {pod} (entries: {entries}), which may have acknowledged rows. A recovery keeps them.")
     })
 }
 
 fn other_disks(seen: &Observation, source: &str) -> Option<String> {
     let others = seen.pods.iter().filter(|pod| pod.may_vote && !pod.has_data() && pod.name != source);
     let others: Vec<_> = others.map(|pod| &pod.name).chain(&seen.kept_claims).map(String::as_str).collect();
-    (!others.is_empty()).then(|| format!("The copy lacks any rows that only {} had.", others.join(", ")))
+    (!others.is_empty()).then(|| format!("The backup lacks any rows that only {} had.", others.join(", ")))
 }
 
 /// Creates a temporary file beside a new one.

@@ -1,4 +1,4 @@
-//! Deletes a release, with or without its volumes.
+//! Deletes a release, with or without its PersistentVolumeClaims.
 
 mod notes;
 mod shared;
@@ -51,9 +51,7 @@ impl Cluster {
             let error = Error::refused(format!("the namespace {} has no release {release}{rest}", self.namespace()));
             return Err(shared.iter().fold(error, |error, sentence| error.and(sentence)));
         }
-        let has_no_disk = |set: &Set| {
-            matches!(set.role, SetRole::Voters { .. }) && set.claims.iter().all(|claim| claim.name != "data")
-        };
+        let has_no_disk = |set: &Set| matches!(set.role, SetRole::Voters { .. }) && !set.has_claims();
         let is_ephemeral = rqchart::plan::state(&deleted).sets.iter().any(has_no_disk);
         let [deleted, kept] =
             [[deleted, revisions].concat(), kept].map(|objects| objects.iter().map(reference).collect());

@@ -1,6 +1,6 @@
-//! Starts a new release from a scheduled copy, which any release may have made.
+//! Starts a new release from a scheduled backup, which any release may have made.
 //!
-//! The copy is downloaded and checked before the install, so a wrong name or key leaves no empty cluster behind.
+//! The backup is downloaded and checked before the install, so a wrong name or key leaves no empty cluster behind.
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
@@ -21,9 +21,10 @@ use crate::observe::scheduled::Jobs;
 /// The kinds of the release's objects that the pod with the download needs.
 const NEEDED: [&str; 3] = ["ServiceAccount", "ConfigMap", "Secret"];
 
-/// A checked copy for a release that isn't installed yet.
+/// A checked backup for a release that isn't installed yet.
 #[derive(Debug)]
 #[non_exhaustive]
+#[doc(alias = "backup")]
 pub struct FirstCopy {
     /// Its name in the store.
     pub name: String,
@@ -43,12 +44,12 @@ struct NewJob {
 }
 
 impl Cluster {
-    /// Downloads a copy from the store that `backup.scheduled` of a new release names, and checks it. Leaves nothing in the cluster.
+    /// Downloads a backup from the store that `backup.scheduled` of a new release names, and checks it. Leaves nothing in the cluster.
     ///
-    /// `copy` is as in [`Source::Scheduled`](crate::Source::Scheduled). `None` means the newest copy with the release's own name and namespace.
+    /// `copy` is as in [`Source::Scheduled`](crate::Source::Scheduled). `None` means the newest backup with the release's own name and namespace.
     ///
     /// # Errors
-    /// If the release exists or has no scheduled backups, or if the copy is missing, damaged, or encrypted with another key.
+    /// If the release exists or has no scheduled backups, or if the backup is missing, damaged, or encrypted with another key.
     pub async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
         let cron_job = self.backup_job_of_new(desired, copy).await?.clone();
         let is_needed = |it: &&Manifest| NEEDED.contains(&it.kind.as_str()) && it.namespace == cron_job.namespace;
@@ -60,15 +61,16 @@ impl Cluster {
         Ok(FirstCopy { name, content, file, job })
     }
 
-    /// Applies the change that installs a release, and loads the copy. The release's job never deletes the copies that exist now.
+    /// Applies the change that installs a release, and loads the backup. The release's job never deletes the backups that exist now.
     ///
     /// # Errors
     /// As for [`apply`](Self::apply) and [`Release::restore`](crate::Release::restore). The release may be empty then, and the
-    /// error names the command that loads the copy.
+    /// error names the command that loads the backup.
+    #[doc(alias = "install_from_backup")]
     pub async fn install_from_copy(&self, change: &Change, copy: FirstCopy) -> Result<Revision> {
         let FirstCopy { name, content, file, job } = copy;
         // First, because the job can run as soon as it is installed, also if this is interrupted.
-        self.with_objects(&job.needed, self.jobs(&job).protect_copies(&job.cron_job)).await?;
+        self.with_objects(&job.needed, self.jobs(&job).protect_backups(&job.cron_job)).await?;
         let restore = self.commands(&job.release).rqchart("restore", &format!("--from-copy {}", quoted(&name)));
         let install = async {
             let revision = self.apply(change).await?;
@@ -76,7 +78,7 @@ impl Cluster {
             let restore = release.prepare_checked(name, file, content).await?;
             release.lock().hold(release.replace_data(&restore)).await.map(|()| revision)
         };
-        let advice = format!("The release may be empty. Once it runs, this loads the copy: {restore}");
+        let advice = format!("The release may be empty. Once it runs, this loads the backup: {restore}");
         Box::pin(install).await.map_err(|error| error.and(&advice))
     }
 
@@ -103,7 +105,7 @@ impl Cluster {
         result
     }
 
-    /// Returns the CronJob of a release that can start from a copy.
+    /// Returns the CronJob of a release that can start from a backup.
     async fn backup_job_of_new<'d>(&self, desired: &'d Desired, copy: Option<&str>) -> Result<&'d Manifest> {
         let (release, commands) = (&desired.release, self.commands(&desired.release));
         for set in desired.objects.iter().filter(|object| runs_rqlite(object)) {
@@ -113,10 +115,10 @@ impl Cluster {
                 return Err(Error::refused(format!("{release} exists already. This replaces its data: {restore}")));
             } else if self.api.get::<PersistentVolumeClaim>(&claim).await?.is_some() {
                 return Err(Error::refused(format!(
-                    "the claim {claim} may have data, which the copy would replace. Install without a copy to use it, or delete the claims"
+                    "the PVC {claim} may have data, which the backup would replace. Install without a backup to use it, or delete the claims"
                 )));
             } else if set.is_paused() {
-                return Err(Error::refused("a paused release can't load a copy: set paused to false"));
+                return Err(Error::refused("a paused release can't load a backup: set paused to false"));
             }
         }
         let volume =
@@ -124,14 +126,14 @@ impl Cluster {
         let jobs = of_kind(&desired.objects, "CronJob");
         let job = jobs.into_iter().find(|job| !job.is_extra() && volume(job).is_object()).ok_or_else(|| {
             Error::refused(
-                "the values don't say where the copies are: set backup.scheduled as in the release that made them",
+                "the values don't say where the backups are: set backup.scheduled as in the release that made them",
             )
         })?;
         if let Some(claim) = volume(job)["persistentVolumeClaim"]["claimName"].as_str()
             && self.api.get::<PersistentVolumeClaim>(claim).await?.is_none()
         {
             return Err(Error::refused(format!(
-                "the claim {claim} doesn't exist, so it has no copies. Name the old one in backup.scheduled.volume.existingClaim"
+                "the PVC {claim} doesn't exist, so it has no backups. Name the old one in backup.scheduled.volume.existingClaim"
             )));
         }
         Ok(job)

@@ -1,4 +1,4 @@
-//! Repairs a cluster that can't repair itself: one without a quorum, a node whose rows differ, or a pod on the wrong machine.
+//! Repairs a cluster that can't repair itself: one without a quorum, a node whose rows differ, or a pod on the wrong Kubernetes node.
 
 mod blockers;
 mod lost;
@@ -99,7 +99,7 @@ impl Release {
                 match self.prepare_recovery(Some(survivor)).await?.action {
                     now if now == *action => self.survive(survivor, leader).await?,
                     Action::Finish => {} // an interrupted run had just restarted the survivor
-                    _ => return Err(changed()),
+                    _ => return Err(Error::cluster_changed()),
                 }
             }
             Action::Rebuild(pod) => self.rebuild(pod, save_as).await?,
@@ -142,7 +142,7 @@ impl Release {
         self.options.step(&format!("Saving the data of {} in {}", pod.name, file.display()));
         match self.save_follower(&current, pod, state, file).await {
             Ok(copy) => copy.gaps.iter().for_each(|gap| self.options.step(&format!("  {gap}"))),
-            Err(error) => self.options.step(&format!("warning: no copy was saved: {error}")),
+            Err(error) => self.options.step(&format!("warning: no backup was saved: {error}")),
         }
         Ok(())
     }
@@ -152,8 +152,4 @@ impl Release {
         let patch = json!({ "metadata": { "annotations": { RECOVERING: pod } } });
         self.api.patch::<StatefulSet>(&self.voters().name, patch).await
     }
-}
-
-fn changed() -> Error {
-    Error::refused("the cluster has changed meanwhile: start again")
 }

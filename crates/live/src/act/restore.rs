@@ -1,4 +1,4 @@
-//! Replaces the data of a running cluster by a copy.
+//! Replaces the data of a running cluster by a backup.
 
 mod damaged;
 pub(super) mod newest;
@@ -17,27 +17,27 @@ use source::Checked;
 
 pub use source::Source;
 
-/// A copy that passes through the Raft log is in each node's memory several times, and must arrive within the time limit
+/// A backup that passes through the Raft log is in each node's memory several times, and must arrive within the time limit
 /// for a write. Larger ones are loaded into one node.
 const MAX_THROUGH_LOG: u64 = 16 << 20;
 /// It may be this part of the smallest memory limit at most.
 const MEMORY_FACTOR: u64 = 32;
-/// A node has the copy as its database and as a snapshot, and for a while as a temporary file.
+/// A node has the backup as its database and as a snapshot, and for a while as a temporary file.
 const DISK_FACTOR: u64 = 3;
 /// How long a load is tried again. That is enough for an election, or for another snapshot to end.
 const LOAD_RETRIES: Duration = Duration::from_secs(30);
 
-/// A checked copy, and what restoring it does. Nothing has changed yet.
+/// A checked backup, and what restoring it does. Nothing has changed yet.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Restore {
-    /// What messages call the copy.
+    /// What messages call the backup.
     pub name: String,
     /// What it contains.
     pub content: Content,
     /// The size of the database that it replaces.
     pub replaced_bytes: u64,
-    /// Whether the cluster is scaled to one pod meanwhile, because the copy is too large for the Raft log.
+    /// Whether the cluster is scaled to one pod meanwhile, because the backup is too large for the Raft log.
     pub scales_in: bool,
     /// Whether the only pod starts without data first, because rqlited can't open what it has.
     pub starts_empty: bool,
@@ -45,10 +45,10 @@ pub struct Restore {
 }
 
 impl Release {
-    /// Checks a copy, and whether the cluster can take it. Changes nothing.
+    /// Checks a backup, and whether the cluster can take it. Changes nothing.
     ///
     /// # Errors
-    /// If the copy is empty, cut off, damaged or no SQLite file, if the cluster has no leader or too little disk space, or if
+    /// If the backup is empty, cut off, damaged or no SQLite file, if the cluster has no leader or too little disk space, or if
     /// its users lack a permission.
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
         self.check_not_stopped().await?;
@@ -82,13 +82,13 @@ impl Release {
         self.options.retry_for(Duration::from_secs(15), attempt).await
     }
 
-    /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the copy. Returns what was saved.
+    /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the backup. Returns what was saved.
     /// That has 0 bytes, and there is no file, if a pod that [starts empty](Restore::starts_empty) had no usable database.
     ///
-    /// If this is interrupted, the cluster has either its old data or the copy, and a second run finishes the work.
+    /// If this is interrupted, the cluster has either its old data or the backup, and a second run finishes the work.
     ///
     /// # Errors
-    /// If another run is changing the release, a step fails, or a node ends up with other rows than the copy, as it does if clients write.
+    /// If another run is changing the release, a step fails, or a node ends up with other rows than the backup, as it does if clients write.
     pub async fn restore(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         let work = async {
             self.options.step(&format!("Saving the present data in {}", save_as.display()));
@@ -97,21 +97,16 @@ impl Release {
             } else {
                 self.back_up(save_as).await?
             };
-            let replaced = self.replace_data(restore).await;
-            replaced.map_err(|error| {
-                if saved.bytes == 0 {
-                    error
-                } else {
-                    error.and(&format!("The earlier data is in {}", save_as.display()))
-                }
-            })?;
-            Ok(saved)
+            match self.replace_data(restore).await {
+                Err(error) if saved.bytes > 0 => Err(error.and(&format!("The earlier data is in {}", save_as.display()))),
+                result => result.map(|()| saved),
+            }
         };
         self.lock().hold(work).await
     }
 
     pub(crate) async fn replace_data(&self, restore: &Restore) -> Result<()> {
-        // A node whose load has failed half way may have the copy without a snapshot of it. Pods that joined it would get the old rows.
+        // A node whose load has failed half way may have the backup without a snapshot of it. Pods that joined it would get the old rows.
         let unfinished =
             |error: Error| error.and("Run this again, and don't scale the cluster out before it has succeeded");
         let may_have_loaded =
@@ -145,7 +140,7 @@ impl Release {
         let index = current.leader()?.1.database_index;
         let mut wrong = Vec::new();
         for (pod, _) in current.seen.in_contact() {
-            self.options.step(&format!("Comparing {} with the copy", pod.name));
+            self.options.step(&format!("Comparing {} with the backup", pod.name));
             let node = current.node(&pod.name)?;
             let content = self.options.retry(|| async {
                 let state = node.state().await?;
@@ -161,7 +156,7 @@ impl Release {
             return Ok(());
         }
         let rows = current.seen.commands.rqchart("status", "--rows");
-        let message = format!("the copy was loaded, but these pods differ from it: {}", wrong.join("; "));
+        let message = format!("the backup was loaded, but these pods differ from it: {}", wrong.join("; "));
         Err(Error::failed(message)
             .and(&format!("If clients are writing, that is expected. This compares the pods with each other: {rows}")))
     }
@@ -180,7 +175,7 @@ fn check_disks(seen: &Observation, bytes: u64) -> Result<()> {
     small.map_or(Ok(()), |(pod, free)| {
         let (free, needed) = (free / 1_000_000, needed.div_ceil(1_000_000));
         Err(Error::refused(format!(
-            "{pod} has {free} MB of free disk space, but this copy needs {needed} MB: enlarge the volumes"
+            "{pod} has {free} MB of free disk space, but this backup needs {needed} MB: enlarge the volumes"
         )))
     })
 }
@@ -192,7 +187,7 @@ mod tests {
     use crate::observe::observation::examples::healthy;
 
     #[test]
-    fn only_small_copies_pass_through_the_log() {
+    fn only_small_backups_pass_through_the_log() {
         assert!(!needs_scale_in(&healthy(3, 0), 16 << 20) && needs_scale_in(&healthy(3, 0), 17 << 20));
         assert!(needs_scale_in(&healthy(3, 1).with(&[3], |pod| pod.memory_limit = Some(128 << 20)), 5 << 20));
         assert!(!needs_scale_in(&healthy(1, 0), 1 << 30) && needs_scale_in(&healthy(1, 1), 1 << 30));
@@ -201,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_must_fit_on_each_disk() {
+    fn a_backup_must_fit_on_each_disk() {
         let seen =
             healthy(3, 0).with(&[2], |pod| pod.disk = Some(Disk { total_bytes: 1 << 30, free_bytes: 300_000_000 }));
         assert!(check_disks(&seen, 100_000_000).is_ok());

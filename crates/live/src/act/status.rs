@@ -99,13 +99,13 @@ impl Release {
     /// Asks Kubernetes and each pod for their state. A pod that gives no answer for 3 seconds counts as down or busy.
     ///
     /// # Errors
-    /// If the state can't be read, such as without the rights for that. A broken cluster is no error.
+    /// If the state can't be read, such as without RBAC permissions. A broken cluster is no error.
     pub async fn status(&self) -> Result<Status> {
         let (current, backups) = tokio::join!(self.observe_at(Depth::AllDisks), Box::pin(self.scheduled_backups()));
         let mut current = current?;
         let (certificates, upload_faults) =
             tokio::join!(self.certificates(&current.pods), Box::pin(self.upload_faults(&current)));
-        // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not this program's.
+        // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not rqchart's.
         if !certificates.iter().flatten().any(|certificate| certificate.is_expired(current.seen.time)) {
             current = current.reached()?;
         }
@@ -120,7 +120,7 @@ impl Release {
         // Uploads can fail also if the scheduled backups can't be read.
         let mut known = backups.clone().unwrap_or_default();
         known.faults.extend(upload_faults);
-        let mut problems = problems::find(&seen, Some(&known), &certificates);
+        let mut problems = problems::find(&seen, &known, &certificates);
         problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
         problems.extend(self.unfinished_revision().await);
         let leader = seen.leader();

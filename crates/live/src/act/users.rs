@@ -67,8 +67,7 @@ impl Release {
     /// # Errors
     /// If the release has no Secret of its user's own, something else writes that Secret, or an edit doesn't fit its users.
     pub async fn prepare_users(&self, edits: &[UserEdit]) -> Result<UsersChange> {
-        let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
-        let set = set.ok_or_else(|| Error::failed(format!("StatefulSet/{} is gone", self.voters().name)))?;
+        let set = self.api.require::<StatefulSet>(&self.voters().name).await?;
         let template = manifest(set.object["spec"]["template"].clone());
         let files = Mounted::new(&template, &self.voters().container);
         let (name, key) = files.source("auth").ok_or_else(|| {

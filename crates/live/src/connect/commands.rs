@@ -22,10 +22,14 @@ impl Commands {
         format!("kubectl {arguments} {}", self.flags)
     }
 
-    /// Returns the command that gives up some machines.
+    /// Returns the command that gives up some nodes.
     pub(crate) fn give_up<'a>(&self, nodes: impl Iterator<Item = &'a str>) -> String {
         let flags: BTreeSet<_> = nodes.map(|node| format!("--lost-node {node} ")).collect();
         self.rqchart("recover", &flags.into_iter().collect::<String>())
+    }
+
+    pub(crate) fn status(&self) -> String {
+        self.rqchart("status", "")
     }
 
     pub(crate) fn rqchart(&self, command: &str, arguments: &str) -> String {

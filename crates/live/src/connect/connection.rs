@@ -1,4 +1,4 @@
-//! The connection to an API server. It gets new credentials when the old ones end.
+//! The connection to an API server. It gets new credentials when the old ones expire.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -33,7 +33,7 @@ pub(crate) struct Connection {
 struct Session {
     client: kube::Client,
     began: Timestamp,
-    ends: Option<Timestamp>,
+    expires: Option<Timestamp>,
 }
 
 impl Connection {
@@ -50,7 +50,7 @@ impl Connection {
 
     #[cfg(any(test, feature = "unstable-kube"))]
     pub(crate) fn with_client(client: kube::Client, options: &Options) -> Self {
-        Self::new(None, Session { client, began: Timestamp::now(), ends: None }, options)
+        Self::new(None, Session { client, began: Timestamp::now(), expires: None }, options)
     }
 
     fn new(context: Option<Context>, session: Session, options: &Options) -> Self {
@@ -88,11 +88,11 @@ impl Connection {
         self.has_worked.store(true, Ordering::Relaxed);
     }
 
-    /// Returns a client whose credentials haven't ended. With `was_refused`, they count as ended.
+    /// Returns a client whose credentials haven't expired. With `was_refused`, they count as expired.
     pub(crate) async fn client(self: &Arc<Self>, was_refused: bool) -> Result<kube::Client> {
         let (session, now) = (self.session().clone(), Timestamp::now());
-        let has_ended = was_refused || session.ends.is_some_and(|end| end <= now);
-        if !has_ended || self.has_worked() && now < session.began + MIN_AGE {
+        let has_expired = was_refused || session.expires.is_some_and(|end| end <= now);
+        if !has_expired || self.has_worked() && now < session.began + MIN_AGE {
             return Ok(session.client);
         }
         // The renewal goes on if this request is dropped, so a plugin that waits for a login runs only once.
@@ -123,7 +123,7 @@ impl Connection {
 impl Session {
     fn begin(context: &Context) -> Result<Self> {
         let credentials = credentials::get(context)?;
-        Ok(Self { client: client::build(context, &credentials)?, began: Timestamp::now(), ends: credentials.ends })
+        Ok(Self { client: client::build(context, &credentials)?, began: Timestamp::now(), expires: credentials.expires })
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) struct Credentials {
     /// A certificate and its key, as PEM.
     pub(super) identity: Option<(Vec<u8>, Vec<u8>)>,
     /// When to get new ones.
-    pub(super) ends: Option<Timestamp>,
+    pub(super) expires: Option<Timestamp>,
 }
 
 pub(super) fn get(context: &Context) -> Result<Credentials> {
@@ -30,10 +30,10 @@ pub(super) fn get(context: &Context) -> Result<Credentials> {
     let text = |value: &Value| value.as_str().filter(|text| !text.is_empty()).map(str::to_owned);
     let mut token = text(&user["token"]).or_else(|| text(&oidc(user)?["id-token"]));
     let mut identity = content(user, "client-certificate")?.zip(content(user, "client-key")?);
-    let mut ends = None;
+    let mut expires = None;
     match content(user, "tokenFile") {
         Ok(Some(file)) => {
-            (token, ends) = (Some(String::from_utf8_lossy(&file).into_owned()), Some(Timestamp::now() + TOKEN_FILE));
+            (token, expires) = (Some(String::from_utf8_lossy(&file).into_owned()), Some(Timestamp::now() + TOKEN_FILE));
         }
         Err(error) if token.is_none() => return Err(error),
         _ => {}
@@ -43,10 +43,10 @@ pub(super) fn get(context: &Context) -> Result<Credentials> {
         let [certificate, key] =
             ["clientCertificateData", "clientKeyData"].map(|key| text(&status[key]).map(String::into_bytes));
         (token, identity) = (text(&status["token"]), certificate.zip(key).or(identity));
-        ends = text(&status["expirationTimestamp"]).and_then(|time| time.parse().ok());
+        expires = text(&status["expirationTimestamp"]).and_then(|time| time.parse().ok());
     }
-    let ends = identity.iter().flat_map(|(certificate, _)| pem::expiry(certificate).take(1)).chain(ends).min();
-    Ok(Credentials { token, identity, ends })
+    let expires = identity.iter().flat_map(|(certificate, _)| pem::expiry(certificate).take(1)).chain(expires).min();
+    Ok(Credentials { token, identity, expires })
 }
 
 /// Returns the `status` of the plugin's answer. No message has its output, which may contain a token.

@@ -57,7 +57,7 @@ pub(super) fn choose(file: Option<&Path>, name: Option<&str>) -> Result<Context>
         };
         let is_default = file.is_none() && variable.is_none() && name.is_none();
         return is_default
-            .then(of_pod)
+            .then(in_cluster)
             .flatten()
             .ok_or_else(|| unusable(format!("there is no file {}. {hint}", paths.join(" or "))));
     }
@@ -106,7 +106,7 @@ fn read(path: &Path) -> Result<Option<Value>> {
     }
 }
 
-fn of_pod() -> Option<Context> {
+fn in_cluster() -> Option<Context> {
     let config = kube::Config::incluster().ok()?;
     Some(Context {
         name: None,

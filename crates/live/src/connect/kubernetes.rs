@@ -49,6 +49,11 @@ impl Api {
         self.all::<K>().get(name).await
     }
 
+    /// Like [`get`](Self::get), for an object that should exist.
+    pub(crate) async fn require<K: Resource>(&self, name: &str) -> Result<Manifest> {
+        self.get::<K>(name).await?.ok_or_else(|| Error::failed(format!("{}/{name} is gone", K::KIND)))
+    }
+
     /// Lists the objects that match a label selector. An empty one matches all.
     pub(crate) async fn list<K: Resource>(&self, selector: &str) -> Result<Vec<Manifest>> {
         self.all::<K>().list(selector).await
@@ -87,7 +92,7 @@ impl Api {
         self.read_log(pod, container, LogParams::default()).await
     }
 
-    /// Returns enough lines to see why rqlited has ended, also before the stacks of all its goroutines.
+    /// Returns enough lines to see why rqlited has exited, also before the stacks of all its goroutines.
     pub(crate) async fn end_of_log(&self, (pod, container): (&str, &str)) -> Result<String> {
         self.read_log(pod, container, LogParams { tail_lines: Some(5000), ..LogParams::default() }).await
     }
@@ -153,7 +158,7 @@ pub(crate) fn is_ordered(set: &Manifest) -> bool {
     set.text("/spec/podManagementPolicy") != Some("Parallel")
 }
 
-/// Returns a reference to a StatefulSet. It doesn't block a deletion, because some clusters ask for another right for that.
+/// Returns a reference to a StatefulSet. It doesn't block a deletion, because some clusters ask for another RBAC permission for that.
 pub(crate) fn owner_reference(set: &Manifest, controls: bool) -> Value {
     json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": uid(set), "controller": controls })
 }

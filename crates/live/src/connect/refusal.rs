@@ -9,15 +9,15 @@ use kube::core::Status;
 /// A cause of a refusal. Several can fit one answer.
 #[derive(Clone, Copy)]
 pub(crate) enum Refusal<'a> {
-    /// No Role allows the request. Admission controllers answer with the same code.
+    /// No RBAC rule allows the request. Admission controllers answer with the same code.
     MissingPermission,
     /// The object's name, address or port is in use. The server finds that only in a valid object.
     Taken,
     /// Any quota is used up.
     Quota,
-    /// The quota with this name is used up, and not its limit for one storage class.
+    /// The quota with this name is used up, and not its limit for one StorageClass.
     GeneralQuota(&'a str),
-    /// The status of a quota, an account or a class doesn't exist yet.
+    /// The status of a quota, a ServiceAccount, a PriorityClass or a RuntimeClass doesn't exist yet.
     MissingObject,
     /// A quota demands requests or limits.
     MissingResources,

@@ -1,4 +1,4 @@
-//! Repeats what may succeed later, within the caller's time limit, and reports progress.
+//! Retries after retryable errors, within the caller's time limit, and reports progress.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use tokio::time::{Instant, sleep};
 use crate::error::{Result, answered};
 use crate::options::{Options, Progress};
 
-/// The time between two looks at something that is awaited.
+/// The time between two attempts.
 const PAUSE: Duration = Duration::from_millis(500);
 /// The least time between two reports of why something takes long.
 const REPORTS: Duration = Duration::from_secs(10);
@@ -22,14 +22,14 @@ impl Options {
         self.retry_for(self.timeout, attempt).await
     }
 
-    /// Repeats something only if its connection has failed.
+    /// Repeats something only after a transport error.
     pub(crate) async fn reconnect<T, F: Future<Output = Result<T>>>(&self, attempt: impl Fn() -> F) -> Result<T> {
         self.retry(|| async { answered(attempt().await) }).await?
     }
 
     /// Like [`retry`](Self::retry), with a shorter limit. A refusal ends it at once.
     ///
-    /// Attempts whose connection has failed don't use up that limit. They end when such failures have lasted for the whole time limit.
+    /// Attempts with a transport error don't use up that limit. They end when such failures have lasted for the whole time limit.
     pub(crate) async fn retry_for<T, F>(&self, limit: Duration, attempt: impl Fn() -> F) -> Result<T>
     where
         F: Future<Output = Result<T>>,

@@ -47,11 +47,6 @@ impl Node {
         }
     }
 
-    /// Returns the state, unless the API server or then the node takes longer than its limit.
-    pub(crate) async fn state_within(&self, for_server: Duration, for_node: Duration) -> Result<NodeState> {
-        self.state_through(self.open_within(for_server).await?, for_node).await
-    }
-
     pub(crate) async fn open_within(&self, limit: Duration) -> Result<Port> {
         let begin = Instant::now();
         Ok((timeout(limit, self.open()).await.map_err(|_| self.silent())??, begin.elapsed()))
@@ -67,12 +62,14 @@ impl Node {
         self.connect().await?.state().await
     }
 
+    async fn get_json(&self, path: &str) -> Result<Value> {
+        let answer = self.connect().await?.ask(Method::GET, path, "status", String::new()).await?;
+        serde_json::from_slice(&answer).map_err(|error| self.broken(error))
+    }
+
     /// Returns what rqlited has counted since it has started.
     async fn counters(&self, group: &str) -> Result<Value> {
-        let path = format!("/debug/vars?key={group}");
-        let mut answer: Value =
-            serde_json::from_slice(&self.connect().await?.ask(Method::GET, &path, "status", String::new()).await?)
-                .map_err(|error| self.broken(error))?;
+        let mut answer = self.get_json(&format!("/debug/vars?key={group}")).await?;
         Ok(answer.get_mut(group).map(Value::take).unwrap_or_default())
     }
 
@@ -99,7 +96,7 @@ impl Node {
         self.connect().await?.ask(Method::DELETE, "/remove", "remove", body).await.map(drop)
     }
 
-    /// Lets another voter lead.
+    /// Transfers the leadership to another voter.
     pub(crate) async fn step_down(&self) -> Result<()> {
         self.connect().await?.ask(Method::POST, "/leader?wait", "leader-ops", String::new()).await.map(drop)
     }
@@ -115,9 +112,7 @@ impl Node {
     }
 
     async fn members_that_are(&self, field: &str) -> Result<Vec<String>> {
-        let path = "/nodes?nonvoters&ver=2&timeout=1s";
-        let answer = self.connect().await?.ask(Method::GET, path, "status", String::new()).await?;
-        let answer: Value = serde_json::from_slice(&answer).map_err(|error| self.broken(error))?;
+        let answer = self.get_json("/nodes?nonvoters&ver=2&timeout=1s").await?;
         let reachable = items(&answer["nodes"]).filter(|member| member["reachable"] == true && member[field] == true);
         Ok(reachable.filter_map(|member| member["id"].as_str().map(str::to_owned)).collect())
     }

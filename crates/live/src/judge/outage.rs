@@ -39,7 +39,7 @@ pub(crate) fn is_silent(seen: &Observation, pod: &str) -> bool {
 
 /// The observation must have no leader.
 pub(crate) fn explain(seen: &Observation) -> Outage {
-    if seen.sets.first().is_none_or(|voters| voters.replicas == 0) {
+    if seen.is_stopped() {
         return Outage::Stopped;
     }
     let Some((_, known)) = newest(seen) else {
@@ -95,7 +95,7 @@ pub(crate) fn dead_end(seen: &Observation) -> Option<String> {
     };
     let delete = seen.commands.rqchart("delete", "");
     Some(format!(
-        "The claims {cause}, so these pods can't elect a leader. The data is unchanged.\n\
+        "The PVCs {cause}, so these pods can't elect a leader. The data is unchanged.\n\
          To get it back, run {delete}, which keeps the claims, and install again with {values}"
     ))
 }

@@ -1,10 +1,10 @@
-//! Tells where pods can run, which of them wait for others, and which machines and zones the quorum depends on.
+//! Tells where pods can run, which of them wait for others, and which Kubernetes nodes and zones the quorum depends on.
 
 use std::collections::BTreeSet;
 
 use crate::observe::observation::{KubeNode, Observation, Phase, SeenPod};
 
-/// Returns the working machines that could run a pod if its database got a new disk.
+/// Returns the working nodes that could run a pod if its database got a new disk.
 pub(crate) fn places_with_new_disk<'a>(seen: &'a Observation, pod: &SeenPod) -> Vec<&'a KubeNode> {
     let fits = |node: &&KubeNode| {
         !node.is_down()
@@ -14,14 +14,14 @@ pub(crate) fn places_with_new_disk<'a>(seen: &'a Observation, pod: &SeenPod) -> 
     seen.kube_nodes.iter().filter(fits).collect()
 }
 
-/// Returns the working machines that could run a pod with its disk.
+/// Returns the working nodes that could run a pod with its disk.
 pub(crate) fn places<'a>(seen: &'a Observation, pod: &SeenPod) -> Vec<&'a KubeNode> {
     let mut places = places_with_new_disk(seen, pod);
     places.retain(|node| pod.claim.iter().all(|claim| claim.reach.includes(&node.name)));
     places
 }
 
-/// Whether a pod can't run until a machine is repaired or added.
+/// Whether a pod can't run until a node is repaired or added.
 pub(crate) fn is_stranded(seen: &Observation, pod: &SeenPod) -> bool {
     match pod.node {
         Some(_) => seen.dead_home_of(pod).is_some(),
@@ -55,7 +55,7 @@ pub(crate) fn waits_for_its_turn(seen: &Observation, pod: &SeenPod) -> bool {
     is_useful && awaited_pod(seen, pod).is_some_and(|awaited| is_stuck(seen, awaited)) && !is_stranded(seen, pod)
 }
 
-/// Returns the machines or zones that have more than `spare` of some pods. `None` if a pod's is unknown.
+/// Returns the nodes or zones that have more than `spare` of some pods. `None` if a pod's is unknown.
 pub(crate) fn crowded(pods: &[&SeenPod], spare: usize, place: fn(&SeenPod) -> Option<&str>) -> Option<Vec<String>> {
     let places: Vec<_> = pods.iter().map(|pod| place(pod)).collect::<Option<_>>()?;
     let is_crowded = |place: &&&str| places.iter().filter(|other| other == place).count() > spare;
@@ -69,10 +69,10 @@ pub(crate) fn voters(seen: &Observation) -> (Vec<&SeenPod>, usize) {
     (voters, spare)
 }
 
-/// How much a pod would share with the other voters on a machine. Less is better.
+/// How much a pod would share with the other voters on a node. Less is better.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Crowding {
-    /// The other voters on the machine.
+    /// The other voters on the node.
     pub(crate) neighbours: usize,
     /// Whether the quorum would depend on its zone.
     pub(crate) fills_zone: bool,
@@ -86,7 +86,7 @@ pub(crate) fn crowding(seen: &Observation, pod: &SeenPod, node: &KubeNode) -> Cr
     Crowding { neighbours, fills_zone: in_zone >= spare.max(1) }
 }
 
-/// Returns the least crowding among some machines that a pod could move to.
+/// Returns the least crowding among some nodes that a pod could move to.
 pub(crate) fn best_move(seen: &Observation, pod: &SeenPod, places: &[&KubeNode]) -> Option<Crowding> {
     let others = places.iter().filter(|node| node.is_usable() && pod.home() != Some(&node.name));
     others.map(|node| crowding(seen, pod, node)).min()

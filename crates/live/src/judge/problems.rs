@@ -11,6 +11,7 @@ use k8s_openapi::jiff::SignedDuration;
 use rqchart_core::rqlited::{BUGS, Remedy, Version};
 use serde::Serialize;
 
+use crate::connect::commands::Commands;
 use crate::error::Error;
 use crate::observe::observation::{Backups, Certificate, JobDisk, Observation, Phase, SeenPod};
 use crate::judge::outage::{self, Outage};
@@ -53,8 +54,10 @@ pub enum ProblemKind {
     ScaledInTooFast,
     DisksLost,
     VolumesMoved,
+    #[doc(alias = "split brain")]
     TwoClusters,
     PodPending,
+    #[doc(alias = "CrashLoopBackOff")]
     PodFailing,
     PodNotReady,
     MemberWithoutPod,
@@ -121,12 +124,12 @@ impl Problem {
 }
 
 /// Returns all problems. Errors come first, and causes before their effects.
-pub(crate) fn find(seen: &Observation, backups: Option<&Backups>, certificates: &[Certificate]) -> Vec<Problem> {
+pub(crate) fn find(seen: &Observation, backups: &Backups, certificates: &[Certificate]) -> Vec<Problem> {
     if seen.is_paused() {
         return Vec::new();
     }
     let causes = pods::causes(seen);
-    // Unfinished work needs the machines, and `apply` enlarges no disk before it is finished.
+    // Unfinished work needs the nodes, and `apply` enlarges no disk before it is finished.
     let first_disk = causes.iter().position(|cause| cause.id == ProblemKind::DiskNearlyFull);
     let (before, after) = causes.split_at(first_disk.unwrap_or(causes.len()));
     let mut problems = [before, &unfinished_work(seen), after].concat();
@@ -146,8 +149,8 @@ pub(crate) fn find(seen: &Observation, backups: Option<&Backups>, certificates: 
     problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| kube_nodes::threat(seen, pod)));
     problems.extend(disks::small_claims(seen));
-    problems.extend(backups.into_iter().flat_map(|backups| backups::find(&seen.commands, backups)));
-    problems.extend(backups.and_then(|backups| small_backup_disk(seen, backups)));
+    problems.extend(backups::find(&seen.commands, backups));
+    problems.extend(small_backup_disk(seen, backups));
     problems.extend([kube_nodes::single_point(seen), known_bugs(seen)].into_iter().flatten());
     let mut messages = BTreeSet::new();
     problems.retain(|problem| messages.insert(problem.message.clone()));
@@ -174,14 +177,13 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
     let (commands, voters) = (&seen.commands, seen.sets.first()?);
     let leaders: Vec<_> = seen.leaders().map(|(pod, _)| pod.name.as_str()).collect();
     if leaders.len() > 1 {
-        let message = format!("{} both lead. If that lasts, they are separate clusters", leaders.join(" and "));
+        let message = format!("{} both lead. If that lasts, they are separate clusters (split brain)", leaders.join(" and "));
         let next = "stop the clients that write, and see rqchart explain two-clusters";
         return Some(Problem::error(ProblemKind::TwoClusters, message, next.to_owned()));
     }
     if leaders.len() == 1 || seen.pods.iter().any(|pod| pod.leader_while_busy.is_some()) {
         return None;
     }
-    let scale = |replicas: &str| commands.kubectl(&format!("scale statefulset/{} --replicas={replicas}", voters.name));
     let log = commands.kubectl(&format!("logs {}-0", voters.name));
     let (id, message, next) = match outage::explain(seen) {
         Outage::Stopped => {
@@ -209,7 +211,8 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
         }
         Outage::ScaledIn(before) => {
             let message = format!("a scale-in has left {} of {before} voters, which is no quorum", voters.replicas);
-            (ProblemKind::ScaledInTooFast, message, scale(&before.to_string()))
+            let next = commands.kubectl(&format!("scale statefulset/{} --replicas={before}", voters.name));
+            (ProblemKind::ScaledInTooFast, message, next)
         }
         Outage::LostDisks(pods) => {
             let message = format!("the data of {} is lost, and the other voters are no quorum", pods.join(", "));
@@ -233,7 +236,7 @@ fn busy_pods(seen: &Observation) -> Option<Problem> {
         "these pods have a leader, but don't tell their state, as during a long write: {}. If no client runs one, read {log}",
         pods.join(", ")
     );
-    Some(Problem::error(ProblemKind::Busy, message, seen.commands.rqchart("status", "")))
+    Some(Problem::error(ProblemKind::Busy, message, seen.commands.status()))
 }
 
 fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {
@@ -248,7 +251,8 @@ fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {
         };
         if let Some(pod) = pods().find(is_stuck).filter(|_| old > 0) {
             let message = format!("the update of {} has stopped at {}: {}", set.name, pod.name, pod.trouble());
-            let next = format!("correct the values, and follow: {}", plan(seen));
+            let Commands { release, flags } = &seen.commands;
+            let next = format!("correct the values, and follow: rqchart plan --from-cluster VALUES -r {release} {flags}");
             return Some(Problem::error(ProblemKind::UpdateStopped, message, next));
         }
         (old > 0 && !set.updates_all).then(|| {
@@ -301,11 +305,8 @@ fn small_backup_disk(seen: &Observation, backups: &Backups) -> Option<Problem> {
         let flags: String = keys
             .map(|key| format!(" --set backup.scheduled.resources.{key}.ephemeral-storage={gibibytes}Gi"))
             .collect();
-        Problem::warning(
-            ProblemKind::BackupDisk,
-            message,
-            seen.commands.rqchart("apply", &format!("--reuse-values{flags}")),
-        )
+        let next = seen.commands.rqchart("apply", &format!("--reuse-values{flags}"));
+        Problem::warning(ProblemKind::BackupDisk, message, next)
     })
 }
 
@@ -314,18 +315,11 @@ fn expiring(seen: &Observation, certificate: &Certificate) -> Option<Problem> {
     let (left, day) = (expires.duration_since(seen.time), expires.strftime("%F %R UTC"));
     let next = "renew it: rqchart explain certificate-expires".to_owned();
     if certificate.is_expired(seen.time) {
-        return Some(Problem::error(
-            ProblemKind::CertificateExpired,
-            format!("{key} of Secret/{secret} expired on {day}"),
-            next,
-        ));
+        let message = format!("{key} of Secret/{secret} expired on {day}");
+        return Some(Problem::error(ProblemKind::CertificateExpired, message, next));
     }
     let message = format!("{key} of Secret/{secret} expires on {day}");
     (left < CERTIFICATE_NOTICE).then(|| Problem::warning(ProblemKind::CertificateExpires, message, next))
-}
-
-fn plan(seen: &Observation) -> String {
-    format!("rqchart plan --from-cluster VALUES -r {} {}", seen.commands.release, seen.commands.flags)
 }
 
 #[cfg(test)]

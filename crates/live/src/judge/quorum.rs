@@ -14,11 +14,8 @@ pub(crate) fn check_pods(seen: &Observation, is_needed: impl Fn(&SeenPod) -> boo
         }
         (seen.lag(pod) != Some(0)).then(|| format!("{} hasn't caught up", pod.name))
     };
-    seen.pods
-        .iter()
-        .filter(|pod| pod.is_wanted && is_needed(pod))
-        .find_map(trouble)
-        .map_or(Ok(()), |it| Err(Error::failed(it)))
+    let first = seen.pods.iter().filter(|pod| pod.is_wanted && is_needed(pod)).find_map(trouble);
+    first.map_or(Ok(()), |it| Err(Error::failed(it)))
 }
 
 /// Checks that a quorum is left without some pods. If they come back, a cluster that can spare no voter may pause instead.
@@ -57,10 +54,10 @@ fn check_majority(voters: usize, up: &[&str], without: &[String]) -> Result<()> 
 fn check_leader(seen: &Observation) -> Result<()> {
     match seen.leaders().count() {
         1 => Ok(()),
-        0 => Err(Error::failed(
-            seen.first_absent()
-                .map_or_else(|| "there is no leader".to_owned(), |it| format!("there is no leader; {it}")),
-        )),
+        0 => {
+            let reason = seen.check_joined(|_| true).err().map(|error| format!("; {error}"));
+            Err(Error::failed(format!("there is no leader{}", reason.unwrap_or_default())))
+        }
         _ => Err(Error::failed("several pods lead")),
     }
 }

@@ -1,6 +1,6 @@
 //! Decides whether a repair is needed and safe, and whose data it keeps.
 //!
-//! An error of the kind `Failed` can pass by itself, so the caller looks again for a while.
+//! An error of the kind `Failed` is retryable, so the caller observes again for a while.
 
 mod lost;
 mod proposal;
@@ -39,10 +39,10 @@ pub(crate) fn propose(seen: &Observation, choice: Option<&str>) -> Result<Recove
 }
 
 fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> {
-    let status = seen.commands.rqchart("status", "");
+    let status = seen.commands.status();
     if seen.leaders().count() > 1 {
         return Err(Error::failed(
-            "there are several leaders. Only you can decide which one is right: rqchart explain two-clusters",
+            "there are several leaders (split brain). Only you can decide which one is right: rqchart explain two-clusters",
         ));
     }
     if let Some((leader, _)) = seen.leader() {
@@ -51,12 +51,10 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
                 let command = seen.commands.rqchart("recover", &format!("--rebuild {pod}"));
                 Err(Error::refused(format!("a rebuild was interrupted. This finishes it: {command}")))
             }
-            Some(pod) => Ok(proposal(
-                seen,
-                format!("The repair of {pod} was interrupted. This finishes it."),
-                Vec::new(),
-                Action::Finish,
-            )),
+            Some(pod) => {
+                let summary = format!("The repair of {pod} was interrupted. This finishes it.");
+                Ok(proposal(seen, summary, Vec::new(), Action::Finish))
+            }
             None => Err(Error::refused(format!(
                 "{} leads, so there is no quorum to recover. For other problems: {status}",
                 leader.name
@@ -76,7 +74,7 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
                 "the deleted pods still have their data, so scale out again: {status}"
             )));
         }
-        Outage::Stopped => return Err(Error::refused(format!("no pod runs: {status}"))),
+        Outage::Stopped => return Err(seen.stopped_error()),
         Outage::Forming => {
             return Err(Error::failed("no pod has any data. When they have started a new cluster, restore a backup"));
         }
@@ -104,12 +102,8 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
         let empty = seen.states().find(|(pod, state)| pod.may_vote && !state.has_data()).map(|(pod, _)| &pod.name);
         let empty = empty
             .ok_or_else(|| Error::failed(format!("{name} has the newest log, but no voter with an empty disk runs")))?;
-        (
-            empty,
-            format!(
-                "{name} has the newest log, but never votes. Its data is copied to {empty}, which becomes the only member"
-            ),
-        )
+        let copied = format!("Its data is copied to {empty}, which becomes the only member");
+        (empty, format!("{name} has the newest log, but never votes. {copied}"))
     };
     let action = Action::Survive { survivor: name.clone(), leader: leader.clone() };
     Ok(proposal(seen, format!("{cause} {plan}, and the other pods join it. No disk is deleted."), risks, action))
@@ -118,10 +112,8 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
 fn survival_risks(seen: &Observation) -> impl Iterator<Item = String> {
     let unchecked = "rqlite before 10.3.3 recovers without foreign keys: run PRAGMA foreign_key_check afterwards.";
     let unchecked = seen.pods.iter().any(|pod| pod.checks_foreign_keys).then_some(unchecked);
-    ["The last writes that were never confirmed to a client may be applied."]
-        .into_iter()
-        .chain(unchecked)
-        .map(str::to_owned)
+    let unconfirmed = "The last writes that were never confirmed to a client may be applied.";
+    [unconfirmed].into_iter().chain(unchecked).map(str::to_owned)
 }
 
 /// A pod with an older log must not lead: the others would join it, and keep rows that it doesn't have.
@@ -148,7 +140,7 @@ fn silent(seen: &Observation, pods: &[String]) -> Error {
     let pods: Vec<_> = pods.iter().map(reason).collect();
     let error =
         Error::failed(format!("these voters don't answer, and their disks may have newer rows: {}", pods.join(", ")))
-            .and(&format!("This says how to bring them back: {}", seen.commands.rqchart("status", "")));
+            .and(&format!("This says how to bring them back: {}", seen.commands.status()));
     let mut dead = seen.pods.iter().filter_map(|pod| Some(seen.dead_home_of(pod)?.name.as_str())).peekable();
     match dead.peek() {
         Some(_) => error.and(&format!("If the nodes that are down won't return: {}", seen.commands.give_up(dead))),
@@ -175,18 +167,12 @@ fn check_node_works(seen: &Observation, pod: &SeenPod) -> Result<()> {
 /// Checks that the cluster keeps its quorum without a pod.
 fn check_spare(seen: &Observation, name: &str) -> Result<()> {
     let Some((_, leader)) = seen.leader() else {
-        return Err(Error::failed(format!(
-            "this repair needs one leader. This says more: {}",
-            seen.commands.rqchart("status", "")
-        )));
+        return Err(Error::failed(format!("this repair needs one leader. This says more: {}", seen.commands.status())));
     };
     let others = leader.voters().filter(|voter| voter.id != name && seen.is_in_contact(&voter.id)).count();
-    match leader.majority() {
-        needed if others < needed => {
-            Err(Error::refused(format!("without {name}, {others} voters would be left, but a quorum needs {needed}")))
-        }
-        _ => Ok(()),
-    }
+    let needed = leader.majority();
+    let message = format!("without {name}, {others} voters would be left, but a quorum needs {needed}");
+    if others < needed { Err(Error::refused(message)) } else { Ok(()) }
 }
 
 /// Checks what needs no comparison of rows.
@@ -219,10 +205,7 @@ pub(crate) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Resu
     check_others_agree(seen, name, rows)?;
     let pod = wanted_pod(seen, name)?;
     let is_deleted = pod.is_losing_disk();
-    if seen.sets[0].recovering.as_deref() == Some(name)
-        && !is_deleted
-        && !rows.different.iter().any(|it| it.pod == name)
-    {
+    if seen.sets[0].recovering.as_deref() == Some(name) && !is_deleted && !rows.differs(name) {
         return propose(seen, None);
     }
     if rows.equal.iter().any(|pod| pod == name) && !is_deleted {
@@ -264,8 +247,8 @@ pub(crate) fn check_done(seen: &Observation, action: &Action) -> Result<()> {
             return Ok(());
         }
     }
-    let silent = seen.first_absent_among(|pod| pod.state.is_none() && is_needed(pod));
-    silent.or_else(|| seen.first_absent_among(is_needed)).map_or(Ok(()), |reason| Err(Error::failed(reason)))
+    seen.check_joined(|pod| pod.state.is_none() && is_needed(pod))?;
+    seen.check_joined(is_needed)
 }
 
 #[cfg(test)]

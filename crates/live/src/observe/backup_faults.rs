@@ -12,7 +12,7 @@ use rqchart::schedule::longest_gap;
 use serde_json::Value;
 use tokio::time::timeout;
 
-use crate::error::Result;
+use crate::error::{Result, permitted};
 use crate::connect::kubernetes::{is_deleted, items, named, uid};
 use crate::observe::observation::{BackupFault, Backups, JobDisk};
 use crate::observe::gather::LiveObservation;
@@ -88,11 +88,6 @@ impl Release {
         });
         Ok(faults.collect())
     }
-}
-
-/// Turns a missing permission into `None`.
-fn permitted<T>(result: Result<T>) -> Result<Option<T>> {
-    result.map(Some).or_else(|error| if error.is_missing_permission() { Ok(None) } else { Err(error) })
 }
 
 fn time(object: &Manifest, pointer: &str) -> Option<Timestamp> {

@@ -1,6 +1,7 @@
 //! Checks a SQLite file, and sums up its rows.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
@@ -41,6 +42,33 @@ pub struct Table {
     checksum: u128,
 }
 
+/// Why a file can't be used. The text completes a sentence that begins with its name.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum BadFile {
+    /// Its own bytes are wrong.
+    Damaged(String),
+    /// It may be intact, as when the local disk fails.
+    Unreadable(String),
+}
+
+impl BadFile {
+    pub(crate) fn into_error(self, name: &str) -> Error {
+        let (Self::Damaged(reason) | Self::Unreadable(reason)) = self;
+        Error::refused(format!("{name} {reason}"))
+    }
+
+    pub(crate) fn unreadable(error: impl Display) -> Self {
+        Self::Unreadable(format!("can't be read: {error}"))
+    }
+
+    /// The rows of an integrity check have no error code, so this reads SQLite's message.
+    fn from_sqlite(error: impl Display) -> Self {
+        let message = error.to_string();
+        let is_local = ["disk I/O error", "disk is full", "out of memory"].iter().any(|text| message.contains(text));
+        if is_local { Self::unreadable(error) } else { Self::Damaged(format!("is damaged: {error}")) }
+    }
+}
+
 impl Content {
     /// Returns the number of rows in all tables.
     pub fn rows(&self) -> u64 {
@@ -51,7 +79,7 @@ impl Content {
     pub(crate) async fn read(path: &Path, name: &str) -> Result<Self> {
         let path = path.to_owned();
         let content = tokio::task::spawn_blocking(move || read(&path)).await.expect("it returns its errors");
-        content.map_err(|reason| Error::refused(format!("{name} {reason}")))
+        content.map_err(|bad| bad.into_error(name))
     }
 
     pub(crate) fn table(&self, name: &str) -> Option<&Table> {
@@ -61,33 +89,27 @@ impl Content {
     /// Returns the names of the tables that differ, or that only one side has.
     pub(crate) fn differences(&self, other: &Self) -> Vec<String> {
         let names = [self, other].into_iter().flat_map(|side| side.tables.keys().chain(side.internal.keys()));
-        names
-            .collect::<BTreeSet<_>>()
-            .into_iter()
-            .filter(|name| self.table(name) != other.table(name))
-            .cloned()
-            .collect()
+        let different: BTreeSet<_> = names.filter(|name| self.table(name) != other.table(name)).cloned().collect();
+        Vec::from_iter(different)
     }
 }
 
-/// An error completes a sentence that begins with the file's name.
-fn read(path: &Path) -> Result<Content, String> {
-    let unreadable = |error: std::io::Error| format!("can't be read: {error}");
-    let file = File::open(path).map_err(unreadable)?;
-    let (bytes, mut header) = (file.metadata().map_err(unreadable)?.len(), Vec::new());
-    file.take(HEADER_BYTES as u64).read_to_end(&mut header).map_err(unreadable)?;
-    check_header(&header, bytes)?;
-    let damaged = |error: rusqlite::Error| format!("is damaged: {error}");
-    let database = open(&std::path::absolute(path).map_err(unreadable)?).map_err(damaged)?;
+/// Blocks until it has read all rows.
+pub(crate) fn read(path: &Path) -> Result<Content, BadFile> {
+    let file = File::open(path).map_err(BadFile::unreadable)?;
+    let (bytes, mut header) = (file.metadata().map_err(BadFile::unreadable)?.len(), Vec::new());
+    file.take(HEADER_BYTES as u64).read_to_end(&mut header).map_err(BadFile::unreadable)?;
+    check_header(&header, bytes).map_err(BadFile::Damaged)?;
+    let database = open(&std::path::absolute(path).map_err(BadFile::unreadable)?).map_err(BadFile::from_sqlite)?;
     match database.query_row(FIND_DAMAGE, [], |row| row.get::<_, String>(0)) {
         Err(rusqlite::Error::QueryReturnedNoRows) => {}
-        Ok(result) => return Err(format!("is damaged: {}", result.lines().take(2).collect::<Vec<_>>().join(" "))),
+        Ok(result) => return Err(BadFile::from_sqlite(result.lines().take(2).collect::<Vec<_>>().join(" "))),
         // An index needs an extension. All rows are still read below.
         Err(error) if MISSING_EXTENSION.iter().any(|text| error.to_string().contains(text)) => {}
-        Err(error) => return Err(damaged(error)),
+        Err(error) => return Err(BadFile::from_sqlite(error)),
     }
-    let (internal, tables) =
-        sum_up(&database).map_err(damaged)?.into_iter().partition(|(name, _)| name.starts_with("sqlite_"));
+    let all = sum_up(&database).map_err(BadFile::from_sqlite)?;
+    let (internal, tables) = all.into_iter().partition(|(name, _)| name.starts_with("sqlite_"));
     Ok(Content { bytes, tables, internal })
 }
 

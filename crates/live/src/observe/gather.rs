@@ -8,7 +8,7 @@ pub(crate) mod objects;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use futures_util::future::{join_all, try_join_all};
+use futures_util::future::{join_all, try_join, try_join_all};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::Timestamp;
@@ -32,14 +32,16 @@ const MIN_FREE_BYTES: u64 = 4 << 20;
 const DISKS: &str = "the disks";
 
 /// An observation, and the means to send more requests.
+#[derive(Default)]
 pub(crate) struct LiveObservation {
     pub(crate) seen: Observation,
     /// The pods as Kubernetes has them.
     pub(crate) pods: Vec<Manifest>,
     /// The same for the StatefulSets.
     pub(crate) sets: Vec<Manifest>,
-    /// The parts of a close look that couldn't be read, such as without a right.
+    /// The parts of a detailed observation that couldn't be read, such as without RBAC permission.
     pub(crate) unread: Vec<(&'static str, Error)>,
+    /// The rqlited of each pod that has answered.
     nodes: BTreeMap<String, Node>,
     /// Why no pod could be asked, although some may work.
     refusal: Option<Error>,
@@ -47,16 +49,16 @@ pub(crate) struct LiveObservation {
     forbidding: Option<Node>,
 }
 
-/// How much a look reads. Each includes the ones before.
+/// How much an observation reads. Each includes the ones before.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Depth {
     Pods,
-    /// The machines, and why pods don't run.
+    /// The Kubernetes nodes, and why pods don't run.
     Causes,
     AllDisks,
 }
 
-/// What a close look reads while the pods are asked. Lists are in the order of the pods.
+/// What a detailed observation reads while the pods are asked. Lists are in the order of the pods.
 struct Details {
     disks: Vec<Result<Option<Disk>>>,
     faults: Vec<Option<Fault>>,
@@ -75,7 +77,7 @@ impl LiveObservation {
         self.refusal.take().map_or(Ok(self), Err)
     }
 
-    /// Fails unless the machines and the volumes were read.
+    /// Fails unless the Kubernetes nodes and the volumes were read.
     pub(crate) fn with_places(self) -> Result<Self> {
         let failure = self.unread.iter().find(|(subject, _)| *subject != DISKS).map(|(_, error)| error.clone());
         failure.map_or(Ok(self), Err)
@@ -96,7 +98,7 @@ impl LiveObservation {
             self.seen.check_not_stopped()?;
             self.check_none_is_busy()?;
             let problem = if self.seen.leaders().count() > 1 { "several leaders" } else { "no leader" };
-            let status = self.seen.commands.rqchart("status", "");
+            let status = self.seen.commands.status();
             return Err(Error::failed(format!("the cluster has {problem}. This says why: {status}")));
         };
         Ok((self.node(&pod.name)?, state))
@@ -159,13 +161,13 @@ impl Release {
         self.observe_at(Depth::Pods).await?.reached()
     }
 
-    /// Also reads the machines, and why pods don't run. Fails while pods are busy, so that no repair takes them for lost.
+    /// Also reads Kubernetes nodes, and why pods don't run. Fails while pods are busy, so that no repair takes them for lost.
     pub(crate) async fn observe_in_detail(&self) -> Result<LiveObservation> {
         let current = self.observe_at(Depth::Causes).await?.reached()?;
         current.check_none_is_busy().map(|()| current)
     }
 
-    /// Looks at the release. While clients write, a pod counts as caught up if it has what the leader had a moment ago.
+    /// Observes the release. While clients write, a pod counts as caught up if it has what the leader had a moment ago.
     pub(crate) async fn observe_settled(&self) -> Result<LiveObservation> {
         let mut current = self.observe().await?;
         let behind: Vec<_> =
@@ -174,7 +176,8 @@ impl Release {
             tokio::time::sleep(HEARING).await;
         }
         for at in behind {
-            let later = current.node(&current.seen.pods[at].name)?.state_within(10 * HEARING, 10 * HEARING).await;
+            let node = current.node(&current.seen.pods[at].name)?;
+            let later = async { node.state_through(node.open_within(10 * HEARING).await?, 10 * HEARING).await }.await;
             if let Some((state, later)) = current.seen.pods[at].state.as_mut().zip(later.ok()) {
                 state.applied_index = later.applied_index;
             }
@@ -192,18 +195,17 @@ impl Release {
 
     /// Waits until all pods are Ready members.
     pub(crate) async fn wait_for_all_pods(&self) -> Result<LiveObservation> {
-        self.options
-            .retry(|| async {
-                let current = self.observe().await?;
-                current.seen.first_absent().map_or(Ok(current), |reason| Err(Error::failed(reason)))
-            })
-            .await
+        let attempt = || async {
+            let current = self.observe().await?;
+            current.seen.check_joined(|_| true).map(|()| current)
+        };
+        self.options.retry(attempt).await
     }
 
     /// The caller must check [`LiveObservation::reached`].
     pub(crate) async fn observe_at(&self, depth: Depth) -> Result<LiveObservation> {
         let begin = Instant::now();
-        let sets = try_join_all(self.sets.iter().map(|set| self.read_set(set)));
+        let sets = try_join_all(self.sets.iter().map(|set| try_join(self.api.require::<StatefulSet>(&set.name), self.selected_pods(set))));
         let (sets, claims) = tokio::try_join!(sets, self.api.list::<PersistentVolumeClaim>(""))?;
         let delay = begin.elapsed();
         let mut seen = Observation { commands: self.commands(), time: Timestamp::now(), ..Observation::default() };
@@ -216,7 +218,7 @@ impl Release {
             Box::pin(async { if depth == Depth::Pods { None } else { Some(self.read_details(&seen, depth).await) } });
         let (answers, details) = tokio::join!(self.ask_all(&seen, &pods, delay), details);
         let mut current =
-            LiveObservation { seen, pods, sets, unread: Vec::new(), nodes: BTreeMap::new(), refusal: None, forbidding: None };
+            LiveObservation { seen, pods, sets, ..LiveObservation::default() };
         current.add_answers(answers?);
         if let Some(mut details) = details {
             self.measure_again(&current.seen, &mut details.disks).await;
@@ -237,7 +239,7 @@ impl Release {
         Details { disks, faults, nodes, volumes }
     }
 
-    /// Gives more time to the machines that have turned out to be busy, and not dead.
+    /// Gives more time to the Kubernetes nodes that have turned out to be busy, and not dead.
     async fn measure_again(&self, seen: &Observation, disks: &mut [Result<Option<Disk>>]) {
         join_all(seen.pods.iter().zip(disks).map(|(pod, disk)| async move {
             if !pod.is_unreachable && disk.as_ref().is_err_and(Error::is_retryable) {
@@ -247,12 +249,10 @@ impl Release {
         .await;
     }
 
-    /// Returns a StatefulSet and its pods.
-    async fn read_set(&self, set: &Set) -> Result<(Manifest, Vec<Manifest>)> {
+    /// Lists the pods that a StatefulSet of the release selects.
+    pub(super) async fn selected_pods(&self, set: &Set) -> Result<Vec<Manifest>> {
         let selector: Vec<_> = set.selector.iter().map(|(key, value)| format!("{key}={value}")).collect();
-        let selector = selector.join(",");
-        let (found, pods) = tokio::try_join!(self.api.get::<StatefulSet>(&set.name), self.api.list::<Pod>(&selector))?;
-        Ok((found.ok_or_else(|| Error::failed(format!("StatefulSet/{} is gone", set.name)))?, pods))
+        self.api.list::<Pod>(&selector.join(",")).await
     }
 
     /// Reads the Secrets with the files of some flags. During an update, pods can have different ones.

@@ -9,7 +9,7 @@ use rqchart::Manifest;
 use serde::Serialize;
 
 use crate::connect::cluster::Cluster;
-use crate::error::Result;
+use crate::error::{Result, permitted};
 use crate::connect::kubernetes::replicas;
 use crate::observe::owner::Owner;
 use crate::connect::release::Release;
@@ -44,14 +44,13 @@ impl Cluster {
     /// Returns the releases of the namespace or of all namespaces, also those that have only revisions.
     ///
     /// # Errors
-    /// If StatefulSets and ConfigMaps can't be read. Without the right to list Secrets, the revisions are left out.
+    /// If StatefulSets and ConfigMaps can't be read. Without RBAC permission to list Secrets, the revisions are left out.
     pub async fn list(&self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>> {
         let namespace = (!all_namespaces).then(|| self.namespace());
         let api = self.api.in_namespace(namespace);
         let (releases, sets, secrets) =
             tokio::join!(self.find(namespace), api.list::<StatefulSet>(""), api.list::<Secret>(LABEL));
-        let (releases, sets) = (releases?, sets?);
-        let secrets = secrets.or_else(|error| if error.is_missing_permission() { Ok(Vec::new()) } else { Err(error) })?;
+        let (releases, sets, secrets) = (releases?, sets?, permitted(secrets)?.unwrap_or_default());
         let mut found: BTreeMap<_, _> =
             releases.iter().map(|it| ((it.namespace(), it.name()), summarize(it, &sets))).collect();
         for key in secrets.iter().filter_map(revision_of) {

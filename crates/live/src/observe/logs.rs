@@ -86,8 +86,7 @@ impl Release {
     async fn database_pods(&self) -> Result<Vec<Manifest>> {
         let mut pods = Vec::new();
         for set in &self.sets {
-            let selector: Vec<_> = set.selector.iter().map(|(key, value)| format!("{key}={value}")).collect();
-            let mut found = self.api.list::<Pod>(&selector.join(",")).await?;
+            let mut found = self.selected_pods(set).await?;
             found.retain(|pod| ordinal(&set.name, &pod.name).is_some());
             found.sort_by_key(|pod| ordinal(&set.name, &pod.name));
             pods.append(&mut found);

@@ -1,4 +1,4 @@
-//! Everything that one look at a release has shown, as plain data.
+//! The state of a release at one time, as plain data.
 
 mod kube_node;
 mod stopped;
@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use crate::connect::commands::Commands;
 use crate::connect::rqlite::NodeState;
+use crate::error::{Error, Result};
 
 pub(crate) use kube_node::{Health, KubeNode, Reach};
 
@@ -32,7 +33,7 @@ pub(crate) struct Observation {
     pub(crate) pods: Vec<SeenPod>,
     /// The pods that a scale-in has deleted, and whose claims still have a volume.
     pub(crate) kept_claims: Vec<String>,
-    /// Whether `kube_nodes` has all nodes of Kubernetes. Only a close look reads them, and only with the right to.
+    /// Whether `kube_nodes` has all nodes of Kubernetes. Only a detailed observation reads them, if RBAC allows it.
     pub(crate) knows_kube_nodes: bool,
     pub(crate) kube_nodes: Vec<KubeNode>,
     pub(crate) commands: Commands,
@@ -79,9 +80,9 @@ pub(crate) struct SeenPod {
     pub(crate) has_lost_its_kubelet: bool,
     /// Whether the API server couldn't forward a port to it.
     pub(crate) is_unreachable: bool,
-    /// Only a close look finds it.
+    /// Only a detailed observation finds it.
     pub(crate) fault: Option<Fault>,
-    /// The machines that the scheduler may choose for a new pod in its place, whatever its volumes.
+    /// The nodes that the scheduler may choose for a new pod in its place, whatever its volumes.
     pub(crate) allowed_nodes: BTreeSet<String>,
     /// Whether it has the newest template of its StatefulSet.
     pub(crate) is_updated: bool,
@@ -114,10 +115,10 @@ pub(crate) enum Phase {
     Missing,
     /// It has no node, or its container hasn't started yet.
     Pending,
-    /// Its container has ended, or can't be started.
+    /// Its container has exited, or can't be started.
     Failing,
     Running,
-    /// It is being deleted, and its container has ended.
+    /// It is being deleted, and its container has exited.
     Stopping,
 }
 
@@ -133,7 +134,7 @@ pub(crate) enum Fault {
     InitSql(String),
 }
 
-/// A claim from a template of a StatefulSet.
+/// A PersistentVolumeClaim (PVC) from a template of a StatefulSet.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Claim {
     pub(crate) name: String,
@@ -303,15 +304,11 @@ impl Observation {
         Some(leader.commit_index.saturating_sub(state.applied_index))
     }
 
-    /// Returns the first pod that should be a Ready member and isn't, with the reason.
-    pub(crate) fn first_absent(&self) -> Option<String> {
-        self.first_absent_among(|_| true)
-    }
-
-    pub(crate) fn first_absent_among(&self, is_needed: impl Fn(&SeenPod) -> bool) -> Option<String> {
+    /// Fails for the first of some pods that should be a Ready member and isn't, with the reason.
+    pub(crate) fn check_joined(&self, is_needed: impl Fn(&SeenPod) -> bool) -> Result<()> {
         let is_absent = |pod: &&SeenPod| pod.is_wanted && (pod.unready.is_some() || !self.is_in_contact(&pod.name));
         let first = self.pods.iter().filter(is_absent).find(|pod| is_needed(pod));
-        first.map(|pod| format!("{} hasn't joined: {}", pod.name, pod.trouble()))
+        first.map_or(Ok(()), |pod| Err(Error::failed(format!("{} hasn't joined: {}", pod.name, pod.trouble()))))
     }
 }
 

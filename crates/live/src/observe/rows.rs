@@ -10,9 +10,9 @@ use crate::observe::observation::Observation;
 use crate::observe::gather::LiveObservation;
 use crate::connect::release::Release;
 use groups::Groups;
-use pairs::Copies;
+use pairs::Pairs;
 
-/// The result of comparing the nodes. Two nodes were only compared with copies of the same log index.
+/// The result of comparing the nodes. Two nodes were only compared with backups of the same log index.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -61,6 +61,10 @@ pub struct NotCompared {
 }
 
 impl Comparison {
+    pub(crate) fn differs(&self, pod: &str) -> bool {
+        self.different.iter().any(|difference| difference.pod == pod)
+    }
+
     pub(crate) fn impossible(seen: &Observation, reason: &Error) -> Self {
         let pods = seen.pods.iter().map(|pod| NotCompared { pod: pod.name.clone(), reason: reason.to_string() });
         Self { not_compared: pods.collect(), ..Self::default() }
@@ -70,7 +74,7 @@ impl Comparison {
 impl Release {
     /// Compares the tables and rows of all nodes, also while clients write.
     ///
-    /// Each node sends a copy of its database, for which it takes a snapshot. Two copies at a time are in the folder for
+    /// Each node sends a backup of its database, for which it takes a snapshot. Two backups at a time are in the folder for
     /// temporary files.
     ///
     /// # Errors
@@ -83,12 +87,12 @@ impl Release {
         let (leader, state) = current.leader()?;
         leader.access.login("backup")?;
         let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", error))?;
-        let mut copies = Copies::new(leader, folder.path());
+        let mut pairs = Pairs::new(leader, folder.path());
         let (mut groups, mut not_compared) = (Groups::new(&leader.pod), Vec::new());
         for pod in current.seen.pods.iter().filter(|pod| pod.is_wanted && pod.name != leader.pod) {
             let added = if current.seen.is_in_contact(&pod.name) {
                 self.options.step(&format!("Comparing the rows of {}", pod.name));
-                let differences = copies.compare_with_each(current, &pod.name, groups.samples()).await;
+                let differences = pairs.compare_with_each(current, &pod.name, groups.samples()).await;
                 differences.map(|differences| groups.add(&pod.name, differences)).map_err(|error| error.to_string())
             } else {
                 Err(pod.trouble().to_owned())

@@ -1,4 +1,4 @@
-//! The copies of `backup.scheduled`: lists them, and downloads one.
+//! The backups of `backup.scheduled`: lists them, and downloads one.
 //!
 //! Only a pod can reach the volume or has the keys of the bucket. So a Job is made from the CronJob's template, which also meets
 //! the same policies.
@@ -22,9 +22,10 @@ use crate::connect::release::Release;
 
 pub(crate) use store::Store;
 
-/// A copy that `backup.scheduled` has made.
+/// A backup that `backup.scheduled` has made.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[non_exhaustive]
+#[doc(alias = "backup")]
 pub struct ScheduledCopy {
     /// The name of its file, which ends with its time.
     pub name: String,
@@ -61,11 +62,12 @@ pub(crate) struct Jobs<'a> {
 }
 
 impl Release {
-    /// Lists the copies of `backup.scheduled`, the oldest first. That starts a pod for a moment. If the store has
-    /// copies of other releases, a step of the progress names these.
+    /// Lists the backups of `backup.scheduled`, the oldest first. That starts a pod for a moment. If the store has
+    /// backups of other releases, a step of the progress names these.
     ///
     /// # Errors
     /// If the release has no such backups, or the pod can't read them.
+    #[doc(alias = "list_backups")]
     pub async fn scheduled_copies(&self) -> Result<Vec<ScheduledCopy>> {
         let cron_job = self.required_cron_job().await?;
         let listing = self.jobs().with_store(&cron_job, |store| async move { store.list().await }).await?;
@@ -100,11 +102,6 @@ impl Release {
 }
 
 impl Jobs<'_> {
-    /// Keeps a CronJob from deleting the copies that have its release's name now.
-    pub(crate) async fn protect_copies(&self, cron_job: &Manifest) -> Result<()> {
-        self.with_store(cron_job, |store| async move { store.protect_copies().await }).await
-    }
-
     /// Returns the pods of a Job, the oldest first.
     pub(crate) async fn pods_of(&self, job: &str) -> Result<Vec<Manifest>> {
         let mut pods = self.api.list::<Pod>(&format!("job-name={job}")).await?;

@@ -18,7 +18,7 @@ pub(crate) fn has_condition(object: &Manifest, name: &str) -> bool {
     items(&object.object["status"]["conditions"]).any(|it| it["type"] == name && it["status"] == "True")
 }
 
-/// Whether a pod shows that its node isn't Ready. A kubelet changes both conditions, and the controller of nodes only one.
+/// Whether a pod shows that its node isn't Ready. A kubelet changes both conditions, and the node controller only one.
 pub(crate) fn has_lost_its_kubelet(pod: &Manifest) -> bool {
     has_condition(pod, "ContainersReady") && !has_condition(pod, "Ready") && !has_reason(pod, "ReadinessGatesNotReady")
 }
@@ -65,7 +65,7 @@ pub(crate) fn reaches(node: &Manifest, volume: &Manifest) -> bool {
     selects(&volume.object["spec"]["nodeAffinity"]["required"], node)
 }
 
-/// Returns the name or the label of the machine that a local volume is a part of.
+/// Returns the name or the label of the node that a local volume is a part of.
 pub(crate) fn node_of(volume: &Manifest) -> Option<&str> {
     // Drivers for local disks have labels of their own, such as `topology.topolvm.io/node`.
     only_value(volume, &[HOSTNAME, "metadata.name", "/node", "/nodename", "/nodeid"])

@@ -32,7 +32,7 @@ impl Release {
         if let Some(job) = self.api.list::<Job>("").await?.iter().filter(is_own).find(|job| ending(job).is_none()) {
             let (name, delete) = (&job.name, self.commands().kubectl(&format!("delete job {}", job.name)));
             return Err(Error::refused(format!(
-                "Job/{name} is making a copy. Two jobs would delete each other's files. If it hangs: {delete}"
+                "Job/{name} is making a backup. Two jobs would delete each other's files. If it hangs: {delete}"
             )));
         }
         let mut job = new_job(&cron_job, "now");
@@ -43,10 +43,9 @@ impl Release {
         self.options.step(&format!("Waiting for Job/{name}"));
         let (jobs, shown) = (self.jobs(), Mutex::default());
         let has_succeeded = self.options.retry(|| async {
-            let job =
-                self.api.get::<Job>(&name).await?.ok_or_else(|| Error::refused(format!("Job/{name} was deleted")))?;
+            let ending = jobs.ending(&name).await?;
             jobs.show_new_lines(&name, &shown, &show).await?;
-            match ending(&job) {
+            match ending {
                 Some(ending) => Ok(ending),
                 None => Err(Error::failed(format!("Job/{name} goes on: {}", jobs.explain(&name).await?))),
             }
@@ -56,6 +55,11 @@ impl Release {
 }
 
 impl Jobs<'_> {
+    pub(super) async fn ending(&self, name: &str) -> Result<Option<bool>> {
+        let job = self.api.get::<Job>(name).await?;
+        job.as_ref().map(ending).ok_or_else(|| Error::refused(format!("Job/{name} was deleted")))
+    }
+
     /// Shows the complete lines that a Job's containers have printed since the last call.
     async fn show_new_lines(&self, job: &str, shown: &ShownLines, show: impl Fn(&str)) -> Result<()> {
         for pod in self.pods_of(job).await? {
@@ -82,7 +86,7 @@ impl Jobs<'_> {
 }
 
 /// Returns whether a Job has succeeded, if it has ended.
-pub(super) fn ending(job: &Manifest) -> Option<bool> {
+fn ending(job: &Manifest) -> Option<bool> {
     let has =
         |kind: &str| items(&job.object["status"]["conditions"]).any(|it| it["type"] == kind && it["status"] == "True");
     (has("Complete") || has("Failed")).then(|| has("Complete"))

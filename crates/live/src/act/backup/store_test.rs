@@ -6,7 +6,7 @@ use k8s_openapi::api::batch::v1::Job;
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
-use super::job::{TEST_LABEL, ending};
+use super::job::TEST_LABEL;
 use crate::observe::scheduled::{Jobs, cause, new_job};
 use crate::error::{Error, Result};
 use crate::connect::kubernetes::uid;
@@ -28,9 +28,7 @@ impl Jobs<'_> {
         let name = self.api.create::<Job>(&test_job(cron_job)).await?.name;
         self.options.step(&format!("Testing the store of the backups with Job/{name}"));
         let wait = self.options.retry_for(PATIENCE, || async {
-            let job = self.api.get::<Job>(&name).await?;
-            let job = job.ok_or_else(|| Error::refused(format!("Job/{name} was deleted")))?;
-            match (ending(&job), self.pods_of(&name).await?.last().and_then(cause::failure)) {
+            match (self.ending(&name).await?, self.pods_of(&name).await?.last().and_then(cause::failure)) {
                 (Some(true), _) => Ok(None),
                 (Some(false), None) => Ok(Some(self.explain(&name).await?)),
                 (_, Some(cause)) => Ok(Some(cause)),

@@ -28,7 +28,7 @@ impl Cluster {
                 let patch = json!({ "metadata": { "annotations": { NOTE: note } } });
                 match self.api.patch::<PersistentVolumeClaim>(&name, patch).await {
                     Err(error) if error.is_missing_permission() => {
-                        self.options.step(&format!("The claims get no note for a later install: {error}"));
+                        self.options.step(&format!("The PVCs get no note for a later install: {error}"));
                         break;
                     }
                     result => result?,

@@ -1,6 +1,6 @@
-//! Keeps the scheduler from putting a pod on a machine, without changing that machine or the StatefulSet.
+//! Keeps the scheduler from putting a pod on a node, without changing that node or the StatefulSet.
 //!
-//! The scheduler also obeys the anti-affinity of the pods that are on a machine already. A blocker is such a pod, which only sleeps.
+//! The scheduler also obeys the anti-affinity of the pods that are on a node already. A blocker is such a pod, which only sleeps.
 
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
@@ -23,7 +23,7 @@ const SECONDS: u32 = 600;
 impl Release {
     pub(super) async fn add_blockers(&self, current: &LiveObservation, blockers: &[Blocker]) -> Result<()> {
         for blocker in blockers {
-            let set = current.set_of(current.seen.pod(&blocker.pod).expect("it was planned from this look"));
+            let set = current.set_of(current.seen.pod(&blocker.pod).expect("it was planned from this observation"));
             let mut pod = blocker_pod(blocker, set, &self.voters().container);
             pod["metadata"]["labels"][LABEL] = json!(self.voters().name);
             let purpose = format!("cannot create the pod that keeps {} off {}", blocker.pod, blocker.node);

@@ -1,4 +1,4 @@
-//! Takes the pods off machines that won't return.
+//! Takes the pods off Kubernetes nodes that won't return.
 
 use std::path::Path;
 use std::time::Duration;
@@ -6,7 +6,6 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 
-use super::changed;
 use crate::judge::recovery::{self, Action, Blocker, Loss, Recovery};
 use crate::error::{Error, Result};
 use crate::observe::gather::LiveObservation;
@@ -38,7 +37,7 @@ impl Release {
         self.save_before_repair(save_as).await?;
         let (current, now) = self.plan_loss(&loss.nodes).await?;
         if now.action != Action::GiveUp(loss.clone()) {
-            return Err(changed());
+            return Err(Error::cluster_changed());
         }
         self.delete_lost_pods(&current, loss).await?;
         let survival = self.options.retry(|| async {
@@ -68,23 +67,17 @@ impl Release {
         for pod in current.seen.pods.iter().filter(|pod| loss.includes(pod) || pod.node.is_none()) {
             let open =
                 loss.nodes.iter().filter(|name| !current.seen.knows_kube_nodes || pod.allowed_nodes.contains(*name));
-            blockers.extend(open.map(|name| Blocker {
-                pod: pod.name.clone(),
-                node: name.clone(),
-                covers_zone: false,
-            }));
+            blockers.extend(open.cloned().map(|node| Blocker { pod: pod.name.clone(), node, covers_zone: false }));
         }
         self.add_blockers(current, &blockers).await?;
         for (name, uid) in &loss.claims {
-            self.options.step(&format!("Deleting the claim {name}"));
+            self.options.step(&format!("Deleting the PVC {name}"));
             self.api.all::<PersistentVolumeClaim>().delete_by_uid(name, uid, DeleteParams::background()).await?;
         }
         for pod in lost {
             self.options.step(&format!("Deleting {} by force", pod.name));
-            self.api
-                .all::<Pod>()
-                .delete_by_uid(&pod.name, &pod.uid, DeleteParams::background().grace_period(0))
-                .await?;
+            let by_force = DeleteParams::background().grace_period(0);
+            self.api.all::<Pod>().delete_by_uid(&pod.name, &pod.uid, by_force).await?;
         }
         Ok(())
     }

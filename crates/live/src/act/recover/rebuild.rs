@@ -35,7 +35,7 @@ impl Release {
         });
         saved.await.map(drop).map_err(|error| match error.kind() {
             ErrorKind::Forbidden => error,
-            _ => error.and(&format!("To go on without a copy, delete the claim and the pod of {name} yourself")),
+            _ => error.and(&format!("To go on without a backup, delete the claim and the pod of {name} yourself")),
         })
     }
 }

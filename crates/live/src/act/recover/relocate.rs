@@ -1,11 +1,10 @@
-//! Moves a pod off a machine that works.
+//! Moves a pod off a Kubernetes node that works.
 
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 
-use super::{SETTLING, changed};
+use super::SETTLING;
 use crate::judge::recovery::{self, Move};
 use crate::error::{Error, Result};
-use crate::observe::observation::Observation;
 use crate::observe::gather::LiveObservation;
 use crate::connect::release::Release;
 
@@ -23,7 +22,7 @@ impl Release {
         self.hand_over(name).await?;
         let (current, now) = self.plan_move(name).await?;
         if now != *plan {
-            return Err(changed());
+            return Err(Error::cluster_changed());
         }
         self.add_blockers(&current, &plan.blockers).await?;
         self.options.step(&format!("Deleting {name}{}", if plan.keeps_disk { "" } else { " and its disk" }));
@@ -31,10 +30,7 @@ impl Release {
             self.api.delete::<PersistentVolumeClaim>(&claim.name).await?;
         }
         self.replace_pod(name).await?;
-        let has_joined = |seen: &Observation| {
-            seen.first_absent_among(|pod| pod.name == *name).map_or(Ok(()), |it| Err(Error::failed(it)))
-        };
-        let current = self.wait_for(has_joined).await?;
+        let current = self.wait_for(|seen| seen.check_joined(|pod| pod.name == *name)).await?;
         let node = current.seen.pod(name).and_then(|pod| pod.node.clone()).unwrap_or_default();
         if plan.from.as_ref() == Some(&node) {
             return Err(Error::failed(format!("{name} runs on {node} again: cordon that node, and try again")));

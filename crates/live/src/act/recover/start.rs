@@ -5,7 +5,7 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::connect::kubernetes::{items, ordinal};
 use crate::observe::observation::{Phase, SeenPod};
 use crate::observe::gather::LiveObservation;
@@ -38,9 +38,7 @@ impl Release {
             let template = if set.text("/status/updateRevision") == Some(revision) {
                 set.object["spec"]["template"].clone()
             } else {
-                let found = self.api.get::<ControllerRevision>(revision).await?;
-                let found = found.ok_or_else(|| Error::failed(format!("ControllerRevision/{revision} is gone")))?;
-                found.object["data"]["spec"]["template"].clone()
+                self.api.require::<ControllerRevision>(revision).await?.object["data"]["spec"]["template"].clone()
             };
             self.api.create::<Pod>(&new_pod(set, &template, revision, ordinal)).await?;
             self.options.step(&format!("Starting {} ahead of its turn", pod.name));

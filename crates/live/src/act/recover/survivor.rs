@@ -23,18 +23,12 @@ impl Release {
         self.options.step(&format!("Restarting {leader} as the only member"));
         let task = if survivor == leader { "lead" } else { "lead-with-copy" };
         self.api.run(self.container_of(leader), SCRIPT, &[task], SHORT).await?;
-        self.options
-            .retry(|| async {
-                let seen = self.observe().await?.seen;
-                let trouble = || {
-                    Error::failed(format!(
-                        "{leader} doesn't lead: {}",
-                        seen.pod(leader).map_or("missing", |pod| pod.trouble())
-                    ))
-                };
-                seen.leader().map(drop).ok_or_else(trouble)
-            })
-            .await
+        let has_leader = || async {
+            let seen = self.observe().await?.seen;
+            let trouble = seen.pod(leader).map_or("missing", SeenPod::trouble);
+            seen.leader().map(drop).ok_or_else(|| Error::failed(format!("{leader} doesn't lead: {trouble}")))
+        };
+        self.options.retry(has_leader).await
     }
 
     /// Restarts the pods with data that aren't members, so that they join. Their liveness probe would do that a minute later.
@@ -43,11 +37,8 @@ impl Release {
             return Ok(());
         }
         // An empty pod would vote for an outsider, so it waits until that has joined. It must have seen it to know that.
-        let have_started = || async {
-            let seen = self.observe().await?.seen;
-            let is_starting = |pod: &SeenPod| pod.may_vote && pod.node.is_some() && pod.state.is_none();
-            seen.first_absent_among(is_starting).map_or(Ok(()), |reason| Err(Error::failed(reason)))
-        };
+        let is_starting = |pod: &SeenPod| pod.may_vote && pod.node.is_some() && pod.state.is_none();
+        let have_started = || async { self.observe().await?.seen.check_joined(is_starting) };
         _ = self.options.retry_for(super::SETTLING, have_started).await; // such a pod may be down for good
         tokio::time::sleep(SURVEY).await;
         for pod in outsiders(&self.observe().await?.seen) {

@@ -1,4 +1,4 @@
-//! Lets the only pod of a release start empty if rqlited can't open its data, so that a copy can be loaded.
+//! Lets the only pod of a release start empty if rqlited can't open its data, so that a backup can be loaded.
 
 use std::path::Path;
 
@@ -16,7 +16,7 @@ impl Release {
     pub(super) async fn start_empty(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         let mut current = self.observe_before_restore().await?;
         if current.seen.only_pod_if_damaged().is_none() {
-            return Err(Error::refused("the cluster has changed meanwhile: start again"));
+            return Err(Error::cluster_changed());
         }
         let (pod, part) = (&current.pods[0], crate::act::backup::new_part(save_as)?);
         let volume = self.open_volume(pod).await?;

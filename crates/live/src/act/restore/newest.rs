@@ -3,7 +3,7 @@
 use rqchart::Manifest;
 
 use super::source::{Checked, check, temporary};
-use crate::observe::content::Content;
+use crate::observe::content::{BadFile, Content};
 use crate::error::{Error, Result};
 use crate::observe::scheduled::{Jobs, ScheduledCopy, Store};
 
@@ -56,8 +56,11 @@ async fn fetch_one(jobs: &Jobs<'_>, store: &Store<'_>, copy: &ScheduledCopy) -> 
         let (fault, advice) = download_fault(copy, &error.to_string(), has_begun);
         return Err((fault, advice.into_iter().fold(error, |error, advice| error.and(&format!("{name} {advice}")))));
     }
-    let checked = check(Checked::Temporary(path), name, jobs.options).await;
-    checked.map(|(file, content)| (name.clone(), file, content)).map_err(|it| (check_fault(name, &it.to_string()), it))
+    match check(Checked::Temporary(path), name, jobs.options).await {
+        Ok((file, content)) => Ok((name.clone(), file, content)),
+        Err(bad @ BadFile::Damaged(_)) => Err((Fault::Damaged, bad.into_error(name))),
+        Err(bad) => Err((Fault::Other, bad.into_error(name))),
+    }
 }
 
 /// Also returns the end of a sentence that begins with the backup's name.
@@ -73,12 +76,6 @@ fn download_fault(copy: &ScheduledCopy, message: &str, has_begun: bool) -> (Faul
     } else {
         (Fault::Other, None)
     }
-}
-
-/// The messages about a file's content say what it "is". The others say what "can't" be done with it.
-fn check_fault(name: &str, message: &str) -> Fault {
-    let is_local = ["disk I/O error", "disk is full", "out of memory"].iter().any(|text| message.contains(text));
-    if message.starts_with(&format!("{name} is ")) && !is_local { Fault::Damaged } else { Fault::Other }
 }
 
 #[cfg(test)]
@@ -99,8 +96,5 @@ mod tests {
             let copy = ScheduledCopy { name: "a.gz.bin".to_owned(), bytes };
             assert_eq!(download_fault(&copy, message, has_begun).0, expected, "{bytes}: {message}");
         }
-        assert_eq!(check_fault("a", "a is cut off: its gzip data ends too early"), Fault::Damaged);
-        assert_eq!(check_fault("a", "a can't be decompressed: No space left on device"), Fault::Other);
-        assert_eq!(check_fault("a", "a is damaged: disk I/O error"), Fault::Other);
     }
 }

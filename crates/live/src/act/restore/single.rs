@@ -1,6 +1,6 @@
-//! Makes the first pod the only member for a while. rqlited takes a copy of any size only then.
+//! Makes the first pod the only member for a while. rqlited takes a backup of any size only then.
 //!
-//! The other pods must not run meanwhile: one that joined during the upload would never get the copy.
+//! The other pods must not run meanwhile: one that joined during the upload would never get the backup.
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use serde_json::json;
@@ -14,7 +14,7 @@ impl Release {
     pub(super) async fn leave_one_member(&self) -> Result<()> {
         let first = &format!("{}-0", self.voters().name);
         self.options.step(&format!("Making {first} the only member"));
-        // This shows a missing right before any member is removed.
+        // This shows a missing RBAC permission before any member is removed.
         self.api.patch::<StatefulSet>(&self.voters().name, json!({})).await?;
         let current = self.options.retry(|| async {
             loop {
@@ -31,8 +31,7 @@ impl Release {
             let patch = json!({ "metadata": { "annotations": annotations }, "spec": { "replicas": replicas } });
             self.api.patch::<StatefulSet>(&set.name, patch).await?;
         }
-        self.options
-            .retry(|| async {
+        let is_alone = || async {
                 let current = self.observe().await?;
                 if current.seen.pods.iter().any(|pod| pod.is_wanted && pod.name != *first) {
                     return Err(Error::refused(
@@ -44,13 +43,10 @@ impl Release {
                     leader.remove(&member.id).await?;
                     return Err(Error::failed(format!("{} has joined again", member.id)));
                 }
-                current.seen
-                    .pods
-                    .get(1)
-                    .map(|pod| Error::failed(format!("{} hasn't stopped", pod.name)))
-                    .map_or(Ok(()), Err)
-            })
-            .await
+                let other = current.seen.pods.get(1);
+                other.map_or(Ok(()), |pod| Err(Error::failed(format!("{} hasn't stopped", pod.name))))
+            };
+        self.options.retry(is_alone).await
     }
 
     /// Gives the StatefulSets the sizes that they remember, if any.

@@ -1,4 +1,4 @@
-//! Gets the copy to restore as a plain SQLite file, and checks it.
+//! Gets the backup to restore as a plain SQLite file, and checks it.
 
 use std::fs::File;
 use std::io::{self, Read as _, Seek as _};
@@ -7,22 +7,22 @@ use std::path::{Path, PathBuf};
 use flate2::read::MultiGzDecoder;
 use tempfile::TempPath;
 
-use crate::observe::content::Content;
+use crate::observe::content::{self, BadFile, Content};
 use crate::error::{Error, Result};
 use crate::options::Options;
 use crate::connect::release::Release;
 
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 
-/// Where a copy comes from.
+/// Where a backup comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Source<'a> {
     /// A SQLite file, which may be compressed with gzip.
     File(&'a Path),
-    /// A copy in the store of `backup.scheduled`, by its name. The start of names, `RELEASE.NAMESPACE`, means the newest such copy.
+    /// A backup in the store of `backup.scheduled`, by its name. The start of names, `RELEASE.NAMESPACE`, means the newest such backup.
     Scheduled(&'a str),
-    /// The newest copy of `backup.scheduled`. A damaged one is skipped, and a step of the progress warns of it.
+    /// The newest backup of `backup.scheduled`. A damaged one is skipped, and a step of the progress warns of it.
     LatestScheduled,
 }
 
@@ -43,13 +43,14 @@ impl Checked {
 }
 
 impl Release {
-    /// Returns the copy's name, its file and its content.
+    /// Returns the backup's name, its file and its content.
     pub(super) async fn check_source(&self, source: Source<'_>) -> Result<(String, Checked, Content)> {
         let wanted = match source {
             Source::File(path) => {
                 check_journal(path)?;
                 let name = path.display().to_string();
-                let (file, content) = check(Checked::Given(path.to_owned()), &name, &self.options).await?;
+                let checked = check(Checked::Given(path.to_owned()), &name, &self.options).await;
+                let (file, content) = checked.map_err(|bad| bad.into_error(&name))?;
                 return Ok((name, file, content));
             }
             Source::Scheduled(name) => Some(name),
@@ -59,13 +60,11 @@ impl Release {
     }
 }
 
-/// Decompresses a copy if necessary, and reads all of it.
-pub(super) async fn check(file: Checked, name: &str, options: &Options) -> Result<(Checked, Content)> {
+/// Decompresses a backup if necessary, and reads all of it.
+pub(super) async fn check(file: Checked, name: &str, options: &Options) -> Result<(Checked, Content), BadFile> {
     options.step(&format!("Checking {name}"));
-    let unpacked = tokio::task::spawn_blocking(move || unpack(file)).await.expect("it returns its errors");
-    let file = unpacked.map_err(|error| Error::refused(format!("{name} {error}")))?;
-    let content = Content::read(file.path(), name).await?;
-    Ok((file, content))
+    let check = move || unpack(file).and_then(|file| content::read(file.path()).map(|content| (file, content)));
+    tokio::task::spawn_blocking(check).await.expect("it returns its errors")
 }
 
 /// A database that is open, or wasn't closed, has changes in another file.
@@ -84,27 +83,24 @@ fn check_journal(path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Decompresses a file if it is compressed. An error completes a sentence that begins with its name.
-fn unpack(file: Checked) -> Result<Checked, String> {
-    let unreadable = |error: io::Error| format!("can't be read: {error}");
-    let (mut input, mut start) = (File::open(file.path()).map_err(unreadable)?, Vec::new());
-    // The copy is read several times, which a pipe doesn't allow.
-    if !input.metadata().map_err(unreadable)?.is_file() {
-        return Err("is no regular file".to_owned());
+/// Decompresses a file if it is compressed.
+fn unpack(file: Checked) -> Result<Checked, BadFile> {
+    let (mut input, mut start) = (File::open(file.path()).map_err(BadFile::unreadable)?, Vec::new());
+    // The backup is read several times, which a pipe doesn't allow.
+    if !input.metadata().map_err(BadFile::unreadable)?.is_file() {
+        return Err(BadFile::Unreadable("is no regular file".to_owned()));
     }
-    (&input).take(2).read_to_end(&mut start).and_then(|_| input.rewind()).map_err(unreadable)?;
+    (&input).take(2).read_to_end(&mut start).and_then(|_| input.rewind()).map_err(BadFile::unreadable)?;
     if start != GZIP {
         return Ok(file);
     }
-    let mut output = temporary().map_err(|error| format!("can't be decompressed: {error}"))?;
-    match io::copy(&mut MultiGzDecoder::new(input), &mut output) {
-        Ok(_) => Ok(Checked::Temporary(output.into_temp_path())),
-        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
-            Err("is cut off: its gzip data ends too early".to_owned())
-        }
-        Err(error) if error.raw_os_error().is_none() => Err(format!("is damaged, and can't be decompressed: {error}")),
-        Err(error) => Err(format!("can't be decompressed: {error}")),
-    }
+    let mut output = temporary().map_err(|error| BadFile::Unreadable(format!("can't be decompressed: {error}")))?;
+    io::copy(&mut MultiGzDecoder::new(input), &mut output).map_err(|error| match error.kind() {
+        io::ErrorKind::UnexpectedEof => BadFile::Damaged("is cut off: its gzip data ends too early".to_owned()),
+        _ if error.raw_os_error().is_some() => BadFile::Unreadable(format!("can't be decompressed: {error}")),
+        _ => BadFile::Damaged(format!("is damaged, and can't be decompressed: {error}")),
+    })?;
+    Ok(Checked::Temporary(output.into_temp_path()))
 }
 
 pub(super) fn temporary() -> Result<tempfile::NamedTempFile> {
@@ -119,7 +115,7 @@ mod tests {
 
     use super::*;
 
-    fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, String> {
+    fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, BadFile> {
         let path = temporary().unwrap().into_temp_path();
         fs::write(&path, bytes).unwrap();
         Ok(fs::read(unpack(Checked::Temporary(path))?.path()).unwrap())
@@ -132,7 +128,8 @@ mod tests {
         let packed = packer.finish().unwrap();
         assert_eq!([unpacked(&packed), unpacked(b"rows")], [Ok(b"rows".to_vec()), Ok(b"rows".to_vec())]);
         for length in 2..packed.len() {
-            assert!(unpacked(&packed[..length]).unwrap_err().starts_with("is cut off"), "{length}");
+            let result = unpacked(&packed[..length]);
+            assert!(matches!(result, Err(BadFile::Damaged(reason)) if reason.starts_with("is cut off")), "{length}");
         }
     }
 

@@ -1,4 +1,4 @@
-//! Sends a request, repeats it if the connection or the server has failed, and explains a refusal.
+//! Sends a request, retries it after a transport error, and explains a refusal.
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(2);
 pub(super) type Built = Result<Request, kube::core::request::Error>;
 pub(super) type Request = hyper::Request<Vec<u8>>;
 
-/// What a request needs in a Role.
+/// The RBAC permission that a request needs.
 #[derive(Clone, Copy)]
 pub(super) struct RbacRule<'a> {
     pub(super) group: &'a str,
@@ -31,7 +31,7 @@ pub(super) struct RbacRule<'a> {
 /// How often a request may be sent.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Tries {
-    /// It does no harm if the server has acted on an earlier one.
+    /// It is idempotent.
     Many,
     /// The same, but it is passed on to a kubelet, which may be down for good.
     Two,

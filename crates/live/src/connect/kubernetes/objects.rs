@@ -149,9 +149,8 @@ impl Objects {
 
     /// Asks for a deletion, and doesn't wait for it. The object may be gone already.
     pub(crate) async fn delete(&self, name: &str, params: DeleteParams) -> Result<()> {
-        self.send("delete", self.path().delete(name, &DeleteParams { dry_run: self.is_dry_run, ..params }))
-            .await
-            .map(drop)
+        let params = DeleteParams { dry_run: self.is_dry_run, ..params };
+        self.send("delete", self.path().delete(name, &params)).await.map(drop)
     }
 
     /// Deletes an object, but not a successor with its name.

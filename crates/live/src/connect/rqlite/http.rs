@@ -153,11 +153,11 @@ impl<'a> Connection<'a> {
     fn broken(&self, error: impl Into<Cause>) -> Error {
         let error = error.into();
         // rqlited closes the connection after it has refused a certificate.
-        let is_of_tls = error
+        let is_tls_error = error
             .source()
             .and_then(|it| it.downcast_ref::<io::Error>())
             .is_some_and(|it| it.kind() == io::ErrorKind::InvalidData);
-        explain(self.node, &self.tunnel).filter(|_| !is_of_tls).unwrap_or_else(|| self.node.broken(error))
+        explain(self.node, &self.tunnel).filter(|_| !is_tls_error).unwrap_or_else(|| self.node.broken(error))
     }
 }
 

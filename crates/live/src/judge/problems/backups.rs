@@ -54,11 +54,8 @@ fn describe(commands: &Commands, job: &str, fault: &BackupFault) -> Problem {
                     format!("{pod} has changes that aren't uploaded, and {count} of its automatic uploads have failed")
                 }
             };
-            (
-                ProblemKind::UploadFailed,
-                message,
-                format!("{} | grep uploader", commands.kubectl(&format!("logs {pod}"))),
-            )
+            let log = commands.kubectl(&format!("logs {pod}"));
+            (ProblemKind::UploadFailed, message, format!("{log} | grep uploader"))
         }
     };
     Problem::warning(id, message, next)

@@ -1,9 +1,9 @@
-//! The problems of disks and claims.
+//! The problems of disks and PersistentVolumeClaims.
 
 use super::{Problem, ProblemKind, kube_nodes};
 use crate::observe::observation::{Fault, Observation, SeenPod};
 
-/// Room for the Raft log and the WAL until the next snapshot, and for the 4 MiB at which `space.sh` ends rqlited.
+/// Room for the Raft log and the WAL until the next snapshot, and for the 4 MiB at which `space.sh` stops rqlited.
 const RESERVE: u64 = 16 << 20;
 
 /// Returns the problem of a disk that keeps its pod from running.
@@ -20,7 +20,7 @@ pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
                 seen.leader().map(|_| commands.rqchart("recover", &format!("--rebuild {name}")))?
             };
             let message =
-                format!("rqlited can't open the Raft log or the snapshots of {name}, and ends at every start");
+                format!("rqlited can't open the Raft log or the snapshots of {name}, and exits at every start");
             Some(Problem::error(ProblemKind::DataDamaged, message, next))
         }
         Fault::InitSql(reason) => {
@@ -72,7 +72,7 @@ fn lack_of_room(seen: &Observation, pod: &SeenPod, message: String) -> Problem {
 
 pub(super) fn deleted_claim(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let claim = pod.claim.as_ref().filter(|claim| claim.is_deleted && pod.unready.is_none())?;
-    let message = format!("the claim {} is deleted, so {} loses its disk when it stops", claim.name, pod.name);
+    let message = format!("the PVC {} is deleted, so {} loses its disk when it stops", claim.name, pod.name);
     let next = if seen.margin() > Some(0) {
         seen.commands.rqchart("recover", &format!("--rebuild {}", pod.name))
     } else {
@@ -87,7 +87,7 @@ pub(super) fn small_claims(seen: &Observation) -> Option<Problem> {
         claim.too_small.as_ref().map(|(size, wanted)| format!("{} has {size} of {wanted}", claim.name))
     });
     let sizes: Vec<_> = sizes.collect();
-    let message = format!("claims are smaller than their template: {}", sizes.join(", "));
+    let message = format!("PVCs are smaller than their template: {}", sizes.join(", "));
     let next = seen.commands.rqchart("apply", "--reuse-values");
     (!sizes.is_empty()).then(|| Problem::warning(ProblemKind::ClaimsTooSmall, message, next))
 }

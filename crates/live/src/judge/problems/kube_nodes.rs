@@ -4,7 +4,7 @@ use super::{Problem, ProblemKind};
 use crate::observe::observation::{Fault, KubeNode, Observation, Reach, SeenPod};
 use crate::judge::placement::{self, best_move, crowding, places_with_new_disk};
 
-/// Returns the problem outside of a pod that keeps it from running. Pods on one machine get the same one.
+/// Returns the problem outside of a pod that keeps it from running. Pods on one node get the same one.
 pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     if pod.state.is_some() {
         return None;
@@ -44,7 +44,7 @@ fn dead_node(seen: &Observation, node: &KubeNode) -> Problem {
     Problem { if_lost, ..Problem::error(ProblemKind::NodeDown, message, next).about(&node.name) }
 }
 
-/// The pod has no machine. Returns a problem if its volume is the reason.
+/// The pod has no node. Returns a problem if its volume is the reason.
 fn unreachable_volume(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let (name, commands, claim) = (&pod.name, &seen.commands, pod.claim.as_ref()?);
     let is_held = match &claim.reach {
@@ -79,7 +79,7 @@ fn unreachable_volume(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     Some(Problem { if_lost, ..Problem::error(ProblemKind::VolumeUnreachable, message, next) })
 }
 
-/// Warns about a pod that works on a machine that it may have to leave.
+/// Warns about a pod that works on a node that it may have to leave.
 pub(super) fn threat(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let node = seen.home_of(pod).filter(|node| pod.state.is_some() && !node.is_usable())?;
     let message = format!("{}, so {} may be evicted", node.describe(), pod.name);
@@ -106,7 +106,7 @@ pub(super) fn move_away(seen: &Observation, pod: &SeenPod) -> String {
     if has_place { command } else { format!("add a node, and then: {command}") }
 }
 
-/// Warns about a machine whose loss ends the quorum, or else about such a zone if the cluster has a better one.
+/// Warns about a node whose loss ends the quorum, or else about such a zone if the cluster has a better one.
 pub(super) fn single_point(seen: &Observation) -> Option<Problem> {
     let (voters, spare) = placement::voters(seen);
     let find = |place: fn(&SeenPod) -> Option<&str>| {

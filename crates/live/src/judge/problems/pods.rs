@@ -66,7 +66,7 @@ fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
         }
         (Phase::Pending, ..) => (PodPending, format!("hasn't started: {trouble}"), describe),
         (Phase::Failing, ..) if pod.restarts == 0 => (PodFailing, format!("doesn't run: {trouble}"), describe),
-        (Phase::Failing, ..) => (PodFailing, format!("keeps ending: {trouble}"), log),
+        (Phase::Failing, ..) => (PodFailing, format!("is crash-looping: {trouble}"), log),
         (Phase::Running | Phase::Stopping, ..) => (PodNotReady, format!("isn't ready: {trouble}"), log),
     };
     let next = if pod.is_unschedulable && seen.knows_kube_nodes && placement::is_stranded(seen, pod) {

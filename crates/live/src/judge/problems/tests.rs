@@ -6,7 +6,7 @@ use crate::observe::observation::examples::{healthy, spread};
 use crate::observe::observation::{Disk, Fault};
 
 fn kinds(seen: &Observation) -> Vec<ProblemKind> {
-    find(seen, None, &[]).into_iter().map(|problem| problem.id).collect()
+    find(seen, &Backups::default(), &[]).into_iter().map(|problem| problem.id).collect()
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn the_margin_counts_voters_that_follow_the_leader() {
 
 #[test]
 fn a_scale_in_that_lost_the_quorum_is_undone() {
-    let problems = find(&healthy(3, 0).without_leader().scaled_to_one(), None, &[]);
+    let problems = find(&healthy(3, 0).without_leader().scaled_to_one(), &Backups::default(), &[]);
     assert_eq!(problems[0].next, "kubectl scale statefulset/a --replicas=3 -n db");
 }
 
@@ -98,7 +98,7 @@ fn pods_that_refuse_an_expired_certificate_are_no_lost_quorum() {
     let expired = [Certificate { expires, secret: "tls".to_owned(), key: "tls.crt".to_owned() }];
     let kinds = |down: &[usize]| {
         let seen = healthy(3, 0).without_leader().with_down(down, Phase::Running, "not Ready");
-        find(&seen, None, &expired).into_iter().filter(|it| it.is_error).map(|it| it.id).collect::<Vec<_>>()
+        find(&seen, &Backups::default(), &expired).into_iter().filter(|it| it.is_error).map(|it| it.id).collect::<Vec<_>>()
     };
     assert_eq!(kinds(&[0, 1, 2]), [CertificateExpired]);
     assert_eq!(kinds(&[1, 2]), [CertificateExpired, QuorumLost, PodNotReady, PodNotReady]);
@@ -106,7 +106,7 @@ fn pods_that_refuse_an_expired_certificate_are_no_lost_quorum() {
 
 /// Returns the first problem and its advice, without the name and the namespace of the release.
 fn advice(seen: &Observation) -> String {
-    let first = find(seen, None, &[]).into_iter().find(|problem| problem.id != KnownBugs);
+    let first = find(seen, &Backups::default(), &[]).into_iter().find(|problem| problem.id != KnownBugs);
     let text = first.map(|it| format!("{:?}: {} | {}", it.id, it.next, it.if_lost.unwrap_or_default()));
     text.unwrap_or_default().replace(" a -n db", "").replace(" -n db", "").trim_end_matches(" | ").to_owned()
 }
@@ -157,7 +157,7 @@ fn trouble_with_nodes_has_a_way_out() {
 fn no_advice_needs_a_dead_node() {
     let seen =
         spread().without_leader().with_dead_node(0).with_deleted(&[1]).with(&[0], |pod| pod.is_terminating = true);
-    let problems = find(&seen, None, &[]);
+    let problems = find(&seen, &Backups::default(), &[]);
     assert!(problems.iter().all(|problem| !problem.next.starts_with("kubectl")), "{problems:#?}");
     for message in [
         "a-0 is stuck in Terminating on n0, and its volume binds it",

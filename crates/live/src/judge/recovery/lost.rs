@@ -1,4 +1,4 @@
-//! Decides what follows from a person's word that some machines are off for good.
+//! Decides what follows from a person's word that some Kubernetes nodes are off for good.
 
 use super::{Action, Loss, ROWS_LOST, Recovery, proposal, recovery, silent, survival_risks};
 use crate::error::{Error, Result};
@@ -79,7 +79,7 @@ fn check_can_run(seen: &Observation, mut pods: Vec<&SeenPod>) -> Result<()> {
         return Ok(());
     }
     let error = silent(seen, &pods.iter().map(|pod| pod.name.clone()).collect::<Vec<_>>());
-    // On a machine that has just returned, a container has ended and is about to start.
+    // On a node that has just returned, a container has exited and is about to start.
     Err(if pods.iter().any(|pod| seen.dead_home_of(pod).is_some()) { Error::refused(error.to_string()) } else { error })
 }
 
@@ -113,7 +113,7 @@ fn loses_disk(seen: &Observation, pod: &SeenPod) -> bool {
 
 fn fate(seen: &Observation, pod: &SeenPod) -> String {
     let claims: Vec<_> = pod.claims().filter(|claim| is_given_up(claim)).map(|claim| claim.name.as_str()).collect();
-    let claims = if claims.is_empty() { String::new() } else { format!(" Deleted claims: {}.", claims.join(", ")) };
+    let claims = if claims.is_empty() { String::new() } else { format!(" Deleted PVCs: {}.", claims.join(", ")) };
     let (disk, places) = match &pod.claim {
         Some(claim) if is_given_up(claim) && !claim.is_provisioned => (
             "its disk is GIVEN UP. That volume was made by hand, so make another one.",

@@ -48,7 +48,7 @@ pub(crate) enum Action {
     Move(Move),
 }
 
-/// Machines that won't return, and what is given up with them.
+/// Kubernetes nodes that won't return, and what is given up with them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Loss {
     pub(crate) nodes: Vec<String>,
@@ -66,7 +66,7 @@ impl Loss {
     }
 }
 
-/// The move of a pod off a machine that works.
+/// The move of a pod off a node that works.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Move {
     pub(crate) pod: String,

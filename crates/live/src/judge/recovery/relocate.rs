@@ -1,4 +1,4 @@
-//! Decides whether a pod can leave its machine, whether its disk goes along, and where it must not land.
+//! Decides whether a pod can leave its node, whether its disk goes along, and where it must not land.
 
 use super::{Action, Blocker, Move, Recovery, check_node_works, check_others_agree, check_rebuild, check_spare, proposal, wanted_pod};
 use crate::error::{Error, Result};
@@ -6,7 +6,7 @@ use crate::observe::observation::Observation;
 use crate::judge::placement::{self, best_move, crowding};
 use crate::observe::rows::Comparison;
 
-/// The observation must know the machines and the volumes.
+/// The observation must know the nodes and the volumes.
 pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
     let pod = wanted_pod(seen, name)?;
     check_node_works(seen, pod)?;
@@ -27,7 +27,7 @@ pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
     }
     if with_own_disk.is_none() {
         check_rebuild(seen, name)?;
-    } else if spare > 0 || seen.first_absent().is_some() {
+    } else if spare > 0 || seen.check_joined(|_| true).is_err() {
         check_spare(seen, name)?;
     }
     let best = with_own_disk.unwrap_or(with_new_disk);
@@ -51,16 +51,14 @@ pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
 /// `rows` must be there if the disk is replaced.
 pub(crate) fn propose_move(seen: &Observation, plan: Move, rows: Option<&Comparison>) -> Result<Recovery> {
     let name = &plan.pod;
-    let mut summary = format!(
-        "{name} moves{} to another node.",
-        plan.from.as_ref().map(|it| format!(" from {it}")).unwrap_or_default()
-    );
+    let from = plan.from.as_ref().map(|it| format!(" from {it}")).unwrap_or_default();
+    let mut summary = format!("{name} moves{from} to another node.");
     if seen.leader().is_some_and(|(leader, state)| leader.name == *name && state.voters().count() > 1) {
         summary.push_str(" It hands the leadership over first.");
     }
     if let Some(rows) = rows {
         check_others_agree(seen, name, rows)?;
-        if rows.different.iter().any(|it| it.pod == *name) {
+        if rows.differs(name) {
             let command = seen.commands.rqchart("recover", &format!("--rebuild {name}"));
             return Err(Error::refused(format!(
                 "{name} has other rows than the majority. This saves them first: {command}"

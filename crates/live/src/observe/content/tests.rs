@@ -18,7 +18,7 @@ fn content(bytes: &[u8]) -> Result<Content, String> {
     fs::write(&path, bytes).unwrap();
     let content = read(&path);
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "it has left a file");
-    content
+    content.map_err(|bad| if let BadFile::Damaged(reason) = bad { reason } else { panic!("{bad:?}") })
 }
 
 fn differences(one: &str, other: &str) -> Vec<String> {
@@ -44,6 +44,12 @@ fn bad_files_are_refused_with_their_cause() {
         assert!(error.contains(cause), "{cause}: {error}");
     }
     assert_eq!(content(&good).unwrap().rows(), 500);
+}
+
+#[test]
+fn a_failure_of_the_local_disk_is_no_damage() {
+    assert!(matches!(BadFile::from_sqlite("disk I/O error"), BadFile::Unreadable(_)));
+    assert!(matches!(read("no/such/file".as_ref()), Err(BadFile::Unreadable(_))));
 }
 
 #[test]

@@ -38,7 +38,7 @@ impl Release {
         let is_running = |pod: &&Manifest| seen.pod(&pod.name).is_some_and(|pod| pod.phase == Phase::Running);
         let running: &Vec<_> = &pods.iter().filter(is_running).collect();
         let secrets = &self.secrets(running, Access::flags(self.options.login.as_ref())).await?;
-        // The API server waits long for a machine that is gone.
+        // The API server waits long for a node that is gone.
         let ask_within = |limit: Duration| {
             join_all(seen.pods.iter().map(move |pod| async move {
                 let limit = if pod.has_lost_its_kubelet { limit / 3 } else { limit };
@@ -46,7 +46,7 @@ impl Release {
             }))
         };
         let answers = ask_within((5 * delay).clamp(PATIENCE, 4 * PATIENCE)).await;
-        // Its way to all machines can also be slow.
+        // Its way to all nodes can also be slow.
         let is_slow = answers.iter().flatten().all(|answer| answer.is_unreachable)
             && seen.pods.iter().any(|pod| pod.unready.is_none());
         Ok(if is_slow { ask_within(3 * PATIENCE).await } else { answers })
@@ -67,7 +67,7 @@ impl Release {
         let answer = Box::pin(ask_node(node, for_server)).await;
         // A Ready pod has an open port, so it is in a sandbox if that can't be forwarded.
         let may_be_sandboxed = pod.unready.is_none() || object.text("/spec/runtimeClassName").is_some();
-        let Some(error) = answer.result.as_ref().err().filter(|error| may_be_sandboxed && is_of_forwarding(error))
+        let Some(error) = answer.result.as_ref().err().filter(|error| may_be_sandboxed && is_forwarding_error(error))
         else {
             return answer;
         };
@@ -76,7 +76,7 @@ impl Release {
         let (first, mut second) = (error.clone(), Box::pin(ask_node(relayed, for_server)).await);
         second.result = second.result.map_err(|error| match error.kind() {
             ErrorKind::NoAnswer => error,
-            // Its container has ended a moment ago.
+            // Its container has exited a moment ago.
             _ if error.to_string().contains("container") => first,
             _ => error.after(&context),
         });
@@ -98,14 +98,14 @@ async fn ask_node(node: Node, for_server: Duration) -> Answer {
     let delay = port.1;
     let result = node.state_through(port, PATIENCE).await;
     let mut leader_while_busy = None;
-    if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::NoAnswer && !is_of_forwarding(error)) {
+    if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::NoAnswer && !is_forwarding_error(error)) {
         leader_while_busy = timeout(BRIEF + 5 * delay, node.leader()).await.ok().and_then(Result::ok).flatten();
     }
     let forbidding = result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Forbidden).then(|| node.clone());
     Answer { result: result.map(|state| (node, state)), is_unreachable: false, leader_while_busy, forbidding }
 }
 
-fn is_of_forwarding(error: &Error) -> bool {
+fn is_forwarding_error(error: &Error) -> bool {
     let mut causes = std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source());
     causes.any(<dyn std::error::Error>::is::<crate::connect::kubernetes::NotForwarded>)
 }

@@ -54,7 +54,7 @@ pub(super) fn add(seen: &mut Observation, sets: &[Manifest], nodes: &[Manifest],
     }
 }
 
-/// Adds the machines that are down, as far as the pods show that.
+/// Adds the nodes that are down, as far as the pods show that.
 pub(super) fn infer(seen: &mut Observation) {
     for pod in seen.pods.iter().filter(|pod| pod.has_lost_its_kubelet && pod.state.is_none()) {
         let name = pod.node.clone().filter(|name| seen.kube_nodes.iter().all(|known| known.name != *name));
@@ -72,7 +72,7 @@ fn read_kube_node(node: &Manifest) -> KubeNode {
     }
 }
 
-/// A volume is local only if its affinity names one machine. It isn't local just because its zone has only one.
+/// A volume is local only if its affinity names one node. It isn't local just because its zone has only one.
 fn read_reach(volume: &Manifest, nodes: &[Manifest], node_of_pod: Option<&str>) -> Reach {
     let names: Vec<_> = nodes.iter().filter(|node| reaches(node, volume)).map(|node| node.name.clone()).collect();
     match (node_of(volume), names.as_slice()) {

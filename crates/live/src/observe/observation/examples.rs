@@ -49,7 +49,7 @@ pub(crate) fn healthy(voters: u32, readers: u32) -> Observation {
     }
 }
 
-/// Returns three voters on the machines `n0` to `n2`.
+/// Returns three voters on the nodes `n0` to `n2`.
 pub(crate) fn spread() -> Observation {
     healthy(3, 0).on_nodes(&[0, 1, 2])
 }
@@ -81,7 +81,7 @@ impl Observation {
         self.with(pods, |pod| (pod.phase, pod.unready, pod.state) = (phase, Some(reason.to_owned()), None))
     }
 
-    /// Puts the pods of an ordered formation on some of the machines `n0` to `n3`, with local disks. `n3` is in the zone of `n0`.
+    /// Puts the pods of an ordered formation on some of the nodes `n0` to `n3`, with local disks. `n3` is in the zone of `n0`.
     pub(crate) fn on_nodes(mut self, numbers: &[usize]) -> Self {
         let node = |number| KubeNode {
             name: format!("n{number}"),

@@ -1,4 +1,4 @@
-//! Kubernetes nodes. This crate calls them machines, because a node is also one rqlited.
+//! Kubernetes nodes. Their type is `KubeNode`, because a `Node` is one rqlited.
 
 use super::{Observation, SeenPod};
 
@@ -23,15 +23,15 @@ pub(crate) enum Health {
     SeemsDown,
 }
 
-/// The machines that can use a volume.
+/// The nodes that can use a volume.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) enum Reach {
     /// The claim has no volume yet, or that wasn't read.
     #[default]
     Unknown,
-    /// The disk is a part of this machine.
+    /// The disk is a part of this node.
     Local(String),
-    /// The disk outlives its machine.
+    /// The disk outlives its node.
     Network { nodes: Vec<String>, zone: Option<String> },
 }
 
@@ -74,7 +74,7 @@ impl Reach {
 }
 
 impl SeenPod {
-    /// Returns the machine that it is on, or else the one that a volume binds it to.
+    /// Returns the node that it is on, or else the one that a volume binds it to.
     pub(crate) fn home(&self) -> Option<&str> {
         self.node.as_deref().or_else(|| self.claims().find_map(|claim| claim.reach.local()))
     }
@@ -89,7 +89,7 @@ impl Observation {
         self.kube_node(pod.home()?)
     }
 
-    /// Returns the machine of a pod that doesn't answer, if it is down.
+    /// Returns the node of a pod that doesn't answer, if it is down.
     pub(crate) fn dead_home_of(&self, pod: &SeenPod) -> Option<&KubeNode> {
         self.home_of(pod).filter(|node| node.is_down() && pod.state.is_none())
     }

@@ -7,9 +7,16 @@ use crate::connect::kubernetes::ordinal;
 impl Observation {
     /// Fails if the voters' StatefulSet asks for no pod. The error says how to start them, and ends any retries.
     pub(crate) fn check_not_stopped(&self) -> Result<()> {
-        let Some(voters) = self.sets.first().filter(|voters| voters.replicas == 0) else { return Ok(()) };
-        let release = &self.commands.release;
-        Err(if voters.is_paused {
+        if self.is_stopped() { Err(self.stopped_error()) } else { Ok(()) }
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.sets[0].replicas == 0
+    }
+
+    pub(crate) fn stopped_error(&self) -> Error {
+        let (release, voters) = (&self.commands.release, &self.sets[0]);
+        if voters.is_paused {
             let resume = self.commands.rqchart("apply", "--reuse-values --set paused=false");
             Error::refused(format!(
                 "{release} is paused. To resume it, set paused to false in its values, or run: {resume}"
@@ -17,7 +24,7 @@ impl Observation {
         } else {
             let (set, scale) = (&voters.name, self.scale_up_command(voters));
             Error::refused(format!("{release} is stopped: StatefulSet/{set} has 0 replicas. This starts it: {scale}"))
-        })
+        }
     }
 
     /// Returns the command that starts a pod for each disk of a StatefulSet.

@@ -1,6 +1,6 @@
-//! Gets copies of two nodes at the same log index, also while clients write.
+//! Gets backups of two nodes at the same log index, also while clients write.
 //!
-//! rqlited can't be asked for a copy at an index. But it takes a snapshot before it sends one, and reports that snapshot's index.
+//! rqlited can't be asked for a backup at an index. But it takes a snapshot before it sends one, and reports that snapshot's index.
 //! So both nodes are asked at about the same time, again and again, and only a pair with one index is downloaded.
 
 use std::collections::BTreeMap;
@@ -20,14 +20,14 @@ const LIMIT: Duration = Duration::from_mins(1);
 /// How much later the node that was behind is asked the next time, in milliseconds.
 const STEP: i64 = 7;
 
-pub(super) struct Copies<'a> {
+pub(super) struct Pairs<'a> {
     leader: &'a Node,
     folder: &'a Path,
-    /// The last copy of each pod, with its index. Without writes, the leader's is needed only once.
+    /// The last backup of each pod, with its index. Without writes, the leader's is needed only once.
     known: BTreeMap<String, (u64, Content)>,
 }
 
-impl<'a> Copies<'a> {
+impl<'a> Pairs<'a> {
     pub(super) fn new(leader: &'a Node, folder: &'a Path) -> Self {
         Self { leader, folder, known: BTreeMap::new() }
     }
@@ -54,7 +54,7 @@ impl<'a> Copies<'a> {
         if first.is_empty() {
             return Ok(first);
         }
-        // rqlited may have taken another snapshot between the copy and the question for its index.
+        // rqlited may have taken another snapshot between the backup and the question for its index.
         self.known.clear();
         self.compare_once(node, other).await
     }
@@ -112,32 +112,32 @@ impl<'a> Copies<'a> {
         let file = tempfile::NamedTempFile::new_in(self.folder)
             .map_err(|error| Error::file("write to", self.folder, error))?;
         download.save(file.path(), |_| {}).await?;
-        Content::read(file.path(), &format!("the copy of {}", node.pod)).await
+        Content::read(file.path(), &format!("the backup of {}", node.pod)).await
     }
 }
 
 /// Open connections to a node, so that the requests of two nodes can start together.
 struct Prepared<'n> {
     for_state: Connection<'n>,
-    for_copy: Connection<'n>,
+    for_backup: Connection<'n>,
     before: NodeState,
 }
 
 impl<'n> Prepared<'n> {
     async fn new(node: &'n Node) -> Result<Self> {
-        let (mut for_state, for_copy) = tokio::try_join!(node.connect(), node.connect())?;
-        Ok(Self { before: for_state.state().await?, for_state, for_copy })
+        let (mut for_state, for_backup) = tokio::try_join!(node.connect(), node.connect())?;
+        Ok(Self { before: for_state.state().await?, for_state, for_backup })
     }
 
     async fn begin(mut self, delay: Duration) -> Result<(Option<u64>, Download<'n>)> {
         sleep(delay).await;
-        let download = self.for_copy.back_up(false).await?;
-        Ok((index_of_copy(&self.before, &self.for_state.state().await?), download))
+        let download = self.for_backup.back_up(false).await?;
+        Ok((index_of_backup(&self.before, &self.for_state.state().await?), download))
     }
 }
 
-/// Returns the log index of a copy that a node began between two of its states, if they tell it.
-fn index_of_copy(before: &NodeState, after: &NodeState) -> Option<u64> {
+/// Returns the log index of a backup that a node began between two of its states, if they tell it.
+fn index_of_backup(before: &NodeState, after: &NodeState) -> Option<u64> {
     if before.database_index == after.database_index {
         // A node that has just started may report 0 for a database with rows.
         return Some(after.database_index).filter(|index| *index > 0 || before.snapshot_index == 0);
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copy_has_an_index_only_if_it_is_certain() {
+    fn a_backup_has_an_index_only_if_it_is_certain() {
         let state =
             |(database_index, snapshot_index)| NodeState { database_index, snapshot_index, ..NodeState::default() };
         for (before, after, index) in [
@@ -162,7 +162,7 @@ mod tests {
             ((0, 5), (0, 5), None),
             ((0, 0), (0, 0), Some(0)),
         ] {
-            assert_eq!(index_of_copy(&state(before), &state(after)), index, "{before:?} {after:?}");
+            assert_eq!(index_of_backup(&state(before), &state(after)), index, "{before:?} {after:?}");
         }
     }
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Reaches the scheduled copies from a container of the backup job.
-# `list` prints how the names of this release's copies begin, and then SIZE;NAME for the whole copies of all releases.
-# `read NAME` prints a copy, and `keep NAME` protects it and the older ones from the job.
+# Reaches the scheduled backups from a container of the backup job.
+# `list` prints how the names of this release's backups begin, and then SIZE;NAME for the whole backups of all releases.
+# `read NAME` prints a backup, and `keep NAME` protects it and the older ones from the job.
 set -eu
 time='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z'
 if [ -n "${FOLDER-}" ]; then
@@ -19,7 +19,7 @@ if [ -n "${FOLDER-}" ]; then
     }'
     ;;
   read:*.bin)
-    : "${ENCRYPTION_KEY:?the copy is encrypted: set backup.scheduled.encryption}"
+    : "${ENCRYPTION_KEY:?the backup is encrypted: set backup.scheduled.encryption}"
     rclone cat --retries 1 --low-level-retries 2 ":crypt:${2%.bin}"
     ;;
   read:*) rclone cat "$FOLDER/$2" ;;

@@ -1,4 +1,4 @@
-//! Reaches the copies of `backup.scheduled` through a Job that only waits.
+//! Reaches the backups of `backup.scheduled` through a Job that only waits.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -14,21 +14,21 @@ use crate::error::{Error, Result};
 use crate::connect::kubernetes::items;
 
 const COPIES: &str = include_str!("copies.sh");
-/// A Job that this program has left behind ends after so many seconds.
+/// A Job that rqchart has left behind ends after so many seconds.
 const HELPER_SECONDS: u64 = 3 * 3600;
 /// How far the clock of this machine may be behind.
 const CLOCK_ERROR: Duration = Duration::from_hours(1);
 
-/// A pod that can reach the copies.
+/// A pod that can reach the backups.
 pub(crate) struct Store<'a> {
     jobs: &'a Jobs<'a>,
     pod: String,
     container: String,
 }
 
-/// The copies in a store, also those of other releases.
+/// The backups in a store, also those of other releases.
 pub(crate) struct Listing {
-    /// How the names of the release's own copies begin.
+    /// How the names of the release's own backups begin.
     own: String,
     copies: Vec<ScheduledCopy>,
 }
@@ -42,7 +42,7 @@ impl Jobs<'_> {
     ) -> Result<T> {
         let (job, container) = helper_job(cron_job);
         let name = self.api.create::<Job>(&job).await?.name;
-        self.options.step(&format!("Waiting for the pod of Job/{name}, which reads the copies"));
+        self.options.step(&format!("Waiting for the pod of Job/{name}, which reads the backups"));
         let running = self.options.retry(|| async {
             match self.pods_of(&name).await?.pop().filter(|pod| pod.text("/status/phase") == Some("Running")) {
                 Some(pod) => Ok(pod.name),
@@ -52,6 +52,15 @@ impl Jobs<'_> {
         let result = async { work(Store { jobs: self, pod: running.await?, container }).await }.await;
         let deleted = self.api.delete::<Job>(&name).await;
         result.and_then(|result| deleted.map(|()| result))
+    }
+
+    /// Keeps a CronJob from deleting the backups that have its release's name now.
+    pub(crate) async fn protect_backups(&self, cron_job: &Manifest) -> Result<()> {
+        let protect = |store| async move {
+            let Some(newest) = Store::list(&store).await?.own().pop() else { return Ok(()) };
+            store.run(&["keep", &newest.name]).await.map(drop)
+        };
+        self.with_store(cron_job, protect).await
     }
 }
 
@@ -84,29 +93,21 @@ impl Store<'_> {
         options.step(&format!("Downloading {name}"));
         options.reconnect(|| api.download((&self.pod, &self.container), COPIES, &arguments, path)).await
     }
-
-    /// Keeps the job from deleting the copies that have its release's name now.
-    pub(super) async fn protect_copies(&self) -> Result<()> {
-        match self.list().await?.own().pop() {
-            Some(newest) => self.run(&["keep", &newest.name]).await.map(drop),
-            None => Ok(()),
-        }
-    }
 }
 
 impl Listing {
-    /// Returns the release's copies, the oldest first.
+    /// Returns the release's backups, the oldest first.
     pub(super) fn own(self) -> Vec<ScheduledCopy> {
         self.copies.into_iter().filter(|copy| copy.owner() == self.own).collect()
     }
 
-    /// Returns the other releases that have copies here.
+    /// Returns the other releases that have backups here.
     pub(super) fn other_releases(&self) -> Vec<&str> {
         let owners: BTreeSet<_> = self.copies.iter().map(ScheduledCopy::owner).collect();
         owners.into_iter().filter(|owner| *owner != self.own).collect()
     }
 
-    /// Returns the copy with a name, or all copies of a release, the oldest first. `None` is the release itself. There is at least one.
+    /// Returns the backup with a name, or all backups of a release, the oldest first. `None` is the release itself. There is at least one.
     pub(crate) fn candidates(&self, wanted: Option<&str>) -> Result<Vec<ScheduledCopy>> {
         let wanted = wanted.unwrap_or(&self.own);
         let is_wanted = |copy: &&ScheduledCopy| copy.name == wanted || copy.belongs_to(wanted);
@@ -118,12 +119,12 @@ impl Listing {
         newest.sort_by_key(|copy| copy.owner());
         newest.dedup_by_key(|copy| copy.owner());
         let names: String = newest.iter().map(|copy| format!("\n  {}", copy.name)).collect();
-        let others = if names.is_empty() { "It is empty" } else { "These are the newest copies of each release:" };
-        Err(Error::refused(format!("the store has no such copy, and none of a release {wanted}. {others}{names}")))
+        let others = if names.is_empty() { "It is empty" } else { "These are the newest backups of each release:" };
+        Err(Error::refused(format!("the store has no such backup, and none of a release {wanted}. {others}{names}")))
     }
 }
 
-/// Sorts copies by age. Those from the future come first, as in the scripts that delete old ones. Returns their number.
+/// Sorts backups by age. Those from the future come first, as in the scripts that delete old ones. Returns their number.
 fn sort(copies: &mut [ScheduledCopy], now: Timestamp) -> usize {
     let limit = (now + CLOCK_ERROR).strftime("%Y%m%dT%H%M%SZ").to_string();
     copies.sort_by(|one, other| one.time().cmp(other.time()));
@@ -132,7 +133,7 @@ fn sort(copies: &mut [ScheduledCopy], now: Timestamp) -> usize {
     count
 }
 
-/// Returns a Job whose only container waits, and its name. It is the one that stores the copies.
+/// Returns a Job whose only container waits, and its name. It is the one that stores the backups.
 fn helper_job(cron_job: &Manifest) -> (Value, String) {
     let mut job = new_job(cron_job, "read");
     let spec = &mut job["spec"];
@@ -163,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn the_latest_copy_is_neither_from_the_future_nor_of_another_release() {
+    fn the_latest_backup_is_neither_from_the_future_nor_of_another_release() {
         let names = [
             "a-b.db-20260102T000500Z.sqlite.gz.bin",
             "a-b.db-20990101T000000Z.sqlite.gz",
