@@ -44,28 +44,28 @@ pub use kube;
 
 pub use act::apply::{ApplyOptions, Change, CurrentValues, Desired, Obstacle, StoreCheck, Unfinished};
 pub use act::backup::NewestCopy;
-pub use connect::cluster::Cluster;
-pub use observe::content::{Content, Table};
 pub use act::delete::Deletion;
-pub use error::{Error, ErrorKind};
-pub use observe::list::ReleaseSummary;
-pub use observe::observation::{Backups, Certificate, Disk};
-pub use options::{Login, Options, Progress};
-pub use observe::owner::Owner;
-pub use observe::logs::{LogLine, LogOptions, Logs};
-pub use judge::recovery::{DiskState, Recovery};
-pub use connect::release::Release;
 pub use act::install_from_backup::FirstCopy;
 pub use act::restore::{Restore, Source};
-pub use observe::revision::{Revision, RevisionStatus};
-pub use observe::rows::{Comparison, Difference, NotCompared, TableDifference};
-pub use observe::scheduled::ScheduledCopy;
 pub use act::shell::Shell;
 pub use act::sql::{PipedInput, SqlAnswer, StatementResult};
-pub use judge::problems::{Problem, ProblemKind};
 pub use act::status::{PodStatus, Role, Status};
 pub use act::trial::{CaseResult, Outcome, Trial};
 pub use act::users::{UserEdit, UsersChange};
+pub use connect::cluster::Cluster;
+pub use connect::release::Release;
+pub use error::{Error, ErrorKind};
+pub use judge::problems::{Problem, ProblemKind};
+pub use judge::recovery::{DiskState, Recovery};
+pub use observe::content::{Content, Table};
+pub use observe::list::ReleaseSummary;
+pub use observe::logs::{LogLine, LogOptions, Logs};
+pub use observe::observation::{Backups, Certificate, Disk};
+pub use observe::owner::Owner;
+pub use observe::revision::{Revision, RevisionStatus};
+pub use observe::rows::{Comparison, Difference, NotCompared, TableDifference};
+pub use observe::scheduled::ScheduledCopy;
+pub use options::{Login, Options, Progress};
 
 /// Fails to compile unless each operation can run in a task of its own.
 #[cfg(test)]

@@ -29,9 +29,9 @@ use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};
 
 use crate::connect::cluster::Cluster;
+use crate::connect::kubernetes::{MANAGER, of_kind, reference};
 use crate::error::{Error, Result};
 use crate::observe::inventory::Inventory;
-use crate::connect::kubernetes::{MANAGER, of_kind, reference};
 use crate::observe::owner::Owner;
 use crate::observe::revision::{Journal, Revision, RevisionStatus, Task, applied_by, last_success};
 use run::Run;

@@ -6,15 +6,15 @@ mod store_test;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::observe::content::Content;
-use crate::error::{Error, Result};
-use crate::observe::observation::{Observation, Phase, SeenPod};
-use crate::observe::gather::LiveObservation;
-use crate::options::Progress;
-use crate::judge::outage;
+use crate::act::volume::Volume;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Node, NodeState};
-use crate::act::volume::Volume;
+use crate::error::{Error, Result};
+use crate::judge::outage;
+use crate::observe::content::Content;
+use crate::observe::gather::LiveObservation;
+use crate::observe::observation::{Observation, Phase, SeenPod};
+use crate::options::Progress;
 
 pub(super) use store_test::TEST_VARIABLE;
 
@@ -41,12 +41,12 @@ impl Release {
     /// If the file exists, there is no leader, or the backup is damaged.
     pub async fn back_up(&self, file: &Path) -> Result<Content> {
         let attempt = || async {
-                let current = self.observe().await?;
-                let hint = "With --without-leader, rqchart backup saves the newest data that a pod has";
-                let can_help = current.seen.leaders().count() == 0 && !current.seen.pods.is_empty();
-                let (leader, state) = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
-                self.save(leader, state, true, file).await
-            };
+            let current = self.observe().await?;
+            let hint = "With --without-leader, rqchart backup saves the newest data that a pod has";
+            let can_help = current.seen.leaders().count() == 0 && !current.seen.pods.is_empty();
+            let (leader, state) = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
+            self.save(leader, state, true, file).await
+        };
         self.options.retry_for(RETRIES, attempt).await
     }
 
@@ -67,7 +67,8 @@ impl Release {
                 return self.save_follower(&current, pod, state, file).await;
             }
             let is_crash_looping = |pod: &SeenPod| pod.phase == Phase::Failing && pod.restarts > 0;
-            let Some(pod) = current.pods.iter().find(|pod| current.seen.pod(&pod.name).is_some_and(is_crash_looping)) else {
+            let Some(pod) = current.pods.iter().find(|pod| current.seen.pod(&pod.name).is_some_and(is_crash_looping))
+            else {
                 current.seen.check_not_stopped()?;
                 return Err(Error::failed(format!(
                     "no pod with data answers. This says why: {}",
@@ -124,7 +125,8 @@ pub(crate) async fn save_volume(volume: &Volume<'_>, part: tempfile::NamedTempFi
         )));
     }
     keep(part, file)?;
-    let gap = format!("The file was last written at {time}. The backup lacks rows that were only in the Raft log then.");
+    let gap =
+        format!("The file was last written at {time}. The backup lacks rows that were only in the Raft log then.");
     Ok(NewestCopy { pod: pod.to_owned(), content, gaps: vec![gap] })
 }
 

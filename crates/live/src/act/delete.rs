@@ -10,10 +10,10 @@ use rqchart::Manifest;
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::json;
 
-use crate::observe::revision::applied_by;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{items, of_kind, reference};
+use crate::error::{Error, Result};
+use crate::observe::revision::applied_by;
 
 /// What deleting a release does. Nothing has changed yet.
 #[derive(Debug, Clone)]

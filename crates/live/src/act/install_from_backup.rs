@@ -8,13 +8,13 @@ use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart_core::plan::quoted;
 
+use crate::act::apply::{Change, Desired};
 use crate::act::restore::newest;
 use crate::act::restore::source::Checked;
-use crate::act::apply::{Change, Desired};
 use crate::connect::cluster::Cluster;
-use crate::observe::content::Content;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{named, of_kind, runs_rqlite};
+use crate::error::{Error, Result};
+use crate::observe::content::Content;
 use crate::observe::revision::Revision;
 use crate::observe::scheduled::Jobs;
 

@@ -13,13 +13,13 @@ use std::time::Duration;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use serde_json::json;
 
-use crate::error::{Error, ErrorKind, Result};
-use crate::observe::observation::{Observation, RECOVERING};
-use crate::observe::gather::LiveObservation;
-use crate::judge::outage;
 use crate::connect::release::Release;
-use crate::observe::rows::Comparison;
+use crate::error::{Error, ErrorKind, Result};
+use crate::judge::outage;
 use crate::judge::recovery::{self, Action, Recovery};
+use crate::observe::gather::LiveObservation;
+use crate::observe::observation::{Observation, RECOVERING};
+use crate::observe::rows::Comparison;
 
 /// How long pods that are starting, or an election, are waited for before a decision.
 const SETTLING: Duration = Duration::from_secs(20);

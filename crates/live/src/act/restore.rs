@@ -8,11 +8,11 @@ pub(super) mod source;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::observe::content::Content;
-use crate::error::{Error, Result};
-use crate::observe::observation::Observation;
-use crate::observe::gather::{Depth, LiveObservation};
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::observe::content::Content;
+use crate::observe::gather::{Depth, LiveObservation};
+use crate::observe::observation::Observation;
 use source::Checked;
 
 pub use source::Source;
@@ -98,7 +98,9 @@ impl Release {
                 self.back_up(save_as).await?
             };
             match self.replace_data(restore).await {
-                Err(error) if saved.bytes > 0 => Err(error.and(&format!("The earlier data is in {}", save_as.display()))),
+                Err(error) if saved.bytes > 0 => {
+                    Err(error.and(&format!("The earlier data is in {}", save_as.display())))
+                }
                 result => result.map(|()| saved),
             }
         };
@@ -109,8 +111,9 @@ impl Release {
         // A node whose load has failed half way may have the backup without a snapshot of it. Pods that joined it would get the old rows.
         let unfinished =
             |error: Error| error.and("Run this again, and don't scale the cluster out before it has succeeded");
-        let may_have_loaded =
-            self.options.retry_for(LOAD_RETRIES, || self.observe()).await?.seen.sets[0].replicas_before_restore.is_some();
+        let may_have_loaded = self.options.retry_for(LOAD_RETRIES, || self.observe()).await?.seen.sets[0]
+            .replicas_before_restore
+            .is_some();
         if restore.scales_in
             && let Err(error) = self.leave_one_member().await
         {

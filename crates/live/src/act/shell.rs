@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
+use crate::connect::release::Release;
+use crate::connect::rqlite::Node;
 use crate::error::{Error, Result};
 use crate::observe::gather::Depth;
 use crate::options::Login;
-use crate::connect::release::Release;
-use crate::connect::rqlite::Node;
 
 /// Keeps a login from the input in a file, and prints its name. A terminal would echo the password.
 const KEEP_LOGIN: &str = r#"file=$(mktemp) && head -n 1 >"$file" && echo "$file""#;

@@ -9,11 +9,11 @@ mod syntax;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::error::{Error, ErrorKind, Result};
 use crate::connect::kubernetes::items;
-use crate::observe::gather::Depth;
 use crate::connect::release::Release;
 use crate::connect::rqlite::Node;
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::gather::Depth;
 use batch::Batch;
 
 pub use piped::PipedInput;

@@ -4,12 +4,12 @@ use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use serde::Serialize;
 
-use crate::error::Result;
-use crate::observe::observation::{Backups, Certificate, Disk, Observation, SeenPod};
-use crate::observe::gather::Depth;
-use crate::judge::placement;
 use crate::connect::release::Release;
+use crate::error::Result;
+use crate::judge::placement;
 use crate::judge::problems::{self, Problem, ProblemKind};
+use crate::observe::gather::Depth;
+use crate::observe::observation::{Backups, Certificate, Disk, Observation, SeenPod};
 use crate::observe::revision::{LABEL, RevisionStatus, newest};
 
 /// The state of a release.

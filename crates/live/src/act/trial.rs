@@ -16,9 +16,9 @@ use tokio::time::Instant;
 
 use crate::act::apply::Desired;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::of_kind;
 use crate::connect::lease::lease_name;
+use crate::error::{Error, Result};
 use cases::{CASES, Cases};
 use writer::Writer;
 

@@ -12,12 +12,12 @@ use rqchart_core::settings::{Password, Permission, Username};
 use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 use serde_json::{Map, Value, json};
 
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{items, manifest};
-use crate::options::Login;
-use crate::observe::owner::Owner;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Mounted, parse_users};
+use crate::error::{Error, Result};
+use crate::observe::owner::Owner;
+use crate::options::Login;
 
 /// A user of rqlite with the permissions.
 type Account = (Login, Vec<String>);

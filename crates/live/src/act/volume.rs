@@ -7,9 +7,9 @@ use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
 use serde_json::json;
 
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{items, named};
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
 
 const SCRIPT: &str = include_str!("volume.sh");
 const SHORT: Duration = Duration::from_secs(30);

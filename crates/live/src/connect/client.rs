@@ -19,8 +19,8 @@ use tower::{BoxError, ServiceBuilder, ServiceExt as _};
 use super::credentials::{Credentials, oidc};
 use super::kubeconfig::{Context, content, unusable};
 use super::proxy;
-use crate::error::{Error, Result};
 use crate::connect::pem;
+use crate::error::{Error, Result};
 
 /// Load balancers drop idle connections without a word, so they aren't kept long.
 const IDLE: Duration = Duration::from_secs(10);

@@ -13,13 +13,13 @@ use rqchart_core::plan::SetRole;
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::DnsLabel;
 
+use crate::connect::commands::Commands;
 use crate::connect::connection::Connection;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::Api;
 use crate::connect::lease::Lock;
-use crate::options::Options;
-use crate::connect::commands::Commands;
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::options::Options;
 
 /// A Kubernetes cluster. Clones share the connection.
 #[derive(Clone)]

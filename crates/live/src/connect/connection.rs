@@ -123,7 +123,11 @@ impl Connection {
 impl Session {
     fn begin(context: &Context) -> Result<Self> {
         let credentials = credentials::get(context)?;
-        Ok(Self { client: client::build(context, &credentials)?, began: Timestamp::now(), expires: credentials.expires })
+        Ok(Self {
+            client: client::build(context, &credentials)?,
+            began: Timestamp::now(),
+            expires: credentials.expires,
+        })
     }
 }
 

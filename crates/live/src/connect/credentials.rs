@@ -10,9 +10,9 @@ use k8s_openapi::jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::kubeconfig::{Context, content, unusable};
-use crate::error::{Error, Result};
 use crate::connect::json::{items, named};
 use crate::connect::pem;
+use crate::error::{Error, Result};
 
 /// How often kubectl reads a token file.
 const TOKEN_FILE: Duration = Duration::from_mins(1);

@@ -14,8 +14,8 @@ use hyper::Uri;
 use kube::config::{Kubeconfig, KubeconfigError};
 use serde_json::{Value, json};
 
-use crate::error::{Error, Result};
 use crate::connect::json::named;
+use crate::error::{Error, Result};
 
 /// A cluster and a user, with the field names of a kubeconfig.
 #[derive(Clone)]

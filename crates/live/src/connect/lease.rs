@@ -17,8 +17,8 @@ use rqchart::Manifest;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::error::{Error, ErrorKind, Result};
 use crate::connect::kubernetes::{Api, Objects};
+use crate::error::{Error, ErrorKind, Result};
 use crate::options::Options;
 
 const DURATION: Duration = Duration::from_secs(22);

@@ -10,9 +10,9 @@ use rqchart_core::plan::Set;
 use rqchart_core::settings::DnsLabel;
 
 use crate::connect::commands::Commands;
-use crate::error::Result;
 use crate::connect::kubernetes::Api;
 use crate::connect::lease::Lock;
+use crate::error::Result;
 use crate::options::Options;
 
 /// A release of rqchart that runs in a cluster.

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use tokio::io::DuplexStream;
 use tokio::time::{Instant, timeout};
 
-use crate::error::{Cause, Error, Result};
 use crate::connect::kubernetes::{Api, Tunnel, items};
+use crate::error::{Cause, Error, Result};
 
 pub(crate) use access::{Access, Mounted, parse_users};
 pub(crate) use http::{Connection, Download};

@@ -1,7 +1,7 @@
 //! Tells why a cluster has no leader. `status` reports that, and `recover` acts on it.
 
-use crate::observe::observation::{Observation, SeenPod};
 use crate::connect::rqlite::NodeState;
+use crate::observe::observation::{Observation, SeenPod};
 
 /// Why no pod leads. Lists have the names of voters.
 #[derive(Debug, Clone, PartialEq, Eq)]

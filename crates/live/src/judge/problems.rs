@@ -13,8 +13,8 @@ use serde::Serialize;
 
 use crate::connect::commands::Commands;
 use crate::error::Error;
-use crate::observe::observation::{Backups, Certificate, JobDisk, Observation, Phase, SeenPod};
 use crate::judge::outage::{self, Outage};
+use crate::observe::observation::{Backups, Certificate, JobDisk, Observation, Phase, SeenPod};
 
 /// Pods are asked at slightly different times, so a small lag is normal while clients write.
 const MAX_LAG: u64 = 1000;
@@ -177,7 +177,8 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
     let (commands, voters) = (&seen.commands, seen.sets.first()?);
     let leaders: Vec<_> = seen.leaders().map(|(pod, _)| pod.name.as_str()).collect();
     if leaders.len() > 1 {
-        let message = format!("{} both lead. If that lasts, they are separate clusters (split brain)", leaders.join(" and "));
+        let message =
+            format!("{} both lead. If that lasts, they are separate clusters (split brain)", leaders.join(" and "));
         let next = "stop the clients that write, and see rqchart explain two-clusters";
         return Some(Problem::error(ProblemKind::TwoClusters, message, next.to_owned()));
     }
@@ -252,7 +253,8 @@ fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {
         if let Some(pod) = pods().find(is_stuck).filter(|_| old > 0) {
             let message = format!("the update of {} has stopped at {}: {}", set.name, pod.name, pod.trouble());
             let Commands { release, flags } = &seen.commands;
-            let next = format!("correct the values, and follow: rqchart plan --from-cluster VALUES -r {release} {flags}");
+            let next =
+                format!("correct the values, and follow: rqchart plan --from-cluster VALUES -r {release} {flags}");
             return Some(Problem::error(ProblemKind::UpdateStopped, message, next));
         }
         (old > 0 && !set.updates_all).then(|| {

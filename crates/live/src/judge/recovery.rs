@@ -6,18 +6,18 @@ mod lost;
 mod proposal;
 mod relocate;
 
+use crate::connect::rqlite::NodeState;
 use crate::error::{Error, Result};
-use crate::observe::observation::{Fault, KubeNode, Observation, SeenPod};
 use crate::judge::outage::{self, Outage};
 use crate::judge::placement;
+use crate::observe::observation::{Fault, KubeNode, Observation, SeenPod};
 use crate::observe::rows::Comparison;
-use crate::connect::rqlite::NodeState;
 use proposal::proposal;
 
 pub use proposal::{DiskState, Recovery};
 
-pub(crate) use proposal::{Action, Blocker, Loss, Move};
 pub(crate) use lost::{give_up, without_disks};
+pub(crate) use proposal::{Action, Blocker, Loss, Move};
 pub(crate) use relocate::{plan_move, propose_move};
 
 const ROWS_LOST: &str =

@@ -12,13 +12,13 @@ use rqchart::schedule::longest_gap;
 use serde_json::Value;
 use tokio::time::timeout;
 
-use crate::error::{Result, permitted};
 use crate::connect::kubernetes::{is_deleted, items, named, uid};
-use crate::observe::observation::{BackupFault, Backups, JobDisk};
-use crate::observe::gather::LiveObservation;
-use crate::observe::gather::objects::bytes;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{NodeState, UploadCounts};
+use crate::error::{Result, permitted};
+use crate::observe::gather::LiveObservation;
+use crate::observe::gather::objects::bytes;
+use crate::observe::observation::{BackupFault, Backups, JobDisk};
 use crate::observe::scheduled::cause;
 
 /// How long a pod of the job may be Pending, and how late a job may start.

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use rqchart::Manifest;
 
-use crate::error::Result;
-use crate::observe::observation::Certificate;
 use crate::connect::pem::expiry;
 use crate::connect::release::Release;
+use crate::error::Result;
+use crate::observe::observation::Certificate;
 
 const CERTIFICATE_FLAGS: [&str; 4] = ["http-cert", "http-ca-cert", "node-cert", "node-ca-cert"];
 

@@ -16,11 +16,11 @@ use rqchart::Manifest;
 use rqchart_core::plan::Set;
 use tokio::time::Instant;
 
-use crate::error::{Error, ErrorKind, Result};
 use crate::connect::kubernetes::replicas;
-use crate::observe::observation::{Disk, Fault, Observation, Phase, SeenPod};
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Mounted, Node, NodeState};
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::observation::{Disk, Fault, Observation, Phase, SeenPod};
 use answers::Answer;
 
 /// How long a pod may take to answer.
@@ -136,7 +136,8 @@ impl LiveObservation {
 
     fn add_details(&mut self, Details { disks, faults, nodes, volumes }: Details) {
         let of_working_pods = self.seen.pods.iter().zip(&disks).filter(|(pod, _)| pod.state.is_some());
-        let failure = of_working_pods.filter_map(|(_, disk)| disk.as_ref().err()).min_by_key(|error| error.is_retryable());
+        let failure =
+            of_working_pods.filter_map(|(_, disk)| disk.as_ref().err()).min_by_key(|error| error.is_retryable());
         self.unread.extend(failure.map(|error| (DISKS, error.clone())));
         for ((pod, disk), fault) in self.seen.pods.iter_mut().zip(disks).zip(faults) {
             pod.disk = disk.unwrap_or_default();
@@ -205,7 +206,9 @@ impl Release {
     /// The caller must check [`LiveObservation::reached`].
     pub(crate) async fn observe_at(&self, depth: Depth) -> Result<LiveObservation> {
         let begin = Instant::now();
-        let sets = try_join_all(self.sets.iter().map(|set| try_join(self.api.require::<StatefulSet>(&set.name), self.selected_pods(set))));
+        let sets = try_join_all(
+            self.sets.iter().map(|set| try_join(self.api.require::<StatefulSet>(&set.name), self.selected_pods(set))),
+        );
         let (sets, claims) = tokio::try_join!(sets, self.api.list::<PersistentVolumeClaim>(""))?;
         let delay = begin.elapsed();
         let mut seen = Observation { commands: self.commands(), time: Timestamp::now(), ..Observation::default() };
@@ -217,8 +220,7 @@ impl Release {
         let details =
             Box::pin(async { if depth == Depth::Pods { None } else { Some(self.read_details(&seen, depth).await) } });
         let (answers, details) = tokio::join!(self.ask_all(&seen, &pods, delay), details);
-        let mut current =
-            LiveObservation { seen, pods, sets, ..LiveObservation::default() };
+        let mut current = LiveObservation { seen, pods, sets, ..LiveObservation::default() };
         current.add_answers(answers?);
         if let Some(mut details) = details {
             self.measure_again(&current.seen, &mut details.disks).await;

@@ -8,8 +8,8 @@ use rqchart::plan::left_claims::has_note;
 use rqchart_core::kinds::is_cluster_scoped;
 
 use crate::connect::cluster::Cluster;
-use crate::error::Result;
 use crate::connect::kubernetes::{of_kind, uid};
+use crate::error::Result;
 use crate::observe::owner::Owner;
 
 /// A release as the API server has it.

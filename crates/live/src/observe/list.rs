@@ -9,10 +9,10 @@ use rqchart::Manifest;
 use serde::Serialize;
 
 use crate::connect::cluster::Cluster;
-use crate::error::{Result, permitted};
 use crate::connect::kubernetes::replicas;
-use crate::observe::owner::Owner;
 use crate::connect::release::Release;
+use crate::error::{Result, permitted};
+use crate::observe::owner::Owner;
 use crate::observe::revision::{LABEL, RevisionStatus, newest};
 
 /// A release, as Kubernetes knows it.

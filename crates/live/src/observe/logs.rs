@@ -10,9 +10,9 @@ use rqchart::Manifest;
 use rqchart::plan::unready_reason;
 use serde_json::Value;
 
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{items, ordinal};
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
 
 /// How many logs are read at the same time.
 const PARALLEL: usize = 8;

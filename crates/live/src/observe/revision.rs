@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{MANAGER, manifest};
+use crate::error::{Error, Result};
 
 pub(crate) use format::{Journal, LABEL, Task, secret_name};
 

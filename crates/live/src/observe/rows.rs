@@ -5,10 +5,10 @@ mod pairs;
 
 use serde::Serialize;
 
-use crate::error::{Error, Result};
-use crate::observe::observation::Observation;
-use crate::observe::gather::LiveObservation;
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::observe::gather::LiveObservation;
+use crate::observe::observation::Observation;
 use groups::Groups;
 use pairs::Pairs;
 

@@ -14,11 +14,11 @@ use rqchart::Manifest;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::error::{Error, Result};
-use crate::connect::kubernetes::{Api, named};
-use crate::options::Options;
 use crate::connect::commands::Commands;
+use crate::connect::kubernetes::{Api, named};
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::options::Options;
 
 pub(crate) use store::Store;
 

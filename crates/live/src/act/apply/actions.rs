@@ -15,10 +15,10 @@ use rqchart::plan::inventory::api_version;
 use rqchart_core::kinds;
 use rqchart_core::plan::{Action, ObjectRef, Pods};
 
-use crate::judge::quorum::check_pods;
 use super::run::Run;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{Objects, ordinal, replicas};
+use crate::error::{Error, Result};
+use crate::judge::quorum::check_pods;
 
 pub(super) use manifests::for_server;
 

@@ -6,8 +6,8 @@ use rqchart_core::plan::{Action, Condition, Plan};
 
 use super::Desired;
 use super::run::Run;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{manifest, of_kind, ordinal, replicas};
+use crate::error::{Error, Result};
 use crate::observe::observation::Observation;
 use crate::observe::revision::{RevisionStatus, Task};
 

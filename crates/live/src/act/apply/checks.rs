@@ -22,8 +22,8 @@ use serde::Serialize;
 
 use super::Change;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{reference, replicas};
+use crate::error::{Error, Result};
 use crate::observe::revision::RevisionStatus;
 
 /// A reason not to apply a change. `rqchart explain ID` explains each.

@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 use super::actions::for_server;
 use super::takeover::has_other_appliers;
 use crate::connect::cluster::Cluster;
+use crate::connect::kubernetes::{MANAGER, named};
 use crate::error::{Result, answered};
 use crate::observe::inventory::is_same;
-use crate::connect::kubernetes::{MANAGER, named};
 
 /// The fields of a StatefulSet that make it be replaced while its pods run.
 const FIXED: [&str; 3] = ["volumeClaimTemplates", "podManagementPolicy", "serviceName"];

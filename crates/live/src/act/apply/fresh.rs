@@ -9,9 +9,9 @@ use rqchart::Manifest;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use crate::connect::cluster::Cluster;
+use crate::connect::kubernetes::{has_init_sql, named, of_kind, runs_rqlite, uid};
 use crate::error::{Error, Result};
 use crate::observe::inventory::Inventory;
-use crate::connect::kubernetes::{has_init_sql, named, of_kind, runs_rqlite, uid};
 use crate::observe::observation::{Observation, Phase, SeenPod};
 use crate::observe::revision::{Revision, last_success};
 

@@ -9,9 +9,9 @@ use tokio::time::{Instant, sleep};
 
 use super::optional;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::items;
-use crate::observe::scheduler::{has_condition, has_lost_its_kubelet, node_of, misfit, reaches};
+use crate::error::{Error, Result};
+use crate::observe::scheduler::{has_condition, has_lost_its_kubelet, misfit, node_of, reaches};
 
 /// How long a step waits for a node that is down. It may only be rebooting.
 const PATIENCE: Duration = Duration::from_mins(1);

@@ -9,8 +9,8 @@ use rqchart_core::plan::{
 
 use super::BROKEN;
 use super::sizes::small_volumes;
-use crate::observe::inventory::Inventory;
 use crate::connect::kubernetes::{is_deleted, named, of_kind};
+use crate::observe::inventory::Inventory;
 use crate::observe::observation::{RECOVERING, REPLICAS_BEFORE_RESTORE};
 
 /// The consequences that these changes can have, apart from safe ones.

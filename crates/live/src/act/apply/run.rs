@@ -11,11 +11,11 @@ use rqchart_core::plan::{Action, quoted};
 
 use super::ApplyOptions;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{manifest, replicas, runs_rqlite, uid};
-use crate::observe::observation::Observation;
-use crate::observe::gather::LiveObservation;
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::observe::gather::LiveObservation;
+use crate::observe::observation::Observation;
 use crate::observe::revision::{Journal, Revision, RevisionStatus};
 
 pub(super) struct Run<'a> {

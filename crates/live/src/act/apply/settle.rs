@@ -8,11 +8,11 @@ use serde_json::json;
 
 use super::conditions::{first_trouble, unready};
 use super::place::{Place, Stranded, claims_of, takes};
-use crate::judge::quorum::check_pods;
 use super::run::Run;
 use super::sizes::{needs_patch, request, small_volumes};
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{is_deleted, is_ordered, items, ordinal, owner_reference, replicas, uid};
+use crate::error::{Error, Result};
+use crate::judge::quorum::check_pods;
 use crate::observe::observation::{Observation, SeenPod};
 
 /// The work that waiting can't finish.

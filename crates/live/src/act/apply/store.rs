@@ -5,10 +5,10 @@ use rqchart::Manifest;
 use serde_json::{Value, json};
 
 use super::{Change, Desired, fate};
-use crate::connect::cluster::Cluster;
-use crate::error::Error;
-use crate::connect::kubernetes::{items, named, of_kind};
 use crate::act::backup::TEST_VARIABLE;
+use crate::connect::cluster::Cluster;
+use crate::connect::kubernetes::{items, named, of_kind};
+use crate::error::Error;
 use crate::observe::scheduled::Jobs;
 
 /// What is known about a new or changed store of backups.

@@ -4,9 +4,9 @@ use rqchart::Manifest;
 use rqchart::plan::{TOOL_MARKS, is_of_owner};
 use serde_json::{Value, json};
 
+use crate::connect::kubernetes::{MANAGER, Objects, items};
 use crate::error::Result;
 use crate::observe::inventory::{Inventory, is_same};
-use crate::connect::kubernetes::{MANAGER, Objects, items};
 use crate::observe::owner::Owner;
 
 /// The managers of `kubectl apply`, on the client's side and on the server's.

@@ -9,8 +9,8 @@ use serde_json::Value;
 
 use super::rescue::is_upkeep;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::of_kind;
+use crate::error::{Error, Result};
 use crate::observe::revision::{Revision, RevisionStatus, applied_by, last_success};
 
 /// The values that a release has now. `Debug` doesn't show them.

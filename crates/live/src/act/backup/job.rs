@@ -7,9 +7,9 @@ use k8s_openapi::api::batch::v1::Job;
 use rqchart::Manifest;
 use serde_json::json;
 
-use crate::error::{Error, ErrorKind, Result};
 use crate::connect::kubernetes::items;
 use crate::connect::release::Release;
+use crate::error::{Error, ErrorKind, Result};
 use crate::observe::scheduled::{Jobs, new_job};
 
 /// The label of the Jobs that only test the store. Its value is the name of their CronJob.
@@ -27,8 +27,7 @@ impl Release {
         let cron_job = self.required_cron_job().await?;
         self.check_not_stopped().await?;
         let uid = &cron_job.object["metadata"]["uid"];
-        let is_own =
-            |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && !is_test(job);
+        let is_own = |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && !is_test(job);
         if let Some(job) = self.api.list::<Job>("").await?.iter().filter(is_own).find(|job| ending(job).is_none()) {
             let (name, delete) = (&job.name, self.commands().kubectl(&format!("delete job {}", job.name)));
             return Err(Error::refused(format!(

@@ -7,9 +7,9 @@ use rqchart::Manifest;
 use serde_json::{Value, json};
 
 use super::job::TEST_LABEL;
-use crate::observe::scheduled::{Jobs, cause, new_job};
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::uid;
+use crate::error::{Error, Result};
+use crate::observe::scheduled::{Jobs, cause, new_job};
 
 /// With this variable, `upload.sh` only tests the store. Earlier versions of the script ignore it.
 pub(crate) const TEST_VARIABLE: &str = "RQCHART_TRY";

@@ -7,10 +7,10 @@ use rqchart::plan::left_claims::{NOTE, notes};
 use serde_json::json;
 
 use crate::connect::cluster::Cluster;
-use crate::error::Result;
 use crate::connect::kubernetes::{of_kind, runs_rqlite};
-use crate::observe::observation::Observation;
+use crate::error::Result;
 use crate::judge::outage::{self, Outage};
+use crate::observe::observation::Observation;
 
 impl Cluster {
     /// Notes on the claims that stay what a new install must agree with. `objects` are those of the release.

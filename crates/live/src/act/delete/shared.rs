@@ -5,9 +5,9 @@ use k8s_openapi::api::batch::v1::CronJob;
 use rqchart::Manifest;
 
 use crate::connect::cluster::Cluster;
+use crate::connect::kubernetes::{items, of_kind, reference, uid};
 use crate::error::Result;
 use crate::observe::inventory::Inventory;
-use crate::connect::kubernetes::{items, of_kind, reference, uid};
 
 /// A claim that must outlive its release.
 pub(super) struct SharedClaim {
@@ -35,7 +35,9 @@ impl Cluster {
         let (sets, jobs) = tokio::join!(self.api.list::<StatefulSet>(""), self.api.list::<CronJob>(""));
         // A release without a claim for backups needs no permission for CronJobs.
         let jobs =
-            jobs.or_else(|error| if error.is_missing_permission() && rendered.is_empty() { Ok(vec![]) } else { Err(error) });
+            jobs.or_else(
+                |error| if error.is_missing_permission() && rendered.is_empty() { Ok(vec![]) } else { Err(error) },
+            );
         let mut others = [sets?, jobs?].concat();
         others.retain(|other| !found.objects.iter().any(|own| uid(own) == uid(other)));
         let shared = |claim: &Manifest| {

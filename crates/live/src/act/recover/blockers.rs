@@ -7,13 +7,13 @@ use kube::api::DeleteParams;
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
+use crate::act::templates::POD_NAME;
+use crate::connect::kubernetes::{named, owner_reference};
+use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::recovery::Blocker;
-use crate::connect::kubernetes::{named, owner_reference};
 use crate::observe::gather::LiveObservation;
-use crate::connect::release::Release;
 use crate::observe::scheduler::{HOSTNAME, REQUIRED, ZONE};
-use crate::act::templates::POD_NAME;
 
 /// Its value is the voters' StatefulSet.
 const LABEL: &str = "rqchart/blocker-for";

@@ -6,11 +6,11 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 
-use crate::judge::recovery::{self, Action, Blocker, Loss, Recovery};
-use crate::error::{Error, Result};
-use crate::observe::gather::LiveObservation;
-use crate::judge::outage;
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::judge::outage;
+use crate::judge::recovery::{self, Action, Blocker, Loss, Recovery};
+use crate::observe::gather::LiveObservation;
 
 /// Kubernetes notices a silent node after 50 seconds.
 const NOTICING: Duration = Duration::from_secs(75);

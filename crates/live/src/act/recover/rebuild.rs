@@ -4,10 +4,10 @@ use std::path::Path;
 
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 
-use crate::judge::recovery;
-use crate::error::{ErrorKind, Result};
-use crate::observe::observation::SeenPod;
 use crate::connect::release::Release;
+use crate::error::{ErrorKind, Result};
+use crate::judge::recovery;
+use crate::observe::observation::SeenPod;
 
 impl Release {
     pub(super) async fn rebuild(&self, name: &str, save_as: &Path) -> Result<()> {

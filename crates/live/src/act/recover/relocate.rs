@@ -3,10 +3,10 @@
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 
 use super::SETTLING;
-use crate::judge::recovery::{self, Move};
-use crate::error::{Error, Result};
-use crate::observe::gather::LiveObservation;
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::judge::recovery::{self, Move};
+use crate::observe::gather::LiveObservation;
 
 impl Release {
     pub(super) async fn plan_move(&self, pod: &str) -> Result<(LiveObservation, Move)> {

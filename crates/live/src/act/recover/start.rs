@@ -5,13 +5,13 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 
-use crate::error::Result;
-use crate::connect::kubernetes::{items, ordinal};
-use crate::observe::observation::{Phase, SeenPod};
-use crate::observe::gather::LiveObservation;
-use crate::judge::placement;
-use crate::connect::release::Release;
 use crate::act::templates::{claim_name, new_claim, new_pod};
+use crate::connect::kubernetes::{items, ordinal};
+use crate::connect::release::Release;
+use crate::error::Result;
+use crate::judge::placement;
+use crate::observe::gather::LiveObservation;
+use crate::observe::observation::{Phase, SeenPod};
 
 impl Release {
     /// Brings each pod that waits for its turn one step further. The caller repeats that until they run.

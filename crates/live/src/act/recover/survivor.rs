@@ -4,9 +4,9 @@
 
 use std::time::Duration;
 
+use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::observe::observation::{Observation, SeenPod};
-use crate::connect::release::Release;
 
 const SCRIPT: &str = include_str!("survivor.sh");
 const SHORT: Duration = Duration::from_secs(30);

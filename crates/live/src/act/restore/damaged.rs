@@ -6,10 +6,10 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use serde_json::json;
 
 use super::{Restore, check_disks};
-use crate::observe::content::Content;
-use crate::error::{Error, ErrorKind, Result};
-use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
 use crate::connect::release::Release;
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::content::Content;
+use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
 
 impl Release {
     /// Returns what was saved. There is no file if the volume has no usable database.

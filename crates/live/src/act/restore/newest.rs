@@ -3,8 +3,8 @@
 use rqchart::Manifest;
 
 use super::source::{Checked, check, temporary};
-use crate::observe::content::{BadFile, Content};
 use crate::error::{Error, Result};
+use crate::observe::content::{BadFile, Content};
 use crate::observe::scheduled::{Jobs, ScheduledCopy, Store};
 
 /// rclone encrypts blocks of 64 KiB. This is the size of a file with one block.

@@ -5,9 +5,9 @@
 use k8s_openapi::api::apps::v1::StatefulSet;
 use serde_json::json;
 
+use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::observe::observation::{Observation, REPLICAS_BEFORE_RESTORE, replicas_before_restore};
-use crate::connect::release::Release;
 
 impl Release {
     /// Removes all other members, and scales their pods away. The StatefulSets remember their sizes.
@@ -32,20 +32,20 @@ impl Release {
             self.api.patch::<StatefulSet>(&set.name, patch).await?;
         }
         let is_alone = || async {
-                let current = self.observe().await?;
-                if current.seen.pods.iter().any(|pod| pod.is_wanted && pod.name != *first) {
-                    return Err(Error::refused(
-                        "somebody has scaled the cluster out again: pause Argo CD or Flux, and try again",
-                    ));
-                }
-                let (leader, state) = current.leader()?;
-                if let Some(member) = state.members.iter().find(|member| member.id != *first) {
-                    leader.remove(&member.id).await?;
-                    return Err(Error::failed(format!("{} has joined again", member.id)));
-                }
-                let other = current.seen.pods.get(1);
-                other.map_or(Ok(()), |pod| Err(Error::failed(format!("{} hasn't stopped", pod.name))))
-            };
+            let current = self.observe().await?;
+            if current.seen.pods.iter().any(|pod| pod.is_wanted && pod.name != *first) {
+                return Err(Error::refused(
+                    "somebody has scaled the cluster out again: pause Argo CD or Flux, and try again",
+                ));
+            }
+            let (leader, state) = current.leader()?;
+            if let Some(member) = state.members.iter().find(|member| member.id != *first) {
+                leader.remove(&member.id).await?;
+                return Err(Error::failed(format!("{} has joined again", member.id)));
+            }
+            let other = current.seen.pods.get(1);
+            other.map_or(Ok(()), |pod| Err(Error::failed(format!("{} hasn't stopped", pod.name))))
+        };
         self.options.retry(is_alone).await
     }
 

@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use flate2::read::MultiGzDecoder;
 use tempfile::TempPath;
 
-use crate::observe::content::{self, BadFile, Content};
-use crate::error::{Error, Result};
-use crate::options::Options;
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::observe::content::{self, BadFile, Content};
+use crate::options::Options;
 
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 

@@ -8,13 +8,13 @@ use kube::api::DeleteParams;
 use super::writer::{Writer, check_rows};
 use super::{Outcome, Trial};
 use crate::act::apply::{ApplyOptions, Desired, Obstacle, service_answers};
-use crate::judge::quorum::check_pods;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{of_kind, ordinal};
-use crate::observe::observation::Observation;
-use crate::observe::gather::LiveObservation;
 use crate::connect::release::Release;
+use crate::error::{Error, Result};
+use crate::judge::quorum::check_pods;
+use crate::observe::gather::LiveObservation;
+use crate::observe::observation::Observation;
 
 /// How long a node may take for the last acknowledged row.
 const CATCHING_UP: Duration = Duration::from_secs(15);

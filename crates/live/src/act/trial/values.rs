@@ -4,8 +4,8 @@ use rqchart::Manifest;
 use rqchart_core::topology::flag_name;
 use serde_json::{Value, json};
 
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{items, of_kind, reference};
+use crate::error::{Error, Result};
 
 /// Settings that stop the pods, reach the outside, or name something that the real release has.
 const LEFT_OUT: [&str; 23] = [

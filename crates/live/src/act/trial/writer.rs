@@ -8,8 +8,8 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
 use crate::connect::rqlite::Node;
+use crate::error::{Error, Result};
 
 /// `initSql` may have created other tables.
 const TABLE: &str = "rqchart_test_rows";

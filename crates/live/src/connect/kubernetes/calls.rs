@@ -5,9 +5,9 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::Api;
-use crate::error::{Error, Result};
 use crate::connect::refusal::Refusal;
 use crate::connect::request_log::RequestLog;
+use crate::error::{Error, Result};
 
 /// How long the first try may take. Later ones get three times as long.
 const FIRST_TRY: Duration = Duration::from_secs(10);
@@ -77,14 +77,16 @@ impl Api {
                     continue;
                 }
                 Ok(Err(error)) => self.explain(rule, error),
-                Err(_) => {
-                    Error::failed(format!("the API server gave no answer for {} s", limit.as_secs())).into_transport_error()
-                }
+                Err(_) => Error::failed(format!("the API server gave no answer for {} s", limit.as_secs()))
+                    .into_transport_error(),
             };
             (failures, was_refused) = (failures + 1, false);
             let is_outage =
                 tries == Tries::Many && connection.has_worked() && start.elapsed() < OUTAGE.min(connection.timeout);
-            if !(error.is_transport_error() && error.is_retryable() && (is_outage || failures == 1 && tries != Tries::One)) {
+            if !(error.is_transport_error()
+                && error.is_retryable()
+                && (is_outage || failures == 1 && tries != Tries::One))
+            {
                 return Err(error);
             }
             sleep(pause).await;

@@ -105,6 +105,8 @@ pub(super) fn check(pod: &str, Ending { errors, status }: &Ending) -> Result<()>
             status["message"].as_str().unwrap_or_default()
         ))),
         Ok(_) => Err(Error::failed(format!("{pod}: {}", String::from_utf8_lossy(errors).trim()))),
-        Err(_) => Err(Error::failed(format!("the connection to {pod} broke while a command ran")).into_transport_error()),
+        Err(_) => {
+            Err(Error::failed(format!("the connection to {pod} broke while a command ran")).into_transport_error())
+        }
     }
 }

@@ -78,7 +78,8 @@ impl Socket {
             let (mut ending, mut greetings) = (Ending::default(), if is_port { 2 } else { 0 });
             let (data, status) = if is_port { (0, 1) } else { (1, 3) };
             while let Some(message) = stream.next().await {
-                let broken = |error| Error::cannot(&format!("keep the connection to {pod}"), error).into_transport_error();
+                let broken =
+                    |error| Error::cannot(&format!("keep the connection to {pod}"), error).into_transport_error();
                 let bytes = match message.map_err(broken)? {
                     Message::Binary(bytes) if bytes.len() > 1 => bytes,
                     Message::Close(_) => break,

@@ -9,8 +9,8 @@ use rqchart::plan::flag;
 use serde_json::Value;
 
 use super::tls::Tls;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{items, named};
+use crate::error::{Error, Result};
 use crate::options::Login;
 
 /// The start of the names of the pods' own users.

@@ -16,10 +16,10 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, Du
 use tokio::time::{sleep, timeout};
 
 use super::Node;
-use crate::error::{Cause, Error, Result};
 use crate::connect::kubernetes::Tunnel;
-use crate::options::{Options, Progress};
 use crate::connect::request_log::RequestLog;
+use crate::error::{Cause, Error, Result};
+use crate::options::{Options, Progress};
 
 /// How long a node may be silent. A snapshot of a large database takes that long.
 const SILENCE: Duration = Duration::from_mins(2);

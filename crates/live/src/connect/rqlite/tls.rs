@@ -13,8 +13,8 @@ use tokio::io::DuplexStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use crate::error::{Error, Result};
 use crate::connect::pem;
+use crate::error::{Error, Result};
 
 /// A client's side of TLS.
 #[derive(Clone)]

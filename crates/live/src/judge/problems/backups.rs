@@ -1,8 +1,8 @@
 //! Describes why backups don't work. These are warnings, because the database itself does.
 
 use super::{Problem, ProblemKind};
-use crate::observe::observation::{BackupFault, Backups};
 use crate::connect::commands::Commands;
+use crate::observe::observation::{BackupFault, Backups};
 
 pub(super) fn find(commands: &Commands, backups: &Backups) -> Vec<Problem> {
     let job = backups.cron_job.as_deref().unwrap_or_default();

@@ -1,8 +1,8 @@
 //! The problems that come from Kubernetes nodes: why a pod can't run, and where the quorum has a single point of failure.
 
 use super::{Problem, ProblemKind};
-use crate::observe::observation::{Fault, KubeNode, Observation, Reach, SeenPod};
 use crate::judge::placement::{self, best_move, crowding, places_with_new_disk};
+use crate::observe::observation::{Fault, KubeNode, Observation, Reach, SeenPod};
 
 /// Returns the problem outside of a pod that keeps it from running. Pods on one node get the same one.
 pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
@@ -55,8 +55,7 @@ fn unreachable_volume(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     if !is_held {
         return None;
     }
-    let is_closed =
-        |node: &&KubeNode| !node.is_down() && !node.is_usable() && claim.reach.includes(&node.name);
+    let is_closed = |node: &&KubeNode| !node.is_down() && !node.is_usable() && claim.reach.includes(&node.name);
     if let Some(node) = seen.kube_nodes.iter().find(is_closed) {
         let next = if node.is_cordoned {
             commands.kubectl(&format!("uncordon {}", node.name))
@@ -119,8 +118,11 @@ pub(super) fn single_point(seen: &Observation) -> Option<Problem> {
         Some((format!("{} of {} voters are", pods.len(), voters.len()), name, better, command))
     };
     if let Some((voters, node, better, command)) = find(SeenPod::home) {
-        let next =
-            if better.is_some() || !seen.knows_kube_nodes { command } else { format!("add a node, and then: {command}") };
+        let next = if better.is_some() || !seen.knows_kube_nodes {
+            command
+        } else {
+            format!("add a node, and then: {command}")
+        };
         let message = format!("{voters} on the node {node}, so writes stop when it fails");
         return Some(Problem::warning(ProblemKind::OneNode, message, next).about(&node));
     }

@@ -1,8 +1,8 @@
 //! The problems of single pods, and their causes.
 
 use super::{Problem, ProblemKind, disks, kube_nodes};
-use crate::observe::observation::{Observation, Phase, SeenPod};
 use crate::judge::placement;
+use crate::observe::observation::{Observation, Phase, SeenPod};
 
 /// Returns the known causes of all pods that are down, in the order in which to repair them.
 pub(super) fn causes(seen: &Observation) -> Vec<Problem> {

@@ -98,7 +98,11 @@ fn pods_that_refuse_an_expired_certificate_are_no_lost_quorum() {
     let expired = [Certificate { expires, secret: "tls".to_owned(), key: "tls.crt".to_owned() }];
     let kinds = |down: &[usize]| {
         let seen = healthy(3, 0).without_leader().with_down(down, Phase::Running, "not Ready");
-        find(&seen, &Backups::default(), &expired).into_iter().filter(|it| it.is_error).map(|it| it.id).collect::<Vec<_>>()
+        find(&seen, &Backups::default(), &expired)
+            .into_iter()
+            .filter(|it| it.is_error)
+            .map(|it| it.id)
+            .collect::<Vec<_>>()
     };
     assert_eq!(kinds(&[0, 1, 2]), [CertificateExpired]);
     assert_eq!(kinds(&[1, 2]), [CertificateExpired, QuorumLost, PodNotReady, PodNotReady]);

@@ -1,10 +1,10 @@
 //! Decides what follows from a person's word that some Kubernetes nodes are off for good.
 
-use super::{Action, Loss, ROWS_LOST, Recovery, proposal, recovery, silent, survival_risks};
+use super::{Action, Loss, ROWS_LOST, Recovery, proposal, propose, silent, survival_risks};
 use crate::error::{Error, Result};
-use crate::observe::observation::{Claim, Health, Observation, Reach, SeenPod};
 use crate::judge::outage::{self, Outage};
 use crate::judge::placement;
+use crate::observe::observation::{Claim, Health, Observation, Reach, SeenPod};
 
 /// `reachable` are the members that answer another pod.
 pub(crate) fn give_up(seen: &Observation, nodes: &[String], reachable: &[String]) -> Result<Recovery> {
@@ -46,10 +46,7 @@ pub(crate) fn give_up(seen: &Observation, nodes: &[String], reachable: &[String]
     let local = pods.iter().flat_map(|pod| pod.claims()).filter(|claim| is_given_up(claim));
     let claims = local.map(|claim| (claim.name.clone(), claim.uid.clone())).collect();
     let loss = Loss { nodes: nodes.to_vec(), claims, emptied, may_lose_rows };
-    Ok(Recovery {
-        notes: notes(seen, nodes, &pods),
-        ..proposal(seen, lines.join("\n"), risks, Action::GiveUp(loss))
-    })
+    Ok(Recovery { notes: notes(seen, nodes, &pods), ..proposal(seen, lines.join("\n"), risks, Action::GiveUp(loss)) })
 }
 
 const STILL_READS: &str = "If a machine is only cut off, its pods still run. They can't take writes without a majority, but \

@@ -1,9 +1,12 @@
 //! Decides whether a pod can leave its node, whether its disk goes along, and where it must not land.
 
-use super::{Action, Blocker, Move, Recovery, check_node_works, check_others_agree, check_rebuild, check_spare, proposal, wanted_pod};
+use super::{
+    Action, Blocker, Move, Recovery, check_node_works, check_others_agree, check_rebuild, check_spare, proposal,
+    wanted_pod,
+};
 use crate::error::{Error, Result};
-use crate::observe::observation::Observation;
 use crate::judge::placement::{self, best_move, crowding};
+use crate::observe::observation::Observation;
 use crate::observe::rows::Comparison;
 
 /// The observation must know the nodes and the volumes.
@@ -31,9 +34,10 @@ pub(crate) fn plan_move(seen: &Observation, name: &str) -> Result<Move> {
         check_spare(seen, name)?;
     }
     let best = with_own_disk.unwrap_or(with_new_disk);
-    let occupied = seen.kube_nodes.iter().filter(|node| {
-        !node.is_down() && voters.iter().chain([&pod]).any(|voter| voter.home() == Some(&node.name))
-    });
+    let occupied = seen
+        .kube_nodes
+        .iter()
+        .filter(|node| !node.is_down() && voters.iter().chain([&pod]).any(|voter| voter.home() == Some(&node.name)));
     let blockers = occupied.filter_map(|node| {
         let there = crowding(seen, pod, node);
         let is_avoided = pod.home() == Some(&node.name) || there > best;

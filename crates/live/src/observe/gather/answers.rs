@@ -8,10 +8,10 @@ use rqchart::Manifest;
 use tokio::time::timeout;
 
 use super::PATIENCE;
-use crate::error::{Error, ErrorKind, Result};
-use crate::observe::observation::{Observation, Phase, SeenPod};
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Access, Node, NodeState};
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::observation::{Observation, Phase, SeenPod};
 
 /// How long a pod may take to name its leader. It waits a second for the other members.
 const BRIEF: Duration = Duration::from_millis(1500);

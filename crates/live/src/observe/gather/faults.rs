@@ -5,8 +5,8 @@ use kube::api::ListParams;
 use rqchart::Manifest;
 
 use super::PATIENCE;
-use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
 use crate::connect::release::Release;
+use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
 
 const FULL: [&str; 3] = ["the volume is full", "no space left on device", "database or disk is full"];
 const DAMAGED: [&str; 5] = [

@@ -4,9 +4,9 @@ use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Node, PersistentVolume};
 use rqchart::Manifest;
 
+use crate::connect::release::Release;
 use crate::error::Result;
 use crate::observe::observation::{Health, KubeNode, Observation, Reach, SeenPod};
-use crate::connect::release::Release;
 use crate::observe::scheduler::{ZONE, allowed_nodes, has_condition, node_of, reaches, zone_of};
 
 const PRESSURES: [&str; 3] = ["DiskPressure", "MemoryPressure", "PIDPressure"];

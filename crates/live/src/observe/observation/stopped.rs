@@ -1,8 +1,8 @@
 //! Refuses operations that need pods, if a release is paused or scaled to zero.
 
 use super::{Observation, SeenSet};
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::ordinal;
+use crate::error::{Error, Result};
 
 impl Observation {
     /// Fails if the voters' StatefulSet asks for no pod. The error says how to start them, and ends any retries.

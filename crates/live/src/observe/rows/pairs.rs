@@ -10,10 +10,10 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use super::TableDifference;
-use crate::observe::content::Content;
-use crate::error::{Error, Result};
-use crate::observe::gather::LiveObservation;
 use crate::connect::rqlite::{Connection, Download, Node, NodeState};
+use crate::error::{Error, Result};
+use crate::observe::content::Content;
+use crate::observe::gather::LiveObservation;
 
 /// How long the nodes are asked for a pair with the same index.
 const LIMIT: Duration = Duration::from_mins(1);

@@ -10,8 +10,8 @@ use rqchart::Manifest;
 use serde_json::{Value, json};
 
 use super::{Jobs, ScheduledCopy, new_job};
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::items;
+use crate::error::{Error, Result};
 
 const COPIES: &str = include_str!("copies.sh");
 /// A Job that rqchart has left behind ends after so many seconds.

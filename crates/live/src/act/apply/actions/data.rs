@@ -6,10 +6,10 @@ use std::time::Duration;
 use rqchart_core::plan::{Action, COPIES_ON_DISK};
 
 use crate::act::apply::run::Run;
-use crate::observe::content::Content;
-use crate::error::{Error, Result};
-use crate::observe::observation::{Phase, SeenPod};
 use crate::act::restore::Source;
+use crate::error::{Error, Result};
+use crate::observe::content::Content;
+use crate::observe::observation::{Phase, SeenPod};
 
 /// For a backup that replaces the data, no client may write for so long after it.
 const QUIET: Duration = Duration::from_secs(3);
@@ -64,7 +64,9 @@ impl Run<'_> {
             if let Some(pod) = current.seen.pods.iter().find(is_silent) {
                 return Err(Error::no_answer(&pod.name));
             }
-            let Some((pod, state)) = current.seen.leader().or(crate::judge::outage::newest(&current.seen)) else { return Ok(None) };
+            let Some((pod, state)) = current.seen.leader().or(crate::judge::outage::newest(&current.seen)) else {
+                return Ok(None);
+            };
             let node = current.node(&pod.name)?;
             if release.init_log().await.has_only_first_rows(state) == Some(true)
                 || state.is_leader && node.has_only_restored_rows().await?

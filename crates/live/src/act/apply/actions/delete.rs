@@ -6,8 +6,8 @@ use kube::api::DeleteParams;
 use rqchart_core::plan::ObjectRef;
 
 use crate::act::apply::run::Run;
-use crate::error::Result;
 use crate::connect::kubernetes::{of_kind, replicas};
+use crate::error::Result;
 
 impl Run<'_> {
     pub(super) async fn delete(&self, objects: &[ObjectRef]) -> Result<()> {

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
 use crate::act::apply::takeover;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference, replicas};
+use crate::error::{Error, Result};
 
 /// Kubernetes allows 256 KiB for all annotations of an object.
 const MAX_ANNOTATION: usize = 128 << 10;

@@ -1,8 +1,8 @@
 //! Removes members from the Raft cluster.
 
-use crate::judge::quorum::check_removal;
 use crate::act::apply::run::Run;
 use crate::error::Result;
+use crate::judge::quorum::check_removal;
 
 impl Run<'_> {
     pub(super) async fn remove_members(&self, set: &str, members: &[String]) -> Result<()> {

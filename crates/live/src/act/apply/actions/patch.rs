@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
 use crate::act::apply::sizes::needs_patch;
-use crate::error::{Error, Result};
 use crate::connect::kubernetes::named;
+use crate::error::{Error, Result};
 
 impl Run<'_> {
     pub(super) async fn patch(&self, objects: &[ObjectRef], patch: &Value) -> Result<()> {

@@ -5,9 +5,9 @@ use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart_core::plan::Pods;
 
-use crate::judge::quorum::check_stop;
 use crate::act::apply::run::Run;
 use crate::error::Result;
+use crate::judge::quorum::check_stop;
 
 impl Run<'_> {
     pub(super) async fn replace_pod(&self, name: &str) -> Result<()> {

@@ -4,10 +4,10 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
 use serde_json::json;
 
-use crate::judge::quorum::check_stop;
 use crate::act::apply::run::Run;
-use crate::error::Result;
 use crate::connect::kubernetes::replicas;
+use crate::error::Result;
+use crate::judge::quorum::check_stop;
 
 impl Run<'_> {
     pub(in crate::act::apply) async fn scale(&self, name: &str, count: u32) -> Result<()> {

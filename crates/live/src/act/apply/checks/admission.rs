@@ -11,11 +11,11 @@ use serde_json::{Value, json};
 use super::quota::Demand;
 use super::{Findings, Obstacle, QUOTA, REJECTED};
 use crate::act::apply::{Change, optional};
+use crate::act::templates::{new_claim, new_pod};
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, ErrorKind, Result, answered};
 use crate::connect::kubernetes::{items, of_kind, reference, replicas};
 use crate::connect::refusal::Refusal;
-use crate::act::templates::{new_claim, new_pod};
+use crate::error::{Error, ErrorKind, Result, answered};
 
 /// The UID of an owner that doesn't exist yet.
 const NO_UID: &str = "00000000-0000-0000-0000-000000000000";

@@ -12,10 +12,10 @@ use crate::act::apply::actions::for_server;
 use crate::act::apply::sizes::needs_patch;
 use crate::act::apply::takeover::has_other_appliers;
 use crate::connect::cluster::Cluster;
-use crate::error::{ErrorKind, Result, answered};
-use crate::observe::inventory::is_same;
 use crate::connect::kubernetes::{MANAGER, of_kind, ordinal, reference};
 use crate::connect::refusal::Refusal;
+use crate::error::{ErrorKind, Result, answered};
+use crate::observe::inventory::is_same;
 
 impl Cluster {
     pub(super) async fn check_dry_run(&self, change: &Change) -> Result<Findings> {

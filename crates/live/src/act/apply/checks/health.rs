@@ -8,14 +8,14 @@ use rqchart_core::plan::{Action, quoted};
 use super::{BACKUP_NOT_LOADED, FORBIDDEN, Findings, UNHEALTHY};
 use crate::act::apply::Change;
 use crate::act::apply::actions::for_server;
-use crate::judge::quorum::check_pods;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, ErrorKind, Result, answered};
 use crate::connect::kubernetes::{has_init_sql, manifest, of_kind, ordinal, replicas, runs_rqlite};
-use crate::observe::observation::{Observation, SeenPod};
 use crate::connect::release::Release;
-use crate::observe::revision::RevisionStatus;
 use crate::connect::rqlite::Access;
+use crate::error::{Error, ErrorKind, Result, answered};
+use crate::judge::quorum::check_pods;
+use crate::observe::observation::{Observation, SeenPod};
+use crate::observe::revision::RevisionStatus;
 
 /// That is enough for an election.
 const PATIENCE: Duration = Duration::from_secs(10);

@@ -11,8 +11,8 @@ use super::spread::Choices;
 use super::{Findings, NO_NODE};
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
-use crate::error::Result;
 use crate::connect::kubernetes::{is_ordered, of_kind, replicas};
+use crate::error::Result;
 use crate::observe::scheduler::{exclusive_keys, misfit};
 
 const COST_OF_ORDER: &str = "with formation: ordered, Kubernetes creates no pod while an earlier one is down. If a node fails and \

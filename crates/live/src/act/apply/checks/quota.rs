@@ -9,9 +9,9 @@ use serde_json::Value;
 use super::{Findings, QUOTA};
 use crate::act::apply::optional;
 use crate::connect::cluster::Cluster;
-use crate::error::Result;
 use crate::connect::kubernetes::{items, of_kind, ordinal};
 use crate::connect::refusal::Refusal;
+use crate::error::Result;
 use crate::observe::scheduler::millis;
 
 const ONE: i128 = 1000;

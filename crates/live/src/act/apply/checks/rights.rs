@@ -12,8 +12,8 @@ use super::FORBIDDEN;
 use super::Findings;
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
-use crate::error::Result;
 use crate::connect::kubernetes::is_deleted;
+use crate::error::Result;
 
 /// An API group, a resource and a verb.
 type Right = (&'static str, String, &'static str);

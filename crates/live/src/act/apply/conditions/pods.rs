@@ -10,12 +10,12 @@ use rqchart::Manifest;
 use rqchart::plan::{scripts_of, unready_reason};
 use serde_json::Value;
 
-use crate::judge::quorum::check_pods;
 use crate::act::apply::run::Run;
-use crate::error::{Error, ErrorKind, Result};
-use crate::observe::init_sql::InitLog;
 use crate::connect::kubernetes::{has_init_sql, items, ordinal, replicas, uid};
+use crate::error::{Error, ErrorKind, Result};
 use crate::judge::outage::dead_end;
+use crate::judge::quorum::check_pods;
+use crate::observe::init_sql::InitLog;
 
 /// A liveness probe needs half a minute to restart a container.
 const WATCH: Duration = Duration::from_mins(1);
