@@ -7,7 +7,6 @@ pub(crate) mod cluster;
 pub(crate) mod commands;
 mod connection;
 mod credentials;
-pub(crate) mod json;
 mod kubeconfig;
 pub(crate) mod kubernetes;
 pub(crate) mod lease;

@@ -3,6 +3,7 @@
 mod notes;
 mod shared;
 
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::DeleteParams;
@@ -11,7 +12,7 @@ use rqchart_core::plan::{Set, SetRole};
 use serde_json::json;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{items, of_kind, reference};
+use crate::connect::kubernetes::{of_kind, reference};
 use crate::error::{Error, Result};
 use crate::observe::revision::applied_by;
 
@@ -80,7 +81,7 @@ impl Cluster {
         self.delete_all(&others, &DeleteParams::background()).await?;
         for claim in of_kind(&kept, "PersistentVolumeClaim") {
             let found = self.api.get::<PersistentVolumeClaim>(&claim.name).await?;
-            if found.is_none_or(|claim| claim.text("/metadata/deletionTimestamp").is_some()) {
+            if found.is_none_or(|claim| claim.is_terminating()) {
                 return Err(Error::failed(format!(
                     "{} was to stay, but something else has deleted it",
                     reference(claim)
@@ -118,11 +119,10 @@ impl Cluster {
     pub(crate) async fn keep_claims(&self, release: &str, sets: &[Manifest]) -> Result<()> {
         let retain = json!({ "spec": { "persistentVolumeClaimRetentionPolicy": { "whenDeleted": "Retain", "whenScaled": "Retain" } } });
         for set in sets {
-            let policy = &set.object["spec"]["persistentVolumeClaimRetentionPolicy"];
+            let policy = &set.spec()["persistentVolumeClaimRetentionPolicy"];
             if policy["whenDeleted"] == "Delete" || policy["whenScaled"] == "Delete" {
                 self.api.patch::<StatefulSet>(&set.name, retain.clone()).await?;
-                let is_seen =
-                    |set: Manifest| set.object["status"]["observedGeneration"] == set.object["metadata"]["generation"];
+                let is_seen = |set: Manifest| set.as_set().is_observed();
                 let check = || async {
                     let is_seen = self.api.get::<StatefulSet>(&set.name).await?.is_none_or(is_seen);
                     if is_seen { Ok(()) } else { Err(Error::failed("Kubernetes hasn't seen that the claims stay")) }
@@ -132,10 +132,9 @@ impl Cluster {
         }
         // The controller would remove these references only from the claims of pods that run.
         for claim in self.inventory(release, sets).await?.claims {
-            let owners = &claim.object["metadata"]["ownerReferences"];
             let others: Vec<_> =
-                items(owners).filter(|owner| owner["kind"] != "StatefulSet" && owner["kind"] != "Pod").collect();
-            if others.len() < items(owners).count() {
+                claim.owner_references().filter(|owner| owner["kind"] != "StatefulSet" && owner["kind"] != "Pod").collect();
+            if others.len() < claim.owner_references().len() {
                 self.api
                     .patch::<PersistentVolumeClaim>(&claim.name, json!({ "metadata": { "ownerReferences": others } }))
                     .await?;

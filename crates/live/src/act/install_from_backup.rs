@@ -2,6 +2,7 @@
 //!
 //! The backup is downloaded and checked before the install, so a wrong name or key leaves no empty cluster behind.
 
+use rqchart::internal::views::{PodView};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::DeleteParams;
@@ -12,7 +13,7 @@ use crate::act::apply::{Change, Desired};
 use crate::act::restore::newest;
 use crate::act::restore::source::Checked;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{named, of_kind, runs_rqlite};
+use crate::connect::kubernetes::{of_kind, runs_rqlite};
 use crate::error::{Error, Result};
 use crate::observe::content::Content;
 use crate::observe::revision::Revision;
@@ -122,7 +123,7 @@ impl Cluster {
             }
         }
         let volume =
-            |job: &'d Manifest| named(&job.pod_template().unwrap_or(&job.object)["spec"]["volumes"], "backups");
+            |job: &'d Manifest| PodView::template_of(job).volume("backups");
         let jobs = of_kind(&desired.objects, "CronJob");
         let job = jobs.into_iter().find(|job| !job.is_extra() && volume(job).is_object()).ok_or_else(|| {
             Error::refused(

@@ -10,6 +10,7 @@ mod survivor;
 use std::path::Path;
 use std::time::Duration;
 
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use serde_json::json;
 
@@ -35,7 +36,7 @@ impl Release {
         let decide = || async { recovery::propose(&self.observe_in_detail().await?.seen, survivor) };
         // An interrupted recovery has restarted a pod, which can take long.
         let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
-        let is_resumed = set.is_some_and(|set| set.object["metadata"]["annotations"][RECOVERING].is_string());
+        let is_resumed = set.is_some_and(|set| set.annotation(RECOVERING).is_some());
         if is_resumed { self.options.retry(decide).await } else { self.options.retry_for(SETTLING, decide).await }
     }
 

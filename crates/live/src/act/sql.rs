@@ -6,10 +6,10 @@ mod split;
 mod stored;
 mod syntax;
 
+use rqchart::internal::views::{items};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::connect::kubernetes::items;
 use crate::connect::release::Release;
 use crate::connect::rqlite::Node;
 use crate::error::{Error, ErrorKind, Result};

@@ -1,9 +1,10 @@
 //! Makes pods and claims from the templates of a StatefulSet, as its controller does.
 
+use rqchart::internal::views::{ClaimView, PodView, ObjectExt as _};
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
-use crate::connect::kubernetes::{items, owner_reference};
+use crate::connect::kubernetes::{owner_reference};
 
 pub(crate) const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 
@@ -14,11 +15,11 @@ pub(crate) fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal:
     metadata["labels"][POD_NAME] = json!(name);
     metadata["labels"]["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());
     metadata["labels"]["controller-revision-hash"] = json!(revision);
-    (spec["hostname"], spec["subdomain"]) = (json!(name), set.object["spec"]["serviceName"].clone());
-    let claims = || items(&set.object["spec"]["volumeClaimTemplates"]);
-    let volume = |claim: &Value| json!({ "name": claim["metadata"]["name"], "persistentVolumeClaim": { "claimName": claim_name(claim, &name) } });
+    (spec["hostname"], spec["subdomain"]) = (json!(name), json!(set.as_set().service_name()));
+    let claims = || set.as_set().claim_templates();
+    let volume = |claim: ClaimView<'_>| json!({ "name": claim.name(), "persistentVolumeClaim": { "claimName": claim_name(claim.json(), &name) } });
     let others =
-        items(&template["spec"]["volumes"]).filter(|it| claims().all(|claim| claim["metadata"]["name"] != it["name"]));
+        PodView(template).volumes().filter(|it| claims().all(|claim| it["name"] != claim.name()));
     spec["volumes"] = claims().map(volume).chain(others.cloned()).collect();
     json!({ "metadata": metadata, "spec": spec })
 }
@@ -26,12 +27,12 @@ pub(crate) fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal:
 pub(crate) fn new_claim(set: &Manifest, template: &Value, pod: &str) -> Value {
     let mut metadata = template["metadata"].clone();
     metadata["name"] = json!(claim_name(template, pod));
-    for (key, value) in set.object["spec"]["selector"]["matchLabels"].as_object().into_iter().flatten() {
+    for (key, value) in set.as_set().selector().match_labels() {
         metadata["labels"][key] = value.clone();
     }
     json!({ "metadata": metadata, "spec": template["spec"] })
 }
 
 pub(crate) fn claim_name(template: &Value, pod: &str) -> String {
-    format!("{}-{pod}", template["metadata"]["name"].as_str().unwrap_or_default())
+    format!("{}-{pod}", ClaimView(template).name())
 }

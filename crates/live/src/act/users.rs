@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use rqchart::internal::views::{entries, has_labels, items, ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{Secret, Service};
 use rqchart::Manifest;
@@ -12,7 +13,6 @@ use rqchart_core::settings::{Password, Permission, Username};
 use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 use serde_json::{Map, Value, json};
 
-use crate::connect::kubernetes::{items, manifest};
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Mounted, parse_users};
 use crate::error::{Error, Result};
@@ -68,8 +68,7 @@ impl Release {
     /// If the release has no Secret of its user's own, something else writes that Secret, or an edit doesn't fit its users.
     pub async fn prepare_users(&self, edits: &[UserEdit]) -> Result<UsersChange> {
         let set = self.api.require::<StatefulSet>(&self.voters().name).await?;
-        let template = manifest(set.object["spec"]["template"].clone());
-        let files = Mounted::new(&template, &self.voters().container);
+        let files = Mounted::new(set.as_set().template(), &self.voters().container);
         let (name, key) = files.source("auth").ok_or_else(|| {
             Error::refused(format!("{} has no users", self.name()))
                 .and("Make a Secret with rqchart users, and name it in auth.existingSecret")
@@ -91,7 +90,7 @@ impl Release {
         if after != before {
             data.insert(key.to_owned(), encoded(&write_accounts(&after)));
         }
-        let version = secret.text("/metadata/resourceVersion").unwrap_or_default();
+        let version = secret.resource_version().unwrap_or_default();
         let restart = self.commands().rqchart("apply", &format!("--reuse-values --set revision=users-{version}"));
         Ok(UsersChange {
             secret: name.to_owned(),
@@ -113,11 +112,8 @@ impl Release {
     /// Returns the URL of the client Service, if there is one.
     async fn address(&self, set: &Manifest) -> Result<Option<String>> {
         let mut objects = self.api.list::<Service>("").await?;
-        let labels = &set.object["spec"]["template"]["metadata"]["labels"];
-        objects.retain(|service| {
-            let selector = service.object["spec"]["selector"].as_object();
-            selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
-        });
+        let labels = set.as_set().template().labels();
+        objects.retain(|service| service.spec()["selector"].as_object().is_some_and(|it| has_labels(labels, it)));
         objects.sort_by_key(|service| !service.name.ends_with("-client"));
         objects.push(set.clone());
         Ok(rqchart::connect::address(&objects))
@@ -130,7 +126,7 @@ fn check_writer(secret: &Manifest) -> Result<()> {
     if secret.is_from_chart() {
         return Err(Error::refused(format!("the Secret {name} comes from the values: change auth.users there")));
     }
-    let controller = items(&secret.object["metadata"]["ownerReferences"]).find_map(|owner| owner["kind"].as_str());
+    let controller = secret.owner_references().find_map(|owner| owner["kind"].as_str());
     match controller.map(|kind| format!("its {kind}")).or_else(|| Some(Owner::of(secret)?.to_string())) {
         Some(writer) => {
             Err(Error::refused(format!("{writer} would undo a change of the Secret {name}: change the users there")))
@@ -206,10 +202,9 @@ fn describe(before: &[Account], after: &[Account]) -> Vec<String> {
 
 /// Returns the data of a merge patch: the keys of all users, and null for those of removed users.
 fn keys_for_clients(secret: &Manifest, accounts: &[Account], address: Option<&str>) -> Map<String, Value> {
-    let old = &secret.object["data"];
     let is_of_user =
         |key: &&String| key.starts_with("user.") && (key.ends_with(".username") || key.ends_with(".password"));
-    let old_keys = old.as_object().into_iter().flat_map(Map::keys).filter(is_of_user);
+    let old_keys = entries(&secret.object["data"]).keys().filter(is_of_user);
     let mut data: Map<_, _> = old_keys.map(|key| (key.clone(), Value::Null)).collect();
     data.extend(address.map(|address| (ADDRESS_KEY.to_owned(), encoded(address))));
     for (Login { name, password }, _) in accounts {
@@ -226,6 +221,7 @@ fn encoded(text: &str) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::connect::kubernetes::manifest;
 
     /// `web` has the password and the permissions of the entry before.
     const FILE: &[u8] = br#"[{"username": "rqchart-probe", "password": "p", "perms": ["status"]},

@@ -3,11 +3,11 @@
 use std::path::Path;
 use std::time::Duration;
 
+use rqchart::internal::views::{ContainerStatus, items, named, ObjectExt as _};
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
 use serde_json::json;
 
-use crate::connect::kubernetes::{items, named};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 
@@ -24,8 +24,8 @@ pub(crate) struct Volume<'a> {
 impl Release {
     /// Another pod couldn't mount an `emptyDir`, or a claim with `ReadWriteOncePod`.
     pub(crate) async fn open_volume<'a>(&'a self, pod: &'a Manifest) -> Result<Volume<'a>> {
-        let rqlite = named(&pod.object["spec"]["containers"], &self.voters().container);
-        let name = format!("rqchart-{}", items(&pod.object["spec"]["ephemeralContainers"]).count());
+        let rqlite = pod.as_pod().container(&self.voters().container).json();
+        let name = format!("rqchart-{}", items(&pod.spec()["ephemeralContainers"]).len());
         // It can't be removed, so it must end by itself. A download may take longer than any wait.
         let seconds = self.options.timeout.as_secs().saturating_mul(3).max(3 * 3600).to_string();
         let container = json!({
@@ -38,9 +38,7 @@ impl Release {
         self.options.step(&format!("Adding a container to {}, which reads its volume", pod.name));
         self.api.add_container(&pod.name, container).await?;
         let check = || async {
-            let status =
-                self.api.get::<Pod>(&pod.name).await?.map(|pod| pod.object["status"].clone()).unwrap_or_default();
-            let runs = named(&status["ephemeralContainerStatuses"], &name)["state"]["running"].is_object();
+            let is_running = |pod: Manifest| ContainerStatus(named(&pod.status()["ephemeralContainerStatuses"], &name)).is_running(); let runs = self.api.get::<Pod>(&pod.name).await?.is_some_and(is_running);
             if runs { Ok(()) } else { Err(Error::failed(format!("the container {name} hasn't started"))) }
         };
         self.options.retry(check).await?;

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use rqchart::internal::views::{items, named};
 use k8s_openapi::jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::kubeconfig::{Context, content, unusable};
-use crate::connect::json::{items, named};
 use crate::connect::pem;
 use crate::error::{Error, Result};
 

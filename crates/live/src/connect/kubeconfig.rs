@@ -11,10 +11,10 @@ use std::{env, fs, io};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hyper::Uri;
+use rqchart::internal::views::{named};
 use kube::config::{Kubeconfig, KubeconfigError};
 use serde_json::{Value, json};
 
-use crate::connect::json::named;
 use crate::error::{Error, Result};
 
 /// A cluster and a user, with the field names of a kubeconfig.

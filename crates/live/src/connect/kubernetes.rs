@@ -24,7 +24,7 @@ use crate::connect::connection::Connection;
 use crate::error::{Error, Result};
 use calls::{Built, RbacRule, Tries, logged};
 
-pub(crate) use crate::connect::json::{items, named};
+pub(crate) use rqchart::internal::views::{items, named};
 pub(crate) use objects::{MANAGER, Objects, manifest};
 pub(crate) use ports::{NotForwarded, Tunnel};
 

@@ -10,11 +10,12 @@ use std::task::Poll;
 use std::time::{Duration, SystemTime};
 
 use futures_util::FutureExt as _;
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::{DeleteParams, Preconditions};
 use rqchart::Manifest;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::connect::kubernetes::{Api, Objects};
@@ -117,7 +118,7 @@ impl<'a> Lock<'a> {
             sleep(RENEWAL / 4).await;
             match self.api.get::<Lease>(&name).await? {
                 None => return Ok(None),
-                Some(lease) if version(&lease) != version(&first) => return Err(busy(self.release)),
+                Some(lease) if lease.resource_version() != first.resource_version() => return Err(busy(self.release)),
                 Some(_) => {}
             }
         }
@@ -133,7 +134,7 @@ impl HeldLease {
         let spec =
             json!({ "holderIdentity": self.holder, "leaseDurationSeconds": DURATION.as_secs(), "renewTime": now });
         if let Some(read) = read {
-            let patch = json!({ "metadata": { "resourceVersion": version(read) }, "spec": spec });
+            let patch = json!({ "metadata": { "resourceVersion": read.resource_version() }, "spec": spec });
             self.leases.patch(&self.name, &patch).await?;
         } else {
             self.leases.create(&json!({ "metadata": { "name": self.name }, "spec": spec })).await?;
@@ -170,13 +171,9 @@ impl HeldLease {
 
     async fn release(&self) -> Result<()> {
         let Some(lease) = self.own().await? else { return Ok(()) };
-        let unchanged = Preconditions { resource_version: version(&lease).as_str().map(str::to_owned), uid: None };
+        let unchanged = Preconditions { resource_version: lease.resource_version().map(str::to_owned), uid: None };
         self.leases.delete(&self.name, DeleteParams::default().preconditions(unchanged)).await
     }
-}
-
-fn version(lease: &Manifest) -> &Value {
-    &lease.object["metadata"]["resourceVersion"]
 }
 
 fn busy(release: &str) -> Error {

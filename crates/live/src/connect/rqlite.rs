@@ -8,12 +8,13 @@ mod tls;
 use std::time::Duration;
 
 use hyper::Method;
+use rqchart::internal::views::{items};
 use rqchart_core::topology::HTTP_PORT;
 use serde_json::{Value, json};
 use tokio::io::DuplexStream;
 use tokio::time::{Instant, timeout};
 
-use crate::connect::kubernetes::{Api, Tunnel, items};
+use crate::connect::kubernetes::{Api, Tunnel};
 use crate::error::{Cause, Error, Result};
 
 pub(crate) use access::{Access, Mounted, parse_users};

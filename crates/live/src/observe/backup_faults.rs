@@ -3,16 +3,15 @@
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
+use rqchart::internal::views::{ContainerStatus, PodView, items, ObjectExt};
 use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
 use rqchart::requirements;
 use rqchart::schedule::longest_gap;
-use serde_json::Value;
 use tokio::time::timeout;
 
-use crate::connect::kubernetes::{is_deleted, items, named, uid};
 use crate::connect::release::Release;
 use crate::connect::rqlite::{NodeState, UploadCounts};
 use crate::error::{Result, permitted};
@@ -29,8 +28,8 @@ const PATIENCE: Duration = Duration::from_secs(5);
 impl Release {
     pub(crate) async fn scheduled_backups(&self) -> Result<Backups> {
         let Some(job) = self.cron_job().await? else { return Ok(Backups::default()) };
-        let template = job.pod_template().unwrap_or(&Value::Null);
-        let claim = named(&template["spec"]["volumes"], "backups")["persistentVolumeClaim"]["claimName"].as_str();
+        let template = PodView::template_of(&job);
+        let claim = template.volume("backups")["persistentVolumeClaim"]["claimName"].as_str();
         let find_claim = async {
             let Some(name) = claim else { return Ok(None) };
             self.api.get::<PersistentVolumeClaim>(name).await
@@ -43,16 +42,16 @@ impl Release {
         )?;
         let (now, mut last_copy) = (Timestamp::now(), time(&job, "/status/lastSuccessfulTime"));
         let failure = job_failure(&job, &jobs.unwrap_or_default(), &pods, now);
-        let lost = claim.filter(|_| found.as_ref().is_none_or(is_deleted));
+        let lost = claim.filter(|_| found.as_ref().is_none_or(ObjectExt::is_terminating));
         let lost = lost.map(|name| BackupFault::Claim { name: name.to_owned(), exists: found.is_some() });
         // The backups have gone with their claim, also if a new one has its name.
         last_copy.take_if(|last| claim.is_some() && found.as_ref().is_none_or(|it| created(it) > Some(*last)));
         Ok(Backups {
-            disk: job_disk(&template["spec"]),
+            disk: job_disk(template),
             cron_job: Some(job.name.clone()),
             last_copy,
             has_failed: failure.is_some(),
-            is_suspended: job.object["spec"]["suspend"] == true,
+            is_suspended: job.spec()["suspend"] == true,
             faults: lost.into_iter().chain(secrets).chain(failure).chain(missed(&job, now)).collect(),
             ..Backups::default()
         })
@@ -98,42 +97,39 @@ fn created(object: &Manifest) -> Option<Timestamp> {
     time(object, "/metadata/creationTimestamp")
 }
 
-fn job_disk(pod: &Value) -> Option<JobDisk> {
-    let disk = |key: &str| bytes(&pod["containers"][0]["resources"][key]["ephemeral-storage"]);
+fn job_disk(pod: PodView<'_>) -> Option<JobDisk> {
+    let disk = |key: &str| bytes(&pod.containers().next()?.json()["resources"][key]["ephemeral-storage"]);
     // With an upload, the copy and its gzip file are on the local disk, too.
-    let copies = if named(&pod["containers"], "upload").is_null() { 3 } else { 5 };
+    let copies = if pod.container("upload").json().is_null() { 3 } else { 5 };
     disk("requests").map(|request| JobDisk { request, limit: disk("limits"), copies })
 }
 
 /// Whether a pod makes backups for a CronJob. Others mount the same scripts only to read backups.
 fn is_pod_of(cron_job: &Manifest, pod: &Manifest) -> bool {
-    let scripts = |pod: &Value| named(&pod["spec"]["volumes"], "scripts")["configMap"]["name"].clone();
-    cron_job.pod_template().is_some_and(|template| scripts(template) == scripts(&pod.object))
-        && items(&pod.object["spec"]["containers"]).all(|container| container["command"][0] != "sleep")
+    let scripts = |pod: PodView<'_>| pod.volume("scripts")["configMap"]["name"].clone();
+ scripts(PodView::template_of(cron_job)) == scripts(pod.as_pod()) && pod.as_pod().containers().all(|container| container.command().next() != Some("sleep"))
 }
 
 /// Returns the last failure since the last success. Pods know its cause, but a Job deletes them at its deadline.
 fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: Timestamp) -> Option<BackupFault> {
     let pods = || pods.iter().filter(|pod| is_pod_of(cron_job, pod));
-    let succeeded = pods().filter(|pod| pod.text("/status/phase") == Some("Succeeded")).filter_map(created).max();
+    let succeeded = pods().filter(|pod| pod.phase() == Some("Succeeded")).filter_map(created).max();
     let success = succeeded.max(time(cron_job, "/status/lastSuccessfulTime"));
     let from_pods = pods().filter_map(|pod| {
-        let is_late = pod.text("/status/phase") == Some("Pending")
-            && items(&pod.object["status"]["initContainerStatuses"]).all(|it| it["state"]["waiting"].is_object())
+        let is_late = pod.phase() == Some("Pending")
+            && items(&pod.status()["initContainerStatuses"]).all(|it| ContainerStatus(it).is_waiting())
             && now.duration_since(created(pod)?) > GRACE;
         let cause = cause::failure(pod).or_else(|| is_late.then(|| cause::explain(pod)))?;
         Some((created(pod), cause))
     });
-    let own_jobs = jobs.iter().filter(|job| job.text("/metadata/ownerReferences/0/uid") == Some(uid(cron_job)));
+    let own_jobs = jobs.iter().filter(|job| job.text("/metadata/ownerReferences/0/uid") == Some(cron_job.uid()));
     let from_jobs = own_jobs.filter_map(|job| {
-        let failed =
-            items(&job.object["status"]["conditions"]).find(|it| it["type"] == "Failed" && it["status"] == "True")?;
-        Some((created(job), failed["message"].as_str()?.to_owned()))
+        let message = job.condition("Failed")["message"].as_str().filter(|_| job.has_condition("Failed"))?; Some((created(job), message.to_owned()))
     });
     // Of equal times, the last one wins.
     let last = from_jobs.chain(from_pods).filter(|(time, _)| *time > success).max_by_key(|(time, _)| *time);
     let has_ended_badly = time(cron_job, "/status/lastScheduleTime") > success
-        && items(&cron_job.object["status"]["active"]).next().is_none();
+        && items(&cron_job.status()["active"]).next().is_none();
     (last.is_some() || has_ended_badly).then(|| BackupFault::Job { cause: last.map(|(_, cause)| cause) })
 }
 
@@ -145,7 +141,7 @@ fn missed(cron_job: &Manifest, now: Timestamp) -> Option<BackupFault> {
     let is_late = now.duration_since(since) > SignedDuration::from_mins(gap + summer_time) + GRACE
         && time(cron_job, "/status/lastSuccessfulTime").is_none_or(|last| now.duration_since(last).as_mins() > gap);
     let running = cron_job.text("/status/active/0/name").map(str::to_owned);
-    (is_late && cron_job.object["spec"]["suspend"] != true).then_some(BackupFault::Missed { since, running })
+    (is_late && cron_job.spec()["suspend"] != true).then_some(BackupFault::Missed { since, running })
 }
 
 /// The log knows the result of the last upload. The counters only know all results since rqlited has started.

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures_util::future::{join_all, try_join, try_join_all};
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::Timestamp;
@@ -16,7 +17,6 @@ use rqchart::Manifest;
 use rqchart_core::plan::Set;
 use tokio::time::Instant;
 
-use crate::connect::kubernetes::replicas;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Mounted, Node, NodeState};
 use crate::error::{Error, ErrorKind, Result};
@@ -189,7 +189,7 @@ impl Release {
     /// Fails if the voters' StatefulSet asks for no pod. Otherwise it asks no pod, so it is quick.
     pub(crate) async fn check_not_stopped(&self) -> Result<()> {
         match self.api.get::<StatefulSet>(&self.voters().name).await? {
-            Some(set) if replicas(&set) == Some(0) => self.observe_at(Depth::Pods).await?.seen.check_not_stopped(),
+            Some(set) if set.as_set().replicas() == 0 => self.observe_at(Depth::Pods).await?.seen.check_not_stopped(),
             _ => Ok(()),
         }
     }
@@ -272,7 +272,7 @@ impl Release {
     }
 
     pub(crate) fn files<'a>(&self, pod: &'a Manifest) -> Mounted<'a> {
-        Mounted::new(pod, &self.voters().container)
+        Mounted::new(pod.as_pod(), &self.voters().container)
     }
 
     /// Measures the disk in a container of a pod. Returns `None` for a file system that reports no size.

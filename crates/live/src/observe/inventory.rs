@@ -1,6 +1,7 @@
 //! Fetches all objects of a release, with its pods and claims. [`rqchart::plan::inventory`] says which they are.
 
 use futures_util::future::try_join_all;
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use rqchart::Manifest;
 use rqchart::plan::inventory::{self, is_claim_of, is_database, split_ordinal};
@@ -8,7 +9,7 @@ use rqchart::plan::left_claims::has_note;
 use rqchart_core::kinds::is_cluster_scoped;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{of_kind, uid};
+use crate::connect::kubernetes::{of_kind};
 use crate::error::Result;
 use crate::observe::owner::Owner;
 
@@ -55,7 +56,7 @@ impl Cluster {
         let pods = try_join_all(sets.iter().map(|set| self.api.pods_of(set))).await?.concat();
         let sets = [sets, of_kind(expected, "StatefulSet")].concat();
         claims.retain(|claim| sets.iter().any(|set| is_claim_of(set, claim)) || is_left_behind(claim, release));
-        objects.retain(|object| !claims.iter().any(|claim| uid(claim) == uid(object)));
+        objects.retain(|object| !claims.iter().any(|claim| claim.uid() == object.uid()));
         Ok(Inventory { objects, pods, claims, owner })
     }
 
@@ -85,7 +86,7 @@ fn select(all: &[Manifest], expected: &[Manifest]) -> Vec<Manifest> {
         let is_marked = object.is_from_chart() || is_database(object) || Owner::of(object).is_some();
         let is_applied = expected.iter().any(|it| is_same(it, object))
             || object.namespace.is_some() && is_marked && is_own(object) && !is_generated(object);
-        if is_applied && !objects.iter().any(|known| uid(known) == uid(object)) {
+        if is_applied && !objects.iter().any(|known| known.uid() == object.uid()) {
             objects.push(object.clone());
         }
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
@@ -9,7 +10,6 @@ use rqchart::Manifest;
 use serde::Serialize;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::replicas;
 use crate::connect::release::Release;
 use crate::error::{Result, permitted};
 use crate::observe::owner::Owner;
@@ -84,7 +84,7 @@ impl Cluster {
 
 /// Returns the namespace and the release of a revision's Secret.
 fn revision_of(secret: &Manifest) -> Option<(&str, &str)> {
-    secret.namespace.as_deref().zip(secret.object["metadata"]["labels"][LABEL].as_str())
+    secret.namespace.as_deref().zip(secret.label(LABEL))
 }
 
 fn summarize(release: &Release, all_sets: &[Manifest]) -> ReleaseSummary {
@@ -92,8 +92,8 @@ fn summarize(release: &Release, all_sets: &[Manifest]) -> ReleaseSummary {
         |set: &&Manifest| release.sets.iter().any(|it| (&it.namespace, &it.name) == (&set.namespace, &set.name));
     let sets = || all_sets.iter().filter(is_own);
     ReleaseSummary {
-        ready_replicas: sets().filter_map(|set| set.object["status"]["readyReplicas"].as_u64()).sum(),
-        replicas: sets().filter_map(replicas).map(u64::from).sum(),
+        ready_replicas: sets().map(|set| u64::from(set.as_set().ready_replicas())).sum(),
+        replicas: sets().map(|set| u64::from(set.as_set().replicas())).sum(),
         image: Some(release.voters().image.clone()),
         managed_by: sets().find_map(Owner::of).map(|owner| owner.to_string()),
         ..ReleaseSummary::default()

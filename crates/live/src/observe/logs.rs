@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use futures_util::StreamExt as _;
+use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::LogParams;
 use rqchart::Manifest;
 use rqchart::plan::unready_reason;
-use serde_json::Value;
 
-use crate::connect::kubernetes::{items, ordinal};
+use crate::connect::kubernetes::{ordinal};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 
@@ -111,12 +111,8 @@ impl Release {
 
 /// Returns the containers of a pod that have a log.
 fn started(pod: &Manifest, previous: bool) -> impl Iterator<Item = &str> {
-    let status = &pod.object["status"];
-    let has_log = move |container: &&Value| {
-        container["lastState"]["terminated"].is_object() || !previous && container["state"]["waiting"].is_null()
-    };
-    let containers = items(&status["initContainerStatuses"]).chain(items(&status["containerStatuses"]));
-    containers.filter(has_log).filter_map(|container| container["name"].as_str())
+    let has_log = move |it: &ContainerStatus<'_>| it.json()["lastState"]["terminated"].is_object() || !previous && !it.is_waiting();
+    pod.as_pod().container_statuses().filter(has_log).map(ContainerStatus::name)
 }
 
 /// Splits the kubelet's times from the lines. A kubelet that has lost a log answers with a sentence instead, and with the status 200.

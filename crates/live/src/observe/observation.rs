@@ -5,6 +5,7 @@ mod stopped;
 
 use std::collections::BTreeSet;
 
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use serde::Serialize;
@@ -22,7 +23,7 @@ pub(crate) const RECOVERING: &str = "rqchart/recovering";
 
 /// Returns the number of replicas that a StatefulSet remembers for the end of a restore.
 pub(crate) fn replicas_before_restore(set: &Manifest) -> Option<u32> {
-    set.object["metadata"]["annotations"][REPLICAS_BEFORE_RESTORE].as_str()?.parse().ok()
+    set.annotation(REPLICAS_BEFORE_RESTORE)?.parse().ok()
 }
 
 #[derive(Debug, Clone, Default)]

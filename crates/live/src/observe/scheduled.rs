@@ -8,6 +8,7 @@ mod store;
 
 use std::path::Path;
 
+use rqchart::internal::views::{PodView, ObjectExt as _};
 use k8s_openapi::api::batch::v1::CronJob;
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
@@ -15,7 +16,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::connect::commands::Commands;
-use crate::connect::kubernetes::{Api, named};
+use crate::connect::kubernetes::{Api};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::options::Options;
@@ -87,10 +88,7 @@ impl Release {
 
     /// Returns the CronJob that mounts the release's scripts.
     pub(crate) async fn cron_job(&self) -> Result<Option<Manifest>> {
-        let is_own = |job: &Manifest| {
-            let volumes = &job.object["spec"]["jobTemplate"]["spec"]["template"]["spec"]["volumes"];
-            named(volumes, "scripts")["configMap"]["name"] == self.scripts
-        };
+        let is_own = |job: &Manifest| PodView::template_of(job).volume("scripts")["configMap"]["name"] == self.scripts;
         Ok(self.api.list::<CronJob>("").await?.into_iter().find(is_own))
     }
 
@@ -105,7 +103,7 @@ impl Jobs<'_> {
     /// Returns the pods of a Job, the oldest first.
     pub(crate) async fn pods_of(&self, job: &str) -> Result<Vec<Manifest>> {
         let mut pods = self.api.list::<Pod>(&format!("job-name={job}")).await?;
-        pods.sort_by_key(|pod| pod.text("/metadata/creationTimestamp").map(str::to_owned));
+        pods.sort_by(|one, other| one.creation_timestamp().cmp(&other.creation_timestamp()));
         Ok(pods)
     }
 
@@ -116,7 +114,7 @@ impl Jobs<'_> {
 }
 
 pub(crate) fn new_job(cron_job: &Manifest, purpose: &str) -> Value {
-    let mut job = cron_job.object["spec"]["jobTemplate"].clone();
+    let mut job = cron_job.spec()["jobTemplate"].clone();
     (job["apiVersion"], job["kind"]) = (json!("batch/v1"), json!("Job"));
     job["metadata"]["generateName"] = json!(format!("{}-{purpose}-", cron_job.name));
     job

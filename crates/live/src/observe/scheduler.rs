@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use rqchart::internal::views::{ContainerView, NodeSelector, PodView, Selector, entries, items, quantity, ObjectExt as _};
 use rqchart::Manifest;
-use rqchart_core::settings::Quantity;
-use serde::Deserialize as _;
 use serde_json::{Value, json};
 
-use crate::connect::kubernetes::items;
 
 pub(crate) const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(crate) const ZONE: &str = "topology.kubernetes.io/zone";
@@ -15,54 +13,48 @@ pub(crate) const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecutio
 
 /// Whether a node or a pod has a condition, such as `Ready`.
 pub(crate) fn has_condition(object: &Manifest, name: &str) -> bool {
-    items(&object.object["status"]["conditions"]).any(|it| it["type"] == name && it["status"] == "True")
+    object.has_condition(name)
 }
 
 /// Whether a pod shows that its node isn't Ready. A kubelet changes both conditions, and the node controller only one.
 pub(crate) fn has_lost_its_kubelet(pod: &Manifest) -> bool {
-    has_condition(pod, "ContainersReady") && !has_condition(pod, "Ready") && !has_reason(pod, "ReadinessGatesNotReady")
+    pod.has_condition("ContainersReady") && !pod.has_condition("Ready") && !has_reason(pod, "ReadinessGatesNotReady")
 }
 
 /// Whether a condition of a pod has this reason.
 pub(crate) fn has_reason(pod: &Manifest, reason: &str) -> bool {
-    items(&pod.object["status"]["conditions"]).any(|it| it["reason"] == reason)
+    pod.conditions().any(|it| it["reason"] == reason)
 }
 
 /// Returns why a node can't run a pod.
-pub(crate) fn misfit(pod: &Value, manifest: &Manifest) -> Option<String> {
-    let node = &manifest.object;
-    let labels = &node["metadata"]["labels"];
-    if let Some((key, value)) = entries(&pod["nodeSelector"]).find(|(key, value)| labels[key] != **value) {
+pub(crate) fn misfit(pod: &Value, node: &Manifest) -> Option<String> {
+    if let Some((key, value)) = entries(&pod["nodeSelector"]).iter().find(|(key, value)| node.labels().get(*key) != Some(value)) {
         return Some(format!("the label {key}={} of nodeSelector is missing", value.as_str().unwrap_or_default()));
     }
-    if !selects(&pod["affinity"]["nodeAffinity"][REQUIRED], manifest) {
+    if !NodeSelector(&pod["affinity"]["nodeAffinity"][REQUIRED]).matches(node) {
         return Some("the required nodeAffinity doesn't match".to_owned());
     }
     let is_tolerated = |taint: &Value| {
         taint["effect"] == "PreferNoSchedule" || items(&pod["tolerations"]).any(|it| tolerates(it, taint))
     };
-    if let Some(taint) = items(&node["spec"]["taints"]).find(|taint| !is_tolerated(taint)) {
+    if let Some(taint) = items(&node.spec()["taints"]).find(|taint| !is_tolerated(taint)) {
         return Some(format!("the taint {} isn't tolerated", taint["key"].as_str().unwrap_or_default()));
     }
     ["cpu", "memory"].into_iter().find_map(|resource| {
-        let request = |container: &Value| {
-            ["requests", "limits"].iter().find_map(|kind| millis(&container["resources"][kind][resource]))
-        };
-        let (requested, has) =
-            (items(&pod["containers"]).filter_map(request).sum::<u128>(), &node["status"]["allocatable"][resource]);
-        let has = Quantity::deserialize(has).ok().filter(|has| has.millis() < requested)?;
+        let requested = items(&pod["containers"]).filter_map(|it| ContainerView(it).request_millis(resource)).sum();
+ let has = quantity(&node.status()["allocatable"][resource]).filter(|has| has.millis() < requested)?;
         Some(format!("the pod requests more {resource} than the node's {has}"))
     })
 }
 
 /// Returns a quantity in thousandths. It can be a text or a number.
 pub(crate) fn millis(value: &Value) -> Option<u128> {
-    Quantity::new(value.as_str().map_or_else(|| value.to_string(), str::to_owned)).map(|it| it.millis())
+    rqchart::internal::views::millis(value)
 }
 
 /// Whether a pod on a node can use a PersistentVolume.
 pub(crate) fn reaches(node: &Manifest, volume: &Manifest) -> bool {
-    selects(&volume.object["spec"]["nodeAffinity"]["required"], node)
+    NodeSelector(&volume.spec()["nodeAffinity"]["required"]).matches(node)
 }
 
 /// Returns the name or the label of the node that a local volume is a part of.
@@ -77,7 +69,7 @@ pub(crate) fn zone_of(volume: &Manifest) -> Option<&str> {
 
 /// Returns the value that a volume's affinity requires for a key with one of these endings, unless it allows several.
 fn only_value<'a>(volume: &'a Manifest, endings: &[&str]) -> Option<&'a str> {
-    let terms = &volume.object["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"];
+    let terms = &volume.spec()["nodeAffinity"]["required"]["nodeSelectorTerms"];
     let mut rules = items(&terms[0]["matchExpressions"]).chain(items(&terms[0]["matchFields"]));
     let is_key = |key: &str| endings.iter().any(|ending| key.ends_with(ending));
     let values = &rules.find(|rule| rule["operator"] == "In" && rule["key"].as_str().is_some_and(is_key))?["values"];
@@ -86,21 +78,18 @@ fn only_value<'a>(volume: &'a Manifest, endings: &[&str]) -> Option<&'a str> {
 
 /// Returns the labels of nodes in which all pods of a template must differ.
 pub(crate) fn exclusive_keys(template: &Value) -> impl Iterator<Item = &str> {
-    let is_about_itself = |term: &&Value| {
-        term["labelSelector"].is_object() && matches(&term["labelSelector"], &template["metadata"]["labels"])
-    };
+    let is_about_itself = |term: &&Value| Selector(&term["labelSelector"]).matches(PodView(template).labels());
     let terms = items(&template["spec"]["affinity"]["podAntiAffinity"][REQUIRED]);
     terms.filter(is_about_itself).filter_map(|term| term["topologyKey"].as_str())
 }
 
 /// Returns the nodes that may get another pod of a template. `taken` has the node of each pod that it has already.
 pub(crate) fn allowed_nodes<'a>(template: &Value, nodes: &'a [Manifest], taken: &[&Manifest]) -> Vec<&'a Manifest> {
-    let label = |node: &Manifest, key: &str| node.object["metadata"]["labels"][key].as_str().map(str::to_owned);
     let pods_in =
-        |key: &str, value: &str| taken.iter().filter(|node| label(node, key).as_deref() == Some(value)).count() as u64;
+        |key: &str, value: &str| taken.iter().filter(|node| node.label(key) == Some(value)).count() as u64;
     let mut allowed: Vec<_> = nodes.iter().filter(|node| misfit(&template["spec"], node).is_none()).collect();
     for key in exclusive_keys(template) {
-        allowed.retain(|node| label(node, key).is_none_or(|value| pods_in(key, &value) == 0));
+        allowed.retain(|node| node.label(key).is_none_or(|value| pods_in(key, value) == 0));
     }
     let rules = items(&template["spec"]["topologySpreadConstraints"]);
     for rule in rules.filter(|rule| rule["whenUnsatisfiable"] == "DoNotSchedule") {
@@ -110,46 +99,13 @@ pub(crate) fn allowed_nodes<'a>(template: &Value, nodes: &'a [Manifest], taken: 
             pod["tolerations"] = json!([{ "operator": "Exists" }]);
         }
         let domains: BTreeSet<_> =
-            nodes.iter().filter(|node| misfit(&pod, node).is_none()).filter_map(|node| label(node, key)).collect();
+            nodes.iter().filter(|node| misfit(&pod, node).is_none()).filter_map(|node| node.label(key)).collect();
         let fewest = domains.iter().map(|value| pods_in(key, value)).min();
         let fewest = fewest.filter(|_| rule["minDomains"].as_u64() <= Some(domains.len() as u64)).unwrap_or(0);
         let limit = fewest + rule["maxSkew"].as_u64().unwrap_or(1);
-        allowed.retain(|node| label(node, key).is_some_and(|value| pods_in(key, &value) < limit));
+        allowed.retain(|node| node.label(key).is_some_and(|value| pods_in(key, value) < limit));
     }
     allowed
-}
-
-/// Whether a node matches a node selector. Null matches all nodes.
-fn selects(selector: &Value, node: &Manifest) -> bool {
-    let (terms, labels) = (&selector["nodeSelectorTerms"], &node.object["metadata"]["labels"]);
-    let fields = json!({ "metadata.name": node.name });
-    !terms.is_array()
-        || items(terms).any(|term| matches(term, labels) && items(&term["matchFields"]).all(|it| holds(it, &fields)))
-}
-
-fn entries(map: &Value) -> impl Iterator<Item = (&String, &Value)> {
-    map.as_object().into_iter().flatten()
-}
-
-/// Whether labels match a label selector, or a term of a node selector.
-fn matches(selector: &Value, labels: &Value) -> bool {
-    entries(&selector["matchLabels"]).all(|(key, value)| labels[key] == *value)
-        && items(&selector["matchExpressions"]).all(|it| holds(it, labels))
-}
-
-fn holds(expression: &Value, labels: &Value) -> bool {
-    let label = &labels[expression["key"].as_str().unwrap_or_default()];
-    let number = |value: &Value| value.as_str()?.parse::<i64>().ok();
-    let numbers = number(label).zip(number(&expression["values"][0]));
-    match expression["operator"].as_str().unwrap_or_default() {
-        "In" => items(&expression["values"]).any(|value| value == label),
-        "NotIn" => items(&expression["values"]).all(|value| value != label),
-        "Exists" => !label.is_null(),
-        "DoesNotExist" => label.is_null(),
-        "Gt" => numbers.is_some_and(|(label, limit)| label > limit),
-        "Lt" => numbers.is_some_and(|(label, limit)| label < limit),
-        _ => true,
-    }
 }
 
 fn tolerates(toleration: &Value, taint: &Value) -> bool {

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::batch::v1::Job;
 use rqchart::Manifest;
 use serde_json::json;
 
-use crate::connect::kubernetes::items;
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
 use crate::observe::scheduled::{Jobs, new_job};
@@ -26,8 +26,8 @@ impl Release {
     pub async fn run_backup_job(&self, show: impl Fn(&str)) -> Result<()> {
         let cron_job = self.required_cron_job().await?;
         self.check_not_stopped().await?;
-        let uid = &cron_job.object["metadata"]["uid"];
-        let is_own = |job: &&Manifest| job.object["metadata"]["ownerReferences"][0]["uid"] == *uid && !is_test(job);
+        let uid = cron_job.uid();
+        let is_own = |job: &&Manifest| job.metadata()["ownerReferences"][0]["uid"] == uid && job.label(TEST_LABEL).is_none();
         if let Some(job) = self.api.list::<Job>("").await?.iter().filter(is_own).find(|job| ending(job).is_none()) {
             let (name, delete) = (&job.name, self.commands().kubectl(&format!("delete job {}", job.name)));
             return Err(Error::refused(format!(
@@ -62,18 +62,16 @@ impl Jobs<'_> {
     /// Shows the complete lines that a Job's containers have printed since the last call.
     async fn show_new_lines(&self, job: &str, shown: &ShownLines, show: impl Fn(&str)) -> Result<()> {
         for pod in self.pods_of(job).await? {
-            let statuses = ["initContainerStatuses", "containerStatuses"].map(|key| &pod.object["status"][key]);
-            for status in statuses.into_iter().flat_map(items).filter(|status| status["state"]["waiting"].is_null()) {
-                let container = status["name"].as_str().unwrap_or_default();
+            for status in pod.as_pod().container_statuses().filter(|status| !status.is_waiting()) {
+                let container = status.name();
                 let log = match self.api.log(&pod.name, container).await {
                     Ok(log) => log,
                     Err(error) if error.kind() == ErrorKind::Forbidden => return Err(error),
                     Err(_) => continue, // a log can be gone with its node, and the Job's result counts
                 };
-                let has_ended = status["state"]["terminated"].is_object();
-                let lines = log.split_inclusive('\n').filter(|line| has_ended || line.ends_with('\n'));
+                let lines = log.split_inclusive('\n').filter(|line| status.is_terminated() || line.ends_with('\n'));
                 let mut shown = shown.lock().expect("no holder panics");
-                let count = shown.entry(format!("{}/{container}/{}", pod.name, status["restartCount"])).or_default();
+                let count = shown.entry(format!("{}/{container}/{}", pod.name, status.restart_count())).or_default();
                 for line in lines.skip(*count) {
                     show(line.trim_end());
                     *count += 1;
@@ -86,11 +84,5 @@ impl Jobs<'_> {
 
 /// Returns whether a Job has succeeded, if it has ended.
 fn ending(job: &Manifest) -> Option<bool> {
-    let has =
-        |kind: &str| items(&job.object["status"]["conditions"]).any(|it| it["type"] == kind && it["status"] == "True");
-    (has("Complete") || has("Failed")).then(|| has("Complete"))
-}
-
-fn is_test(job: &Manifest) -> bool {
-    job.object["metadata"]["labels"][TEST_LABEL].is_string()
+    (job.has_condition("Complete") || job.has_condition("Failed")).then(|| job.has_condition("Complete"))
 }

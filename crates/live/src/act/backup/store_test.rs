@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::batch::v1::Job;
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
 use super::job::TEST_LABEL;
-use crate::connect::kubernetes::uid;
 use crate::error::{Error, Result};
 use crate::observe::scheduled::{Jobs, cause, new_job};
 
@@ -48,7 +48,7 @@ fn test_job(cron_job: &Manifest) -> Value {
     job["metadata"]["labels"][TEST_LABEL] = json!(cron_job.name);
     // The CronJob isn't its controller, so it doesn't count it as a backup.
     job["metadata"]["ownerReferences"] =
-        json!([{ "apiVersion": "batch/v1", "kind": "CronJob", "name": cron_job.name, "uid": uid(cron_job) }]);
+        json!([{ "apiVersion": "batch/v1", "kind": "CronJob", "name": cron_job.name, "uid": cron_job.uid() }]);
     job["spec"]["backoffLimit"] = json!(0);
     // rclone would retry a store that is down for many minutes.
     let added = [

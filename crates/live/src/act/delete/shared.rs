@@ -1,11 +1,12 @@
 //! Finds the claims of a release that another release mounts, such as with `backup.scheduled.volume.existingClaim`.
 
+use rqchart::internal::views::{PodView, ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::CronJob;
 use rqchart::Manifest;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{items, of_kind, reference, uid};
+use crate::connect::kubernetes::{of_kind, reference};
 use crate::error::Result;
 use crate::observe::inventory::Inventory;
 
@@ -19,8 +20,8 @@ pub(super) struct SharedClaim {
 impl SharedClaim {
     /// Whether an object is this claim, or its volume.
     pub(super) fn includes(&self, object: &Manifest) -> bool {
-        uid(object) == uid(&self.claim)
-            || object.kind == "PersistentVolume" && self.claim.text("/spec/volumeName") == Some(&object.name)
+        object.uid() == self.claim.uid()
+            || object.kind == "PersistentVolume" && self.claim.as_claim().volume_name() == Some(&object.name)
     }
 
     pub(super) fn explain(&self) -> String {
@@ -39,16 +40,11 @@ impl Cluster {
                 |error| if error.is_missing_permission() && rendered.is_empty() { Ok(vec![]) } else { Err(error) },
             );
         let mut others = [sets?, jobs?].concat();
-        others.retain(|other| !found.objects.iter().any(|own| uid(own) == uid(other)));
+        others.retain(|other| !found.objects.iter().any(|own| own.uid() == other.uid()));
         let shared = |claim: &Manifest| {
-            let user = others.iter().find(|other| mounts(other, &claim.name))?;
+            let user = others.iter().find(|other| PodView::template_of(other).claim_names().any(|name| name == claim.name))?;
             Some(SharedClaim { claim: claim.clone(), user: user.clone() })
         };
         Ok(rendered.into_iter().chain(&found.claims).filter_map(shared).collect())
     }
-}
-
-fn mounts(workload: &Manifest, claim: &str) -> bool {
-    let mut volumes = workload.pod_template().into_iter().flat_map(|pod| items(&pod["spec"]["volumes"]));
-    volumes.any(|volume| volume["persistentVolumeClaim"]["claimName"] == claim)
 }

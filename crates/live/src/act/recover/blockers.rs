@@ -2,13 +2,14 @@
 //!
 //! The scheduler also obeys the anti-affinity of the pods that are on a node already. A blocker is such a pod, which only sleeps.
 
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
 use crate::act::templates::POD_NAME;
-use crate::connect::kubernetes::{named, owner_reference};
+use crate::connect::kubernetes::{owner_reference};
 use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::recovery::Blocker;
@@ -43,8 +44,8 @@ impl Release {
 
 /// It has the image and the security settings of the database, so that the same policies admit it.
 fn blocker_pod(blocker: &Blocker, set: &Manifest, container: &str) -> Value {
-    let template = &set.object["spec"]["template"]["spec"];
-    let rqlite = named(&template["containers"], container);
+    let template = set.as_set().template();
+    let rqlite = template.container(container).json();
     let key = if blocker.covers_zone { ZONE } else { HOSTNAME };
     let term = json!({ "topologyKey": key, "labelSelector": { "matchLabels": { POD_NAME: blocker.pod } } });
     let size = json!({ "cpu": "10m", "memory": "32Mi" });
@@ -63,7 +64,7 @@ fn blocker_pod(blocker: &Blocker, set: &Manifest, container: &str) -> Value {
         }],
     });
     for field in ["securityContext", "serviceAccountName", "imagePullSecrets", "tolerations"] {
-        spec[field] = template[field].clone();
+        spec[field] = template.spec()[field].clone();
     }
     let metadata = json!({ "generateName": format!("{}-blocker-", blocker.pod), "ownerReferences": [owner_reference(set, false)] });
     json!({ "metadata": metadata, "spec": spec })

@@ -1,12 +1,13 @@
 //! Creates the pods that an ordered StatefulSet holds back, as its controller would. The StatefulSet owns them, and doesn't change.
 
+use rqchart::internal::views::{ObjectExt};
 use k8s_openapi::api::apps::v1::ControllerRevision;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 
 use crate::act::templates::{claim_name, new_claim, new_pod};
-use crate::connect::kubernetes::{items, ordinal};
+use crate::connect::kubernetes::{ordinal};
 use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::placement;
@@ -27,7 +28,7 @@ impl Release {
     }
 
     async fn start_pod(&self, set: &Manifest, pod: &SeenPod) -> Result<()> {
-        for template in items(&set.object["spec"]["volumeClaimTemplates"]) {
+        for template in set.as_set().claim_templates().map(ObjectExt::json) {
             if pod.claims().all(|claim| claim.name != claim_name(template, &pod.name)) {
                 self.api.create::<PersistentVolumeClaim>(&new_claim(set, template, &pod.name)).await?;
             }
@@ -35,8 +36,8 @@ impl Release {
         if pod.phase == Phase::Missing {
             let ordinal = ordinal(&set.name, &pod.name).expect("pods are found by their ordinal");
             let revision = revision_for(set, ordinal);
-            let template = if set.text("/status/updateRevision") == Some(revision) {
-                set.object["spec"]["template"].clone()
+            let template = if set.as_set().update_revision() == Some(revision) {
+                set.as_set().template().json().clone()
             } else {
                 self.api.require::<ControllerRevision>(revision).await?.object["data"]["spec"]["template"].clone()
             };
@@ -49,9 +50,9 @@ impl Release {
 
 /// Pods that an update hasn't reached keep the older template.
 fn revision_for(set: &Manifest, ordinal: u32) -> &str {
-    let (strategy, status) = (&set.object["spec"]["updateStrategy"], &set.object["status"]);
-    let first_updated = strategy["rollingUpdate"]["partition"].as_u64().or(status["currentReplicas"].as_u64());
-    let is_held = strategy["type"] != "OnDelete" && Some(u64::from(ordinal)) < first_updated;
+    let (set, status) = (set.as_set(), set.status());
+    let first_updated = set.partition().map(u64::from).or(status["currentReplicas"].as_u64());
+    let is_held = set.is_rolling() && Some(u64::from(ordinal)) < first_updated;
     status[if is_held { "currentRevision" } else { "updateRevision" }].as_str().unwrap_or_default()
 }
 

@@ -2,6 +2,7 @@
 
 use std::hash::{BuildHasher as _, RandomState};
 
+use rqchart::internal::views::{items, ObjectExt as _};
 use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, GetParams, ListParams, Patch, PatchParams, PostParams, Preconditions};
@@ -11,7 +12,7 @@ use rqchart_core::kinds;
 use serde_json::{Value, json};
 
 use super::calls::{Built, RbacRule, Tries, logged};
-use super::{Api, items, reference, uid};
+use super::{Api, reference};
 use crate::error::{Error, ErrorKind, Result};
 
 /// The name under which the API server notes the fields that rqchart has set.
@@ -155,14 +156,14 @@ impl Objects {
 
     /// Deletes an object, but not a successor with its name.
     pub(crate) async fn delete_exactly(&self, object: &Manifest, params: DeleteParams) -> Result<()> {
-        self.delete_by_uid(&object.name, uid(object), params).await
+        self.delete_by_uid(&object.name, object.uid(), params).await
     }
 
     pub(crate) async fn delete_by_uid(&self, name: &str, wanted: &str, params: DeleteParams) -> Result<()> {
         let same = Preconditions { uid: Some(wanted.to_owned()), resource_version: None };
         match self.delete(name, params.preconditions(same)).await {
             Err(error) if error.kind() == ErrorKind::Conflict => {
-                if self.get(name).await?.is_some_and(|found| uid(&found) == wanted) { Err(error) } else { Ok(()) }
+                if self.get(name).await?.is_some_and(|found| found.uid() == wanted) { Err(error) } else { Ok(()) }
             }
             result => result,
         }
@@ -170,7 +171,7 @@ impl Objects {
 
     /// Fails while an object exists. A successor with its name doesn't count.
     pub(crate) async fn check_gone(&self, object: &Manifest) -> Result<()> {
-        let is_there = self.get(&object.name).await?.is_some_and(|found| uid(&found) == uid(object));
+        let is_there = self.get(&object.name).await?.is_some_and(|found| found.uid() == object.uid());
         if is_there { Err(Error::failed(format!("{} is still being deleted", reference(object)))) } else { Ok(()) }
     }
 

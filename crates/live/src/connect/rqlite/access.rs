@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use rqchart::internal::views::{ContainerView, PodView, items};
 use rqchart::Manifest;
 use rqchart::plan::flag;
 use serde_json::Value;
 
 use super::tls::Tls;
-use crate::connect::kubernetes::{items, named};
 use crate::error::{Error, Result};
 use crate::options::Login;
 
@@ -20,18 +20,16 @@ const EVERYBODY: &str = "*";
 
 /// The files that rqlited's flags name.
 pub(crate) struct Mounted<'a> {
-    spec: &'a Value,
-    container: &'a Value,
+    pod: PodView<'a>, container: ContainerView<'a>,
 }
 
 impl<'a> Mounted<'a> {
-    pub(crate) fn new(pod: &'a Manifest, container: &str) -> Self {
-        let spec = &pod.object["spec"];
-        Self { spec, container: named(&spec["containers"], container) }
+    pub(crate) fn new(pod: PodView<'a>, container: &str) -> Self {
+        Self { pod, container: pod.container(container) }
     }
 
     pub(crate) fn flag(&self, name: &str) -> Option<&'a str> {
-        flag(self.container, name)
+        flag(self.container.json(), name)
     }
 
     /// Returns the Secret and the key that the file of a flag comes from.
@@ -40,8 +38,8 @@ impl<'a> Mounted<'a> {
         let below =
             |mount: &'a Value| Some((mount, path.strip_prefix(mount["mountPath"].as_str()?)?.strip_prefix('/')?));
         let (mount, file) =
-            items(&self.container["volumeMounts"]).filter_map(below).min_by_key(|(_, file)| file.len())?;
-        let volume = named(&self.spec["volumes"], mount["name"].as_str()?);
+            self.container.mounts().filter_map(below).min_by_key(|(_, file)| file.len())?;
+        let volume = self.pod.volume( mount["name"].as_str()?);
         let projected = items(&volume["projected"]["sources"]).map(|source| &source["secret"]);
         projected.chain([&volume["secret"]]).find_map(|secret| {
             let name = secret["secretName"].as_str().or(secret["name"].as_str())?;
@@ -222,9 +220,7 @@ mod tests {
     fn files_are_found_in_plain_and_projected_volumes() {
         let values = "{auth: {existingSecret: users}, tls: {client: {secretName: leaf, caSecretName: root}}}";
         let objects = rqchart::render(values, &rqchart::Target::default()).unwrap().objects();
-        let mut pod = objects.into_iter().find(|object| object.kind == "StatefulSet").unwrap();
-        pod.object = pod.object["spec"]["template"].take();
-        let files = Mounted::new(&pod, "rqlite");
+        let set = objects.iter().find(|object| object.kind == "StatefulSet").unwrap(); let files = Mounted::new(PodView::template_of(set), "rqlite");
         assert_eq!(
             ["auth", "http-key", "http-ca-cert", "node-cert"].map(|flag| files.source(flag)),
             [Some(("users", "users.json")), Some(("leaf", "tls.key")), Some(("root", "ca.crt")), None]

@@ -1,9 +1,9 @@
 //! What a node says about itself.
 
+use rqchart::internal::views::{items};
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
 
-use crate::connect::kubernetes::items;
 
 /// The parts of rqlited's `/status` that decisions need.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -1,13 +1,14 @@
 //! Reads the nodes of Kubernetes, and finds out which of them can run each pod and reach each volume.
 
 use futures_util::future::try_join_all;
+use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::core::v1::{Node, PersistentVolume};
 use rqchart::Manifest;
 
 use crate::connect::release::Release;
 use crate::error::Result;
 use crate::observe::observation::{Health, KubeNode, Observation, Reach, SeenPod};
-use crate::observe::scheduler::{ZONE, allowed_nodes, has_condition, node_of, reaches, zone_of};
+use crate::observe::scheduler::{ZONE, allowed_nodes, node_of, reaches, zone_of};
 
 const PRESSURES: [&str; 3] = ["DiskPressure", "MemoryPressure", "PIDPressure"];
 
@@ -44,7 +45,7 @@ pub(super) fn add(seen: &mut Observation, sets: &[Manifest], nodes: &[Manifest],
             .filter(|(name, set, _)| *set == pod.set && *name != pod.name)
             .map(|(.., node)| *node)
             .collect();
-        let allowed = allowed_nodes(&set.object["spec"]["template"], nodes, &others);
+        let allowed = allowed_nodes(set.as_set().template().json(), nodes, &others);
         pod.allowed_nodes = allowed.into_iter().map(|node| node.name.clone()).collect();
         let Some(name) = pod.home().map(str::to_owned) else { continue };
         match seen.kube_nodes.iter().find(|node| node.name == name) {
@@ -65,10 +66,10 @@ pub(super) fn infer(seen: &mut Observation) {
 fn read_kube_node(node: &Manifest) -> KubeNode {
     KubeNode {
         name: node.name.clone(),
-        zone: node.object["metadata"]["labels"][ZONE].as_str().map(str::to_owned),
-        health: if has_condition(node, "Ready") { Health::Ready } else { Health::NotReady },
-        is_cordoned: node.object["spec"]["unschedulable"] == true,
-        pressure: PRESSURES.into_iter().find(|name| has_condition(node, name)),
+        zone: node.label(ZONE).map(str::to_owned),
+        health: if node.has_condition("Ready") { Health::Ready } else { Health::NotReady },
+        is_cordoned: node.spec()["unschedulable"] == true,
+        pressure: PRESSURES.into_iter().find(|name| node.has_condition(name)),
     }
 }
 

@@ -2,15 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use rqchart::internal::views::{ClaimView, millis, ObjectExt as _};
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
 use rqchart::plan::{flag, unready_reason};
 use rqchart_core::plan::{Set, SetRole};
-use rqchart_core::settings::Quantity;
-use serde::Deserialize as _;
 use serde_json::Value;
 
-use crate::connect::kubernetes::{is_deleted, is_ordered, items, named, ordinal, replicas, uid};
+use crate::connect::kubernetes::{ordinal};
 use crate::observe::observation::{Claim, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore};
 use crate::observe::scheduler::{ZONE, has_lost_its_kubelet, has_reason};
 
@@ -22,21 +21,17 @@ const DATA: &str = "data";
 const CLEANUP: SignedDuration = SignedDuration::from_secs(30);
 
 pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods: &[Manifest], claims: &[Manifest]) {
-    let (spec, annotations) = (&set.object["spec"], &set.object["metadata"]["annotations"]);
-    let replicas = replicas(set).unwrap_or(1);
-    let strategy = &spec["updateStrategy"];
-    let templates = || items(&spec["volumeClaimTemplates"]);
-    let template = templates().find(|template| template["metadata"]["name"] == DATA);
+    let view = set.as_set();
+let (replicas, template) = (view.replicas(), view.claim_template(DATA));
     seen.sets.push(SeenSet {
         name: set.name.clone(),
         replicas,
-        updates_all: strategy["type"] != "OnDelete"
-            && strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) == 0,
-        is_ordered: is_ordered(set),
+        updates_all: view.is_rolling() && view.partition().unwrap_or(0) == 0,
+        is_ordered: view.is_ordered(),
         has_claims: template.is_some(),
         is_paused: set.is_paused(),
         replicas_before_restore: replicas_before_restore(set),
-        recovering: annotations[RECOVERING].as_str().map(str::to_owned),
+        recovering: set.annotation(RECOVERING).map(str::to_owned),
     });
     let ordinal = |pod: &str| ordinal(&set.name, pod);
     let ordinals: BTreeSet<_> =
@@ -44,15 +39,14 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
     for ordinal in &ordinals {
         let name = format!("{}-{ordinal}", set.name);
         let pod = pods.iter().find(|pod| pod.name == name);
-        let claim_from = |template: &Value| {
-            let wanted = format!("{}-{name}", template["metadata"]["name"].as_str()?);
+        let claim_from = |template: ClaimView<'_>| { let wanted = format!("{}-{name}", template.name());
             claims.iter().find(|claim| claim.name == wanted)
         };
         let claim = template.and_then(claim_from).zip(template);
-        let others = templates().filter(|other| Some(*other) != template);
+        let others = view.claim_templates().filter(|other| other.name() != DATA);
         let size = match claim {
-            Some((claim, _)) => &claim.object["status"]["capacity"]["storage"],
-            None => &named(&spec["template"]["spec"]["volumes"], DATA)["emptyDir"]["sizeLimit"],
+            Some((claim, _)) => &claim.status()["capacity"]["storage"],
+            None => &view.template().volume(DATA)["emptyDir"]["sizeLimit"],
         };
         let missing = || SeenPod { unready: Some("missing".to_owned()), is_updated: true, ..SeenPod::default() };
         seen.pods.push(SeenPod {
@@ -78,31 +72,29 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
 }
 
 fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> SeenPod {
-    let (labels, spec) = (&pod.object["metadata"]["labels"], &pod.object["spec"]);
-    let status = named(&pod.object["status"]["containerStatuses"], container);
-    let phase = match status["state"]["waiting"]["reason"].as_str() {
-        _ if status["state"]["running"].is_object() => Phase::Running,
-        _ if pod.object["metadata"]["deletionTimestamp"].is_string() => Phase::Stopping,
-        _ if status["state"]["terminated"].is_object() => Phase::Failing,
+    let view = pod.as_pod();
+let (rqlite, status) = (view.container(container).json(), view.container_status(container));
+    let phase = match status.waiting_reason() {
+        _ if status.is_running() => Phase::Running,
+        _ if pod.is_terminating() => Phase::Stopping,
+        _ if status.is_terminated() => Phase::Failing,
         None | Some("ContainerCreating" | "PodInitializing") => Phase::Pending,
         Some(_) => Phase::Failing,
     };
-    let rqlite = named(&spec["containers"], container);
-    let text = |value: &Value| value.as_str().map(str::to_owned);
     let deadline = pod.text("/metadata/deletionTimestamp").and_then(|time| time.parse::<Timestamp>().ok());
     SeenPod {
         phase,
         is_unschedulable: has_reason(pod, "Unschedulable"),
         is_terminating: deadline.is_some(),
         is_stuck_terminating: deadline.is_some_and(|deadline| now.duration_since(deadline) > CLEANUP),
-        has_ended: matches!(pod.text("/status/phase"), Some("Failed" | "Succeeded")),
+        has_ended: matches!(pod.phase(), Some("Failed" | "Succeeded")),
         has_lost_its_kubelet: has_lost_its_kubelet(pod),
         unready: unready_reason(pod, container),
-        is_updated: labels["controller-revision-hash"] == set.object["status"]["updateRevision"],
-        uid: text(&pod.object["metadata"]["uid"]).unwrap_or_default(),
-        restarts: status["restartCount"].as_u64().unwrap_or_default(),
-        node: text(&spec["nodeName"]),
-        zone: text(&labels[ZONE]),
+        is_updated: view.revision() == set.as_set().update_revision(),
+        uid: pod.uid().to_owned(),
+        restarts: status.restart_count(),
+        node: view.node_name().map(str::to_owned),
+        zone: pod.label(ZONE).map(str::to_owned),
         memory_limit: bytes(&rqlite["resources"]["limits"]["memory"]),
         checks_foreign_keys: flag(rqlite, "fk") == Some("true"),
         ..SeenPod::default()
@@ -112,18 +104,16 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> 
 /// Annotations of a claim whose volume is provisioned. The scheduler sets the second, and a quick provisioner doesn't wait for the first.
 const PROVISIONED: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.kubernetes.io/selected-node"];
 
-fn read_claim(claim: &Manifest, template: &Value) -> Claim {
-    let request = |claim: &Value| quantity(&claim["spec"]["resources"]["requests"]["storage"]);
-    let size = quantity(&claim.object["status"]["capacity"]["storage"]).or_else(|| request(&claim.object));
-    let sizes = size.zip(request(template)).filter(|(size, wanted)| size.millis() < wanted.millis());
-    let metadata = &claim.object["metadata"];
+fn read_claim(claim: &Manifest, template: ClaimView<'_>) -> Claim { let view = claim.as_claim();
+ let size = view.capacity().or_else(|| view.requested_size());
+    let sizes = size.zip(template.requested_size()).filter(|(size, wanted)| size.millis() < wanted.millis());
     Claim {
         name: claim.name.clone(),
         too_small: sizes.map(|(size, wanted)| (size.to_string(), wanted.to_string())),
-        is_provisioned: PROVISIONED.iter().any(|key| metadata["annotations"][key].is_string()),
-        is_deleted: is_deleted(claim),
-        uid: uid(claim).to_owned(),
-        volume: claim.text("/spec/volumeName").map(str::to_owned),
+        is_provisioned: PROVISIONED.iter().any(|key| claim.annotation(key).is_some()),
+        is_deleted: claim.is_terminating(),
+        uid: claim.uid().to_owned(),
+        volume: view.volume_name().map(str::to_owned),
         ..Claim::default()
     }
 }
@@ -131,15 +121,11 @@ fn read_claim(claim: &Manifest, template: &Value) -> Claim {
 /// A claim that is being restored from a snapshot or a volume may not be bound before its pod starts.
 fn may_have_data(claim: &Manifest) -> bool {
     let sources = ["volumeName", "dataSource", "dataSourceRef", "selector"];
-    claim.text("/status/phase") != Some("Lost") && sources.iter().any(|field| !claim.object["spec"][field].is_null())
+    claim.phase() != Some("Lost") && sources.iter().any(|field| !claim.spec()[field].is_null())
 }
 
 pub(crate) fn bytes(value: &Value) -> Option<u64> {
-    (quantity(value)?.millis() / 1000).try_into().ok()
-}
-
-fn quantity(value: &Value) -> Option<Quantity> {
-    Quantity::deserialize(value).ok()
+    (millis(value)? / 1000).try_into().ok()
 }
 
 #[cfg(test)]
@@ -152,7 +138,7 @@ mod tests {
             let metadata = format!("{{name: a, annotations: {{volume.kubernetes.io/{key}: b}}}}");
             let text = format!("{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {metadata}}}");
             let claim = &rqchart::objects::parse_text("claim", &text).unwrap()[0];
-            assert_eq!(read_claim(claim, &Value::Null).is_provisioned, expected, "{key}");
+            assert_eq!(read_claim(claim, ClaimView(&Value::Null)).is_provisioned, expected, "{key}");
         }
     }
 

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
+use rqchart::internal::views::{items, ObjectExt as _};
 use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use serde_json::{Value, json};
 
 use super::{Jobs, ScheduledCopy, new_job};
-use crate::connect::kubernetes::items;
 use crate::error::{Error, Result};
 
 const COPIES: &str = include_str!("copies.sh");
@@ -44,7 +44,7 @@ impl Jobs<'_> {
         let name = self.api.create::<Job>(&job).await?.name;
         self.options.step(&format!("Waiting for the pod of Job/{name}, which reads the backups"));
         let running = self.options.retry(|| async {
-            match self.pods_of(&name).await?.pop().filter(|pod| pod.text("/status/phase") == Some("Running")) {
+            match self.pods_of(&name).await?.pop().filter(|pod| pod.phase() == Some("Running")) {
                 Some(pod) => Ok(pod.name),
                 None => Err(Error::failed(format!("Job/{name} hasn't started: {}", self.explain(&name).await?))),
             }
