@@ -13,6 +13,7 @@ mod kubernetes_versions;
 mod mistakes;
 mod reference;
 mod setting;
+mod to_json;
 mod valid_part;
 mod validator;
 

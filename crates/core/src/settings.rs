@@ -31,7 +31,6 @@ mod forms;
 mod image;
 mod init_sql;
 mod int;
-mod json;
 mod membership;
 mod metrics;
 mod names;

@@ -33,6 +33,7 @@ pub mod placeholder;
 mod pod;
 mod policy;
 mod probes;
+mod readers;
 mod routes;
 mod scheduling;
 mod services;
@@ -237,7 +238,7 @@ impl Topology {
             recovery: values.membership.recovery.clone(),
             grace_millis: values.membership.grace.as_ref().map(Duration::as_millis),
             reader_grace_millis: values.membership.reader_grace.as_ref().map(Duration::as_millis),
-            rqlite_version: values.image.version(release),
+            rqlite_version: values.image.version(&release.chart.app_version),
             monitoring: Monitoring {
                 exporter,
                 pod_monitor: PodMonitor::resolve(&values, &metadata, &access),

@@ -29,17 +29,7 @@ use crate::values::Layer;
 use crate::{Document, Error, Input, Operation, Renderer, Target};
 use object::{Envelope, ObjectText};
 
-/// `apiVersion` of the objects.
-pub const API_VERSION: &str = "rqchart.github.io/v1";
-/// `kind` of the objects.
-pub const KIND: &str = "RqliteCluster";
-/// The API group of the objects. No other kind belongs to it.
-const GROUP: &str = "rqchart.github.io/";
-
-/// Returns whether an object is an `RqliteCluster`, or is meant as one: another kind or version of its API group.
-pub fn is_cluster(object: &Value) -> bool {
-    object["apiVersion"].as_str().is_some_and(|version| version.starts_with(GROUP))
-}
+pub use crate::objects::rqlite_cluster::{API_VERSION, KIND, is_cluster};
 
 /// Renders `RqliteCluster` objects, with what a tool knows about their release.
 ///

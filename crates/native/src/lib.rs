@@ -68,6 +68,7 @@ pub mod chart;
 pub mod cluster;
 mod compat;
 pub mod diff;
+mod document;
 mod error;
 pub mod export;
 mod findings;
@@ -95,6 +96,7 @@ pub use chart::Chart;
 #[doc(inline)]
 pub use chart::archive;
 pub use compat::rendering::Rendering;
+pub use document::Document;
 pub use error::Error;
 pub use input::Input;
 pub use manifests::{Manifests, render};
@@ -102,7 +104,7 @@ pub use manifests::{Manifests, render};
 pub use objects::Manifest;
 #[doc(hidden)] // for the program
 pub use render::TemplateJob;
-pub use render::{Document, Operation, Rendered, Renderer, bundle, check};
+pub use render::{Operation, Rendered, Renderer, bundle, check};
 pub use target::Target;
 pub use yaml_writer::document as yaml_document;
 

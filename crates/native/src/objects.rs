@@ -8,6 +8,7 @@ mod containers;
 pub(crate) mod documents;
 mod read;
 mod references;
+pub(crate) mod rqlite_cluster;
 pub(crate) mod views;
 mod yaml;
 

@@ -6,7 +6,6 @@ pub mod bundle;
 pub mod check;
 pub(crate) mod cluster_env;
 pub mod context;
-mod document;
 mod filter;
 mod patch;
 pub(crate) mod rendered_release;
@@ -23,10 +22,10 @@ use rqchart_core::{rules, schema};
 use serde_json::Value;
 
 use crate::chart::Chart;
+use crate::document::{self, Document};
 use crate::findings::has_error;
 use crate::{Error, objects, yaml_writer};
 
-pub use document::Document;
 pub use templates::TemplateJob;
 
 /// What to do with values.

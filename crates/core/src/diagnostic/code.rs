@@ -1,10 +1,6 @@
-//! The type [`Code`], generated from the table in `codes.rs`.
+//! The macro that generates [`Code`](super::Code) from the table in `codes.rs`.
 
-use std::fmt;
-
-use serde::Serialize;
-
-use super::{Code, Severity};
+use super::Severity;
 
 /// The smallest input that produces a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,7 +20,7 @@ pub enum Input {
     Command(&'static str),
 }
 
-/// Defines [`Code`] and its methods from the table.
+/// Defines `Code` and its methods from the table.
 macro_rules! codes {
     ($(
         $variant:ident $name:literal {
@@ -50,6 +46,11 @@ macro_rules! codes {
                 match self { $(Self::$variant => $name,)* }
             }
 
+            /// Finds a code by its printed name.
+            pub fn from_name(name: &str) -> Option<Self> {
+                Self::ALL.iter().copied().find(|code| code.name() == name)
+            }
+
             /// Returns why this is reported.
             pub const fn cause(self) -> &'static str {
                 match self { $(Self::$variant => $cause,)* }
@@ -70,32 +71,25 @@ macro_rules! codes {
                 }
             }
         }
+
+        impl serde::Serialize for Code {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.serialize_str(self.name())
+            }
+        }
+
+        impl std::fmt::Display for Code {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(self.name())
+            }
+        }
     };
 }
 pub(super) use codes;
 
-impl Code {
-    /// Finds a code by its printed name.
-    pub fn from_name(name: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|code| code.name() == name)
-    }
-}
-
-impl Serialize for Code {
-    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.name())
-    }
-}
-
-impl fmt::Display for Code {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use crate::diagnostic::Code;
 
     #[test]
     fn codes_are_unique_kebab_case_and_explained() {

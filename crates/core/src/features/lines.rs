@@ -1,9 +1,9 @@
 //! The sentences about features that depend on their settings.
 
-use super::{Statement, table};
+use super::Statement;
 use crate::picture::Backup;
 use crate::settings::ServiceType;
-use crate::topology::Topology;
+use crate::topology::{Service, Topology};
 
 pub(super) fn fact(text: impl Into<String>) -> Statement {
     Statement { text: text.into(), is_risk: false }
@@ -73,8 +73,15 @@ pub(super) fn ingress(topology: &Topology) -> Statement {
     }
 }
 
+/// Returns the Services that clients outside of the Kubernetes cluster can reach.
+pub(super) fn exposed_services(topology: &Topology) -> impl Iterator<Item = &Service> {
+    let services = &topology.services;
+    let all = services.client.iter().chain(&services.readers).chain(services.per_pod.first().map(|it| &it.service));
+    all.filter(|service| service.spec.kind != ServiceType::ClusterIP || !service.spec.external_ips.is_empty())
+}
+
 pub(super) fn external_services(topology: &Topology) -> Statement {
-    let mut ways: Vec<_> = table::external_services(topology)
+    let mut ways: Vec<_> = exposed_services(topology)
         .map(|service| match service.spec.kind {
             ServiceType::LoadBalancer => "a load balancer",
             ServiceType::NodePort => "a port of each node",

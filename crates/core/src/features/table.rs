@@ -1,8 +1,7 @@
 //! The list of all features.
 
 use super::{Feature, lines};
-use crate::settings::{RetentionPolicy, ServiceType};
-use crate::topology::{Service, Topology};
+use crate::settings::RetentionPolicy;
 
 /// The top-level settings that belong to no feature. They place, tune, name and extend the pods. `*` stands for any end.
 pub const WITHOUT_FEATURE: &str = "affinity annotations antiAffinity clusterDomain dns* extra* fullnameOverride global host* image \
@@ -170,7 +169,7 @@ pub static FEATURES: &[Feature] = &[
             "/readers/service/externalIPs",
         ],
         sample: &[("/services/client/type", r#""NodePort""#)],
-        is_on: |it| external_services(it).next().is_some(),
+        is_on: |it| lines::exposed_services(it).next().is_some(),
         describe: lines::external_services,
         ..USUAL
     },
@@ -346,10 +345,3 @@ pub static FEATURES: &[Feature] = &[
         ..USUAL
     },
 ];
-
-/// Returns the Services that clients outside of the Kubernetes cluster can reach.
-pub(super) fn external_services(topology: &Topology) -> impl Iterator<Item = &Service> {
-    let services = &topology.services;
-    let all = services.client.iter().chain(&services.readers).chain(services.per_pod.first().map(|it| &it.service));
-    all.filter(|service| service.spec.kind != ServiceType::ClusterIP || !service.spec.external_ips.is_empty())
-}

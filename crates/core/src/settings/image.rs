@@ -4,7 +4,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Digest, DnsName, Registry, Repository, Tag};
-use crate::release::Release;
 use crate::rqlited::Version;
 
 /// An image reference in parts, so that you can use a mirror by changing only the registry.
@@ -51,8 +50,8 @@ impl Image {
     }
 
     /// Returns the version of rqlite; `None` if the tag isn't a version.
-    pub(crate) fn version(&self, release: &Release) -> Option<Version> {
-        Version::from_tag(self.tag(&release.chart.app_version))
+    pub(crate) fn version(&self, app_version: &str) -> Option<Version> {
+        Version::from_tag(self.tag(app_version))
     }
 }
 

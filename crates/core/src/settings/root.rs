@@ -3,7 +3,8 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::latest::{Backup, Tls};
+use super::access::Tls;
+use super::backup::Backup;
 use super::{
     Annotations, AntiAffinity, Auth, Cdc, ClaimTemplate, Container, ContainerSecurity, DisruptionBudget, DnsConfig,
     DnsName, DnsPolicy, EnvFrom, EnvVar, ExtraObject, Flag, Formation, Gateway, HostAlias, Image, Ingress, InitSql,

@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::container::{MountPoint, secret_source};
+use super::container::{MountPoint, key_variables, secret_source};
 use super::metadata::checksum;
 use super::{Mount, Names, Uploader};
 use crate::settings::latest::Values;
 use crate::settings::{
     AccessMode, AutomaticBackup, EnvName, EnvVar, FileStore, Gcs, JobResources, NamedObject, Quantity, Restore, S3,
-    S3Credentials, VolumeMount,
+    VolumeMount,
 };
 
 /// The folder with rqlited's backup files in each pod.
@@ -222,19 +222,6 @@ impl Purpose {
             Self::Restore => MountPoint { volume: "restore-key", path: "/etc/rqlite-restore-key" },
         }
     }
-}
-
-/// Returns variables with the ID of the access key and the secret access key.
-pub(super) fn key_variables(names: [EnvName; 2], secret: &S3Credentials) -> [EnvVar; 2] {
-    let [id, key] = names;
-    [(id, &secret.access_key_id_key), (key, &secret.secret_access_key_key)]
-        .map(|(name, key)| secret_variable(name, secret.name.as_str(), key.as_str()))
-}
-
-/// Returns a variable whose value is a key of a Secret.
-pub(super) fn secret_variable(name: EnvName, secret: &str, key: &str) -> EnvVar {
-    let source = json!({ "secretKeyRef": { "name": secret, "key": key } });
-    EnvVar { name, value: None, value_from: source.as_object().cloned() }
 }
 
 impl Place {

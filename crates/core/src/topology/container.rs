@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::settings::latest::Values;
-use crate::settings::{Digest, Quantity, Registry, Repository};
+use crate::settings::{Digest, EnvName, EnvVar, Quantity, Registry, Repository, S3Credentials};
 
 /// The folder with the chart's scripts in each pod.
 pub(super) const SCRIPTS: &str = "/etc/rqlite";
@@ -106,4 +106,17 @@ pub(super) fn image_reference(
     // A rule reports a tag that has another digest.
     let digest = digest.filter(|_| !tag.contains('@')).map_or_else(String::new, |digest| format!("@{digest}"));
     format!("{registry}/{repository}:{tag}{digest}")
+}
+
+/// Returns variables with the ID of the access key and the secret access key.
+pub(super) fn key_variables(names: [EnvName; 2], secret: &S3Credentials) -> [EnvVar; 2] {
+    let [id, key] = names;
+    [(id, &secret.access_key_id_key), (key, &secret.secret_access_key_key)]
+        .map(|(name, key)| secret_variable(name, secret.name.as_str(), key.as_str()))
+}
+
+/// Returns a variable whose value is a key of a Secret.
+pub(super) fn secret_variable(name: EnvName, secret: &str, key: &str) -> EnvVar {
+    let source = json!({ "secretKeyRef": { "name": secret, "key": key } });
+    EnvVar { name, value: None, value_from: source.as_object().cloned() }
 }

@@ -73,7 +73,7 @@ impl Rollout {
 impl PodSet {
     /// Resolves the StatefulSet with the voters.
     pub(super) fn voters(values: &Values, parts: SharedParts<'_>, members: Vec<Member>) -> Self {
-        let version = values.image.version(parts.release);
+        let version = values.image.version(&parts.release.chart.app_version);
         Self {
             replicas: Some(parts.cluster.replicas),
             budget: Budget::for_voters(values, parts.cluster),

@@ -6,8 +6,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::Mount;
-use super::backup::{key_variables, secret_variable};
-use super::container::{SCRIPTS, image_reference, secret_source};
+use super::container::{SCRIPTS, image_reference, key_variables, secret_source, secret_variable};
 use crate::rclone::SECRET_FOLDER;
 use crate::settings::latest::Values;
 use crate::settings::{Endpoint, EnvFrom, EnvName, EnvVar, PullPolicy, Remote, S3Folder, VolumeMount};

@@ -3,11 +3,11 @@
 mod notes;
 mod shared;
 
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::json;
 
@@ -132,8 +132,10 @@ impl Cluster {
         }
         // The controller would remove these references only from the claims of pods that run.
         for claim in self.inventory(release, sets).await?.claims {
-            let others: Vec<_> =
-                claim.owner_references().filter(|owner| owner["kind"] != "StatefulSet" && owner["kind"] != "Pod").collect();
+            let others: Vec<_> = claim
+                .owner_references()
+                .filter(|owner| owner["kind"] != "StatefulSet" && owner["kind"] != "Pod")
+                .collect();
             if others.len() < claim.owner_references().len() {
                 self.api
                     .patch::<PersistentVolumeClaim>(&claim.name, json!({ "metadata": { "ownerReferences": others } }))

@@ -2,11 +2,11 @@
 //!
 //! The backup is downloaded and checked before the install, so a wrong name or key leaves no empty cluster behind.
 
-use rqchart::internal::views::{PodView};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::views::PodView;
 use rqchart_core::plan::quoted;
 
 use crate::act::apply::{Change, Desired};
@@ -122,8 +122,7 @@ impl Cluster {
                 return Err(Error::refused("a paused release can't load a backup: set paused to false"));
             }
         }
-        let volume =
-            |job: &'d Manifest| PodView::template_of(job).volume("backups");
+        let volume = |job: &'d Manifest| PodView::template_of(job).volume("backups");
         let jobs = of_kind(&desired.objects, "CronJob");
         let job = jobs.into_iter().find(|job| !job.is_extra() && volume(job).is_object()).ok_or_else(|| {
             Error::refused(

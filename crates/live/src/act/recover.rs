@@ -10,8 +10,8 @@ mod survivor;
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 
 use crate::connect::release::Release;

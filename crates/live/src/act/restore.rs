@@ -52,7 +52,19 @@ impl Release {
     /// its users lack a permission.
     pub async fn prepare_restore(&self, source: Source<'_>) -> Result<Restore> {
         self.check_not_stopped().await?;
-        let (name, file, content) = self.check_source(source).await?;
+        let wanted = match source {
+            Source::File(path) => {
+                source::check_journal(path)?;
+                let name = path.display().to_string();
+                let checked = source::check(Checked::Given(path.to_owned()), &name, &self.options).await;
+                let (file, content) = checked.map_err(|bad| bad.into_error(&name))?;
+                return self.prepare_checked(name, file, content).await;
+            }
+            Source::Scheduled(name) => Some(name),
+            Source::LatestScheduled => None,
+        };
+        let cron_job = self.required_cron_job().await?;
+        let (name, file, content) = Box::pin(newest::fetch(&self.jobs(), &cron_job, wanted)).await?;
         self.prepare_checked(name, file, content).await
     }
 

@@ -6,7 +6,7 @@ mod split;
 mod stored;
 mod syntax;
 
-use rqchart::internal::views::{items};
+use rqchart::internal::views::items;
 use serde::Serialize;
 use serde_json::Value;
 

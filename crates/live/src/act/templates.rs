@@ -1,10 +1,10 @@
 //! Makes pods and claims from the templates of a StatefulSet, as its controller does.
 
-use rqchart::internal::views::{ClaimView, PodView, ObjectExt as _};
 use rqchart::Manifest;
+use rqchart::internal::views::{ClaimView, ObjectExt as _, PodView};
 use serde_json::{Value, json};
 
-use crate::connect::kubernetes::{owner_reference};
+use crate::connect::kubernetes::owner_reference;
 
 pub(crate) const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 
@@ -18,8 +18,7 @@ pub(crate) fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal:
     (spec["hostname"], spec["subdomain"]) = (json!(name), json!(set.as_set().service_name()));
     let claims = || set.as_set().claim_templates();
     let volume = |claim: ClaimView<'_>| json!({ "name": claim.name(), "persistentVolumeClaim": { "claimName": claim_name(claim.json(), &name) } });
-    let others =
-        PodView(template).volumes().filter(|it| claims().all(|claim| it["name"] != claim.name()));
+    let others = PodView(template).volumes().filter(|it| claims().all(|claim| it["name"] != claim.name()));
     spec["volumes"] = claims().map(volume).chain(others.cloned()).collect();
     json!({ "metadata": metadata, "spec": spec })
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rqchart::internal::views::{entries, has_labels, items, ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{Secret, Service};
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, entries, has_labels, items};
 use rqchart::users::{ADDRESS_KEY, client_keys};
 use rqchart_core::settings::{Password, Permission, Username};
 use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};

@@ -3,9 +3,9 @@
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart::internal::views::{ContainerStatus, items, named, ObjectExt as _};
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerStatus, ObjectExt as _, items, named};
 use serde_json::json;
 
 use crate::connect::release::Release;
@@ -38,7 +38,9 @@ impl Release {
         self.options.step(&format!("Adding a container to {}, which reads its volume", pod.name));
         self.api.add_container(&pod.name, container).await?;
         let check = || async {
-            let is_running = |pod: Manifest| ContainerStatus(named(&pod.status()["ephemeralContainerStatuses"], &name)).is_running(); let runs = self.api.get::<Pod>(&pod.name).await?.is_some_and(is_running);
+            let is_running =
+                |pod: Manifest| ContainerStatus(named(&pod.status()["ephemeralContainerStatuses"], &name)).is_running();
+            let runs = self.api.get::<Pod>(&pod.name).await?.is_some_and(is_running);
             if runs { Ok(()) } else { Err(Error::failed(format!("the container {name} hasn't started"))) }
         };
         self.options.retry(check).await?;

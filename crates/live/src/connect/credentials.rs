@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rqchart::internal::views::{items, named};
 use k8s_openapi::jiff::Timestamp;
+use rqchart::internal::views::{items, named};
 use serde_json::{Value, json};
 
 use super::kubeconfig::{Context, content, unusable};

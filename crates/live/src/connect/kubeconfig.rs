@@ -11,8 +11,8 @@ use std::{env, fs, io};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hyper::Uri;
-use rqchart::internal::views::{named};
 use kube::config::{Kubeconfig, KubeconfigError};
+use rqchart::internal::views::named;
 use serde_json::{Value, json};
 
 use crate::error::{Error, Result};

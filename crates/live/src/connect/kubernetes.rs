@@ -24,9 +24,9 @@ use crate::connect::connection::Connection;
 use crate::error::{Error, Result};
 use calls::{Built, RbacRule, Tries, logged};
 
-pub(crate) use rqchart::internal::views::{items, named};
 pub(crate) use objects::{MANAGER, Objects, manifest};
 pub(crate) use ports::{NotForwarded, Tunnel};
+pub(crate) use rqchart::internal::views::{items, named};
 
 /// The API server, for one namespace or for all.
 #[derive(Clone)]

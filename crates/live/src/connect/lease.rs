@@ -10,11 +10,11 @@ use std::task::Poll;
 use std::time::{Duration, SystemTime};
 
 use futures_util::FutureExt as _;
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::{DeleteParams, Preconditions};
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 use tokio::time::{Instant, sleep, timeout};
 

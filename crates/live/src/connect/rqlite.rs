@@ -8,7 +8,7 @@ mod tls;
 use std::time::Duration;
 
 use hyper::Method;
-use rqchart::internal::views::{items};
+use rqchart::internal::views::items;
 use rqchart_core::topology::HTTP_PORT;
 use serde_json::{Value, json};
 use tokio::io::DuplexStream;

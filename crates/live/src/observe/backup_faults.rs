@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
-use rqchart::internal::views::{ContainerStatus, PodView, items, ObjectExt};
 use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerStatus, ObjectExt, PodView, items};
 use rqchart::requirements;
 use rqchart::schedule::longest_gap;
 use tokio::time::timeout;
@@ -107,7 +107,8 @@ fn job_disk(pod: PodView<'_>) -> Option<JobDisk> {
 /// Whether a pod makes backups for a CronJob. Others mount the same scripts only to read backups.
 fn is_pod_of(cron_job: &Manifest, pod: &Manifest) -> bool {
     let scripts = |pod: PodView<'_>| pod.volume("scripts")["configMap"]["name"].clone();
- scripts(PodView::template_of(cron_job)) == scripts(pod.as_pod()) && pod.as_pod().containers().all(|container| container.command().next() != Some("sleep"))
+    scripts(PodView::template_of(cron_job)) == scripts(pod.as_pod())
+        && pod.as_pod().containers().all(|container| container.command().next() != Some("sleep"))
 }
 
 /// Returns the last failure since the last success. Pods know its cause, but a Job deletes them at its deadline.
@@ -124,12 +125,13 @@ fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: T
     });
     let own_jobs = jobs.iter().filter(|job| job.text("/metadata/ownerReferences/0/uid") == Some(cron_job.uid()));
     let from_jobs = own_jobs.filter_map(|job| {
-        let message = job.condition("Failed")["message"].as_str().filter(|_| job.has_condition("Failed"))?; Some((created(job), message.to_owned()))
+        let message = job.condition("Failed")["message"].as_str().filter(|_| job.has_condition("Failed"))?;
+        Some((created(job), message.to_owned()))
     });
     // Of equal times, the last one wins.
     let last = from_jobs.chain(from_pods).filter(|(time, _)| *time > success).max_by_key(|(time, _)| *time);
-    let has_ended_badly = time(cron_job, "/status/lastScheduleTime") > success
-        && items(&cron_job.status()["active"]).next().is_none();
+    let has_ended_badly =
+        time(cron_job, "/status/lastScheduleTime") > success && items(&cron_job.status()["active"]).next().is_none();
     (last.is_some() || has_ended_badly).then(|| BackupFault::Job { cause: last.map(|(_, cause)| cause) })
 }
 

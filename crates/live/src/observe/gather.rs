@@ -9,11 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures_util::future::{join_all, try_join, try_join_all};
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::Set;
 use tokio::time::Instant;
 

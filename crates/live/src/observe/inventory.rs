@@ -1,15 +1,15 @@
 //! Fetches all objects of a release, with its pods and claims. [`rqchart::plan::inventory`] says which they are.
 
 use futures_util::future::try_join_all;
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::{self, is_claim_of, is_database, split_ordinal};
 use rqchart::plan::left_claims::has_note;
 use rqchart_core::kinds::is_cluster_scoped;
 
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{of_kind};
+use crate::connect::kubernetes::of_kind;
 use crate::error::Result;
 use crate::observe::owner::Owner;
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde::Serialize;
 
 use crate::connect::cluster::Cluster;

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use futures_util::StreamExt as _;
-use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::LogParams;
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 use rqchart::plan::unready_reason;
 
-use crate::connect::kubernetes::{ordinal};
+use crate::connect::kubernetes::ordinal;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 
@@ -111,7 +111,9 @@ impl Release {
 
 /// Returns the containers of a pod that have a log.
 fn started(pod: &Manifest, previous: bool) -> impl Iterator<Item = &str> {
-    let has_log = move |it: &ContainerStatus<'_>| it.json()["lastState"]["terminated"].is_object() || !previous && !it.is_waiting();
+    let has_log = move |it: &ContainerStatus<'_>| {
+        it.json()["lastState"]["terminated"].is_object() || !previous && !it.is_waiting()
+    };
     pod.as_pod().container_statuses().filter(has_log).map(ContainerStatus::name)
 }
 

@@ -5,9 +5,9 @@ mod stopped;
 
 use std::collections::BTreeSet;
 
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde::Serialize;
 
 use crate::connect::commands::Commands;

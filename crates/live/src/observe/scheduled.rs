@@ -8,15 +8,15 @@ mod store;
 
 use std::path::Path;
 
-use rqchart::internal::views::{PodView, ObjectExt as _};
 use k8s_openapi::api::batch::v1::CronJob;
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, PodView};
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::connect::commands::Commands;
-use crate::connect::kubernetes::{Api};
+use crate::connect::kubernetes::Api;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::options::Options;

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::internal::views::{ContainerView, NodeSelector, PodView, Selector, entries, items, quantity, ObjectExt as _};
 use rqchart::Manifest;
+use rqchart::internal::views::{
+    ContainerView, NodeSelector, ObjectExt as _, PodView, Selector, entries, items, quantity,
+};
 use serde_json::{Value, json};
-
 
 pub(crate) const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(crate) const ZONE: &str = "topology.kubernetes.io/zone";
@@ -28,7 +29,9 @@ pub(crate) fn has_reason(pod: &Manifest, reason: &str) -> bool {
 
 /// Returns why a node can't run a pod.
 pub(crate) fn misfit(pod: &Value, node: &Manifest) -> Option<String> {
-    if let Some((key, value)) = entries(&pod["nodeSelector"]).iter().find(|(key, value)| node.labels().get(*key) != Some(value)) {
+    if let Some((key, value)) =
+        entries(&pod["nodeSelector"]).iter().find(|(key, value)| node.labels().get(*key) != Some(value))
+    {
         return Some(format!("the label {key}={} of nodeSelector is missing", value.as_str().unwrap_or_default()));
     }
     if !NodeSelector(&pod["affinity"]["nodeAffinity"][REQUIRED]).matches(node) {
@@ -42,7 +45,7 @@ pub(crate) fn misfit(pod: &Value, node: &Manifest) -> Option<String> {
     }
     ["cpu", "memory"].into_iter().find_map(|resource| {
         let requested = items(&pod["containers"]).filter_map(|it| ContainerView(it).request_millis(resource)).sum();
- let has = quantity(&node.status()["allocatable"][resource]).filter(|has| has.millis() < requested)?;
+        let has = quantity(&node.status()["allocatable"][resource]).filter(|has| has.millis() < requested)?;
         Some(format!("the pod requests more {resource} than the node's {has}"))
     })
 }
@@ -85,8 +88,7 @@ pub(crate) fn exclusive_keys(template: &Value) -> impl Iterator<Item = &str> {
 
 /// Returns the nodes that may get another pod of a template. `taken` has the node of each pod that it has already.
 pub(crate) fn allowed_nodes<'a>(template: &Value, nodes: &'a [Manifest], taken: &[&Manifest]) -> Vec<&'a Manifest> {
-    let pods_in =
-        |key: &str, value: &str| taken.iter().filter(|node| node.label(key) == Some(value)).count() as u64;
+    let pods_in = |key: &str, value: &str| taken.iter().filter(|node| node.label(key) == Some(value)).count() as u64;
     let mut allowed: Vec<_> = nodes.iter().filter(|node| misfit(&template["spec"], node).is_none()).collect();
     for key in exclusive_keys(template) {
         allowed.retain(|node| node.label(key).is_none_or(|value| pods_in(key, value) == 0));

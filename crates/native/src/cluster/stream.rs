@@ -4,10 +4,11 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use serde_json::Value;
 
 use super::annotate::{annotated, tool_annotations};
-use super::{Clusters, GROUP, RenderedCluster, is_cluster};
+use super::{Clusters, RenderedCluster};
 use crate::compat::diagnostics;
 use crate::objects::documents::{self, Part, parts};
 use crate::objects::list_items;
+use crate::objects::rqlite_cluster::{GROUP, is_cluster};
 use crate::render::bundle;
 use crate::{Document, Error};
 

@@ -15,10 +15,7 @@ mod stateful_set;
 #[cfg(test)]
 mod tests;
 
-pub use claim::ClaimView;
 pub use container::{ContainerStatus, ContainerView};
 pub use json::{Labels, entries, items, list, map, millis, named, quantity, text};
-pub use object::{ObjectExt, ObjectView};
-pub use pod::PodView;
+pub use object::{ClaimView, ObjectExt, ObjectView, PodView, StatefulSetView};
 pub use selector::{NodeSelector, Selector, has_labels};
-pub use stateful_set::StatefulSetView;

@@ -7,9 +7,9 @@ use memchr::{memchr, memchr_iter};
 use tera::Tera;
 
 use super::context::Context;
-use super::document::{self, Document};
 use super::filter;
 use crate::chart::Chart;
+use crate::document::{self, Document};
 use crate::error::Error;
 
 const FOR_HELM: &str =

@@ -2,6 +2,7 @@
 
 use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS};
 
+use super::node::MAX_NODES;
 use super::source::{Source, SourceSpan, locate};
 
 /// Returns the finding that stands for those beyond [`MAX_FINDINGS`].
@@ -9,6 +10,12 @@ pub(crate) fn too_many_findings() -> Diagnostic {
     let message = format!("there are more than {MAX_FINDINGS} findings, and the others aren't shown");
     Diagnostic::error(Code::YamlLimit, "", message)
         .with_hint("correct these first, or check that this is the right file")
+}
+
+/// Returns the error about a file with too many values.
+pub(super) fn too_many_values(pointer: &str, span: SourceSpan) -> ParseError {
+    let message = format!("the file has more than {MAX_NODES} values, including those that its aliases repeat");
+    ParseError::new(Code::YamlLimit, pointer, message, span)
 }
 
 /// A mistake that ends the reading of its file or flag.

@@ -5,12 +5,11 @@ use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Value};
 
 use super::cursor::Cursor;
-use super::findings::{Findings, ParseError};
+use super::findings::{Findings, ParseError, too_many_values};
 use super::node::{MAX_DEPTH, MAX_NODES, Mapping, Node, NodeKind};
 use super::scalar;
 use super::source::SourceSpan;
 use super::text::abridge;
-use super::yaml::syntax_error::too_many_values;
 
 pub(super) fn is_valid(text: &str) -> bool {
     let mut values = Deserializer::from_str(text).into_iter::<IgnoredAny>();

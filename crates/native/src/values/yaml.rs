@@ -15,7 +15,7 @@ use saphyr_parser::{Event, Parser, ScalarStyle, Span, Tag};
 use serde_json::Value;
 
 use super::cursor::Cursor;
-use super::findings::{Findings, ParseError};
+use super::findings::{Findings, ParseError, too_many_values};
 use super::json;
 use super::node::{MAX_DEPTH, MAX_NODES, Mapping, Node, NodeKind};
 use super::scalar;
@@ -219,7 +219,7 @@ impl Builder<'_> {
         if self.node_count <= MAX_NODES {
             return Ok(());
         }
-        Err(syntax_error::too_many_values(&self.pointer(), span))
+        Err(too_many_values(&self.pointer(), span))
     }
 
     /// Returns an error if a node of some depth would be nested too deep here.

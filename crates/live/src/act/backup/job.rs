@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::batch::v1::Job;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 
 use crate::connect::release::Release;
@@ -27,7 +27,8 @@ impl Release {
         let cron_job = self.required_cron_job().await?;
         self.check_not_stopped().await?;
         let uid = cron_job.uid();
-        let is_own = |job: &&Manifest| job.metadata()["ownerReferences"][0]["uid"] == uid && job.label(TEST_LABEL).is_none();
+        let is_own =
+            |job: &&Manifest| job.metadata()["ownerReferences"][0]["uid"] == uid && job.label(TEST_LABEL).is_none();
         if let Some(job) = self.api.list::<Job>("").await?.iter().filter(is_own).find(|job| ending(job).is_none()) {
             let (name, delete) = (&job.name, self.commands().kubectl(&format!("delete job {}", job.name)));
             return Err(Error::refused(format!(

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::batch::v1::Job;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::{Value, json};
 
 use super::job::TEST_LABEL;

@@ -1,9 +1,9 @@
 //! Finds the claims of a release that another release mounts, such as with `backup.scheduled.volume.existingClaim`.
 
-use rqchart::internal::views::{PodView, ObjectExt as _};
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::CronJob;
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, PodView};
 
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{of_kind, reference};
@@ -42,7 +42,8 @@ impl Cluster {
         let mut others = [sets?, jobs?].concat();
         others.retain(|other| !found.objects.iter().any(|own| own.uid() == other.uid()));
         let shared = |claim: &Manifest| {
-            let user = others.iter().find(|other| PodView::template_of(other).claim_names().any(|name| name == claim.name))?;
+            let user =
+                others.iter().find(|other| PodView::template_of(other).claim_names().any(|name| name == claim.name))?;
             Some(SharedClaim { claim: claim.clone(), user: user.clone() })
         };
         Ok(rendered.into_iter().chain(&found.claims).filter_map(shared).collect())

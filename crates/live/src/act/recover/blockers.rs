@@ -2,14 +2,14 @@
 //!
 //! The scheduler also obeys the anti-affinity of the pods that are on a node already. A blocker is such a pod, which only sleeps.
 
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::{Value, json};
 
 use crate::act::templates::POD_NAME;
-use crate::connect::kubernetes::{owner_reference};
+use crate::connect::kubernetes::owner_reference;
 use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::recovery::Blocker;

@@ -1,13 +1,13 @@
 //! Creates the pods that an ordered StatefulSet holds back, as its controller would. The StatefulSet owns them, and doesn't change.
 
-use rqchart::internal::views::{ObjectExt};
 use k8s_openapi::api::apps::v1::ControllerRevision;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt;
 
 use crate::act::templates::{claim_name, new_claim, new_pod};
-use crate::connect::kubernetes::{ordinal};
+use crate::connect::kubernetes::ordinal;
 use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::placement;

@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use flate2::read::MultiGzDecoder;
 use tempfile::TempPath;
 
-use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::observe::content::{self, BadFile, Content};
 use crate::options::Options;
@@ -42,24 +41,6 @@ impl Checked {
     }
 }
 
-impl Release {
-    /// Returns the backup's name, its file and its content.
-    pub(super) async fn check_source(&self, source: Source<'_>) -> Result<(String, Checked, Content)> {
-        let wanted = match source {
-            Source::File(path) => {
-                check_journal(path)?;
-                let name = path.display().to_string();
-                let checked = check(Checked::Given(path.to_owned()), &name, &self.options).await;
-                let (file, content) = checked.map_err(|bad| bad.into_error(&name))?;
-                return Ok((name, file, content));
-            }
-            Source::Scheduled(name) => Some(name),
-            Source::LatestScheduled => None,
-        };
-        Box::pin(super::newest::fetch(&self.jobs(), &self.required_cron_job().await?, wanted)).await
-    }
-}
-
 /// Decompresses a backup if necessary, and reads all of it.
 pub(super) async fn check(file: Checked, name: &str, options: &Options) -> Result<(Checked, Content), BadFile> {
     options.step(&format!("Checking {name}"));
@@ -68,7 +49,7 @@ pub(super) async fn check(file: Checked, name: &str, options: &Options) -> Resul
 }
 
 /// A database that is open, or wasn't closed, has changes in another file.
-fn check_journal(path: &Path) -> Result<()> {
+pub(super) fn check_journal(path: &Path) -> Result<()> {
     for ending in ["-wal", "-journal"] {
         let mut journal = path.as_os_str().to_owned();
         journal.push(ending);

@@ -4,9 +4,8 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rqchart::internal::views::{items};
+use rqchart::internal::views::items;
 use serde_json::Value;
-
 
 /// What rqlite returns for a text that is no time.
 const ZERO_TIME: &str = "0001-01-01T00:00:00Z";

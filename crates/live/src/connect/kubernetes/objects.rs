@@ -2,12 +2,12 @@
 
 use std::hash::{BuildHasher as _, RandomState};
 
-use rqchart::internal::views::{items, ObjectExt as _};
 use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, GetParams, ListParams, Patch, PatchParams, PostParams, Preconditions};
 use kube::core::Request;
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, items};
 use rqchart_core::kinds;
 use serde_json::{Value, json};
 

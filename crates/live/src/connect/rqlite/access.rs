@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rqchart::internal::views::{ContainerView, PodView, items};
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerView, PodView, items};
 use rqchart::plan::flag;
 use serde_json::Value;
 
@@ -20,7 +20,8 @@ const EVERYBODY: &str = "*";
 
 /// The files that rqlited's flags name.
 pub(crate) struct Mounted<'a> {
-    pod: PodView<'a>, container: ContainerView<'a>,
+    pod: PodView<'a>,
+    container: ContainerView<'a>,
 }
 
 impl<'a> Mounted<'a> {
@@ -37,9 +38,8 @@ impl<'a> Mounted<'a> {
         let path = self.flag(flag)?;
         let below =
             |mount: &'a Value| Some((mount, path.strip_prefix(mount["mountPath"].as_str()?)?.strip_prefix('/')?));
-        let (mount, file) =
-            self.container.mounts().filter_map(below).min_by_key(|(_, file)| file.len())?;
-        let volume = self.pod.volume( mount["name"].as_str()?);
+        let (mount, file) = self.container.mounts().filter_map(below).min_by_key(|(_, file)| file.len())?;
+        let volume = self.pod.volume(mount["name"].as_str()?);
         let projected = items(&volume["projected"]["sources"]).map(|source| &source["secret"]);
         projected.chain([&volume["secret"]]).find_map(|secret| {
             let name = secret["secretName"].as_str().or(secret["name"].as_str())?;
@@ -220,7 +220,8 @@ mod tests {
     fn files_are_found_in_plain_and_projected_volumes() {
         let values = "{auth: {existingSecret: users}, tls: {client: {secretName: leaf, caSecretName: root}}}";
         let objects = rqchart::render(values, &rqchart::Target::default()).unwrap().objects();
-        let set = objects.iter().find(|object| object.kind == "StatefulSet").unwrap(); let files = Mounted::new(PodView::template_of(set), "rqlite");
+        let set = objects.iter().find(|object| object.kind == "StatefulSet").unwrap();
+        let files = Mounted::new(PodView::template_of(set), "rqlite");
         assert_eq!(
             ["auth", "http-key", "http-ca-cert", "node-cert"].map(|flag| files.source(flag)),
             [Some(("users", "users.json")), Some(("leaf", "tls.key")), Some(("root", "ca.crt")), None]

@@ -1,9 +1,8 @@
 //! What a node says about itself.
 
-use rqchart::internal::views::{items};
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
+use rqchart::internal::views::items;
 use serde_json::Value;
-
 
 /// The parts of rqlited's `/status` that decisions need.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -1,9 +1,9 @@
 //! Reads the nodes of Kubernetes, and finds out which of them can run each pod and reach each volume.
 
 use futures_util::future::try_join_all;
-use rqchart::internal::views::{ObjectExt as _};
 use k8s_openapi::api::core::v1::{Node, PersistentVolume};
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 
 use crate::connect::release::Release;
 use crate::error::Result;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use rqchart::internal::views::{ClaimView, millis, ObjectExt as _};
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
+use rqchart::internal::views::{ClaimView, ObjectExt as _, millis};
 use rqchart::plan::{flag, unready_reason};
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::Value;
 
-use crate::connect::kubernetes::{ordinal};
+use crate::connect::kubernetes::ordinal;
 use crate::observe::observation::{Claim, Observation, Phase, RECOVERING, SeenPod, SeenSet, replicas_before_restore};
 use crate::observe::scheduler::{ZONE, has_lost_its_kubelet, has_reason};
 
@@ -22,7 +22,7 @@ const CLEANUP: SignedDuration = SignedDuration::from_secs(30);
 
 pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods: &[Manifest], claims: &[Manifest]) {
     let view = set.as_set();
-let (replicas, template) = (view.replicas(), view.claim_template(DATA));
+    let (replicas, template) = (view.replicas(), view.claim_template(DATA));
     seen.sets.push(SeenSet {
         name: set.name.clone(),
         replicas,
@@ -39,7 +39,8 @@ let (replicas, template) = (view.replicas(), view.claim_template(DATA));
     for ordinal in &ordinals {
         let name = format!("{}-{ordinal}", set.name);
         let pod = pods.iter().find(|pod| pod.name == name);
-        let claim_from = |template: ClaimView<'_>| { let wanted = format!("{}-{name}", template.name());
+        let claim_from = |template: ClaimView<'_>| {
+            let wanted = format!("{}-{name}", template.name());
             claims.iter().find(|claim| claim.name == wanted)
         };
         let claim = template.and_then(claim_from).zip(template);
@@ -73,7 +74,7 @@ let (replicas, template) = (view.replicas(), view.claim_template(DATA));
 
 fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> SeenPod {
     let view = pod.as_pod();
-let (rqlite, status) = (view.container(container).json(), view.container_status(container));
+    let (rqlite, status) = (view.container(container).json(), view.container_status(container));
     let phase = match status.waiting_reason() {
         _ if status.is_running() => Phase::Running,
         _ if pod.is_terminating() => Phase::Stopping,
@@ -104,8 +105,9 @@ let (rqlite, status) = (view.container(container).json(), view.container_status(
 /// Annotations of a claim whose volume is provisioned. The scheduler sets the second, and a quick provisioner doesn't wait for the first.
 const PROVISIONED: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.kubernetes.io/selected-node"];
 
-fn read_claim(claim: &Manifest, template: ClaimView<'_>) -> Claim { let view = claim.as_claim();
- let size = view.capacity().or_else(|| view.requested_size());
+fn read_claim(claim: &Manifest, template: ClaimView<'_>) -> Claim {
+    let view = claim.as_claim();
+    let size = view.capacity().or_else(|| view.requested_size());
     let sizes = size.zip(template.requested_size()).filter(|(size, wanted)| size.millis() < wanted.millis());
     Claim {
         name: claim.name.clone(),

@@ -1,9 +1,8 @@
 //! Reads from a pod of the backup job why it has failed. The scripts write that into the pod's status, without secrets.
 
-use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 use rqchart::plan::unready_reason;
-
 
 /// A container that waits for one of these reasons needs a person.
 const STUCK: [&str; 5] =
@@ -11,7 +10,8 @@ const STUCK: [&str; 5] =
 
 /// Returns why a pod has failed, or can't start.
 pub(crate) fn failure(pod: &Manifest) -> Option<String> {
-    let is_stuck = pod.as_pod().container_statuses().filter_map(ContainerStatus::waiting_reason).any(|it| STUCK.contains(&it));
+    let is_stuck =
+        pod.as_pod().container_statuses().filter_map(ContainerStatus::waiting_reason).any(|it| STUCK.contains(&it));
     (is_stuck || pod.phase() == Some("Failed")).then(|| explain(pod))
 }
 

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart::internal::views::{items, ObjectExt as _};
 use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, items};
 use serde_json::{Value, json};
 
 use super::{Jobs, ScheduledCopy, new_job};

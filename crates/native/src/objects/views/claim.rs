@@ -1,13 +1,8 @@
 //! PersistentVolumeClaims (PVCs).
 
 use rqchart_core::settings::Quantity;
-use serde_json::Value;
 
-use super::{ObjectExt as _, quantity};
-
-/// A PersistentVolumeClaim, or a StatefulSet's template for one.
-#[derive(Debug, Clone, Copy)]
-pub struct ClaimView<'a>(pub &'a Value);
+use super::{ClaimView, ObjectExt as _, quantity};
 
 impl<'a> ClaimView<'a> {
     /// Returns the StorageClass. Kubernetes prefers the deprecated annotation to the field.

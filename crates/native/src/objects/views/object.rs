@@ -1,15 +1,26 @@
-//! The fields that all Kubernetes objects have.
+//! The views of whole objects, and the fields that all of them have.
 
 use std::slice::Iter;
 
 use serde_json::Value;
 
-use super::{ClaimView, Labels, PodView, StatefulSetView, entries, items};
+use super::{Labels, entries, items};
 use crate::Manifest;
 
 /// An object of any kind that isn't in a [`Manifest`].
 #[derive(Debug, Clone, Copy)]
 pub struct ObjectView<'a>(pub &'a Value);
+
+/// A pod, or a pod template, which has no status.
+#[derive(Debug, Clone, Copy)]
+pub struct PodView<'a>(pub &'a Value);
+
+#[derive(Debug, Clone, Copy)]
+pub struct StatefulSetView<'a>(pub &'a Value);
+
+/// A PersistentVolumeClaim, or a StatefulSet's template for one.
+#[derive(Debug, Clone, Copy)]
+pub struct ClaimView<'a>(pub &'a Value);
 
 /// Reads the metadata and the conditions of a [`Manifest`] or a view.
 ///

@@ -4,12 +4,8 @@ use std::slice::Iter;
 
 use serde_json::Value;
 
-use super::{ContainerStatus, ContainerView, ObjectExt as _, items, named};
+use super::{ContainerStatus, ContainerView, ObjectExt as _, PodView, items, named};
 use crate::Manifest;
-
-/// A pod, or a pod template, which has no status.
-#[derive(Debug, Clone, Copy)]
-pub struct PodView<'a>(pub &'a Value);
 
 impl<'a> PodView<'a> {
     /// Returns the pod template of a workload, such as a CronJob. It is empty for other kinds.

@@ -4,10 +4,7 @@ use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
 
 use super::json::count;
-use super::{ClaimView, ContainerView, ObjectExt as _, PodView, Selector, items};
-
-#[derive(Debug, Clone, Copy)]
-pub struct StatefulSetView<'a>(pub &'a Value);
+use super::{ClaimView, ContainerView, ObjectExt as _, PodView, Selector, StatefulSetView, items};
 
 impl<'a> StatefulSetView<'a> {
     /// Returns `spec.replicas`, which defaults to 1.

@@ -7,8 +7,8 @@ use std::cell::Cell;
 
 use saphyr_parser::{Event, Parser, Span};
 
-use super::{source_span, syntax_error};
-use crate::values::findings::ParseError;
+use super::source_span;
+use crate::values::findings::{ParseError, too_many_values};
 use crate::values::node::MAX_NODES;
 
 /// What a text contains, which decides what counts.
@@ -59,7 +59,7 @@ pub(in crate::values) fn check(source: u32, text: &str, content: Content) -> Res
             break;
         }
     }
-    if is_refused.get() { Err(syntax_error::too_many_values("", source_span(source, last.get()))) } else { Ok(()) }
+    if is_refused.get() { Err(too_many_values("", source_span(source, last.get()))) } else { Ok(()) }
 }
 
 fn is_node(event: &Event<'_>) -> bool {

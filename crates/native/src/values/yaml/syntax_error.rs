@@ -5,7 +5,7 @@ use saphyr_parser::{ScanError, Span};
 
 use super::source_span;
 use crate::values::findings::ParseError;
-use crate::values::node::{MAX_DEPTH, MAX_NODES};
+use crate::values::node::MAX_DEPTH;
 use crate::values::source::{SourceSpan, saturating_u32};
 
 /// Parts of the parser's messages, and what to write instead.
@@ -63,10 +63,4 @@ fn last_line(text: &str, line_count: usize, span: SourceSpan) -> SourceSpan {
 
 pub(super) fn too_deep(span: SourceSpan) -> ParseError {
     ParseError::new(Code::YamlLimit, "", format!("the file is nested more than {MAX_DEPTH} levels deep"), span)
-}
-
-/// Returns the error about a file with too many values.
-pub(in crate::values) fn too_many_values(pointer: &str, span: SourceSpan) -> ParseError {
-    let message = format!("the file has more than {MAX_NODES} values, including those that its aliases repeat");
-    ParseError::new(Code::YamlLimit, pointer, message, span)
 }

@@ -49,6 +49,6 @@ fn unquoted(text: &str) -> &str {
 }
 
 /// Sorts documents into the order in which Helm installs their kinds. Documents of one kind keep their order.
-pub(super) fn sort(documents: &mut [Document]) {
+pub(crate) fn sort(documents: &mut [Document]) {
     documents.sort_by_cached_key(|document| kinds::install_rank(document.kind()));
 }

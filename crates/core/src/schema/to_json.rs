@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
-use super::latest::Values;
-use crate::schema::Reference;
+use super::Reference;
+use crate::settings::latest::Values;
 
 impl Values {
     /// Returns the values as JSON, with all defaults.
