@@ -50,7 +50,7 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
         open_as_documented(&other, oldest)?;
         release.ok("kubectl create secret generic other-key --from-literal key=other")?;
         let change = format!("{APPLY} --set backup.scheduled.encryption.secretName=other-key");
-        release.expect(&change, 0, &["backup-key]", "Earlier copies can only be read with the present key"])?;
+        release.expect(&change, 0, &["backup-key]", "Earlier backups can only be read with the present key"])?;
         release.expect("rqchart restore --from-copy latest --yes", 2, &["doesn't name the key"])?;
     }
 

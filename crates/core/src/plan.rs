@@ -16,7 +16,6 @@ mod action;
 mod apply;
 mod backup;
 mod change;
-mod checks;
 mod concern;
 mod consequence;
 mod draft;
@@ -26,6 +25,7 @@ mod identity;
 mod joining;
 mod membership;
 mod objects;
+mod preflight;
 mod refused;
 mod remedies;
 mod restarts;
@@ -70,6 +70,7 @@ use stopped::Actual;
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[doc(alias("diff", "preview"))]
 pub struct Plan {
     /// The most severe verdict of the consequences.
     pub verdict: PlanVerdict,
@@ -106,7 +107,7 @@ pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sour
     plan_with(old, new, objects, sources, &Context::default())
 }
 
-/// Plans a change as [`plan()`] does, with what the caller knows besides.
+/// Plans a change as [`plan()`] does, with additional facts from the caller.
 pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources, context: &Context) -> Plan {
     if objects.is_empty() && context.concerns.is_empty() {
         return Plan {

@@ -7,7 +7,7 @@
 //! overwrite a backup, `scope` which objects can reach a cluster, `effects` accounts for each of their differences, `lint`
 //! finds new mistakes, `moves` what a cluster of another chart loses, `owners` who else manages it,
 //! `inventory` what belongs to a release, `members` how many pods a stopped one returns with, `left_claims` what a deleted one has
-//! left, `observed` judges the pods and claims in a cluster, [`state()`] reads what matters for the
+//! left, `observed` judges the pods and PVCs in a cluster, [`state()`] reads what matters for the
 //! cluster, and `releases` plans the change of each release. The consequences for a cluster are decided by [`rqchart_core::plan`].
 
 mod applied;
@@ -17,9 +17,9 @@ mod defaults;
 mod effects;
 mod hazards;
 mod immutable;
-#[doc(hidden)] // for rqchart-live and the program
+#[doc(hidden)] // for rqchart-live and the CLI
 pub mod inventory;
-#[doc(hidden)] // for rqchart-live and the program
+#[doc(hidden)] // for rqchart-live and the CLI
 pub mod left_claims;
 mod lint;
 mod live;
@@ -53,7 +53,7 @@ pub use missing::{MissingObject, MissingSet, missing_objects, missing_sets};
 pub use owners::helm_release;
 pub use running::{RunningRelease, get_command, running_releases};
 pub use state::read as state;
-#[doc(hidden)] // for rqchart-live and the program
+#[doc(hidden)] // for rqchart-live and the CLI
 pub use {
     applied::LAST_APPLIED,
     defaults::TOOL_MARKS,
@@ -130,18 +130,18 @@ pub(crate) fn without_server(objects: &[Manifest]) -> Vec<Manifest> {
     objects
 }
 
-/// What a caller knows besides the objects.
-#[doc(hidden)] // for rqchart-live and the program
+/// Facts that the objects don't show.
+#[doc(hidden)] // for rqchart-live and the CLI
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Options {
     /// See [`rqchart_core::plan::Context::is_direct`].
     pub is_direct: bool,
-    /// Whether the old objects include all storage classes of the cluster, which may have none.
+    /// Whether the old objects include all StorageClasses of the cluster, which may have none.
     pub has_all_classes: bool,
 }
 
 /// Plans a change as [`plan_for`] does, with options.
-#[doc(hidden)] // for rqchart-live and the program
+#[doc(hidden)] // for rqchart-live and the CLI
 pub fn plan_with(
     old: &[Manifest],
     new: &[Manifest],
@@ -158,8 +158,8 @@ pub fn plan_with(
     let mut changes = compare::changed_objects(&old, &new, version);
     if !options.is_direct {
         // rqchart-live has read only what belongs to the release.
-        let strangers = inventory::strangers(read, &new, old_namespace.or(new_namespace));
-        changes.retain(|it| it.change.change != Fate::Removed || !strangers.contains(&it.manifest.identity(None)));
+        let unowned = inventory::unowned_objects(read, &new, old_namespace.or(new_namespace));
+        changes.retain(|it| it.change.change != Fate::Removed || !unowned.contains(&it.manifest.identity(None)));
     }
     for changed in &mut changes {
         changed.change.stopped_at = stopped.get(&changed.manifest.identity(None)).cloned();

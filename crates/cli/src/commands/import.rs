@@ -120,7 +120,7 @@ fn read_cluster(name: &str, args: &ManifestArgs) -> Result<Vec<Manifest>, Failur
     let (kubectl, namespace) = (Kubectl(&args.cluster), args.namespace.as_deref().unwrap_or("default").to_owned());
     kubectl.warn_of_helm_variables();
     helm_variables::warn_of_namespace(args.namespace.as_deref(), &namespace);
-    let release = live::Release { kubectl, name: name.to_owned(), namespace, is_given: true };
+    let release = live::ReleaseQuery { kubectl, name: name.to_owned(), namespace, is_explicit: true };
     let mut found = report::while_working("Asking the cluster", || live::objects(&release, &set, true))?;
     if found.objects.iter().all(|object| scripts_of(object).is_none()) {
         let all = report::while_working("Asking the cluster", || live::namespace_objects(&release))?;

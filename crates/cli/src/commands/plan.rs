@@ -181,7 +181,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         let source = old.applied.source(&[]);
         (old.manifests, source)
     } else {
-        let is_given = release.name.is_some() && release.place.namespace.is_some();
+        let is_explicit = release.name.is_some() && release.place.namespace.is_some();
         if release.place.namespace.is_none()
             && namespace == "default"
             && let Some(other) = Kubectl(&args.cluster).namespace().filter(|other| *other != namespace)
@@ -192,7 +192,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         }
         Kubectl(&args.cluster).warn_of_helm_variables();
         helm_variables::warn_of_namespace(release.place.namespace.as_deref(), &namespace);
-        let release = live::Release { kubectl: Kubectl(&args.cluster), name, namespace, is_given };
+        let release = live::ReleaseQuery { kubectl: Kubectl(&args.cluster), name, namespace, is_explicit };
         let Some(live) = load_live(args, &release, &new)? else { return Ok(None) };
         options.has_all_classes = live.has_all_classes;
         (live.objects, Source::Unknown)
@@ -201,7 +201,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
 }
 
 /// Asks the cluster for a release's objects. Returns `None` with `--strict` if some of them can't be read.
-fn load_live(args: &PlanArgs, release: &live::Release<'_>, new: &[Manifest]) -> Result<Option<LiveObjects>, Failure> {
+fn load_live(args: &PlanArgs, release: &live::ReleaseQuery<'_>, new: &[Manifest]) -> Result<Option<LiveObjects>, Failure> {
     let read = || -> Result<_, Failure> {
         let mut live = live::objects(release, new, args.first_install)?;
         let warnings = observed::add(&mut live, release, new);

@@ -123,7 +123,7 @@ fn output_of(command: &mut Command, arguments: &[&str], max_silence: Duration) -
             Ok((stream, bytes)) => texts[stream].extend(bytes),
             Err(RecvTimeoutError::Disconnected) => break,
             Err(RecvTimeoutError::Timeout) => {
-                let _ = child.kill(); // it may have ended just now
+                let _ = child.kill(); // it may have exited just now
                 let (line, seconds) = (arguments.join(" "), max_silence.as_secs());
                 let message = format!("kubectl {line} printed nothing for {seconds} seconds. Try it by itself");
                 return Err(Failure::new(message));

@@ -14,12 +14,12 @@ use crate::failure::Failure;
 const REQUIRED: &[&str] = &["StatefulSet", "ConfigMap"];
 
 /// The release to look for.
-pub(crate) struct Release<'a> {
+pub(crate) struct ReleaseQuery<'a> {
     pub(crate) kubectl: Kubectl<'a>,
     pub(crate) name: String,
     pub(crate) namespace: String,
     /// Whether the user gave both. Otherwise the release may have another name, or be in another namespace.
-    pub(crate) is_given: bool,
+    pub(crate) is_explicit: bool,
 }
 
 /// The objects of a release in the cluster.
@@ -27,13 +27,13 @@ pub(crate) struct Release<'a> {
 pub(crate) struct LiveObjects {
     pub(crate) objects: Vec<Manifest>,
     pub(crate) forbidden: Vec<Forbidden>,
-    /// Whether the objects include all storage classes.
+    /// Whether the objects include all StorageClasses.
     pub(crate) has_all_classes: bool,
     /// The kinds that were listed.
     listed: Vec<Resource>,
 }
 
-/// A kind that the user may not read.
+/// A kind that the user has no RBAC permission to read.
 pub(crate) struct Forbidden {
     pub(crate) kind: String,
     /// The server's message.
@@ -46,7 +46,7 @@ type Resource = (String, String);
 /// Reads the objects of all kinds that the chart can render or that `new` contains.
 ///
 /// `is_first_install`: the user has confirmed that there is no such release yet.
-pub(crate) fn objects(release: &Release<'_>, new: &[Manifest], is_first_install: bool) -> Result<LiveObjects, Failure> {
+pub(crate) fn objects(release: &ReleaseQuery<'_>, new: &[Manifest], is_first_install: bool) -> Result<LiveObjects, Failure> {
     let resources =
         inventory::kinds(new).into_iter().map(|(version, kind)| (resource(&version, kind), kind.to_owned()));
     let (built_in, optional): (Vec<_>, Vec<_>) = resources.partition(|(_, kind)| in_chart(kind).is_some());
@@ -68,7 +68,7 @@ pub(crate) fn objects(release: &Release<'_>, new: &[Manifest], is_first_install:
 }
 
 /// Reads all objects of a namespace that can belong to a hand-written cluster, whose labels aren't known.
-pub(crate) fn namespace_objects(release: &Release<'_>) -> Result<LiveObjects, Failure> {
+pub(crate) fn namespace_objects(release: &ReleaseQuery<'_>) -> Result<LiveObjects, Failure> {
     const KINDS: &str = "StatefulSet Deployment Service ConfigMap PersistentVolumeClaim HorizontalPodAutoscaler \
                          PodDisruptionBudget NetworkPolicy Ingress";
     let kinds = kinds::all().filter(|kind| KINDS.split(' ').any(|name| name == kind.name));
@@ -129,7 +129,7 @@ impl LiveObjects {
     }
 
     /// Reads those objects that have the name of a new one, but not the release's label.
-    fn read_by_name(&mut self, new: &[Manifest], release: &Release<'_>) -> Result<(), Failure> {
+    fn read_by_name(&mut self, new: &[Manifest], release: &ReleaseQuery<'_>) -> Result<(), Failure> {
         let is_known =
             |object: &Manifest| self.objects.iter().any(|it| it.kind == object.kind && it.name == object.name);
         let mut names = Vec::new();
@@ -153,8 +153,8 @@ impl LiveObjects {
     }
 
     /// Returns an error unless a release without a StatefulSet is certainly new.
-    fn check_first_install(&self, release: &Release<'_>) -> Result<(), Failure> {
-        let Release { kubectl, name, namespace, is_given } = release;
+    fn check_first_install(&self, release: &ReleaseQuery<'_>) -> Result<(), Failure> {
+        let ReleaseQuery { kubectl, name, namespace, is_explicit } = release;
         let confirm = "If this is a first install, confirm it with --first-install";
         if self.objects.iter().any(left_claims::has_note) {
             return Ok(()); // the plan compares the new manifests with the note
@@ -171,7 +171,7 @@ impl LiveObjects {
         }
         let others: Vec<_> = other_releases(*kubectl, namespace)?
             .into_iter()
-            .filter(|other| !is_given || other.namespace.as_deref() == Some(namespace))
+            .filter(|other| !is_explicit || other.namespace.as_deref() == Some(namespace))
             .map(|other| {
                 let place = other.namespace.as_deref().unwrap_or(namespace);
                 let label = other.release().unwrap_or(&other.name);

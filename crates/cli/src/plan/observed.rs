@@ -1,4 +1,4 @@
-//! Reads the objects that show the state of a release: its pods and claims, and the storage classes.
+//! Reads the objects that show the state of a release: its pods and PVCs, and the StorageClasses.
 //!
 //! A plan can do without each of them, so a failure is only a warning.
 
@@ -8,14 +8,14 @@ use rqchart::Manifest;
 use rqchart::plan::inventory::{claim_prefixes, needs_classes, needs_volumes, pod_selector};
 
 use super::kubectl::{Answer, FORBIDDEN};
-use super::live::{LiveObjects, Release, parse};
+use super::live::{LiveObjects, ReleaseQuery, parse};
 use crate::failure::Failure;
 
 /// The most claims of one template that are read by their names.
 const MAX_CLAIMS: u64 = 100;
 
 /// Adds the objects to those of a release. Returns a warning for each kind that can't be read.
-pub(crate) fn add(live: &mut LiveObjects, release: &Release<'_>, new: &[Manifest]) -> Vec<String> {
+pub(crate) fn add(live: &mut LiveObjects, release: &ReleaseQuery<'_>, new: &[Manifest]) -> Vec<String> {
     let namespace = release.namespace.as_str();
     let get = |arguments: &[&str]| objects(&text(release.kubectl.get(arguments))?);
     let mut warnings = Vec::new();
@@ -45,7 +45,7 @@ pub(crate) fn add(live: &mut LiveObjects, release: &Release<'_>, new: &[Manifest
     let claims = unread_claims(&sets, &names(&live.objects, "PersistentVolumeClaim"));
     if !claims.is_empty() {
         let arguments: Vec<_> = claims.iter().map(String::as_str).chain(["-n", namespace]).collect();
-        read(live, "PersistentVolumeClaim", "check all claims", &|| get(&arguments));
+        read(live, "PersistentVolumeClaim", "check all PVCs", &|| get(&arguments));
     }
     if needs_classes(new) {
         // Without classes, kubectl still prints an empty list.
@@ -53,7 +53,7 @@ pub(crate) fn add(live: &mut LiveObjects, release: &Release<'_>, new: &[Manifest
         let has_answer = classes.as_ref().is_ok_and(|text| !text.trim().is_empty());
         let classes = classes.and_then(|text| objects(&text));
         live.has_all_classes = has_answer && classes.is_ok();
-        read(live, "StorageClass", "check storage classes", &|| classes.clone());
+        read(live, "StorageClass", "check StorageClasses", &|| classes.clone());
         if live.has_all_classes && needs_volumes(&live.objects, new) {
             read(live, "PersistentVolume", "see all volumes", &|| get(&["persistentvolumes"]));
         }

@@ -62,7 +62,7 @@ fn pods_and_classes_that_may_not_be_read_are_warnings_also_with_strict() {
     let workdir = Workdir::with_values("{}\n");
     let refusal = r#"case $2 in pods | storageclasses) echo "Error from server (Forbidden): $2 is forbidden" >&2; exit 1 ;; esac"#;
     let warnings =
-        ["can't say which pods aren't Ready: pods is forbidden", "storage classes: storageclasses is forbidden"];
+        ["can't say which pods aren't Ready: pods is forbidden", "StorageClasses: storageclasses is forbidden"];
     let path = with_release(&workdir, 3, refusal);
     assert_plan(&workdir, &format!("{path}{PLAN} --strict"), 0, &warnings);
     assert_plan(&workdir, &format!("{path}{PLAN} --set storage.storageClassName=fast"), 3, &warnings);

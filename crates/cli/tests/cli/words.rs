@@ -119,7 +119,7 @@ fn words_are_searched() {
     $ rqchart explain volume-change
     volume-change
 
-    Volumes get another class, another access mode or a smaller size. Existing claims can't be changed like that, so the steps delete the disks one after the other.
+    Volumes get another StorageClass, another access mode or a smaller size. Existing PVCs can't be changed like that, so the steps delete the disks one after the other.
 
     Reported by `rqchart plan`, with the verdict: needs steps.
     $ rqchart explain workload identity

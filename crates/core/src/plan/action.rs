@@ -9,7 +9,7 @@ use super::target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
 
 /// One action of a step. Each says when it has succeeded; the next one must not start before that.
 ///
-/// The actions of a step can be run again from the first one, after any of them has failed or was interrupted.
+/// A step is idempotent: its actions can be run again from the first one, after any of them has failed or was interrupted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "action", rename_all = "kebab-case", rename_all_fields = "camelCase")]
 #[schemars(rename = "PlanAction")]
@@ -66,7 +66,7 @@ pub enum Action {
         /// A JSON merge patch.
         patch: Value,
     },
-    /// Changes the claim of each pod. Succeeds when the API server has accepted it for all of them.
+    /// Changes the PVC of each pod. Succeeds when the API server has accepted it for all of them.
     #[non_exhaustive]
     PatchClaims {
         /// The pods.
@@ -88,7 +88,7 @@ pub enum Action {
         /// The objects.
         objects: Vec<ObjectRef>,
     },
-    /// Deletes claims of one namespace without waiting: a claim stays until its pod is deleted.
+    /// Deletes PVCs of one namespace without waiting: a PVC stays until its pod is deleted.
     #[non_exhaustive]
     DeleteClaims {
         /// The claims.
@@ -169,7 +169,7 @@ pub enum Condition {
     /// A StorageClass with this name exists, or a PersistentVolume of that class.
     #[non_exhaustive]
     StorageClass {
-        /// The name of the class.
+        /// The name of the StorageClass.
         name: String,
     },
     /// A field of an object has a value.

@@ -7,15 +7,15 @@ use super::change::ObjectChange;
 use super::draft::{Draft, Method, Phase};
 use super::joining::pods_before_apply;
 use super::state::{Set, Strategy};
-use super::{backup, checks, gitops, upgrade};
+use super::{backup, gitops, preflight, upgrade};
 
-/// Adds the steps that every plan has: checks before the change, the change, and waiting for the result.
+/// Adds the steps that every plan has: preflight checks, the change, and waiting for the result.
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
     if draft.makes_new_cluster() {
         create_new_cluster(draft);
     } else {
-        checks::check_manifests(draft);
-        checks::check_pods(draft);
+        preflight::check_manifests(draft);
+        preflight::check_pods(draft);
         upgrade::add_steps(draft);
         if draft.needs_apply() {
             apply(draft);
@@ -65,7 +65,7 @@ fn apply(draft: &mut Draft<'_>) {
         }
     };
     let mut text = text.to_owned();
-    for (set, last) in &draft.held {
+    for (set, last) in &draft.canaries {
         text.push_str(&format!(". A partition keeps it from the pods below {}", set.pod(*last)));
         // Before, so that no pod is missed; and after, because the manifests can replace it.
         let takes_partition = draft.old.find(set).is_some_and(|old| old.strategy != Strategy::OnDelete);
@@ -101,7 +101,7 @@ fn create_new_cluster(draft: &mut Draft<'_>) {
                     set another path, or it overwrites the old cluster's backup";
         draft.step(Phase::Apply, text, vec![Action::Stop]);
     } else {
-        checks::check_manifests(draft);
+        preflight::check_manifests(draft);
         let apply = Action::Apply { manifests: draft.new_manifests(), helm: None };
         draft.step(
             Phase::Apply,

@@ -19,7 +19,7 @@ pub(super) fn add_steps(draft: &mut Draft<'_>) {
         cluster.pod = pod;
     }
     let text = if draft.context.is_direct {
-        "Back up the data, and check the copy".to_owned()
+        "Back up the data, and verify the backup".to_owned()
     } else {
         format!("Back up the data, and compare its tables and row counts with the cluster's{}", user(source, "backup"))
     };

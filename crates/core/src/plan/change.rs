@@ -9,6 +9,7 @@ use super::target::ObjectRef;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "ObjectFate")]
+#[doc(alias = "ChangeType")]
 pub enum Fate {
     /// The object is created.
     Added,
@@ -151,7 +152,7 @@ impl ObjectChange {
         matches!(self.kind.as_str(), "Namespace" | "CustomResourceDefinition")
     }
 
-    /// Whether the object is a volume or a claim, which may hold data.
+    /// Whether the object is a PersistentVolume or a PVC, which may hold data.
     pub(super) fn holds_data(&self) -> bool {
         matches!(self.kind.as_str(), "PersistentVolumeClaim" | "PersistentVolume")
     }

@@ -7,7 +7,7 @@ use super::consequence::ConsequenceKind;
 use super::state::Set;
 use super::target::HelmRelease;
 
-/// What the caller knows about a release besides its states.
+/// Facts about a release that its states don't contain.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Context {
@@ -24,7 +24,7 @@ pub struct Context {
     pub old_members: BTreeMap<String, u32>,
     /// The same for the new StatefulSets.
     pub new_members: BTreeMap<String, u32>,
-    /// If only the claims of the old release are left: the settings that it had, for people.
+    /// If only the PVCs of the old release are left: its settings, as text for messages.
     pub earlier_settings: Option<String>,
 }
 
@@ -78,7 +78,8 @@ pub struct Concern {
 pub enum Remedy {
     /// Nothing: the message is enough.
     None,
-    /// Back up, change one pod, check it, and go on.
+    /// Back up, change one pod as a canary, check it, and go on.
+    #[doc(alias = "canary")]
     OnePodFirst,
     /// Stop before anything changes. The text says what to do instead: `remove the flag`.
     Stop(String),
@@ -88,7 +89,7 @@ pub enum Remedy {
     RestartPods,
     /// Replace these pods of the StatefulSet, which aren't Ready, if the change can repair them. Otherwise stop.
     RepairPods(Vec<String>),
-    /// Request another size for these claims of the StatefulSet.
+    /// Request another size for these PVCs of the StatefulSet.
     EnlargeClaims {
         /// The names of the claims.
         claims: Vec<String>,
@@ -97,7 +98,7 @@ pub enum Remedy {
     },
     /// Remove a partition of the StatefulSet that the new manifests would leave in place.
     RemovePartition,
-    /// Remove an annotation from these claims of the StatefulSet, after its pods have started.
+    /// Remove an annotation from these PVCs of the StatefulSet, after its pods have started.
     RemoveAnnotation {
         /// The names of the claims.
         claims: Vec<String>,

@@ -45,10 +45,10 @@ pub(super) enum Phase {
     Apply,
     /// Replace pods that aren't Ready.
     Repair,
-    /// Update one pod before the others.
-    FirstPod,
+    /// Update one pod, the canary, before the others.
+    Canary,
     /// Let Kubernetes update the other pods.
-    Release,
+    RollOut,
     /// Update pods that Kubernetes doesn't update.
     ByHand,
     /// Wait until pods are updated.
@@ -69,7 +69,7 @@ pub(super) enum Phase {
     CleanUp,
     /// Remove the members of a StatefulSet that is deleted.
     Deleted,
-    /// Tell what is left to do.
+    /// Remind the user of the remaining tasks.
     Reminder,
 }
 
@@ -86,7 +86,7 @@ pub(super) enum Method {
     NewCluster,
 }
 
-/// What the rules need of a backup.
+/// The backup that the rules ask for.
 #[derive(Default)]
 pub(super) struct Backup<'a> {
     /// The voters whose data is backed up.
@@ -109,8 +109,8 @@ pub(super) struct Draft<'a> {
     pub(super) context: &'a Context,
     pub(super) method: Method,
     pub(super) backup: Backup<'a>,
-    /// StatefulSets that get a partition together with the new manifests, so that one pod changes first.
-    pub(super) held: Vec<(&'a Set, u32)>,
+    /// StatefulSets that get a partition together with the new manifests, each with the ordinal of its canary.
+    pub(super) canaries: Vec<(&'a Set, u32)>,
     steps: Vec<(Phase, Step)>,
     consequences: Vec<Consequence>,
 }
@@ -124,8 +124,8 @@ impl<'a> Draft<'a> {
         context: &'a Context,
     ) -> Self {
         let method = if actual.is_ever_stopped() { Method::StopPods } else { Method::Apply };
-        let (backup, held, steps, consequences) = (Backup::default(), Vec::new(), Vec::new(), Vec::new());
-        Self { old, new, actual, objects, sources, context, method, backup, held, steps, consequences }
+        let (backup, canaries, steps, consequences) = (Backup::default(), Vec::new(), Vec::new(), Vec::new());
+        Self { old, new, actual, objects, sources, context, method, backup, canaries, steps, consequences }
     }
 
     /// Adds a consequence for the whole release.

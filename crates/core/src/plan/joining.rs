@@ -6,7 +6,7 @@ use super::state::Set;
 
 /// Why a pod with the new configuration can't join nodes with the old one; `None` if it can. TLS between nodes isn't checked,
 /// because all pods stop when it changes.
-pub(super) fn obstacle(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<(ConsequenceKind, String)> {
+pub(super) fn join_problem(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<(ConsequenceKind, String)> {
     if draft.actual.is_ever_stopped() {
         None // no pod has the old configuration when the new ones start
     } else if is_major_change(old, new) {
@@ -47,5 +47,5 @@ fn is_major_change(old: &Set, new: &Set) -> bool {
 /// aren't counted, because they are deleted.
 pub(super) fn pods_before_apply(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<u32> {
     let (from, to) = old.replicas.zip(new.replicas)?;
-    Some(if obstacle(draft, old, new).is_some() { to } else { from.min(to) })
+    Some(if join_problem(draft, old, new).is_some() { to } else { from.min(to) })
 }

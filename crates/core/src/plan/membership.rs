@@ -2,7 +2,7 @@
 
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
-use super::joining::obstacle;
+use super::joining::join_problem;
 use super::refused::replaces_disks;
 use super::state::{Recovery, Set, SetRole};
 use crate::quorum::tolerated_losses;
@@ -64,7 +64,7 @@ fn scale_out(draft: &mut Draft<'_>, old: &Set, new: &Set, (from, to): (u32, u32)
         String::new()
     };
     draft.add_for_set(ConsequenceKind::ScaleOut, new, format!("from {from} to {to} pods{votes}"));
-    if let Some((kind, why)) = obstacle(draft, old, new) {
+    if let Some((kind, why)) = join_problem(draft, old, new) {
         draft.add_for_set(kind, new, format!("{why}. Add the pods first, then apply the new manifests"));
         let actions = vec![old.scale(to), old.with_replicas(Some(to)).wait_until_ready()];
         let text = format!("Scale to {to} pods before you apply the new manifests");

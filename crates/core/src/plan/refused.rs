@@ -12,13 +12,13 @@ pub(super) enum RefusedField<'a> {
     Service,
     /// The labels that select the pods.
     Selector,
-    /// The claim of the database, which appears or disappears as a whole.
+    /// The PVC of the database, which appears or disappears as a whole.
     DatabaseClaim,
     /// The size of this claim, which grows.
     LargerVolume(&'a str),
     /// The VolumeAttributesClass of this claim.
     VolumeAttributes(&'a str),
-    /// Something that existing claims can't change: the class, the access mode, a smaller size.
+    /// Something that existing PVCs can't change: the StorageClass, the access mode, a smaller size.
     OtherVolume,
     /// Any other field.
     Other,

@@ -56,7 +56,7 @@ pub(super) fn add(draft: &mut Draft<'_>) {
                 }
                 Remedy::RemovePartition if draft.method == Method::Apply => {
                     let text = format!("Remove the partition of {}, which holds back its update", old.name);
-                    draft.step(Phase::Release, text, vec![new.remove_partition(), new.wait_until_ready()]);
+                    draft.step(Phase::RollOut, text, vec![new.remove_partition(), new.wait_until_ready()]);
                 }
                 _ => {}
             }
@@ -66,7 +66,7 @@ pub(super) fn add(draft: &mut Draft<'_>) {
     if !unknown.is_empty() {
         let is_beside_pods = |object: &str| object.split_once('/').is_some_and(|(kind, _)| BESIDE_PODS.contains(&kind));
         let needs_backup = draft.actual.runs_before() || !unknown.iter().all(|concern| concern.leaves_disks_alone);
-        one_pod_first(draft, unknown.iter().any(|concern| !is_beside_pods(&concern.object)), needs_backup);
+        canary(draft, unknown.iter().any(|concern| !is_beside_pods(&concern.object)), needs_backup);
     }
     if concerns.iter().any(|concern| concern.remedy == Remedy::RestartPods) {
         restart_pods(draft);
@@ -90,7 +90,7 @@ fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     let gets_new_disks = draft.change_of(old).is_some_and(|change| replaces_disks(change, old, new));
     let keeps_disks = old.has_claims() && new.has_claims();
     let has_quorum = !draft.has(ConsequenceKind::NoQuorum);
-    // An update starts at the last pod. If another one is down, too, the others may have too few copies of the data.
+    // An update starts at the last pod. If another one is down, too, too few others may have the data.
     let may_lose_data = old.voting() > 0 && !keeps_disks && !(has_quorum && broken == [last]);
     if draft.objects.is_empty() || may_lose_data || gets_new_disks && !has_quorum {
         return draft.stop(&format!("repair the pods of {}, as rqchart status advises", old.name));
@@ -114,12 +114,12 @@ fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     draft.step(Phase::Repair, text, actions);
 }
 
-/// The careful steps for a change with an unknown effect.
-fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool, needs_backup: bool) {
+/// Adds a backup and a canary for a change with an unknown effect.
+fn canary(draft: &mut Draft<'_>, reaches_pods: bool, needs_backup: bool) {
     let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else {
         return draft.confirm(Phase::Guard, "Check the changes whose effect rqchart can't tell");
     };
-    // Only a leader gives a backup.
+    // A backup needs a leader.
     if needs_backup && !draft.has(ConsequenceKind::NoQuorum) && !draft.has(ConsequenceKind::Recovery) {
         draft.back_up(old);
     }
@@ -131,11 +131,11 @@ fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool, needs_backup: bool) 
         let Some(last) = last_pod(draft, old, new) else { continue };
         let pod = new.pod(last);
         if keeps_running && last > 0 && new.updates_all_pods() && !new.has_more_claims(old) {
-            draft.held.push((new, last));
-            let text = format!("Wait for {pod}, which gets the change alone, and watch that it stays Ready");
-            draft.step(Phase::FirstPod, text, vec![new.wait_until_ready(), stays_up(new, pod)]);
+            draft.canaries.push((new, last));
+            let text = format!("Wait for the canary {pod}, which gets the change first, and watch that it stays Ready");
+            draft.step(Phase::Canary, text, vec![new.wait_until_ready(), stays_up(new, pod)]);
             draft.step(
-                Phase::Release,
+                Phase::RollOut,
                 format!("Let Kubernetes update the other pods of {}", new.name),
                 vec![new.remove_partition()],
             );
@@ -149,7 +149,7 @@ fn one_pod_first(draft: &mut Draft<'_>, reaches_pods: bool, needs_backup: bool) 
         draft.step(Phase::Verify, text, vec![new.replace_pod(pod.clone()), new.wait_for_pods(), stays_up(new, pod)]);
     }
     check_services(draft, new);
-    draft.confirm(if draft.held.is_empty() { Phase::Verify } else { Phase::FirstPod }, CHECK_CLIENTS);
+    draft.confirm(if draft.canaries.is_empty() { Phase::Verify } else { Phase::Canary }, CHECK_CLIENTS);
 }
 
 /// Sends requests through each Service for clients that has changed.

@@ -27,6 +27,7 @@ pub struct Restart {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[doc(alias = "quorum")]
 pub struct Standing {
     /// The number of voters.
     pub voters: u32,

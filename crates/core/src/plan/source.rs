@@ -22,7 +22,7 @@ pub struct Sources {
 }
 
 /// A program that renders manifests, and whose arguments also serve to upgrade a Helm release.
-#[doc(hidden)] // for the program
+#[doc(hidden)] // for the CLI
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
 pub enum Tool {

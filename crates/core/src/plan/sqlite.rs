@@ -5,14 +5,14 @@ use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Phase};
 use super::state::{Set, Strategy};
 
-/// A query that returns a row for each damage in a copy of the database. Scripts and `rqchart-live` both use it.
+/// A query that returns a row for each corruption in a backup. Scripts and `rqchart-live` both use it.
 ///
 /// Findings about pages begin with `***`, and always count. Others compare rows with indexes and constraints. They don't count if
 /// the schema uses a function or collation that an extension such as ICU replaces, because the check runs without extensions.
 pub const FIND_DAMAGE: &str = "SELECT integrity_check c FROM pragma_integrity_check WHERE c LIKE '***%' OR c <> 'ok' AND NOT EXISTS \
     (SELECT replace(sql,' (','(') s FROM sqlite_master WHERE s LIKE '%lower(%' OR s LIKE '%upper(%' OR s LIKE '%collate%' OR \
     lower(s) GLOB '*[^a-z_]like[^a-z_]*')";
-/// Parts of the errors with which SQLite refuses [`FIND_DAMAGE`] because it lacks an extension. They mean no damage.
+/// Parts of the errors with which SQLite refuses [`FIND_DAMAGE`] because it lacks an extension. They don't mean corruption.
 pub const MISSING_EXTENSION: [&str; 5] =
     ["no such function", "unknown function", "no such collation", "no such module", "no such tokenizer"];
 

@@ -40,6 +40,7 @@ pub enum Strategy {
 
 /// How a port is protected.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[doc(alias("TLS", "mTLS"))]
 pub struct Traffic {
     /// Whether it uses TLS.
     pub tls: bool,
@@ -50,6 +51,7 @@ pub struct Traffic {
 /// The facts about a StatefulSet.
 #[derive(Debug, Clone, PartialEq)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+#[doc(alias = "StatefulSet")]
 pub struct Set {
     /// The name, which is also the prefix of its pods' names.
     pub name: String,
@@ -65,7 +67,7 @@ pub struct Set {
     pub selector: BTreeMap<String, String>,
     /// How pods are updated.
     pub strategy: Strategy,
-    /// The claims of each pod.
+    /// The PVCs of each pod.
     pub claims: Vec<Claim>,
     /// Whether claims are deleted together with the StatefulSet.
     pub deletes_with_set: bool,
@@ -103,8 +105,9 @@ pub struct Recovery {
     pub attempt: String,
 }
 
-/// A claim that each pod of a StatefulSet has.
+/// A PersistentVolumeClaim (PVC) that each pod of a StatefulSet has.
 #[derive(Debug, Clone, PartialEq)]
+#[doc(alias("PVC", "PersistentVolumeClaim", "volumeClaimTemplates"))]
 pub struct Claim {
     /// The name in the claim template.
     pub name: String,
@@ -112,7 +115,7 @@ pub struct Claim {
     pub size: Option<Quantity>,
 }
 
-/// The claim that holds the database.
+/// The name of the claim template that holds the database.
 pub(super) const DATABASE: &str = "data";
 
 /// Returns whether the name of an image is `rqlite`, in any registry.

@@ -1,4 +1,4 @@
-//! Changes of a release without pods: one that is paused or scaled to zero, or of which only claims are left.
+//! Changes of a release without pods: one that is paused or scaled to zero, or of which only PVCs are left.
 //!
 //! Such a release still has its disks and its members. So the rules see it with the pods that it returns with, and plan the
 //! change as one during which all pods are stopped. [`adapt`] then asks whether their steps can be made with the pods that exist.
@@ -69,7 +69,7 @@ fn with_pods(state: &State, known: &BTreeMap<String, u32>, other: &State) -> Sta
 
 /// The phases whose steps act on the pods after the new manifests are applied, and mean nothing without them.
 const WITH_NEW_PODS: [Phase; 6] =
-    [Phase::FirstPod, Phase::Departed, Phase::Verify, Phase::Restart, Phase::Members, Phase::Deleted];
+    [Phase::Canary, Phase::Departed, Phase::Verify, Phase::Restart, Phase::Members, Phase::Deleted];
 
 /// Fits the draft of the rules to the pods that exist. Returns whether the change can be made.
 pub(super) fn adapt(draft: &mut Draft<'_>) -> bool {

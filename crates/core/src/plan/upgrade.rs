@@ -61,7 +61,7 @@ fn raise_grace(draft: &mut Draft<'_>, old: &Set, new: &Set) -> bool {
     true
 }
 
-/// An upgrade that only needs the new manifests: one pod gets them before the others.
+/// An upgrade that only needs the new manifests: a canary gets them before the other pods.
 fn with_new_manifests(draft: &mut Draft<'_>, set: &Set, raises_grace: bool) {
     let last = set.replicas.unwrap_or(1).saturating_sub(1);
     let by_hand = set.strategy == Strategy::OnDelete;
@@ -75,11 +75,11 @@ fn with_new_manifests(draft: &mut Draft<'_>, set: &Set, raises_grace: bool) {
     }
     if let Some(apply) = draft.apply_with(false, settings).filter(|_| last > 1) {
         let wait = if by_hand { set.replace_pod(set.pod(last)) } else { set.wait_until_ready() };
-        one_pod(draft, set, last, vec![apply, wait]);
+        upgrade_canary(draft, set, last, vec![apply, wait]);
     }
     if let Some(apply) = draft.apply_with(false, grace).filter(|_| raises_grace) {
         let finish = if by_hand { set.replace_pods() } else { set.wait_until_ready() };
-        other_pods(draft, vec![apply, finish]);
+        upgrade_others(draft, vec![apply, finish]);
     }
 }
 
@@ -91,26 +91,26 @@ fn only_the_image(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     let mut actions = match set.strategy {
         _ if last < 2 => set.update_image(&new.image),
         Strategy::OnDelete => {
-            one_pod(draft, &set, last, vec![set_image, set.replace_pod(set.pod(last))]);
+            upgrade_canary(draft, &set, last, vec![set_image, set.replace_pod(set.pod(last))]);
             vec![set.replace_pods()]
         }
         Strategy::Rolling { .. } => {
-            one_pod(draft, &set, last, vec![set.set_partition(last), set_image, set.wait_until_ready()]);
+            upgrade_canary(draft, &set, last, vec![set.set_partition(last), set_image, set.wait_until_ready()]);
             vec![set.remove_partition(), set.wait_until_ready()]
         }
     };
     let readers = draft.common_sets().into_iter().filter(|(old, _)| old.role == SetRole::Readers);
     actions.extend(readers.flat_map(|(old, new)| existing(draft, old, new).update_image(&new.image)));
-    other_pods(draft, actions);
+    upgrade_others(draft, actions);
 }
 
-fn one_pod(draft: &mut Draft<'_>, set: &Set, ordinal: u32, actions: Vec<Action>) {
+fn upgrade_canary(draft: &mut Draft<'_>, set: &Set, ordinal: u32, actions: Vec<Action>) {
     let pod = set.pod(ordinal);
     draft.step(Phase::Upgrade, format!("Upgrade {pod} alone"), actions);
     draft.confirm(Phase::Upgrade, &format!("Check the log of {pod}, the members and your clients"));
 }
 
-fn other_pods(draft: &mut Draft<'_>, actions: Vec<Action>) {
+fn upgrade_others(draft: &mut Draft<'_>, actions: Vec<Action>) {
     draft.step(Phase::Upgrade, "Upgrade the other pods", actions);
 }
 

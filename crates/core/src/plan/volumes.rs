@@ -6,7 +6,7 @@ use super::action::{Action, Condition};
 use super::change::FieldChange;
 use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method, Phase};
-use super::joining::{obstacle, pods_before_apply};
+use super::joining::{join_problem, pods_before_apply};
 use super::refused::{RefusedField, is_claim, is_database_claim};
 use super::state::{DATABASE, Set, SetRole};
 use crate::quorum::tolerated_losses;
@@ -102,7 +102,7 @@ fn start_again<'a>(draft: &mut Draft<'a>, new: &'a Set) {
 
 /// Adds a consequence if pods that restart with empty disks can't join the others. Returns whether it did.
 fn cannot_rejoin(draft: &mut Draft<'_>, old: &Set, new: &Set) -> bool {
-    let Some((_, why)) = obstacle(draft, old, new).filter(|_| tolerated_losses(new.voting()) > 0) else { return false };
+    let Some((_, why)) = join_problem(draft, old, new).filter(|_| tolerated_losses(new.voting()) > 0) else { return false };
     let message = format!("each pod restarts with an empty disk, but {why}. The first pod would never become Ready");
     draft.add_for_set(ConsequenceKind::JoinWithChange, old, message);
     draft.require(Method::NewCluster);
@@ -192,13 +192,13 @@ fn check_room(draft: &mut Draft<'_>, old: &Set, new: &Set) {
     draft.step(Phase::Prepare, text, vec![Condition::DataFits { backup: voters.object(), bytes }.check()]);
 }
 
-/// Adds a check that the new storage class exists, unless the manifests bring its volumes.
+/// Adds a check that the new StorageClass exists, unless the manifests bring its volumes.
 fn check_class(draft: &mut Draft<'_>, fields: &[&FieldChange]) {
     let class =
         fields.iter().find(|field| field.path.ends_with(".storageClassName")).and_then(|field| field.to.clone());
     let has_volumes = draft.objects.iter().any(|object| object.kind == "PersistentVolume");
     if let Some(name) = class.filter(|name| !name.is_empty() && !has_volumes) {
-        let text = format!("Check that the storage class {name} exists");
+        let text = format!("Check that the StorageClass {name} exists");
         draft.step(Phase::Check, text, vec![Condition::StorageClass { name }.check()]);
     }
 }

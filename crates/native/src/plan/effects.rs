@@ -37,8 +37,8 @@ enum Effect {
     Unknown,
     /// A consequence that a person must accept, with its message.
     Loss(ConsequenceKind, String),
-    /// The same, and the change is tried on one pod first.
-    Risk(ConsequenceKind, String),
+    /// The same, and the change is tried on a canary pod first.
+    Canary(ConsequenceKind, String),
     /// The sum of the effects of the fields in it.
     Parts,
 }
@@ -114,16 +114,16 @@ impl<'a> Field<'a> {
 pub(super) fn concerns<'a>(changes: &[Changed<'a>], scope: &Scope<'_>) -> Vec<(&'a Manifest, Concern)> {
     let mut concerns = Vec::new();
     for changed in changes.iter().filter(|changed| scope.includes(changed.manifest)) {
-        let mut account =
-            Account { changed, scope, path: Vec::new(), open: Vec::new(), losses: Vec::new(), late: Vec::new() };
-        account.judge(&changed.difference, &[]);
-        concerns.extend(account.concerns().into_iter().map(|concern| (changed.manifest, concern)));
+        let mut effects =
+            ObjectEffects { changed, scope, path: Vec::new(), open: Vec::new(), losses: Vec::new(), late: Vec::new() };
+        effects.judge(&changed.difference, &[]);
+        concerns.extend(effects.concerns().into_iter().map(|concern| (changed.manifest, concern)));
     }
     concerns
 }
 
 /// The effects of the differences in one object.
-struct Account<'a> {
+struct ObjectEffects<'a> {
     changed: &'a Changed<'a>,
     scope: &'a Scope<'a>,
     /// The path of the field that is being judged.
@@ -136,7 +136,7 @@ struct Account<'a> {
     late: Vec<Vec<String>>,
 }
 
-impl Account<'_> {
+impl ObjectEffects<'_> {
     /// Judges a difference. `place` is its path as the table writes it.
     fn judge(&mut self, difference: &Difference<'_>, place: &[&str]) {
         let Difference { key, old, new, parts } = difference;
@@ -161,7 +161,7 @@ impl Account<'_> {
             Effect::Harmless => {}
             Effect::Rule(kinds) => self.add_open(kinds),
             Effect::Loss(kind, message) => self.add_loss((kind, message, None)),
-            Effect::Risk(kind, message) => self.add_loss((kind, message, Some(Remedy::OnePodFirst))),
+            Effect::Canary(kind, message) => self.add_loss((kind, message, Some(Remedy::OnePodFirst))),
             Effect::Parts if place == ["rqlited", "args"] => match flags::split(difference) {
                 Some(flags) => self.judge_parts(&flags, place),
                 None => self.add_unknown(),

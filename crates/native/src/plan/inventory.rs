@@ -1,6 +1,6 @@
 //! Which objects of a cluster belong to a release, and which others its plan needs.
 //!
-//! These are pure queries. The program fetches the objects with kubectl, and `rqchart-live` through the API.
+//! These are pure queries. The CLI fetches the objects with kubectl, and `rqchart-live` through the API.
 
 use std::collections::{HashMap, HashSet};
 
@@ -52,7 +52,7 @@ pub fn pod_selector(set: &Manifest) -> String {
     labels.filter_map(|(key, value)| Some(format!("{key}={}", value.as_str()?))).collect::<Vec<_>>().join(",")
 }
 
-/// Returns whether a claim has the name of one that a StatefulSet creates.
+/// Returns whether a PVC has the name of one that a StatefulSet creates.
 pub fn is_claim_of(set: &Manifest, claim: &Manifest) -> bool {
     split_ordinal(&claim.name).is_some_and(|(prefix, _)| claim_prefixes(set).iter().any(|known| known == prefix))
 }
@@ -87,7 +87,7 @@ fn marks(object: &Manifest) -> (Option<&str>, Option<GitOps>, bool) {
 }
 
 /// Returns the objects from a cluster that have the label of a release of this chart, but don't belong to it.
-pub(super) fn strangers<'a>(
+pub(super) fn unowned_objects<'a>(
     old: &'a [Manifest],
     new: &[Manifest],
     namespace: Option<&'a str>,

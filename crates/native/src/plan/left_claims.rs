@@ -1,4 +1,4 @@
-//! The claims that a deleted release has left. They still hold its rows and its members, so an install on them is a change.
+//! The PersistentVolumeClaims (PVCs) that a deleted release has left. They still hold its rows and its members, so an install on them is a change.
 //!
 //! `rqchart delete` writes a note on them. A plan makes an old state without pods from it.
 
@@ -94,7 +94,7 @@ pub(super) struct DeletedRelease {
     pub(super) voters: Set,
     /// How many pods they had.
     pub(super) replicas: u32,
-    /// Its settings, for people.
+    /// Its settings, as text for messages.
     pub(super) settings: String,
     /// What the new voters break.
     pub(super) hazards: Vec<Hazard>,
@@ -180,7 +180,7 @@ fn with_note(new: &Set, object: &Manifest, disks: &[Disk<'_>], note: &Note) -> F
     let left = disks.iter().filter(|disk| disk.ordinal < voting).count();
     if left < majority(voting) as usize {
         let message = format!(
-            "only {left} of {voting} voters still have their claim, which is no quorum. Nobody leads until you run rqchart recover"
+            "only {left} of {voting} voters still have their PVC, which is no quorum. There is no leader until you run rqchart recover"
         );
         let remedy = Remedy::confirm_intent(&reference(new), &message);
         concerns.push(concern(ConsequenceKind::NoQuorum, new, message, remedy));

@@ -114,7 +114,7 @@ pub(crate) fn is_live(manifest: &Manifest) -> bool {
     fields.any(|field| manifest.text(field).is_some_and(|value| !value.is_empty()))
 }
 
-/// Returns a test for live objects that controllers have created from others, such as the claims of a StatefulSet.
+/// Returns a test for live objects that controllers have created from others, such as the PVCs of a StatefulSet.
 pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
     fn owner_kinds(manifest: &Manifest) -> impl Iterator<Item = Option<&str>> {
         list(&manifest.object, "/metadata/ownerReferences").map(|owner| owner["kind"].as_str())
@@ -132,7 +132,7 @@ pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
     move |manifest| is_live(manifest) && (has_owner(manifest) || is_claim_of_set(manifest))
 }
 
-/// Splits the name of a StatefulSet's pod or claim: `data-rqdb-2` into `data-rqdb` and 2.
+/// Splits the name of a StatefulSet's pod or PVC: `data-rqdb-2` into `data-rqdb` and 2.
 pub fn split_ordinal(name: &str) -> Option<(&str, u32)> {
     let (prefix, ordinal) = name.rsplit_once('-')?;
     Some((prefix, ordinal.parse().ok()?))

@@ -1,4 +1,4 @@
-//! Judges the state of the cluster, as far as the old objects show it: pods, claims, storage classes and partitions.
+//! Judges the state of the cluster, as far as the old objects show it: pods, PVCs, StorageClasses and partitions.
 //!
 //! In: the old objects as they were read, with their status, and both sides as they are compared. Out: concerns. Only objects
 //! from an API server count, so rendered manifests give none.
@@ -25,7 +25,7 @@ pub use pods::unready_reason;
 type Series<'a> = BTreeMap<u32, &'a Manifest>;
 
 /// The old objects that come from an API server.
-struct Cluster<'a> {
+struct Observation<'a> {
     objects: Vec<&'a Manifest>,
     /// The pods and claims that have a status, by kind, namespace, and name without the ordinal.
     series: HashMap<(&'a str, Option<&'a str>, String), Series<'a>>,
@@ -51,11 +51,11 @@ pub(super) fn concerns<'a>(
     new: &'a [Manifest],
     has_all_classes: bool,
 ) -> Vec<(&'a Manifest, Concern)> {
-    let cluster = Cluster::new(read, namespace);
-    if cluster.objects.is_empty() && !has_all_classes {
+    let observed = Observation::new(read, namespace);
+    if observed.objects.is_empty() && !has_all_classes {
         return Vec::new();
     }
-    let live: HashMap<_, _> = cluster.objects.iter().map(|object| (object.identity(namespace), *object)).collect();
+    let live: HashMap<_, _> = observed.objects.iter().map(|object| (object.identity(namespace), *object)).collect();
     let (old_objects, old_state) = (by_identity(old), state::read(old));
     let old_sets: HashMap<_, _> = sets(old).map(|set| set.identity(None)).zip(&old_state.sets).collect();
     let mut concerns = Vec::new();
@@ -67,11 +67,11 @@ pub(super) fn concerns<'a>(
         }
         let set = RunningSet { live, old, new, new_object };
         let partition = old_objects.get(&identity).and_then(|old| rollout::partition_left(live, old, new_object));
-        let found = pods::concerns(&set, &cluster).into_iter().chain(claims::concerns(&set, &cluster)).chain(partition);
+        let found = pods::concerns(&set, &observed).into_iter().chain(claims::concerns(&set, &observed)).chain(partition);
         concerns.extend(found.map(|concern| (new_object, concern)));
     }
-    if has_all_classes || classes::were_listed(&cluster, new) {
-        concerns.extend(classes::concerns(&cluster, &live, new));
+    if has_all_classes || classes::were_listed(&observed, new) {
+        concerns.extend(classes::concerns(&observed, &live, new));
     }
     concerns
 }
@@ -80,7 +80,7 @@ fn sets(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
     objects.iter().filter(|object| object.kind == "StatefulSet")
 }
 
-impl<'a> Cluster<'a> {
+impl<'a> Observation<'a> {
     fn new(objects: &'a [Manifest], namespace: Option<&'a str>) -> Self {
         let members = Members::read(objects);
         let objects: Vec<_> = objects.iter().filter(|object| is_live(object)).collect();

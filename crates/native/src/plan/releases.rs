@@ -20,19 +20,19 @@ type Instance<'a> = (Option<&'a str>, Option<&'a str>);
 /// What identifies a release: its label, and the name of its voters if several clusters have that label.
 type ReleaseName<'a> = (Instance<'a>, Option<String>);
 
-/// What is known about all releases, besides their states.
+/// Facts about all releases that their states don't contain.
 pub(super) struct Facts<'a> {
     pub(super) owners: Owners<'a>,
-    /// Those of the old and of the new objects.
+    /// The old and the new members.
     pub(super) members: [Members<'a>; 2],
     pub(super) left: LeftClaims<'a>,
     /// See [`Context::is_direct`].
     pub(super) is_direct: bool,
 }
 
-/// What a plan needs to know about one release.
+/// The part of a change that belongs to one release.
 #[derive(Default)]
-struct Release<'a> {
+struct ReleaseChange<'a> {
     old: State,
     new: State,
     changes: Vec<Changed<'a>>,
@@ -56,7 +56,7 @@ pub(super) fn plan<'a>(
         for object in old {
             facts.owners.add(object, &mut context);
         }
-        return Release { old: old_state, new: new_state, changes, context }.plan(facts, &sources);
+        return ReleaseChange { old: old_state, new: new_state, changes, context }.plan(facts, &sources);
     }
     let objects = changes.iter().map(|changed| changed.change.clone()).collect();
     let mut plan = rqchart_core::plan::plan(&State::default(), &State::default(), Vec::new(), &Sources::default());
@@ -100,7 +100,7 @@ pub(super) fn plan<'a>(
     plan
 }
 
-impl Release<'_> {
+impl ReleaseChange<'_> {
     fn plan(mut self, facts: &Facts<'_>, sources: &Sources) -> Plan {
         self.context.is_direct = facts.is_direct;
         self.context.old_members = facts.members[0].without_pods(&self.old);
@@ -110,7 +110,7 @@ impl Release<'_> {
         rqchart_core::plan::plan_with(&self.old, &self.new, changes, sources, &self.context)
     }
 
-    /// Makes the claims that a first install finds its old state.
+    /// Builds the old state of a first install from the PVCs that it finds.
     fn add_left_claims(&mut self, left: &LeftClaims<'_>) {
         let is_voters = |set: &&Set| matches!(set.role, SetRole::Voters { .. });
         let Some(new) = self.new.sets.iter().find(is_voters).filter(|_| self.old.sets.is_empty()) else { return };
@@ -144,13 +144,13 @@ fn split<'a>(
     changes: Vec<Changed<'a>>,
     concerns: Vec<(&'a Manifest, Concern)>,
     owners: &Owners<'_>,
-) -> Vec<(ReleaseName<'a>, Release<'a>)> {
+) -> Vec<(ReleaseName<'a>, ReleaseChange<'a>)> {
     let names = Names::new(old, new);
     let (mut releases, mut positions) = (Vec::new(), HashMap::new());
-    let mut position = |manifest: &'a Manifest, releases: &mut Vec<(ReleaseName<'a>, Release<'a>)>| {
+    let mut position = |manifest: &'a Manifest, releases: &mut Vec<(ReleaseName<'a>, ReleaseChange<'a>)>| {
         let name = names.release(manifest);
         *positions.entry(name.clone()).or_insert_with(|| {
-            releases.push((name, Release::default()));
+            releases.push((name, ReleaseChange::default()));
             releases.len() - 1
         })
     };

@@ -20,8 +20,8 @@ fn expect(text: &str) -> String {
     format!(r#"awk "/ERR/; /{text}/ {{ print; ok = 1 }} END {{ exit ok != 1 }}""#)
 }
 
-/// A command that reads the row counts of several copies. It fails with a message unless `is_good` holds for each table `t`:
-/// `n[t]` copies have it, with `c[t,1]`, `c[t,2]`, … rows.
+/// A command that reads several sets of row counts. It fails with a message unless `is_good` holds for each table `t`:
+/// `n[t]` sets have it, with `c[t,1]`, `c[t,2]`, … rows.
 fn compare(is_good: &str, message: &str) -> String {
     let read = "{ c[$2,++n[$2]] = $3 }";
     format!(

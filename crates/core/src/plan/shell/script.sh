@@ -120,7 +120,7 @@ fail() {
   for file in ./*-"$started".sqlite; do
     [ ! -f "$file" ] || say "The checked backup is $file."
   done
-  [ -s "$work/step" ] && quit 1 "Step $current failed. Mend the cause and run this script again, which goes on there."
+  [ -s "$work/step" ] && quit 1 "Step $current failed. Fix the cause and run this script again, which goes on there."
   rm -rf "$work"/manifests-*
   quit 1 "${current:+Step $current failed. }Nothing was changed."
 }

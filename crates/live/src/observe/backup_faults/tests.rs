@@ -50,7 +50,7 @@ fn the_last_failure_since_the_last_success_counts() {
         (vec![failed(2, "upload.sh: a")], ""),
         (vec![failed(5, "upload.sh: b\n"), failed(4, "upload.sh: a"), running], "b"),
         (vec![failed(4, "upload.sh: a"), pod(5, "Succeeded", &Value::Null)], ""),
-        (vec![failed(4, "the end of a log")], "container upload: ended with exit code 1"),
+        (vec![failed(4, "the end of a log")], "container upload: terminated with exit code 1"),
         (vec![waiting], "container upload: ImagePullBackOff"),
         (vec![with_spec(spec("other", "sh")), with_spec(spec("own", "sleep"))], ""),
     ] {

@@ -50,11 +50,11 @@ pub(super) fn uploads(field: &Field<'_>) -> Effect {
     }
 }
 
-fn copier(job: &Manifest) -> Option<&Value> {
+fn backup_container(job: &Manifest) -> Option<&Value> {
     containers(job.pod_template()?).find(|container| runs(container, "backup.sh"))
 }
 
-/// A job deletes the oldest copies that it finds, so it is harmless only with a new claim.
+/// A job deletes the oldest backups that it finds, so it is harmless only with a new PVC.
 pub(super) fn new_job(field: &Field<'_>) -> Effect {
     let volumes = field.manifest.pod_template().into_iter().flat_map(|pod| list(pod, "/spec/volumes"));
     let mut claims = volumes.filter_map(|volume| text(volume, "/persistentVolumeClaim/claimName"));
@@ -71,15 +71,15 @@ pub(super) fn binder(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn job_ends(field: &Field<'_>) -> Effect {
-    if copier(field.manifest).is_some() { fewer("scheduled backups end") } else { Effect::Unknown }
+    if backup_container(field.manifest).is_some() { fewer("scheduled backups end") } else { Effect::Unknown }
 }
 
 pub(super) fn suspended(field: &Field<'_>) -> Effect {
-    let voters = |copier| field.new_object("StatefulSet", variable(copier, "NAME")?);
-    match copier(field.manifest) {
-        Some(copier) if voters(copier).is_some_and(Manifest::is_paused) => Effect::Harmless,
+    let voters = |container| field.new_object("StatefulSet", variable(container, "NAME")?);
+    match backup_container(field.manifest) {
+        Some(container) if voters(container).is_some_and(Manifest::is_paused) => Effect::Harmless,
         Some(_) if field.values()[1] == true => fewer("scheduled backups are suspended"),
-        copier => harmless_if(copier.is_some()),
+        container => harmless_if(container.is_some()),
     }
 }
 
@@ -87,7 +87,7 @@ pub(super) fn schedule(field: &Field<'_>) -> Effect {
     // The longest time without a backup, and how far back the kept ones reach.
     let read = |job: &Manifest| {
         let gap = longest_gap(job.text("/spec/schedule")?)?;
-        Some((gap, gap.saturating_mul(variable(copier(job)?, "KEEP")?.parse().ok()?)))
+        Some((gap, gap.saturating_mul(variable(backup_container(job)?, "KEEP")?.parse().ok()?)))
     };
     match field.old_manifest().and_then(read).zip(read(field.manifest)) {
         Some(((old, _), (new, _))) if new > old => fewer("scheduled backups are made less often"),

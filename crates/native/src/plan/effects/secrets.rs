@@ -13,7 +13,7 @@ pub(super) fn users(field: &Field<'_>) -> Effect {
         "the users come from {new} instead of {old}. Clients can't log in any more, unless it has the same users and passwords"
     );
     // The pods' own users are in it, too.
-    if follows_voters(field) { Effect::Harmless } else { Effect::Risk(ProtectionRemoved, message) }
+    if follows_voters(field) { Effect::Harmless } else { Effect::Canary(ProtectionRemoved, message) }
 }
 
 pub(super) fn certificates(field: &Field<'_>) -> Effect {

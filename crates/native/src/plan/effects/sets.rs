@@ -134,7 +134,7 @@ pub(super) fn paused_pruner(field: &Field<'_>) -> Effect {
     )
 }
 
-/// A new claim or volume is empty, unless it has the name or the folder of one that exists.
+/// A new PVC or PersistentVolume is empty, unless it has the name or the folder of one that exists.
 pub(super) fn new_volume(field: &Field<'_>) -> Effect {
     let manifest = field.manifest;
     let is_taken = field.scope.is_claim_of_nodes(manifest.namespace.as_deref(), &manifest.name)

@@ -1,4 +1,4 @@
-//! Claims that differ from the template of their StatefulSet. Kubernetes uses a template only when it creates a claim.
+//! PersistentVolumeClaims (PVCs) that differ from the template of their StatefulSet. Kubernetes uses a template only when it creates a claim.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -7,11 +7,11 @@ use rqchart_core::settings::Quantity;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::{Cluster, RunningSet, listed, reference, shortened};
+use super::{Observation, RunningSet, listed, reference, shortened};
 use crate::Manifest;
 use crate::objects::{list, text};
 
-pub(super) fn concerns<'a>(set: &RunningSet<'a>, cluster: &Cluster<'a>) -> Vec<Concern> {
+pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> Vec<Concern> {
     let old_templates = templates_by_name(set.live);
     let mut concerns = Vec::new();
     let mut add = |message, remedy| {
@@ -19,7 +19,7 @@ pub(super) fn concerns<'a>(set: &RunningSet<'a>, cluster: &Cluster<'a>) -> Vec<C
     };
     for template in templates(set.new_object) {
         let old = old_templates.get(&text(template, "/metadata/name")).copied();
-        let mut claims = cluster.claims(set.new_object, template);
+        let mut claims = observed.claims(set.new_object, template);
         claims.retain(|(ordinal, _)| *ordinal < set.new_replicas());
         let found = |difference: &dyn Fn(u32, &Value) -> Option<String>| {
             let describe =
@@ -41,7 +41,7 @@ pub(super) fn concerns<'a>(set: &RunningSet<'a>, cluster: &Cluster<'a>) -> Vec<C
         // If the template grows, the steps for that enlarge the claims of the present pods.
         let grows = old.is_some_and(|old| is_smaller(old, template));
         let smaller = |ordinal, claim: &Value| {
-            let is_covered = grows && ordinal < cluster.disks(set.live);
+            let is_covered = grows && ordinal < observed.disks(set.live);
             request(claim).filter(|_| is_smaller(claim, template) && !is_covered).map(|size| size.to_string())
         };
         if let (Some((claims, text)), Some(size)) = (found(&smaller), request(template)) {
@@ -66,7 +66,7 @@ pub(super) fn templates_by_name(set: &Manifest) -> HashMap<Option<&str>, &Value>
     templates(set).map(|template| (text(template, "/metadata/name"), template)).collect()
 }
 
-/// Returns the class that a claim or a template names.
+/// Returns the StorageClass that a claim or a template names.
 pub(super) fn class(claim: &Value) -> Option<&str> {
     let annotation = || text(claim, "/metadata/annotations/volume.beta.kubernetes.io~1storage-class");
     annotation().or_else(|| text(claim, "/spec/storageClassName"))
@@ -109,7 +109,7 @@ fn other_volume(claim: &Value, old: Option<&Value>, template: &Value) -> Option<
     if let Some(wanted) = class(template).filter(|_| old.is_none_or(|old| class(old) == class(template))) {
         let found = class(claim).unwrap_or_default();
         if found != wanted {
-            differences.push(format!("class {} instead of {}", named(found), named(wanted)));
+            differences.push(format!("StorageClass {} instead of {}", named(found), named(wanted)));
         }
     }
     let (found, wanted) = (modes(claim), modes(template));

@@ -1,11 +1,11 @@
-//! Storage classes that can't do what the change needs: make new volumes, or enlarge existing ones.
+//! StorageClasses that can't do what the change needs: make new volumes, or enlarge existing ones.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
 
 use super::claims::{class, is_smaller, templates, templates_by_name};
-use super::{Cluster, number, reference, shortened};
+use super::{Observation, number, reference, shortened};
 use crate::Manifest;
 use crate::objects::{Identity, text};
 
@@ -16,7 +16,7 @@ struct Classes<'a> {
     names: String,
     default: Option<&'a str>,
     /// The classes of PersistentVolumes; empty for those without one. A claim can bind them without a StorageClass.
-    of_volumes: HashSet<&'a str>,
+    volume_classes: HashSet<&'a str>,
 }
 
 /// What the claims of an object need from their classes. `None` stands for the default class.
@@ -27,41 +27,41 @@ struct Needs<'a> {
 }
 
 /// Returns whether saved objects include the classes of their cluster. A search by label finds only those of the release itself.
-pub(super) fn were_listed(cluster: &Cluster<'_>, new: &[Manifest]) -> bool {
+pub(super) fn were_listed(observed: &Observation<'_>, new: &[Manifest]) -> bool {
     let releases: HashSet<_> = new.iter().filter_map(Manifest::release).collect();
     let is_foreign = |class: &Manifest| class.release().is_none_or(|release| !releases.contains(release));
-    cluster.objects.iter().any(|object| object.kind == "StorageClass" && is_foreign(object))
+    observed.objects.iter().any(|object| object.kind == "StorageClass" && is_foreign(object))
 }
 
-/// Returns whether the plan for these manifests needs the storage classes of the cluster.
+/// Returns whether the plan for these manifests needs the StorageClasses of the cluster.
 pub fn needs_classes(new: &[Manifest]) -> bool {
-    wanted(new).next().is_some()
+    requested_classes(new).next().is_some()
 }
 
 /// Returns whether it needs the volumes, too: a claim can bind one whose class is only a name.
 pub fn needs_volumes(classes: &[Manifest], new: &[Manifest]) -> bool {
     let classes = Classes::new(&Vec::from_iter(classes), new);
-    wanted(new).any(|class| classes.missing(class).is_some())
+    requested_classes(new).any(|class| classes.missing(class).is_some())
 }
 
 /// Returns the class of each claim and claim template.
-fn wanted(new: &[Manifest]) -> impl Iterator<Item = Option<&str>> {
+fn requested_classes(new: &[Manifest]) -> impl Iterator<Item = Option<&str>> {
     let claims = new.iter().filter(|it| it.kind == "PersistentVolumeClaim").map(|claim| &claim.object);
     claims.chain(new.iter().filter(|it| it.kind == "StatefulSet").flat_map(templates)).map(class)
 }
 
 /// `live` has the objects of the cluster by their identity.
 pub(super) fn concerns<'a: 'c, 'c>(
-    cluster: &Cluster<'c>,
+    observed: &Observation<'c>,
     live: &HashMap<Identity<'c>, &'c Manifest>,
     new: &'a [Manifest],
 ) -> Vec<(&'a Manifest, Concern)> {
-    let classes = Classes::new(&cluster.objects, new);
+    let classes = Classes::new(&observed.objects, new);
     let mut concerns = Vec::new();
     for object in new {
         let old = live.get(&object.identity(None)).copied();
         let needs = match object.kind.as_str() {
-            "StatefulSet" => needs_of_set(cluster, old, object),
+            "StatefulSet" => needs_of_set(observed, old, object),
             "PersistentVolumeClaim" => needs_of_claim(old, object),
             _ => continue,
         };
@@ -76,9 +76,9 @@ pub(super) fn concerns<'a: 'c, 'c>(
     concerns
 }
 
-fn needs_of_set<'a>(cluster: &Cluster<'a>, old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a> {
+fn needs_of_set<'a>(observed: &Observation<'a>, old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a> {
     let old_templates = old.map(templates_by_name).unwrap_or_default();
-    let old_pods = old.map_or(0, |old| cluster.disks(old));
+    let old_pods = old.map_or(0, |old| observed.disks(old));
     // Stopped pods keep their disks.
     let pods = match number(new, "/spec/replicas") {
         None => old_pods.max(1),
@@ -88,7 +88,7 @@ fn needs_of_set<'a>(cluster: &Cluster<'a>, old: Option<&'a Manifest>, new: &'a M
     let mut needs = Needs::default();
     for template in templates(new) {
         let old = old_templates.get(&text(template, "/metadata/name")).copied();
-        let mut claims = cluster.claims(new, template);
+        let mut claims = observed.claims(new, template);
         claims.retain(|(ordinal, _)| *ordinal < pods);
         let lacks_claims = u32::try_from(claims.len()).is_ok_and(|count| count < pods);
         let adds_claims = lacks_claims && (old.is_none() || pods > old_pods);
@@ -123,10 +123,10 @@ impl<'a> Classes<'a> {
         let all = |kind: &'static str| old.iter().copied().chain(new).filter(move |it| it.kind == kind);
         let by_name: HashMap<_, _> = all("StorageClass").map(|class| (class.name.as_str(), class)).collect();
         let default = by_name.iter().filter(|(_, class)| is_default(class)).map(|(name, _)| *name).min();
-        let of_volumes = all("PersistentVolume").map(|volume| class(&volume.object).unwrap_or_default()).collect();
+        let volume_classes = all("PersistentVolume").map(|volume| class(&volume.object).unwrap_or_default()).collect();
         let names: BTreeSet<_> = by_name.keys().copied().collect();
         let names = if names.is_empty() { "none".to_owned() } else { shortened(&Vec::from_iter(names).join(", ")) };
-        Self { by_name, names, default, of_volumes }
+        Self { by_name, names, default, volume_classes }
     }
 
     /// Returns the message and the advice if new claims of a class get no volumes.
@@ -134,18 +134,18 @@ impl<'a> Classes<'a> {
         let (problem, advice) = match class {
             // An empty name asks for a volume that was made by hand.
             Some("") => return None,
-            Some(name) if self.by_name.contains_key(name) || self.of_volumes.contains(name) => return None,
-            None if self.default.is_some() || self.of_volumes.contains("") => return None,
+            Some(name) if self.by_name.contains_key(name) || self.volume_classes.contains(name) => return None,
+            None if self.default.is_some() || self.volume_classes.contains("") => return None,
             Some(name) => (
                 format!("there is no StorageClass {}, and the plan sees no volume of that class", shortened(name)),
-                "correct storageClassName, or create the class",
+                "correct storageClassName, or create the StorageClass",
             ),
             None => (
                 "no StorageClass is named, and the cluster has no default".to_owned(),
-                "set storageClassName, or make a class the default",
+                "set storageClassName, or make a StorageClass the default",
             ),
         };
-        Some((format!("{problem}. New claims would stay Pending. Classes in the cluster: {}", self.names), advice))
+        Some((format!("{problem}. New PVCs would stay Pending. StorageClasses in the cluster: {}", self.names), advice))
     }
 
     /// Returns the message and the advice if the claims of a class can't grow.
@@ -157,7 +157,7 @@ impl<'a> Classes<'a> {
             None if name.is_empty() => "they have no StorageClass".to_owned(),
             None => format!("their StorageClass {} doesn't exist", shortened(name)),
         };
-        let advice = "keep the size that the claims have, or first give them a class that can expand volumes";
+        let advice = "keep the size that the claims have, or first give them a StorageClass that can expand volumes";
         Some((format!("claims must grow, but {why}. Kubernetes refuses to enlarge them"), advice))
     }
 }

@@ -4,7 +4,7 @@ use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, SetRole};
 use rqchart_core::quorum::majority;
 use serde_json::Value;
 
-use super::{Cluster, RunningSet, Series, listed, number, reference, replicas, shortened};
+use super::{Observation, RunningSet, Series, listed, number, reference, replicas, shortened};
 use crate::Manifest;
 use crate::objects::{list, text};
 use crate::plan::rollout::{is_ordered, stopped_at};
@@ -16,7 +16,7 @@ const RECOVERY: &[ConsequenceKind] = &[ConsequenceKind::Recovery, ConsequenceKin
 const RECOVERY_OR_STOPPED: &[ConsequenceKind] =
     &[ConsequenceKind::Recovery, ConsequenceKind::RecoveryWhileStopped, ConsequenceKind::UpdateStopped];
 
-/// The most pods of one StatefulSet that are looked at. A file can claim billions.
+/// The most pods of one StatefulSet that are checked. A file can claim billions.
 const MAX_PODS: u32 = 1000;
 
 /// A pod that isn't Ready, or is missing.
@@ -26,13 +26,13 @@ struct Unready {
     reason: String,
 }
 
-pub(super) fn concerns<'a>(set: &RunningSet<'a>, cluster: &Cluster<'a>) -> Vec<Concern> {
+pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> Vec<Concern> {
     // A server always writes this number, also if it is 0.
     let has_status = number(set.live, "/status/replicas").is_some();
     if !has_status || set.new_replicas() == 0 {
         return Vec::new();
     }
-    match cluster.pods(set.new_object) {
+    match observed.pods(set.new_object) {
         Some(pods) => from_pods(set, pods),
         None => from_status(set).into_iter().collect(),
     }
@@ -137,10 +137,10 @@ pub fn unready_reason(pod: &Manifest, rqlite: &str) -> Option<String> {
     let scheduling = condition("PodScheduled").filter(|scheduled| scheduled["status"] == "False");
     let mut containers =
         list(&pod.object, "/status/initContainerStatuses").chain(list(&pod.object, "/status/containerStatuses"));
-    let reason = explained(&pod.object["status"])
-        .or_else(|| explained(scheduling?))
+    let reason = reason_with_message(&pod.object["status"])
+        .or_else(|| reason_with_message(scheduling?))
         .or_else(|| containers.find_map(|container| container_reason(container, rqlite)))
-        .or_else(|| explained(condition("Ready")?));
+        .or_else(|| reason_with_message(condition("Ready")?));
     Some(reason.unwrap_or_else(|| shortened(pod.text("/status/phase").unwrap_or("no reason given"))))
 }
 
@@ -154,28 +154,27 @@ fn container_reason(status: &Value, rqlite: &str) -> Option<String> {
     let mut reason = match waits_for {
         // Its message only repeats the names.
         Some(reason @ "CrashLoopBackOff") => reason.to_owned(),
-        Some(_) => explained(&state["waiting"])?,
-        None if state["terminated"].is_object() => format!("ended with {}", ending(&state["terminated"])?),
+        Some(_) => reason_with_message(&state["waiting"])?,
+        None if state["terminated"].is_object() => format!("terminated with {}", exit_reason(&state["terminated"])?),
         None if name != rqlite => "runs, but isn't ready".to_owned(),
         None if status["started"] == false => "runs, but doesn't answer yet".to_owned(),
         None => "runs, but knows no leader or hasn't caught up".to_owned(),
     };
-    if let Some(last) = ending(&status["lastState"]["terminated"]).filter(|_| state["terminated"].is_null()) {
-        reason = format!("{reason}, last ended with {last}");
+    if let Some(last) = exit_reason(&status["lastState"]["terminated"]).filter(|_| state["terminated"].is_null()) {
+        reason = format!("{reason}, last terminated with {last}");
     }
     Some(if name == rqlite { reason } else { format!("container {}: {reason}", shortened(name)) })
 }
 
-/// Returns how a container has ended. Its message is left out: that can be the end of its log, with secrets.
-fn ending(terminated: &Value) -> Option<String> {
+/// Returns the reason or the exit code of a terminated container. Its message is left out: that can be the end of its log, with secrets.
+fn exit_reason(terminated: &Value) -> Option<String> {
     match text(terminated, "/reason") {
         None | Some("Error" | "Completed") => Some(format!("exit code {}", terminated["exitCode"].as_i64()?)),
         Some(reason) => Some(shortened(reason)),
     }
 }
 
-/// Returns the reason of a status or a condition, with its message.
-fn explained(status: &Value) -> Option<String> {
+fn reason_with_message(status: &Value) -> Option<String> {
     let reason = shortened(text(status, "/reason")?);
     Some(match text(status, "/message").filter(|message| !contains_secret(message)) {
         Some(message) => format!("{reason}: {}", shortened(message)),

@@ -129,10 +129,10 @@ fn a_pod_that_is_not_ready_is_named_with_its_reason() {
     let unscheduled =
         json!({ "type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "0/1\nnodes" });
     for (status, reason) in [
-        (crashed(json!({ "reason": "OOMKilled" })), "CrashLoopBackOff, last ended with OOMKilled"),
+        (crashed(json!({ "reason": "OOMKilled" })), "CrashLoopBackOff, last terminated with OOMKilled"),
         (
             crashed(json!({ "reason": "Error", "exitCode": 2, "message": "a secret" })),
-            "CrashLoopBackOff, last ended with exit code 2",
+            "CrashLoopBackOff, last terminated with exit code 2",
         ),
         (json!({ "conditions": [unscheduled] }), "Unschedulable: 0/1 nodes"),
         (waiting("no such image"), "ErrImagePull: no such image"),
@@ -232,7 +232,7 @@ fn other_differences_of_claims_are_reported() {
     let values = "storage: {storageClassName: standard}";
     for (parent, key, value, state) in [
         ("/status/capacity", "storage", json!("5Gi"), "5Gi of 10Gi"),
-        ("/spec", "storageClassName", json!("slow"), "class slow instead of standard"),
+        ("/spec", "storageClassName", json!("slow"), "StorageClass slow instead of standard"),
         ("/spec", "accessModes", json!(["ReadWriteMany"]), "ReadWriteMany instead of ReadWriteOnce"),
         ("/status", "phase", json!("Lost"), "its volume is lost"),
         ("/metadata", "deletionTimestamp", json!("2026-01-01T00:00:00Z"), "being deleted"),

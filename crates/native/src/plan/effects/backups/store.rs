@@ -3,7 +3,7 @@
 use rqchart_core::plan::ConsequenceKind::{BackupKey, BackupStore, VolumeExpansion, VolumeReplaced};
 use serde_json::Value;
 
-use super::{copier, kept};
+use super::{backup_container, kept};
 use crate::Manifest;
 use crate::objects::{list, text};
 use crate::plan::effects::pods::{self, amount};
@@ -13,14 +13,14 @@ use crate::render::check::workloads::containers;
 
 const TRY: &str = "Try it afterwards with rqchart backup --job";
 
-fn uploader(job: &Manifest) -> Option<&Value> {
+fn upload_container(job: &Manifest) -> Option<&Value> {
     containers(job.pod_template()?).find(|container| runs(container, "upload.sh"))
 }
 
-/// Names the place of the copies, if it is the chart's job.
-fn place(job: &Manifest) -> Option<String> {
-    copier(job)?;
-    if let Some(container) = uploader(job) {
+/// Returns where the backups go, if it is the chart's job.
+fn destination(job: &Manifest) -> Option<String> {
+    backup_container(job)?;
+    if let Some(container) = upload_container(job) {
         let folder = variable(container, "FOLDER")?;
         return Some(match (folder.strip_prefix("store:"), variable(container, "RCLONE_CONFIG_STORE_TYPE")) {
             (Some(folder), Some(kind)) => format!("the folder {folder} of the {kind} store"),
@@ -32,14 +32,14 @@ fn place(job: &Manifest) -> Option<String> {
 }
 
 pub(in crate::plan::effects) fn change(field: &Field<'_>) -> Effect {
-    let Some(new) = place(field.manifest) else { return Effect::Unknown };
-    let message = match field.old_manifest().map(place) {
-        None => format!("backups go to {new}, and the job deletes the release's oldest copies there. {TRY}"),
+    let Some(new) = destination(field.manifest) else { return Effect::Unknown };
+    let message = match field.old_manifest().map(destination) {
+        None => format!("backups go to {new}, and the job deletes the release's oldest backups there. {TRY}"),
         Some(None) => return Effect::Unknown,
         Some(Some(old)) if old == new => format!("backups reach {new} with other settings or keys. {TRY}"),
         Some(Some(old)) => {
             format!(
-                "backups go to {new}. Earlier copies stay in {old}, where restore --from-copy no longer looks. {TRY}"
+                "backups go to {new}. Earlier backups stay in {old}, where restore --from-copy no longer looks. {TRY}"
             )
         }
     };
@@ -47,33 +47,33 @@ pub(in crate::plan::effects) fn change(field: &Field<'_>) -> Effect {
 }
 
 fn moves(field: &Field<'_>) -> bool {
-    field.old_manifest().is_some_and(|old| place(old) != place(field.manifest))
+    field.old_manifest().is_some_and(|old| destination(old) != destination(field.manifest))
 }
 
 pub(in crate::plan::effects) fn bucket(field: &Field<'_>) -> Effect {
-    if uploader(field.manifest).is_some() { change(field) } else { Effect::Unknown }
+    if upload_container(field.manifest).is_some() { change(field) } else { Effect::Unknown }
 }
 
-/// The key with which copies are encrypted.
+/// The key with which backups are encrypted.
 pub(in crate::plan::effects) fn key(field: &Field<'_>) -> Effect {
     let Some(old) = field.old else { return bucket(field) };
     let secret = text(old, "/valueFrom/secretKeyRef/name").unwrap_or_default();
-    let earlier = format!("Earlier copies can only be read with the present key, so keep the Secret {secret}");
+    let earlier = format!("Earlier backups can only be read with the present key, so keep the Secret {secret}");
     match field.new {
         Some(_) => Effect::Loss(BackupKey, format!("backups are encrypted with another key. {earlier}")),
         None => unprotected(format!("backups are no longer encrypted. {earlier}")),
     }
 }
 
-/// Returns the effect of a change in a Secret, if a job encrypts its copies with that entry.
+/// Returns the effect of a change in a Secret, if a job encrypts its backups with that entry.
 pub(in crate::plan::effects) fn key_in_secret(field: &Field<'_>) -> Option<Effect> {
     let is_key = |variable: &Value| {
         let source = &variable["valueFrom"]["secretKeyRef"];
         variable["name"] == "ENCRYPTION_KEY" && source["name"] == field.manifest.name && source["key"] == field.key
     };
     let users = field.scope.old.users(field.manifest);
-    let is_used = users.iter().filter_map(|job| uploader(job)).any(|container| list(container, "/env").any(is_key));
-    let message = "backups are encrypted with another key. Earlier copies can only be read with the present one, so save it first";
+    let is_used = users.iter().filter_map(|job| upload_container(job)).any(|container| list(container, "/env").any(is_key));
+    let message = "backups are encrypted with another key. Earlier backups can only be read with the present one, so save it first";
     (is_used && field.manifest.kind == "Secret").then(|| Effect::Loss(BackupKey, message.to_owned()))
 }
 
@@ -82,12 +82,12 @@ pub(in crate::plan::effects) fn volume(field: &Field<'_>) -> Effect {
     if moves(field) && !is_folder { change(field) } else { pods::volume(field) }
 }
 
-/// With a bucket, the container that copies the database runs before the one that uploads it.
+/// With a bucket, the container that backs up the database runs before the one that uploads it.
 pub(in crate::plan::effects) fn container(field: &Field<'_>) -> Effect {
     if !moves(field) {
         return Effect::Unknown;
     }
-    let keep = |job| variable(copier(job)?, "KEEP");
+    let keep = |job| variable(backup_container(job)?, "KEEP");
     match kept([field.old_manifest().and_then(keep), keep(field.manifest)]) {
         fewer @ Effect::Loss(..) if field.new.is_some() => fewer,
         _ => change(field),
@@ -101,7 +101,7 @@ fn only_amount(field: &Field<'_>, pointer: &str) -> Option<[u128; 2]> {
     (old == new).then_some(amounts)
 }
 
-/// A claim outside of a StatefulSet, such as that for backups, can grow in place.
+/// A PVC outside of a StatefulSet, such as that for backups, can grow in place.
 pub(in crate::plan::effects) fn claim(field: &Field<'_>) -> Effect {
     if only_amount(field, "/resources/requests/storage").is_some_and(|[old, new]| new > old) {
         Effect::Loss(
@@ -115,8 +115,8 @@ pub(in crate::plan::effects) fn claim(field: &Field<'_>) -> Effect {
 
 /// Returns the effect of a lower limit for the local disk of the chart's job.
 fn less_room(field: &Field<'_>, pointer: &str) -> Option<Effect> {
-    let [old, new] = copier(field.manifest).and(only_amount(field, pointer))?;
-    (new < old).then(|| Effect::Loss(BackupStore, format!("the job has less local disk for its copies. {TRY}")))
+    let [old, new] = backup_container(field.manifest).and(only_amount(field, pointer))?;
+    (new < old).then(|| Effect::Loss(BackupStore, format!("the job has less local disk for its backups. {TRY}")))
 }
 
 pub(in crate::plan::effects) fn resources(field: &Field<'_>) -> Effect {

@@ -1,4 +1,4 @@
-//! The steps that check the manifests and the cluster before anything changes.
+//! Preflight checks: the steps that check the manifests and the cluster before anything changes.
 
 use super::action::{Condition, DryRun};
 use super::change::Fate;
