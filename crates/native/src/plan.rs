@@ -149,16 +149,16 @@ pub fn plan_with(
     options: Options,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
-    let (old_namespace, new_namespace) = (release_namespace(old), release_namespace(new));
-    let stopped = rollout::stopped_updates(old, old_namespace.or(new_namespace));
-    let owners = owners::Owners::new(old, old_namespace.or(new_namespace));
-    let new = live::normalize_new(new, new_namespace.or(old_namespace));
-    let (read, mut old) = (old, live::normalize_old(old, &new, old_namespace.or(new_namespace)));
+    let namespace = release_namespace(old).or(release_namespace(new));
+    let stopped = rollout::stopped_updates(old, namespace);
+    let owners = owners::Owners::new(old, namespace);
+    let new = live::normalize_new(new, release_namespace(new).or(namespace));
+    let (read, mut old) = (old, live::normalize_old(old, &new, namespace));
     live::reveal_lost_fields(read, &mut old, &new, version);
     let mut changes = compare::changed_objects(&old, &new, version);
     if !options.is_direct {
         // rqchart-live has read only what belongs to the release.
-        let unowned = inventory::unowned_objects(read, &new, old_namespace.or(new_namespace));
+        let unowned = inventory::unowned_objects(read, &new, namespace);
         changes.retain(|it| it.change.change != Fate::Removed || !unowned.contains(&it.manifest.identity(None)));
     }
     for changed in &mut changes {
@@ -166,19 +166,15 @@ pub fn plan_with(
     }
     hazards::mark(&old, &new, &mut changes);
     backups::mark(&old, &new, &mut changes);
-    let mut concerns = observed::concerns(read, old_namespace.or(new_namespace), &old, &new, options.has_all_classes);
+    let mut concerns = observed::concerns(read, namespace, &old, &new, options.has_all_classes);
     concerns.extend(moves::concerns(&old, &new));
     let scope = scope::Scope::new(&old, &new, &changes);
     concerns.extend(lint::concerns(read, &new, &changes, &scope));
     concerns.extend(effects::concerns(&changes, &scope));
     concerns.extend(changes.iter().filter_map(|changed| Some((changed.manifest, owners.concern(changed)?))));
-    let left = left_claims::LeftClaims::read(read, old_namespace.or(new_namespace), &new);
-    let facts = releases::Facts {
-        owners,
-        members: [&old, &new].map(|side| members::Members::read(side)),
-        left,
-        is_direct: options.is_direct,
-    };
+    let left = left_claims::LeftClaims::read(read, namespace, &new);
+    let members = [&old, &new].map(|side| members::Members::read(side));
+    let facts = releases::Facts { owners, members, left, is_direct: options.is_direct };
     releases::plan(&old, &new, changes, concerns, &facts, sources)
 }
 

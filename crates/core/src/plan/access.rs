@@ -10,7 +10,7 @@ use super::state::{Set, State};
 
 /// TLS between nodes.
 pub(super) fn node_tls(draft: &mut Draft<'_>) {
-    let Some((old, new)) = voters(draft) else { return };
+    let Some((old, new)) = same_voters(draft) else { return };
     if old.nodes == new.nodes || restarts_one_node(draft) || draft.makes_new_cluster() {
         return;
     }
@@ -28,17 +28,14 @@ pub(super) fn node_tls(draft: &mut Draft<'_>) {
 
 /// Certificates of another CA.
 pub(super) fn ca(draft: &mut Draft<'_>) {
-    let Some((old, new)) = voters(draft) else { return };
+    let Some((old, new)) = same_voters(draft) else { return };
     if draft.makes_new_cluster() || draft.method >= Method::StopPods && draft.has(ConsequenceKind::NodeTlsChange) {
         return;
     }
     let ports = [("node-tls", old.nodes, new.nodes), ("client-tls", old.clients, new.clients)];
     let stays = ports.into_iter().filter(|(_, old, new)| old.tls && new.tls);
     let volumes: Vec<_> = stays.map(|(volume, ..)| volume).collect();
-    let uses_other_secret = |volume: &&str| {
-        let path = format!("spec.template.spec.volumes[{volume}]");
-        draft.change_of(old).is_some_and(|change| change.touches(&path))
-    };
+    let uses_other_secret = |volume: &&str| draft.touches(old, &format!("spec.template.spec.volumes[{volume}]"));
     let issuers: Vec<_> = draft.objects.iter().filter(|object| is_reissued(object, &volumes)).collect();
     if restarts_one_node(draft) || issuers.is_empty() && !volumes.iter().any(uses_other_secret) {
         return;
@@ -79,7 +76,7 @@ fn is_reissued(object: &ObjectChange, volumes: &[&str]) -> bool {
 
 /// TLS and users for clients.
 pub(super) fn clients(draft: &mut Draft<'_>) {
-    let Some((old, new)) = voters(draft) else { return };
+    let Some((old, new)) = same_voters(draft) else { return };
     if old.clients != new.clients {
         let change = match (old.clients.tls, new.clients.tls) {
             (false, true) if new.clients.mutual => "clients must use HTTPS and show a certificate",
@@ -109,11 +106,9 @@ pub(super) fn clients(draft: &mut Draft<'_>) {
 /// The passwords with which pods probe and join each other. Running pods get them in their files within two minutes, while their
 /// rqlited keeps the old ones until it restarts.
 pub(super) fn own_passwords(draft: &mut Draft<'_>) {
-    let changed = |key| draft.objects.iter().find(|object| object.changes_secret(key));
-    let (probe, member) = (changed("probe-password"), changed("member-password"));
-    let (Some(secret), Some((old, new))) = (probe.or(member), voters(draft)) else { return };
-    let is_upgrade = draft.has(ConsequenceKind::MajorUpgrade) || draft.has(ConsequenceKind::UpgradeSkips);
-    let spares_pods = is_upgrade || !draft.new.sets.iter().all(Set::updates_all_pods);
+    let (probe, member) = (draft.changed_secret("probe-password"), draft.changed_secret("member-password"));
+    let (Some(secret), Some((old, new))) = (probe.or(member), same_voters(draft)) else { return };
+    let spares_pods = draft.is_major_upgrade() || !draft.new.sets.iter().all(Set::updates_all_pods);
     let (kind, message) = match (probe, member) {
         (None, _) => (
             ConsequenceKind::PasswordChange,
@@ -138,11 +133,6 @@ pub(super) fn own_passwords(draft: &mut Draft<'_>) {
     draft.add_for(kind, secret, message.to_owned());
 }
 
-/// Whether Kubernetes restarts the pods that a partition holds back, because their probes get a password that they don't know.
-pub(super) fn breaks_probes(draft: &Draft<'_>) -> bool {
-    draft.objects.iter().any(|object| object.changes_secret("probe-password"))
-}
-
 /// Whether the cluster has one running node, which needn't agree with others. Without pods, its size makes no difference.
 fn restarts_one_node(draft: &Draft<'_>) -> bool {
     let is_alone = |state: &State| matches!(&state.sets[..], [set] if set.replicas == Some(1));
@@ -150,6 +140,6 @@ fn restarts_one_node(draft: &Draft<'_>) -> bool {
 }
 
 /// The voters of both states, if they are the same cluster.
-fn voters<'a>(draft: &Draft<'a>) -> Option<(&'a Set, &'a Set)> {
-    draft.old.voters().zip(draft.new.voters()).filter(|(old, new)| old.is_same(new))
+fn same_voters<'a>(draft: &Draft<'a>) -> Option<(&'a Set, &'a Set)> {
+    draft.voters().filter(|(old, new)| old.is_same(new))
 }

@@ -72,7 +72,7 @@ fn apply(draft: &mut Draft<'_>) {
         actions.extend((draft.method == Method::Apply && takes_partition).then(|| set.set_partition(*last)));
         start.push(set.set_partition(*last));
     }
-    if let Some(apply) = draft.apply() {
+    if let Some(apply) = draft.apply(draft.new_manifests()) {
         draft.step(Phase::Apply, text, [actions, vec![apply], start].concat());
     } else {
         let text = format!("{text}. Helm owns the release, so run helm upgrade with a chart of the new manifests");

@@ -132,11 +132,6 @@ impl ObjectChange {
         self.fields.iter().any(|field| field.is_within(path))
     }
 
-    /// Whether it is a Secret in which this key changes.
-    pub(super) fn changes_secret(&self, key: &str) -> bool {
-        self.kind == "Secret" && self.fields.iter().any(|field| field.path.contains(key))
-    }
-
     /// The fields that Kubernetes refuses to change.
     pub(super) fn refused_fields(&self) -> impl Iterator<Item = &FieldChange> {
         self.fields.iter().filter(|field| field.refused)

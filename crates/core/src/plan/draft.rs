@@ -133,12 +133,10 @@ impl<'a> Draft<'a> {
         self.add_about(kind, None, message);
     }
 
-    /// Adds a consequence for an object.
     pub(super) fn add_for(&mut self, kind: ConsequenceKind, object: &ObjectChange, message: String) {
         self.add_about(kind, Some(object.reference()), message);
     }
 
-    /// Adds a consequence for a StatefulSet.
     pub(super) fn add_for_set(&mut self, kind: ConsequenceKind, set: &Set, message: String) {
         self.add_about(kind, Some(format!("StatefulSet/{}", set.name)), message);
     }
@@ -149,6 +147,10 @@ impl<'a> Draft<'a> {
 
     pub(super) fn has(&self, kind: ConsequenceKind) -> bool {
         self.consequences.iter().any(|consequence| consequence.id == kind)
+    }
+
+    pub(super) fn is_major_upgrade(&self) -> bool {
+        self.has(ConsequenceKind::MajorUpgrade) || self.has(ConsequenceKind::UpgradeSkips)
     }
 
     pub(super) fn remove_consequence(&mut self, kind: ConsequenceKind) {
@@ -235,19 +237,15 @@ impl<'a> Draft<'a> {
         Manifests { is_old: false, settings: Vec::new(), source: self.sources.new.clone() }
     }
 
-    /// The action that applies the new manifests. `None` if Helm must apply them, and they are no chart.
-    pub(super) fn apply(&self) -> Option<Action> {
-        self.apply_manifests(self.new_manifests())
-    }
-
     /// The action that applies the old or new manifests with other settings. `None` if they aren't rendered from values.
     pub(super) fn apply_with(&self, is_old: bool, settings: Vec<String>) -> Option<Action> {
         let source = if is_old { &self.sources.old } else { &self.sources.new };
-        self.apply_manifests(Manifests { is_old, settings, source: source.clone() })
+        self.apply(Manifests { is_old, settings, source: source.clone() })
             .filter(|_| source.accepts_settings())
     }
 
-    fn apply_manifests(&self, manifests: Manifests) -> Option<Action> {
+    /// The action that applies manifests. `None` if Helm must apply them, and they are no chart.
+    pub(super) fn apply(&self, manifests: Manifests) -> Option<Action> {
         let helm = self.helm().cloned();
         (helm.is_none() || manifests.source.helm_can_apply()).then_some(Action::Apply { manifests, helm })
     }
@@ -273,6 +271,11 @@ impl<'a> Draft<'a> {
         self.method == Method::NewCluster
     }
 
+    /// The old and the new voters.
+    pub(super) fn voters(&self) -> Option<(&'a Set, &'a Set)> {
+        self.old.voters().zip(self.new.voters())
+    }
+
     /// The StatefulSets that are in both states.
     pub(super) fn common_sets(&self) -> Vec<(&'a Set, &'a Set)> {
         self.old.sets.iter().filter_map(|set| Some((set, self.new.find(set)?))).collect()
@@ -286,9 +289,18 @@ impl<'a> Draft<'a> {
         self.objects.iter().find(is_same).filter(|object| matches!(object.change, Fate::Changed | Fate::Replaced))
     }
 
-    /// Whether the pod template of a StatefulSet changes.
+    /// Whether this field of a StatefulSet changes, or one within it.
+    pub(super) fn touches(&self, set: &Set, path: &str) -> bool {
+        self.change_of(set).is_some_and(|change| change.touches(path))
+    }
+
     pub(super) fn changes_pods(&self, set: &Set) -> bool {
-        self.change_of(set).is_some_and(|change| change.touches("spec.template"))
+        self.touches(set, "spec.template")
+    }
+
+    /// The first Secret in which this key changes.
+    pub(super) fn changed_secret(&self, key: &str) -> Option<&'a ObjectChange> {
+        self.objects.iter().find(|it| it.kind == "Secret" && it.fields.iter().any(|field| field.path.contains(key)))
     }
 
     /// The consequences, the most severe first, and the steps in the order of their phases.

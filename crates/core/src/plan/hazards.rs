@@ -43,7 +43,7 @@ fn report(draft: &mut Draft<'_>, object: &ObjectChange, hazard: Hazard) {
 
 /// Reports that a voter can stop before the one before it is back.
 fn overlapping_restarts(draft: &mut Draft<'_>, object: &ObjectChange, cause: &str, remedy: &str) {
-    let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else { return };
+    let Some((old, new)) = draft.voters() else { return };
     let has_new_disks = replaces_disks(object, old, new);
     if new.name != object.name || new.voting() < 2 || !(has_new_disks || draft.changes_pods(old)) {
         return;

@@ -31,14 +31,10 @@ pub(super) fn join_problem(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<(C
 
 /// Whether the passwords with which pods ask each other change, or come from another Secret.
 fn may_change_passwords(draft: &Draft<'_>, set: &Set) -> bool {
-    draft
-        .objects
-        .iter()
-        .any(|object| object.changes_secret("probe-password") || object.changes_secret("member-password"))
-        || draft.change_of(set).is_some_and(|change| change.touches("spec.template.spec.volumes[auth]"))
+    ["probe-password", "member-password"].iter().any(|key| draft.changed_secret(key).is_some())
+        || draft.touches(set, "spec.template.spec.volumes[auth]")
 }
 
-/// Whether the major version of rqlite changes.
 fn is_major_change(old: &Set, new: &Set) -> bool {
     !old.has_same_image(new) && old.version.zip(new.version).is_some_and(|(old, new)| old.major != new.major)
 }

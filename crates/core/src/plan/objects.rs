@@ -25,7 +25,7 @@ pub(super) fn refused(draft: &mut Draft<'_>) {
         draft.step(
             Phase::Delete,
             format!("Delete {reference}. The next step creates it again"),
-            vec![delete(&[object])],
+            vec![delete([object])],
         );
     }
 }
@@ -122,18 +122,13 @@ pub(super) fn removed(draft: &mut Draft<'_>) {
         names.join(", ")
     );
     draft.add(ConsequenceKind::ObjectsRemoved, message);
-    let mut by_namespace: Vec<(Option<&str>, Vec<&ObjectChange>)> = Vec::new();
-    for object in others {
-        let namespace = object.namespace.as_deref();
-        match by_namespace.iter_mut().find(|(other, _)| *other == namespace) {
-            Some((_, objects)) => objects.push(object),
-            None => by_namespace.push((namespace, vec![object])),
-        }
+    let mut actions = Vec::new();
+    while let Some(&first) = others.first() {
+        actions.push(delete(others.extract_if(.., |object| object.namespace == first.namespace)));
     }
-    let actions = by_namespace.iter().map(|(_, objects)| delete(objects)).collect();
     draft.step(Phase::CleanUp, "Delete the objects that are no longer rendered", actions);
 }
 
-fn delete(objects: &[&ObjectChange]) -> Action {
-    Action::Delete { objects: objects.iter().map(|object| object.object()).collect() }
+fn delete<'o>(objects: impl IntoIterator<Item = &'o ObjectChange>) -> Action {
+    Action::Delete { objects: objects.into_iter().map(ObjectChange::object).collect() }
 }

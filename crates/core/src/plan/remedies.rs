@@ -116,15 +116,16 @@ fn repair(draft: &mut Draft<'_>, old: &Set, new: &Set) {
 
 /// Adds a backup and a canary for a change with an unknown effect.
 fn canary(draft: &mut Draft<'_>, reaches_pods: bool, needs_backup: bool) {
-    let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else {
+    let Some((old, new)) = draft.voters() else {
         return draft.confirm(Phase::Guard, "Check the changes whose effect rqchart can't tell");
     };
     // A backup needs a leader.
     if needs_backup && !draft.has(ConsequenceKind::NoQuorum) && !draft.has(ConsequenceKind::Recovery) {
         draft.back_up(old);
     }
-    let keeps_running =
-        draft.method < Method::StopPods && draft.broken_pods(old).is_none() && !super::access::breaks_probes(draft);
+    // Probes with a new password fail in the pods that a partition holds back, so Kubernetes restarts those.
+    let breaks_probes = draft.changed_secret("probe-password").is_some();
+    let keeps_running = draft.method < Method::StopPods && draft.broken_pods(old).is_none() && !breaks_probes;
     let mut updated = draft.common_sets();
     updated.retain(|(old, new)| new.is_rqlite() && draft.changes_pods(old));
     for (old, new) in &updated {

@@ -83,14 +83,8 @@ impl Shell<'_> {
         }
     }
 
-    /// The start of a command for kubectl.
     fn kubectl(self) -> String {
         format!("kubectl{}", self.context.flags())
-    }
-
-    /// The start of a command for Helm that needs the cluster.
-    fn helm(self) -> String {
-        format!("helm{}", self.context.helm_flags())
     }
 
     /// kubectl's flag for the time limit of a wait.

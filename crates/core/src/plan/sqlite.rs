@@ -27,7 +27,7 @@ pub(super) fn other_results(draft: &mut Draft<'_>, object: &ObjectChange, cause:
         draft.stop("set updateStrategy.partition to 0");
     }
     // A loaded backup is an entry of the log, too. It replaces whatever the entries before it have left.
-    if let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) {
+    if let Some((old, new)) = draft.voters() {
         draft.back_up(old);
         draft.restore(new);
     }

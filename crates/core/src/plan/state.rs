@@ -160,7 +160,6 @@ impl Set {
         }
     }
 
-    /// Whether the pod with this ordinal votes.
     pub(super) fn votes(&self, ordinal: u32) -> bool {
         matches!(self.role, SetRole::Voters { max_voters } if ordinal < max_voters)
     }
@@ -192,7 +191,6 @@ impl Set {
         self.is_official() || !self.is_rqlite() && !is_readers && is_rqlite_image(&self.image)
     }
 
-    /// The same StatefulSet with another number of pods.
     pub(super) fn with_replicas(&self, replicas: Option<u32>) -> Self {
         Self { replicas, ..self.clone() }
     }
@@ -212,7 +210,6 @@ impl Set {
         self.claims.iter().any(|claim| old.claims.iter().all(|known| known.name != claim.name))
     }
 
-    /// The requested size of a claim.
     pub(super) fn claim_size(&self, name: &str) -> Option<&Quantity> {
         self.claims.iter().find(|claim| claim.name == name)?.size.as_ref()
     }
@@ -242,7 +239,6 @@ impl Set {
 }
 
 impl State {
-    /// The StatefulSet of the voters.
     pub(super) fn voters(&self) -> Option<&Set> {
         self.sets.iter().find(|set| matches!(set.role, SetRole::Voters { .. }))
     }

@@ -106,9 +106,7 @@ pub(super) fn adapt(draft: &mut Draft<'_>) -> bool {
 /// Returns why the steps need pods that don't exist, if they do.
 fn impossible(draft: &Draft<'_>) -> Option<(ConsequenceKind, &'static str)> {
     let (before, after) = (draft.actual.runs_before(), draft.actual.runs_after());
-    let voters = draft.old.voters().zip(draft.new.voters());
-    let changes = |fact: fn(&Set) -> Option<u32>| voters.is_some_and(|(old, new)| fact(old) != fact(new));
-    let upgrades = draft.has(ConsequenceKind::MajorUpgrade) || draft.has(ConsequenceKind::UpgradeSkips);
+    let changes = |fact: fn(&Set) -> Option<u32>| draft.voters().is_some_and(|(old, new)| fact(old) != fact(new));
     let replaces_disks = draft.actions().any(|action| matches!(action, Action::ReplacePods { claim: Some(_), .. }));
     // The number of pods in the manifests is all that a later plan knows of the members.
     let resizes = !after && changes(|set| set.replicas) && !draft.actual.has_lost_data();
@@ -120,7 +118,7 @@ fn impossible(draft: &Draft<'_>) -> Option<(ConsequenceKind, &'static str)> {
         "the rows must be backed up and loaded again, which needs running pods"
     } else if replaces_disks {
         "only running pods can copy the rows to new disks"
-    } else if upgrades && !before {
+    } else if draft.is_major_upgrade() && !before {
         "an upgrade to another major version needs a backup and running pods"
     } else if !before && !after && changes(|set| Some(set.deletes_with_set.into())) {
         "Kubernetes gives a claim another retention policy only while its pod exists"

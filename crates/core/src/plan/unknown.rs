@@ -28,7 +28,7 @@ pub(super) fn foreign_clusters(draft: &mut Draft<'_>) {
     }
     let is_foreign = |set: &&Set| !set.is_rqlite() && (set.is_official() || set.image.contains("rqlite"));
     for set in draft.old.sets.iter().filter(is_foreign) {
-        if draft.new.find(set).is_none() || draft.change_of(set).is_some_and(|change| change.touches("spec")) {
+        if draft.new.find(set).is_none() || draft.touches(set, "spec") {
             let message =
                 "this rqlite cluster was not made by this chart, so it is unknown whether it keeps its quorum and data";
             draft.add_for_set(ConsequenceKind::UnknownCluster, set, message.to_owned());

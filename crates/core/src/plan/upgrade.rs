@@ -19,10 +19,10 @@ pub(super) fn through(draft: &mut Draft<'_>, version: Version) {
 }
 
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
-    if !(draft.has(ConsequenceKind::MajorUpgrade) || draft.has(ConsequenceKind::UpgradeSkips)) {
+    if !draft.is_major_upgrade() {
         return;
     }
-    let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else { return };
+    let Some((old, new)) = draft.voters() else { return };
     let raises_grace = raise_grace(draft, old, new);
     if draft.method == Method::Apply && draft.apply_with(false, Vec::new()).is_some() {
         with_new_manifests(draft, new, raises_grace);

@@ -57,7 +57,7 @@ impl Upgrade {
 }
 
 pub(super) fn versions(draft: &mut Draft<'_>) {
-    let Some((old, new)) = draft.old.voters().zip(draft.new.voters()) else { return };
+    let Some((old, new)) = draft.voters() else { return };
     if old.has_same_image(new) || draft.makes_new_cluster() && !old.is_same(new) {
         return; // the versions of two clusters don't matter to each other
     }
@@ -111,10 +111,6 @@ pub(super) fn versions(draft: &mut Draft<'_>) {
 mod tests {
     use super::*;
 
-    fn version(tag: &str) -> Version {
-        Version::from_tag(tag).unwrap()
-    }
-
     #[test]
     fn upgrades_are_those_of_the_documentation() {
         use ConsequenceKind::{DowngradeImpossible, UnsupportedVersion};
@@ -135,7 +131,7 @@ mod tests {
             ("7.21.4", "7.21.5", Upgrade::NotInPlace(UnsupportedVersion, "")),
             ("10.2.7", "11.0.0", Upgrade::NotInPlace(UnsupportedVersion, "")),
         ] {
-            let found = match Upgrade::between(version(from), version(to)) {
+            let found = match Upgrade::between(Version::from_tag(from).unwrap(), Version::from_tag(to).unwrap()) {
                 Upgrade::NotInPlace(kind, _) => Upgrade::NotInPlace(kind, ""),
                 other => other,
             };

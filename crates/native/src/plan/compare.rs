@@ -12,10 +12,10 @@ use serde_json::{Map, Value};
 
 use super::immutable;
 use crate::Manifest;
-use crate::objects::by_identity;
+use crate::objects::{as_text, by_identity};
 use crate::values::secrets;
 pub(super) use display::field_path;
-use display::{abridged, changed_lines, changed_part, full_text};
+use display::{abridged, changed_lines, changed_part};
 
 /// Fields that can identify the entries of a list. The first is used that all entries have, each with another value.
 const ENTRY_KEYS: &[&str] =
@@ -199,7 +199,7 @@ impl<'a> Comparison<'a> {
             }
             return;
         }
-        let refused = self.is_refused(path, Some(&Value::from(old.to_vec())), Some(&Value::from(new.to_vec())));
+        let refused = self.is_refused(path, Some(&old.into()), Some(&new.into()));
         let secrets = [secret_entries(old), secret_entries(new)].concat();
         let is_secret = |value: &Value| secrets.contains(&value);
         let mut pairs: Vec<(Option<&Value>, Option<&Value>)> = Vec::new();
@@ -214,7 +214,7 @@ impl<'a> Comparison<'a> {
         pairs.extend(added.into_iter().map(|value| (None, Some(value))));
         for (from, to) in pairs {
             let is_hidden = from.is_some_and(is_secret) || to.is_some_and(is_secret);
-            let shown = |value: Option<&Value>| value.filter(|_| !is_hidden).map(full_text);
+            let shown = |value: Option<&Value>| value.filter(|_| !is_hidden).map(as_text);
             self.push(&field_path(path), (shown(from).as_deref(), shown(to).as_deref()), refused);
         }
     }
@@ -223,7 +223,7 @@ impl<'a> Comparison<'a> {
         let refused = self.is_refused(path, None, None);
         let is_hidden = !secret_entries(old).is_empty();
         let shown = |list: &[Value]| {
-            (!is_hidden).then(|| list.iter().map(|value| abridged(&full_text(value))).collect::<Vec<_>>().join(", "))
+            (!is_hidden).then(|| list.iter().map(|value| abridged(&as_text(value))).collect::<Vec<_>>().join(", "))
         };
         self.push(&format!("{} {ORDER}", field_path(path)), (shown(old).as_deref(), shown(new).as_deref()), refused);
     }
@@ -237,7 +237,7 @@ impl<'a> Comparison<'a> {
         let (old, new) = (without_secrets(old), without_secrets(new));
         let is_hidden = [&old, &new].contains(&&Some(None))
             || self.new.kind == "Secret" && path.first().is_some_and(|part| part == "data" || part == "stringData");
-        let shown = |value: Option<Option<Value>>| value.flatten().filter(|_| !is_hidden).as_ref().map(full_text);
+        let shown = |value: Option<Option<Value>>| value.flatten().filter(|_| !is_hidden).as_ref().map(as_text);
         let (from, to) = (shown(old), shown(new));
         self.push(&field_path(path), (from.as_deref(), to.as_deref()), refused);
     }
@@ -287,7 +287,7 @@ struct Entries<'v> {
 impl<'v> Entries<'v> {
     /// Identifies entries by the value of a field. Returns `None` if an entry lacks the field or two have the same value.
     fn by_key(key: &str, list: &'v [Value]) -> Option<Self> {
-        let keys = list.iter().map(|value| value.pointer(key).filter(|name| !name.is_object()).map(full_text));
+        let keys = list.iter().map(|value| value.pointer(key).filter(|name| !name.is_object()).map(as_text));
         Some(Self::new(keys.collect::<Option<_>>()?, list)).filter(|entries| entries.values.len() == list.len())
     }
 

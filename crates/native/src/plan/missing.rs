@@ -5,8 +5,9 @@ use std::fmt;
 
 use rqchart_core::plan::quoted;
 
+use super::running::scripts_of;
 use crate::Manifest;
-use crate::objects::{list, release_namespace, runs_start_script, text};
+use crate::objects::release_namespace;
 use crate::render::rendered_release::RenderedRelease;
 
 /// An object without which a plan would be wrong.
@@ -33,7 +34,7 @@ pub fn missing_objects(objects: &[Manifest]) -> Vec<MissingObject> {
         .map(|it| (namespace_of(it, release), it.name.as_str()))
         .collect();
     let missing = |set: &Manifest| {
-        let key = (namespace_of(set, release), scripts(set)?);
+        let key = (namespace_of(set, release), scripts_of(set)?);
         (!config_maps.contains(&key)).then(|| MissingObject {
             namespace: key.0,
             name: key.1.to_owned(),
@@ -64,7 +65,7 @@ pub fn missing_sets(objects: &[Manifest]) -> Vec<MissingSet> {
     let namespace = release_namespace(objects);
     let mut users = HashMap::<_, Vec<_>>::new();
     for set in objects.iter().filter(|object| object.kind == "StatefulSet") {
-        if let Some(scripts) = scripts(set) {
+        if let Some(scripts) = scripts_of(set) {
             users.entry((namespace_of(set, namespace), scripts)).or_default().push(set.name.as_str());
         }
     }
@@ -86,13 +87,6 @@ pub fn missing_sets(objects: &[Manifest]) -> Vec<MissingSet> {
 /// Returns the namespace of an object. `release` is that of objects without one.
 fn namespace_of(manifest: &Manifest, release: Option<&str>) -> Option<String> {
     manifest.namespace.as_deref().or(release).map(str::to_owned)
-}
-
-/// Returns the ConfigMap with the scripts that a StatefulSet of this chart runs.
-fn scripts(set: &Manifest) -> Option<&str> {
-    list(&set.object, "/spec/template/spec/containers").find(|container| runs_start_script(container))?;
-    let volume = list(&set.object, "/spec/template/spec/volumes").find(|volume| volume["name"] == "scripts")?;
-    text(volume, "/configMap/name")
 }
 
 fn get_command(namespace: Option<&String>, object: &str) -> String {
@@ -125,21 +119,12 @@ impl fmt::Display for MissingObject {
 
 #[cfg(test)]
 mod tests {
-    use rqchart_core::release::{KubeVersion, Release};
-    use serde_json::json;
-
     use super::*;
-    use crate::{Chart, Renderer, objects};
+    use crate::{Target, render};
 
     #[test]
     fn scripts_without_the_voters_are_noticed_beside_readers_and_other_releases() {
-        let renderer = Renderer::new(Chart::embedded()).unwrap();
-        let rendered = |namespace: &str| {
-            let release =
-                Release::new("rqdb", namespace, renderer.chart().info().clone(), KubeVersion::DEFAULT).unwrap();
-            let values = json!({ "readers": { "replicas": 2 } });
-            objects::parse(&renderer.render(&values, &release).unwrap().documents).unwrap()
-        };
+        let rendered = |namespace| render("readers: {replicas: 2}", &Target::new("rqdb", namespace)).unwrap().objects();
         let (mut old, other) = (rendered("a"), rendered("b"));
         assert_eq!(missing_sets(&[old.clone(), other.clone()].concat()), []);
         old.retain(|object| object.kind != "StatefulSet" || object.name != "rqdb");

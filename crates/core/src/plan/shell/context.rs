@@ -27,11 +27,7 @@ impl KubeContext {
         self.flags_with("--context")
     }
 
-    pub(super) fn helm_flags(&self) -> String {
-        self.flags_with("--kube-context")
-    }
-
-    fn flags_with(&self, context: &str) -> String {
+    pub(super) fn flags_with(&self, context: &str) -> String {
         let flags = [(context, &self.name), ("--kubeconfig", &self.kubeconfig)];
         flags.iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", quoted(value.as_ref()?)))).collect()
     }

@@ -74,16 +74,11 @@ impl Shell<'_> {
 
     /// A command that needs the number of pods, which it gets as a shell word. An autoscaler's number comes from the cluster.
     fn with_count(self, pods: &Pods, command: impl Fn(&str) -> String) -> String {
-        match pods.count {
-            Some(count) => command(&count.to_string()),
-            None => {
-                format!(
-                    "n=$({}) && {}",
-                    self.on_one("get", &pods.set, "-o jsonpath='{.spec.replicas}'"),
-                    command(r#""$n""#)
-                )
-            }
+        if let Some(count) = pods.count {
+            return command(&count.to_string());
         }
+        let get_count = self.on_one("get", &pods.set, "-o jsonpath='{.spec.replicas}'");
+        format!("n=$({get_count}) && {}", command(r#""$n""#))
     }
 
     /// Runs a command for each pod, until it fails. `$i` is the ordinal.

@@ -26,6 +26,10 @@ pub(super) fn export(manifests: &Manifests, folder: &str) -> Option<String> {
 }
 
 impl Shell<'_> {
+    fn helm(self) -> String {
+        format!("helm{}", self.context.flags_with("--kube-context"))
+    }
+
     /// An upgrade deletes whatever the new chart lacks, such as the other parts of an umbrella chart.
     pub(super) fn is_exported(self, HelmRelease { name, namespace }: &HelmRelease) -> String {
         format!("{} get metadata {} -n {} | grep -x 'CHART: rqlite'", self.helm(), quoted(name), quoted(namespace))

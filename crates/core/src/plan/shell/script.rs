@@ -28,8 +28,12 @@ pub fn script_for(plan: &Plan, context: &KubeContext) -> String {
     let end = steps.iter().position(|step| step.actions.contains(&Action::Stop)).unwrap_or(steps.len());
     let (runnable, rest) = steps.split_at(end);
     let actions: Vec<_> = runnable.iter().flat_map(|step| &step.actions).collect();
-    let rendered = unique(actions.iter().filter_map(|action| manifests_of(action)));
-    let rendered: Vec<_> = rendered.into_iter().filter(|it| matches!(it.source, Source::Rendered(_))).collect();
+    let mut rendered = Vec::new();
+    for manifests in actions.iter().filter_map(|action| manifests_of(action)) {
+        if matches!(manifests.source, Source::Rendered(_)) && !rendered.contains(&manifests) {
+            rendered.push(manifests);
+        }
+    }
     let shell = Shell { context, script: Some(&rendered) };
     let mut body = [render(shell, &rendered, &actions), check_finished(shell, &actions)].concat();
     body.extend(check_resumed(shell, runnable));
@@ -70,16 +74,6 @@ fn or_fail(command: impl AsRef<str>) -> String {
 /// A text as a shell word. Names in it come from manifests, and must not control the terminal.
 fn text(text: &str) -> String {
     quoted(&text.replace(char::is_control, " "))
-}
-
-fn unique<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
-    let mut unique = Vec::new();
-    for item in items {
-        if !unique.contains(&item) {
-            unique.push(item);
-        }
-    }
-    unique
 }
 
 fn manifests_of(action: &Action) -> Option<&Manifests> {

@@ -1,7 +1,5 @@
 //! Shows paths and values in a plan, shortened to what matters.
 
-use serde_json::Value;
-
 use crate::diff::lines;
 use crate::values::secrets;
 
@@ -24,12 +22,8 @@ pub(in crate::plan) fn field_path(path: &[String]) -> String {
     text
 }
 
-/// Returns a value as text, in full. Values are compared by this and not by [`abridged`], which can be the same for two values.
-pub(super) fn full_text(value: &Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
-}
-
-/// Returns the beginning of a long text, and the number of lines for a text of several lines.
+/// Returns the beginning of a long text, and the number of lines for a text of several lines. Two texts can give the
+/// same result, so never compare by it.
 pub(super) fn abridged(text: &str) -> String {
     if text.contains('\n') {
         return line_count(text.lines().count());
