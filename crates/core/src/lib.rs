@@ -22,6 +22,8 @@ pub mod features;
 #[doc(hidden)] // tables for the CLI and the docs
 pub mod ids;
 #[doc(hidden)]
+pub mod internal;
+#[doc(hidden)]
 pub mod kinds;
 #[doc(hidden)]
 pub mod manual;

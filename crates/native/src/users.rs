@@ -1,7 +1,8 @@
 //! The Secret with users that `auth.existingSecret` names.
 
 use rqchart_core::settings::Auth;
-use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, UsersSecret};
+use rqchart_core::internal::POD_USERS;
+use rqchart_core::topology::UsersSecret;
 use serde_json::{Value, json};
 
 /// Returns the manifest of a Secret with these users and with those of the pods.
@@ -47,7 +48,7 @@ pub fn client_keys(user: &str) -> Option<[String; 2]> {
     };
     let name: String = user.bytes().map(escape).collect();
     let keys = ["username", "password"].map(|field| format!("user.{name}.{field}"));
-    let is_client = !["", "*", PROBE_USER, MEMBER_USER, BACKUP_USER].contains(&user);
+    let is_client = !["", "*"].contains(&user) && !POD_USERS.contains(&user);
     (is_client && keys[0].len() <= MAX_KEY).then_some(keys)
 }
 

@@ -12,6 +12,7 @@ use std::path::Path;
 use clap::Args;
 use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
+use rqchart_core::internal::POD_USERS;
 use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
 use serde::Deserialize;
 use serde_json::Value;
@@ -118,9 +119,6 @@ fn secret(args: &UsersArgs, auth: &Auth) -> Value {
     rqchart::users::add_client_keys(&mut secret, auth, args.address.as_deref());
     secret
 }
-
-/// The users that pods log in as.
-const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];
 
 /// Returns the permissions by user.
 fn read_users(arguments: &[String], problems: &mut Vec<String>) -> BTreeMap<String, Vec<Permission>> {

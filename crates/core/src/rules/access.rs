@@ -7,6 +7,7 @@ use super::services::services;
 use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::latest::Issuer;
 use crate::settings::{Auth, Duration, ServiceType};
+use crate::internal::POD_USERS;
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
 /// Users must come either from values or from an existing Secret.
@@ -61,7 +62,7 @@ fn pod_passwords(auth: &Auth, has_users: bool, has_backup_job: bool, findings: &
 }
 
 fn usernames(auth: &Auth, findings: &mut Vec<Diagnostic>) {
-    let mut used = BTreeSet::from([PROBE_USER, MEMBER_USER, BACKUP_USER, "*"]);
+    let mut used: BTreeSet<_> = POD_USERS.into_iter().chain(["*"]).collect();
     for (index, user) in auth.users.iter().enumerate() {
         let name = user.username.as_str();
         if !used.insert(name) {

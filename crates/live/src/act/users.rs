@@ -10,7 +10,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::{ObjectExt as _, entries, has_labels, items};
 use rqchart::users::{ADDRESS_KEY, client_keys};
 use rqchart_core::settings::{Password, Permission, Username};
-use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
+use rqchart_core::internal::POD_USERS;
 use serde_json::{Map, Value, json};
 
 use crate::connect::release::Release;
@@ -160,7 +160,7 @@ fn edit(before: &[Account], edits: &[UserEdit]) -> Result<Vec<Account>> {
         let name = name.as_str();
         // As in rqlited, the last entry with a name counts.
         match (edit, accounts.iter_mut().rfind(|(login, _)| login.name == name)) {
-            _ if [PROBE_USER, MEMBER_USER, BACKUP_USER].contains(&name) => {
+            _ if POD_USERS.contains(&name) => {
                 mistakes.push(format!("{name} belongs to the pods, which would fail until all have restarted"));
             }
             (UserEdit::SetPassword(..), _) if name == "*" => mistakes.push("the user * has no password".to_owned()),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use rqchart_core::internal::POD_USERS;
 use rqchart_core::plan::ConsequenceKind::{PasswordChange, StillUsed, WritePause};
 use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, checksum};
 use serde_json::Value;
@@ -94,7 +95,7 @@ pub(super) fn users(field: &Field<'_>) -> Effect {
         return unprotected("more is allowed without a password");
     }
     let has_own_key =
-        |name: &str| [PROBE_USER, MEMBER_USER, BACKUP_USER].contains(&name) && has_password_of(field.manifest, name);
+        |name: &str| POD_USERS.contains(&name) && has_password_of(field.manifest, name);
     let removed =
         old.keys().filter(|name| !new.contains_key(*name) && *name != ANONYMOUS && !has_own_key(name)).count();
     if removed > 0 {
