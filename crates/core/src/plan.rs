@@ -13,6 +13,7 @@
 
 mod access;
 mod action;
+mod actual;
 mod apply;
 mod backup;
 mod change;
@@ -63,8 +64,8 @@ pub use versions::LAST_OF_9;
 #[doc(hidden)] // for rqchart-live
 pub use volumes::COPIES_ON_DISK;
 
+use actual::Actual;
 use draft::Draft;
-use stopped::Actual;
 
 /// The consequences of a change, and the steps that apply it.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]

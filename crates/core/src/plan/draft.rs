@@ -3,13 +3,13 @@
 use std::cmp::Reverse;
 
 use super::action::Action;
+use super::actual::Actual;
 use super::change::{Fate, ObjectChange};
 use super::concern::{Concern, Context, Remedy};
 use super::consequence::{Consequence, ConsequenceKind, PlanVerdict};
 use super::source::Sources;
 use super::state::{Set, State};
 use super::step::Step;
-use super::stopped::Actual;
 use super::target::{HelmRelease, Manifests};
 
 /// When a step is done. No data is lost in this order.
