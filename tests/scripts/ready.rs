@@ -203,8 +203,10 @@ const LINGERING: &str = "readyz?sync&timeout=1s";
 
 /// Returns a pod that is in sync, and whose last probe has just succeeded. Each sleep takes 2 s.
 fn ready_pod() -> Pod {
-    let pod = Pod::new("rqdb-2").answers("127.0.0.1", "readyz?sync&timeout=3s", "ok").answers("127.0.0.1", LINGERING, "ok");
-    let pod = (1..=30).fold(pod, |pod, n| pod.with_text(&format!("round/{n}/uptime"), &format!("{}.5 7\n", 100 + 2 * n)));
+    let pod =
+        Pod::new("rqdb-2").answers("127.0.0.1", "readyz?sync&timeout=3s", "ok").answers("127.0.0.1", LINGERING, "ok");
+    let pod =
+        (1..=30).fold(pod, |pod, n| pod.with_text(&format!("round/{n}/uptime"), &format!("{}.5 7\n", 100 + 2 * n)));
     assert_eq!(sleeps(&pod), 0, "a pod becomes Ready at once");
     pod.rounds(30)
 }

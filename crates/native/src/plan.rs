@@ -47,7 +47,7 @@ pub use crate::compat::stream;
 #[doc(no_inline)]
 pub use rqchart_core::plan::{ConsequenceKind, Plan, PlanVerdict, Sources};
 
-pub(crate) use {applied::was_applied, defaults::without as without_defaults, live::is_live, pattern::matches};
+pub(crate) use {applied::was_applied, defaults::without as without_defaults, pattern::matches};
 
 pub use missing::{MissingObject, MissingSet, missing_objects, missing_sets};
 pub use owners::helm_release;

@@ -1,7 +1,7 @@
 //! The Secret with users that `auth.existingSecret` names.
 
-use rqchart_core::settings::Auth;
 use rqchart_core::internal::POD_USERS;
+use rqchart_core::settings::Auth;
 use rqchart_core::topology::UsersSecret;
 use serde_json::{Value, json};
 

@@ -135,7 +135,7 @@ fn read_sides(args: &PlanArgs) -> Result<(Option<Side>, Side), Failure> {
         !(args.values.files.is_empty() && args.values.presets.is_empty()) || args.values.from_link.is_some();
     let new = match new {
         Some(new) => Side::read(new)?,
-        None if has_values => Side::from_flags(),
+        None if has_values => Side::Values(Vec::new()),
         None => return Err(Failure::new("NEW is missing: name it, or give values with -f")),
     };
     let old = old.map(|old| Side::read(old)).transpose()?;
@@ -201,7 +201,11 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
 }
 
 /// Asks the cluster for a release's objects. Returns `None` with `--strict` if some of them can't be read.
-fn load_live(args: &PlanArgs, release: &live::ReleaseQuery<'_>, new: &[Manifest]) -> Result<Option<LiveObjects>, Failure> {
+fn load_live(
+    args: &PlanArgs,
+    release: &live::ReleaseQuery<'_>,
+    new: &[Manifest],
+) -> Result<Option<LiveObjects>, Failure> {
     let read = || -> Result<_, Failure> {
         let mut live = live::objects(release, new, args.first_install)?;
         let warnings = observed::add(&mut live, release, new);

@@ -10,9 +10,9 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use clap::Args;
+use rqchart_core::internal::POD_USERS;
 use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
-use rqchart_core::internal::POD_USERS;
 use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
 use serde::Deserialize;
 use serde_json::Value;

@@ -46,7 +46,11 @@ type Resource = (String, String);
 /// Reads the objects of all kinds that the chart can render or that `new` contains.
 ///
 /// `is_first_install`: the user has confirmed that there is no such release yet.
-pub(crate) fn objects(release: &ReleaseQuery<'_>, new: &[Manifest], is_first_install: bool) -> Result<LiveObjects, Failure> {
+pub(crate) fn objects(
+    release: &ReleaseQuery<'_>,
+    new: &[Manifest],
+    is_first_install: bool,
+) -> Result<LiveObjects, Failure> {
     let resources =
         inventory::kinds(new).into_iter().map(|(version, kind)| (resource(&version, kind), kind.to_owned()));
     let (built_in, optional): (Vec<_>, Vec<_>) = resources.partition(|(_, kind)| in_chart(kind).is_some());

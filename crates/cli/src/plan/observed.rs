@@ -5,6 +5,8 @@
 use std::collections::HashSet;
 
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
+use rqchart::plan::LAST_APPLIED;
 use rqchart::plan::inventory::{claim_prefixes, needs_classes, needs_volumes, pod_selector};
 
 use super::kubectl::{Answer, FORBIDDEN};
@@ -12,7 +14,7 @@ use super::live::{LiveObjects, ReleaseQuery, parse};
 use crate::failure::Failure;
 
 /// The most claims of one template that are read by their names.
-const MAX_CLAIMS: u64 = 100;
+const MAX_CLAIMS: u32 = 100;
 
 /// Adds the objects to those of a release. Returns a warning for each kind that can't be read.
 pub(crate) fn add(live: &mut LiveObjects, release: &ReleaseQuery<'_>, new: &[Manifest]) -> Vec<String> {
@@ -84,7 +86,7 @@ fn names(objects: &[Manifest], kind: &str) -> HashSet<String> {
 fn unread_claims(sets: &[Manifest], known: &HashSet<String>) -> Vec<String> {
     let mut claims = Vec::new();
     for set in sets {
-        let pods = set.object["spec"]["replicas"].as_u64().unwrap_or(1).min(MAX_CLAIMS);
+        let pods = set.as_set().replicas().min(MAX_CLAIMS);
         for prefix in claim_prefixes(set) {
             let names = (0..pods).map(|ordinal| format!("{prefix}-{ordinal}"));
             claims.extend(
@@ -98,10 +100,8 @@ fn unread_claims(sets: &[Manifest], known: &HashSet<String>) -> Vec<String> {
 /// Returns a warning if saved objects of a cluster don't show which of their fields were applied.
 pub(crate) fn check_saved(old: &[Manifest]) -> Option<String> {
     let is_unclear = |set: &&Manifest| {
-        let metadata = &set.object["metadata"];
-        let last_applied = &metadata["annotations"]["kubectl.kubernetes.io/last-applied-configuration"];
-        let has_run = metadata["uid"].is_string() && set.object["status"]["replicas"].is_number();
-        has_run && last_applied.is_null() && metadata["managedFields"].is_null()
+        let has_run = !set.uid().is_empty() && set.status()["replicas"].is_number();
+        has_run && set.annotation(LAST_APPLIED).is_none() && set.metadata()["managedFields"].is_null()
     };
     let Manifest { template, name, .. } = old.iter().filter(|object| object.kind == "StatefulSet").find(is_unclear)?;
     Some(format!(

@@ -21,7 +21,7 @@ use crate::render::{self, Operation, watchdog};
 
 /// One side of a plan as it was read. The type is detected from the content.
 pub(crate) enum Side {
-    /// Values files.
+    /// Values files. There are none if all values come from flags.
     Values(Vec<File>),
     /// A chart with values of its own.
     Chart(PathBuf, Box<Chart>),
@@ -91,11 +91,6 @@ impl ReleaseChoice {
 }
 
 impl Side {
-    /// Values that come from flags alone.
-    pub(crate) fn from_flags() -> Self {
-        Self::Values(Vec::new())
-    }
-
     /// Reads what an argument names: see [`Content::read`].
     pub(crate) fn read(name: &str) -> Result<Self, Failure> {
         Ok(match Content::read(name)? {
@@ -167,14 +162,9 @@ impl Side {
                 let namespace = release.place.namespace.clone().unwrap_or_else(|| "default".to_owned());
                 let (manifests, findings) = match objects {
                     Ok(manifests) => (manifests, Vec::new()),
-                    Err(findings) => (Vec::new(), findings),
+                    Err(findings) => (Vec::new(), findings.into_iter().map(Finding::from).collect()),
                 };
-                Ok(Objects {
-                    manifests,
-                    findings: findings.into_iter().map(Finding::from).collect(),
-                    applied,
-                    release: (name, namespace),
-                })
+                Ok(Objects { manifests, findings, applied, release: (name, namespace) })
             }
             Self::Clusters(mut manifests, files) => {
                 let renderer = watchdog::renderer(chart::load(release.place.chart.as_deref())?)?;

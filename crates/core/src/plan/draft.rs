@@ -240,8 +240,7 @@ impl<'a> Draft<'a> {
     /// The action that applies the old or new manifests with other settings. `None` if they aren't rendered from values.
     pub(super) fn apply_with(&self, is_old: bool, settings: Vec<String>) -> Option<Action> {
         let source = if is_old { &self.sources.old } else { &self.sources.new };
-        self.apply(Manifests { is_old, settings, source: source.clone() })
-            .filter(|_| source.accepts_settings())
+        self.apply(Manifests { is_old, settings, source: source.clone() }).filter(|_| source.accepts_settings())
     }
 
     /// The action that applies manifests. `None` if Helm must apply them, and they are no chart.

@@ -102,7 +102,9 @@ fn start_again<'a>(draft: &mut Draft<'a>, new: &'a Set) {
 
 /// Adds a consequence if pods that restart with empty disks can't join the others. Returns whether it did.
 fn cannot_rejoin(draft: &mut Draft<'_>, old: &Set, new: &Set) -> bool {
-    let Some((_, why)) = join_problem(draft, old, new).filter(|_| tolerated_losses(new.voting()) > 0) else { return false };
+    let Some((_, why)) = join_problem(draft, old, new).filter(|_| tolerated_losses(new.voting()) > 0) else {
+        return false;
+    };
     let message = format!("each pod restarts with an empty disk, but {why}. The first pod would never become Ready");
     draft.add_for_set(ConsequenceKind::JoinWithChange, old, message);
     draft.require(Method::NewCluster);

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use super::routes::rendered_routes;
 use super::services::services;
 use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::internal::POD_USERS;
 use crate::settings::latest::Issuer;
 use crate::settings::{Auth, Duration, ServiceType};
-use crate::internal::POD_USERS;
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, Topology};
 
 /// Users must come either from values or from an existing Secret.

@@ -9,8 +9,8 @@ use k8s_openapi::api::core::v1::{Secret, Service};
 use rqchart::Manifest;
 use rqchart::internal::views::{ObjectExt as _, entries, has_labels, items};
 use rqchart::users::{ADDRESS_KEY, client_keys};
-use rqchart_core::settings::{Password, Permission, Username};
 use rqchart_core::internal::POD_USERS;
+use rqchart_core::settings::{Password, Permission, Username};
 use serde_json::{Map, Value, json};
 
 use crate::connect::release::Release;

@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 
 use super::defaults;
 use crate::Manifest;
-use crate::objects::list;
+use crate::objects::views::{ObjectExt as _, entries};
 
 /// The annotation in which `kubectl apply` keeps the object that it last applied.
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -35,35 +35,31 @@ pub(super) fn last_applied(live: &Manifest, new: &Manifest) -> Vec<Value> {
         }
         defaults::without(owned_part(&live.object, &fields, knows_defaults))
     });
-    annotation(live).and_then(|text| serde_json::from_str(text).ok()).into_iter().chain(owned).collect()
+    live.annotation(LAST_APPLIED).and_then(|text| serde_json::from_str(text).ok()).into_iter().chain(owned).collect()
 }
 
 /// Returns the parts of a live object that anybody has set, once for each manager.
 pub(super) fn managed_parts(live: &Manifest) -> impl Iterator<Item = Value> {
-    let fields = list(&live.object, "/metadata/managedFields").map(|entry| &entry["fieldsV1"]);
+    let fields = live.managed_fields().map(|entry| &entry["fieldsV1"]);
     fields.filter(|fields| !is_whole(fields)).map(|fields| defaults::without(owned_part(&live.object, fields, true)))
 }
 
 /// Returns whether a live object shows that it was applied from a manifest.
 pub(crate) fn was_applied(live: &Manifest) -> bool {
-    annotation(live).is_some() || appliers(live).next().is_some()
-}
-
-fn annotation(live: &Manifest) -> Option<&str> {
-    live.object.pointer("/metadata/annotations")?.get(LAST_APPLIED)?.as_str()
+    live.annotation(LAST_APPLIED).is_some() || appliers(live).next().is_some()
 }
 
 /// Returns the entries of `managedFields` that belong to Helm or to a server-side apply.
 fn appliers(live: &Manifest) -> impl Iterator<Item = &Value> {
     let is_helm =
         |entry: &Value| entry.pointer("/fieldsV1/f:metadata/f:annotations/f:meta.helm.sh~1release-name").is_some();
-    list(&live.object, "/metadata/managedFields")
+    live.managed_fields()
         .filter(move |entry| entry["subresource"].is_null() && (entry["operation"] == "Apply" || is_helm(entry)))
 }
 
 /// Returns whether a value has one of the fields. Lists aren't searched.
 fn has_any(value: &Value, fields: &Value) -> bool {
-    fields.as_object().into_iter().flatten().any(|(key, inner)| {
+    entries(fields).iter().any(|(key, inner)| {
         let value = key.strip_prefix("f:").and_then(|key| value.get(key));
         value.is_some_and(|value| is_whole(inner) || has_any(value, inner))
     })
@@ -71,7 +67,7 @@ fn has_any(value: &Value, fields: &Value) -> bool {
 
 /// Returns whether a writer owns a value as a whole, and not field by field.
 fn is_whole(fields: &Value) -> bool {
-    fields.as_object().is_none_or(Map::is_empty)
+    entries(fields).is_empty()
 }
 
 /// Returns the part of a value that `fields` lists in the format `FieldsV1`.
@@ -90,17 +86,16 @@ fn owned_part(value: &Value, fields: &Value, knows_defaults: bool) -> Value {
             });
             Value::Object(owned.collect())
         }
-        Value::Array(entries) => owned_entries(entries, fields, knows_defaults),
+        Value::Array(list) => owned_entries(list, fields, knows_defaults),
         _ => value.clone(),
     }
 }
 
 /// Returns the entries of a list that `fields` names by their keys, such as `k:{"name":"rqlite"}`.
-fn owned_entries(entries: &[Value], fields: &Value, knows_defaults: bool) -> Value {
+fn owned_entries(list: &[Value], fields: &Value, knows_defaults: bool) -> Value {
     let parsed = |key: &str| serde_json::from_str::<Map<String, Value>>(key.strip_prefix("k:")?).ok();
-    let keys: Vec<_> =
-        fields.as_object().into_iter().flatten().filter_map(|(key, inner)| Some((parsed(key)?, inner))).collect();
-    let Some((first, _)) = keys.first() else { return entries.into() };
+    let keys: Vec<_> = entries(fields).iter().filter_map(|(key, inner)| Some((parsed(key)?, inner))).collect();
+    let Some((first, _)) = keys.first() else { return list.into() };
     let identity = |entry: &Map<String, Value>| -> Vec<_> {
         first.keys().map(|name| entry.get(name).map(Value::to_string)).collect()
     };
@@ -109,7 +104,7 @@ fn owned_entries(entries: &[Value], fields: &Value, knows_defaults: bool) -> Val
         let inner = by_identity.get(&identity(entry.as_object()?))?;
         Some(owned_part(entry, inner, knows_defaults))
     };
-    entries.iter().filter_map(owned).collect()
+    list.iter().filter_map(owned).collect()
 }
 
 #[cfg(test)]

@@ -6,12 +6,11 @@ use std::collections::HashMap;
 
 use rqchart_core::plan::{Fate, FieldChange, ObjectChange};
 use rqchart_core::release::KubeVersion;
-use rqchart_core::settings::Quantity;
-use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use super::immutable;
 use crate::Manifest;
+use crate::objects::views::millis;
 use crate::objects::{as_text, by_identity};
 use crate::values::secrets;
 pub(super) use display::field_path;
@@ -334,6 +333,5 @@ fn is_empty(path: &[String], value: &Value) -> bool {
 fn is_equal(path: &[String], old: &Value, new: &Value) -> bool {
     const WITH_QUANTITIES: [&str; 5] = ["resources", "limits", "requests", "capacity", "sizeLimit"];
     let is_quantity = || path.iter().any(|part| WITH_QUANTITIES.contains(&part.as_str()));
-    let millis = |value: &Value| Quantity::deserialize(value).ok().map(|quantity| quantity.millis());
     old == new || is_quantity() && millis(old).is_some_and(|old| Some(old) == millis(new))
 }

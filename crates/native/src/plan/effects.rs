@@ -22,7 +22,7 @@ use super::compare::{Changed, Difference, field_path};
 use super::pattern::matches;
 use super::scope::Scope;
 use crate::Manifest;
-use crate::objects::rqlite_container;
+use crate::objects::views::{ObjectExt as _, PodView};
 use table::{Judge, Lookup};
 
 /// How many fields a message names.
@@ -92,6 +92,11 @@ impl<'a> Field<'a> {
     /// Returns whether it is added or removed as a whole.
     fn is_whole(&self) -> bool {
         self.old.is_none() || self.new.is_none()
+    }
+
+    /// Returns the pod template of its object.
+    fn pod(&self) -> PodView<'a> {
+        PodView::template_of(self.manifest)
     }
 
     /// Returns the old version of its object.
@@ -182,7 +187,8 @@ impl ObjectEffects<'_> {
             let inner = if manifest.pod_template().is_some_and(is) {
                 vec!["pod"]
             } else if is_container && part.old.is_some() && part.new.is_some() {
-                let is_rqlited = self.scope.new.voters(manifest).is_some() && is(rqlite_container(&manifest.object));
+                let is_rqlited =
+                    self.scope.new.voters(manifest).is_some() && is(manifest.as_set().rqlite_container().json());
                 vec![if is_rqlited { "rqlited" } else { "container" }]
             } else {
                 [place, &[&part.key]].concat()

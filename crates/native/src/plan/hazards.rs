@@ -11,12 +11,11 @@ use rqchart_core::rqlited::is_true;
 use rqchart_core::rules::is_reserved_argument;
 use rqchart_core::topology::{Probe, flag_name, lies_in};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use super::compare::Changed;
-use super::state::flag;
 use crate::Manifest;
-use crate::objects::{Identity, by_identity, list, needed_objects, rqlite_container, runs_start_script, text};
+use crate::objects::views::{ContainerView, ObjectExt as _, StatefulSetView, text};
+use crate::objects::{Identity, by_identity, needed_objects};
 
 /// The folder of the database in the pods, as in `env.sh`.
 const DATABASE: &str = "/rqlite/file/data";
@@ -41,7 +40,7 @@ pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_
         if change.change == Fate::Removed {
             change.hazards.extend(used.contains(&id).then_some(Hazard::StillUsed));
         } else if let Some(old) = old.get(&id).filter(|old| is_ours(old)) {
-            change.hazards = compare_sets(&old.object, &manifest.object);
+            change.hazards = compare_sets(old.as_set(), manifest.as_set());
         }
         change.hazards.extend(unpublished.contains(&id).then_some(Hazard::Addresses));
     }
@@ -49,7 +48,7 @@ pub(super) fn mark(old: &[Manifest], new: &[Manifest], changes: &mut [Changed<'_
 
 /// Returns whether an object is a StatefulSet of this chart.
 fn is_ours(manifest: &Manifest) -> bool {
-    manifest.kind == "StatefulSet" && runs_start_script(rqlite_container(&manifest.object))
+    manifest.kind == "StatefulSet" && manifest.as_set().rqlite_container().runs_start_script()
 }
 
 /// Returns the objects that pods need.
@@ -66,32 +65,34 @@ fn used_objects(objects: &[Manifest]) -> HashSet<Identity<'_>> {
 }
 
 fn headless_service(set: &Manifest) -> Option<Identity<'_>> {
-    set.text("/spec/serviceName").map(|name| set.identity(None).neighbor("Service", name))
+    set.as_set().service_name().map(|name| set.identity(None).neighbor("Service", name))
 }
 
 /// Returns whether a Service gives DNS names to the pods of a StatefulSet, also before they are Ready.
 fn publishes(service: &Manifest, set: &Manifest) -> bool {
-    let (spec, labels) = (&service.object["spec"], &set.object["spec"]["template"]["metadata"]["labels"]);
+    let (spec, labels) = (service.spec(), &set.as_set().template().metadata()["labels"]);
     let selector = spec["selector"].as_object().filter(|selector| !selector.is_empty());
     spec["clusterIP"] == "None"
         && spec["publishNotReadyAddresses"] == true
         && selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
 }
 
-fn compare_sets(old: &Value, new: &Value) -> Vec<Hazard> {
-    let (before, after) = (rqlite_container(old), rqlite_container(new));
-    let mut reserved = list(after, "/args").filter(|arg| arg.as_str().is_some_and(belongs_to_script));
-    let overrides_script = reserved.any(|arg| list(before, "/args").all(|known| known != arg));
+fn compare_sets(old: StatefulSetView<'_>, new: StatefulSetView<'_>) -> Vec<Hazard> {
+    let (before, after) = (old.rqlite_container(), new.rqlite_container());
+    let overrides_script = after.args().any(|arg| belongs_to_script(arg) && before.args().all(|known| known != arg));
+    // With hostNetwork, pods have the host name of their node.
+    let naming = |set: StatefulSetView<'_>| (set.first_ordinal(), set.template().spec()["hostNetwork"] == true);
+    let max_unavailable = &new.spec()["updateStrategy"]["rollingUpdate"]["maxUnavailable"];
     // Only a Secret that the chart renders has a checksum.
-    let has_own_secret = new["spec"]["template"]["metadata"]["annotations"]["rqchart/auth-checksum"].is_null();
+    let has_own_secret = new.template().annotation("rqchart/auth-checksum").is_none();
     let hazards = [
         (Hazard::PodNames, naming(old) != naming(new)),
         (Hazard::DataMount, database_mounts(before) != database_mounts(after)),
-        (Hazard::StartScript, !runs_start_script(after) || overrides_script),
+        (Hazard::StartScript, !after.runs_start_script() || overrides_script),
         (Hazard::OtherUser, loses_file_access(old, new)),
-        (Hazard::ParallelRestarts, restarts_in_parallel(new)),
-        (Hazard::ReadyTooEarly, !after["readinessProbe"].as_object().is_some_and(Probe::waits_for_cluster)),
-        (Hazard::CdcPermission, has_own_secret && flag(before, "cdc-as").is_none() && flag(after, "cdc-as").is_some()),
+        (Hazard::ParallelRestarts, !max_unavailable.is_null() && *max_unavailable != 1),
+        (Hazard::ReadyTooEarly, !after.json()["readinessProbe"].as_object().is_some_and(Probe::waits_for_cluster)),
+        (Hazard::CdcPermission, has_own_secret && before.flag("cdc-as").is_none() && after.flag("cdc-as").is_some()),
     ];
     present(hazards).chain(Sqlite::read(before).hazards(&Sqlite::read(after))).collect()
 }
@@ -106,36 +107,24 @@ fn belongs_to_script(argument: &str) -> bool {
     is_reserved_argument(argument) && name != "http-adv-addr" && !name.starts_with("raft-reap-")
 }
 
-fn pod_spec(set: &Value) -> &Value {
-    &set["spec"]["template"]["spec"]
-}
-
-/// Returns the first ordinal, and whether pods have the host name of their node.
-fn naming(set: &Value) -> (u64, bool) {
-    (set["spec"]["ordinals"]["start"].as_u64().unwrap_or(0), pod_spec(set)["hostNetwork"] == true)
-}
-
 /// Returns the mounts that contain the database or hide a part of it: their sources and paths, and whether they are read-only.
-fn database_mounts(container: &Value) -> Vec<([&str; 4], bool)> {
+fn database_mounts(container: ContainerView<'_>) -> Vec<([&str; 4], bool)> {
     let overlaps = |path: &str| lies_in(DATABASE, path) || lies_in(path, DATABASE);
-    let mounts = list(container, "/volumeMounts").filter(|mount| text(mount, "/mountPath").is_some_and(overlaps));
+    let mounts = container.mounts().filter(|mount| text(mount, "/mountPath").is_some_and(overlaps));
     let fields = ["name", "mountPath", "subPath", "subPathExpr"];
     mounts.map(|mount| (fields.map(|key| mount[key].as_str().unwrap_or_default()), mount["readOnly"] == true)).collect()
 }
 
 /// Returns whether existing files belong to another user, and the kubelet doesn't make them writable for the pod's group.
-fn loses_file_access(old: &Value, new: &Value) -> bool {
-    let user =
-        |set| [rqlite_container(set), pod_spec(set)].iter().find_map(|it| it["securityContext"]["runAsUser"].as_u64());
-    let has_claims = |set| list(set, "/spec/volumeClaimTemplates").any(|claim| claim["metadata"]["name"] == "data");
-    let [before, after] = [old, new].map(|set| &pod_spec(set)["securityContext"]);
+fn loses_file_access(old: StatefulSetView<'_>, new: StatefulSetView<'_>) -> bool {
+    let user = |set: StatefulSetView<'_>| {
+        let levels = [set.rqlite_container().json(), set.template().spec()];
+        levels.iter().find_map(|level| level["securityContext"]["runAsUser"].as_u64())
+    };
+    let has_claims = old.claim_template("data").and(new.claim_template("data")).is_some();
+    let [before, after] = [old, new].map(|set| &set.template().spec()["securityContext"]);
     let skips_files = after["fsGroupChangePolicy"] == "OnRootMismatch" && after["fsGroup"] == before["fsGroup"];
-    user(old) != user(new) && has_claims(old) && has_claims(new) && (after["fsGroup"].is_null() || skips_files)
-}
-
-fn restarts_in_parallel(set: &Value) -> bool {
-    let count = &set["spec"]["updateStrategy"]["rollingUpdate"]["maxUnavailable"];
-    !count.is_null() && *count != 1
+    user(old) != user(new) && has_claims && (after["fsGroup"].is_null() || skips_files)
 }
 
 /// The settings of SQLite that decide what a statement does. They are stored in the notes on claims.
@@ -147,8 +136,8 @@ pub(super) struct Sqlite {
 }
 
 impl Sqlite {
-    pub(super) fn read(container: &Value) -> Self {
-        let foreign_keys = flag(container, "fk").is_some_and(is_true);
+    pub(super) fn read(container: ContainerView<'_>) -> Self {
+        let foreign_keys = container.flag("fk").is_some_and(is_true);
         Self { foreign_keys, extensions: extensions(container).map(str::to_owned).collect() }
     }
 
@@ -171,8 +160,8 @@ impl fmt::Display for Sqlite {
 }
 
 /// Returns the paths of the extensions, without the folders that the chart numbers in their order.
-fn extensions(container: &Value) -> impl Iterator<Item = &str> {
-    flag(container, "extensions-path").unwrap_or_default().split_terminator(',').map(|path| {
+fn extensions(container: ContainerView<'_>) -> impl Iterator<Item = &str> {
+    container.flag("extensions-path").unwrap_or_default().split_terminator(',').map(|path| {
         let numbered = path.strip_prefix("/etc/rqlite-extensions/").and_then(|rest| rest.split_once('/'));
         numbered.map_or(path, |(_, file)| file)
     })

@@ -3,11 +3,10 @@
 
 use rqchart_core::kinds;
 use rqchart_core::release::KubeVersion;
-use rqchart_core::settings::Quantity;
-use serde::Deserialize;
 use serde_json::Value;
 
 use crate::Manifest;
+use crate::objects::views::millis;
 
 /// Fields that can change from this minor version of Kubernetes on.
 const CHANGEABLE_SINCE: &[(&str, &str, u32)] = &[
@@ -35,7 +34,9 @@ pub(super) fn is_refused(
             "Secret" | "ConfigMap" => {
                 old.object["immutable"] == true && is_below(&["data", "binaryData", "stringData", "immutable"])
             }
-            "PersistentVolumeClaim" => path == "spec.resources.requests.storage" && !grows(from, to),
+            "PersistentVolumeClaim" if path == "spec.resources.requests.storage" => {
+                from.and_then(millis).zip(to.and_then(millis)).is_none_or(|(from, to)| to < from)
+            }
             _ => false,
         }
 }
@@ -59,10 +60,4 @@ fn is_refused_for_service(
         "spec.healthCheckNodePort" => from.is_some() && to.is_some(),
         _ => false,
     }
-}
-
-/// Returns whether a quantity stays or becomes larger.
-fn grows(from: Option<&Value>, to: Option<&Value>) -> bool {
-    let millis = |value: Option<&Value>| Some(Quantity::deserialize(value?).ok()?.millis());
-    millis(from).zip(millis(to)).is_some_and(|(from, to)| to >= from)
 }

@@ -8,11 +8,11 @@ use rqchart_core::kinds;
 use rqchart_core::plan::GitOps;
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::live::is_live;
 use super::owners::{gitops, has_helm_mark};
 use super::running::scripts_of;
 use crate::Manifest;
 use crate::objects::Identity;
+use crate::objects::views::ObjectExt as _;
 
 pub use super::live::{claim_prefixes, generated, split_ordinal};
 pub use super::observed::{needs_classes, needs_volumes};
@@ -48,7 +48,7 @@ pub fn selector(release: &str) -> String {
 
 /// Returns the label selector for the pods of a StatefulSet.
 pub fn pod_selector(set: &Manifest) -> String {
-    let labels = set.object["spec"]["selector"]["matchLabels"].as_object().into_iter().flatten();
+    let labels = set.as_set().selector().match_labels().iter();
     labels.filter_map(|(key, value)| Some(format!("{key}={}", value.as_str()?))).collect::<Vec<_>>().join(",")
 }
 
@@ -83,7 +83,7 @@ pub fn ownership(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
 
 /// Returns an object's name label, its controller, and whether Helm has installed it.
 fn marks(object: &Manifest) -> (Option<&str>, Option<GitOps>, bool) {
-    (object.text("/metadata/labels/app.kubernetes.io~1name"), gitops(object), has_helm_mark(object))
+    (object.label("app.kubernetes.io/name"), gitops(object), has_helm_mark(object))
 }
 
 /// Returns the objects from a cluster that have the label of a release of this chart, but don't belong to it.
@@ -94,10 +94,10 @@ pub(super) fn unowned_objects<'a>(
 ) -> HashSet<Identity<'a>> {
     let with_sets: HashSet<_> = old.iter().filter(|it| it.kind == "StatefulSet").map(Manifest::release).collect();
     let installed = new.iter().filter(|set| !with_sets.contains(&set.release()));
-    let sets = old.iter().filter(|set| is_live(set)).chain(installed).filter(|set| scripts_of(set).is_some());
+    let sets = old.iter().filter(|set| set.is_live()).chain(installed).filter(|set| scripts_of(set).is_some());
     let releases: HashSet<_> = sets.filter_map(Manifest::release).collect();
     let is_own = ownership(old);
-    let labelled = old.iter().filter(|it| is_live(it) && it.release().is_some_and(|name| releases.contains(name)));
+    let labelled = old.iter().filter(|it| it.is_live() && it.release().is_some_and(|name| releases.contains(name)));
     labelled.filter(|object| !is_own(object)).map(|object| object.identity(namespace)).collect()
 }
 

@@ -9,12 +9,13 @@ use rqchart_core::quorum::majority;
 use serde::{Deserialize, Serialize};
 
 use super::hazards::Sqlite;
-use super::live::{is_live, split_ordinal};
+use super::live::split_ordinal;
 use super::members::Members;
 use super::state;
 use crate::Manifest;
 use crate::image::Image;
-use crate::objects::{by_identity, rqlite_container};
+use crate::objects::by_identity;
+use crate::objects::views::ObjectExt as _;
 
 /// The annotation with the note.
 pub const NOTE: &str = "rqchart/deleted-release";
@@ -39,7 +40,7 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
     for (object, set) in objects.iter().filter(|object| object.kind == "StatefulSet").zip(state::read(objects).sets) {
         let SetRole::Voters { max_voters } = set.role else { continue };
         let Some(replicas) = members.count(object).filter(|_| has_claims(&set)) else { continue };
-        let sqlite = Sqlite::read(rqlite_container(&object.object));
+        let sqlite = Sqlite::read(object.as_set().rqlite_container());
         let note = Note {
             time: time.to_owned(),
             replicas,
@@ -56,7 +57,7 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
 
 /// Returns whether a claim has a note.
 pub fn has_note(claim: &Manifest) -> bool {
-    claim.kind == "PersistentVolumeClaim" && claim.object["metadata"]["annotations"][NOTE].is_string()
+    claim.kind == "PersistentVolumeClaim" && claim.annotation(NOTE).is_some()
 }
 
 fn has_claims(set: &Set) -> bool {
@@ -107,8 +108,7 @@ impl<'a> LeftClaims<'a> {
         let place = |object: &'a Manifest| object.namespace.as_deref().or(namespace);
         for claim in old.iter().filter(|it| may_have_data(it) && !applied.contains_key(&it.identity(namespace))) {
             let Some((set, ordinal)) = claim.name.strip_prefix("data-").and_then(split_ordinal) else { continue };
-            let note = claim.object["metadata"]["annotations"][NOTE].as_str();
-            let note: Option<Note> = note.and_then(|text| serde_json::from_str(text).ok());
+            let note: Option<Note> = claim.annotation(NOTE).and_then(|text| serde_json::from_str(text).ok());
             if let Some(release) = claim.release().filter(|_| note.is_some()) {
                 left.noted.insert((place(claim), release), set);
             }
@@ -143,17 +143,13 @@ impl<'a> LeftClaims<'a> {
 }
 
 fn may_have_data(claim: &Manifest) -> bool {
-    let is_empty = || {
-        claim.text("/status/phase") == Some("Pending")
-            && ["volumeName", "dataSource", "dataSourceRef"].iter().all(|field| claim.object["spec"][field].is_null())
-    };
-    claim.kind == "PersistentVolumeClaim" && is_live(claim) && !is_empty()
+    claim.kind == "PersistentVolumeClaim" && claim.is_live() && !claim.as_claim().awaits_new_volume()
 }
 
 /// Returns the newest note, unless a later claim shows that a release has run since.
 fn current_note<'d>(disks: &'d [Disk<'_>]) -> Option<&'d Note> {
     let note = disks.iter().filter_map(|disk| disk.note.as_ref()).max_by_key(|note| &note.time)?;
-    let is_later = |disk: &Disk<'_>| disk.claim.text("/metadata/creationTimestamp") > Some(&note.time);
+    let is_later = |disk: &Disk<'_>| disk.claim.creation_timestamp() > Some(&note.time);
     (note.replicas > 0 && note.replicas <= MAX_REPLICAS && !disks.iter().any(is_later)).then_some(note)
 }
 
@@ -188,7 +184,7 @@ fn with_note(new: &Set, object: &Manifest, disks: &[Disk<'_>], note: &Note) -> F
     let settings = format!(
         "{replicas} replicas with claims, maxVoters {max_voters}, the headless Service {headless_service}, the image {image}, {sqlite}"
     );
-    let hazards = sqlite.hazards(&Sqlite::read(rqlite_container(&object.object))).collect();
+    let hazards = sqlite.hazards(&Sqlite::read(object.as_set().rqlite_container())).collect();
     Found { release: Some(DeletedRelease { voters, replicas: *replicas, settings, hazards }), concerns }
 }
 

@@ -20,36 +20,30 @@ pub(super) fn concerns<'a>(
     scope: &Scope<'_>,
 ) -> Vec<(&'a Manifest, Concern)> {
     let relevant = changes.iter().map(|changed| changed.manifest).filter(|it| scope.includes(it) || scope.installs(it));
-    let mut namespaces: BTreeMap<_, Vec<_>> = relevant.map(|it| (it.namespace.as_deref(), Vec::new())).collect();
-    for manifest in new {
-        if let Some(objects) = namespaces.get_mut(&manifest.namespace.as_deref()) {
-            objects.push(manifest);
-        }
-    }
-    let mut found = Vec::new();
-    for objects in namespaces.values() {
-        let findings = check_objects(objects.iter().copied().cloned().collect());
-        let findings = findings.into_iter().map(|(index, finding)| (objects[index], finding));
-        // Nothing runs before a first install, so only what keeps it from working counts.
-        found.extend(findings.filter(|(it, finding)| scope.includes(it) || scope.installs(it) && stops(it, finding)));
-    }
+    let namespaces: HashSet<_> = relevant.map(|it| &it.namespace).collect();
+    let mut found = findings(new.iter().filter(|it| namespaces.contains(&it.namespace)));
+    // Nothing runs before a first install, so only what keeps it from working counts.
+    found.retain(|(it, finding)| scope.includes(it) || scope.installs(it) && stops(it, finding));
     if !found.is_empty() {
-        let known = known_findings(live::normalize_new(old, release_namespace(old).or(release_namespace(new))));
-        found.retain(|(manifest, finding)| !known.contains(&(manifest.namespace.clone(), finding.message.clone())));
+        let old = live::normalize_new(old, release_namespace(old).or(release_namespace(new)));
+        let known: HashSet<_> =
+            findings(&old).into_iter().map(|(it, finding)| (&it.namespace, finding.message)).collect();
+        found.retain(|(manifest, finding)| !known.contains(&(&manifest.namespace, finding.message.clone())));
     }
     found.into_iter().map(|(manifest, finding)| (manifest, concern(manifest, &finding))).collect()
 }
 
-/// Returns the namespace and the message of each finding.
-fn known_findings(objects: Vec<Manifest>) -> HashSet<(Option<String>, String)> {
-    let mut namespaces: BTreeMap<_, Vec<_>> = BTreeMap::new();
+/// Checks the objects of each namespace by themselves.
+fn findings<'a>(objects: impl IntoIterator<Item = &'a Manifest>) -> Vec<(&'a Manifest, Diagnostic)> {
+    let mut namespaces = BTreeMap::<_, Vec<_>>::new();
     for manifest in objects {
-        namespaces.entry(manifest.namespace.clone()).or_default().push(manifest);
+        namespaces.entry(&manifest.namespace).or_default().push(manifest);
     }
-    let findings = namespaces.into_iter().flat_map(|(namespace, objects)| {
-        check_objects(objects).into_iter().map(move |(_, finding)| (namespace.clone(), finding.message))
+    let checked = namespaces.into_values().flat_map(|objects| {
+        let findings = check_objects(objects.iter().copied().cloned().collect());
+        findings.into_iter().map(move |(index, finding)| (objects[index], finding))
     });
-    findings.collect()
+    checked.collect()
 }
 
 /// Returns whether a finding means that the release can't work.

@@ -12,9 +12,11 @@ use serde_json::{Map, Value, json};
 
 use super::applied::{LAST_APPLIED, last_applied, managed_parts, was_applied};
 use super::compare::changed_objects;
+use super::owners::has_helm_mark;
 use super::running::is_database;
 use crate::Manifest;
-use crate::objects::{by_identity, list, text};
+use crate::objects::by_identity;
+use crate::objects::views::ObjectExt;
 
 /// Annotations that kubectl and controllers write.
 const GENERATED_ANNOTATIONS: &[&str] = &[
@@ -26,8 +28,6 @@ const GENERATED_ANNOTATIONS: &[&str] = &[
 
 /// The label that Helm sets on each object that it installs, whatever the manifest says.
 const MANAGED_BY: &str = "/metadata/labels/app.kubernetes.io~1managed-by";
-/// An annotation that Helm adds to these objects.
-const HELM_RELEASE: &str = "/metadata/annotations/meta.helm.sh~1release-name";
 
 /// Returns the old objects in a form that can be compared with the new ones. `namespace` is that of objects without one.
 ///
@@ -46,11 +46,11 @@ pub(super) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Optio
         _ => false,
     };
     let is_compared = |manifest: &&Manifest| {
-        !(is_live(manifest) && is_observation(manifest)) || new.contains_key(&manifest.identity(namespace))
+        !(manifest.is_live() && is_observation(manifest)) || new.contains_key(&manifest.identity(namespace))
     };
     let normalized = |manifest: &Manifest| {
         let counterpart = new.get(&manifest.identity(namespace)).copied();
-        let object = if is_live(manifest) {
+        let object = if manifest.is_live() {
             without_defaults(manifest, counterpart)
         } else {
             without_status(manifest.object.clone())
@@ -67,7 +67,7 @@ pub(super) fn normalize_old(old: &[Manifest], new: &[Manifest], namespace: Optio
 pub(super) fn reveal_lost_fields(read: &[Manifest], old: &mut [Manifest], new: &[Manifest], version: KubeVersion) {
     let (read, new) = (by_identity(read), by_identity(new));
     for set in old.iter_mut().filter(|it| it.kind == "StatefulSet") {
-        let live = read.get(&set.identity(None)).filter(|live| is_live(live));
+        let live = read.get(&set.identity(None)).filter(|live| live.is_live());
         let Some((live, new)) = live.zip(new.get(&set.identity(None))) else { continue };
         let changes = changed_objects(std::slice::from_ref(set), std::slice::from_ref(*new), version);
         let is_replaced = changes.iter().any(|changed| changed.change.change == Fate::Replaced);
@@ -84,7 +84,7 @@ pub(super) fn reveal_lost_fields(read: &[Manifest], old: &mut [Manifest], new: &
 pub(super) fn normalize_new(new: &[Manifest], namespace: Option<&str>) -> Vec<Manifest> {
     let normalized = |manifest: &Manifest| {
         let object = manifest.object.clone();
-        let object = if is_live(manifest) { without_server_metadata(object) } else { without_status(object) };
+        let object = if manifest.is_live() { without_server_metadata(object) } else { without_status(object) };
         with_object(manifest, object, namespace)
     };
     let is_generated = generated(new);
@@ -108,16 +108,10 @@ fn with_object(manifest: &Manifest, mut object: Value, namespace: Option<&str>) 
     }
 }
 
-/// Returns whether an object comes from an API server: only the server sets a UID and a resource version.
-pub(crate) fn is_live(manifest: &Manifest) -> bool {
-    let mut fields = ["/metadata/uid", "/metadata/resourceVersion"].iter();
-    fields.any(|field| manifest.text(field).is_some_and(|value| !value.is_empty()))
-}
-
 /// Returns a test for live objects that controllers have created from others, such as the PVCs of a StatefulSet.
 pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
     fn owner_kinds(manifest: &Manifest) -> impl Iterator<Item = Option<&str>> {
-        list(&manifest.object, "/metadata/ownerReferences").map(|owner| owner["kind"].as_str())
+        manifest.owner_references().map(|owner| owner["kind"].as_str())
     }
     // An owner of the database has installed the release, as Crossplane or an operator does.
     let installers: HashSet<_> = objects.iter().filter(|set| is_database(set)).flat_map(owner_kinds).collect();
@@ -129,7 +123,7 @@ pub fn generated(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
         let prefix = split_ordinal(&manifest.name);
         manifest.kind == "PersistentVolumeClaim" && prefix.is_some_and(|(prefix, _)| prefixes.contains(prefix))
     };
-    move |manifest| is_live(manifest) && (has_owner(manifest) || is_claim_of_set(manifest))
+    move |manifest| manifest.is_live() && (has_owner(manifest) || is_claim_of_set(manifest))
 }
 
 /// Splits the name of a StatefulSet's pod or PVC: `data-rqdb-2` into `data-rqdb` and 2.
@@ -140,8 +134,8 @@ pub fn split_ordinal(name: &str) -> Option<(&str, u32)> {
 
 /// Returns the names of a StatefulSet's claims without the ordinal, such as `data-rqdb`.
 pub fn claim_prefixes(set: &Manifest) -> Vec<String> {
-    let prefix = |template: &Value| Some(format!("{}-{}", text(template, "/metadata/name")?, set.name));
-    list(&set.object, "/spec/volumeClaimTemplates").filter_map(prefix).collect()
+    let names = set.as_set().claim_templates().map(ObjectExt::name).filter(|name| !name.is_empty());
+    names.map(|name| format!("{name}-{}", set.name)).collect()
 }
 
 /// Returns a live object with only those fields that the new object or the last apply sets.
@@ -151,7 +145,7 @@ fn without_defaults(manifest: &Manifest, new: Option<&Manifest>) -> Value {
         let references: Vec<Value> =
             std::iter::once(new.object.clone()).chain(last_applied(manifest, new)).map(with_data_keys).collect();
         object = retain_fields(object, &references.iter().collect::<Vec<_>>());
-        let by_helm = manifest.text(HELM_RELEASE).and_then(|_| object.pointer_mut(MANAGED_BY));
+        let by_helm = object.pointer_mut(MANAGED_BY).filter(|_| has_helm_mark(manifest));
         if let Some((label, new)) = by_helm.zip(new.object.pointer(MANAGED_BY)) {
             label.clone_from(new);
         }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use rqchart_core::plan::State;
 
 use crate::Manifest;
+use crate::objects::views::ObjectExt as _;
 use crate::render::rendered_release::RenderedRelease;
 
 /// The numbers of pods that the scripts were rendered for, by the namespace and name of each StatefulSet.
@@ -27,9 +28,9 @@ impl<'a> Members<'a> {
 
     /// Returns the number for a StatefulSet. `None` if its manifest leaves that to an autoscaler.
     pub(super) fn count(&self, set: &Manifest) -> Option<u32> {
-        match set.object["spec"]["replicas"].as_u64()? {
+        match set.as_set().explicit_replicas()? {
             0 => Some(self.rendered(set.namespace.as_deref(), &set.name).unwrap_or(0)),
-            count => Some(count.try_into().unwrap_or(u32::MAX)),
+            count => Some(count),
         }
     }
 

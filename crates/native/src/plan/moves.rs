@@ -3,10 +3,10 @@
 use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, is_rqlite_image};
 
-use super::{flag, scripts_of};
+use super::running::scripts_of;
 use crate::Manifest;
 use crate::objects::command_line::{self, CommandLine, is_true};
-use crate::objects::{rqlite_container, runs_start_script};
+use crate::objects::views::ObjectExt as _;
 
 /// A flag of rqlited, what it stands for, and the setting that keeps it.
 const FEATURES: [(&str, &str, &str); 7] = [
@@ -22,11 +22,11 @@ const FEATURES: [(&str, &str, &str); 7] = [
 pub(super) fn concerns<'a>(old: &[Manifest], new: &'a [Manifest]) -> Vec<(&'a Manifest, Concern)> {
     let is_ours = |set: &&Manifest| set.kind == "StatefulSet" && scripts_of(set).is_some();
     let is_replaced = |set: &&Manifest| {
-        let container = rqlite_container(&set.object);
+        let container = set.as_set().rqlite_container();
         let stays = || new.iter().any(|other| (&other.kind, &other.name) == (&set.kind, &set.name) && !is_ours(&other));
         ["StatefulSet", "Deployment"].contains(&set.kind.as_str())
-            && !runs_start_script(container)
-            && container["image"].as_str().is_some_and(is_rqlite_image)
+            && !container.runs_start_script()
+            && is_rqlite_image(container.image())
             && !stays()
     };
     let Some(voters) = new.iter().find(is_ours).filter(|_| !old.iter().any(|set| is_ours(&set))) else {
@@ -37,7 +37,7 @@ pub(super) fn concerns<'a>(old: &[Manifest], new: &'a [Manifest]) -> Vec<(&'a Ma
         old.iter().filter(is_replaced).map(|set| (set, CommandLine::read(&set.object, old))).collect();
     let lost = FEATURES.iter().filter(|(name, ..)| {
         replaced.iter().any(|(_, line)| is_on(name, command_line::value(&line.flags, name)))
-            && !is_on(name, flag(rqlite_container(&voters.object), name))
+            && !is_on(name, voters.as_set().rqlite_container().flag(name))
     });
     let concern = |(flag, meaning, setting): &(&str, &str, &str)| {
         let kind =

@@ -10,13 +10,13 @@ mod pods;
 use std::collections::{BTreeMap, HashMap};
 
 use rqchart_core::plan::{Concern, Set, SetRole};
-use serde_json::Value;
 
-use super::live::{is_live, split_ordinal};
+use super::live::split_ordinal;
 use super::members::Members;
 use super::{rollout, state};
 use crate::Manifest;
 use crate::objects::by_identity;
+use crate::objects::views::{ClaimView, ObjectExt as _};
 
 pub use classes::{needs_classes, needs_volumes};
 pub use pods::unready_reason;
@@ -67,7 +67,8 @@ pub(super) fn concerns<'a>(
         }
         let set = RunningSet { live, old, new, new_object };
         let partition = old_objects.get(&identity).and_then(|old| rollout::partition_left(live, old, new_object));
-        let found = pods::concerns(&set, &observed).into_iter().chain(claims::concerns(&set, &observed)).chain(partition);
+        let found =
+            pods::concerns(&set, &observed).into_iter().chain(claims::concerns(&set, &observed)).chain(partition);
         concerns.extend(found.map(|concern| (new_object, concern)));
     }
     if has_all_classes || classes::were_listed(&observed, new) {
@@ -83,9 +84,9 @@ fn sets(objects: &[Manifest]) -> impl Iterator<Item = &Manifest> {
 impl<'a> Observation<'a> {
     fn new(objects: &'a [Manifest], namespace: Option<&'a str>) -> Self {
         let members = Members::read(objects);
-        let objects: Vec<_> = objects.iter().filter(|object| is_live(object)).collect();
+        let objects: Vec<_> = objects.iter().filter(|object| object.is_live()).collect();
         let mut series = HashMap::<_, Series<'_>>::new();
-        for object in objects.iter().filter(|object| object.object["status"].is_object()) {
+        for object in objects.iter().filter(|object| object.status().is_object()) {
             if let Some((prefix, ordinal)) = split_ordinal(&object.name) {
                 let key = (object.kind.as_str(), object.namespace.as_deref().or(namespace), prefix.to_owned());
                 series.entry(key).or_default().insert(ordinal, *object);
@@ -104,28 +105,19 @@ impl<'a> Observation<'a> {
         self.members.count(set).unwrap_or(1)
     }
 
-    /// Returns the claims that a StatefulSet has made from a template, with their ordinals.
-    fn claims(&self, set: &'a Manifest, template: &Value) -> Vec<(u32, &'a Manifest)> {
-        let prefix = format!("{}-{}", template["metadata"]["name"].as_str().unwrap_or_default(), set.name);
+    /// Returns the claims that a StatefulSet has made from a template for its first pods, with their ordinals.
+    fn claims(&self, set: &'a Manifest, template: ClaimView<'_>, pods: u32) -> Vec<(u32, &'a Manifest)> {
+        let prefix = format!("{}-{}", template.name(), set.name);
         let claims = self.series.get(&("PersistentVolumeClaim", set.namespace.as_deref(), prefix));
-        claims.into_iter().flatten().map(|(ordinal, claim)| (*ordinal, *claim)).collect()
+        claims.into_iter().flat_map(|claims| claims.range(..pods)).map(|(ordinal, claim)| (*ordinal, *claim)).collect()
     }
 }
 
 impl RunningSet<'_> {
     /// Returns the number of pods after the change. An autoscaler keeps the present one.
     fn new_replicas(&self) -> u32 {
-        self.new.replicas.unwrap_or_else(|| replicas(self.live))
+        self.new.replicas.unwrap_or_else(|| self.live.as_set().replicas())
     }
-}
-
-/// Returns the number of pods that a StatefulSet asks for.
-fn replicas(set: &Manifest) -> u32 {
-    number(set, "/spec/replicas").unwrap_or(1)
-}
-
-fn number(object: &Manifest, pointer: &str) -> Option<u32> {
-    object.object.pointer(pointer)?.as_u64()?.try_into().ok()
 }
 
 fn reference(object: &Manifest) -> String {

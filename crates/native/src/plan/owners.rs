@@ -6,9 +6,9 @@ use rqchart_core::plan::{Concern, ConsequenceKind, Context, Fate, GitOps, HelmRe
 use serde_json::{Map, Value};
 
 use super::compare::Changed;
-use super::live::is_live;
 use crate::Manifest;
-use crate::objects::{Identity, list};
+use crate::objects::Identity;
+use crate::objects::views::{ObjectExt as _, entries, items};
 
 /// The old objects as they were read, with the marks of their owners.
 pub(super) struct Owners<'a>(HashMap<Identity<'a>, &'a Manifest>);
@@ -23,21 +23,22 @@ impl<'a> Owners<'a> {
     pub(super) fn add(&self, set: &Manifest, context: &mut Context) {
         let Some(read) = self.0.get(&set.identity(None)).filter(|read| read.kind == "StatefulSet") else { return };
         context.helm = context.helm.take().or_else(|| helm_release(read));
-        context.gitops = context.gitops.take().or_else(|| gitops(read).filter(|_| is_live(read)));
+        context.gitops = context.gitops.take().or_else(|| gitops(read).filter(|_| read.is_live()));
     }
 
     /// Names the other managers of an object that changes.
     pub(super) fn concern(&self, changed: &Changed<'_>) -> Option<Concern> {
         let live =
             self.0.get(&changed.manifest.identity(None)).filter(|it| gitops(it).is_none() && !has_helm_mark(it))?;
-        let managers = list(&live.object, "/metadata/managedFields").filter_map(|entry| {
+        let managers = live.managed_fields().filter_map(|entry| {
             let is_taken =
                 changed.change.change != Fate::Removed && sets_any(&changed.manifest.object, &entry["fieldsV1"]);
             // kubectl stands for a person, who won't undo the change.
             let is_tool = |name: &&str| !(name.starts_with("kubectl") || name.starts_with("rqchart"));
             entry["manager"].as_str().filter(is_tool).filter(|_| is_taken).map(str::to_owned)
         });
-        let owners = list(&live.object, "/metadata/ownerReferences")
+        let owners = live
+            .owner_references()
             .filter_map(|owner| Some(format!("{}/{}", owner["kind"].as_str()?, owner["name"].as_str()?)));
         let names = Vec::from_iter(managers.chain(owners).collect::<BTreeSet<_>>()).join(", ");
         (!names.is_empty()).then(|| {
@@ -49,31 +50,25 @@ impl<'a> Owners<'a> {
 
 /// Returns the Helm release that owns an object, if that is a StatefulSet from a cluster.
 pub fn helm_release(object: &Manifest) -> Option<HelmRelease> {
-    if object.kind != "StatefulSet" {
-        return None;
-    }
-    let annotation = |name: &str| object.text(&format!("/metadata/annotations/meta.helm.sh~1release-{name}"));
-    Some(HelmRelease::new(annotation("name")?, annotation("namespace").or(object.namespace.as_deref())?))
+    let name = object.annotation("meta.helm.sh/release-name").filter(|_| object.kind == "StatefulSet")?;
+    Some(HelmRelease::new(name, object.annotation("meta.helm.sh/release-namespace").or(object.namespace.as_deref())?))
 }
 
 /// Returns whether Helm has installed an object.
 pub fn has_helm_mark(object: &Manifest) -> bool {
-    object.text("/metadata/annotations/meta.helm.sh~1release-name").is_some()
+    object.annotation("meta.helm.sh/release-name").is_some()
 }
 
 /// Returns the controller whose marks an object has.
 pub fn gitops(object: &Manifest) -> Option<GitOps> {
-    let metadata = &object.object["metadata"];
-    let label = |key: &str| metadata["labels"][key].as_str();
     let flux = [("helm", "helmrelease"), ("kustomize", "kustomization")].into_iter().find_map(|(tool, kind)| {
-        let text = |key: &str| label(&format!("{tool}.toolkit.fluxcd.io/{key}")).map(str::to_owned);
+        let text = |key: &str| object.label(&format!("{tool}.toolkit.fluxcd.io/{key}")).map(str::to_owned);
         Some(GitOps::Flux { kind, name: text("name")?, namespace: text("namespace")? })
     });
-    let tracked =
-        metadata["annotations"]["argocd.argoproj.io/tracking-id"].as_str().and_then(|id| id.split(':').next());
-    let application = tracked.or(label("argocd.argoproj.io/instance")).map(str::to_owned);
+    let tracked = object.annotation("argocd.argoproj.io/tracking-id").and_then(|id| id.split(':').next());
+    let application = tracked.or(object.label("argocd.argoproj.io/instance")).map(str::to_owned);
     // With tracking by the label app.kubernetes.io/instance, only this shows Argo CD.
-    let is_argo_cd = list(metadata, "/managedFields").any(is_of_argo_cd);
+    let is_argo_cd = object.managed_fields().any(is_of_argo_cd);
     flux.or((application.is_some() || is_argo_cd).then_some(GitOps::ArgoCd(application)))
 }
 
@@ -91,17 +86,16 @@ fn is_of_argo_cd(entry: &Value) -> bool {
 
 /// Returns whether a value sets one of the fields, which are in the format `FieldsV1`.
 fn sets_any(value: &Value, fields: &Value) -> bool {
-    fields.as_object().into_iter().flatten().any(|(key, inner)| {
+    entries(fields).iter().any(|(key, inner)| {
         let found = match key.split_once(':') {
             Some(("f", name)) => value.get(name),
             Some(("k", keys)) => serde_json::from_str::<Map<String, Value>>(keys).ok().and_then(|keys| {
                 // A manifest can leave out a key that has a default, such as a port's protocol.
-                list(value, "")
-                    .find(|entry| keys.iter().all(|(key, wanted)| entry.get(key).is_none_or(|it| it == wanted)))
+                items(value).find(|entry| keys.iter().all(|(key, wanted)| entry.get(key).is_none_or(|it| it == wanted)))
             }),
             _ => None,
         };
-        found.is_some_and(|value| inner.as_object().is_none_or(Map::is_empty) || sets_any(value, inner))
+        found.is_some_and(|value| entries(inner).is_empty() || sets_any(value, inner))
     })
 }
 

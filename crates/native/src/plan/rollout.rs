@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
-use serde_json::Value;
 
 use crate::Manifest;
 use crate::objects::Identity;
+use crate::objects::views::ObjectExt as _;
 
 /// Returns for each StatefulSet whose update has stopped the pod at which it did. `namespace` is that of objects without one.
 pub(super) fn stopped_updates<'a>(
@@ -21,36 +21,22 @@ pub(super) fn stopped_updates<'a>(
 ///
 /// That is final with the policy `OrderedReady`, the default: the controller changes no pod before all of them are Ready, also
 /// not the broken one.
-pub(super) fn stopped_at(set: &Manifest) -> Option<String> {
-    let number = |pointer: &str| set.object.pointer(pointer).and_then(Value::as_u64);
-    let replicas = number("/spec/replicas").unwrap_or(1);
-    // A server leaves out numbers that are 0.
-    let (ready, updated) =
-        (number("/status/readyReplicas").unwrap_or(0), number("/status/updatedReplicas").unwrap_or(0));
-    let (current, next) = (set.text("/status/currentRevision")?, set.text("/status/updateRevision")?);
-    let has_stopped =
-        is_ordered(set) && is_rolling(set) && current != next && ready < replicas && (1..=replicas).contains(&updated);
-    has_stopped.then(|| format!("{}-{}", set.name, replicas - updated))
-}
-
-pub(super) fn is_ordered(set: &Manifest) -> bool {
-    set.text("/spec/podManagementPolicy").unwrap_or("OrderedReady") == "OrderedReady"
-}
-
-fn is_rolling(set: &Manifest) -> bool {
-    set.text("/spec/updateStrategy/type").unwrap_or("RollingUpdate") == "RollingUpdate"
+pub(super) fn stopped_at(object: &Manifest) -> Option<String> {
+    let set = object.as_set();
+    let (replicas, updated) = (u64::from(set.replicas()), set.status()["updatedReplicas"].as_u64()?);
+    let is_updating = set.status()["currentRevision"].as_str()? != set.update_revision()?;
+    let is_blocked = set.is_ordered() && set.is_rolling() && set.ready_replicas() < set.replicas();
+    let has_stopped = is_updating && is_blocked && (1..=replicas).contains(&updated);
+    has_stopped.then(|| format!("{}-{}", object.name, replicas - updated))
 }
 
 /// Returns a concern if a StatefulSet has a partition that applying the new one leaves in place.
 ///
 /// `old` is `live` with only the fields that the new object or the last apply sets.
 pub(super) fn partition_left(live: &Manifest, old: &Manifest, new: &Manifest) -> Option<Concern> {
-    const PARTITION: &str = "/spec/updateStrategy/rollingUpdate/partition";
-    let partition = live.object.pointer(PARTITION)?.as_u64().filter(|partition| *partition > 0)?;
-    if old.object.pointer(PARTITION).is_some() {
-        return None;
-    }
-    let effect = if is_rolling(new) {
+    let partition =
+        live.as_set().partition().filter(|partition| *partition > 0 && old.as_set().partition().is_none())?;
+    let effect = if new.as_set().is_rolling() {
         format!("Applying them leaves it in place, so pods below {}-{partition} get no update", live.name)
     } else {
         "Kubernetes refuses updateStrategy.type OnDelete while it is there".to_owned()

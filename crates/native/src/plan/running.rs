@@ -3,9 +3,9 @@
 use rqchart_core::kinds;
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::live::is_live;
 use crate::Manifest;
-use crate::objects::{list, release_namespace, rqlite_container, runs_start_script, text};
+use crate::objects::release_namespace;
+use crate::objects::views::{ObjectExt as _, text};
 
 /// A release that runs in a cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,8 +50,8 @@ pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
 /// Returns the name of the ConfigMap with the chart's scripts, if a StatefulSet runs them. That marks a release, whatever its
 /// labels are.
 pub fn scripts_of(set: &Manifest) -> Option<&str> {
-    let volume = list(&set.object, "/spec/template/spec/volumes").find(|volume| volume["name"] == "scripts")?;
-    text(volume, "/configMap/name").filter(|_| runs_start_script(rqlite_container(&set.object)))
+    let set = set.as_set();
+    text(set.template().volume("scripts"), "/configMap/name").filter(|_| set.rqlite_container().runs_start_script())
 }
 
 /// Returns whether an object is a StatefulSet of this chart or of the official one, which has only the label.
@@ -91,7 +91,7 @@ pub fn get_all_command(release: &str, namespace: &str, new: &[Manifest]) -> Stri
 
 /// Returns a warning if objects of a running release have none of some kind that needs a CRD. Most commands leave those out.
 pub fn unseen_kinds(objects: &[Manifest]) -> Option<String> {
-    objects.iter().find(|set| is_live(set) && scripts_of(set).is_some())?;
+    objects.iter().find(|set| set.is_live() && scripts_of(set).is_some())?;
     let unseen: Vec<_> =
         OPTIONAL_APIS.iter().map(|api| api.kind).filter(|kind| objects.iter().all(|it| it.kind != *kind)).collect();
     (!unseen.is_empty()).then(|| {

@@ -7,8 +7,9 @@ use serde_json::Value;
 use super::compare::{Changed, Difference};
 use super::members::Members;
 use crate::Manifest;
-use crate::objects::{list, rqlite_container, text, used_objects};
-use crate::render::check::workloads::{ADDED_TO_PODS, Workloads, has_labels, map, pod_labels};
+use crate::objects::used_objects;
+use crate::objects::views::{ClaimView, ObjectExt as _, PodView, Selector, entries, has_labels, list, text};
+use crate::render::check::workloads::{ADDED_TO_PODS, Workloads};
 use crate::render::rendered_release::RenderedRelease;
 
 /// Kinds that can act on pods without naming or selecting them in a way that is understood here.
@@ -43,11 +44,7 @@ fn name(manifest: &Manifest) -> Name<'_> {
 }
 
 fn release_labels(manifest: &Manifest) -> Option<ReleaseLabels<'_>> {
-    Some((
-        manifest.namespace.as_deref(),
-        manifest.release()?,
-        manifest.text("/metadata/labels/app.kubernetes.io~1name"),
-    ))
+    Some((manifest.namespace.as_deref(), manifest.release()?, manifest.label("app.kubernetes.io/name")))
 }
 
 /// The old or the new objects.
@@ -160,7 +157,8 @@ impl<'a> Scope<'a> {
             }
             return;
         };
-        self.images.insert((namespace, image(old), image(new)));
+        let [from, to] = [old, new].map(|set| set.as_set().rqlite_container().image());
+        self.images.insert((namespace, from, to));
         let (side, voters) = if is_new { (&mut self.new, new) } else { (&mut self.old, old) };
         side.add_set(voters, voters, release.env.max_voters);
         if let Some(readers) = release.readers().and_then(|name| side.find(namespace, "StatefulSet", &name)) {
@@ -170,15 +168,15 @@ impl<'a> Scope<'a> {
             self.releases.entry((namespace, instance, app)).or_default().push(release);
             self.releases.entry((None, instance, app)).or_default(); // volumes have no namespace
         }
-        let instance = map(&voters.object, "/spec/selector/matchLabels").get(INSTANCE).and_then(Value::as_str);
+        let instance = voters.as_set().selector().match_labels().get(INSTANCE).and_then(Value::as_str);
         self.selectors.entry((namespace, instance)).or_default().push(voters);
     }
 
     fn add_object(&mut self, manifest: &'a Manifest, is_new: bool) {
         let namespace = manifest.namespace.as_deref();
-        visit("", &manifest.object["spec"], &mut |key, value| {
+        visit("", manifest.spec(), &mut |key, value| {
             if is_selector(key) {
-                let labels = map(value, "").iter().chain(map(value, "/matchLabels"));
+                let labels = entries(value).iter().chain(Selector(value).match_labels());
                 let labels = labels.filter_map(|(key, value)| Some((namespace, key.as_str(), Some(value.as_str()?))));
                 let keys = list(value, "/matchExpressions").filter_map(|it| Some((namespace, text(it, "/key")?, None)));
                 self.selected_labels.extend(labels.chain(keys));
@@ -193,7 +191,7 @@ impl<'a> Scope<'a> {
         self.names
             .extend(manifest.text("/spec/issuerRef/name").into_iter().flat_map(|it| [(namespace, it), (None, it)]));
         let Some(pod) = manifest.pod_template().filter(|_| self.is_of_release(manifest)) else { return };
-        let classes = list(&manifest.object, "/spec/volumeClaimTemplates").map(|it| text(it, "/spec/storageClassName"));
+        let classes = manifest.as_set().claim_templates().map(ClaimView::storage_class);
         let classes = classes.chain(["/spec/priorityClassName", "/spec/runtimeClassName"].map(|it| text(pod, it)));
         self.names.extend(classes.chain([namespace]).flatten().map(|name| (None, name)));
         let side = if is_new { &mut self.new } else { &mut self.old };
@@ -272,13 +270,13 @@ impl<'a> Scope<'a> {
 
     /// Returns whether other pods mount a volume of a release, or have the labels of its voters.
     fn shares_with_nodes(&self, namespace: Option<&str>, pod: &Value) -> bool {
-        let labels = map(pod, "/metadata/labels");
-        let voters = self.selectors.get(&(namespace, labels.get(INSTANCE).and_then(Value::as_str)));
+        let labels = PodView(pod).labels();
+        let voters = self.selectors.get(&(namespace, PodView(pod).label(INSTANCE)));
         let is_shared = |(kind, name): &(&str, &str)| {
             *kind == "PersistentVolumeClaim"
                 && (self.is_used((namespace, kind, name)) || self.is_claim_of_nodes(namespace, name))
         };
-        voters.into_iter().flatten().any(|set| has_labels(labels, map(&set.object, "/spec/selector/matchLabels")))
+        voters.into_iter().flatten().any(|set| has_labels(labels, set.as_set().selector().match_labels()))
             || used_objects(pod).iter().any(is_shared)
     }
 
@@ -291,17 +289,20 @@ impl<'a> Scope<'a> {
     }
 
     fn selects_nodes(&self, manifest: &Manifest) -> bool {
-        let spec = &manifest.object["spec"];
+        let spec = manifest.spec();
         let nodes = self.sides().map(|side| side.nodes.get(&manifest.namespace.as_deref()));
         nodes.into_iter().flatten().any(|nodes| match manifest.kind.as_str() {
             "Service" => {
-                let mut selector = map(spec, "/selector").clone();
+                let mut selector = entries(&spec["selector"]).clone();
                 let has_selector = !selector.is_empty();
                 selector.retain(|key, _| !ADDED_TO_PODS.contains(&key.as_str()));
-                has_selector && nodes.candidates(&selector).iter().any(|set| has_labels(pod_labels(set), &selector))
+                let is_selected = |set: &&Manifest| has_labels(PodView::template_of(set).labels(), &selector);
+                has_selector && nodes.candidates(&selector).iter().any(is_selected)
             }
             // Without a selector, a policy is for all pods.
-            "NetworkPolicy" => nodes.matching(&spec["podSelector"]).next().is_some(),
+            "NetworkPolicy" => {
+                !spec["podSelector"].is_object() || nodes.matching(&spec["podSelector"]).next().is_some()
+            }
             "PodDisruptionBudget" => spec["selector"].is_object() && nodes.matching(&spec["selector"]).next().is_some(),
             _ => false,
         })
@@ -316,7 +317,7 @@ impl<'a> Scope<'a> {
             "ExternalSecret" | "SealedSecret" => is_secret(&manifest.name),
             kind => (kind == "Issuer" || namespace.is_none()) && self.names.contains(&(namespace, &manifest.name)),
         };
-        visit("", &manifest.object["spec"], &mut |key, value| {
+        visit("", manifest.spec(), &mut |key, value| {
             if let Some(name) = value.as_str().filter(|_| matches!(key, "name" | "secretName" | "host")) {
                 let is_claim = manifest.text("/spec/claimRef/name") == Some(name)
                     && self.is_claim_of_nodes(manifest.text("/spec/claimRef/namespace"), name);
@@ -326,11 +327,6 @@ impl<'a> Scope<'a> {
         });
         is_found
     }
-}
-
-/// Returns the image of rqlited.
-pub(super) fn image(set: &Manifest) -> &str {
-    text(rqlite_container(&set.object), "/image").unwrap_or_default()
 }
 
 fn is_selector(key: &str) -> bool {

@@ -1,17 +1,14 @@
 //! Reads from manifests what a plan needs to know about the StatefulSets: members, volumes, rqlited's arguments.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
 
 use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
-use rqchart_core::settings::Quantity;
-use rqchart_core::topology::flag_name;
-use serde::Deserialize;
 use serde_json::Value;
 
 use crate::Manifest;
 use crate::image::Image;
 use crate::objects::command_line::{self, CommandLine};
-use crate::objects::{list, rqlite_container, text};
+use crate::objects::views::{ClaimView, ContainerView, ObjectExt as _, PodView};
 use crate::render::rendered_release::{Affixes, RenderedRelease};
 
 /// Reads the state of a release from its objects, wherever they come from.
@@ -81,7 +78,7 @@ impl<'o> Surroundings<'o> {
 }
 
 fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
-    let object = &set.object;
+    let view = set.as_set();
     let name = (set.namespace.as_deref(), set.name.clone());
     let release = surroundings.release(name.0, &set.name);
     let role = match release {
@@ -91,44 +88,38 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
     };
     let is_voters = matches!(role, SetRole::Voters { .. });
     let recovery = release.filter(|_| is_voters).and_then(|release| release.env.recovery.as_ref());
-    let container = rqlite_container(object);
+    let container = view.rqlite_container();
     let foreign_flags = release.is_none().then(|| {
         // Searching all objects for each StatefulSet of a large folder would take too long.
-        let is_rqlite = text(container, "/image").is_some_and(is_rqlite_image);
-        CommandLine::read(object, if is_rqlite { surroundings.objects } else { &[] }).flags
+        CommandLine::read(&set.object, if is_rqlite_image(container.image()) { surroundings.objects } else { &[] })
+            .flags
     });
     let arg = |name: &str| {
-        foreign_flags.as_ref().map_or_else(|| flag(container, name), |flags| command_line::value(flags, name))
+        foreign_flags.as_ref().map_or_else(|| container.flag(name), |flags| command_line::value(flags, name))
     };
     let traffic = |side: &str| Traffic {
         tls: arg(&format!("{side}-cert")).is_some(),
         mutual: arg(&format!("{side}-verify-client")) == Some("true"),
     };
-    let number =
-        |pointer: &str| object.pointer(pointer).and_then(Value::as_u64).and_then(|number| number.try_into().ok());
-    let deletes_claims =
-        |when: &str| text(object, &format!("/spec/persistentVolumeClaimRetentionPolicy/{when}")) == Some("Delete");
-    let image = text(container, "/image").unwrap_or_default();
+    let deletes_claims = |when: &str| view.spec()["persistentVolumeClaimRetentionPolicy"][when] == "Delete";
+    let claim = |template: ClaimView<'_>| Claim { name: template.name().to_owned(), size: template.requested_size() };
+    let labels = view.selector().match_labels().iter();
+    let partition = view.partition().unwrap_or(0);
     Set {
         name: set.name.clone(),
         namespace: set.namespace.clone(),
-        // Without a number Kubernetes uses 1. An autoscaler replaces any number but 0.
-        replicas: number("/spec/replicas")
-            .or(Some(1))
-            .filter(|count| *count == 0 || !surroundings.scaled.contains(&name)),
+        // An autoscaler replaces any number but 0.
+        replicas: Some(view.replicas()).filter(|count| *count == 0 || !surroundings.scaled.contains(&name)),
         role,
-        service: text(object, "/spec/serviceName").unwrap_or_default().to_owned(),
-        selector: labels(object.pointer("/spec/selector/matchLabels")),
-        strategy: match text(object, "/spec/updateStrategy/type") {
-            Some("OnDelete") => Strategy::OnDelete,
-            _ => Strategy::Rolling { partition: number("/spec/updateStrategy/rollingUpdate/partition").unwrap_or(0) },
-        },
-        claims: list(object, "/spec/volumeClaimTemplates").map(claim).collect(),
+        service: view.service_name().unwrap_or_default().to_owned(),
+        selector: labels.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect(),
+        strategy: if view.is_rolling() { Strategy::Rolling { partition } } else { Strategy::OnDelete },
+        claims: view.claim_templates().map(claim).collect(),
         deletes_with_set: deletes_claims("whenDeleted"),
         deletes_when_scaled: deletes_claims("whenScaled"),
-        container: text(container, "/name").unwrap_or_default().to_owned(),
-        image: image.to_owned(),
-        version: Image::parse(image).version(),
+        container: container.name().to_owned(),
+        image: container.image().to_owned(),
+        version: Image::parse(container.image()).version(),
         grace: arg("raft-reap-node-timeout").map(str::to_owned),
         reader_grace: arg("raft-reap-read-only-node-timeout").map(str::to_owned),
         prunes: surroundings.pruned.contains(&name),
@@ -142,28 +133,13 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
 
 /// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
 pub fn flag<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
-    let argument = list(container, "/args").filter_map(Value::as_str).filter(|arg| flag_name(arg) == name).last()?;
-    Some(argument.split_once('=').map_or("true", |(_, value)| value))
-}
-
-fn claim(template: &Value) -> Claim {
-    Claim {
-        name: text(template, "/metadata/name").unwrap_or_default().to_owned(),
-        size: template.pointer("/spec/resources/requests/storage").and_then(|size| Quantity::deserialize(size).ok()),
-    }
-}
-
-fn labels(map: Option<&Value>) -> BTreeMap<String, String> {
-    let entries = map.and_then(Value::as_object).into_iter().flatten();
-    entries.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect()
+    ContainerView(container).flag(name)
 }
 
 /// Returns the StatefulSet whose members a Deployment removes after a scale-in. Other Deployments have none.
 fn pruned_set(deployment: &Manifest) -> Option<String> {
-    let runs_script = |container: &&Value| {
-        list(container, "/command").filter_map(Value::as_str).any(|word| word.ends_with("/prune.sh"))
-    };
-    let container = list(&deployment.object, "/spec/template/spec/containers").find(runs_script)?;
-    let set = text(list(container, "/env").find(|env| env["name"] == "NAME")?, "/value")?;
+    let mut containers = PodView(&deployment.spec()["template"]).containers();
+    let container = containers.find(|container| container.command().any(|word| word.ends_with("/prune.sh")))?;
+    let set = container.variable("NAME")["value"].as_str()?;
     Some(Affixes::find(&deployment.name, &format!("{set}-prune")).added_to(set))
 }

@@ -1,9 +1,9 @@
 use rqchart_core::plan::{Fate, FieldChange, Kind, ObjectChange, SetRole, Source, Strategy, Verdict};
-use rqchart_core::release::{KubeVersion, Release};
+use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::{Chart, Renderer, objects};
+use crate::{Target, objects, render};
 
 fn read(text: &str) -> Vec<Manifest> {
     objects::parse_text("t.yaml", text).unwrap_or_else(|findings| panic!("{findings:?}"))
@@ -310,9 +310,7 @@ fn rendered(values: &Value) -> Vec<Manifest> {
 }
 
 fn rendered_in(namespace: &str, values: &Value) -> Vec<Manifest> {
-    let chart = Chart::embedded();
-    let release = Release::new("rqdb", namespace, chart.info().clone(), KubeVersion::DEFAULT).unwrap();
-    objects::parse(&Renderer::new(chart).unwrap().render(values, &release).unwrap().documents).unwrap()
+    render(values.clone(), &Target::new("rqdb", namespace)).unwrap().objects()
 }
 
 /// Returns objects as `kubectl get` shows them after they were applied.
@@ -482,23 +480,20 @@ fn each_of_several_releases_gets_a_plan_of_its_own() {
 
 #[test]
 fn a_release_that_kustomize_has_renamed_is_recognized() {
-    let render = |replicas: u32| {
-        let chart = Chart::embedded();
-        let release = Release::new("rqdb", "db", chart.info().clone(), KubeVersion::DEFAULT).unwrap();
+    let renamed = |replicas: u32| {
         let values = json!({ "replicas": replicas, "readers": { "replicas": 2 }, "membership": { "prune": true } });
-        let mut objects =
-            objects::parse(&Renderer::new(chart).unwrap().render(&values, &release).unwrap().documents).unwrap();
+        let mut objects = rendered_in("db", &values);
         for object in &mut objects {
             object.name = format!("eu-{}-2", object.name);
             object.object["metadata"]["name"] = object.name.as_str().into();
         }
         objects
     };
-    let [three, one] = [3, 1].map(render);
+    let [three, one] = [3, 1].map(renamed);
     let roles: Vec<_> = state(&three).sets.into_iter().map(|set| (set.name, set.role, set.prunes)).collect();
     assert!(roles.contains(&("eu-rqdb-2".to_owned(), SetRole::Voters { max_voters: 5 }, true)), "{roles:?}");
     assert!(roles.contains(&("eu-rqdb-readers-2".to_owned(), SetRole::Readers, false)), "{roles:?}");
-    assert_eq!(plan(&three, &one, &rqchart_core::plan::Sources::default()).verdict, Verdict::Dangerous);
+    assert_eq!(plan(&three, &one, &Sources::default()).verdict, Verdict::Dangerous);
 }
 
 /// The official chart's pods have no scripts of ours, and their certificates are elsewhere.
@@ -531,7 +526,7 @@ fn the_rows_of_the_official_chart_are_copied_into_another_release() {
 
 #[test]
 fn objects_of_the_application_are_not_deleted_for_their_label() {
-    let new = crate::render("", &crate::Target::new("rqdb", "db")).unwrap().objects();
+    let new = rendered_in("db", &json!({}));
     let map = |name: &str, manager: &str| {
         let labels = format!("{{app.kubernetes.io/instance: rqdb, app.kubernetes.io/managed-by: {manager}}}");
         read(&format!(

@@ -36,18 +36,18 @@ pub(super) fn convert(
         .filter(|object| object.kind == "StatefulSet" && plan::scripts_of(object).is_some())
         .all(|set| set.release() == voters.release());
     let belongs = |object: &&Manifest| {
-        let is_observation = plan::is_live(object) && ["Pod", "StorageClass"].contains(&object.kind.as_str());
+        let is_observation = object.is_live() && ["Pod", "StorageClass"].contains(&object.kind.as_str());
         // The binder follows from the CronJob.
         !is_observation
             && !object.is_binder()
-            && (object.release() == voters.release() || is_alone && !plan::is_live(voters_in(read, voters)))
+            && (object.release() == voters.release() || is_alone && !voters_in(read, voters).is_live())
     };
     let (mut read, plain): (Vec<_>, Vec<_>) =
         (read.iter().filter(belongs).cloned().collect(), plain.iter().filter(belongs).cloned().collect());
     let source = Source { objects: &plain, voters };
     let (mut draft, base) = propose(source, env, &target)?;
     pods::read_probes(&mut draft, source, &base);
-    add_extras(&mut draft, source, &base, !plan::is_live(voters_in(&read, voters)));
+    add_extras(&mut draft, source, &base, !voters_in(&read, voters).is_live());
     let rendered = draft.render_valid(&target)?.objects();
     // Without its Secret of users, the release has the same pods.
     let has_users =

@@ -2,6 +2,7 @@
 
 use std::slice::Iter;
 
+use rqchart_core::topology::flag_name;
 use serde_json::Value;
 
 use super::{items, millis};
@@ -28,6 +29,12 @@ impl<'a> ContainerView<'a> {
 
     pub fn args(self) -> impl Iterator<Item = &'a str> {
         items(&self.0["args"]).filter_map(Value::as_str)
+    }
+
+    /// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
+    pub fn flag(self, name: &str) -> Option<&'a str> {
+        let argument = self.args().filter(|argument| flag_name(argument) == name).last()?;
+        Some(argument.split_once('=').map_or("true", |(_, value)| value))
     }
 
     pub fn ports(self) -> Iter<'a, Value> {

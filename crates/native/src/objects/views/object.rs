@@ -54,6 +54,11 @@ pub trait ObjectExt<'a>: Copy {
         self.metadata()["resourceVersion"].as_str()
     }
 
+    /// Returns whether the object comes from an API server: only the server sets a UID and a resource version.
+    fn is_live(self) -> bool {
+        !self.uid().is_empty() || self.resource_version().is_some_and(|version| !version.is_empty())
+    }
+
     /// These strings sort in the order of their times.
     fn creation_timestamp(self) -> Option<&'a str> {
         self.metadata()["creationTimestamp"].as_str()

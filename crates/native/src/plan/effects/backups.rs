@@ -8,9 +8,7 @@ use serde_json::Value;
 use super::sets::{helper, runs, variable};
 use super::{Effect, Field, flags, harmless_if};
 use crate::Manifest;
-use crate::objects::{list, rqlite_container, text};
-use crate::plan::state::flag;
-use crate::render::check::workloads::containers;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 use crate::schedule::{DAY, longest_gap};
 use crate::uploads::file_text;
 
@@ -26,7 +24,7 @@ pub(super) fn uploads_end(field: &Field<'_>) -> Effect {
 /// The file and the credentials of an upload or a restore may go together with their flag.
 pub(super) fn no_longer_needed(field: &Field<'_>) -> Effect {
     let is_needed = |name: &str, other: &str| {
-        !field.key.contains(other) && flag(rqlite_container(&field.manifest.object), name).is_some()
+        !field.key.contains(other) && field.manifest.as_set().rqlite_container().flag(name).is_some()
     };
     harmless_if(field.new.is_none() && !is_needed("auto-backup", "RESTORE") && !is_needed("auto-restore", "BACKUP"))
 }
@@ -50,14 +48,13 @@ pub(super) fn uploads(field: &Field<'_>) -> Effect {
     }
 }
 
-fn backup_container(job: &Manifest) -> Option<&Value> {
-    containers(job.pod_template()?).find(|container| runs(container, "backup.sh"))
+fn backup_container(job: &Manifest) -> Option<ContainerView<'_>> {
+    PodView::template_of(job).all_containers().find(|container| runs(*container, "backup.sh"))
 }
 
 /// A job deletes the oldest backups that it finds, so it is harmless only with a new PVC.
 pub(super) fn new_job(field: &Field<'_>) -> Effect {
-    let volumes = field.manifest.pod_template().into_iter().flat_map(|pod| list(pod, "/spec/volumes"));
-    let mut claims = volumes.filter_map(|volume| text(volume, "/persistentVolumeClaim/claimName"));
+    let mut claims = field.pod().claim_names();
     let is_new = |name| {
         field.old_object("PersistentVolumeClaim", name).is_none()
             && field.new_object("PersistentVolumeClaim", name).is_some()

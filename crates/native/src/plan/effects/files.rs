@@ -9,17 +9,13 @@ use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, rule, unprotected};
 use crate::Manifest;
-use crate::objects::{list, text};
+use crate::objects::views::{ObjectExt as _, PodView, text};
 use crate::uploads::file_text;
 
 const USERS: &str = "users.json";
 
 /// The name of the user whose permissions everybody has.
 const ANONYMOUS: &str = "*";
-
-fn pod_annotation<'m>(workload: &'m Manifest, key: &str) -> Option<&'m str> {
-    workload.pod_template()?["metadata"]["annotations"][key].as_str()
-}
 
 /// A new object is harmless if no pod has used one of that name. Otherwise it replaces something that the plan can't see.
 pub(super) fn added(field: &Field<'_>) -> Effect {
@@ -28,12 +24,10 @@ pub(super) fn added(field: &Field<'_>) -> Effect {
         return exporter_config(field);
     }
     // A Secret that couldn't be read is the same as before if the checksum in the pods is.
-    let users_checksum = |sets: Vec<&Manifest>| {
-        sets.iter().find_map(|set| pod_annotation(set, "rqchart/auth-checksum")).map(str::to_owned)
-    };
-    let [old, new] = [&scope.old, &scope.new].map(|side| users_checksum(side.users(manifest)));
+    let users_checksum = |set| PodView::template_of(set).annotation("rqchart/auth-checksum");
+    let [old, new] = [&scope.old, &scope.new].map(|side| side.users(manifest).into_iter().find_map(users_checksum));
     let files = [USERS, "probe-password", "member-password"].map(|file| file_text(manifest, file).unwrap_or_default());
-    let is_same = old == new && old == Some(checksum(files.iter().map(String::as_str)));
+    let is_same = old == new && old == Some(checksum(files.iter().map(String::as_str)).as_str());
     harmless_if(scope.old.users(manifest).is_empty() || is_same)
 }
 
@@ -59,16 +53,15 @@ pub(super) fn exporter_config(field: &Field<'_>) -> Effect {
     let config = file_text(field.manifest, "config.yml").and_then(|text| serde_yaml::from_str::<Value>(&text).ok());
     let expected = config.map(|config| checksum([config["modules"].to_string().as_str()]));
     let is_rendered =
-        |set: &&Manifest| expected.is_some() && pod_annotation(set, "rqchart/metrics-checksum") == expected.as_deref();
-    harmless_if(field.scope.new.users(field.manifest).iter().all(is_rendered))
+        |pod: PodView<'_>| expected.is_some() && pod.annotation("rqchart/metrics-checksum") == expected.as_deref();
+    harmless_if(field.scope.new.users(field.manifest).into_iter().map(PodView::template_of).all(is_rendered))
 }
 
 /// Another checksum means other users. They are judged in their Secret, if both sides have it.
 pub(super) fn users_are_visible(field: &Field<'_>) -> Effect {
-    let volumes = field.manifest.pod_template().into_iter().flat_map(|pod| list(pod, "/spec/volumes"));
-    let mut secrets = volumes.filter(|volume| volume["name"] == "auth").filter_map(|it| text(it, "/secret/secretName"));
+    let secret = text(field.pod().volume("auth"), "/secret/secretName");
     let is_visible = |name| field.old_object("Secret", name).and(field.new_object("Secret", name)).is_some();
-    harmless_if(field.is_whole() || secrets.any(is_visible))
+    harmless_if(field.is_whole() || secret.is_some_and(is_visible))
 }
 
 /// The password and the permissions of each user.
@@ -94,8 +87,7 @@ pub(super) fn users(field: &Field<'_>) -> Effect {
     if !anonymous(&new).is_subset(&anonymous(&old)) {
         return unprotected("more is allowed without a password");
     }
-    let has_own_key =
-        |name: &str| POD_USERS.contains(&name) && has_password_of(field.manifest, name);
+    let has_own_key = |name: &str| POD_USERS.contains(&name) && has_password_of(field.manifest, name);
     let removed =
         old.keys().filter(|name| !new.contains_key(*name) && *name != ANONYMOUS && !has_own_key(name)).count();
     if removed > 0 {

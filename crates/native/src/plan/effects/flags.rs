@@ -10,7 +10,7 @@ use rqchart_core::topology::{MEMBER_USER, flag_name};
 use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, rule, unprotected};
-use crate::objects::list;
+use crate::objects::views::items;
 use crate::plan::compare::Difference;
 
 const SECOND: u64 = 1000;
@@ -39,7 +39,7 @@ const MIN_GRACE: u64 = 90 * SECOND;
 pub(super) fn split<'a>(arguments: &Difference<'a>) -> Option<Vec<Difference<'a>>> {
     let mut flags: BTreeMap<&str, [Option<&Value>; 2]> = BTreeMap::new();
     for (side, arguments) in [arguments.old, arguments.new].into_iter().enumerate() {
-        for argument in arguments.into_iter().flat_map(|arguments| list(arguments, "")) {
+        for argument in arguments.into_iter().flat_map(items) {
             let text = argument.as_str().filter(|text| text.starts_with('-') && !flag_name(text).is_empty())?;
             flags.entry(flag_name(text)).or_default()[side] = Some(argument);
         }

@@ -1,8 +1,8 @@
 //! Judges labels and annotations. Most are notes for people, but some make a controller inject, route or grant something.
 
 use super::{Effect, Field, harmless_if};
+use crate::objects::views::ObjectExt as _;
 use crate::plan::pattern::matches;
-use crate::render::check::workloads::map;
 
 /// Keys of tools that only describe an object, collect logs and metrics, or order a deployment.
 const INERT: &[&str] = &[
@@ -54,8 +54,7 @@ pub(super) fn inert_key(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn inert_object(field: &Field<'_>) -> Effect {
-    let mut keys =
-        ["/metadata/labels", "/metadata/annotations"].into_iter().flat_map(|it| map(&field.manifest.object, it).keys());
+    let mut keys = field.manifest.labels().keys().chain(field.manifest.annotations().keys());
     harmless_if(keys.all(|key| is_inert(key) || key == "kubernetes.io/metadata.name"))
 }
 

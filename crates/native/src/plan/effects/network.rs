@@ -5,11 +5,10 @@ use std::collections::HashSet;
 use rqchart_core::plan::ConsequenceKind::{AccessChange, Exposed};
 use serde_json::Value;
 
-use super::pods::entries;
+use super::pods::item_set;
 use super::{Effect, Field, harmless_if, unprotected};
 use crate::Manifest;
-use crate::objects::list;
-use crate::render::check::workloads::map;
+use crate::objects::views::{ObjectExt as _, items};
 
 fn exposed(message: impl Into<String>) -> Effect {
     Effect::Loss(Exposed, message.into())
@@ -19,19 +18,19 @@ fn restricted(message: &str) -> Effect {
     Effect::Loss(AccessChange, message.to_owned())
 }
 
-fn exposed_by_type(service: &Value) -> Option<Effect> {
-    let kind = service["spec"]["type"].as_str().filter(|kind| matches!(*kind, "NodePort" | "LoadBalancer"))?;
+fn exposed_by_type(service: &Manifest) -> Option<Effect> {
+    let kind = service.spec()["type"].as_str().filter(|kind| matches!(*kind, "NodePort" | "LoadBalancer"))?;
     Some(exposed(format!("as a Service of the type {kind}, it makes the database reachable from outside the cluster")))
 }
 
 /// Annotations can publish any Service.
 pub(super) fn new_service(field: &Field<'_>) -> Effect {
-    let service = &field.manifest.object;
-    if list(service, "/spec/externalIPs").next().is_some() {
+    let service = field.manifest;
+    if items(&service.spec()["externalIPs"]).next().is_some() {
         return exposed("its external addresses make the database reachable from outside the cluster");
     }
-    let is_plain = map(service, "/metadata/annotations").keys().all(|key| super::metadata::is_inert(key))
-        && field.scope.old.users(field.manifest).is_empty();
+    let is_plain = service.annotations().keys().all(|key| super::metadata::is_inert(key))
+        && field.scope.old.users(service).is_empty();
     exposed_by_type(service).unwrap_or(harmless_if(is_plain))
 }
 
@@ -43,12 +42,12 @@ pub(super) fn service_type(field: &Field<'_>) -> Effect {
             restricted("its load balancer is deleted, so clients outside the cluster lose that address")
         }
         ["NodePort", "ClusterIP"] => restricted("its node port closes, so clients outside the cluster can't connect"),
-        _ => exposed_by_type(&field.manifest.object).unwrap_or(Effect::Unknown),
+        _ => exposed_by_type(field.manifest).unwrap_or(Effect::Unknown),
     }
 }
 
 pub(super) fn external_addresses(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values().map(entries);
+    let [old, new] = field.values().map(item_set);
     if new.is_subset(&old) {
         harmless_if(old == new)
     } else {
@@ -62,7 +61,7 @@ pub(super) fn source_ranges(field: &Field<'_>) -> Effect {
     if !is_balancer(field.manifest) || !field.old_manifest().is_some_and(is_balancer) {
         return Effect::Harmless;
     }
-    other_addresses("load balancer", field.values().map(entries))
+    other_addresses("load balancer", field.values().map(item_set))
 }
 
 /// The annotation with which an Ingress controller limits the addresses of clients.
@@ -102,7 +101,7 @@ pub(super) fn route_ends(_: &Field<'_>) -> Effect {
 
 pub(super) fn more_hosts(field: &Field<'_>) -> Effect {
     let [old, new] = field.values().map(|entries| {
-        let hosts = list(entries, "").map(|entry| if field.key == "rules" { &entry["host"] } else { entry });
+        let hosts = items(entries).map(|entry| if field.key == "rules" { &entry["host"] } else { entry });
         hosts.map(Value::to_string).collect::<HashSet<_>>()
     });
     if new.is_subset(&old) {

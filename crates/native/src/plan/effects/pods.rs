@@ -7,31 +7,24 @@ use rqchart_core::plan::ConsequenceKind::{
     UpgradeSkips, UserChange, VersionChange,
 };
 use rqchart_core::plan::Hazard;
-use rqchart_core::settings::Quantity;
 use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{Effect, Field, harmless_if, rule};
 use crate::image::Image;
-use crate::objects::{list, text};
+use crate::objects::views::{ContainerView, items, list, map, millis, text};
 use crate::plan::pattern::matches;
-use crate::render::check::workloads::map;
 
 /// Requests up to these fit on the usual nodes. A higher one is harmless if it at most doubles.
 const MODEST_REQUESTS: [(&str, &str); 3] = [("cpu", "1"), ("memory", "1Gi"), ("ephemeral-storage", "1Gi")];
 
 /// Returns the entries of a list as texts, to look them up.
-pub(super) fn entries(value: &Value) -> HashSet<String> {
-    list(value, "").map(Value::to_string).collect()
-}
-
-pub(super) fn amount(value: &Value) -> Option<u128> {
-    Quantity::deserialize(value).ok().map(|quantity| quantity.millis())
+pub(super) fn item_set(value: &Value) -> HashSet<String> {
+    items(value).map(Value::to_string).collect()
 }
 
 pub(super) fn only_adds(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values().map(entries);
+    let [old, new] = field.values().map(item_set);
     harmless_if(old.is_subset(&new) && field.new.is_some_and(Value::is_array))
 }
 
@@ -43,14 +36,14 @@ pub(super) fn grows(field: &Field<'_>) -> Effect {
 /// A toleration with a time limit evicts pods, also sooner than Kubernetes' default.
 pub(super) fn tolerates_more(field: &Field<'_>) -> Effect {
     let [old, new] = field.values();
-    let known = entries(old);
-    let evicts = list(new, "").any(|it| !it["tolerationSeconds"].is_null() && !known.contains(&it.to_string()));
+    let known = item_set(old);
+    let evicts = items(new).any(|it| !it["tolerationSeconds"].is_null() && !known.contains(&it.to_string()));
     if evicts { Effect::Unknown } else { only_adds(field) }
 }
 
 pub(super) fn same_hard_constraints(field: &Field<'_>) -> Effect {
     let is_hard = |constraint: &&Value| constraint["whenUnsatisfiable"] != "ScheduleAnyway";
-    let [old, new] = field.values().map(|constraints| list(constraints, "").filter(is_hard));
+    let [old, new] = field.values().map(|constraints| items(constraints).filter(is_hard));
     harmless_if(old.eq(new))
 }
 
@@ -99,10 +92,10 @@ pub(super) fn more_resources(field: &Field<'_>) -> Effect {
 /// Returns whether no limit is added or lowered, and no request grows so much that it may fit on no node.
 pub(super) fn has_enough_resources(old: &Value, new: &Value) -> bool {
     let is_enough = |name: &str| {
-        let limit = |resources: &Value| resources["limits"].get(name).map_or(Some(u128::MAX), amount);
+        let limit = |resources: &Value| resources["limits"].get(name).map_or(Some(u128::MAX), millis);
         // A missing request is the limit.
-        let request = |it: &Value| it["requests"].get(name).or(it["limits"].get(name)).map_or(Some(0), amount);
-        let modest = MODEST_REQUESTS.iter().find(|(known, _)| *known == name).and_then(|(_, it)| amount(&json!(it)))?;
+        let request = |it: &Value| it["requests"].get(name).or(it["limits"].get(name)).map_or(Some(0), millis);
+        let modest = MODEST_REQUESTS.iter().find(|(known, _)| *known == name).and_then(|(_, it)| millis(&json!(it)))?;
         let highest = request(old)?.saturating_mul(2).max(modest).min(limit(new)?);
         Some(limit(new)? >= limit(old)? && request(new)? <= highest)
     };
@@ -162,7 +155,7 @@ pub(super) fn volume(field: &Field<'_>) -> Effect {
 /// Returns whether an `emptyDir` only gets a higher size limit.
 pub(super) fn is_larger_folder(old: &Value, new: &Value) -> bool {
     let [old, new] = [old, new].map(|volume| &volume["emptyDir"]);
-    let size = |folder: &Value| folder.get("sizeLimit").map_or(Some(u128::MAX), amount);
+    let size = |folder: &Value| folder.get("sizeLimit").map_or(Some(u128::MAX), millis);
     old.is_object()
         && new.is_object()
         && old["medium"] == new["medium"]
@@ -194,8 +187,7 @@ pub(super) fn exporter(field: &Field<'_>) -> Effect {
     let is_read = |mount: &Value| {
         mount["readOnly"] == true && text(mount, "/name").is_some_and(|name| matches("metrics|auth|client-tls", name))
     };
-    let pod = field.manifest.pod_template().unwrap_or(&Value::Null);
-    let ports = list(pod, "/spec/containers").flat_map(|container| list(container, "/ports"));
+    let ports = field.pod().containers().flat_map(ContainerView::ports);
     let is_free = ports.filter(|it| it["containerPort"] == port).count() == 1;
     harmless_if(
         *container == expected
@@ -203,7 +195,7 @@ pub(super) fn exporter(field: &Field<'_>) -> Effect {
             && port >= 1024
             && ![HTTP_PORT, RAFT_PORT].map(u64::from).contains(&port)
             && has_enough_resources(&resources, &container["resources"])
-            && list(container, "/volumeMounts").any(|mount| mount["mountPath"] == "/etc/exporter")
-            && list(container, "/volumeMounts").all(is_read),
+            && ContainerView(container).mounts().any(|mount| mount["mountPath"] == "/etc/exporter")
+            && ContainerView(container).mounts().all(is_read),
     )
 }

@@ -6,11 +6,10 @@ use rqchart_core::plan::ConsequenceKind::Exposed;
 use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::{Value, json};
 
-use super::pods::entries;
+use super::pods::item_set;
 use super::{Effect, Field, harmless_if, unprotected};
-use crate::objects::list;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, Selector, entries, items};
 use crate::plan::scope::Side;
-use crate::render::check::workloads::{containers, map};
 
 /// A peer and a port that a rule allows. Null stands for all.
 #[derive(Clone, Copy)]
@@ -42,13 +41,13 @@ impl Grant<'_> {
     /// Returns whether the peer is exactly the pods of a StatefulSet of a cluster.
     fn is_for_nodes(self, field: &Field<'_>, side: &Side<'_>) -> bool {
         let selector = &self.peer["podSelector"];
-        map(self.peer, "").len() == 1
-            && side.selected(field.manifest, selector).iter().any(|set| set.object["spec"]["selector"] == *selector)
+        entries(self.peer).len() == 1
+            && side.selected(field.manifest, selector).iter().any(|set| set.spec()["selector"] == *selector)
     }
 
     /// Returns whether the peer is limited to pods or namespaces with certain labels.
     fn names_pods(self) -> bool {
-        let has_labels = |key: &str| !map(&self.peer[key], "/matchLabels").is_empty();
+        let has_labels = |key: &str| !Selector(&self.peer[key]).match_labels().is_empty();
         has_labels("podSelector") || has_labels("namespaceSelector")
     }
 }
@@ -59,7 +58,7 @@ fn grants<'a>(rules: &'a Value, peers: &str) -> HashMap<String, Grant<'a>> {
         _ => &[Value::Null],
     };
     let mut grants = HashMap::new();
-    for rule in list(rules, "") {
+    for rule in items(rules) {
         for peer in all_or(rule, peers) {
             grants.extend(all_or(rule, "ports").iter().map(|port| Grant { peer, port }).map(|it| (it.key(), it)));
         }
@@ -95,9 +94,9 @@ pub(super) fn ingress(field: &Field<'_>) -> Effect {
     if added.iter().any(|grant| !grant.names_pods()) {
         return Effect::Loss(Exposed, "the database accepts connections from more addresses".to_owned());
     }
-    let sets = new.selected(field.manifest, &field.manifest.object["spec"]["podSelector"]);
-    let pods = sets.iter().filter_map(|set| set.pod_template());
-    let ports: Vec<_> = pods.flat_map(containers).flat_map(|container| list(container, "/ports")).collect();
+    let sets = new.selected(field.manifest, &field.manifest.spec()["podSelector"]);
+    let containers = sets.into_iter().map(PodView::template_of).flat_map(PodView::all_containers);
+    let ports: Vec<_> = containers.flat_map(ContainerView::ports).collect();
     harmless_if(removed.iter().all(|grant| {
         let is_closed = grant.is_for_other_port() && ports.iter().all(|it| it["containerPort"] != grant.port["port"]);
         is_closed || grant.is_for_nodes(field, old) && !grant.is_for_nodes(field, new)
@@ -113,7 +112,7 @@ pub(super) fn egress(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn directions(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values().map(entries);
+    let [old, new] = field.values().map(item_set);
     if new.is_empty() || old.is_subset(&new) {
         return harmless_if(old == new);
     }

@@ -5,7 +5,7 @@ use rqchart_core::topology::checksum;
 
 use super::{Effect, Field, harmless_if, rule};
 use crate::chart::embedded_files;
-use crate::render::check::workloads::{Labels, map};
+use crate::objects::views::{Labels, ObjectExt as _, map};
 use crate::render::cluster_env::ClusterEnv;
 use crate::render::rendered_release::RenderedRelease;
 
@@ -106,7 +106,7 @@ pub(super) fn cluster_env(field: &Field<'_>) -> Effect {
     let voting = replicas.min(new.max_voters);
     let has_readers = new.readers.as_ref().zip(release.readers()).is_none_or(|(pool, name)| {
         field.new_object("StatefulSet", &name).is_some_and(|set| {
-            set.text("/spec/serviceName") == Some(&release.affixes.added_to(pool.headless))
+            set.as_set().service_name() == Some(&release.affixes.added_to(pool.headless))
                 && members.count(set).is_none_or(|count| count as usize == pool.count)
         })
     });

@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use super::{Effect, Field, rule, unprotected};
 use crate::Manifest;
-use crate::objects::{list, used_objects};
+use crate::objects::used_objects;
+use crate::objects::views::ObjectExt as _;
 
 pub(super) fn users(field: &Field<'_>) -> Effect {
     let Some((old, new)) = other_secrets(field) else { return rule![AuthChange] };
@@ -43,7 +44,7 @@ fn sources(volume: &Value) -> String {
 /// Whether the pods of a job or of readers get the same change as the voters, for which it is reported.
 fn follows_voters(field: &Field<'_>) -> bool {
     let has = |set: Option<&Manifest>, volume: &Value| {
-        let mut volumes = set.into_iter().flat_map(|set| list(&set.object, "/spec/template/spec/volumes"));
+        let mut volumes = set.into_iter().flat_map(|set| set.as_set().template().volumes());
         volumes.any(|other| other["name"] == volume["name"] && sources(other) == sources(volume))
     };
     let [old, new] = field.values();

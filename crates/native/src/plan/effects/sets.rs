@@ -9,8 +9,7 @@ use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, pods, rule, unprotected};
 use crate::Manifest;
-use crate::objects::{list, rqlite_container, text};
-use crate::render::check::workloads::containers;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 
 fn is_readers(field: &Field<'_>, set: &Manifest) -> bool {
     let mut voters = [&field.scope.old, &field.scope.new].into_iter().filter_map(|side| side.voters(set));
@@ -67,7 +66,7 @@ pub(super) fn scales_readers(field: &Field<'_>) -> Effect {
 
 /// A budget must let a drain evict a pod if the quorum can lose one, and never more than it can lose.
 pub(super) fn budget(field: &Field<'_>) -> Effect {
-    let spec = &field.manifest.object["spec"];
+    let spec = field.manifest.spec();
     let [set] = field.scope.new.selected(field.manifest, &spec["selector"])[..] else { return Effect::Unknown };
     let (voting, replicas) = (field.scope.new.voting(set), field.scope.new.members.count(set).map(u64::from));
     let away = match (spec["maxUnavailable"].as_u64(), spec["minAvailable"].as_u64().zip(replicas)) {
@@ -85,7 +84,7 @@ pub(super) fn budget(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn no_budget(field: &Field<'_>) -> Effect {
-    let sets = field.scope.new.selected(field.manifest, &field.manifest.object["spec"]["selector"]);
+    let sets = field.scope.new.selected(field.manifest, &field.manifest.spec()["selector"]);
     if sets.iter().any(|set| field.scope.new.voting(set) > 1) {
         unprotected("without this disruption budget, a drain can evict all voters at once")
     } else {
@@ -94,32 +93,29 @@ pub(super) fn no_budget(field: &Field<'_>) -> Effect {
 }
 
 /// Returns whether a container runs one of the chart's scripts.
-pub(super) fn runs(container: &Value, script: &str) -> bool {
-    container["command"] == serde_json::json!(["sh", format!("/etc/rqlite/{script}")])
+pub(super) fn runs(container: ContainerView<'_>, script: &str) -> bool {
+    container.json()["command"] == serde_json::json!(["sh", format!("/etc/rqlite/{script}")])
 }
 
-pub(super) fn variable<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
-    text(list(container, "/env").filter(|variable| variable["name"] == name).last()?, "/value")
+pub(super) fn variable<'c>(container: ContainerView<'c>, name: &str) -> Option<&'c str> {
+    container.variable(name)["value"].as_str()
 }
 
 /// Returns the only container of a workload and the voters that it works for, if it runs a script with the voters' image.
-pub(super) fn helper<'a>(field: &Field<'a>, script: &str) -> Option<(&'a Value, &'a Manifest)> {
-    let pod = field.manifest.pod_template()?;
-    let [container] = containers(pod).collect::<Vec<_>>()[..] else { return None };
+pub(super) fn helper<'a>(field: &Field<'a>, script: &str) -> Option<(ContainerView<'a>, &'a Manifest)> {
+    let [container] = field.pod().all_containers().collect::<Vec<_>>()[..] else { return None };
     let voters = field.new_object("StatefulSet", variable(container, "NAME")?)?;
-    let scripts = |pod: &'a Value| list(pod, "/spec/volumes").find(|volume| volume["name"] == "scripts");
     let is_own = runs(container, script)
-        && container["image"] == rqlite_container(&voters.object)["image"]
-        && scripts(pod) == scripts(voters.pod_template()?);
+        && container.image() == voters.as_set().rqlite_container().image()
+        && field.pod().volume("scripts") == PodView(voters.pod_template()?).volume("scripts");
     is_own.then_some((container, voters))
 }
 
 /// The pruner removes members from an ordinal on, so it must know the number of pods.
 pub(super) fn pruner(field: &Field<'_>) -> Effect {
     if field.new_object("Deployment", &field.manifest.name).is_none() {
-        return harmless_if(
-            field.manifest.pod_template().is_some_and(|pod| containers(pod).all(|it| runs(it, "prune.sh"))),
-        );
+        let only_prunes = field.pod().all_containers().all(|container| runs(container, "prune.sh"));
+        return harmless_if(field.manifest.pod_template().is_some() && only_prunes);
     }
     harmless_if(helper(field, "prune.sh").is_some_and(|(container, voters)| {
         variable(container, "REPLICAS").and_then(|count| count.parse().ok())
@@ -139,7 +135,5 @@ pub(super) fn new_volume(field: &Field<'_>) -> Effect {
     let manifest = field.manifest;
     let is_taken = field.scope.is_claim_of_nodes(manifest.namespace.as_deref(), &manifest.name)
         || manifest.text("/spec/hostPath/path").is_some_and(|path| field.scope.host_paths.contains(path));
-    harmless_if(
-        !is_taken && manifest.object["spec"]["claimRef"].is_null() && field.scope.old.users(manifest).is_empty(),
-    )
+    harmless_if(!is_taken && manifest.spec()["claimRef"].is_null() && field.scope.old.users(manifest).is_empty())
 }

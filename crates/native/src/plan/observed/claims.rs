@@ -1,29 +1,26 @@
 //! PersistentVolumeClaims (PVCs) that differ from the template of their StatefulSet. Kubernetes uses a template only when it creates a claim.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
-use rqchart_core::settings::Quantity;
-use serde::Deserialize;
 use serde_json::Value;
 
 use super::{Observation, RunningSet, listed, reference, shortened};
 use crate::Manifest;
-use crate::objects::{list, text};
+use crate::objects::views::{ClaimView, ObjectExt as _, items};
 
 pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> Vec<Concern> {
-    let old_templates = templates_by_name(set.live);
     let mut concerns = Vec::new();
     let mut add = |message, remedy| {
         concerns.push(Concern::new(ConsequenceKind::ClaimsDiffer, reference(set.live), message, remedy));
     };
-    for template in templates(set.new_object) {
-        let old = old_templates.get(&text(template, "/metadata/name")).copied();
-        let mut claims = observed.claims(set.new_object, template);
-        claims.retain(|(ordinal, _)| *ordinal < set.new_replicas());
-        let found = |difference: &dyn Fn(u32, &Value) -> Option<String>| {
-            let describe =
-                |(ordinal, claim): &(u32, &Manifest)| Some((claim.name.clone(), difference(*ordinal, &claim.object)?));
+    for template in set.new_object.as_set().claim_templates() {
+        let old = set.live.as_set().claim_template(template.name());
+        let claims = observed.claims(set.new_object, template, set.new_replicas());
+        let found = |difference: &dyn Fn(u32, ClaimView<'_>) -> Option<String>| {
+            let describe = |(ordinal, claim): &(u32, &Manifest)| {
+                Some((claim.name.clone(), difference(*ordinal, claim.as_claim())?))
+            };
             let (names, states): (Vec<_>, Vec<_>) = claims.iter().filter_map(describe).unzip();
             let text = listed(names.iter().map(String::as_str).zip(states.iter().map(String::as_str)));
             (!names.is_empty()).then_some((names, text))
@@ -40,11 +37,11 @@ pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> 
         }
         // If the template grows, the steps for that enlarge the claims of the present pods.
         let grows = old.is_some_and(|old| is_smaller(old, template));
-        let smaller = |ordinal, claim: &Value| {
+        let smaller = |ordinal, claim: ClaimView<'_>| {
             let is_covered = grows && ordinal < observed.disks(set.live);
-            request(claim).filter(|_| is_smaller(claim, template) && !is_covered).map(|size| size.to_string())
+            claim.requested_size().filter(|_| is_smaller(claim, template) && !is_covered).map(|size| size.to_string())
         };
-        if let (Some((claims, text)), Some(size)) = (found(&smaller), request(template)) {
+        if let (Some((claims, text)), Some(size)) = (found(&smaller), template.requested_size()) {
             let message = format!("the template requests {size}, but these claims are smaller: {text}");
             add(message, Remedy::EnlargeClaims { claims, size: size.to_string() });
         }
@@ -58,59 +55,38 @@ pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> 
     concerns
 }
 
-pub(super) fn templates(set: &Manifest) -> impl Iterator<Item = &Value> {
-    list(&set.object, "/spec/volumeClaimTemplates")
-}
-
-pub(super) fn templates_by_name(set: &Manifest) -> HashMap<Option<&str>, &Value> {
-    templates(set).map(|template| (text(template, "/metadata/name"), template)).collect()
-}
-
-/// Returns the StorageClass that a claim or a template names.
-pub(super) fn class(claim: &Value) -> Option<&str> {
-    let annotation = || text(claim, "/metadata/annotations/volume.beta.kubernetes.io~1storage-class");
-    annotation().or_else(|| text(claim, "/spec/storageClassName"))
-}
-
 /// Returns whether a claim or a template requests less than another one.
-pub(super) fn is_smaller(claim: &Value, other: &Value) -> bool {
-    request(claim).zip(request(other)).is_some_and(|(size, other)| size.millis() < other.millis())
+pub(super) fn is_smaller(claim: ClaimView<'_>, other: ClaimView<'_>) -> bool {
+    claim.requested_size().zip(other.requested_size()).is_some_and(|(size, other)| size.millis() < other.millis())
 }
 
-fn request(claim: &Value) -> Option<Quantity> {
-    Quantity::deserialize(claim.pointer("/spec/resources/requests/storage")?).ok()
-}
-
-fn loss(claim: &Value) -> Option<&'static str> {
-    if text(claim, "/metadata/deletionTimestamp").is_some() {
+fn loss(claim: ClaimView<'_>) -> Option<&'static str> {
+    if claim.is_terminating() {
         return Some("being deleted");
     }
-    (text(claim, "/status/phase") == Some("Lost")).then_some("its volume is lost")
+    (claim.phase() == Some("Lost")).then_some("its volume is lost")
 }
 
-fn unfinished_expansion(claim: &Value) -> Option<String> {
-    let (request, capacity) =
-        (request(claim)?, Quantity::deserialize(claim.pointer("/status/capacity/storage")?).ok()?);
-    let is_pending =
-        |condition: &Value| condition["type"] == "FileSystemResizePending" && condition["status"] == "True";
-    let hint = if list(claim, "/status/conditions").any(is_pending) { ", may need a restart of its pod" } else { "" };
+fn unfinished_expansion(claim: ClaimView<'_>) -> Option<String> {
+    let (request, capacity) = (claim.requested_size()?, claim.capacity()?);
+    let hint = if claim.has_condition("FileSystemResizePending") { ", may need a restart of its pod" } else { "" };
     (capacity.millis() < request.millis()).then(|| format!("{capacity} of {request}{hint}"))
 }
 
 /// Returns in which class or access modes a claim differs from its template. If the change sets them, a rule reports that.
-fn other_volume(claim: &Value, old: Option<&Value>, template: &Value) -> Option<String> {
-    let modes = |claim: &Value| {
-        let modes: BTreeSet<_> = list(claim, "/spec/accessModes").filter_map(Value::as_str).collect();
+fn other_volume(claim: ClaimView<'_>, old: Option<ClaimView<'_>>, template: ClaimView<'_>) -> Option<String> {
+    let modes = |claim: ClaimView<'_>| {
+        let modes: BTreeSet<_> = items(&claim.spec()["accessModes"]).filter_map(Value::as_str).collect();
         shortened(&Vec::from_iter(modes).join(" and "))
     };
     let named = |class: &str| if class.is_empty() { "none".to_owned() } else { shortened(class) };
     let mut differences = Vec::new();
     // If the template names no class, the server fills in its default.
-    if let Some(wanted) = class(template).filter(|_| old.is_none_or(|old| class(old) == class(template))) {
-        let found = class(claim).unwrap_or_default();
-        if found != wanted {
-            differences.push(format!("StorageClass {} instead of {}", named(found), named(wanted)));
-        }
+    let found = claim.storage_class().unwrap_or_default();
+    if let Some(wanted) = template.storage_class().filter(|wanted| *wanted != found)
+        && old.is_none_or(|old| old.storage_class() == Some(wanted))
+    {
+        differences.push(format!("StorageClass {} instead of {}", named(found), named(wanted)));
     }
     let (found, wanted) = (modes(claim), modes(template));
     if found != wanted && old.is_none_or(|old| modes(old) == wanted) {

@@ -4,10 +4,11 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
 
-use super::claims::{class, is_smaller, templates, templates_by_name};
-use super::{Observation, number, reference, shortened};
+use super::claims::is_smaller;
+use super::{Observation, reference, sets, shortened};
 use crate::Manifest;
-use crate::objects::{Identity, text};
+use crate::objects::Identity;
+use crate::objects::views::{ClaimView, ObjectExt};
 
 /// The classes that the cluster has after the change.
 struct Classes<'a> {
@@ -46,8 +47,8 @@ pub fn needs_volumes(classes: &[Manifest], new: &[Manifest]) -> bool {
 
 /// Returns the class of each claim and claim template.
 fn requested_classes(new: &[Manifest]) -> impl Iterator<Item = Option<&str>> {
-    let claims = new.iter().filter(|it| it.kind == "PersistentVolumeClaim").map(|claim| &claim.object);
-    claims.chain(new.iter().filter(|it| it.kind == "StatefulSet").flat_map(templates)).map(class)
+    let claims = new.iter().filter(|it| it.kind == "PersistentVolumeClaim").map(ObjectExt::as_claim);
+    claims.chain(sets(new).flat_map(|set| set.as_set().claim_templates())).map(ClaimView::storage_class)
 }
 
 /// `live` has the objects of the cluster by their identity.
@@ -62,7 +63,7 @@ pub(super) fn concerns<'a: 'c, 'c>(
         let old = live.get(&object.identity(None)).copied();
         let needs = match object.kind.as_str() {
             "StatefulSet" => needs_of_set(observed, old, object),
-            "PersistentVolumeClaim" => needs_of_claim(old, object),
+            "PersistentVolumeClaim" => needs_of_claim(old.map(ObjectExt::as_claim), object.as_claim()),
             _ => continue,
         };
         let missing = needs.new_volumes.into_iter().filter_map(|class| classes.missing(class));
@@ -77,44 +78,42 @@ pub(super) fn concerns<'a: 'c, 'c>(
 }
 
 fn needs_of_set<'a>(observed: &Observation<'a>, old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a> {
-    let old_templates = old.map(templates_by_name).unwrap_or_default();
     let old_pods = old.map_or(0, |old| observed.disks(old));
     // Stopped pods keep their disks.
-    let pods = match number(new, "/spec/replicas") {
+    let pods = match new.as_set().explicit_replicas() {
         None => old_pods.max(1),
         Some(0) => old_pods,
         Some(pods) => pods,
     };
     let mut needs = Needs::default();
-    for template in templates(new) {
-        let old = old_templates.get(&text(template, "/metadata/name")).copied();
-        let mut claims = observed.claims(new, template);
-        claims.retain(|(ordinal, _)| *ordinal < pods);
+    for template in new.as_set().claim_templates() {
+        let old = old.and_then(|old| old.as_set().claim_template(template.name()));
+        let claims: Vec<_> = observed.claims(new, template, pods).iter().map(|(_, claim)| claim.as_claim()).collect();
+        let class = template.storage_class();
         let lacks_claims = u32::try_from(claims.len()).is_ok_and(|count| count < pods);
         let adds_claims = lacks_claims && (old.is_none() || pods > old_pods);
         // Going back to the class that the claims have needs no new volume.
-        let has_class = !lacks_claims && claims.iter().all(|(_, claim)| class(&claim.object) == class(template));
-        if adds_claims || old.is_some_and(|old| class(old) != class(template)) && !has_class {
-            needs.new_volumes.insert(class(template));
+        let has_class = !lacks_claims && claims.iter().all(|claim| claim.storage_class() == class);
+        if adds_claims || old.is_some_and(|old| old.storage_class() != class) && !has_class {
+            needs.new_volumes.insert(class);
         }
-        let smaller = claims.iter().map(|(_, claim)| &claim.object).filter(|claim| is_smaller(claim, template));
-        needs.expansion.extend(smaller.map(|claim| Some(class(claim).unwrap_or_default())));
+        let smaller = claims.iter().filter(|claim| is_smaller(**claim, template));
+        needs.expansion.extend(smaller.map(|claim| Some(claim.storage_class().unwrap_or_default())));
         // Claims that weren't read are taken to be like their template.
-        needs
-            .expansion
-            .extend(old.filter(|old| claims.is_empty() && old_pods > 0 && is_smaller(old, template)).map(class));
+        let unread = old.filter(|old| claims.is_empty() && old_pods > 0 && is_smaller(*old, template));
+        needs.expansion.extend(unread.map(ClaimView::storage_class));
     }
     needs
 }
 
-fn needs_of_claim<'a>(old: Option<&'a Manifest>, new: &'a Manifest) -> Needs<'a> {
-    let (old, new) = (old.map(|old| &old.object), &new.object);
+fn needs_of_claim<'a>(old: Option<ClaimView<'a>>, new: ClaimView<'a>) -> Needs<'a> {
     let mut needs = Needs::default();
-    let is_new = old.is_none_or(|old| class(new).is_some() && class(new) != class(old));
-    if is_new && text(new, "/spec/volumeName").is_none() {
-        needs.new_volumes.insert(class(new));
+    let is_new = old.is_none_or(|old| new.storage_class().is_some() && new.storage_class() != old.storage_class());
+    if is_new && new.volume_name().is_none() {
+        needs.new_volumes.insert(new.storage_class());
     }
-    needs.expansion.extend(old.filter(|old| is_smaller(old, new)).map(|old| Some(class(old).unwrap_or_default())));
+    let smaller = old.filter(|old| is_smaller(*old, new));
+    needs.expansion.extend(smaller.map(|old| Some(old.storage_class().unwrap_or_default())));
     needs
 }
 
@@ -123,7 +122,8 @@ impl<'a> Classes<'a> {
         let all = |kind: &'static str| old.iter().copied().chain(new).filter(move |it| it.kind == kind);
         let by_name: HashMap<_, _> = all("StorageClass").map(|class| (class.name.as_str(), class)).collect();
         let default = by_name.iter().filter(|(_, class)| is_default(class)).map(|(name, _)| *name).min();
-        let volume_classes = all("PersistentVolume").map(|volume| class(&volume.object).unwrap_or_default()).collect();
+        let volume_classes =
+            all("PersistentVolume").map(|it| it.as_claim().storage_class().unwrap_or_default()).collect();
         let names: BTreeSet<_> = by_name.keys().copied().collect();
         let names = if names.is_empty() { "none".to_owned() } else { shortened(&Vec::from_iter(names).join(", ")) };
         Self { by_name, names, default, volume_classes }
@@ -163,8 +163,7 @@ impl<'a> Classes<'a> {
 }
 
 fn is_default(class: &Manifest) -> bool {
-    let annotations = &class.object["metadata"]["annotations"];
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"]
         .iter()
-        .any(|key| annotations[key] == "true")
+        .any(|key| class.annotation(key) == Some("true"))
 }

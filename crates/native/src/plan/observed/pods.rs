@@ -4,10 +4,10 @@ use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, SetRole};
 use rqchart_core::quorum::majority;
 use serde_json::Value;
 
-use super::{Observation, RunningSet, Series, listed, number, reference, replicas, shortened};
+use super::{Observation, RunningSet, Series, listed, reference, shortened};
 use crate::Manifest;
-use crate::objects::{list, text};
-use crate::plan::rollout::{is_ordered, stopped_at};
+use crate::objects::views::{ContainerStatus, ObjectExt as _, text};
+use crate::plan::rollout::stopped_at;
 use crate::values::secrets::contains_secret;
 
 /// A recovery is meant for a cluster whose pods aren't Ready.
@@ -28,7 +28,7 @@ struct Unready {
 
 pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> Vec<Concern> {
     // A server always writes this number, also if it is 0.
-    let has_status = number(set.live, "/status/replicas").is_some();
+    let has_status = set.live.status()["replicas"].is_u64();
     if !has_status || set.new_replicas() == 0 {
         return Vec::new();
     }
@@ -39,8 +39,8 @@ pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> 
 }
 
 fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
-    let first = number(set.live, "/spec/ordinals/start").unwrap_or(0);
-    let unready = (0..replicas(set.live).min(MAX_PODS)).filter_map(|ordinal| {
+    let first = set.live.as_set().first_ordinal();
+    let unready = (0..set.live.as_set().replicas().min(MAX_PODS)).filter_map(|ordinal| {
         let suffix = first.saturating_add(ordinal);
         let reason =
             pods.get(&suffix).map_or(Some("missing".to_owned()), |pod| unready_reason(pod, &set.old.container))?;
@@ -68,7 +68,7 @@ fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
         return vec![concern(ConsequenceKind::NoQuorum, format!("{message}. Not Ready: {}", names(&pods)), &pods)];
     }
     // In an ordered formation, a pod is also Ready while it waits for a later voter.
-    let may_wait = is_ordered(set.live) && voters > 0 && !is_ready(&(voters - 1));
+    let may_wait = set.live.as_set().is_ordered() && voters > 0 && !is_ready(&(voters - 1));
     let note =
         if may_wait { ". With formation: ordered, the pods before it can be Ready without a leader" } else { "" };
     let (stopped, others): (Vec<_>, Vec<_>) = unready.iter().filter(stays).partition(is_stopped);
@@ -81,22 +81,20 @@ fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
 
 fn has_ready_container(pod: &Manifest, name: &str) -> bool {
     // The statuses of containers stay as they were when a node stops answering. Then only the condition `Ready` changes.
-    let is_false =
-        |kind: &str| list(&pod.object, "/status/conditions").any(|it| it["type"] == kind && it["status"] == "False");
-    pod.text("/metadata/deletionTimestamp").is_none()
-        && is_false("ContainersReady")
-        && list(&pod.object, "/status/containerStatuses").any(|it| it["name"] == name && it["ready"] == true)
+    !pod.is_terminating()
+        && pod.condition("ContainersReady")["status"] == "False"
+        && pod.as_pod().container_status(name).is_ready()
 }
 
 /// Judges by the StatefulSet's numbers, which don't say which pods are Ready.
 fn from_status(set: &RunningSet<'_>) -> Option<Concern> {
-    let (pods, ready) = (replicas(set.live), number(set.live, "/status/readyReplicas").unwrap_or(0));
+    let (pods, ready) = (set.live.as_set().replicas(), set.live.as_set().ready_replicas());
     let unready = pods.checked_sub(ready).filter(|count| *count > 0)?;
     let (kind, message) = match no_quorum(set, ready) {
         Some(message) => (ConsequenceKind::NoQuorum, message),
         None => (ConsequenceKind::PodsNotReady, format!("only {ready} of {pods} pods are Ready")),
     };
-    let why = if number(set.live, "/status/replicas") == Some(0) {
+    let why = if set.live.status()["replicas"] == 0 {
         "No pod exists; the events of the StatefulSet say why"
     } else {
         "The plan hasn't seen the pods, so it can't say why"
@@ -109,7 +107,7 @@ fn from_status(set: &RunningSet<'_>) -> Option<Concern> {
 /// Returns how many of the pods in the cluster vote.
 fn voters(set: &RunningSet<'_>) -> u32 {
     match set.old.role {
-        SetRole::Voters { max_voters } => replicas(set.live).min(max_voters),
+        SetRole::Voters { max_voters } => set.live.as_set().replicas().min(max_voters),
         SetRole::Readers | SetRole::Other => 0,
     }
 }
@@ -127,40 +125,36 @@ fn no_quorum(set: &RunningSet<'_>, ready: u32) -> Option<String> {
 
 /// Returns why a pod isn't Ready, or `None` if it is. `rqlite` is the name of the container that runs rqlited.
 pub fn unready_reason(pod: &Manifest, rqlite: &str) -> Option<String> {
-    let condition = |name: &str| list(&pod.object, "/status/conditions").find(|condition| condition["type"] == name);
-    if pod.text("/metadata/deletionTimestamp").is_some() {
+    if pod.is_terminating() {
         return Some("being deleted".to_owned());
     }
-    if condition("Ready").is_some_and(|ready| ready["status"] == "True") {
+    if pod.has_condition("Ready") {
         return None;
     }
-    let scheduling = condition("PodScheduled").filter(|scheduled| scheduled["status"] == "False");
-    let mut containers =
-        list(&pod.object, "/status/initContainerStatuses").chain(list(&pod.object, "/status/containerStatuses"));
-    let reason = reason_with_message(&pod.object["status"])
+    let scheduling = Some(pod.condition("PodScheduled")).filter(|scheduled| scheduled["status"] == "False");
+    let reason = reason_with_message(pod.status())
         .or_else(|| reason_with_message(scheduling?))
-        .or_else(|| containers.find_map(|container| container_reason(container, rqlite)))
-        .or_else(|| reason_with_message(condition("Ready")?));
-    Some(reason.unwrap_or_else(|| shortened(pod.text("/status/phase").unwrap_or("no reason given"))))
+        .or_else(|| pod.as_pod().container_statuses().find_map(|status| container_reason(status, rqlite)))
+        .or_else(|| reason_with_message(pod.condition("Ready")));
+    Some(reason.unwrap_or_else(|| shortened(pod.phase().unwrap_or("no reason given"))))
 }
 
 /// Returns why a container keeps its pod from being Ready, if it does.
-fn container_reason(status: &Value, rqlite: &str) -> Option<String> {
-    let (name, state) = (text(status, "/name")?, &status["state"]);
-    let waits_for = text(state, "/waiting/reason");
-    if status["ready"] == true || waits_for == Some("PodInitializing") {
+fn container_reason(status: ContainerStatus<'_>, rqlite: &str) -> Option<String> {
+    let (name, state) = (status.name(), &status.json()["state"]);
+    if status.is_ready() || status.waiting_reason() == Some("PodInitializing") {
         return None;
     }
-    let mut reason = match waits_for {
+    let mut reason = match status.waiting_reason() {
         // Its message only repeats the names.
         Some(reason @ "CrashLoopBackOff") => reason.to_owned(),
         Some(_) => reason_with_message(&state["waiting"])?,
-        None if state["terminated"].is_object() => format!("terminated with {}", exit_reason(&state["terminated"])?),
+        None if status.is_terminated() => format!("terminated with {}", exit_reason(&state["terminated"])?),
         None if name != rqlite => "runs, but isn't ready".to_owned(),
-        None if status["started"] == false => "runs, but doesn't answer yet".to_owned(),
+        None if status.json()["started"] == false => "runs, but doesn't answer yet".to_owned(),
         None => "runs, but knows no leader or hasn't caught up".to_owned(),
     };
-    if let Some(last) = exit_reason(&status["lastState"]["terminated"]).filter(|_| state["terminated"].is_null()) {
+    if let Some(last) = exit_reason(&status.json()["lastState"]["terminated"]).filter(|_| !status.is_terminated()) {
         reason = format!("{reason}, last terminated with {last}");
     }
     Some(if name == rqlite { reason } else { format!("container {}: {reason}", shortened(name)) })

@@ -1,5 +1,5 @@
 use rqchart_core::plan::{ConsequenceKind as Kind, Remedy};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::*;
 use crate::plan::{Plan, PlanVerdict, Sources, live};
@@ -24,7 +24,7 @@ impl Live {
             for ordinal in 0..pods {
                 let status = json!({ "conditions": [{ "type": "Ready", "status": "True" }] });
                 live.add("Pod", &format!("{name}-{ordinal}"), json!({ "status": status }));
-                for template in objects::list(&object, "/spec/volumeClaimTemplates") {
+                for template in objects::views::list(&object, "/spec/volumeClaimTemplates") {
                     let mut spec = template["spec"].clone();
                     spec["storageClassName"] = spec["storageClassName"].as_str().unwrap_or("standard").into();
                     let status = json!({ "phase": "Bound", "capacity": spec["resources"]["requests"] });

@@ -5,16 +5,14 @@ use serde_json::Value;
 
 use super::{backup_container, kept};
 use crate::Manifest;
-use crate::objects::{list, text};
-use crate::plan::effects::pods::{self, amount};
+use crate::objects::views::{ContainerView, PodView, millis, text};
 use crate::plan::effects::sets::{runs, variable};
-use crate::plan::effects::{Effect, Field, rule, unprotected};
-use crate::render::check::workloads::containers;
+use crate::plan::effects::{Effect, Field, pods, rule, unprotected};
 
 const TRY: &str = "Try it afterwards with rqchart backup --job";
 
-fn upload_container(job: &Manifest) -> Option<&Value> {
-    containers(job.pod_template()?).find(|container| runs(container, "upload.sh"))
+fn upload_container(job: &Manifest) -> Option<ContainerView<'_>> {
+    PodView::template_of(job).all_containers().find(|container| runs(*container, "upload.sh"))
 }
 
 /// Returns where the backups go, if it is the chart's job.
@@ -27,7 +25,7 @@ fn destination(job: &Manifest) -> Option<String> {
             _ => format!("the bucket {}", folder.trim_start_matches(":s3:")),
         });
     }
-    let volume = list(job.pod_template()?, "/spec/volumes").find(|volume| volume["name"] == "backups")?;
+    let volume = PodView::template_of(job).volume("backups");
     Some(format!("the claim {}", text(volume, "/persistentVolumeClaim/claimName")?))
 }
 
@@ -72,7 +70,7 @@ pub(in crate::plan::effects) fn key_in_secret(field: &Field<'_>) -> Option<Effec
         variable["name"] == "ENCRYPTION_KEY" && source["name"] == field.manifest.name && source["key"] == field.key
     };
     let users = field.scope.old.users(field.manifest);
-    let is_used = users.iter().filter_map(|job| upload_container(job)).any(|container| list(container, "/env").any(is_key));
+    let is_used = users.iter().filter_map(|job| upload_container(job)).any(|container| container.env().any(is_key));
     let message = "backups are encrypted with another key. Earlier backups can only be read with the present one, so save it first";
     (is_used && field.manifest.kind == "Secret").then(|| Effect::Loss(BackupKey, message.to_owned()))
 }
@@ -97,7 +95,7 @@ pub(in crate::plan::effects) fn container(field: &Field<'_>) -> Effect {
 /// Returns the old and the new amount at a JSON pointer, if nothing else differs in a field.
 fn only_amount(field: &Field<'_>, pointer: &str) -> Option<[u128; 2]> {
     let [mut old, mut new] = field.values().map(Value::clone);
-    let amounts = [amount(&old.pointer_mut(pointer)?.take())?, amount(&new.pointer_mut(pointer)?.take())?];
+    let amounts = [millis(&old.pointer_mut(pointer)?.take())?, millis(&new.pointer_mut(pointer)?.take())?];
     (old == new).then_some(amounts)
 }
 
