@@ -4,7 +4,6 @@
 //! of `kubectl get`, and reads them as kubectl does. What rqchart knows about each kind is in `rqchart_core::kinds`.
 
 pub(crate) mod command_line;
-mod containers;
 pub(crate) mod documents;
 mod read;
 mod references;
@@ -20,7 +19,6 @@ use serde_json::Value;
 
 #[doc(hidden)]
 pub use crate::compat::stream;
-pub(crate) use containers::{rqlite_container, runs_start_script};
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
 pub(crate) use references::{needed_objects, used_objects};

@@ -39,7 +39,7 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
     let (members, mut notes) = (Members::read(objects), Vec::new());
     for (object, set) in objects.iter().filter(|object| object.kind == "StatefulSet").zip(state::read(objects).sets) {
         let SetRole::Voters { max_voters } = set.role else { continue };
-        let Some(replicas) = members.count(object).filter(|_| has_claims(&set)) else { continue };
+        let Some(replicas) = members.count(object).filter(|_| set.has_claims()) else { continue };
         let sqlite = Sqlite::read(object.as_set().rqlite_container());
         let note = Note {
             time: time.to_owned(),
@@ -58,10 +58,6 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
 /// Returns whether a claim has a note.
 pub fn has_note(claim: &Manifest) -> bool {
     claim.kind == "PersistentVolumeClaim" && claim.annotation(NOTE).is_some()
-}
-
-fn has_claims(set: &Set) -> bool {
-    set.claims.iter().any(|claim| claim.name == "data")
 }
 
 /// A claim of a database that may have data.
@@ -189,7 +185,7 @@ fn with_note(new: &Set, object: &Manifest, disks: &[Disk<'_>], note: &Note) -> F
 }
 
 fn without_note(new: &Set, disks: &[Disk<'_>]) -> Option<Concern> {
-    if !has_claims(new) {
+    if !new.has_claims() {
         return Some(left_behind(new, disks, "storage.ephemeral is set"));
     }
     // A paused release gets its pods later.

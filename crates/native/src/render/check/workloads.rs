@@ -4,8 +4,7 @@ use serde_json::Value;
 
 use super::index::Index;
 use crate::objects::Manifest;
-use crate::objects::views::{ContainerView, ObjectExt as _, PodView, Selector};
-pub(crate) use crate::objects::views::{Labels, has_labels, map};
+use crate::objects::views::{Labels, ObjectExt as _, PodView, Selector};
 
 /// Labels that the StatefulSet controller adds to each pod. They are not in the pod template.
 pub(crate) const ADDED_TO_PODS: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
@@ -82,9 +81,4 @@ pub(crate) fn pod_labels(workload: &Manifest) -> &Labels {
 /// Returns whether a `podSelector` of a NetworkPolicy matches the pods of a workload. A missing one matches all pods.
 pub(crate) fn policy_selects(selector: &Value, workload: &Manifest) -> bool {
     selector.is_null() || Selector(selector).matches(pod_labels(workload))
-}
-
-/// Returns the containers and init containers of a pod.
-pub(crate) fn containers(pod: &Value) -> impl Iterator<Item = &Value> {
-    PodView(pod).all_containers().map(ContainerView::json)
 }
