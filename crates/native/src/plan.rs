@@ -60,7 +60,6 @@ pub use {
     observed::unready_reason,
     owners::{gitops, has_helm_mark, is_of_owner},
     running::{END_OF_OUTPUT, get_all_command, scripts_of, unseen_kinds},
-    state::flag,
 };
 
 /// Plans the change from the old objects of a release to the new ones.

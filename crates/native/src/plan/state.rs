@@ -3,12 +3,11 @@
 use std::collections::{HashMap, HashSet};
 
 use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
-use serde_json::Value;
 
 use crate::Manifest;
 use crate::image::Image;
 use crate::objects::command_line::{self, CommandLine};
-use crate::objects::views::{ClaimView, ContainerView, ObjectExt as _, PodView};
+use crate::objects::views::{ClaimView, ObjectExt as _, PodView};
 use crate::render::rendered_release::{Affixes, RenderedRelease};
 
 /// Reads the state of a release from its objects, wherever they come from.
@@ -91,8 +90,8 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
     let container = view.rqlite_container();
     let foreign_flags = release.is_none().then(|| {
         // Searching all objects for each StatefulSet of a large folder would take too long.
-        CommandLine::read(&set.object, if is_rqlite_image(container.image()) { surroundings.objects } else { &[] })
-            .flags
+        let objects = if is_rqlite_image(container.image()) { surroundings.objects } else { &[] };
+        CommandLine::read(&set.object, objects).flags
     });
     let arg = |name: &str| {
         foreign_flags.as_ref().map_or_else(|| container.flag(name), |flags| command_line::value(flags, name))
@@ -129,11 +128,6 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         clients: traffic("http"),
         nodes: traffic("node"),
     }
-}
-
-/// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
-pub fn flag<'c>(container: &'c Value, name: &str) -> Option<&'c str> {
-    ContainerView(container).flag(name)
 }
 
 /// Returns the StatefulSet whose members a Deployment removes after a scale-in. Other Deployments have none.

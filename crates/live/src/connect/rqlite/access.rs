@@ -6,7 +6,6 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerView, PodView, items};
-use rqchart::plan::flag;
 use serde_json::Value;
 
 use super::tls::Tls;
@@ -30,7 +29,7 @@ impl<'a> Mounted<'a> {
     }
 
     pub(crate) fn flag(&self, name: &str) -> Option<&'a str> {
-        flag(self.container.json(), name)
+        self.container.flag(name)
     }
 
     /// Returns the Secret and the key that the file of a flag comes from.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
 use rqchart::internal::views::{ClaimView, ObjectExt as _, millis};
-use rqchart::plan::{flag, unready_reason};
+use rqchart::plan::unready_reason;
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::Value;
 
@@ -74,7 +74,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
 
 fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> SeenPod {
     let view = pod.as_pod();
-    let (rqlite, status) = (view.container(container).json(), view.container_status(container));
+    let (rqlite, status) = (view.container(container), view.container_status(container));
     let phase = match status.waiting_reason() {
         _ if status.is_running() => Phase::Running,
         _ if pod.is_terminating() => Phase::Stopping,
@@ -96,8 +96,8 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> 
         restarts: status.restart_count(),
         node: view.node_name().map(str::to_owned),
         zone: pod.label(ZONE).map(str::to_owned),
-        memory_limit: bytes(&rqlite["resources"]["limits"]["memory"]),
-        checks_foreign_keys: flag(rqlite, "fk") == Some("true"),
+        memory_limit: bytes(&rqlite.json()["resources"]["limits"]["memory"]),
+        checks_foreign_keys: rqlite.flag("fk") == Some("true"),
         ..SeenPod::default()
     }
 }

@@ -160,7 +160,7 @@ fn container_reason(status: ContainerStatus<'_>, rqlite: &str) -> Option<String>
     Some(if name == rqlite { reason } else { format!("container {}: {reason}", shortened(name)) })
 }
 
-/// Returns the reason or the exit code of a terminated container. Its message is left out: that can be the end of its log, with secrets.
+/// Returns why a container has terminated. Its message is left out: that can be the end of its log, with secrets.
 fn exit_reason(terminated: &Value) -> Option<String> {
     match text(terminated, "/reason") {
         None | Some("Error" | "Completed") => Some(format!("exit code {}", terminated["exitCode"].as_i64()?)),
