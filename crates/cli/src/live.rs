@@ -11,15 +11,15 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use rqchart_core::diagnostic::printable;
 use rqchart_live::{Cluster, Login, Options, Progress, Release};
 use tokio::signal;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, helm_variables};
-use crate::report;
 use crate::verdict::Verdict;
+use crate::{output, report};
 
 /// The variable with the password for `--user`.
 const PASSWORD: &str = "RQLITE_PASSWORD";
@@ -47,7 +47,7 @@ pub(crate) struct ConnectionArgs {
     /// User of rqlite; the password is asked for, or is in `RQLITE_PASSWORD` [default: users of the release's Secret]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
-    /// Limit for each wait or silence: seconds, or a time such as 90s or 5m
+    /// Timeout for each wait, and for a silent connection: seconds, or a time such as 90s or 5m
     #[arg(long, value_name = "TIME", default_value_t = 600, value_parser = parse_seconds)]
     timeout: u32,
     /// Log each request to the API server and to rqlited, without bodies and credentials
@@ -56,6 +56,15 @@ pub(crate) struct ConnectionArgs {
     /// Whether to refuse instead of warn if a variable of Helm names another target.
     #[arg(skip)]
     is_strict: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Format {
+    /// For reading
+    #[value(alias = "table")]
+    Text,
+    /// For programs
+    Json,
 }
 
 pub(crate) fn parse_seconds(text: &str) -> Result<u32, &'static str> {
@@ -147,7 +156,7 @@ impl ClusterArgs {
         self.connection.run(work)
     }
 
-    /// Does some work that changes the release.
+    /// Like [`run_on_release`](Self::run_on_release), but first says which cluster it is about to change.
     pub(crate) fn change_release(
         &self,
         work: impl AsyncFnOnce(Release) -> Result<Verdict, Failure>,
@@ -158,7 +167,6 @@ impl ClusterArgs {
         })
     }
 
-    /// Does some work with the release.
     pub(crate) fn run_on_release(
         &self,
         work: impl AsyncFnOnce(Release) -> Result<Verdict, Failure>,
@@ -171,11 +179,8 @@ impl ClusterArgs {
 pub(crate) fn name_cluster(cluster: &Cluster) {
     let context =
         cluster.context().map_or_else(|| "this pod's own cluster".to_owned(), |name| format!("the context {name}"));
-    report::note(&format!(
-        "using {context} at {}, namespace {}",
-        cluster.server().unwrap_or_default(),
-        cluster.namespace()
-    ));
+    let (server, namespace) = (cluster.server().unwrap_or_default(), cluster.namespace());
+    report::note(&format!("using {context} at {server}, namespace {namespace}"));
 }
 
 /// Returns a name, or else that of the only release. A release with revisions needn't have a StatefulSet.
@@ -215,7 +220,7 @@ fn login(name: &str) -> Result<Login, Failure> {
 }
 
 /// The megabytes that the progress bar shows, or 0 if there is none.
-static SHOWN: AtomicU64 = AtomicU64::new(0);
+static SHOWN_MEGABYTES: AtomicU64 = AtomicU64::new(0);
 /// Whether a question waits for its answer.
 static IS_ASKING: AtomicBool = AtomicBool::new(false);
 
@@ -228,7 +233,7 @@ pub(crate) fn show(progress: Progress<'_>) {
         Progress::Waiting(reason) => show(Progress::Step(&format!("  waiting: {reason}"))),
         Progress::Copied { bytes, total, .. } => {
             let [done, all] = [bytes, total].map(|bytes| bytes / 1_000_000);
-            if done > 0 && SHOWN.swap(done, Ordering::Relaxed) != done {
+            if done > 0 && SHOWN_MEGABYTES.swap(done, Ordering::Relaxed) != done {
                 report::clear_status();
                 report::Progress::new("MB").show(done, all);
             }
@@ -240,9 +245,14 @@ pub(crate) fn show(progress: Progress<'_>) {
 /// Clears the progress bar and the states of the pods.
 pub(crate) fn end_bar() {
     report::clear_status();
-    if SHOWN.swap(0, Ordering::Relaxed) > 0 {
+    if SHOWN_MEGABYTES.swap(0, Ordering::Relaxed) > 0 {
         report::Progress::new("MB").end();
     }
+}
+
+/// Prints lines to standard output. Text from a cluster can't control the terminal.
+pub(crate) fn print(text: &str) -> Result<(), Failure> {
+    output::print(&report::printable_lines(text))
 }
 
 /// Asks whether to go on, unless `--yes` has answered that.
@@ -259,10 +269,10 @@ pub(crate) async fn confirm(yes: bool) -> Result<(), Failure> {
 
 /// Asks on the terminal, and blocks meanwhile.
 pub(crate) fn ask() -> bool {
-    answer("Type yes to go on: ") == "yes"
+    prompt("Type yes to go on: ") == "yes"
 }
 
-fn answer(question: &str) -> String {
+fn prompt(question: &str) -> String {
     IS_ASKING.store(true, Ordering::Relaxed);
     report::clear_status();
     _ = write!(io::stderr().lock(), "{question}");

@@ -36,8 +36,8 @@ pub(crate) struct ApplyArgs {
     /// Create the namespace if it doesn't exist
     #[arg(long)]
     create_namespace: bool,
-    /// Start a new release with a copy from the store of backup.scheduled: its name, RELEASE.NAMESPACE for the newest copy of that
-    /// release, or latest
+    /// Start a new release with a backup from the store of backup.scheduled: its name, RELEASE.NAMESPACE for the newest backup of
+    /// that release, or latest
     #[arg(long, value_name = "COPY", conflicts_with_all = ["reuse_values", "dry_run", "create_namespace"])]
     from_copy: Option<String>,
     /// Folder or archive of a chart to render instead of the built-in one
@@ -90,32 +90,31 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
     connection.run(async |cluster| {
-        let reuses_values = Box::pin(args.check_verb(verb, &cluster, &name, &sources)).await?;
-        if let Some(copy) = &args.from_copy {
+        let mut reuses_values = Box::pin(args.check_verb(verb, &cluster, &name, &sources)).await?;
+        // This runs a second time if the user asks to keep the stored values.
+        loop {
+            let mut drops_values = false;
+            if args.from_copy.is_none() {
+                if reuses_values {
+                    let current = Box::pin(cluster.current_values(&name)).await?;
+                    report::note(&format!("reusing the values of {}", current.origin));
+                    sources.reuse(&current.values);
+                } else if !args.reset_values && !sources.has_file_with_content() {
+                    drops_values = warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
+                }
+            }
             let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
                 return Ok(Verdict::Findings);
             };
-            return Box::pin(args.change.install_from_copy(&cluster, &desired, copy)).await;
-        }
-        if !reuses_values {
-            let may_be_mistake = !args.reset_values && !sources.has_file_with_content();
-            let drops_values =
-                may_be_mistake && warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
-            let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
-                return Ok(Verdict::Findings);
-            };
+            if let Some(backup) = &args.from_copy {
+                return Box::pin(args.change.install_from_copy(&cluster, &desired, backup)).await;
+            }
             let change = Box::pin(args.change.make_or_keep(&cluster, &desired, args.create_namespace, drops_values));
             if let Some(verdict) = change.await? {
                 return Ok(verdict);
             }
+            reuses_values = true;
         }
-        let current = Box::pin(cluster.current_values(&name)).await?;
-        report::note(&format!("reusing the values of {}", current.origin));
-        sources.reuse(&current.values);
-        let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
-            return Ok(Verdict::Findings);
-        };
-        Box::pin(args.change.make(&cluster, &desired, args.create_namespace)).await
     })
 }
 

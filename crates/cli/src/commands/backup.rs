@@ -1,4 +1,4 @@
-//! `rqchart backup`: a copy of a running database, or the scheduled copies.
+//! `rqchart backup`: backs up a running database, or lists the scheduled backups.
 
 use std::path::PathBuf;
 
@@ -13,7 +13,7 @@ use crate::{output, report};
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("task").required(true), after_help = "Example: rqchart backup rqdb -n db -o rqdb.sqlite")]
 pub(crate) struct BackupArgs {
-    /// New file for a copy of the leader's database; it appears only if the copy is good
+    /// New file for a backup of the leader's database; it appears only if the backup is intact
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
     /// If there is no leader, save the newest data that a pod or its volume has, and say what may be missing
@@ -22,7 +22,7 @@ pub(crate) struct BackupArgs {
     /// Run the job of backup.scheduled now, and follow its log
     #[arg(long, group = "task")]
     job: bool,
-    /// List the copies of backup.scheduled
+    /// List the backups of backup.scheduled
     #[arg(long, group = "task")]
     list: bool,
     #[command(flatten)]
@@ -31,9 +31,7 @@ pub(crate) struct BackupArgs {
 
 pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
     if args.output.as_ref().is_some_and(|file| file.as_os_str() == "-") {
-        return Err(Failure::new(
-            "a copy is checked before it appears, so it can't go to standard output: name a file",
-        ));
+        return Err(Failure::new("a backup is verified first, so it can't go to standard output: name a file"));
     }
     args.cluster.run(async |cluster| {
         if args.job {
@@ -42,8 +40,8 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
         let release = cluster.release(args.cluster.release.as_deref()).await?;
         let result = if let Some(file) = &args.output {
             let (content, source, gaps) = if args.without_leader {
-                let copy = release.back_up_newest(file).await?;
-                (copy.content, format!(" It comes from {}.", copy.pod), copy.gaps)
+                let newest = release.back_up_newest(file).await?;
+                (newest.content, format!(" It comes from {}.", newest.pod), newest.gaps)
             } else {
                 (release.back_up(file).await?, String::new(), Vec::new())
             };
@@ -55,21 +53,16 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
                 report::warning("the database has no table");
             }
             let rows = content.tables.iter().map(|(name, table)| [name.clone(), table.rows.to_string()]);
-            format!(
-                "{} is good: {}.{source}\n\n{}",
-                file.display(),
-                text::content(&content),
-                text::table(["TABLE", "ROWS"], rows)
-            )
+            let (content, table) = (text::content(&content), text::table(["TABLE", "ROWS"], rows));
+            format!("{} is good: {content}.{source}\n\n{table}", file.display())
         } else if args.job {
             // The job goes on if nobody reads its log.
             release.run_backup_job(|line| _ = output::print(&format!("{}\n", printable(line)))).await?;
             "The job has succeeded.".to_owned()
         } else {
-            let copies = release.scheduled_copies().await?;
-            text::table(["COPY", "SIZE"], copies.into_iter().map(|copy| [copy.name, text::size(copy.bytes)]))
+            let backups = release.scheduled_copies().await?;
+            text::table(["COPY", "SIZE"], backups.into_iter().map(|it| [it.name, text::size(it.bytes)]))
         };
-        output::print(&report::printable_lines(&result))?;
-        Ok(Verdict::Fine)
+        live::print(&result).map(|()| Verdict::Fine)
     })
 }

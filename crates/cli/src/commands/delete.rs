@@ -15,7 +15,7 @@ pub(crate) struct DeleteArgs {
     /// Name of the release
     #[arg(value_name = "RELEASE")]
     release: String,
-    /// Also delete its claims, with the database and the scheduled backups on them, unless another release uses them
+    /// Also delete its PVCs, with the database and the scheduled backups on them, unless another release uses them
     #[arg(long)]
     delete_volumes: bool,
     /// Don't ask
@@ -63,10 +63,7 @@ fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Fai
             report::warning("the database is stored in the pods (storage.ephemeral), so it is deleted with them");
         }
         let (name, namespace) = (&args.release, cluster.namespace());
-        output::print(&report::printable_lines(&format!(
-            "This deletes {name} in {namespace}:\n{}{kept}",
-            list(&deletion.deleted)
-        )))?;
+        live::print(&format!("This deletes {name} in {namespace}:\n{}{kept}", list(&deletion.deleted)))?;
         deletion.shared.iter().for_each(|sentence| report::note(sentence));
         if args.dry_run {
             return Ok(Verdict::Fine);
@@ -75,7 +72,7 @@ fn delete(args: &DeleteArgs, connection: &ConnectionArgs) -> Result<Verdict, Fai
         cluster.delete(&deletion).await?;
         let has_claims = deletion.kept.iter().any(|object| object.starts_with("PersistentVolumeClaim/"));
         let hint = if has_claims && !deletion.is_ephemeral && !args.delete_volumes {
-            " Its claims stay: the same values bring the data back, and --delete-volumes deletes it."
+            " Its PVCs stay: the same values bring the data back, and --delete-volumes deletes it."
         } else {
             ""
         };

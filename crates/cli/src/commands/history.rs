@@ -10,7 +10,7 @@ use rqchart_live::{Cluster, Revision, RevisionStatus};
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::live::{self, ClusterArgs, text};
+use crate::live::{self, ClusterArgs, Format, text};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -24,15 +24,6 @@ pub(crate) struct HistoryArgs {
     max: Option<NonZeroUsize>,
     #[command(flatten)]
     cluster: ClusterArgs,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Format {
-    /// For reading
-    #[value(alias = "table")]
-    Text,
-    /// For programs
-    Json,
 }
 
 #[derive(Debug, Args)]
@@ -114,10 +105,10 @@ pub(crate) fn get(args: &GetArgs) -> Result<Verdict, Failure> {
 
 fn print_part(args: &ClusterArgs, number: Option<u32>, part: impl Fn(&Revision) -> String) -> Result<Verdict, Failure> {
     args.run(async |cluster| {
-        let is_meant = |revision: &Revision| {
+        let is_wanted = |revision: &Revision| {
             number.map_or(revision.status != RevisionStatus::Reverted, |it| it == revision.number)
         };
-        let revision = read(&cluster, args).await?.into_iter().rfind(is_meant);
+        let revision = read(&cluster, args).await?.into_iter().rfind(is_wanted);
         let revision = revision.ok_or_else(|| Failure::new("there is no such revision; rqchart history lists them"))?;
         if revision.status != RevisionStatus::Succeeded {
             report::warning(&format!("revision {} hasn't succeeded", revision.number));

@@ -1,16 +1,17 @@
 //! `rqchart list`: the releases, as Kubernetes knows them.
 
-use clap::{Args, ValueEnum};
+use clap::Args;
 use rqchart_live::ReleaseSummary;
 use serde_json::json;
 
 use crate::failure::Failure;
-use crate::live::{ConnectionArgs, text};
+use crate::live::text::{self, cell};
+use crate::live::{ConnectionArgs, Format};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
 #[derive(Debug, Args)]
-#[command(after_help = "It asks no pod. rqchart status says whether a release is healthy.")]
+#[command(after_help = "It contacts no pod. rqchart status says whether a release is healthy.")]
 pub(crate) struct ListArgs {
     /// List the releases of all namespaces
     #[arg(short = 'A', long)]
@@ -18,7 +19,7 @@ pub(crate) struct ListArgs {
     /// Print only the names
     #[arg(short = 'q', long)]
     short: bool,
-    /// Leave out the head of the table
+    /// Leave out the header of the table
     #[arg(long)]
     no_headers: bool,
     /// Output format
@@ -26,15 +27,6 @@ pub(crate) struct ListArgs {
     output: Format,
     #[command(flatten)]
     connection: ConnectionArgs,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Format {
-    /// For reading
-    #[value(alias = "table")]
-    Text,
-    /// For programs
-    Json,
 }
 
 pub(crate) fn run(args: &ListArgs) -> Result<Verdict, Failure> {
@@ -60,15 +52,14 @@ pub(crate) fn run(args: &ListArgs) -> Result<Verdict, Failure> {
 }
 
 fn row(release: &ReleaseSummary) -> [String; 8] {
-    let known = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
     [
         release.name.clone(),
         release.namespace.clone(),
-        known(release.revision.map(|number| number.to_string())),
-        known(release.updated.map(|time| time.strftime("%FT%TZ").to_string())),
-        known(json!(release.status).as_str().map(str::to_owned)),
+        cell(release.revision),
+        cell(release.updated.map(|time| time.strftime("%FT%TZ"))),
+        cell(json!(release.status).as_str()),
         format!("{}/{}", release.ready_replicas, release.replicas),
-        known(release.image.clone()),
-        known(release.managed_by.clone()),
+        cell(release.image.as_ref()),
+        cell(release.managed_by.as_ref()),
     ]
 }

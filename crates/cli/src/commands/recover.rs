@@ -7,8 +7,8 @@ use rqchart_live::{DiskState, Recovery};
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, status_text, text};
+use crate::output;
 use crate::verdict::Verdict;
-use crate::{output, report};
 
 /// Without a flag, it starts the pods that wait behind one that is down. If most disks are lost or come from another namespace, the pod with the newest log becomes the only member, and the others join it.
 #[derive(Debug, Args)]
@@ -43,7 +43,7 @@ pub(crate) fn run(args: &RecoverArgs) -> Result<Verdict, Failure> {
             _ if !args.lost_node.is_empty() => release.prepare_node_loss(&args.lost_node).await?,
             _ => release.prepare_recovery(args.survivor.as_deref()).await?,
         };
-        output::print(&report::printable_lines(&proposal(&recovery)))?;
+        live::print(&proposal(&recovery))?;
         live::confirm(args.yes).await?;
         let subject = match &args.rebuild {
             Some(pod) => format!("{pod}-before-rebuild"),

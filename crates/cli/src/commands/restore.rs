@@ -1,4 +1,4 @@
-//! `rqchart restore`: replaces the data of a running cluster by a copy.
+//! `rqchart restore`: replaces the data of a running cluster with a backup.
 
 use std::path::{Path, PathBuf};
 
@@ -7,8 +7,8 @@ use rqchart_live::Source;
 
 use crate::failure::Failure;
 use crate::live::{self, ClusterArgs, text};
+use crate::report;
 use crate::verdict::Verdict;
-use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("source").required(true))]
@@ -17,7 +17,7 @@ pub(crate) struct RestoreArgs {
     /// SQLite file to restore; it may be compressed with gzip
     #[arg(long, value_name = "FILE", group = "source")]
     from: Option<PathBuf>,
-    /// Copy of backup.scheduled to restore: a name from rqchart backup --list, RELEASE.NAMESPACE for the newest copy of another
+    /// Scheduled backup to restore: a name from rqchart backup --list, RELEASE.NAMESPACE for the newest backup of another
     /// release, or latest
     #[arg(long, value_name = "COPY", group = "source")]
     from_copy: Option<String>,
@@ -53,23 +53,22 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
             "Rows that clients write meanwhile are lost, so stop them now.".to_owned(),
         ];
         if restore.scales_in {
-            lines.push("The copy is too large for the Raft log, so the cluster is scaled to one pod and back. Pause Argo CD or Flux.".to_owned());
+            lines.push("The backup is too large for the Raft log, so the cluster is scaled to one pod and back. Pause Argo CD or Flux.".to_owned());
         }
         if restore.starts_empty {
-            lines.push("The pod's files are moved aside on its volume, and it starts empty before it loads the copy.".to_owned());
+            lines.push("The pod's files are moved aside on its volume, and it starts empty before it loads the backup.".to_owned());
         }
         if restore.content.tables.is_empty() {
-            report::warning("the copy has no table");
+            report::warning("the backup has no table");
         }
-        output::print(&report::printable_lines(&lines.join("\n")))?;
+        live::print(&lines.join("\n"))?;
         live::confirm(args.yes).await?;
         let saved = release.restore(&restore, &save_as).await?;
         live::end_bar();
-        let mut done = "Restored: each node has the rows of the copy.".to_owned();
+        let mut done = "Restored: each node has the rows of the backup.".to_owned();
         if saved.bytes > 0 {
             done.push_str(&format!(" The earlier data is in {}: {}.", save_as.display(), text::content(&saved)));
         }
-        output::print(&report::printable_lines(&done))?;
-        Ok(Verdict::Fine)
+        live::print(&done).map(|()| Verdict::Fine)
     })
 }

@@ -31,6 +31,6 @@ pub(crate) fn run(args: &RollbackArgs) -> Result<Verdict, Failure> {
     let revision = revision.filter(|number| *number > 0); // Helm's number for the previous one
     args.connection.run(async |cluster| {
         let desired = cluster.earlier_state(&crate::live::release_name(&cluster, release).await?, revision).await?;
-        Box::pin(args.change.make(&cluster, &desired, false)).await
+        Box::pin(args.change.make(&cluster, &desired)).await
     })
 }

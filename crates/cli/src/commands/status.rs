@@ -3,21 +3,21 @@
 use std::io::{self, IsTerminal as _};
 use std::time::Duration;
 
-use clap::{Args, ValueEnum};
+use clap::Args;
 use rqchart_live::{Cluster, Comparison, Release, Status};
 use serde::Serialize;
 
 use crate::failure::Failure;
-use crate::live::{ClusterArgs, status_text, text};
+use crate::live::{ClusterArgs, Format, status_text, text};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
-const PAUSE: Duration = Duration::from_secs(2);
+const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Args)]
 #[command(after_help = "Exit codes: 0 healthy, 1 not healthy or rows differ, 2 could not run or compare.")]
 pub(crate) struct StatusArgs {
-    /// Also compare the rows of all nodes; that downloads a copy of each
+    /// Also compare the rows of all nodes; that downloads a backup from each
     #[arg(long)]
     rows: bool,
     /// Show the status again every two seconds, until Ctrl-C
@@ -26,23 +26,14 @@ pub(crate) struct StatusArgs {
     /// Show the releases of all namespaces
     #[arg(short = 'A', long, conflicts_with_all = ["release", "namespace"])]
     all_namespaces: bool,
-    /// Output format
+    /// Output format; JSON is an object, or with -A a list
     #[arg(short, long, value_enum, default_value_t = Format::Text)]
     output: Format,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Format {
-    /// For reading
-    #[value(alias = "table")]
-    Text,
-    /// For programs: an object, or with -A a list
-    Json,
-}
-
-/// What is printed about one release.
+/// The output for one release.
 #[derive(Serialize)]
 struct Report {
     #[serde(flatten)]
@@ -59,7 +50,7 @@ pub(crate) fn run(args: &StatusArgs) -> Result<Verdict, Failure> {
         let clear = if io::stdout().is_terminal() && args.output == Format::Text { "\x1b[H\x1b[J" } else { "" };
         show(args, &cluster, clear).await?;
         loop {
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(WATCH_INTERVAL).await;
             // The API server may be away for a moment.
             if let Err(failure) = show(args, &cluster, clear).await {
                 report::failure(&failure);
@@ -77,12 +68,8 @@ async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verd
     let (mut reports, mut failures) = (Vec::new(), Vec::new());
     for release in &releases {
         if let Err(error) = examine(args, release, &mut reports).await {
-            let name = if args.all_namespaces {
-                format!("{} in {}: ", release.name(), release.namespace())
-            } else {
-                String::new()
-            };
-            failures.extend(format!("{name}{error}").lines().map(str::to_owned));
+            let prefix = args.all_namespaces.then(|| format!("{} in {}: ", release.name(), release.namespace()));
+            failures.extend(format!("{}{error}", prefix.unwrap_or_default()).lines().map(str::to_owned));
         }
     }
     let screen = |Report { status, rows }: &Report| {

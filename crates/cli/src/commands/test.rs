@@ -1,4 +1,4 @@
-//! `rqchart test`: tries values on a cluster, with a release that is thrown away afterwards.
+//! `rqchart test`: tests values on a cluster, with a temporary release.
 
 use std::path::PathBuf;
 
@@ -29,7 +29,7 @@ pub(crate) struct TestArgs {
     /// Treat warnings as errors
     #[arg(long)]
     strict: bool,
-    /// Leave out a warning about the values, or accept a failed check, such as no-node where nodes are made on demand
+    /// Hide a warning about the values, or accept a failed preflight check, such as no-node where nodes are made on demand
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = allow::parse)]
     allow: Vec<String>,
     // After the others, because their headings apply to all arguments that follow.
@@ -76,14 +76,12 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
             report::note(&format!("the test leaves out these settings: {}", trial.left_out.join(", ")));
         }
         let show: fn(&CaseResult) = match args.output {
-            Format::Text => |result| _ = output::print(&report::printable_lines(&line(result))),
+            Format::Text => |result| _ = live::print(&line(result)),
             Format::Junit => |result| live::show(Progress::Step(&line(result))),
         };
         let results = live::until_interrupted(cluster.run_trial(&trial, show)).await;
-        report::note(&format!(
-            "deleting {0}; if this is interrupted: rqchart delete {0} --delete-volumes",
-            trial.release
-        ));
+        let name = &trial.release;
+        report::note(&format!("deleting {name}; if this is interrupted: rqchart delete {name} --delete-volumes"));
         let ended = live::until_interrupted(cluster.end_trial(&trial)).await;
         let verdict = results.and_then(|results| summarize(&results, args.output));
         ended??;
@@ -110,7 +108,7 @@ fn line(result: &CaseResult) -> String {
 }
 
 fn summarize(results: &[CaseResult], format: Format) -> Result<Verdict, Failure> {
-    let count = |is_meant: fn(&Ending<'_>) -> bool| results.iter().map(ending).filter(is_meant).count();
+    let count = |is_counted: fn(&Ending<'_>) -> bool| results.iter().map(ending).filter(is_counted).count();
     let (passed, failed) = (count(|it| matches!(it, Ending::Passed)), count(|it| matches!(it, Ending::Failed(_))));
     output::print(&match format {
         Format::Text => format!("{passed} passed, {failed} failed, {} skipped\n", results.len() - passed - failed),

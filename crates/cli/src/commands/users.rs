@@ -63,15 +63,12 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
         return edit::run(args);
     }
     let mut problems = Vec::new();
+    let invalid = |name, kind| format!("{name:?} can't be the name of a {kind}: use lower-case letters, digits and dashes");
     if DnsName::new(&args.secret).is_none() {
-        problems.push(format!(
-            "{:?} can't be the name of a Secret: use lower-case letters, digits and dashes",
-            args.secret
-        ));
+        problems.push(invalid(&args.secret, "Secret"));
     }
     if let Some(namespace) = args.namespace.as_ref().filter(|name| DnsLabel::new(name.as_str()).is_none()) {
-        problems
-            .push(format!("{namespace:?} can't be the name of a namespace: use lower-case letters, digits and dashes"));
+        problems.push(invalid(namespace, "namespace"));
     }
     let mut permissions = read_users(&args.users, &mut problems);
     let names: BTreeSet<&str> =
@@ -197,13 +194,11 @@ fn write(file: &str, text: &str) -> Result<(), Failure> {
     }
     let path = Path::new(file);
     if path.exists() {
-        return Err(Failure::new(format!(
-            "{} exists already, and its passwords would be lost: write to another file",
-            path.display()
-        )));
+        let message = format!("{file} exists already, and its passwords would be lost: write to another file");
+        return Err(Failure::new(message));
     }
     let name = path.file_name().and_then(|name| name.to_str());
-    let name = name.ok_or_else(|| Failure::new(format!("{} can't be the name of a file", path.display())))?;
+    let name = name.ok_or_else(|| Failure::new(format!("{file} can't be the name of a file")))?;
     #[cfg(unix)]
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
     let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));

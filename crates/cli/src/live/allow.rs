@@ -1,4 +1,4 @@
-//! The ids of `--allow`: codes and rules of warnings about the values, and obstacles.
+//! The ids of `--allow`: codes and rules of warnings about the values, and ids of preflight checks.
 
 use rqchart_live::Obstacle;
 

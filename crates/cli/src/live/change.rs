@@ -8,23 +8,23 @@ use rqchart::connect;
 use rqchart::plan::text;
 use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Revision};
 
-use super::{allow, answer, ask, confirm, end_bar, name_cluster};
+use super::{allow, ask, confirm, end_bar, name_cluster, print, prompt};
 use crate::failure::Failure;
+use crate::report;
 use crate::verdict::Verdict;
-use crate::{output, report};
 
 pub(crate) const EXIT_CODES: &str = "If the command is interrupted, run it again.\n\n\
-    Exit codes: 0 done, 1 refused by a check, 2 could not run or a step has failed, 3 another tool manages the release.";
+    Exit codes: 0 done, 1 refused by a preflight check, 2 could not run or a step has failed, 3 another tool manages the release.";
 
 #[derive(Debug, Args)]
 pub(crate) struct ChangeArgs {
-    /// Don't ask, also not before steps that a person does
+    /// Don't ask, not even before manual steps
     #[arg(short, long)]
     yes: bool,
-    /// Check the change and show its plan, but change nothing
+    /// Run the preflight checks and show the plan, but change nothing
     #[arg(long)]
     dry_run: bool,
-    /// Accept a risk or a failed check that a message has named, or leave out a warning about the values
+    /// Accept a risk or a failed preflight check that a message has named, or hide a warning about the values
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = allow::parse)]
     allow: Vec<String>,
     /// Remove the marks of Helm, Argo CD or Flux, if that tool no longer manages the release
@@ -36,33 +36,29 @@ pub(crate) struct ChangeArgs {
 }
 
 impl ChangeArgs {
-    /// Installs a release, and loads a copy into it. `copy` is the argument of `--from-copy`.
+    /// Installs a release, and loads a backup into it. `name` is the argument of `--from-copy`.
     pub(crate) async fn install_from_copy(
         &self,
         cluster: &Cluster,
         desired: &Desired,
-        copy: &str,
+        name: &str,
     ) -> Result<Verdict, Failure> {
         name_cluster(cluster);
-        let copy = cluster.download_first_copy(desired, Some(copy).filter(|name| *name != "latest")).await?;
+        let backup = cluster.download_first_copy(desired, Some(name).filter(|name| *name != "latest")).await?;
         end_bar();
-        print(&format!(
-            "{} is good: {}. The new release starts with it.\n",
-            copy.name,
-            super::text::content(&copy.content)
-        ))?;
-        let options = self.options(false);
-        let change = cluster.prepare_apply(desired, &options).await?;
+        let content = super::text::content(&backup.content);
+        print(&format!("{} is good: {content}. The new release starts with it.\n", backup.name))?;
+        let change = cluster.prepare_apply(desired, &self.options(false)).await?;
         if let Some(verdict) = show(cluster, desired, &change)? {
             return Ok(verdict);
         }
-        print("")?;
+        print("\n")?;
         confirm(self.yes).await?;
-        let restored = format!("Restored: each node has the rows of {}.", copy.name);
-        let revision = cluster.install_from_copy(&change, copy).await?;
+        let restored = format!("Restored: each node has the rows of {}.", backup.name);
+        let revision = cluster.install_from_copy(&change, backup).await?;
         end_bar();
         print(&restored)?;
-        done_with_stores(cluster, desired, Some(&change), &revision).await
+        report_success(cluster, desired, Some(&change), &revision).await
     }
 
     fn options(&self, create_namespace: bool) -> ApplyOptions {
@@ -83,14 +79,8 @@ impl ChangeArgs {
         allow::warnings(&self.allow)
     }
 
-    pub(crate) async fn make(
-        &self,
-        cluster: &Cluster,
-        desired: &Desired,
-        create_namespace: bool,
-    ) -> Result<Verdict, Failure> {
-        let verdict = self.make_or_keep(cluster, desired, create_namespace, false).await?;
-        Ok(verdict.expect("keeping wasn't offered"))
+    pub(crate) async fn make(&self, cluster: &Cluster, desired: &Desired) -> Result<Verdict, Failure> {
+        Ok(self.make_or_keep(cluster, desired, false, false).await?.expect("keeping wasn't offered"))
     }
 
     /// With `offers_keep`, a person can ask for the stored values instead. Returns `None` then.
@@ -106,17 +96,15 @@ impl ChangeArgs {
         if let Some(unfinished) = cluster.unfinished(desired).await? {
             let steps: String = unfinished.steps.iter().map(|step| format!("  - {step}\n")).collect();
             let first = if unfinished.is_desired { "" } else { " They come before any other change." };
-            print(&format!(
-                "Revision {} was interrupted, and these steps are left.{first}\n{steps}",
-                unfinished.revision
-            ))?;
+            let number = unfinished.revision;
+            print(&format!("Revision {number} was interrupted, and these steps are left.{first}\n{steps}"))?;
             if self.dry_run {
                 return Ok(Some(Verdict::Fine));
             }
             confirm(self.yes).await?;
             match cluster.finish(&unfinished, &options).await {
                 Ok(revision) if unfinished.is_desired => {
-                    return done_with_stores(cluster, desired, None, &revision).await.map(Some);
+                    return report_success(cluster, desired, None, &revision).await.map(Some);
                 }
                 Ok(_) => {}
                 // The new values may be the correction.
@@ -131,14 +119,14 @@ impl ChangeArgs {
             return Ok(Some(verdict));
         }
         if self.dry_run {
-            return print("\nAll checks have passed. Nothing was changed, because this is a dry run.")
-                .map(|()| Some(Verdict::Fine));
+            print("\nAll preflight checks have passed. Nothing was changed, because this is a dry run.")?;
+            return Ok(Some(Verdict::Fine));
         }
-        print("")?;
+        print("\n")?;
         let is_confirmed = self.yes || change.plan.steps.is_empty() && !self.take_over;
         if offers_keep && !is_confirmed && io::stdin().is_terminal() {
             let question = "Type keep to plan again with the stored values. Type yes to go on: ";
-            match tokio::task::spawn_blocking(|| answer(question)).await.as_deref() {
+            match tokio::task::spawn_blocking(|| prompt(question)).await.as_deref() {
                 Ok("yes") => {}
                 Ok("keep") => return Ok(None),
                 _ => return Err(Failure::new("nothing was changed")),
@@ -146,7 +134,7 @@ impl ChangeArgs {
         } else {
             confirm(is_confirmed).await?;
         }
-        done_with_stores(cluster, desired, Some(&change), &cluster.apply(&change).await?).await.map(Some)
+        report_success(cluster, desired, Some(&change), &cluster.apply(&change).await?).await.map(Some)
     }
 }
 
@@ -166,7 +154,7 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
     if change.obstacles.is_empty() {
         return Ok(None);
     }
-    print("")?;
+    print("\n")?;
     for Obstacle { id, message, can_be_allowed, .. } in &change.obstacles {
         let hint = if *can_be_allowed { format!("\n  hint: to go on anyway, add --allow {id}") } else { String::new() };
         report::error(id, &format!("{message}{hint}"));
@@ -174,53 +162,41 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
     print("Nothing was changed.").map(|()| Some(Verdict::Findings))
 }
 
-/// Ends by saying whether backups arrive in a new or changed store.
-async fn done_with_stores(
+/// Prints the result, and whether backups arrive in a new or changed store.
+async fn report_success(
     cluster: &Cluster,
     desired: &Desired,
     change: Option<&Change>,
     revision: &Revision,
 ) -> Result<Verdict, Failure> {
-    let verdict = done(desired, revision)?;
+    end_bar();
+    print(&summary(desired, revision))?;
     for check in Box::pin(cluster.check_backup_stores(desired, change)).await {
         if check.has_failed { report::warning(&check.message) } else { print(&check.message)? }
     }
-    Ok(verdict)
+    Ok(Verdict::Fine)
 }
 
-fn done(desired: &Desired, revision: &Revision) -> Result<Verdict, Failure> {
-    end_bar();
+fn summary(desired: &Desired, revision: &Revision) -> String {
+    let (state, objects) = (format!("{} has revision {}", desired.release(), revision.number), desired.objects());
     if !revision.stranded_pods.is_empty() {
-        let (release, number, pods) = (desired.release(), revision.number, revision.stranded_pods.join("\n  "));
-        return print(&format!(
-            "{release} has revision {number} and a quorum, but isn't healthy:\n  {pods}\nrqchart status says what to do next."
-        )).map(|()| Verdict::Fine);
+        let pods = revision.stranded_pods.join("\n  ");
+        return format!("{state} and a quorum, but isn't healthy:\n  {pods}\nrqchart status says what to do next.");
     }
-    if desired.objects().iter().any(rqchart::Manifest::is_paused) {
-        return print(&format!("Done: {} has revision {}, and is paused.", desired.release(), revision.number))
-            .map(|()| Verdict::Fine);
+    if objects.iter().any(rqchart::Manifest::is_paused) {
+        return format!("Done: {state}, and is paused.");
     }
-    let mut text = format!(
-        "Done: {} has revision {}, and all its pods are working members.\n",
-        desired.release(),
-        revision.number
-    );
-    // Of later revisions, the plan has said what changes.
+    let mut text = format!("Done: {state}, and all its pods are working members.\n");
+    // For later revisions, the plan has listed the changes.
     if revision.number == 1 {
         text.push('\n');
         for line in desired.features() {
             text.push_str(&format!("  {} {}\n", if line.is_risk { '!' } else { '-' }, line.text));
         }
     }
-    if let Some((address, snippet)) =
-        connect::address(desired.objects()).zip(connect::snippets(desired.objects()).first())
-    {
+    if let Some((address, snippet)) = connect::address(objects).zip(connect::snippets(objects).first()) {
         let commands: String = snippet.text.lines().map(|line| format!("  {line}\n")).collect();
         text.push_str(&format!("\nPods reach it at {address}. {}:\n{commands}", snippet.title));
     }
-    print(&text).map(|()| Verdict::Fine)
-}
-
-fn print(text: &str) -> Result<(), Failure> {
-    output::print(&if text.is_empty() { "\n".to_owned() } else { report::printable_lines(text) })
+    text
 }

@@ -1,14 +1,14 @@
-//! The screen of `rqchart status`: the answer, the pods, backups and certificates, and the problems.
+//! The screen of `rqchart status`: the headline, the pods, backups and certificates, and the problems.
 
 use rqchart_core::diagnostic::printable;
 use rqchart_live::{Backups, PodStatus, ProblemKind, Role, Status, Timestamp};
 use serde::Serialize;
 
-use super::text::{count, size, table};
+use super::text::{cell, count, size, table};
 
 pub(crate) fn screen(status: &Status) -> String {
     let head = ["POD", "ROLE", "READY", "LAG", "VERSION", "DISK", "RESTARTS", "NODE", "ZONE"];
-    let mut text = format!("{}\n\n", printable(&answer(status)));
+    let mut text = format!("{}\n\n", printable(&headline(status)));
     if !(status.is_paused && status.pods.is_empty()) {
         text.push_str(&format!("{}\n", table(head, status.pods.iter().map(row))));
     }
@@ -28,7 +28,7 @@ pub(crate) fn screen(status: &Status) -> String {
     }
     for (index, problem) in problems.iter().enumerate() {
         let severity = if problem.is_error { "error" } else { "warning" };
-        text.push_str(&format!("{severity}[{}]: {}\n", word(&problem.id), printable(&problem.message)));
+        text.push_str(&format!("{severity}[{}]: {}\n", json_name(&problem.id), printable(&problem.message)));
         // Effects have the advice of their cause.
         if problems[..index].iter().all(|earlier| earlier.next != problem.next) {
             text.push_str(&format!("  next: {}\n", printable(&problem.next)));
@@ -40,31 +40,27 @@ pub(crate) fn screen(status: &Status) -> String {
     text
 }
 
-fn answer(status: &Status) -> String {
+fn headline(status: &Status) -> String {
+    let Status { release, namespace, .. } = status;
     if status.is_paused {
-        return format!(
-            "{} in {} is paused. To start it again, set paused to false.",
-            status.release, status.namespace
-        );
+        return format!("{release} in {namespace} is paused. To start it again, set paused to false.");
     }
     let health = if status.is_healthy { "healthy" } else { "NOT healthy" };
     let leader = match (&status.leader, status.may_fail.zip(status.voters)) {
         (Some(leader), Some((_, 1))) => format!("{leader} leads, and is the only voter"),
         (Some(leader), Some((may_fail, voters))) => {
-            format!(
-                "{leader} leads, and {may_fail} of {voters} voters may fail{}",
-                if may_fail > 0 { margin(status) } else { String::new() }
-            )
+            let margin = if may_fail > 0 { margin(status) } else { String::new() };
+            format!("{leader} leads, and {may_fail} of {voters} voters may fail{margin}")
         }
         (Some(leader), None) => format!("{leader} leads, but doesn't tell its state now"),
-        _ if status.pods.iter().any(|pod| pod.role == Role::Leader) => "several pods lead".to_owned(),
+        _ if status.pods.iter().any(|pod| pod.role == Role::Leader) => "several pods lead (split brain)".to_owned(),
         _ if status.pods.iter().all(|pod| pod.role == Role::Down) => "no pod answers".to_owned(),
         _ if status.problems.iter().any(|problem| problem.id == ProblemKind::LeaderSilent) => {
             "the leader doesn't answer".to_owned()
         }
         _ => "there is no leader, so writes fail".to_owned(),
     };
-    format!("{} in {} is {health}: {leader}.", status.release, status.namespace)
+    format!("{release} in {namespace} is {health}: {leader}.")
 }
 
 /// Says whether a whole node or zone may fail, too.
@@ -79,26 +75,25 @@ fn margin(status: &Status) -> String {
 }
 
 fn row(pod: &PodStatus) -> [String; 9] {
-    let known = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
     [
         pod.name.clone(),
-        word(&pod.role),
+        json_name(&pod.role),
         if pod.is_ready { "yes" } else { "no" }.to_owned(),
-        known(pod.lag.map(|lag| lag.to_string())),
-        known(pod.version.clone()),
-        known(pod.disk.map(|disk| format!("{}% of {}", disk.used_percent(), size(disk.total_bytes)))),
+        cell(pod.lag),
+        cell(pod.version.as_ref()),
+        cell(pod.disk.map(|disk| format!("{}% of {}", disk.used_percent(), size(disk.total_bytes)))),
         pod.restarts.to_string(),
-        known(pod.node.clone()),
-        known(pod.zone.clone()),
+        cell(pod.node.as_ref()),
+        cell(pod.zone.as_ref()),
     ]
 }
 
 fn last_backup(backups: &Backups, now: Timestamp) -> String {
     let when = |time: Option<Timestamp>, otherwise: &str| time.map_or(otherwise.to_owned(), |time| relative(time, now));
-    let uploaded =
+    let automatic =
         backups.uploads.then(|| format!("automatic: {}", when(backups.last_upload, "none since the pods started")));
-    let copied = backups.cron_job.as_ref().map(|_| format!("scheduled: {}", when(backups.last_copy, "none")));
-    let kinds: Vec<_> = uploaded.into_iter().chain(copied).collect();
+    let scheduled = backups.cron_job.as_ref().map(|_| format!("scheduled: {}", when(backups.last_copy, "none")));
+    let kinds: Vec<_> = automatic.into_iter().chain(scheduled).collect();
     if kinds.is_empty() { "none are set up".to_owned() } else { kinds.join("; ") }
 }
 
@@ -113,7 +108,6 @@ fn relative(time: Timestamp, now: Timestamp) -> String {
     if time > now { format!("in {span}") } else { format!("{span} ago") }
 }
 
-/// Returns the name that a variant has in JSON.
-fn word(variant: &impl Serialize) -> String {
+fn json_name(variant: &impl Serialize) -> String {
     serde_json::json!(variant).as_str().unwrap_or_default().to_owned()
 }

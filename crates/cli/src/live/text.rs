@@ -33,13 +33,14 @@ pub(crate) fn count(number: u64, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
+/// Returns the text of a cell, or a dash if its value is unknown.
+pub(crate) fn cell(value: Option<impl ToString>) -> String {
+    value.map_or_else(|| "-".to_owned(), |value| value.to_string())
+}
+
 pub(crate) fn content(content: &Content) -> String {
-    format!(
-        "{}, {}, {}",
-        size(content.bytes),
-        count(content.tables.len() as u64, "table"),
-        count(content.rows(), "row")
-    )
+    let (tables, rows) = (count(content.tables.len() as u64, "table"), count(content.rows(), "row"));
+    format!("{}, {tables}, {rows}", size(content.bytes))
 }
 
 pub(crate) fn comparison(rows: &Comparison) -> String {
@@ -54,7 +55,7 @@ pub(crate) fn comparison(rows: &Comparison) -> String {
     }
     for difference in &rows.different {
         lines.push(format!("error[rows-differ]: {} differs from {equal}", difference.pod));
-        lines.extend(difference.tables.iter().map(|table| format!("  table {:?}: {}", table.name, how(table))));
+        lines.extend(difference.tables.iter().map(|table| format!("  table {:?}: {}", table.name, describe(table))));
         let undecided = "no majority of the voters agrees: see rqchart explain rows-differ";
         lines.push(format!("  next: {}", difference.repair.as_deref().unwrap_or(undecided)));
     }
@@ -64,7 +65,7 @@ pub(crate) fn comparison(rows: &Comparison) -> String {
     lines.iter().map(|line| printable(line) + "\n").collect()
 }
 
-fn how(table: &TableDifference) -> String {
+fn describe(table: &TableDifference) -> String {
     match (table.rows, table.expected_rows) {
         (None, _) => "is missing".to_owned(),
         (_, None) => "exists only there".to_owned(),

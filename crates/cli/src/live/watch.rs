@@ -8,11 +8,11 @@ use std::time::Duration;
 use rqchart_live::Cluster;
 use tokio::time::{Instant, sleep};
 
-use super::{IS_ASKING, SHOWN};
+use super::{IS_ASKING, SHOWN_MEGABYTES};
 use crate::failure::Failure;
 use crate::report;
 
-const PAUSE: Duration = Duration::from_secs(2);
+const INTERVAL: Duration = Duration::from_secs(2);
 
 /// On a terminal, shows the time and the pods while a release is locked. It never returns.
 pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> std::convert::Infallible {
@@ -21,14 +21,14 @@ pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> std::conver
     }
     let mut start = Instant::now();
     loop {
-        sleep(PAUSE).await;
+        sleep(INTERVAL).await;
         let Some(name) = cluster.locked_releases().pop() else {
             start = Instant::now();
             continue;
         };
         // A step may have deleted the StatefulSet, and the work itself reports failures.
         let states = async { cluster.release(Some(&name)).await?.pod_states().await }.await.unwrap_or_default();
-        let is_free = !IS_ASKING.load(Ordering::Relaxed) && SHOWN.load(Ordering::Relaxed) == 0;
+        let is_free = !IS_ASKING.load(Ordering::Relaxed) && SHOWN_MEGABYTES.load(Ordering::Relaxed) == 0;
         if is_free && !cluster.locked_releases().is_empty() {
             report::show_status(&lines(start.elapsed().as_secs(), states));
         }

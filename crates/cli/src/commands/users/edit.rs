@@ -9,9 +9,8 @@ use rqchart_live::{UserEdit, UsersChange};
 use super::{read_passwords, read_users};
 use crate::failure::Failure;
 use crate::input::{files, random};
-use crate::live::{self, ConnectionArgs};
+use crate::live::{self, ConnectionArgs, print};
 use crate::verdict::Verdict;
-use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(
@@ -70,7 +69,7 @@ fn read_edits(args: &EditArgs) -> Result<Vec<UserEdit>, Failure> {
     if args.passwords.is_some() && text.trim().is_empty() {
         problems.push("--passwords is empty; for random passwords, leave it out".to_owned());
     }
-    let given = read_passwords(args.passwords.as_deref().unwrap_or_default(), &text, &names, &mut problems);
+    let passwords = read_passwords(args.passwords.as_deref().unwrap_or_default(), &text, &names, &mut problems);
     if !problems.is_empty() {
         return Err(Failure::list(&problems));
     }
@@ -82,8 +81,8 @@ fn read_edits(args: &EditArgs) -> Result<Vec<UserEdit>, Failure> {
     for user in renewed {
         edits.push(UserEdit::SetPassword(user, random::password()?));
     }
-    // A given password replaces a random one.
-    edits.extend(given.into_iter().map(|(user, password)| UserEdit::SetPassword(name(user), password)));
+    // A password from the file replaces a random one.
+    edits.extend(passwords.into_iter().map(|(user, password)| UserEdit::SetPassword(name(user), password)));
     edits.extend(removed.into_iter().map(UserEdit::Remove));
     Ok(edits)
 }
@@ -109,8 +108,4 @@ fn next_steps(change: &UsersChange) -> String {
     let restart =
         change.restart.as_deref().unwrap_or("give the setting revision a new value, and deploy that with your tool");
     text + &format!("  {restart}\nThen restart the applications whose password has changed.")
-}
-
-fn print(text: &str) -> Result<(), Failure> {
-    output::print(&report::printable_lines(text))
 }
