@@ -1,4 +1,4 @@
-//! Installs or changes a release: checks the change, and runs the steps of its plan.
+//! Installs or changes a release: runs the preflight checks, and then the steps of the plan.
 
 mod actions;
 mod back;
@@ -60,15 +60,15 @@ pub struct Change {
     pub plan: Plan,
     /// The tool that manages the release. rqchart changes nothing then.
     pub owner: Option<Owner>,
-    /// What keeps it from being applied.
+    /// The preflight checks that have failed.
     pub obstacles: Vec<Obstacle>,
-    /// What is good to know, such as checks that couldn't be made.
+    /// Warnings, such as preflight checks that were skipped.
     pub warnings: Vec<String>,
     desired: Desired,
     options: ApplyOptions,
     history: Vec<Revision>,
     found: Inventory,
-    /// What is deleted first: see [`fresh`].
+    /// The objects to delete first: see [`fresh`].
     leftovers: Vec<Manifest>,
     /// See [`Journal::kept`].
     kept: Vec<Value>,
@@ -85,16 +85,17 @@ impl std::fmt::Debug for Change {
 }
 
 impl Cluster {
-    /// Plans a change, and checks all that can be known before it. Changes nothing.
+    /// Plans a change, and runs the preflight checks. Changes nothing.
     ///
     /// # Errors
     /// If the release can't be read, another run is changing it, or an interrupted one must be [finished](Self::finish) first.
+    #[doc(alias = "preflight", alias = "dry run")]
     pub async fn prepare_apply(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         Obstacle::check_ids(&options.allow)?;
         self.lock(&desired.release).check().await?;
         let mut change = self.plan_change(desired, options).await?;
         if change.owner.is_none() {
-            Box::pin(self.check(&mut change)).await?; // a large future
+            Box::pin(self.run_preflight_checks(&mut change)).await?; // a large future
         }
         Ok(change)
     }
@@ -155,14 +156,10 @@ impl Cluster {
 
     async fn plan_change(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let Desired { release, objects, .. } = desired;
-        if let Some(other) = of_kind(objects, "StatefulSet")
-            .iter()
-            .filter_map(|set| set.namespace.as_deref())
-            .find(|it| *it != self.namespace())
-        {
+        let (sets, namespace) = (of_kind(objects, "StatefulSet"), self.namespace());
+        if let Some(other) = sets.iter().filter_map(|set| set.namespace.as_deref()).find(|it| *it != namespace) {
             return Err(Error::refused(format!(
-                "the manifests are for the namespace {other}, and not for {}",
-                self.namespace()
+                "the manifests are for the namespace {other}, and not for {namespace}"
             )));
         }
         let history = self.history(release).await?;
@@ -189,7 +186,7 @@ impl Cluster {
             warnings.push(format!("{reason}, so there is no data. The install starts over, and first deletes {names}"));
             kept.clear();
         }
-        // An install that starts over knows that its claims are empty. The plan would warn of their data.
+        // An install that starts over knows that its PVCs are empty. The plan would warn of their data.
         let claims = if leftovers.is_empty() { Vec::new() } else { std::mem::take(&mut found.claims) };
         let mut plan = self.plan_from(&found, desired, version, &mut warnings).await?;
         found.claims.extend(claims);
@@ -245,7 +242,7 @@ impl Cluster {
 }
 
 impl Change {
-    /// Returns the revision that it begins.
+    /// Returns the new revision, before its first step.
     fn revision(&self) -> Revision {
         let is_new = of_kind(&self.found.objects, "StatefulSet").is_empty();
         let previous = if self.repairs && !self.rescues || is_new {
@@ -287,7 +284,7 @@ fn fate(changes: &[ObjectChange], object: &Manifest) -> Option<Fate> {
     changes.iter().find(|it| it.kind == object.kind && it.name == object.name).map(|it| it.change)
 }
 
-/// Turns a missing right into a warning, for checks that a change can do without.
+/// Turns a missing RBAC permission into a warning, for checks that a change can do without.
 fn optional<T>(subject: &str, result: Result<T>, warnings: &mut Vec<String>) -> Result<Option<T>> {
     match result {
         Err(error) if error.is_missing_permission() => {

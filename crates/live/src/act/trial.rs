@@ -1,4 +1,4 @@
-//! Tries values on this Kubernetes cluster, with a release that is thrown away afterwards.
+//! Tests values on this Kubernetes cluster, with a temporary release.
 
 mod cases;
 mod values;
@@ -22,15 +22,16 @@ use crate::error::{Error, Result};
 use cases::{CASES, Cases};
 use writer::Writer;
 
-/// A throwaway release, rendered and checked. Nothing is installed yet.
+/// A temporary release for `rqchart test`, rendered and checked. Nothing is installed yet.
 #[derive(Debug)]
 #[non_exhaustive]
+#[doc(alias = "test release", alias = "smoke test")]
 pub struct Trial {
     /// Its random name.
     pub release: String,
     /// The settings that it leaves out, because they would reach the outside or belong to the real release.
     pub left_out: Vec<String>,
-    /// The ids of [obstacles](crate::Obstacle) to accept, such as `no-node` where nodes are made on demand.
+    /// The ids of [failed preflight checks](crate::Obstacle) to accept, such as `no-node` where nodes are created on demand.
     pub allow: Vec<String>,
     /// The release with three voters, with five, and with five and a non-voter.
     sizes: [Desired; 3],
@@ -40,7 +41,7 @@ pub struct Trial {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CaseResult {
-    /// What was tried.
+    /// Its description.
     pub name: &'static str,
     /// How long it took.
     pub time: Duration,
@@ -61,7 +62,7 @@ pub enum Outcome {
 }
 
 impl Cluster {
-    /// Renders a throwaway release from values. Changes nothing.
+    /// Renders a temporary release from values. Changes nothing.
     ///
     /// # Errors
     /// If the values have errors, or the release could touch something that exists.
@@ -69,7 +70,7 @@ impl Cluster {
         let release = format!("rqchart-test-{:06x}", RandomState::new().hash_one(()) >> 40);
         let target = self.target(&release).await?.check(renderer.chart().info());
         let target = target.map_err(|findings| Error::refused(rqchart::Findings::from(findings).to_string()))?;
-        let (values, left_out) = values::for_trial(values);
+        let (values, left_out) = values::for_test(values);
         let render = |replicas: u32| {
             let mut values = values.clone();
             values["replicas"] = replicas.into();
@@ -116,14 +117,14 @@ impl Cluster {
         }
     }
 
-    /// Deletes the release with its claims, and waits until it is gone.
+    /// Deletes the release with its PVCs, and waits until it is gone.
     ///
     /// # Errors
     /// If something of it is left. The message says how to delete that.
     pub async fn end_trial(&self, trial: &Trial) -> Result<()> {
         let remove = async {
             self.remove(&trial.release, true).await?;
-            // That can miss a claim that Kubernetes was just creating.
+            // That can miss a PVC that Kubernetes was just creating.
             let rest = self.inventory(&trial.release, &trial.sizes[2].objects).await?.all();
             self.delete_all(&rest, &DeleteParams::foreground()).await?;
             // cert-manager keeps the Secrets of deleted certificates.

@@ -6,7 +6,7 @@ mod objects;
 mod ports;
 mod socket;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
 use std::sync::Arc;
 

@@ -1,7 +1,8 @@
 //! Reads from the log of pod 0 what `init.sh` has done with the SQL for the first start.
 
 use crate::connect::release::Release;
-use crate::connect::rqlite::NodeState;
+use crate::connect::rqlite::{Node, NodeState};
+use crate::error::Result;
 
 /// The private rqlited of `init.sh` wins the first election of its log, which has this term. The real one begins a later term.
 const PRIVATE_TERM: u64 = 2;
@@ -13,6 +14,15 @@ impl Release {
     pub(crate) async fn init_log(&self) -> InitLog {
         let pod = format!("{}-0", self.voters().name);
         InitLog(self.api.end_of_log(self.container_of(&pod)).await.unwrap_or_default())
+    }
+
+    /// Returns whether a node has only the rows of `initSql` or `restore`. `None` if the log doesn't show that the SQL has run,
+    /// unless `restore` explains the rows.
+    pub(crate) async fn has_only_initial_rows(&self, node: &Node, state: &NodeState) -> Result<Option<bool>> {
+        match self.init_log().await.has_only_first_rows(state) {
+            None | Some(false) if state.is_leader && node.has_only_restored_rows().await? => Ok(Some(true)),
+            answer => Ok(answer),
+        }
     }
 }
 
@@ -31,7 +41,7 @@ impl InitLog {
     }
 
     /// Returns whether a node has only the rows of the SQL: nothing was written or restored since. `None` if the log doesn't show that the SQL has run.
-    pub(crate) fn has_only_first_rows(&self, node: &NodeState) -> Option<bool> {
+    fn has_only_first_rows(&self, node: &NodeState) -> Option<bool> {
         let has_run = self.0.lines().any(|line| line == "init.sh: the SQL has run");
         has_run.then_some(node.snapshot_term == PRIVATE_TERM && node.write_index <= node.snapshot_index)
     }

@@ -80,10 +80,13 @@ pub(crate) fn last_success(history: &[Revision]) -> Option<&Revision> {
 
 /// Returns the objects that the last success and the runs after it have applied. Some of them have no label.
 pub(crate) fn applied_by(history: &[Revision]) -> Vec<Manifest> {
+    applied_revisions(history).flat_map(Revision::objects).collect()
+}
+
+/// Returns the last success, and the later revisions that weren't reverted.
+pub(crate) fn applied_revisions(history: &[Revision]) -> impl DoubleEndedIterator<Item = &Revision> {
     let first = last_success(history).map_or(0, |revision| revision.number);
-    let applied =
-        history.iter().filter(|revision| revision.number >= first && revision.status != RevisionStatus::Reverted);
-    applied.flat_map(Revision::objects).collect()
+    history.iter().filter(move |revision| revision.number >= first && revision.status != RevisionStatus::Reverted)
 }
 
 /// Returns the newest revision among the Secrets of one release, unless it is damaged.

@@ -1,4 +1,4 @@
-//! Runs one action of a plan. Each can be run again after it was interrupted.
+//! Runs one action of a plan. Each is idempotent, so an interrupted run can repeat it.
 
 mod data;
 mod delete;
@@ -8,22 +8,26 @@ mod patch;
 mod replace;
 mod scale;
 
+use k8s_openapi::Resource;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Service;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::api_version;
 use rqchart_core::kinds;
-use rqchart_core::plan::{Action, ObjectRef, Pods};
+use rqchart_core::plan::{Action, ObjectRef, Pods, SetRole};
 
 use super::run::Run;
-use crate::connect::kubernetes::{Objects, ordinal, replicas};
+use crate::connect::kubernetes::{Objects, ordinal};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
 
 pub(super) use manifests::for_server;
 
+const UNKNOWN_ACTION: &str = "this version of rqchart can't run the step";
+
 impl Run<'_> {
-    /// `text` is that of the action's step.
+    /// `text` describes the action's step.
     pub(super) async fn act(&mut self, action: &Action, text: &str) -> Result<()> {
         match action {
             Action::Confirm => self.confirm(text).await,
@@ -48,7 +52,7 @@ impl Run<'_> {
             Action::BackUp { cluster, allows_writes, .. } => self.back_up(&cluster.set.name, *allows_writes).await,
             Action::Load { cluster, .. } => self.load(&cluster.set.name).await,
             Action::Stop => Err(Error::refused(format!("rqchart can't do this itself: {text}"))),
-            _ => Err(Error::refused(format!("this version of rqchart can't run the step: {text}"))),
+            _ => Err(Error::refused(format!("{UNKNOWN_ACTION}: {text}"))),
         }
     }
 
@@ -69,34 +73,37 @@ impl Run<'_> {
         objects.ok_or_else(|| Error::refused(format!("the cluster has no kind {}", object.kind)))
     }
 
-    pub(super) async fn set(&self, name: &str) -> Result<Option<Manifest>> {
-        self.cluster.options.retry(|| self.cluster.api.get::<StatefulSet>(name)).await
+    async fn set(&self, name: &str) -> Result<Option<Manifest>> {
+        self.get::<StatefulSet>(name).await
     }
 
-    pub(super) async fn count(&self, pods: &Pods) -> Result<u32> {
+    /// Gets an object, with retries.
+    async fn get<K: Resource>(&self, name: &str) -> Result<Option<Manifest>> {
+        self.cluster.options.retry(|| self.cluster.api.get::<K>(name)).await
+    }
+
+    async fn count(&self, pods: &Pods) -> Result<u32> {
         match pods.count {
             Some(count) => Ok(count),
-            None => Ok(self.set(&pods.set.name).await?.as_ref().and_then(replicas).unwrap_or(0)),
+            None => Ok(self.set(&pods.set.name).await?.map_or(0, |set| set.as_set().replicas())),
         }
     }
 
-    /// Whether it has readers whose voters are being replaced. They can't be observed then, and no quorum depends on them.
-    async fn has_lost_its_voters(&self, set: &Manifest) -> Result<bool> {
-        let is_readers = set.object["spec"]["selector"]["matchLabels"]["app.kubernetes.io/component"] == "reader";
-        Ok(is_readers && self.cluster.options.retry(|| self.cluster.release_of(&set.name)).await?.is_none())
+    /// Whether a StatefulSet has readers whose voters are being replaced. They can't be observed then, and no quorum depends on them.
+    async fn has_lost_its_voters(&self, set: &str) -> Result<bool> {
+        let roles = rqchart::plan::state(&self.objects()).sets;
+        let is_readers = roles.iter().any(|it| it.name == set && it.role == SetRole::Readers);
+        Ok(is_readers && self.cluster.options.retry(|| self.cluster.release_of(set)).await?.is_none())
     }
 
     /// Waits until the pods of a running StatefulSet can take a restart. Those from the ordinal `end` on don't matter.
     async fn wait_before_restart(&self, set: &Manifest, end: Option<u32>) -> Result<()> {
-        if self.journal.repairs || replicas(set) == Some(0) || rqchart::plan::scripts_of(set).is_none() {
+        if self.journal.repairs || set.as_set().replicas() == 0 || rqchart::plan::scripts_of(set).is_none() {
             return Ok(());
         }
         // An earlier step may have deleted it, and pods can't be Ready until it is applied again.
-        let service = set.text("/spec/serviceName").unwrap_or_default();
-        if self.cluster.options.retry(|| self.cluster.api.get::<Service>(service)).await?.is_none() {
-            return Ok(());
-        }
-        if self.has_lost_its_voters(set).await? {
+        let service = set.as_set().service_name().unwrap_or_default();
+        if self.get::<Service>(service).await?.is_none() || self.has_lost_its_voters(&set.name).await? {
             return Ok(());
         }
         let stays = |pod: &str| ordinal(&set.name, pod).is_some_and(|ordinal| ordinal < end.unwrap_or(u32::MAX));
@@ -105,24 +112,4 @@ impl Run<'_> {
 }
 
 #[cfg(test)]
-mod tests {
-    use rqchart_core::plan::{Action, Condition};
-
-    /// The enums are `non_exhaustive`, so the compiler demands a new variant only from the shell's printer in their own crate.
-    #[test]
-    fn each_action_and_condition_is_run_and_has_its_rights() {
-        let rights = include_str!("checks/rights.rs");
-        for (name, schema, tag, runner) in [
-            ("Action", schemars::schema_for!(Action), "action", include_str!("actions.rs")),
-            ("Condition", schemars::schema_for!(Condition), "is", include_str!("conditions.rs")),
-        ] {
-            for variant in schema.as_value()["oneOf"].as_array().unwrap() {
-                let words = variant["properties"][tag]["const"].as_str().unwrap().split('-');
-                let variant: String = words.map(|word| word[..1].to_uppercase() + &word[1..]).collect();
-                let pattern = format!("{name}::{variant} ");
-                assert!(runner.contains(&pattern), "apply can't run {pattern}");
-                assert!(rights.replace('\n', " ").contains(&pattern), "the check of rights doesn't know {pattern}");
-            }
-        }
-    }
-}
+mod tests;

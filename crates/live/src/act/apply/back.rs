@@ -1,18 +1,19 @@
-//! Returns to the last working state after a step has failed. The way back is planned like any change.
+//! Reverts to the last working state after a step has failed. That is planned like any change.
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, ObjectView};
 use rqchart_core::plan::{Action, Condition, Plan};
 
 use super::Desired;
 use super::run::Run;
-use crate::connect::kubernetes::{manifest, of_kind, ordinal, replicas};
+use crate::connect::kubernetes::{manifest, of_kind, ordinal};
 use crate::error::{Error, Result};
 use crate::observe::observation::Observation;
 use crate::observe::revision::{RevisionStatus, Task};
 
 impl Run<'_> {
-    /// Returns the error to report, with what has become of the release.
+    /// Returns the error to report, with the state that the release ends in.
     pub(super) async fn go_back(&mut self, error: Error) -> Error {
         if error.is_transport_error() {
             return self.leave_unfinished(error);
@@ -49,8 +50,7 @@ impl Run<'_> {
         if previous.is_empty() {
             return Err(Error::refused("it has no earlier state"));
         }
-        if self.journal.steps.iter().flat_map(|step| &step.actions).any(|action| matches!(action, Action::Load { .. }))
-        {
+        if self.journal.actions().any(|action| matches!(action, Action::Load { .. })) {
             return Err(Error::refused("going back would replace its data again"));
         }
         for set in of_kind(&previous, "StatefulSet") {
@@ -60,9 +60,8 @@ impl Run<'_> {
             self.cluster.inventory(self.release, &[previous.clone(), self.revision.objects()].concat()).await?;
         let version = self.cluster.version().await?;
         let kept = self.cluster.hide_fields_of_others(&mut found.objects, &previous, version).await?;
-        self.journal.kept.retain(|set| {
-            of_kind(&found.objects, "StatefulSet").iter().all(|live| set["metadata"]["name"] != live.name)
-        });
+        let sets = of_kind(&found.objects, "StatefulSet");
+        self.journal.kept.retain(|kept| sets.iter().all(|live| ObjectView(kept).name() != live.name));
         self.journal.kept.extend(kept);
         let desired = Desired::from_objects(self.release, previous, serde_json::Value::Null);
         steps_back(&self.cluster.plan_from(&found, &desired, version, &mut Vec::new()).await?)
@@ -70,8 +69,8 @@ impl Run<'_> {
 
     /// Scales away new pods that have never joined. A plan would count them as voters, and wait for them.
     async fn remove_unjoined_pods(&self, previous: &Manifest) -> Result<()> {
-        let live = self.cluster.api.get::<StatefulSet>(&previous.name).await?;
-        let Some((before, now)) = replicas(previous).zip(live.as_ref().and_then(replicas)) else { return Ok(()) };
+        let live = self.cluster.api.get::<StatefulSet>(&previous.name).await?.map(|set| set.as_set().replicas());
+        let Some((before, now)) = previous.as_set().explicit_replicas().zip(live) else { return Ok(()) };
         let Ok(current) = self.observe(&previous.name).await else { return Ok(()) };
         let needed = members_end(&current.seen, &previous.name).map_or(now, |end| end.max(before));
         if needed < now {
@@ -88,9 +87,9 @@ fn members_end(seen: &Observation, set: &str) -> Option<u32> {
     Some(ordinals.max().map_or(0, |last| last + 1))
 }
 
-/// Returns the steps of the plan back, unless they need a person's decision.
+/// Returns the steps that revert a change, unless they need a person's decision.
 ///
-/// That state has worked, so it needs no backup and no trial. Disks that work aren't replaced.
+/// That state has worked, so it needs no backup and no canary. Disks that work aren't replaced.
 fn steps_back(plan: &Plan) -> Result<Vec<Task>> {
     let unsafe_because = |text: &str| Err(Error::refused(format!("going back isn't safe: {text}")));
     if let Some(loss) = plan.consequences.iter().find(|consequence| consequence.id.may_lose_data()) {

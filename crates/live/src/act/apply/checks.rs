@@ -1,4 +1,4 @@
-//! Finds everything that speaks against a change, before anything is changed.
+//! The preflight checks: they find every reason to refuse a change, before anything is changed.
 
 mod admission;
 mod dry_run;
@@ -12,6 +12,7 @@ mod spread;
 use std::fmt;
 
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::ids::obstacles::{
     self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_SAFE_STEPS, QUOTA,
     REJECTED, UNHEALTHY,
@@ -22,14 +23,18 @@ use serde::Serialize;
 
 use super::Change;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{reference, replicas};
+use crate::connect::kubernetes::reference;
 use crate::error::{Error, Result};
 use crate::observe::revision::RevisionStatus;
 
-/// A reason not to apply a change. `rqchart explain ID` explains each.
+#[cfg(test)]
+pub(super) use rights::action_permissions;
+
+/// A failed preflight check: a reason not to apply a change. `rqchart explain ID` explains each.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[doc(alias = "preflight")]
 pub struct Obstacle {
     /// Its stable id.
     pub id: &'static str,
@@ -41,23 +46,21 @@ pub struct Obstacle {
 
 impl Obstacle {
     fn new(id: &'static str, message: String) -> Self {
-        // A rejection can be allowed only for the pods and claims that controllers create.
+        // A rejection can be allowed only for the pods and PVCs that controllers create.
         Self { id, message, can_be_allowed: id != REJECTED && Self::allowable().any(|other| other == id) }
     }
 
     /// Returns the ids that can be allowed.
     pub fn allowable() -> impl Iterator<Item = &'static str> {
         let kinds = ConsequenceKind::ALL.iter().filter(|kind| obstacles::is_obstacle(**kind));
-        // These checks can be wrong, such as with an autoscaler for nodes.
+        // These checks can be wrong, such as with a cluster autoscaler.
         kinds.map(|kind| kind.name()).chain([MISSING_OBJECT, NO_NODE, UNHEALTHY, QUOTA, REJECTED, BACKUP_NOT_LOADED])
     }
 
     pub(super) fn check_ids(ids: &[String]) -> Result<()> {
         let Some(unknown) = ids.iter().find(|id| Self::allowable().all(|known| known != *id)) else { return Ok(()) };
-        Err(Error::refused(format!(
-            "{unknown:?} can't be allowed. These can: {}",
-            Self::allowable().collect::<Vec<_>>().join(", ")
-        )))
+        let known = Self::allowable().collect::<Vec<_>>().join(", ");
+        Err(Error::refused(format!("{unknown:?} can't be allowed. These can: {known}")))
     }
 
     /// Returns whether it only says that the nodes have no room.
@@ -72,7 +75,7 @@ impl fmt::Display for Obstacle {
     }
 }
 
-/// What a check has found.
+/// The results of a check.
 #[derive(Default)]
 struct Findings {
     obstacles: Vec<Obstacle>,
@@ -89,9 +92,9 @@ impl Findings {
 
 impl Cluster {
     /// Adds the obstacles and warnings of a change.
-    pub(super) async fn check(&self, change: &mut Change) -> Result<()> {
+    pub(super) async fn run_preflight_checks(&self, change: &mut Change) -> Result<()> {
         let found = tokio::try_join!(
-            self.check_rights(change),
+            self.check_rbac(change),
             self.check_dry_run(change),
             self.check_admission(change),
             self.check_requirements(change),
@@ -126,7 +129,7 @@ impl Change {
     }
 
     fn starts_pods(&self, set: &Manifest) -> bool {
-        self.found.find(set).is_none_or(|live| replicas(set) > replicas(live))
+        self.found.find(set).is_none_or(|live| set.as_set().explicit_replicas() > Some(live.as_set().replicas()))
             || self.plan.restarts.iter().any(|it| it.pod.starts_with(&set.name))
     }
 
@@ -138,7 +141,7 @@ impl Change {
     }
 }
 
-/// Finds what the plan refuses, or leaves to a person's decision.
+/// Finds the refusals of the plan, and the risks that a person must accept.
 fn check_plan(change: &Change) -> Findings {
     let mut found = Findings::default();
     for step in change.plan.steps.iter().filter(|step| step.actions.contains(&Action::Stop)) {
@@ -162,7 +165,7 @@ fn check_plan(change: &Change) -> Findings {
     found
 }
 
-/// Finds objects of others that have the names of new ones.
+/// Finds unowned objects that have the names of new ones.
 fn check_names(change: &Change) -> Findings {
     let mut found = Findings::default();
     for new in change.desired.objects.iter().filter(|new| !new.is_extra() && new.release().is_some()) {

@@ -4,6 +4,7 @@
 
 use futures_util::future::try_join_all;
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, StatefulSetView, named};
 use rqchart::plan::{LAST_APPLIED, plan_direct};
 use rqchart_core::plan::Fate;
 use rqchart_core::release::KubeVersion;
@@ -12,12 +13,12 @@ use serde_json::{Value, json};
 use super::actions::for_server;
 use super::takeover::has_other_appliers;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{MANAGER, named};
+use crate::connect::kubernetes::MANAGER;
 use crate::error::{Result, answered};
 use crate::observe::inventory::is_same;
 
-/// The fields of a StatefulSet that make it be replaced while its pods run.
-const FIXED: [&str; 3] = ["volumeClaimTemplates", "podManagementPolicy", "serviceName"];
+/// The immutable fields for which a StatefulSet is replaced while its pods run.
+const IMMUTABLE: [&str; 3] = ["volumeClaimTemplates", "podManagementPolicy", "serviceName"];
 
 /// One value in the three objects that a live one is compared with.
 #[derive(Clone, Copy)]
@@ -46,27 +47,26 @@ impl Cluster {
     }
 
     async fn hide_in_object(&self, live: &mut Manifest, new: &Manifest, is_replaced: bool) -> Result<Option<Value>> {
-        let annotation =
-            live.object["metadata"]["annotations"][LAST_APPLIED].as_str().and_then(|text| text.parse().ok());
+        let annotation = live.annotation(LAST_APPLIED).and_then(|text| text.parse().ok());
         // The dry run keeps fields of kubectl that the real apply takes over and removes.
         let last_applied: Option<Value> =
             annotation.or_else(|| (!has_other_appliers(live)).then(|| new.object.clone()));
         let Some((last_applied, kind)) = last_applied.zip(self.api.like(new).await?) else { return Ok(None) };
         let mut sent = for_server(new);
-        for field in FIXED.into_iter().filter(|_| is_replaced) {
-            sent["spec"][field] = live.object["spec"][field].clone();
+        for field in IMMUTABLE.into_iter().filter(|_| is_replaced) {
+            sent["spec"][field] = live.spec()[field].clone();
         }
-        // The checks report a refusal.
+        // The preflight checks report a refusal.
         let Ok(dry_run) = answered(kind.dry_run().apply(MANAGER, &new.name, &sent).await)? else { return Ok(None) };
         let versions = Versions { last_applied: &last_applied, new: &new.object, dry_run: &dry_run.object };
         let mut kept = None;
         if is_replaced {
-            let pod = versions.map(|set| &set["spec"]["template"]);
-            if !pod.leaves(&live.object["spec"]["template"]) {
+            let pod = versions.map(|set| StatefulSetView(set).template().json());
+            if !pod.is_unchanged(live.as_set().template().json()) {
                 return Ok(None); // the pods restart anyway, and the plan shows what they lose
             }
             let template = std::mem::replace(&mut live.object["spec"]["template"], pod.new.clone());
-            let mut metadata = live.object["metadata"].clone();
+            let mut metadata = live.metadata().clone();
             metadata["annotations"][LAST_APPLIED] = json!("");
             kept = Some(json!({ "metadata": metadata, "template": template }));
         }
@@ -80,7 +80,7 @@ impl<'a> Versions<'a> {
         Self { last_applied: part(self.last_applied), new: part(self.new), dry_run: part(self.dry_run) }
     }
 
-    fn leaves(self, live: &Value) -> bool {
+    fn is_unchanged(self, live: &Value) -> bool {
         self.last_applied == self.new && self.dry_run == live
     }
 
@@ -93,8 +93,8 @@ impl<'a> Versions<'a> {
                 }
                 live.retain(|_, value| !value.is_null());
             }
-            (live, new) if self.leaves(live) => live.clone_from(new),
-            (Value::Array(entries), _) if have_own_names(entries) => entries.retain_mut(|entry| {
+            (live, new) if self.is_unchanged(live) => live.clone_from(new),
+            (Value::Array(entries), _) if have_unique_names(entries) => entries.retain_mut(|entry| {
                 let name = entry["name"].as_str().unwrap_or_default().to_owned();
                 self.map(|list| named(list, &name)).hide(entry);
                 !entry.is_null()
@@ -104,7 +104,7 @@ impl<'a> Versions<'a> {
     }
 }
 
-fn have_own_names(entries: &[Value]) -> bool {
+fn have_unique_names(entries: &[Value]) -> bool {
     entries.iter().filter_map(|entry| entry["name"].as_str()).collect::<std::collections::BTreeSet<_>>().len()
         == entries.len()
 }

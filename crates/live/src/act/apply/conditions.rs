@@ -11,24 +11,25 @@ use rqchart_core::plan::Condition;
 use super::run::Run;
 use crate::error::{Error, Result};
 
-pub(super) use pods::{first_trouble, unready};
+pub(super) use pods::{first_container, first_trouble, unready};
 pub(crate) use service::service_answers;
 
 /// How long a check may take to pass. That is enough for an election.
-const CHECK: Duration = Duration::from_secs(30);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(30);
+pub(super) const UNKNOWN_CONDITION: &str = "rqchart can't check this itself";
 
 impl Run<'_> {
     pub(super) async fn check(&self, condition: &Condition) -> Result<()> {
         let options = &self.cluster.options;
         match condition {
-            // `checks` has done this before the plan was shown.
+            // The preflight checks have done this before the plan was shown.
             Condition::Accepted { .. } | Condition::StorageClass { .. } => Ok(()),
             Condition::Field { object, path, value, .. } => {
-                options.retry_for(CHECK, || self.check_field(object, path, value)).await
+                options.retry_for(CHECK_TIMEOUT, || self.check_field(object, path, value)).await
             }
             Condition::PodsReady { pods, .. } => {
                 for pod in pods {
-                    options.retry_for(CHECK, || self.check_pod(&pod.name)).await?;
+                    options.retry_for(CHECK_TIMEOUT, || self.check_pod(&pod.name)).await?;
                 }
                 Ok(())
             }
@@ -48,14 +49,14 @@ impl Run<'_> {
             }
             Condition::SetReady { pods, .. } => self.wait_for_pods(&pods.set.name, pods.count, false).await,
             Condition::RolledOut { set, .. } => self.wait_for_pods(&set.name, None, true).await,
-            Condition::Stable { pod, .. } => self.watch_pod(&pod.name).await,
+            Condition::Stable { pod, .. } => self.watch_canary(&pod.name).await,
             Condition::Answers { cluster, service, .. } => {
                 service_answers(self.cluster, (&cluster.pod, &cluster.container), &service.name).await
             }
             Condition::Exported { .. } | Condition::BackupFits { .. } => {
                 Err(Error::refused("only the steps for Helm and kubectl have this check"))
             }
-            other => Err(Error::refused(format!("rqchart can't check this itself: {other:?}"))),
+            other => Err(Error::refused(format!("{UNKNOWN_CONDITION}: {other:?}"))),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The state that a release is to have: rendered manifests, or those of an earlier revision.
+//! The desired state of a release: rendered manifests, or those of an earlier revision.
 
 use rqchart::{Manifest, Manifests};
 use rqchart_core::features::{self, Line};
@@ -9,7 +9,7 @@ use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::observe::revision::{Revision, RevisionStatus, last_success};
 
-/// The state that a release is to have. `Debug` doesn't show its values.
+/// The desired state of a release. `Debug` doesn't show its values.
 #[derive(Clone)]
 pub struct Desired {
     pub(crate) release: String,
@@ -36,7 +36,7 @@ impl Desired {
     }
 
     pub(crate) fn from_objects(release: &str, mut objects: Vec<Manifest>, values: Value) -> Self {
-        objects.retain(|object| !object.is_binder()); // nothing here waits for the claim of backups
+        objects.retain(|object| !object.is_binder()); // nothing here waits for the PVC for backups
         Self {
             release: release.to_owned(),
             values,
@@ -63,7 +63,7 @@ impl Desired {
         &self.objects
     }
 
-    /// Returns what the release gets, line by line. It is empty for an earlier revision.
+    /// Returns a line for each feature of the release. It is empty for an earlier revision.
     pub fn features(&self) -> &[Line] {
         &self.features
     }

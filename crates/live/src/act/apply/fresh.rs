@@ -1,31 +1,30 @@
 //! Starts an install over that has no data yet, so that any value can be corrected.
 //!
-//! - None of its claims has ever got a volume. The claims are deleted too, because their class can't change.
-//! - Its SQL for the first start fails. All claims stay. New pods get the present SQL at once; running ones would try the old one for a minute.
+//! - None of its PVCs has ever been bound. The PVCs are deleted too, because their StorageClass can't change.
+//! - Its `initSql` fails. All PVCs stay. New pods get the present SQL at once; running ones would try the old one for a minute.
 
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::{DeleteParams, Preconditions};
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{has_init_sql, named, of_kind, runs_rqlite, uid};
+use crate::connect::kubernetes::{has_init_sql, of_kind, runs_rqlite};
 use crate::error::{Error, Result};
 use crate::observe::inventory::Inventory;
 use crate::observe::observation::{Observation, Phase, SeenPod};
 use crate::observe::revision::{Revision, last_success};
 
-/// Takes the StatefulSets and their claims if no claim has a volume.
+/// Takes the StatefulSets and their PVCs if no PVC has a volume.
 fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
     let fate = |object: &Manifest| super::fate(changes, object);
     let sets = of_kind(&found.objects, "StatefulSet");
-    let needs_claim = |set: &&Manifest| {
-        runs_rqlite(set) && named(&set.object["spec"]["template"]["spec"]["volumes"], "data").is_null()
-    };
+    let needs_claim = |set: &&Manifest| runs_rqlite(set) && set.as_set().template().volume("data").is_null();
     let has_never_run = last_success(history).is_none()
         && sets.iter().all(needs_claim)
         && found.claims.iter().all(is_unbound)
-        && found.pods.iter().all(|pod| pod.text("/status/phase") == Some("Pending"));
+        && found.pods.iter().all(|pod| pod.phase() == Some("Pending"));
     // Without a StatefulSet, an earlier run was interrupted between the deletions.
     let is_corrected = if sets.is_empty() { !history.is_empty() } else { sets.iter().any(|set| fate(set).is_some()) };
     if !(has_never_run && is_corrected) {
@@ -35,16 +34,14 @@ fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[
         object.kind == "StatefulSet" || is_unbound(object) && fate(object) == Some(Fate::Replaced)
     };
     found.pods.clear();
-    // Only Kubernetes gives a claim this label. A person may have prepared others.
+    // Only Kubernetes gives a PVC this label. A person may have prepared others.
     let claims = found.claims.extract_if(.., |claim| claim.has_rqlite_label());
     found.objects.extract_if(.., is_leftover).chain(claims).collect()
 }
 
-/// Whether a claim has no volume, and asks for no data.
+/// Whether a PVC has no volume, and asks for no data.
 fn is_unbound(claim: &Manifest) -> bool {
-    claim.kind == "PersistentVolumeClaim"
-        && claim.text("/status/phase") == Some("Pending")
-        && ["volumeName", "dataSource", "dataSourceRef"].iter().all(|field| claim.object["spec"][field].is_null())
+    claim.kind == "PersistentVolumeClaim" && claim.as_claim().awaits_new_volume()
 }
 
 /// Whether no data is lost with the pods. Every voter must have said that it is empty, and so must a reader whose data would go with its pod.
@@ -69,7 +66,7 @@ impl Cluster {
             found.pods.clear();
             return Ok((found.objects.extract_if(.., |it| runs_rqlite(it)).collect(), "initSql hasn't succeeded yet"));
         }
-        Ok((take_without_volumes(found, history, changes), "no claim has a volume"))
+        Ok((take_without_volumes(found, history, changes), "no PVC has a volume"))
     }
 
     async fn is_stopped_by_init_sql(&self, found: &Inventory) -> Result<bool> {
@@ -89,20 +86,15 @@ impl Cluster {
         }
         self.delete_all(&sets, &DeleteParams::foreground()).await?;
         let all = self.api.all::<PersistentVolumeClaim>();
-        for claim in &claims {
+        for claim @ Manifest { name, .. } in &claims {
             let delete = || async {
-                let Some(now) = all.get(&claim.name).await?.filter(|now| uid(now) == uid(claim)) else { return Ok(()) };
+                let Some(now) = all.get(name).await?.filter(|now| now.uid() == claim.uid()) else { return Ok(()) };
                 if !is_unbound(&now) {
-                    return Err(Error::refused(format!(
-                        "{} has got a volume meanwhile, so it stays. Try again",
-                        claim.name
-                    )));
+                    return Err(Error::refused(format!("{name} has got a volume meanwhile, so it stays. Try again")));
                 }
-                let unchanged = Preconditions {
-                    resource_version: now.text("/metadata/resourceVersion").map(str::to_owned),
-                    uid: None,
-                };
-                all.delete(&claim.name, DeleteParams::background().preconditions(unchanged)).await?;
+                let unchanged =
+                    Preconditions { resource_version: now.resource_version().map(str::to_owned), uid: None };
+                all.delete(name, DeleteParams::background().preconditions(unchanged)).await?;
                 all.check_gone(claim).await
             };
             self.options.retry(delete).await?;

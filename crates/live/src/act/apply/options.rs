@@ -1,4 +1,4 @@
-//! What a caller chooses for a change.
+//! The options of a change.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use crate::options::Callback;
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct ApplyOptions {
-    /// The ids of [obstacles](super::Obstacle) to accept.
+    /// The ids of [failed preflight checks](super::Obstacle) to accept.
     pub allow: Vec<String>,
     /// Whether to create the namespace if it is missing.
     pub create_namespace: bool,
@@ -20,7 +20,7 @@ pub struct ApplyOptions {
     pub accept_stranded_pods: bool,
     /// The folder for the backups that steps take. The default is the current one.
     pub backup_folder: PathBuf,
-    /// Is asked about steps that a person does, and returns whether they are done. It may block. The default says yes.
+    /// Is called for each manual step, and returns whether it is done. It may block. The default says yes.
     pub confirm: fn(&str) -> bool,
     question: Option<Callback<Question>>,
 }

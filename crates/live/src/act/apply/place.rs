@@ -5,20 +5,20 @@ use std::time::Duration;
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Node, PersistentVolume, PersistentVolumeClaim};
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt, PodView, items};
 use tokio::time::{Instant, sleep};
 
 use super::optional;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::items;
 use crate::error::{Error, Result};
 use crate::observe::scheduler::{has_condition, has_lost_its_kubelet, misfit, node_of, reaches};
 
 /// How long a step waits for a node that is down. It may only be rebooting.
-const PATIENCE: Duration = Duration::from_mins(1);
+const NODE_TIMEOUT: Duration = Duration::from_mins(1);
 
 #[derive(Default)]
 pub(super) struct Place {
-    /// `None` without the right to list them.
+    /// `None` without the RBAC permission to list them.
     pub(super) nodes: Option<Vec<Manifest>>,
     pub(super) volumes: Vec<Manifest>,
 }
@@ -43,19 +43,19 @@ impl Place {
     }
 
     pub(super) fn stranded(&self, pods: &[Manifest]) -> Vec<Stranded> {
-        let judge = |pod: &Manifest| {
-            let (reason, may_move) = match pod.text("/spec/nodeName") {
+        let examine = |pod: &Manifest| {
+            let (reason, may_move) = match pod.as_pod().node_name() {
                 Some(node) => self.trouble_on(pod, node)?,
                 None => self.trouble_with_volume(pod)?,
             };
             Some(Stranded { pod: pod.name.clone(), message: format!("{} {reason}", pod.name), may_move })
         };
-        pods.iter().filter_map(judge).collect()
+        pods.iter().filter_map(examine).collect()
     }
 
     fn trouble_on(&self, pod: &Manifest, name: &str) -> Option<(String, bool)> {
         let (state, may_move) = match self.node(name) {
-            Some(node) if !has_condition(node, "Ready") => ("is NotReady", false),
+            Some(node) if !node.has_condition("Ready") => ("is NotReady", false),
             None if self.nodes.is_some() => ("is gone", true),
             None if has_lost_its_kubelet(pod) => ("seems to be down", false),
             _ => return None,
@@ -65,13 +65,13 @@ impl Place {
 
     fn trouble_with_volume(&self, pod: &Manifest) -> Option<(String, bool)> {
         let nodes = self.nodes.as_ref()?;
-        claims_of(pod).filter_map(|claim| self.volume_of(claim)).find_map(|volume| {
+        pod.as_pod().claim_names().filter_map(|claim| self.volume_of(claim)).find_map(|volume| {
             let near: Vec<_> = nodes.iter().filter(|node| reaches(node, volume)).collect();
             if near.iter().any(|node| takes(node, pod)) {
                 return None;
             }
             let is_local = node_of(volume).is_some();
-            Some(match near.iter().find(|node| !has_condition(node, "Ready")) {
+            Some(match near.iter().find(|node| !node.has_condition("Ready")) {
                 Some(node) => (format!("has its volume at the node {}, which is NotReady", node.name), !is_local),
                 None => (
                     format!("has its volume at {}, where no node takes it", location(volume)),
@@ -84,16 +84,12 @@ impl Place {
 
 /// Whether a pod could start on a node now.
 pub(super) fn takes(node: &Manifest, pod: &Manifest) -> bool {
-    has_condition(node, "Ready") && misfit(&pod.object["spec"], node).is_none()
-}
-
-pub(super) fn claims_of(pod: &Manifest) -> impl Iterator<Item = &str> {
-    items(&pod.object["spec"]["volumes"]).filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str())
+    node.has_condition("Ready") && misfit(pod.spec(), node).is_none()
 }
 
 /// Returns the nodes or zones that a volume belongs to: `topology.kubernetes.io/zone=a`.
 pub(super) fn location(volume: &Manifest) -> String {
-    let terms = items(&volume.object["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"]);
+    let terms = items(&volume.spec()["nodeAffinity"]["required"]["nodeSelectorTerms"]);
     let rules = terms.flat_map(|term| items(&term["matchExpressions"]).chain(items(&term["matchFields"])));
     let labels = rules.flat_map(|rule| {
         items(&rule["values"]).filter_map(|value| Some(format!("{}={}", rule["key"].as_str()?, value.as_str()?)))
@@ -103,24 +99,28 @@ pub(super) fn location(volume: &Manifest) -> String {
 }
 
 impl Cluster {
-    /// Reads the nodes, and the volumes of some claims. A missing right becomes a warning.
+    /// Reads the nodes, and the volumes of some PVCs. A missing RBAC permission becomes a warning.
     pub(super) async fn place(&self, claims: &[Manifest], warnings: &mut Vec<String>) -> Result<Place> {
         let Some(nodes) = optional("nodes", self.api.list::<Node>("").await, warnings)? else {
             return Ok(Place::default());
         };
-        let names: Vec<_> = claims.iter().filter_map(|claim| claim.text("/spec/volumeName")).collect();
+        let names: Vec<_> = claims.iter().filter_map(|claim| claim.as_claim().volume_name()).collect();
         let volumes = try_join_all(names.iter().map(|name| self.api.get::<PersistentVolume>(name))).await;
         let volumes = optional("the zones and nodes of volumes", volumes, warnings)?.unwrap_or_default();
         Ok(Place { nodes: Some(nodes), volumes: volumes.into_iter().flatten().collect() })
     }
 
-    /// Reads as much as explains why some pods aren't Ready.
+    /// Reads only the nodes and volumes that can explain why some pods aren't Ready.
     pub(super) async fn place_of_unready(&self, pods: &[Manifest]) -> Result<Place> {
-        if pods.iter().all(|pod| has_condition(pod, "Ready")) {
+        if pods.iter().all(|pod| pod.has_condition("Ready")) {
             return Ok(Place::default());
         }
-        let names: Vec<_> =
-            pods.iter().filter(|pod| pod.text("/spec/nodeName").is_none()).flat_map(claims_of).collect();
+        let names: Vec<_> = pods
+            .iter()
+            .map(ObjectExt::as_pod)
+            .filter(|pod| pod.node_name().is_none())
+            .flat_map(PodView::claim_names)
+            .collect();
         let claims = try_join_all(names.iter().map(|name| self.api.get::<PersistentVolumeClaim>(name))).await?;
         let claims: Vec<_> = claims.into_iter().flatten().collect();
         self.place(&claims, &mut Vec::new()).await
@@ -134,12 +134,12 @@ impl Cluster {
         work: impl Future<Output = Result<()>>,
     ) -> Result<()> {
         let watch = async {
-            let (patience, mut last_fine) = (PATIENCE.min(self.options.timeout / 2), Instant::now());
+            let (timeout, mut last_healthy) = (NODE_TIMEOUT.min(self.options.timeout / 2), Instant::now());
             loop {
-                sleep(patience / 6).await;
+                sleep(timeout / 6).await;
                 match self.first_on_dead_node(sets).await {
-                    Ok(Some(pod)) if last_fine.elapsed() >= patience => return pod.message,
-                    Ok(None) => last_fine = Instant::now(),
+                    Ok(Some(pod)) if last_healthy.elapsed() >= timeout => return pod.message,
+                    Ok(None) => last_healthy = Instant::now(),
                     _ => {}
                 }
             }

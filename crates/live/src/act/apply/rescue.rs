@@ -3,13 +3,14 @@
 //! Their steps neither check nor delete pods. `settle` then waits for the pods that can run.
 
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt;
 use rqchart_core::plan::{
     Action, Condition, ConsequenceKind, Fate, FieldChange, ObjectChange, Plan, PlanVerdict, Step,
 };
 
 use super::BROKEN;
 use super::sizes::small_volumes;
-use crate::connect::kubernetes::{is_deleted, named, of_kind};
+use crate::connect::kubernetes::of_kind;
 use crate::observe::inventory::Inventory;
 use crate::observe::observation::{RECOVERING, REPLICAS_BEFORE_RESTORE};
 
@@ -25,12 +26,10 @@ pub(super) fn is_rescue(plan: &Plan, found: &Inventory) -> bool {
     let sets = of_kind(&found.objects, "StatefulSet");
     let has = |kind| plan.consequences.iter().any(|it| it.id == kind);
     // A new StatefulSet would forget these.
-    let is_busy = |set: &&Manifest| {
-        [RECOVERING, REPLICAS_BEFORE_RESTORE].iter().any(|key| set.object["metadata"]["annotations"][key].is_string())
-    };
+    let is_busy = |set: &&Manifest| set.annotation(RECOVERING).or(set.annotation(REPLICAS_BEFORE_RESTORE)).is_some();
     // The formation restarts pods. So they must keep their data, and have no quorum that a restart could cost.
     let ends_order = |object: &ObjectChange| {
-        let keeps_data = |set: &&Manifest| named(&set.object["spec"]["template"]["spec"]["volumes"], "data").is_null();
+        let keeps_data = |set: &&Manifest| set.as_set().template().volume("data").is_null();
         has(ConsequenceKind::NoQuorum)
             && sets.iter().filter(|set| set.name == object.name).all(keeps_data)
             && object.fields.iter().any(is_parallel)
@@ -40,16 +39,16 @@ pub(super) fn is_rescue(plan: &Plan, found: &Inventory) -> bool {
             let is_size =
                 field.path.starts_with("spec.volumeClaimTemplates") && field.path.ends_with(".requests.storage");
             let is_formation = is_parallel(field) || field.path.contains(".readinessProbe");
-            // `kubectl scale` leaves the budget as it was.
+            // `kubectl scale` leaves the PodDisruptionBudget as it was.
             let follows_replicas = object.kind == "PodDisruptionBudget";
-            is_size || follows_replicas || is_formation && ends_order(object) || is_upkeep(object, field)
+            is_size || follows_replicas || is_formation && ends_order(object) || is_harmless_drift(object, field)
         };
         matches!(object.change, Fate::Changed | Fate::Replaced) && object.fields.iter().all(helps)
     };
     let is_expected = |kind| BROKEN.contains(&kind) || EXPECTED.contains(&kind);
     let grows =
         has(ConsequenceKind::VolumeExpansion) || sets.iter().any(|set| !small_volumes(set, &found.claims).is_empty());
-    let may_lose_disk = !plan.restarts.is_empty() && found.claims.iter().any(is_deleted);
+    let may_lose_disk = !plan.restarts.is_empty() && found.claims.iter().any(ObjectExt::is_terminating);
     (grows || plan.objects.iter().any(ends_order))
         && plan.objects.iter().all(only_helps)
         && plan.consequences.iter().all(|it| it.verdict == PlanVerdict::Safe || is_expected(it.id))
@@ -61,12 +60,12 @@ fn is_parallel(field: &FieldChange) -> bool {
 }
 
 /// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.
-pub(super) fn is_upkeep(object: &ObjectChange, field: &FieldChange) -> bool {
+pub(super) fn is_harmless_drift(object: &ObjectChange, field: &FieldChange) -> bool {
     object.kind == "ConfigMap" && (field.path.ends_with(".sh]") || field.path == "data[cluster.env]")
         || field.path.starts_with("metadata.labels") && field.path.contains("helm.sh/chart")
 }
 
-/// Keeps only the steps that change claims and manifests.
+/// Keeps only the steps that change PVCs and manifests.
 pub(super) fn shorten(plan: &mut Plan) {
     let is_kept = |action: &Action| {
         matches!(
@@ -80,7 +79,7 @@ pub(super) fn shorten(plan: &mut Plan) {
     };
     plan.steps.retain(|step| step.actions.iter().all(is_kept));
     let mut last = Step::manual(
-        "Wait until the volumes have their size, and the pods on working nodes are Ready. Restart pods that keep ending",
+        "Wait until the volumes have their size, and the pods on working nodes are Ready. Restart pods that are crash-looping",
     );
     last.actions.clear();
     plan.steps.push(last);

@@ -28,7 +28,7 @@ impl Unfinished {
         let is_desired =
             last.values == desired.values && last.objects.iter().eq(desired.objects.iter().map(|it| &it.object));
         let steps = journal.steps.iter().skip(journal.done).map(|step| step.text.clone()).collect();
-        (is_desired || !can_be_left(journal)).then(|| Self {
+        (is_desired || !can_be_abandoned(journal)).then(|| Self {
             revision: last.number,
             steps,
             is_desired,
@@ -38,7 +38,7 @@ impl Unfinished {
 }
 
 /// Whether a new plan sees all that is left to do. So other values can correct a run that waits for a broken pod.
-fn can_be_left(journal: &Journal) -> bool {
+fn can_be_abandoned(journal: &Journal) -> bool {
     let is_visible = |action: &Action| match action {
         Action::Patch { objects, .. } => objects.iter().all(|object| object.kind == "StatefulSet"), // a partition
         Action::Delete { .. } | Action::RemoveMembers { .. } => true,
@@ -52,7 +52,7 @@ impl Cluster {
     /// Returns the interrupted run that must be finished before the release can get another state.
     ///
     /// # Errors
-    /// If the revisions can't be read, or that run is still at work.
+    /// If the revisions can't be read, or that run is still running.
     pub async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
         let unfinished = Unfinished::find(&self.history(&desired.release).await?, desired);
         if unfinished.is_some() {
@@ -68,22 +68,19 @@ impl Cluster {
     pub async fn finish(&self, unfinished: &Unfinished, options: &ApplyOptions) -> Result<Revision> {
         let release = &unfinished.release;
         let work = async {
-            let is_meant =
+            let is_expected =
                 |last: &Revision| last.number == unfinished.revision && last.status == RevisionStatus::Unfinished;
-            let revision = self.history(release).await?.pop().filter(is_meant);
+            let revision = self.history(release).await?.pop().filter(is_expected);
             let mut revision =
                 revision.ok_or_else(|| Error::conflict("another run has finished it meanwhile. Try again"))?;
             if let Some(owner) = self.inventory(release, &revision.objects()).await?.owner {
                 return Err(Error::refused(format!("{owner} manages this release now, so nothing was changed")));
             }
-            let delete = format!("delete secret {}", secret_name(release, revision.number));
+            let delete =
+                self.commands(release).kubectl(&format!("delete secret {}", secret_name(release, revision.number)));
             if let Some(journal) = &mut revision.journal {
-                find_backup(journal, options).map_err(|it| {
-                    it.and(&format!(
-                        "If it is lost, this gives the run up: {}",
-                        self.commands(release).kubectl(&delete)
-                    ))
-                })?;
+                let advice = format!("If it is lost, this gives the run up: {delete}");
+                find_backup(journal, options).map_err(|error| error.and(&advice))?;
             }
             Run::new(self, release, options, revision, None).resume().await
         };
@@ -113,17 +110,17 @@ mod tests {
     use super::*;
     use crate::observe::revision::Task;
 
-    /// Returns the first step in which a change can be left.
+    /// Returns the first step in which a run can be abandoned.
     fn first_exit(old: &str, new: &str) -> Option<String> {
         let [old, new] = [old, new].map(|values| render(values, &Target::default()).unwrap().objects());
         let steps: Vec<_> = plan_direct(&old, &new, KubeVersion::DEFAULT).steps.iter().map(Task::from).collect();
         let done = (0..steps.len())
-            .find(|done| can_be_left(&Journal { steps: steps.clone(), done: *done, ..Journal::default() }))?;
+            .find(|done| can_be_abandoned(&Journal { steps: steps.clone(), done: *done, ..Journal::default() }))?;
         Some(steps[done].text.clone())
     }
 
     #[test]
-    fn only_a_run_whose_remaining_work_shows_in_a_plan_can_be_left() {
+    fn only_a_run_whose_remaining_work_shows_in_a_plan_can_be_abandoned() {
         let waiting = Some("Wait until all pods are Ready".to_owned());
         assert_eq!(first_exit("", "revision: a"), waiting);
         assert_eq!(first_exit("", "tls: {node: {secretName: a}}"), waiting);

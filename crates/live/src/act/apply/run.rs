@@ -1,17 +1,18 @@
-//! Runs the steps of a revision, and notes in it how far they have come.
+//! Runs the steps of a revision, and records their progress in it.
 //!
-//! The revision is stored before the first change, and then before each step. A step can be run again from its first action.
+//! The revision is stored before the first change, and then before each step. Steps are idempotent, so a later run repeats the interrupted one.
 
 use std::path::Path;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Action, quoted};
 
 use super::ApplyOptions;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{manifest, replicas, runs_rqlite, uid};
+use crate::connect::kubernetes::{manifest, runs_rqlite};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::observe::gather::LiveObservation;
@@ -30,12 +31,14 @@ pub(super) struct Run<'a> {
 }
 
 impl Cluster {
+    pub(super) fn restore_command(&self, release: &str, file: &Path) -> String {
+        self.commands(release).rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())))
+    }
+
     /// Returns how to load the backup of a failed run. A change of the values can't repair its pods, because it would begin with
     /// another backup.
-    pub(super) fn way_to_load(&self, release: &str, file: &Path) -> String {
-        let commands = self.commands(release);
-        let restore = commands.rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
-        let delete = commands.rqchart("delete", "");
+    pub(super) fn load_advice(&self, release: &str, file: &Path) -> String {
+        let (delete, restore) = (self.commands(release).rqchart("delete", ""), self.restore_command(release, file));
         format!(
             "If the pods don't come up, delete the release, and apply values that work: {delete}\n\
              When they run, load the backup: {restore}"
@@ -101,7 +104,7 @@ impl<'a> Run<'a> {
         log.warnings().for_each(|warning| self.cluster.options.step(&format!("warning: {warning}")));
     }
 
-    /// Runs the remaining steps. Unless they are a rescue, waits until all pods are members that have caught up.
+    /// Runs the remaining steps. Unless they work during an outage, waits until all pods are members that have caught up.
     pub(super) async fn run_steps(&mut self) -> Result<()> {
         let (cluster, release, sets) = (self.cluster, self.release, self.running_sets());
         let rescues = self.journal.rescues && !self.journal.goes_back;
@@ -124,9 +127,8 @@ impl<'a> Run<'a> {
         }
         if !rescues {
             for set in &sets {
-                cluster
-                    .while_nodes_are_up(release, &sets, Box::pin(self.wait_for_pods(&set.name, None, false)))
-                    .await?;
+                let wait = Box::pin(self.wait_for_pods(&set.name, None, false));
+                cluster.while_nodes_are_up(release, &sets, wait).await?;
             }
         }
         Ok(())
@@ -135,7 +137,7 @@ impl<'a> Run<'a> {
     /// Returns the StatefulSets that run rqlite after the steps.
     pub(super) fn running_sets(&self) -> Vec<Manifest> {
         let mut sets = self.objects();
-        sets.retain(|set| runs_rqlite(set) && replicas(set) != Some(0));
+        sets.retain(|set| runs_rqlite(set) && set.as_set().replicas() > 0);
         sets
     }
 
@@ -145,9 +147,9 @@ impl<'a> Run<'a> {
         objects.iter().cloned().map(manifest).collect()
     }
 
-    /// Whether an object was there when this step began. Otherwise an earlier try of the step has replaced it.
+    /// Whether an object was there when this step began. Otherwise an earlier attempt at the step has replaced it.
     pub(super) fn is_original(&self, object: &Manifest) -> bool {
-        self.journal.before.as_ref().is_none_or(|before| before.iter().any(|known| known == uid(object)))
+        self.journal.before.as_ref().is_none_or(|before| before.iter().any(|known| known == object.uid()))
     }
 
     pub(super) async fn uids(&self) -> Result<Vec<String>> {
@@ -159,11 +161,8 @@ impl<'a> Run<'a> {
             api.list::<PersistentVolumeClaim>("")
         )?;
         let is_related = |object: &&Manifest| sets.iter().any(|set| object.name.contains(&set.name));
-        Ok(sets
-            .iter()
-            .chain(pods.iter().chain(&claims).filter(is_related))
-            .map(|object| uid(object).to_owned())
-            .collect())
+        let related = pods.iter().chain(&claims).filter(is_related);
+        Ok(sets.iter().chain(related).map(|object| object.uid().to_owned()).collect())
     }
 
     pub(super) async fn store(&mut self) -> Result<()> {
@@ -172,9 +171,8 @@ impl<'a> Run<'a> {
         self.is_stored = true;
         if let Some(replaced) = self.replaced.take() {
             let failure = Some(format!("it was interrupted, and revision {} has replaced it", self.revision.number));
-            self.cluster
-                .save_revision(self.release, &Revision { status: RevisionStatus::Failed, failure, ..replaced })
-                .await?;
+            let replaced = Revision { status: RevisionStatus::Failed, failure, ..replaced };
+            self.cluster.save_revision(self.release, &replaced).await?;
         }
         Ok(())
     }
@@ -186,7 +184,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// Returns what to tell if the connection has failed. That is no fault of the change, so the next run goes on with it.
+    /// Returns the error to report after a transport error. That is no fault of the change, so the next run goes on with it.
     pub(super) fn leave_unfinished(&self, error: Error) -> Error {
         let error = error.and(&format!("Revision {} is unfinished: run the command again", self.revision.number));
         match self.journal.unloaded_backup() {
@@ -195,7 +193,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Ends a run that has failed, and returns what to tell.
+    /// Ends a run that has failed, and returns the error to report.
     pub(super) async fn end_after(&mut self, error: Error, status: RevisionStatus, result: &str) -> Error {
         if error.is_transport_error() {
             return self.leave_unfinished(error);
@@ -205,7 +203,7 @@ impl<'a> Run<'a> {
         if let Some(file) = self.journal.unloaded_backup() {
             error =
                 error.and(&format!("The data from before the change is in {}, and may be only there", file.display()));
-            error = error.and(&self.cluster.way_to_load(self.release, file));
+            error = error.and(&self.cluster.load_advice(self.release, file));
         } else if let Some(file) = &self.journal.backup {
             error = error.and(&format!("A backup from before the change is in {}", file.display()));
         }

@@ -1,23 +1,24 @@
-//! Ends a run that enlarges volumes or is a [rescue](super::rescue): waits for the volumes and the pods that can run.
+//! Ends a run that enlarges volumes or [works during an outage](super::rescue): waits for the volumes and the pods that can run.
 
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::views::{ClaimView, ObjectExt as _};
 use rqchart_core::plan::Action;
 use serde_json::json;
 
-use super::conditions::{first_trouble, unready};
-use super::place::{Place, Stranded, claims_of, takes};
+use super::conditions::{first_container, first_trouble, unready};
+use super::place::{Place, Stranded, takes};
 use super::run::Run;
-use super::sizes::{needs_patch, request, small_volumes};
-use crate::connect::kubernetes::{is_deleted, is_ordered, items, ordinal, owner_reference, replicas, uid};
+use super::sizes::{needs_patch, small_volumes};
+use crate::connect::kubernetes::{ordinal, owner_reference};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
 use crate::observe::observation::{Observation, SeenPod};
 
-/// The work that waiting can't finish.
+/// The problems that waiting can't solve.
 #[derive(Default)]
-struct Rest {
+struct Unresolved {
     pods: Vec<Stranded>,
     /// Why the change hasn't reached its goal.
     failures: Vec<String>,
@@ -26,15 +27,15 @@ struct Rest {
 impl Run<'_> {
     /// Returns a sentence for each pod that can't run because of a node.
     pub(super) async fn settle(&self) -> Result<Vec<String>> {
-        let enlarges = self.journal.steps.iter().flat_map(|step| &step.actions).any(|action| {
-            matches!(action, Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } if request(patch).is_some())
+        let enlarges = self.journal.actions().any(|action| {
+            matches!(action, Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } if ClaimView(patch).requested_size().is_some())
         });
         if !(enlarges || self.journal.rescues) {
             return Ok(Vec::new());
         }
         let options = &self.cluster.options;
         let originals = options.retry(|| self.uids()).await?;
-        let Rest { pods, failures } = options.retry(|| self.check_settled(&originals)).await?;
+        let Unresolved { pods, failures } = options.retry(|| self.check_settled(&originals)).await?;
         let pods: Vec<_> = pods.into_iter().map(|pod| pod.message).collect();
         if failures.is_empty() && (pods.is_empty() || self.options.accept_stranded_pods) {
             return Ok(pods);
@@ -43,10 +44,10 @@ impl Run<'_> {
     }
 
     /// Fails while waiting can help. Only pods with the UIDs `originals` are restarted, so each at most once.
-    async fn check_settled(&self, originals: &[String]) -> Result<Rest> {
+    async fn check_settled(&self, originals: &[String]) -> Result<Unresolved> {
         let (api, sets) = (&self.cluster.api, self.running_sets());
         let claims = api.list::<PersistentVolumeClaim>("").await?;
-        let (mut rest, mut growing, mut starting) = (Rest::default(), None, None);
+        let (mut rest, mut growing, mut starting) = (Unresolved::default(), None, None);
         for set in &sets {
             let (set, pods) = self.set_with_pods(&set.name).await?;
             self.adopt_terminating(&set, &pods).await?;
@@ -68,14 +69,13 @@ impl Run<'_> {
             }
             for pod in &pods {
                 let has_space = small.iter().all(|volume| volume.pod != pod.name) && keeps_disk(pod, &claims);
-                if has_space && originals.iter().any(|it| it == uid(pod)) && restart_helps(&set, pod, &pods, &place) {
-                    self.cluster.options.step(&format!("  Restarting {}, which keeps ending", pod.name));
+                if has_space && originals.iter().any(|it| it == pod.uid()) && restart_helps(&set, pod, &pods, &place) {
+                    self.cluster.options.step(&format!("  Restarting {}, which is crash-looping", pod.name));
                     api.all::<Pod>().delete_exactly(pod, DeleteParams::background()).await?;
                 }
             }
-            let count = if stranded.is_empty() { replicas(&set).unwrap_or(1) } else { 0 };
-            let is_rolling = set.text("/spec/updateStrategy/type") != Some("OnDelete");
-            starting = starting.or(first_trouble(&set, &pods, count, is_rolling));
+            let count = if stranded.is_empty() { set.as_set().replicas() } else { 0 };
+            starting = starting.or(first_trouble(&set, &pods, count, set.as_set().is_rolling()));
             rest.pods.extend(stranded);
         }
         growing.map_or(Ok(()), |reason| Err(Error::failed(reason)))?;
@@ -91,8 +91,8 @@ impl Run<'_> {
     /// A new StatefulSet doesn't adopt a pod in Terminating. It fails to create one with that name, and never gets to the next.
     async fn adopt_terminating(&self, set: &Manifest, pods: &[Manifest]) -> Result<()> {
         for pod in pods {
-            if is_deleted(pod) && pod.text("/metadata/ownerReferences/0/uid").is_none() {
-                let version = pod.text("/metadata/resourceVersion");
+            if pod.is_terminating() && pod.owner_references().next().is_none() {
+                let version = pod.resource_version();
                 let patch = json!({ "metadata": { "resourceVersion": version, "ownerReferences": [owner_reference(set, true)] } });
                 self.cluster.api.patch::<Pod>(&pod.name, patch).await?;
             }
@@ -103,9 +103,10 @@ impl Run<'_> {
 
 /// Adds the pods that an ordered StatefulSet doesn't create, because an earlier one is stranded.
 fn with_waiting(set: &Manifest, pods: &[Manifest], mut stranded: Vec<Stranded>) -> Vec<Stranded> {
-    let first = stranded.iter().filter_map(|it| ordinal(&set.name, &it.pod)).min().filter(|_| is_ordered(set));
+    let first =
+        stranded.iter().filter_map(|it| ordinal(&set.name, &it.pod)).min().filter(|_| set.as_set().is_ordered());
     let Some(first) = first else { return stranded };
-    for pod in (first..replicas(set).unwrap_or(1)).map(|ordinal| format!("{}-{ordinal}", set.name)) {
+    for pod in (first..set.as_set().replicas()).map(|ordinal| format!("{}-{ordinal}", set.name)) {
         if pods.iter().all(|it| it.name != pod) {
             let message = format!("{pod} isn't created until {}-{first} is Ready", set.name);
             stranded.push(Stranded { pod, message, may_move: false });
@@ -116,19 +117,18 @@ fn with_waiting(set: &Manifest, pods: &[Manifest], mut stranded: Vec<Stranded>) 
 
 fn keeps_disk(pod: &Manifest, claims: &[Manifest]) -> bool {
     let name = format!("data-{}", pod.name);
-    claims_of(pod).any(|it| it == name) && claims.iter().any(|claim| claim.name == name && !is_deleted(claim))
+    pod.as_pod().claim_names().any(|it| it == name)
+        && claims.iter().any(|claim| claim.name == name && !claim.is_terminating())
 }
 
 /// Whether rqlited waits for the end of a back-off, which takes up to five minutes, while a new pod would start at once.
 fn restart_helps(set: &Manifest, pod: &Manifest, pods: &[Manifest], place: &Place) -> bool {
-    let has_ended = items(&pod.object["status"]["containerStatuses"]).any(|it| {
-        let is_down = it["state"]["waiting"]["reason"] == "CrashLoopBackOff" || it["state"]["terminated"].is_object();
-        is_down && it["name"].as_str() == pod.text("/spec/containers/0/name")
-    });
+    let rqlited = pod.as_pod().container_status(first_container(pod));
+    let is_crash_looping = rqlited.waiting_reason() == Some("CrashLoopBackOff") || rqlited.is_terminated();
     let is_ready = |wanted| pods.iter().any(|it| ordinal(&set.name, &it.name) == Some(wanted) && unready(it).is_none());
-    let has_turn = !is_ordered(set) || (0..ordinal(&set.name, &pod.name).unwrap_or(0)).all(is_ready);
-    let node = pod.text("/spec/nodeName").and_then(|name| place.node(name));
-    has_ended && has_turn && !is_deleted(pod) && node.is_none_or(|node| takes(node, pod))
+    let has_turn = !set.as_set().is_ordered() || (0..ordinal(&set.name, &pod.name).unwrap_or(0)).all(is_ready);
+    let node = pod.as_pod().node_name().and_then(|name| place.node(name));
+    is_crash_looping && has_turn && !pod.is_terminating() && node.is_none_or(|node| takes(node, pod))
 }
 
 /// Checks that the other pods are working members. Returns false if they run, but are too few for a quorum.

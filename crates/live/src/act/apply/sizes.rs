@@ -1,13 +1,13 @@
-//! Compares the sizes of claims with the wanted ones.
+//! Compares the sizes of PVCs with the wanted ones.
 
 use rqchart::Manifest;
+use rqchart::internal::views::{ClaimView, ObjectExt as _};
 use rqchart_core::settings::Quantity;
-use serde::Deserialize as _;
 use serde_json::Value;
 
-use crate::connect::kubernetes::{items, ordinal, replicas};
+use crate::connect::kubernetes::ordinal;
 
-/// A claim whose volume is smaller than its template says.
+/// A PVC whose volume is smaller than its template says.
 pub(super) struct SmallVolume<'a> {
     pub(super) claim: &'a Manifest,
     pub(super) pod: String,
@@ -17,34 +17,29 @@ pub(super) struct SmallVolume<'a> {
 impl SmallVolume<'_> {
     pub(super) fn message(&self) -> String {
         let has = self.claim.text("/status/capacity/storage").unwrap_or_default();
-        let reasons = items(&self.claim.object["status"]["conditions"]).filter(|it| it["status"] == "True");
+        let reasons = self.claim.conditions().filter(|it| it["status"] == "True");
         let reasons = reasons.filter_map(|it| Some(format!(": {}", it["message"].as_str()?)));
         format!("the volume of {} has {has} of {}{}", self.claim.name, self.wanted, reasons.collect::<String>())
     }
 }
 
-/// Returns the size that a claim, a template or a patch requests.
-pub(super) fn request(claim: &Value) -> Option<Quantity> {
-    Quantity::deserialize(&claim["spec"]["resources"]["requests"]["storage"]).ok()
-}
-
-/// Whether a patch is for a claim. A size is only for smaller claims, and Kubernetes refuses it until they are bound.
+/// Whether a patch applies to a PVC. A size only applies to smaller PVCs, and Kubernetes refuses it until they are bound.
 pub(super) fn needs_patch(claim: &Manifest, patch: &Value) -> bool {
-    let Some((has, wanted)) = request(&claim.object).zip(request(patch)) else { return true };
-    has.millis() < wanted.millis() && claim.text("/status/phase") == Some("Bound")
+    let sizes = claim.as_claim().requested_size().zip(ClaimView(patch).requested_size());
+    let Some((has, wanted)) = sizes else { return true };
+    has.millis() < wanted.millis() && claim.phase() == Some("Bound")
 }
 
 /// Returns the volumes of a StatefulSet's pods that have yet to grow.
 pub(super) fn small_volumes<'a>(set: &Manifest, claims: &'a [Manifest]) -> Vec<SmallVolume<'a>> {
-    let judge = |template: &Value, claim: &'a Manifest| {
-        let prefix = format!("{}-{}", template["metadata"]["name"].as_str()?, set.name);
-        let ordinal = ordinal(&prefix, &claim.name).filter(|ordinal| Some(*ordinal) < replicas(set))?;
-        let has = Quantity::deserialize(&claim.object["status"]["capacity"]["storage"]).ok()?;
-        let wanted = request(template).filter(|wanted| has.millis() < wanted.millis())?;
+    let compare = |template: ClaimView<'_>, claim: &'a Manifest| {
+        let prefix = format!("{}-{}", template.name(), set.name);
+        let ordinal = ordinal(&prefix, &claim.name).filter(|ordinal| *ordinal < set.as_set().replicas())?;
+        let has = claim.as_claim().capacity()?;
+        let wanted = template.requested_size().filter(|wanted| has.millis() < wanted.millis())?;
         Some(SmallVolume { claim, pod: format!("{}-{ordinal}", set.name), wanted })
     };
-    let templates = &set.object["spec"]["volumeClaimTemplates"];
-    claims.iter().filter_map(|claim| items(templates).find_map(|template| judge(template, claim))).collect()
+    claims.iter().filter_map(|claim| set.as_set().claim_templates().find_map(|it| compare(it, claim))).collect()
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
-//! After a change of the place that backups go to, says whether they arrive there.
+//! Tests whether backups arrive in a new or changed store.
 
 use k8s_openapi::api::batch::v1::CronJob;
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, has_labels};
 use serde_json::{Value, json};
 
 use super::{Change, Desired, fate};
 use crate::act::backup::TEST_VARIABLE;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{items, named, of_kind};
+use crate::connect::kubernetes::of_kind;
 use crate::error::Error;
 use crate::observe::scheduled::Jobs;
 
@@ -54,38 +55,36 @@ impl Cluster {
     async fn check_scheduled(&self, desired: &Desired, cron_job: &Manifest) -> StoreCheck {
         let commands = self.commands(&desired.release);
         let command = commands.rqchart("backup", "--job");
-        let untested = |reason: &str| {
-            (
-                false,
-                format!("The store of backup.scheduled isn't tested yet{reason}. This makes a backup now: {command}"),
-            )
+        let untested = |reason: &str| StoreCheck {
+            has_failed: false,
+            message: format!(
+                "The store of backup.scheduled isn't tested yet{reason}. This makes a backup now: {command}"
+            ),
         };
         let has_test =
             |it: &Manifest| it.object["data"]["upload.sh"].as_str().is_some_and(|it| it.contains(TEST_VARIABLE));
+        if desired.objects.iter().any(Manifest::is_paused) {
+            return untested(", because the release is paused");
+        }
+        if !desired.objects.iter().any(has_test) {
+            return untested("");
+        }
         let test = async {
             let found = self.api.get::<CronJob>(&cron_job.name).await?;
             let found = found.ok_or_else(|| Error::failed(format!("CronJob/{} is gone", cron_job.name)))?;
             Jobs { api: &self.api, options: &self.options, commands }.test_store(&found).await
         };
-        let (has_failed, message) = if desired.objects.iter().any(Manifest::is_paused) {
-            untested(", because the release is paused")
-        } else if !desired.objects.iter().any(has_test) {
-            untested("")
-        } else {
-            match test.await {
-                Ok(None) => {
-                    (false, "A test backup has arrived in the store, was read back, and was deleted.".to_owned())
-                }
-                Ok(Some(cause)) => (
-                    true,
-                    format!(
-                        "the test backup has failed, and the change stays: {cause}\nCorrect that, then run: {command}"
-                    ),
-                ),
-                Err(error) => untested(&format!(" ({})", error.to_string().lines().next().unwrap_or_default())),
-            }
+        let failure = match test.await {
+            Ok(failure) => failure,
+            Err(error) => return untested(&format!(" ({})", error.to_string().lines().next().unwrap_or_default())),
         };
-        StoreCheck { has_failed, message }
+        let message = failure.as_ref().map_or_else(
+            || "A test backup has arrived in the store, was read back, and was deleted.".to_owned(),
+            |cause| {
+                format!("the test backup has failed, and the change stays: {cause}\nCorrect that, then run: {command}")
+            },
+        );
+        StoreCheck { has_failed: failure.is_some(), message }
     }
 }
 
@@ -95,16 +94,13 @@ fn holds_credentials(object: &Manifest) -> bool {
 
 /// Labels change with each version, and don't matter to a store.
 fn has_changed(change: &Change, new: &Manifest) -> bool {
-    let differs = |old: &Manifest| {
-        let mut annotations = new.object["metadata"]["annotations"].as_object().into_iter().flatten();
-        new.kind == "Secret" || annotations.any(|(key, value)| old.object["metadata"]["annotations"][key] != *value)
-    };
+    let differs = |old: &Manifest| new.kind == "Secret" || !has_labels(old.annotations(), new.annotations());
     fate(&change.plan.objects, new).is_some() && change.found.find(new).is_none_or(differs)
 }
 
 /// Returns the variables without the fields that an API server adds.
-fn variables(container: &Value, is_wanted: impl Fn(&str) -> bool) -> Value {
-    let wanted = items(&container["env"]).filter(|it| it["name"].as_str().is_some_and(&is_wanted));
+fn variables(container: ContainerView<'_>, is_wanted: impl Fn(&str) -> bool) -> Vec<Value> {
+    let wanted = container.env().filter(|it| it["name"].as_str().is_some_and(&is_wanted));
     wanted
         .map(|it| json!([it["name"], it["value"].as_str().unwrap_or_default(), it["valueFrom"]["secretKeyRef"]]))
         .collect()
@@ -113,15 +109,17 @@ fn variables(container: &Value, is_wanted: impl Fn(&str) -> bool) -> Value {
 /// Returns the backup job, and the fields that decide whether it reaches its store.
 fn scheduled_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
     of_kind(objects, "CronJob").into_iter().filter(|job| !job.is_extra()).find_map(|job| {
-        let pod = &job.pod_template()?["spec"];
-        let (upload, backups) = (named(&pod["containers"], "upload"), named(&pod["volumes"], "backups").as_object()?);
-        let remote = &named(&pod["volumes"], "remote")["secret"]["secretName"];
+        let pod = PodView::template_of(job);
+        let (upload, backups) = (pod.container("upload"), pod.volume("backups").as_object()?);
+        let remote = &pod.volume("remote")["secret"]["secretName"];
         if let Some(claim) = backups.get("persistentVolumeClaim") {
             return Some((job, claim["claimName"].clone()));
         }
         let variables = variables(upload, |name| name != "KEEP");
-        let settings = json!([variables, upload["envFrom"], upload["image"], remote, pod["serviceAccountName"]]);
-        Some((job, settings))
+        Some((
+            job,
+            json!([variables, upload.json()["envFrom"], upload.image(), remote, pod.spec()["serviceAccountName"]]),
+        ))
     })
 }
 
@@ -130,12 +128,11 @@ fn automatic_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
     let (files, text) = objects.iter().find_map(|it| Some((it, it.object["data"]["backup.json"].as_str()?)))?;
     let config: Value = serde_json::from_str(text).ok()?;
     let voters = of_kind(objects, "StatefulSet").into_iter().min_by_key(|set| set.name.len())?;
-    let pod = &voters.pod_template()?["spec"];
+    let pod = voters.as_set().template();
     let keys: Vec<_> =
-        items(&pod["containers"]).map(|it| variables(it, |name| name.starts_with("RQCHART_BACKUP_"))).collect();
-    let keys: Vec<_> = keys.iter().flat_map(items).collect();
-    let key_file = &named(&pod["volumes"], "backup-key")["secret"]["secretName"];
-    Some((files, json!([config["type"], config["sub"], keys, key_file, pod["serviceAccountName"]])))
+        pod.containers().flat_map(|it| variables(it, |name| name.starts_with("RQCHART_BACKUP_"))).collect();
+    let key_file = &pod.volume("backup-key")["secret"]["secretName"];
+    Some((files, json!([config["type"], config["sub"], keys, key_file, pod.spec()["serviceAccountName"]])))
 }
 
 #[cfg(test)]

@@ -1,15 +1,16 @@
 //! Takes objects over from `kubectl apply`, and from a tool that has left its marks behind.
 
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, ObjectView, entries};
 use rqchart::plan::{TOOL_MARKS, is_of_owner};
 use serde_json::{Value, json};
 
-use crate::connect::kubernetes::{MANAGER, Objects, items};
+use crate::connect::kubernetes::{MANAGER, Objects};
 use crate::error::Result;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::owner::Owner;
 
-/// The managers of `kubectl apply`, on the client's side and on the server's.
+/// The field managers of `kubectl apply`, client-side and server-side.
 const KUBECTL: [&str; 3] = ["kubectl-client-side-apply", "kubectl-last-applied", "kubectl"];
 
 /// Takes an object over, if it exists and isn't ours yet.
@@ -20,7 +21,7 @@ pub(super) async fn take(objects: &Objects, name: &str) -> Result<()> {
     }
 }
 
-/// Makes an inventory look as it will after a takeover. What the owner has installed besides the database stays out of it.
+/// Makes an inventory look as it will after a takeover. The owner's objects other than the database are left out.
 pub(super) fn forget_owner(found: &mut Inventory, desired: &[Manifest]) {
     found.owner = None;
     found
@@ -40,15 +41,14 @@ pub(super) fn forget_owner(found: &mut Inventory, desired: &[Manifest]) {
     }
 }
 
-fn is_of_kubectl(entry: &Value) -> bool {
+fn is_kubectl_apply(entry: &Value) -> bool {
     entry["subresource"].is_null()
         && KUBECTL.iter().any(|name| entry["manager"] == *name)
         && (entry["manager"] != "kubectl" || entry["operation"] == "Apply")
 }
 
 pub(super) fn has_other_appliers(live: &Manifest) -> bool {
-    items(&live.object["metadata"]["managedFields"])
-        .any(|entry| is_of_kubectl(entry) || is_of_owner(entry) && entry["manager"] != MANAGER)
+    live.managed_fields().any(|entry| is_kubectl_apply(entry) || is_of_owner(entry) && entry["manager"] != MANAGER)
 }
 
 /// Returns the patch that makes the fields of kubectl and of earlier owners ours, and removes their marks.
@@ -56,9 +56,9 @@ pub(super) fn has_other_appliers(live: &Manifest) -> bool {
 /// The server removes a field only if its last manager leaves it out.
 fn patch(live: &Value) -> Value {
     let is_ours = |entry: &&Value| {
-        is_of_kubectl(entry) || is_of_owner(entry) || entry["manager"] == MANAGER && entry["operation"] == "Apply"
+        is_kubectl_apply(entry) || is_of_owner(entry) || entry["manager"] == MANAGER && entry["operation"] == "Apply"
     };
-    let (ours, mut entries): (Vec<_>, Vec<_>) = items(&live["metadata"]["managedFields"]).partition(is_ours);
+    let (ours, mut entries): (Vec<_>, Vec<_>) = ObjectView(live).managed_fields().partition(is_ours);
     let mut fields = json!({});
     for entry in ours {
         add_fields(&mut fields, &entry["fieldsV1"]);
@@ -66,12 +66,12 @@ fn patch(live: &Value) -> Value {
     let entry = json!({ "manager": MANAGER, "operation": "Apply", "apiVersion": live["apiVersion"], "fieldsType": "FieldsV1", "fieldsV1": fields });
     entries.push(&entry);
     let marks: Value = TOOL_MARKS.iter().map(|mark| (*mark, Value::Null)).collect();
-    let version = &live["metadata"]["resourceVersion"];
+    let version = ObjectView(live).resource_version();
     json!({ "metadata": { "resourceVersion": version, "managedFields": entries, "labels": marks, "annotations": marks } })
 }
 
 fn add_fields(all: &mut Value, more: &Value) {
-    for (key, inner) in more.as_object().into_iter().flatten() {
+    for (key, inner) in entries(more) {
         if !all[key].is_object() {
             all[key] = json!({});
         }

@@ -7,11 +7,11 @@ use rqchart_core::plan::{Fate, ObjectChange, SetRole};
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 
-use super::rescue::is_upkeep;
+use super::rescue::is_harmless_drift;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};
-use crate::observe::revision::{Revision, RevisionStatus, applied_by, last_success};
+use crate::observe::revision::{Revision, RevisionStatus, applied_by, applied_revisions, last_success};
 
 /// The values that a release has now. `Debug` doesn't show them.
 #[derive(Clone)]
@@ -42,10 +42,8 @@ impl Cluster {
             self.hide_fields_of_others(&mut live, &last.objects(), version).await?;
         }
         if history.is_empty() && of_kind(&live, "StatefulSet").is_empty() {
-            let namespace = self.namespace();
-            return Err(Error::refused(format!(
-                "there is no release {release} in {namespace}, so there are no values to reuse"
-            )));
+            let problem = format!("there is no release {release} in {}", self.namespace());
+            return Err(Error::refused(format!("{problem}, so there are no values to reuse")));
         }
         choose(&history, &live, &self.target(release).await?, version).map_err(|reason| {
             let (state, print) = match last_success(&history) {
@@ -65,7 +63,7 @@ impl Cluster {
     }
 }
 
-/// Returns the values, or what speaks against the derived ones.
+/// Returns the values, or why the derived ones can't be used.
 fn choose(
     history: &[Revision],
     live: &[Manifest],
@@ -73,12 +71,10 @@ fn choose(
     version: KubeVersion,
 ) -> Result<CurrentValues, String> {
     let changes = |new: &[Manifest]| plan_direct(live, new, version).objects;
-    let first = last_success(history).map_or(0, |revision| revision.number);
-    let is_candidate =
-        |it: &&Revision| it.number >= first && it.status != RevisionStatus::Reverted && it.values.is_object();
-    for revision in history.iter().rev().filter(is_candidate) {
-        let goes_on = revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.goes_back);
-        let changes = if goes_on { Vec::new() } else { changes(&revision.objects()) };
+    for revision in applied_revisions(history).rev().filter(|revision| revision.values.is_object()) {
+        let will_resume =
+            revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.goes_back);
+        let changes = if will_resume { Vec::new() } else { changes(&revision.objects()) };
         if let Some(current) = with_changes(revision, &changes, live) {
             return Ok(current);
         }
@@ -119,7 +115,7 @@ fn difference(object: &ObjectChange) -> Option<String> {
         Fate::Added => Some(format!("they would add {reference}")),
         Fate::Removed => Some(format!("they wouldn't render {reference}")),
         Fate::Changed | Fate::Replaced => {
-            let field = object.fields.iter().find(|field| !is_upkeep(object, field))?;
+            let field = object.fields.iter().find(|field| !is_harmless_drift(object, field))?;
             Some(format!("they would change {} of {reference}", field.path))
         }
     }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::DeleteParams;
+use rqchart::internal::views::ObjectExt;
 
 use super::writer::{Writer, check_rows};
 use super::{Outcome, Trial};
@@ -17,7 +18,7 @@ use crate::observe::gather::LiveObservation;
 use crate::observe::observation::Observation;
 
 /// How long a node may take for the last acknowledged row.
-const CATCHING_UP: Duration = Duration::from_secs(15);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(15);
 const ON_DEMAND: &str = "If nodes are made on demand, add --allow no-node";
 
 #[derive(Clone, Copy)]
@@ -33,7 +34,7 @@ pub(super) enum Case {
 }
 
 pub(super) const CASES: [(Case, &str); 8] = [
-    (Case::Install, "pods start in order, and claims are bound"),
+    (Case::Install, "pods start in order, and PVCs are bound"),
     (Case::Replication, "a row is on every replica"),
     (Case::Service, "the Service answers"),
     (Case::FollowerFails, "a follower fails"),
@@ -59,10 +60,8 @@ impl Cases<'_> {
             Case::Install => {
                 let change = self.cluster.prepare_apply(three, &options).await?;
                 let lacks_nodes = change.obstacles.iter().any(Obstacle::is_lack_of_nodes);
-                self.cluster
-                    .apply(&change)
-                    .await
-                    .map_err(|error| if lacks_nodes { error.and(ON_DEMAND) } else { error })?;
+                let result = self.cluster.apply(&change).await;
+                result.map_err(|error| if lacks_nodes { error.and(ON_DEMAND) } else { error })?;
                 return self.check_start(three).await.map(|()| Outcome::Passed);
             }
             Case::Replication => {}
@@ -116,26 +115,23 @@ impl Cases<'_> {
     async fn check_start(&self, desired: &Desired) -> Result<()> {
         check_members(&self.settled().await?.seen, 3, 0)?;
         let mut found = self.cluster.inventory(&self.trial.release, &desired.objects).await?;
-        if let Some(claim) = found.claims.iter().find(|claim| claim.text("/status/phase") != Some("Bound")) {
-            return Err(Error::failed(format!("the claim {} isn't bound", claim.name)));
+        if let Some(claim) = found.claims.iter().find(|claim| claim.phase() != Some("Bound")) {
+            return Err(Error::failed(format!("the PVC {} isn't bound", claim.name)));
         }
         let release = self.release().await?;
         let voters = release.voters();
         if found.claims.len() < 3 * voters.claims.len() {
-            return Err(Error::failed(format!("there are only {} claims", found.claims.len())));
+            return Err(Error::failed(format!("there are only {} PVCs", found.claims.len())));
         }
         found.pods.sort_by_key(|pod| ordinal(&voters.name, &pod.name));
-        let is_ordered = of_kind(&found.objects, "StatefulSet")
-            .iter()
-            .all(|set| set.text("/spec/podManagementPolicy") != Some("Parallel"));
-        if is_ordered && !found.pods.is_sorted_by_key(|pod| pod.text("/metadata/creationTimestamp").map(str::to_owned))
-        {
+        let created = found.pods.iter().map(ObjectExt::creation_timestamp);
+        if of_kind(&found.objects, "StatefulSet").iter().all(|set| set.as_set().is_ordered()) && !created.is_sorted() {
             return Err(Error::failed("the pods weren't created in the order of their ordinals"));
         }
         Ok(())
     }
 
-    /// Deletes a pod without time to hand over, and waits until rows are written again.
+    /// Deletes a pod with a grace period too short for a handover, and waits until rows are written again.
     async fn fail(&self, leader: bool) -> Result<()> {
         let (current, options, pods) = (self.settled().await?, &self.cluster.options, self.cluster.api.all::<Pod>());
         let name =
@@ -157,21 +153,17 @@ impl Cases<'_> {
         let expected = self.writer.acknowledged();
         for pod in &current.seen.pods {
             let node = current.node(&pod.name)?;
-            self.cluster.options.retry_for(CATCHING_UP, || check_rows(node, &expected)).await?;
+            self.cluster.options.retry_for(CATCH_UP_TIMEOUT, || check_rows(node, &expected)).await?;
         }
         Ok(())
     }
 }
 
 fn check_members(seen: &Observation, voters: usize, others: usize) -> Result<()> {
-    let found = seen
-        .leader()
-        .map_or((0, 0), |(_, leader)| (leader.voters().count(), leader.members.len() - leader.voters().count()));
-    if found == (voters, others) {
+    let (all, voting) = seen.leader().map_or((0, 0), |(_, leader)| (leader.members.len(), leader.voters().count()));
+    if (voting, all - voting) == (voters, others) {
         return Ok(());
     }
-    Err(Error::failed(format!(
-        "the cluster has {} voters and {} non-voters, and not {voters} and {others}",
-        found.0, found.1
-    )))
+    let found = format!("{voting} voters and {} non-voters", all - voting);
+    Err(Error::failed(format!("the cluster has {found}, and not {voters} and {others}")))
 }

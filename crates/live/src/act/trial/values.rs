@@ -1,10 +1,11 @@
-//! Makes the user's values fit for a throwaway release, and checks that it can't touch anything else.
+//! Makes the user's values fit for a temporary release, and checks that it can't touch anything else.
 
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, entries, has_labels};
 use rqchart_core::topology::flag_name;
 use serde_json::{Value, json};
 
-use crate::connect::kubernetes::{items, of_kind, reference};
+use crate::connect::kubernetes::{of_kind, reference};
 use crate::error::{Error, Result};
 
 /// Settings that stop the pods, reach the outside, or name something that the real release has.
@@ -34,17 +35,18 @@ const LEFT_OUT: [&str; 23] = [
     "/extraVolumeClaimTemplates",
 ];
 /// The settings of a Service that stay.
-const OF_SERVICES: [&str; 4] = ["port", "ipFamilies", "ipFamilyPolicy", "appProtocol"];
-/// The beginnings of rqlited's flags that make it talk to other systems.
+const KEPT_SERVICE_SETTINGS: [&str; 4] = ["port", "ipFamilies", "ipFamilyPolicy", "appProtocol"];
+/// The prefixes of rqlited's flags that make it talk to other systems.
 const OUTSIDE_FLAGS: [&str; 4] = ["auto-backup", "auto-restore", "cdc-", "otlp-"];
 
-/// Returns the values for a trial, and the settings that it leaves out.
-pub(super) fn for_trial(values: &Value) -> (Value, Vec<String>) {
+/// Returns the values for a test, and the settings that it leaves out.
+pub(super) fn for_test(values: &Value) -> (Value, Vec<String>) {
     let mut pointers = LEFT_OUT.map(str::to_owned).to_vec();
     for service in ["client", "headless"] {
-        let keys = values["services"][service].as_object().into_iter().flatten().map(|(key, _)| key);
+        let keys = entries(&values["services"][service]).keys();
         pointers.extend(
-            keys.filter(|key| !OF_SERVICES.contains(&key.as_str())).map(|key| format!("/services/{service}/{key}")),
+            keys.filter(|key| !KEPT_SERVICE_SETTINGS.contains(&key.as_str()))
+                .map(|key| format!("/services/{service}/{key}")),
         );
     }
     // An existing certificate has the names of the real pods.
@@ -56,11 +58,8 @@ pub(super) fn for_trial(values: &Value) -> (Value, Vec<String>) {
         let (parent, key) = pointer.rsplit_once('/')?;
         values.pointer_mut(parent)?.as_object_mut()?.shift_remove(key).filter(|value| !value.is_null())
     };
-    let left_out = pointers
-        .iter()
-        .filter(|pointer| remove(pointer).is_some())
-        .map(|pointer| pointer[1..].replace('/', "."))
-        .collect();
+    let removed = pointers.iter().filter(|pointer| remove(pointer).is_some());
+    let left_out = removed.map(|pointer| pointer[1..].replace('/', ".")).collect();
     values["maxVoters"] = 5.into();
     (values, left_out)
 }
@@ -68,20 +67,15 @@ pub(super) fn for_trial(values: &Value) -> (Value, Vec<String>) {
 /// Checks the manifests, because patches and edited charts can add anything. `services` are those of the namespace.
 pub(super) fn check_isolation(release: &str, objects: &[Manifest], services: &[Manifest]) -> Result<()> {
     let mut problems: Vec<_> =
-        objects.iter().filter_map(|it| Some(format!("{} {}", reference(it), contact(release, it)?))).collect();
+        objects.iter().filter_map(|it| Some(format!("{} {}", reference(it), side_effect(release, it)?))).collect();
     for set in of_kind(objects, "StatefulSet") {
-        let labels = &set.object["spec"]["template"]["metadata"]["labels"];
         let selects = |service: &&Manifest| {
-            service.object["spec"]["selector"]
-                .as_object()
-                .is_some_and(|it| !it.is_empty() && it.iter().all(|(key, value)| labels[key] == *value))
+            let selector = entries(&service.spec()["selector"]);
+            !selector.is_empty() && has_labels(set.as_set().template().labels(), selector)
         };
-        problems.extend(
-            services
-                .iter()
-                .filter(selects)
-                .map(|it| format!("{} would send its clients to the pods of the test", reference(it))),
-        );
+        for service in services.iter().filter(selects) {
+            problems.push(format!("{} would send its clients to the pods of the test", reference(service)));
+        }
     }
     if problems.is_empty() {
         return Ok(());
@@ -90,23 +84,20 @@ pub(super) fn check_isolation(release: &str, objects: &[Manifest], services: &[M
 }
 
 /// Returns how an object could affect others.
-fn contact(release: &str, manifest: &Manifest) -> Option<&'static str> {
-    let (spec, pod) = (&manifest.object["spec"], manifest.pod_template().map_or(&Value::Null, |pod| &pod["spec"]));
+fn side_effect(release: &str, manifest: &Manifest) -> Option<&'static str> {
+    let (spec, pod) = (manifest.spec(), PodView::template_of(manifest));
     let is_public_service = manifest.kind == "Service"
         && (spec["type"].as_str().is_some_and(|it| it != "ClusterIP") || spec["externalIPs"].is_array());
-    let mut flags = items(&pod["containers"])
-        .flat_map(|container| items(&container["args"]))
-        .filter_map(Value::as_str)
-        .map(flag_name);
+    let mut flags = pod.containers().flat_map(ContainerView::args).map(flag_name);
+    let is_shared =
+        |volume: &Value| ["persistentVolumeClaim", "hostPath", "nfs"].iter().any(|it| volume[it].is_object());
     if !manifest.name.contains(release) || manifest.is_cluster_scoped() {
         Some("could be an object of another release")
     } else if is_public_service || ["Ingress", "HTTPRoute", "TLSRoute", "CronJob"].contains(&manifest.kind.as_str()) {
         Some("would reach the outside")
     } else if flags.any(|flag| OUTSIDE_FLAGS.iter().any(|start| flag.starts_with(start))) {
         Some("has a flag for backups, restores, change data capture or metrics, which would reach the outside")
-    } else if items(&pod["volumes"])
-        .any(|volume| ["persistentVolumeClaim", "hostPath", "nfs"].iter().any(|kind| volume[kind].is_object()))
-    {
+    } else if pod.volumes().any(is_shared) {
         Some("mounts a volume that another release may use")
     } else {
         None
@@ -123,7 +114,7 @@ mod tests {
 
     fn check(values: &str, services: &[Manifest]) -> Result<Vec<String>> {
         let (mut values, left_out) =
-            for_trial(rqchart::values::merge(&[Layer::File { name: "f", text: values.as_bytes() }]).values());
+            for_test(rqchart::values::merge(&[Layer::File { name: "f", text: values.as_bytes() }]).values());
         values["replicas"] = 6.into();
         check_isolation("trial", &render(values, &Target::new("trial", "db")).unwrap().objects(), services)
             .map(|()| left_out)

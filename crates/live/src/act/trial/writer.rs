@@ -5,6 +5,7 @@ use std::convert::Infallible;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use rqchart::internal::views::items;
 use tokio::time::{sleep, timeout};
 
 use crate::connect::cluster::Cluster;
@@ -14,9 +15,9 @@ use crate::error::{Error, Result};
 /// `initSql` may have created other tables.
 const TABLE: &str = "rqchart_test_rows";
 const PAUSE: Duration = Duration::from_millis(100);
-/// After so long without an answer, the next node is tried.
-const PATIENCE: Duration = Duration::from_secs(5);
-/// So many rows go to one node before the next one has its turn.
+/// After this long without an answer, the next node is tried.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// This many rows go to one node before the next one has its turn.
 const ROWS_PER_NODE: u64 = 20;
 
 #[derive(Default)]
@@ -54,21 +55,16 @@ impl Writer {
 
     async fn write_to(&self, node: &Node) -> Result<()> {
         let silent = |_| Error::no_answer(&node.pod);
-        let mut connection = timeout(PATIENCE, node.connect()).await.map_err(silent)??;
+        let mut connection = timeout(TIMEOUT, node.connect()).await.map_err(silent)??;
         if self.log().acknowledged.is_empty() {
-            timeout(
-                PATIENCE,
-                connection.execute(&format!("CREATE TABLE IF NOT EXISTS {TABLE} (id INTEGER PRIMARY KEY)")),
-            )
-            .await
-            .map_err(silent)??;
+            let create = format!("CREATE TABLE IF NOT EXISTS {TABLE} (id INTEGER PRIMARY KEY)");
+            timeout(TIMEOUT, connection.execute(&create)).await.map_err(silent)??;
         }
         for _ in 0..ROWS_PER_NODE {
             self.log().last_id += 1;
             let id = self.log().last_id;
-            timeout(PATIENCE, connection.execute(&format!("INSERT INTO {TABLE} VALUES ({id})")))
-                .await
-                .map_err(silent)??;
+            let insert = format!("INSERT INTO {TABLE} VALUES ({id})");
+            timeout(TIMEOUT, connection.execute(&insert)).await.map_err(silent)??;
             self.log().acknowledged.insert(id);
             sleep(PAUSE).await;
         }
@@ -96,7 +92,7 @@ impl Writer {
 /// Fails unless the node's own database has all these rows.
 pub(super) async fn check_rows(node: &Node, expected: &BTreeSet<u64>) -> Result<()> {
     let rows = node.connect().await?.query(&format!("SELECT id FROM {TABLE}")).await?;
-    let ids: BTreeSet<_> = crate::connect::kubernetes::items(&rows).filter_map(|row| row[0].as_u64()).collect();
+    let ids: BTreeSet<_> = items(&rows).filter_map(|row| row[0].as_u64()).collect();
     match expected.difference(&ids).count() {
         0 => Ok(()),
         missing => Err(Error::failed(format!("{} lacks {missing} of {} acknowledged rows", node.pod, expected.len()))),

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::{Cluster, ErrorKind, Options, Progress};
 
 /// `answer` gets the number, the method and the body of each request. It returns a status and an object, or `None` to hang.
-fn cluster(
+pub(crate) fn cluster(
     options: Options,
     answer: impl Fn(usize, Method, Value) -> Option<(u16, Value)> + Send + Sync + 'static,
 ) -> Cluster {

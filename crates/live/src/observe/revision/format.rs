@@ -68,6 +68,10 @@ impl From<&Step> for Task {
 }
 
 impl Journal {
+    pub(crate) fn actions(&self) -> impl Iterator<Item = &Action> {
+        self.steps.iter().flat_map(|step| &step.actions)
+    }
+
     /// Returns the actions of the steps that aren't done.
     pub(crate) fn remaining(&self) -> impl Iterator<Item = &Action> {
         self.steps.iter().skip(self.done).flat_map(|step| &step.actions)

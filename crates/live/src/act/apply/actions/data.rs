@@ -11,8 +11,8 @@ use crate::error::{Error, Result};
 use crate::observe::content::Content;
 use crate::observe::observation::{Phase, SeenPod};
 
-/// For a backup that replaces the data, no client may write for so long after it.
-const QUIET: Duration = Duration::from_secs(3);
+/// For a backup that replaces the data, no client may write for this long after it.
+const QUIET_PERIOD: Duration = Duration::from_secs(3);
 
 impl Run<'_> {
     pub(super) async fn back_up(&mut self, set: &str, allows_writes: bool) -> Result<()> {
@@ -23,7 +23,7 @@ impl Run<'_> {
         let before = last_write().await?;
         let content = release.back_up(&file).await?;
         if !allows_writes {
-            tokio::time::sleep(QUIET).await;
+            tokio::time::sleep(QUIET_PERIOD).await;
             if last_write().await? != before {
                 _ = std::fs::remove_file(&file);
                 return Err(Error::refused(
@@ -68,9 +68,7 @@ impl Run<'_> {
                 return Ok(None);
             };
             let node = current.node(&pod.name)?;
-            if release.init_log().await.has_only_first_rows(state) == Some(true)
-                || state.is_leader && node.has_only_restored_rows().await?
-            {
+            if release.has_only_initial_rows(node, state).await? == Some(true) {
                 return Ok(None);
             }
             release.content_of(node, state).await.map(Some)
@@ -91,10 +89,8 @@ impl Run<'_> {
             return Ok(());
         }
         let megabytes = size.div_ceil(1_000_000);
-        Err(Error::refused(format!(
-            "the database has {megabytes} MB, so it needs disks of at least {} MB",
-            COPIES_ON_DISK * megabytes
-        )))
+        let needed = COPIES_ON_DISK * megabytes;
+        Err(Error::refused(format!("the database has {megabytes} MB, so it needs disks of at least {needed} MB")))
     }
 
     fn backup(&self) -> Result<&Path> {

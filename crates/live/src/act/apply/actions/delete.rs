@@ -3,10 +3,10 @@
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::DeleteParams;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::ObjectRef;
 
 use crate::act::apply::run::Run;
-use crate::connect::kubernetes::{of_kind, replicas};
 use crate::error::Result;
 
 impl Run<'_> {
@@ -36,21 +36,20 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Returns whether the claim is one from before this step. It stays until its pod is gone.
-    pub(super) async fn delete_claim(&self, name: &str) -> Result<bool> {
-        let (options, claims) = (&self.cluster.options, self.cluster.api.all::<PersistentVolumeClaim>());
-        let Some(claim) = options.retry(|| claims.get(name)).await?.filter(|claim| self.is_original(claim)) else {
-            return Ok(false);
-        };
-        options.retry(|| claims.delete_exactly(&claim, DeleteParams::background())).await.map(|()| true)
+    /// Deletes a PVC, unless this step has replaced it already. It stays until its pod is gone.
+    pub(super) async fn delete_claim(&self, name: &str) -> Result<()> {
+        let claim = self.get::<PersistentVolumeClaim>(name).await?;
+        let Some(claim) = claim.filter(|claim| self.is_original(claim)) else { return Ok(()) };
+        let claims = self.cluster.api.all::<PersistentVolumeClaim>();
+        self.cluster.options.retry(|| claims.delete_exactly(&claim, DeleteParams::background())).await
     }
 
     pub(super) async fn orphan_pods(&self, name: &str) -> Result<()> {
         let Some(set) = self.set(name).await?.filter(|set| self.is_original(set)) else { return Ok(()) };
         let (options, sets) = (&self.cluster.options, self.cluster.api.all::<StatefulSet>());
-        if set.text("/metadata/deletionTimestamp").is_none() {
-            let count =
-                of_kind(&self.objects(), "StatefulSet").into_iter().find(|new| new.name == name).and_then(replicas);
+        if !set.is_terminating() {
+            let new = self.objects().into_iter().find(|new| new.kind == "StatefulSet" && new.name == name);
+            let count = new.and_then(|new| new.as_set().explicit_replicas());
             self.wait_before_scale_in(&set, count.unwrap_or(u32::MAX)).await?;
             self.wait_before_restart(&set, count).await?;
             options.retry(|| sets.delete_exactly(&set, DeleteParams::orphan())).await?;

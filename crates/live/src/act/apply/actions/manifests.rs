@@ -1,14 +1,15 @@
-//! Applies the manifests on the server's side.
+//! Applies the manifests with server-side apply.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use rqchart::Manifest;
+use rqchart::internal::views::{ObjectExt as _, ObjectView, entries};
 use rqchart::plan::LAST_APPLIED;
 use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
 use crate::act::apply::takeover;
-use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference, replicas};
+use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference};
 use crate::error::{Error, Result};
 
 /// Kubernetes allows 256 KiB for all annotations of an object.
@@ -19,11 +20,12 @@ impl Run<'_> {
         let objects = self.objects();
         for set in of_kind(&objects, "StatefulSet") {
             let Some(live) = self.set(&set.name).await? else { continue };
-            if let Some(count) = replicas(set) {
+            let count = set.as_set().explicit_replicas();
+            if let Some(count) = count {
                 self.wait_before_scale_in(&live, count).await?;
             }
-            if annotation(&live.object) != annotation(&for_server(set)) {
-                self.wait_before_restart(&live, replicas(set)).await?;
+            if live.annotation(LAST_APPLIED) != ObjectView(&for_server(set)).annotation(LAST_APPLIED) {
+                self.wait_before_restart(&live, count).await?;
             }
         }
         for object in &objects {
@@ -34,10 +36,10 @@ impl Run<'_> {
     }
 
     async fn apply_object(&self, object: &Manifest) -> Result<()> {
-        // The definition of its kind may have been applied a moment ago.
+        // Its CustomResourceDefinition may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
-        let is_kept = |kept: &&Value| object.kind == "StatefulSet" && kept["metadata"]["name"] == object.name;
+        let is_kept = |kept: &&Value| object.kind == "StatefulSet" && ObjectView(kept).name() == object.name;
         if let Some(kept) = self.journal.kept.iter().find(is_kept) {
             create_as_before(&objects, object, kept).await?;
         }
@@ -60,17 +62,13 @@ async fn create_as_before(sets: &Objects, new: &Manifest, kept: &Value) -> Resul
     sets.patch(&new.name, &json!({ "metadata": { "managedFields": kept["metadata"]["managedFields"] } })).await
 }
 
-fn annotation(object: &Value) -> &Value {
-    &object["metadata"]["annotations"][LAST_APPLIED]
-}
-
 /// Returns an object as it is sent.
 pub(in crate::act::apply) fn for_server(manifest: &Manifest) -> Value {
     let mut object = manifest.object.clone();
     if manifest.kind == "Secret" {
         // The server would keep a key that is removed from `stringData`.
         let texts = object.as_object_mut().and_then(|map| map.shift_remove("stringData")).unwrap_or_default();
-        for (key, text) in texts.as_object().into_iter().flatten() {
+        for (key, text) in entries(&texts) {
             object["data"][key] = STANDARD.encode(text.as_str().unwrap_or_default()).into();
         }
     } else if let Some(text) = Some(format!("{object}\n")).filter(|text| text.len() <= MAX_ANNOTATION) {

@@ -3,6 +3,7 @@
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::Pods;
 
 use crate::act::apply::run::Run;
@@ -38,19 +39,16 @@ impl Run<'_> {
         self.wait_for_pods(set, Some(count), false).await
     }
 
-    /// Whether an earlier try of this step has replaced a pod, or has at least deleted it.
+    /// Whether an earlier attempt at this step has replaced a pod, or has at least deleted it.
     async fn is_replaced(&self, set: &str, name: &str, claim: Option<&str>) -> Result<bool> {
-        let (options, api) = (&self.cluster.options, &self.cluster.api);
         if let Some(template) = claim {
-            let name = format!("{template}-{name}");
-            let claim = options.retry(|| api.get::<PersistentVolumeClaim>(&name)).await?;
+            let claim = self.get::<PersistentVolumeClaim>(&format!("{template}-{name}")).await?;
             return Ok(claim.is_none_or(|claim| !self.is_original(&claim)));
         }
-        let newest = self.set(set).await?.map(|set| set.object["status"]["updateRevision"].clone()).unwrap_or_default();
-        let is_new = |pod: Manifest| {
-            !self.is_original(&pod) && pod.object["metadata"]["labels"]["controller-revision-hash"] == newest
-        };
-        Ok(options.retry(|| api.get::<Pod>(name)).await?.is_some_and(is_new))
+        let set = self.set(set).await?;
+        let newest = set.as_ref().and_then(|set| set.as_set().update_revision());
+        let is_new = |pod: Manifest| !self.is_original(&pod) && pod.as_pod().revision() == newest;
+        Ok(self.get::<Pod>(name).await?.is_some_and(is_new))
     }
 
     async fn restart(&self, name: &str) -> Result<()> {

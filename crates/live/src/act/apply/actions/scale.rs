@@ -2,10 +2,10 @@
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 
 use crate::act::apply::run::Run;
-use crate::connect::kubernetes::replicas;
 use crate::error::Result;
 use crate::judge::quorum::check_stop;
 
@@ -21,11 +21,9 @@ impl Run<'_> {
     /// Waits until the cluster can do without the pods from the ordinal `count` on. A stop of all pods needs no quorum.
     pub(super) async fn wait_before_scale_in(&self, set: &Manifest, count: u32) -> Result<()> {
         let leaving: Vec<_> =
-            (count..replicas(set).unwrap_or(0)).map(|ordinal| format!("{}-{ordinal}", set.name)).collect();
-        if count == 0 || leaving.is_empty() || rqchart::plan::scripts_of(set).is_none() {
-            return Ok(());
-        }
-        if self.has_lost_its_voters(set).await? {
+            (count..set.as_set().replicas()).map(|ordinal| format!("{}-{ordinal}", set.name)).collect();
+        let needs_no_quorum = count == 0 || leaving.is_empty() || rqchart::plan::scripts_of(set).is_none();
+        if needs_no_quorum || self.has_lost_its_voters(&set.name).await? {
             return Ok(());
         }
         self.wait_until(&set.name, |seen| {
@@ -36,9 +34,9 @@ impl Run<'_> {
         .await
     }
 
-    /// Gives `spec.replicas` a second manager. Otherwise the server would reset it when the next apply leaves it out.
+    /// Gives `spec.replicas` a second field manager. Otherwise the server would reset it when the next apply leaves it out.
     pub(super) async fn hand_over_replicas(&self, name: &str) -> Result<()> {
-        let Some(count) = self.set(name).await?.as_ref().and_then(replicas) else { return Ok(()) };
+        let Some(count) = self.set(name).await?.map(|set| set.as_set().replicas()) else { return Ok(()) };
         let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name }, "spec": { "replicas": count } });
         let sets = self.cluster.api.all::<StatefulSet>();
         self.cluster.options.retry(|| sets.apply("rqchart-for-autoscaler", name, &set)).await.map(drop)

@@ -1,10 +1,11 @@
-//! Lets the API server try the pods and claims that controllers will create. Most policies only see those.
+//! Sends dry runs of the pods and PVCs that controllers will create. Most admission policies only see those.
 //!
 //! The request comes from the user and not from the controller, so a refusal can be wrong, and can be allowed.
 
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim, Pod, ServiceAccount};
 use rqchart::Manifest;
+use rqchart::internal::views::{ClaimView, ObjectExt, PodView};
 use rqchart_core::plan::Action;
 use serde_json::{Value, json};
 
@@ -13,7 +14,7 @@ use super::{Findings, Obstacle, QUOTA, REJECTED};
 use crate::act::apply::{Change, optional};
 use crate::act::templates::{new_claim, new_pod};
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{items, of_kind, reference, replicas};
+use crate::connect::kubernetes::{of_kind, reference};
 use crate::connect::refusal::Refusal;
 use crate::error::{Error, ErrorKind, Result, answered};
 
@@ -23,27 +24,26 @@ const NO_UID: &str = "00000000-0000-0000-0000-000000000000";
 impl Cluster {
     pub(super) async fn check_admission(&self, change: &Change) -> Result<Findings> {
         let (mut found, mut demand) = (Findings::default(), Demand::default());
-        demand.release(&change.leftovers, &self.pods_of_leftovers(change).await?);
+        let leftover_sets = of_kind(&change.leftovers, "StatefulSet");
+        let leftover_pods = try_join_all(leftover_sets.iter().map(|set| self.api.pods_of(set))).await?.concat();
+        demand.subtract(&change.leftovers, &leftover_pods);
         let namespace = match optional("", self.api.get::<Namespace>(self.namespace()).await, &mut Vec::new())? {
             Some(None) => return Ok(found),
             namespace => namespace.flatten(),
         };
         for object in change.desired.objects.iter().filter(|object| change.fate(object).is_some()).collect::<Vec<_>>() {
             if object.kind == "PersistentVolumeClaim" {
-                demand.add_claim(&object.object, change.found.find(object));
+                demand.add_claim(object.as_claim(), change.found.find(object));
             } else if object.kind == "StatefulSet" && object.pod_template().is_some() {
                 self.try_claims(change, object, &mut demand, &mut found).await?;
                 if change.starts_pods(object) {
                     self.try_pods(change, object, &mut demand, &mut found).await?;
-                    found
-                        .warnings
-                        .extend(namespace.as_ref().and_then(|namespace| user_outside_range(namespace, object)));
+                    found.warnings.extend(namespace.as_ref().and_then(|it| user_outside_range(it, object)));
                 }
             } else if let Some(template) = object.pod_template().filter(|_| !object.is_extra()) {
                 let refusal = self.try_pod(helper_pod(object, template)).await?.err().filter(is_policy);
-                found
-                    .warnings
-                    .extend(refusal.map(|error| format!("the pods of {} won't start: {error}", reference(object))));
+                let warning = refusal.map(|error| format!("the pods of {} won't start: {error}", reference(object)));
+                found.warnings.extend(warning);
             }
         }
         self.check_quotas(&demand, &mut found).await?;
@@ -53,34 +53,24 @@ impl Cluster {
         Ok(found)
     }
 
-    async fn pods_of_leftovers(&self, change: &Change) -> Result<Vec<Manifest>> {
-        Ok(try_join_all(of_kind(&change.leftovers, "StatefulSet").into_iter().map(|set| self.api.pods_of(set)))
-            .await?
-            .concat())
-    }
-
     async fn try_pods(&self, change: &Change, set: &Manifest, demand: &mut Demand, found: &mut Findings) -> Result<()> {
-        let mut pod = new_pod(set, &set.object["spec"]["template"], "sample", 0);
+        let mut pod = new_pod(set, set.as_set().template().json(), "sample", 0);
         pod["metadata"]["generateName"] = json!(format!("{}-", set.name));
         pod["metadata"]["ownerReferences"][0]["uid"] = json!(NO_UID);
         let result = self.try_pod(pod.clone()).await?;
-        let live = change.found.find(set);
-        let count = replicas(set).or(live.and_then(replicas)).unwrap_or(1);
+        let live = change.found.find(set).map(|live| live.as_set().replicas());
+        let count = set.as_set().explicit_replicas().or(live).unwrap_or(1);
         // The server's answer has the defaults of a LimitRange, and injected sidecars.
-        demand.add_pods(set, result.as_ref().map_or(&pod, |pod| &pod.object), count, &change.found.pods);
+        demand.add_pods(set, result.as_ref().map_or(PodView(&pod), ObjectExt::as_pod), count, &change.found.pods);
         if let Err(error) = result {
-            found.add_refusal(
-                &format!("the pods of {}", reference(set)),
-                &error,
-                Some(count) > live.and_then(replicas),
-            );
+            found.add_refusal(&format!("the pods of {}", reference(set)), &error, Some(count) > live);
         }
         Ok(())
     }
 
     /// The inner result is the server's verdict.
     async fn try_pod(&self, mut pod: Value) -> Result<Result<Manifest>> {
-        let account = pod["spec"]["serviceAccountName"].as_str().filter(|name| !name.is_empty()).unwrap_or("default");
+        let account = PodView(&pod).service_account().unwrap_or("default");
         if matches!(self.api.get::<ServiceAccount>(account).await, Ok(None)) {
             pod["spec"]["serviceAccountName"] = json!("default"); // the release's own doesn't exist yet
         }
@@ -96,18 +86,18 @@ impl Cluster {
     ) -> Result<()> {
         let replaces_disks =
             change.actions().any(|action| matches!(action, Action::ReplacePods { claim: Some(_), .. }));
-        for template in items(&set.object["spec"]["volumeClaimTemplates"]).collect::<Vec<_>>() {
+        for template in set.as_set().claim_templates().collect::<Vec<_>>() {
             let mut adds = false;
-            for ordinal in 0..replicas(set).unwrap_or(1) {
-                let claim = new_claim(set, template, &format!("{}-{ordinal}", set.name));
-                let live = change.found.claims.iter().find(|live| claim["metadata"]["name"] == live.name);
-                demand.add_claim(&claim, live);
+            for ordinal in 0..set.as_set().replicas() {
+                let claim = new_claim(set, template.json(), &format!("{}-{ordinal}", set.name));
+                let live = change.found.claims.iter().find(|live| ClaimView(&claim).name() == live.name);
+                demand.add_claim(ClaimView(&claim), live);
                 adds |= live.is_none();
             }
             if adds || replaces_disks {
-                let claim = new_claim(set, template, &format!("{}-0", set.name));
+                let claim = new_claim(set, template.json(), &format!("{}-0", set.name));
                 if let Err(error) = answered(self.api.all::<PersistentVolumeClaim>().dry_run().create(&claim).await)? {
-                    found.add_refusal(&format!("the claims of {}", reference(set)), &error, adds);
+                    found.add_refusal(&format!("the PVCs of {}", reference(set)), &error, adds);
                 }
             }
         }
@@ -134,7 +124,7 @@ impl Findings {
     }
 }
 
-/// Other checks count quotas, and look for accounts and classes. The server finds a taken name only after admission.
+/// Other checks count quotas, and look for ServiceAccounts and PriorityClasses. The server finds a taken name only after admission.
 fn is_policy(error: &Error) -> bool {
     matches!(error.kind(), ErrorKind::Refused | ErrorKind::Failed)
         && !Refusal::Quota.has_caused(error)
@@ -153,15 +143,14 @@ fn helper_pod(object: &Manifest, template: &Value) -> Value {
 
 /// OpenShift also admits a pod that only its creator may run, so the dry run of an administrator proves nothing.
 fn user_outside_range(namespace: &Manifest, set: &Manifest) -> Option<String> {
-    let range = namespace.text("/metadata/annotations/openshift.io~1sa.scc.uid-range")?;
+    let range = namespace.annotation("openshift.io/sa.scc.uid-range")?;
     let (first, second) = range.split_once(['/', '-'])?;
     let (first, second) = first.parse::<u64>().ok().zip(second.parse::<u64>().ok())?;
     let end = if range.contains('/') { first.saturating_add(second) } else { second.saturating_add(1) };
-    let user = set.pod_template()?["spec"]["securityContext"]["runAsUser"]
-        .as_u64()
-        .filter(|user| !(first..end).contains(user))?;
+    let user = set.as_set().template().spec()["securityContext"]["runAsUser"].as_u64();
+    let user = user.filter(|user| !(first..end).contains(user))?;
     Some(format!(
-        "OpenShift refuses the pods of {}, which run as user {user}, unless their account may use an SCC such as nonroot-v2. Add \
+        "OpenShift refuses the pods of {}, which run as user {user}, unless their ServiceAccount may use an SCC such as nonroot-v2. Add \
          --preset openshift",
         reference(set)
     ))

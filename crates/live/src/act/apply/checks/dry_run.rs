@@ -1,4 +1,4 @@
-//! Lets the API server try the manifests, the changes of claims, and the revision.
+//! Sends server-side dry runs of the manifests, the patches of PVCs, and the revision.
 
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim};
@@ -22,29 +22,23 @@ impl Cluster {
         let (mut found, name, objects) = (Findings::default(), self.namespace(), &change.desired.objects);
         let has_namespace = !matches!(self.api.get::<Namespace>(name).await, Ok(None));
         if !has_namespace && !change.options.create_namespace {
-            found.add(
-                MISSING_NAMESPACE,
-                format!("the namespace {name} doesn't exist: create it, or add --create-namespace"),
-            );
+            let message = format!("the namespace {name} doesn't exist: create it, or add --create-namespace");
+            found.add(MISSING_NAMESPACE, message);
         }
         let changed = objects.iter().filter(|object| change.fate(object).is_some()).collect::<Vec<_>>();
-        for (object, result) in
-            changed.iter().zip(try_join_all(changed.iter().map(|it| self.try_object(change, it, has_namespace))).await?)
-        {
-            if let Some(reason) = result {
+        let refusals = try_join_all(changed.iter().map(|it| self.try_object(change, it, has_namespace))).await?;
+        for (object, refusal) in changed.iter().zip(refusals) {
+            if let Some(reason) = refusal {
                 found.add(REJECTED, format!("{}: {reason}", reference(object)));
             }
         }
+        let claims = self.api.all::<PersistentVolumeClaim>().dry_run();
         for action in change.actions().collect::<Vec<_>>() {
             let Action::PatchClaims { pods, claim: template, patch, .. } = action else { continue };
             let prefix = format!("{template}-{}", pods.set.name);
             let is_patched = |claim: &&Manifest| ordinal(&prefix, &claim.name).is_some() && needs_patch(claim, patch);
-            let Some(claim) = change.found.claims.iter().find(is_patched) else {
-                continue;
-            };
-            if let Err(error) =
-                answered(self.api.all::<PersistentVolumeClaim>().dry_run().patch(&claim.name, patch).await)?
-            {
+            let Some(claim) = change.found.claims.iter().find(is_patched) else { continue };
+            if let Err(error) = answered(claims.patch(&claim.name, patch).await)? {
                 found.add(REJECTED, error.to_string());
             }
         }
@@ -61,17 +55,13 @@ impl Cluster {
     async fn try_object(&self, change: &Change, object: &Manifest, has_namespace: bool) -> Result<Option<String>> {
         let all = &change.desired.objects;
         let Some(kind) = self.api.like(object).await? else {
-            let is_defined = of_kind(all, "CustomResourceDefinition")
-                .iter()
-                .any(|it| it.text("/spec/names/kind") == Some(&object.kind));
-            let from = OPTIONAL_APIS
-                .iter()
-                .find(|api| api.kind == object.kind)
-                .map_or("its CustomResourceDefinition", |api| api.from);
+            let definitions = of_kind(all, "CustomResourceDefinition");
+            let is_defined = definitions.iter().any(|it| it.text("/spec/names/kind") == Some(&object.kind));
+            let api = OPTIONAL_APIS.iter().find(|api| api.kind == object.kind);
+            let source = api.map_or("its CustomResourceDefinition", |api| api.from);
             let version = object.text("/apiVersion").unwrap_or_default();
-            return Ok(
-                (!is_defined).then(|| format!("the cluster doesn't have this kind in {version}: install {from}"))
-            );
+            let message = format!("the cluster doesn't have this kind in {version}: install {source}");
+            return Ok((!is_defined).then_some(message));
         };
         let is_in_new_namespace =
             of_kind(all, "Namespace").iter().any(|it| object.namespace.as_ref() == Some(&it.name));
@@ -86,11 +76,8 @@ impl Cluster {
             || change.found.find(object).is_some_and(has_other_appliers)
             || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
         if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {
-            result = kind
-                .create(&sent)
-                .await
-                .map(drop)
-                .or_else(|it| if Refusal::Taken.has_caused(&it) { Ok(()) } else { Err(it) });
+            let created = kind.create(&sent).await.map(drop);
+            result = created.or_else(|error| if Refusal::Taken.has_caused(&error) { Ok(()) } else { Err(error) });
         }
         Ok(answered(result)?.err().map(|error| error.to_string()))
     }

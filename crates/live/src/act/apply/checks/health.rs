@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use rqchart::Manifest;
-use rqchart_core::plan::{Action, quoted};
+use rqchart::internal::views::ObjectExt as _;
+use rqchart_core::plan::Action;
 
 use super::{BACKUP_NOT_LOADED, FORBIDDEN, Findings, UNHEALTHY};
 use crate::act::apply::Change;
 use crate::act::apply::actions::for_server;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{has_init_sql, manifest, of_kind, ordinal, replicas, runs_rqlite};
+use crate::connect::kubernetes::{has_init_sql, manifest, of_kind, ordinal, runs_rqlite};
 use crate::connect::release::Release;
 use crate::connect::rqlite::Access;
 use crate::error::{Error, ErrorKind, Result, answered};
@@ -17,23 +18,23 @@ use crate::judge::quorum::check_pods;
 use crate::observe::observation::{Observation, SeenPod};
 use crate::observe::revision::RevisionStatus;
 
-/// That is enough for an election.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// How long a check may take to pass. That is enough for an election.
+const TIMEOUT: Duration = Duration::from_secs(10);
 /// The size of a database without a table: one page.
-const EMPTY: u64 = 4096;
+const EMPTY_BYTES: u64 = 4096;
 
 impl Cluster {
     pub(super) async fn check_health(&self, change: &Change) -> Result<Findings> {
         let mut found = Findings::default();
         let mut sets: Vec<_> =
-            change.found.objects.iter().filter(|set| runs_rqlite(set) && replicas(set) != Some(0)).collect();
+            change.found.objects.iter().filter(|set| runs_rqlite(set) && set.as_set().replicas() > 0).collect();
         sets.sort_by_key(|set| change.desired.objects.iter().all(|new| new.name != set.name));
         let Some(set) = sets.first() else { return Ok(found) };
         let Some(release) = self.release_of(&set.name).await? else { return Ok(found) };
         // The plan reports pods that Kubernetes knows to be broken.
         if !change.repairs {
-            let check = || async { judge(&release.observe_settled().await?.seen, &change.desired.objects) };
-            if let Err(error) = answered(self.options.retry_for(PATIENCE, check).await)? {
+            let check = || async { check_members(&release.observe_settled().await?.seen, &change.desired.objects) };
+            if let Err(error) = answered(self.options.retry_for(TIMEOUT, check).await)? {
                 let status = release.commands().rqchart("status", "");
                 let is_forbidden = error.kind() == ErrorKind::Forbidden;
                 found.add(if is_forbidden { FORBIDDEN } else { UNHEALTHY }, format!("{error}. See {status}"));
@@ -72,46 +73,41 @@ impl Cluster {
             let release = self.release(Some(name)).await?;
             let current = release.observe().await?;
             let (node, leader) = current.leader()?;
-            let has_only_first_rows = match node.has_only_restored_rows().await? {
-                false if has_init_sql => release.init_log().await.has_only_first_rows(leader),
-                is_restored => Some(is_restored),
-            };
-            Ok((leader.database_bytes, has_only_first_rows))
+            let has_only_initial_rows = release.has_only_initial_rows(node, leader).await?;
+            Ok((leader.database_bytes, has_only_initial_rows.or((!has_init_sql).then_some(false))))
         };
         let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
-        let restore = self.commands(name).rqchart("restore", &format!("--from {}", quoted(&file.to_string_lossy())));
-        match answered(self.options.retry_for(PATIENCE, attempt).await)? {
-            Ok((0..=EMPTY, _)) => found.add(BACKUP_NOT_LOADED, format!("{failure}, and the database is empty. This loads it: {restore}")),
-            Ok((_, Some(true))) => found.add(
-                BACKUP_NOT_LOADED,
-                format!("{failure}, and the database has only the rows of initSql or restore. This loads it: {restore}"),
+        let restore = self.restore_command(name, file);
+        let advice = match answered(self.options.retry_for(TIMEOUT, attempt).await)? {
+            Ok((0..=EMPTY_BYTES, _)) => format!(", and the database is empty. This loads it: {restore}"),
+            Ok((_, Some(true))) => {
+                format!(", and the database has only the rows of initSql or restore. This loads it: {restore}")
+            }
+            Ok((_, Some(false))) => {
+                found.warnings.push(format!("{failure}. This change doesn't load it"));
+                return Ok(found);
+            }
+            Ok((_, None)) => format!(
+                ". If you have loaded it since, or clients have written, allow this change. If the database has only \
+                 the rows of initSql, this replaces them: {restore}"
             ),
-            Ok((_, Some(false))) => found.warnings.push(format!("{failure}. This change doesn't load it")),
-            Ok((_, None)) => found.add(
-                BACKUP_NOT_LOADED,
-                format!(
-                    "{failure}. If you have loaded it since, or clients have written, allow this change. If the database has only \
-                     the rows of initSql, this replaces them: {restore}"
-                ),
-            ),
-            Err(_) => found.add(
-                BACKUP_NOT_LOADED,
-                format!("{failure}, which may be the only copy.\n{}", self.way_to_load(name, file)),
-            ),
-        }
+            Err(_) => format!(", which may be the only copy.\n{}", self.load_advice(name, file)),
+        };
+        found.add(BACKUP_NOT_LOADED, failure + &advice);
         Ok(found)
     }
 }
 
-/// Only the pods that stay count.
-fn judge(seen: &Observation, new: &[Manifest]) -> Result<()> {
+/// Checks that the cluster is healthy. Only the pods that stay count.
+fn check_members(seen: &Observation, new: &[Manifest]) -> Result<()> {
     if seen.sets.iter().any(|set| set.replicas_before_restore.is_some() || set.recovering.is_some()) {
         return Err(Error::refused("a restore or a recovery hasn't finished"));
     }
     let stays = |pod: &SeenPod| {
-        let is_kept =
-            |set: &&Manifest| ordinal(&set.name, &pod.name).is_some_and(|it| it < replicas(set).unwrap_or(u32::MAX));
-        of_kind(new, "StatefulSet").iter().any(is_kept)
+        of_kind(new, "StatefulSet").iter().any(|set| {
+            let end = set.as_set().explicit_replicas().unwrap_or(u32::MAX);
+            ordinal(&set.name, &pod.name).is_some_and(|ordinal| ordinal < end)
+        })
     };
     check_pods(seen, stays)?;
     let mut voters = seen.leader().into_iter().flat_map(|(_, leader)| leader.voters());
@@ -124,7 +120,7 @@ fn judge(seen: &Observation, new: &[Manifest]) -> Result<()> {
 /// Checks that the pods of a StatefulSet among some objects have a user with a permission.
 async fn check_user(release: &Release, objects: &[Manifest], set: &str, permission: &str) -> Result<()> {
     let Some(set) = of_kind(objects, "StatefulSet").into_iter().find(|it| it.name == set) else { return Ok(()) };
-    let (pod, login) = (manifest(set.object["spec"]["template"].clone()), release.options.login.as_ref());
+    let (pod, login) = (manifest(set.as_set().template().json().clone()), release.options.login.as_ref());
     let mut secrets = release.secrets(&[&pod], ["auth"]).await?;
     secrets.extend(
         of_kind(objects, "Secret").into_iter().map(|secret| (secret.name.clone(), manifest(for_server(secret)))),
@@ -146,8 +142,8 @@ mod tests {
             [manifest(json!({ "kind": "StatefulSet", "metadata": { "name": "a" }, "spec": { "replicas": count } }))]
         };
         let mut seen = healthy(5, 0).with_down(&[4], Phase::Pending, "no node");
-        assert!(judge(&seen, &new(5)).is_err() && judge(&seen, &new(4)).is_ok());
+        assert!(check_members(&seen, &new(5)).is_err() && check_members(&seen, &new(4)).is_ok());
         seen.pods.pop();
-        assert!(judge(&seen, &new(4)).unwrap_err().to_string().contains("a-4 has no pod"));
+        assert!(check_members(&seen, &new(4)).unwrap_err().to_string().contains("a-4 has no pod"));
     }
 }

@@ -1,21 +1,22 @@
-//! Checks that nodes exist that could run the pods, and warns of what a node's failure would cost.
+//! Checks that nodes exist that could run the pods, and warns if the failure of one would cost the quorum.
 //!
-//! What other pods use of the nodes isn't counted.
+//! The resources that other pods use aren't counted.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Fate, Set};
 
 use super::spread::Choices;
 use super::{Findings, NO_NODE};
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{is_ordered, of_kind, replicas};
+use crate::connect::kubernetes::of_kind;
 use crate::error::Result;
 use crate::observe::scheduler::{exclusive_keys, misfit};
 
-const COST_OF_ORDER: &str = "with formation: ordered, Kubernetes creates no pod while an earlier one is down. If a node fails and \
+const ORDERED_WARNING: &str = "with formation: ordered, Kubernetes creates no pod while an earlier one is down. If a node fails and \
     a later pod is deleted, the quorum can be lost until somebody runs rqchart recover";
 
 impl Cluster {
@@ -36,16 +37,10 @@ impl Cluster {
         for set in of_kind(&change.desired.objects, "StatefulSet") {
             let voters = state.sets.iter().find(|it| it.name == set.name).map_or(0, Set::voting);
             let is_new = change.fate(set) == Some(Fate::Added);
-            if voters > 2 && is_ordered(set) && place.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1) {
-                let advice = if is_new {
-                    "set formation: parallel".to_owned()
-                } else {
-                    format!(
-                        "run this afterwards: {}",
-                        commands.rqchart("apply", "--reuse-values --set formation=parallel")
-                    )
-                };
-                found.warnings.push(format!("{COST_OF_ORDER}. To avoid that, {advice}"));
+            if voters > 2 && set.as_set().is_ordered() && place.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1) {
+                let apply = commands.rqchart("apply", "--reuse-values --set formation=parallel");
+                let advice = if is_new { "set formation: parallel" } else { &format!("run this afterwards: {apply}") };
+                found.warnings.push(format!("{ORDERED_WARNING}. To avoid that, {advice}"));
             }
             if change.rescues || !change.starts_pods(set) {
                 continue;
@@ -54,7 +49,7 @@ impl Cluster {
             let Some(nodes) = &place.nodes else { continue };
             found.warnings.extend(windows_node(set, nodes));
             match lack_of_nodes(set, nodes).map_or_else(|| Choices::new(set, &place, &staying), Err) {
-                Ok(choices) => found.warnings.extend(choices.single_point(voters).filter(|_| is_new)),
+                Ok(choices) => found.warnings.extend(choices.single_point_of_failure(voters).filter(|_| is_new)),
                 Err(reason) => found.add(NO_NODE, format!("the pods of {} would stay Pending: {reason}", set.name)),
             }
         }
@@ -62,11 +57,10 @@ impl Cluster {
     }
 }
 
-/// The scheduler doesn't look at the system of an image.
+/// The scheduler doesn't look at the operating system of an image.
 fn windows_node(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
-    let is_windows = |node: &&Manifest| node.object["metadata"]["labels"]["kubernetes.io/os"] == "windows";
-    let node =
-        nodes.iter().filter(is_windows).find(|node| misfit(&set.object["spec"]["template"]["spec"], node).is_none())?;
+    let is_windows = |node: &&Manifest| node.label("kubernetes.io/os") == Some("windows");
+    let node = nodes.iter().filter(is_windows).find(|node| misfit(set.as_set().template().spec(), node).is_none())?;
     Some(format!(
         "the pods of {} could land on the Windows node {}, where they can't start. Set nodeSelector to {{kubernetes.io/os: linux}}",
         set.name, node.name
@@ -74,21 +68,21 @@ fn windows_node(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
 }
 
 fn lack_of_nodes(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
-    let (template, pods) = (&set.object["spec"]["template"], replicas(set).unwrap_or(1) as usize);
+    let (template, pods) = (set.as_set().template(), set.as_set().replicas() as usize);
     let (mut fitting, mut misfits) = (Vec::new(), BTreeMap::<_, u32>::new());
     for node in nodes {
-        match misfit(&template["spec"], node) {
+        match misfit(template.spec(), node) {
             Some(reason) => *misfits.entry(reason).or_default() += 1,
-            None => fitting.push(&node.object["metadata"]["labels"]),
+            None => fitting.push(node),
         }
     }
     if fitting.is_empty() && pods > 0 {
         let reasons = misfits.iter().map(|(reason, count)| format!("; {count} of {}: {reason}", nodes.len()));
         return Some(format!("no node fits{}", reasons.collect::<String>()));
     }
-    exclusive_keys(template).find_map(|key| {
+    exclusive_keys(template.json()).find_map(|key| {
         // A node without the label takes any number of pods.
-        let places: BTreeSet<_> = fitting.iter().map(|labels| labels[key].as_str()).collect::<Option<_>>()?;
+        let places: BTreeSet<_> = fitting.iter().map(|node| node.label(key)).collect::<Option<_>>()?;
         (places.len() < pods)
             .then(|| format!("each of {pods} pods needs another {key}, but the nodes that fit have {}", places.len()))
     })

@@ -11,7 +11,7 @@ use crate::act::apply::{Change, optional};
 use crate::connect::cluster::Cluster;
 use crate::error::Result;
 
-/// Without one of these, no pod starts. The plan checks storage classes.
+/// Without one of these, no pod starts. The plan checks StorageClasses.
 const KINDS: [&str; 8] = [
     "Secret",
     "ConfigMap",
@@ -28,7 +28,7 @@ impl Cluster {
         // The certificate of an Ingress is often issued only after the Ingress exists.
         let mut objects = change.desired.objects.clone();
         objects.retain(|object| object.kind != "Ingress");
-        // A cluster that has started doesn't need its first SQL.
+        // A cluster that has started doesn't need its `initSql`.
         if change.found.all().iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.kind.as_str())) {
             let volumes = objects
                 .iter_mut()
@@ -45,7 +45,7 @@ impl Cluster {
         let mut found = Findings::default();
         for (requirement, object) in needed.iter().zip(read.await) {
             let object = optional(&format!("{} objects", requirement.kind), object, &mut found.warnings)?;
-            if let Some(message) = object.and_then(|object| lack(requirement, object.as_ref())) {
+            if let Some(message) = object.and_then(|object| describe_missing(requirement, object.as_ref())) {
                 found.add(MISSING_OBJECT, message);
             }
         }
@@ -53,10 +53,8 @@ impl Cluster {
     }
 }
 
-fn lack(
-    Requirement { kind, name, purpose, keys, command, .. }: &Requirement,
-    object: Option<&Manifest>,
-) -> Option<String> {
+fn describe_missing(requirement: &Requirement, object: Option<&Manifest>) -> Option<String> {
+    let Requirement { kind, name, purpose, keys, command, .. } = requirement;
     let Some(Manifest { object, .. }) = object else {
         let create = command
             .as_ref()

@@ -1,70 +1,79 @@
-//! Asks whether the user may do what the steps need. The dry run shows that for the manifests.
+//! Checks that the user has the RBAC permissions that the steps need. The dry run checks those for the manifests.
 
 use std::collections::BTreeSet;
 
 use futures_util::future::try_join_all;
 use k8s_openapi::api::authorization::v1::SelfSubjectAccessReview;
+use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt;
 use rqchart_core::kinds;
 use rqchart_core::plan::{Action, Condition};
 use serde_json::json;
 
-use super::FORBIDDEN;
-use super::Findings;
+use super::{FORBIDDEN, Findings};
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::is_deleted;
 use crate::error::Result;
 
-/// An API group, a resource and a verb.
-type Right = (&'static str, String, &'static str);
+/// A permission in the release's namespace.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::apply) struct ResourceAttributes {
+    group: &'static str,
+    /// With its subresource, as in a Role: `pods/exec`.
+    resource: String,
+    verb: &'static str,
+}
+
+impl ResourceAttributes {
+    fn new(group: &'static str, resource: &str, verb: &'static str) -> Self {
+        Self { group, resource: resource.to_owned(), verb }
+    }
+
+    fn for_kind(kind: &str, verb: &'static str) -> Option<Self> {
+        kinds::find(kind).map(|kind| Self { group: kind.group, resource: kind.resource(), verb })
+    }
+}
 
 impl Cluster {
-    pub(super) async fn check_rights(&self, change: &Change) -> Result<Findings> {
-        let needed = needed(change);
-        let api = self.api.in_namespace(None);
-        let reviews = try_join_all(needed.iter().map(|(group, path, verb)| {
-            let (resource, subresource) = path.split_once('/').unwrap_or((path, ""));
+    pub(super) async fn check_rbac(&self, change: &Change) -> Result<Findings> {
+        let (needed, api) = (&permissions(change), &self.api.in_namespace(None));
+        let reviews = try_join_all(needed.iter().map(|ResourceAttributes { group, resource, verb }| {
+            let (resource, subresource) = resource.split_once('/').unwrap_or((resource, ""));
             let attributes = json!({ "namespace": self.namespace(), "group": group, "resource": resource, "subresource": subresource, "verb": verb });
-            let api = &api;
             async move { api.create::<SelfSubjectAccessReview>(&json!({ "spec": { "resourceAttributes": attributes } })).await }
         }));
         let mut found = Findings::default();
-        for ((group, resource, verb), review) in needed.iter().zip(reviews.await?) {
+        for (ResourceAttributes { group, resource, verb }, review) in needed.iter().zip(reviews.await?) {
             if review.object["status"]["allowed"] != true {
                 let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verb}]}}");
-                found.add(FORBIDDEN, format!("add this rule to a Role in {}: {rule}", self.namespace()));
+                found.add(FORBIDDEN, format!("add this RBAC rule to a Role in {}: {rule}", self.namespace()));
             }
         }
         Ok(found)
     }
 }
 
-fn needed(change: &Change) -> BTreeSet<Right> {
-    let mut rights = BTreeSet::from([("", "pods/portforward".to_owned(), "get")]);
-    rights.extend(["create", "patch"].map(|verb| ("coordination.k8s.io", "leases".to_owned(), verb)));
-    rights.extend(["create", "patch"].into_iter().filter_map(|verb| on("Secret", verb)));
-    if change.rescues && change.found.pods.iter().any(is_deleted) {
-        rights.extend(on("Pod", "patch")); // to hand them to the new StatefulSet
+fn permissions(change: &Change) -> BTreeSet<ResourceAttributes> {
+    let mut needed = BTreeSet::from([ResourceAttributes::new("", "pods/portforward", "get")]);
+    for verb in ["create", "patch"] {
+        needed.insert(ResourceAttributes::new("coordination.k8s.io", "leases", verb));
+        needed.insert(ResourceAttributes::new("", "secrets", verb));
     }
-    rights.extend(change.leftovers.iter().filter_map(|object| on(&object.kind, "delete")));
-    rights.extend(change.actions().flat_map(|action| for_action(action, change)));
-    rights
+    if change.rescues && change.found.pods.iter().any(ObjectExt::is_terminating) {
+        needed.insert(ResourceAttributes::new("", "pods", "patch")); // so that the new StatefulSet adopts them
+    }
+    needed.extend(change.leftovers.iter().filter_map(|object| ResourceAttributes::for_kind(&object.kind, "delete")));
+    needed.extend(change.actions().filter_map(|action| action_permissions(action, &change.desired.objects)).flatten());
+    needed
 }
 
-fn on(kind: &str, verb: &'static str) -> Option<Right> {
-    kinds::find(kind).map(|kind| (kind.group, kind.resource(), verb))
-}
-
-/// Returns what an action needs besides reading objects and forwarding ports.
-#[allow(clippy::match_same_arms, reason = "a test checks that each variant is named")]
-fn for_action(action: &Action, change: &Change) -> Vec<Right> {
+/// Returns the permissions that an action needs besides reading objects and forwarding ports. `None` for an unknown action.
+pub(in crate::apply) fn action_permissions(action: &Action, manifests: &[Manifest]) -> Option<Vec<ResourceAttributes>> {
     let (kinds, verb) = match action {
-        Action::Check { condition, .. } | Action::Wait { condition, .. } => {
-            return Vec::from_iter(for_condition(condition));
-        }
+        Action::Check { condition, .. } | Action::Wait { condition, .. } => return condition_permissions(condition),
         Action::Apply { .. } => {
-            let applied = change.desired.objects.iter().filter_map(|object| on(&object.kind, "patch"));
-            return applied.chain(on("Pod", "delete")).collect(); // pods for the way back
+            let applied = manifests.iter().filter_map(|object| ResourceAttributes::for_kind(&object.kind, "patch"));
+            return Some(applied.chain([ResourceAttributes::new("", "pods", "delete")]).collect()); // for a revert
         }
         Action::Scale { .. } | Action::SetImage { .. } | Action::ForgetReplicas { .. } => {
             (vec!["StatefulSet"], "patch")
@@ -77,17 +86,16 @@ fn for_action(action: &Action, change: &Change) -> Vec<Right> {
         Action::ReplacePod { .. } | Action::ReplacePods { claim: None, .. } => (vec!["Pod"], "delete"),
         Action::ReplacePods { .. } => (vec!["Pod", "PersistentVolumeClaim"], "delete"),
         Action::Confirm | Action::Stop | Action::RemoveMembers { .. } | Action::BackUp { .. } | Action::Load { .. } => {
-            return Vec::new();
+            return Some(Vec::new());
         }
-        _ => return Vec::new(),
+        _ => return None,
     };
-    kinds.into_iter().filter_map(|kind| on(kind, verb)).collect()
+    Some(kinds.into_iter().filter_map(|kind| ResourceAttributes::for_kind(kind, verb)).collect())
 }
 
-#[allow(clippy::match_same_arms, reason = "a test checks that each variant is named")]
-fn for_condition(condition: &Condition) -> Option<Right> {
+fn condition_permissions(condition: &Condition) -> Option<Vec<ResourceAttributes>> {
     match condition {
-        Condition::Answers { .. } => Some(("", "pods/exec".to_owned(), "get")),
+        Condition::Answers { .. } => Some(vec![ResourceAttributes::new("", "pods/exec", "get")]),
         Condition::Accepted { .. }
         | Condition::Exported { .. }
         | Condition::StorageClass { .. }
@@ -98,7 +106,7 @@ fn for_condition(condition: &Condition) -> Option<Right> {
         | Condition::Stable { .. }
         | Condition::BackupFits { .. }
         | Condition::NoNewerRows { .. }
-        | Condition::DataFits { .. } => None,
+        | Condition::DataFits { .. } => Some(Vec::new()),
         _ => None,
     }
 }

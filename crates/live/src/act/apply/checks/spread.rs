@@ -1,12 +1,12 @@
-//! Judges how the pods of a StatefulSet can spread over nodes and zones, given the volumes that they have.
+//! Checks how the pods of a StatefulSet can spread over nodes and zones, given the volumes that they have.
 
 use std::collections::BTreeSet;
 
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::quorum::tolerated_losses;
 
 use crate::act::apply::place::{Place, location};
-use crate::connect::kubernetes::{items, replicas};
 use crate::observe::scheduler::{HOSTNAME, ZONE, exclusive_keys, misfit, reaches};
 
 /// For each pod, the nodes that it can run on.
@@ -15,19 +15,18 @@ pub(super) struct Choices<'a>(Vec<Vec<&'a Manifest>>);
 impl<'a> Choices<'a> {
     /// Fails with the reason why volumes keep a pod from starting. The pods `staying` keep their nodes.
     pub(super) fn new(set: &Manifest, place: &'a Place, staying: &[&Manifest]) -> Result<Self, String> {
-        let spec = &set.object["spec"];
+        let (view, template) = (set.as_set(), set.as_set().template());
         let fitting: Vec<_> =
-            place.nodes.iter().flatten().filter(|node| misfit(&spec["template"]["spec"], node).is_none()).collect();
+            place.nodes.iter().flatten().filter(|node| misfit(template.spec(), node).is_none()).collect();
         let nodes_for = |ordinal| {
             let pod = format!("{}-{ordinal}", set.name);
             if let Some(node) =
-                staying.iter().find(|it| it.name == pod).and_then(|it| place.node(it.text("/spec/nodeName")?))
+                staying.iter().find(|it| it.name == pod).and_then(|it| place.node(it.as_pod().node_name()?))
             {
                 return Ok(vec![node]);
             }
             let mut nodes = fitting.clone();
-            let templates = items(&spec["volumeClaimTemplates"]).filter_map(|it| it["metadata"]["name"].as_str());
-            for volume in templates.filter_map(|template| place.volume_of(&format!("{template}-{pod}"))) {
+            for volume in view.claim_templates().filter_map(|it| place.volume_of(&format!("{}-{pod}", it.name()))) {
                 nodes.retain(|node| reaches(node, volume));
                 if nodes.is_empty() {
                     return Err(format!("{pod} has its volume at {}, where no node fits", location(volume)));
@@ -35,15 +34,15 @@ impl<'a> Choices<'a> {
             }
             Ok(nodes)
         };
-        let choices = Self((0..replicas(set).unwrap_or(1)).map(nodes_for).collect::<Result<_, _>>()?);
-        match exclusive_keys(&spec["template"]).find(|key| !can_spread(&choices.0, key, 1)) {
+        let choices = Self((0..view.replicas()).map(nodes_for).collect::<Result<_, _>>()?);
+        match exclusive_keys(template.json()).find(|key| !can_spread(&choices.0, key, 1)) {
             Some(key) => Err(format!("each pod needs another {key}, but their volumes bind several to the same one")),
             None => Ok(choices),
         }
     }
 
     /// Returns a warning if the quorum would depend on one node or zone, wherever the scheduler puts the voters.
-    pub(super) fn single_point(&self, voters: u32) -> Option<String> {
+    pub(super) fn single_point_of_failure(&self, voters: u32) -> Option<String> {
         let (spare, pods) = (tolerated_losses(voters) as usize, self.0.get(..voters as usize)?);
         let (_, unit) = [(HOSTNAME, "node"), (ZONE, "zone")]
             .into_iter()
@@ -58,10 +57,8 @@ impl<'a> Choices<'a> {
 
 /// Whether each pod can get a node, with at most `limit` pods for each value of a label. Nodes without it take any number.
 fn can_spread(pods: &[Vec<&Manifest>], key: &str, limit: usize) -> bool {
-    let candidates: Vec<BTreeSet<&str>> = pods
-        .iter()
-        .filter_map(|nodes| nodes.iter().map(|node| node.object["metadata"]["labels"][key].as_str()).collect())
-        .collect();
+    let candidates: Vec<BTreeSet<&str>> =
+        pods.iter().filter_map(|nodes| nodes.iter().map(|node| node.label(key)).collect()).collect();
     let mut assigned = vec![None; candidates.len()];
     (0..candidates.len()).all(|pod| assign(pod, &candidates, limit, &mut assigned, &mut BTreeSet::new()))
 }
@@ -111,7 +108,8 @@ mod tests {
         ] {
             let (objects, place) = (render(values, &Target::default()).unwrap().objects(), example(zones, volumes));
             let set = of_kind(&objects, "StatefulSet")[0];
-            let found = Choices::new(set, &place, &[]).map_or_else(Some, |it| it.single_point(replicas(set).unwrap()));
+            let found = Choices::new(set, &place, &[])
+                .map_or_else(Some, |it| it.single_point_of_failure(set.as_set().replicas()));
             let found = found.unwrap_or_default();
             assert!(found.contains(expected) && found.is_empty() == expected.is_empty(), "{values} {zones:?}: {found}");
         }

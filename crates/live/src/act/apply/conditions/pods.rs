@@ -7,18 +7,18 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{Event, Pod};
 use kube::api::ListParams;
 use rqchart::Manifest;
+use rqchart::internal::views::{ContainerStatus, ContainerView, ObjectExt as _, items};
 use rqchart::plan::{scripts_of, unready_reason};
-use serde_json::Value;
 
 use crate::act::apply::run::Run;
-use crate::connect::kubernetes::{has_init_sql, items, ordinal, replicas, uid};
+use crate::connect::kubernetes::{has_init_sql, ordinal};
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::outage::dead_end;
 use crate::judge::quorum::check_pods;
 use crate::observe::init_sql::InitLog;
 
-/// A liveness probe needs half a minute to restart a container.
-const WATCH: Duration = Duration::from_mins(1);
+/// How long a canary is watched. A liveness probe needs half a minute to restart a container.
+const CANARY_TIME: Duration = Duration::from_mins(1);
 
 impl Run<'_> {
     /// Waits until the first pods of a StatefulSet, or all of them, are Ready members that have caught up.
@@ -30,7 +30,7 @@ impl Run<'_> {
     ) -> Result<()> {
         let check = || async {
             let (set, pods) = self.set_with_pods(name).await?;
-            let count = count.or(replicas(&set)).unwrap_or(1);
+            let count = count.unwrap_or(set.as_set().replicas());
             first_trouble(&set, &pods, count, are_updated).map_or(Ok(()), |trouble| Err(Error::failed(trouble)))?;
             if count == 0 || scripts_of(&set).is_none() {
                 return Ok(());
@@ -42,7 +42,7 @@ impl Run<'_> {
         self.wait_for_set(name, check).await
     }
 
-    /// Waits until a StatefulSet has no more pods than that.
+    /// Waits until a StatefulSet has at most `count` pods.
     pub(in crate::act::apply) async fn wait_for_count(&self, name: &str, count: u32) -> Result<()> {
         let check = || async {
             let surplus =
@@ -68,14 +68,9 @@ impl Run<'_> {
                 if self.init_sql_failure(name).await.is_some() || self.dead_end(name).await.is_some() {
                     return Ok(Break(Err(error)));
                 }
-                let status = self
-                    .cluster
-                    .api
-                    .get::<StatefulSet>(name)
-                    .await?
-                    .map(|set| set.object["status"].clone())
-                    .unwrap_or_default();
-                let stage = ["observedGeneration", "replicas", "updatedReplicas"].map(|key| status[key].as_u64());
+                let set = self.cluster.api.get::<StatefulSet>(name).await?.map(|set| set.object).unwrap_or_default();
+                let stage =
+                    ["observedGeneration", "replicas", "updatedReplicas"].map(|key| set["status"][key].as_u64());
                 if stages.contains(&stage) { Err(error) } else { Ok(Continue(stage)) }
             };
             match self.cluster.options.retry(attempt).await {
@@ -102,17 +97,16 @@ impl Run<'_> {
         unready(&pod).map_or(Ok(pod), |trouble| Err(Error::failed(trouble)))
     }
 
-    /// Checks that no container of a pod restarts for a while.
-    pub(super) async fn watch_pod(&self, name: &str) -> Result<()> {
+    /// Checks that no container of a canary pod restarts for a while.
+    pub(super) async fn watch_canary(&self, name: &str) -> Result<()> {
         let options = &self.cluster.options;
         let starts = |pod: Manifest| {
-            let counts: Vec<_> =
-                items(&pod.object["status"]["containerStatuses"]).map(|it| it["restartCount"].clone()).collect();
-            (uid(&pod).to_owned(), counts)
+            let counts = items(&pod.status()["containerStatuses"]).map(|it| ContainerStatus(it).restart_count());
+            (pod.uid().to_owned(), counts.collect::<Vec<_>>())
         };
         let before = starts(options.retry(|| self.check_pod(name)).await?);
-        tokio::time::sleep(WATCH.min(options.timeout / 10)).await;
-        let after = starts(options.retry_for(WATCH / 4, || self.check_pod(name)).await?);
+        tokio::time::sleep(CANARY_TIME.min(options.timeout / 10)).await;
+        let after = starts(options.retry_for(CANARY_TIME / 4, || self.check_pod(name)).await?);
         if before == after { Ok(()) } else { Err(Error::failed(format!("{name} has restarted"))) }
     }
 
@@ -139,42 +133,18 @@ impl Run<'_> {
         dead_end(&self.release_of(set).await.ok()?.observe().await.ok()?.seen)
     }
 
-    /// Adds what only events tell: a volume that can't be made or mounted, or a pod that can't be created.
+    /// Adds the causes that events and logs show: a volume that can't be provisioned or mounted, or a pod that can't be created.
     async fn with_causes(&self, name: &str, mut error: Error) -> Error {
         let Ok((set, pods)) = self.set_with_pods(name).await else { return error };
         let broken: Vec<_> = pods.iter().filter(|pod| unready(pod).is_some()).collect();
-        if let Some(trouble) =
-            broken.first().and_then(|pod| unready(pod)).filter(|trouble| !error.to_string().contains(trouble))
-        {
+        let trouble = pods.iter().find_map(unready);
+        if let Some(trouble) = trouble.filter(|trouble| !error.to_string().contains(trouble)) {
             error = error.and(&trouble);
         }
-        let warnings = self
-            .cluster
-            .api
-            .all::<Event>()
-            .list_with(&ListParams::default().fields("type=Warning"))
-            .await
-            .unwrap_or_default();
-        let is_cause = |event: &&Manifest| {
-            let subject = &event.object["involvedObject"];
-            let is_claim_of = |pod: &&Manifest| {
-                subject["name"].as_str().is_some_and(|claim| claim.ends_with(&format!("-{}", pod.name)))
-            };
-            match event.text("/reason").unwrap_or_default() {
-                "FailedCreate" => subject["uid"] == uid(&set) && broken.is_empty(),
-                "FailedMount" | "FailedAttachVolume" | "FailedCreatePodSandBox" => {
-                    broken.iter().any(|pod| subject["uid"] == uid(pod))
-                }
-                "ProvisioningFailed" => broken.iter().any(is_claim_of),
-                _ => false,
-            }
-        };
-        if let Some(message) = warnings
-            .iter()
-            .filter(is_cause)
-            .max_by_key(|event| event.text("/lastTimestamp"))
-            .and_then(|it| it.text("/message"))
-        {
+        let only_warnings = ListParams::default().fields("type=Warning");
+        let events = self.cluster.api.all::<Event>().list_with(&only_warnings).await.unwrap_or_default();
+        let causes = events.iter().filter(|event| is_cause(event, &set, &broken));
+        if let Some(message) = causes.max_by_key(|it| it.text("/lastTimestamp")).and_then(|it| it.text("/message")) {
             error = error.and(&format!("Kubernetes reports: {message}"));
         }
         if let Some(reason) = self.init_sql_failure(name).await {
@@ -183,19 +153,31 @@ impl Run<'_> {
         if let Some(advice) = self.dead_end(name).await {
             return error.and(&advice);
         }
-        match broken.first() {
-            Some(pod) if self.journal.previous.is_empty() => error.and(&format!(
-                "Its log: {}",
-                self.cluster.commands(self.release).kubectl(&format!("logs {}", pod.name))
-            )),
-            _ => error,
+        let Some(pod) = broken.first().filter(|_| self.journal.previous.is_empty()) else { return error };
+        error.and(&format!("Its log: {}", self.cluster.commands(self.release).kubectl(&format!("logs {}", pod.name))))
+    }
+}
+
+/// Whether an event explains why pods of a StatefulSet are missing or `broken`.
+fn is_cause(event: &Manifest, set: &Manifest, broken: &[&Manifest]) -> bool {
+    let subject = &event.object["involvedObject"];
+    let name = subject["name"].as_str().unwrap_or_default();
+    match event.text("/reason").unwrap_or_default() {
+        "FailedCreate" => subject["uid"] == set.uid() && broken.is_empty(),
+        "FailedMount" | "FailedAttachVolume" | "FailedCreatePodSandBox" => {
+            broken.iter().any(|pod| subject["uid"] == pod.uid())
         }
+        "ProvisioningFailed" => broken.iter().any(|pod| name.ends_with(&format!("-{}", pod.name))),
+        _ => false,
     }
 }
 
 pub(in crate::act::apply) fn unready(pod: &Manifest) -> Option<String> {
-    let container = pod.text("/spec/containers/0/name").unwrap_or_default();
-    unready_reason(pod, container).map(|reason| format!("{} isn't Ready: {reason}", pod.name))
+    unready_reason(pod, first_container(pod)).map(|reason| format!("{} isn't Ready: {reason}", pod.name))
+}
+
+pub(in crate::act::apply) fn first_container(pod: &Manifest) -> &str {
+    pod.as_pod().containers().next().map_or("", ContainerView::name)
 }
 
 /// Returns why Kubernetes doesn't have `count` Ready pods. With `are_updated`, those down to the partition need the newest template.
@@ -205,24 +187,19 @@ pub(in crate::act::apply) fn first_trouble(
     count: u32,
     are_updated: bool,
 ) -> Option<String> {
-    let (spec, status) = (&set.object["spec"], &set.object["status"]);
-    if status["observedGeneration"] != set.object["metadata"]["generation"] {
+    let view = set.as_set();
+    if !view.is_observed() {
         return Some(format!("Kubernetes hasn't seen the change of {} yet", set.name));
     }
     let pod = |wanted: u32| pods.iter().find(|pod| ordinal(&set.name, &pod.name) == Some(wanted));
-    let partition = spec.pointer("/updateStrategy/rollingUpdate/partition").and_then(Value::as_u64).unwrap_or(0);
-    let is_outdated =
-        |pod: &&Manifest| pod.object["metadata"]["labels"]["controller-revision-hash"] != status["updateRevision"];
-    let must_be_updated = (0..count).rev().filter(|ordinal| are_updated && u64::from(*ordinal) >= partition);
+    let is_outdated = |pod: &&Manifest| pod.as_pod().revision() != view.update_revision();
+    let must_be_updated = (view.partition().unwrap_or(0)..count).rev().filter(|_| are_updated);
+    let missing = (0..count).find(|ordinal| pod(*ordinal).is_none());
     // A pod that isn't Ready is the reason why others are missing or outdated.
     (0..count)
         .filter_map(pod)
         .find_map(unready)
-        .or_else(|| {
-            (0..count)
-                .find(|ordinal| pod(*ordinal).is_none())
-                .map(|ordinal| format!("{}-{ordinal} doesn't exist", set.name))
-        })
+        .or_else(|| missing.map(|ordinal| format!("{}-{ordinal} doesn't exist", set.name)))
         .or_else(|| must_be_updated.filter_map(pod).find(is_outdated).map(|pod| format!("{} isn't updated", pod.name)))
 }
 

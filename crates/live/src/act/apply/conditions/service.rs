@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Service;
+use rqchart::internal::views::ObjectExt as _;
 
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
@@ -13,15 +14,15 @@ for _ in 1 2 3 4 5 6 7 8 9 10; do
   within 2 wget -S -O /dev/null "http://$1:$2/" 2>&1 | grep -q HTTP/1 || { echo "the Service $1 gives no answer" >&2; exit 1; }
 done"#;
 /// How long Kubernetes may take to route a Service.
-const ROUTING: Duration = Duration::from_mins(1);
+const ROUTING_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// Sends requests from a container of a pod.
 pub(crate) async fn service_answers(cluster: &Cluster, from: (&str, &str), name: &str) -> Result<()> {
     let ask = || async {
         let service =
             cluster.api.get::<Service>(name).await?.ok_or_else(|| Error::failed(format!("Service/{name} is gone")))?;
-        let port = service.object["spec"]["ports"][0]["port"].to_string();
-        cluster.api.run(from, ASK_TEN_TIMES, &[name, &port], ROUTING / 2).await.map(drop)
+        let port = service.spec()["ports"][0]["port"].to_string();
+        cluster.api.run(from, ASK_TEN_TIMES, &[name, &port], ROUTING_TIMEOUT / 2).await.map(drop)
     };
-    cluster.options.retry_for(ROUTING, ask).await
+    cluster.options.retry_for(ROUTING_TIMEOUT, ask).await
 }
