@@ -10,6 +10,6 @@ pub(crate) mod shell;
 pub(crate) mod sql;
 pub(crate) mod status;
 mod templates;
-pub(crate) mod trial;
+pub(crate) mod test_release;
 pub(crate) mod users;
 mod volume;

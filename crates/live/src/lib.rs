@@ -50,7 +50,7 @@ pub use act::restore::{Restore, Source};
 pub use act::shell::Shell;
 pub use act::sql::{PipedInput, SqlAnswer, StatementResult};
 pub use act::status::{PodStatus, Role, Status};
-pub use act::trial::{CaseResult, Outcome, Trial};
+pub use act::test_release::{CaseResult, Outcome, Trial};
 pub use act::users::{UserEdit, UsersChange};
 pub use connect::cluster::Cluster;
 pub use connect::release::Release;

@@ -63,7 +63,8 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
         return edit::run(args);
     }
     let mut problems = Vec::new();
-    let invalid = |name, kind| format!("{name:?} can't be the name of a {kind}: use lower-case letters, digits and dashes");
+    let invalid =
+        |name, kind| format!("{name:?} can't be the name of a {kind}: use lower-case letters, digits and dashes");
     if DnsName::new(&args.secret).is_none() {
         problems.push(invalid(&args.secret, "Secret"));
     }

@@ -1,22 +1,22 @@
 //! Installs or changes a release: runs the preflight checks, and then the steps of the plan.
 
 mod actions;
-mod back;
-mod checks;
-mod compare;
+mod backup_stores;
 mod conditions;
+mod current_values;
 mod desired;
-mod fresh;
+mod during_outage;
+mod final_wait;
+mod foreign_fields;
 mod options;
-mod place;
-mod rescue;
+mod preflight;
+mod reinstall;
 mod resume;
+mod revert;
 mod run;
-mod settle;
-mod sizes;
-mod store;
+mod stranded_pods;
 mod takeover;
-mod values;
+mod volume_sizes;
 
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolume};
 use k8s_openapi::api::storage::v1::StorageClass;
@@ -36,12 +36,12 @@ use crate::observe::owner::Owner;
 use crate::observe::revision::{Journal, Revision, RevisionStatus, Task, applied_by, last_success};
 use run::Run;
 
-pub use checks::Obstacle;
+pub use backup_stores::StoreCheck;
+pub use current_values::CurrentValues;
 pub use desired::Desired;
 pub use options::ApplyOptions;
+pub use preflight::Obstacle;
 pub use resume::Unfinished;
-pub use store::StoreCheck;
-pub use values::CurrentValues;
 
 pub(crate) use conditions::service_answers;
 
@@ -68,14 +68,14 @@ pub struct Change {
     options: ApplyOptions,
     history: Vec<Revision>,
     found: Inventory,
-    /// The objects to delete first: see [`fresh`].
+    /// The objects to delete first: see [`reinstall`].
     leftovers: Vec<Manifest>,
     /// See [`Journal::kept`].
     kept: Vec<Value>,
     /// Whether the cluster is broken before the change.
     repairs: bool,
-    /// Whether it needs no healthy cluster: see [`rescue`].
-    rescues: bool,
+    /// Whether it needs no healthy cluster: see [`during_outage`].
+    works_during_outage: bool,
 }
 
 impl std::fmt::Debug for Change {
@@ -193,11 +193,12 @@ impl Cluster {
         for other in plan.consequences.iter().filter(|it| is_ours && it.id == ConsequenceKind::OtherManager) {
             warnings.push(format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message));
         }
-        let rescues = rescue::is_rescue(&plan, &found);
-        if rescues {
-            rescue::shorten(&mut plan);
+        let works_during_outage = during_outage::is_possible(&plan, &found);
+        if works_during_outage {
+            during_outage::shorten(&mut plan);
         }
-        let repairs = rescues || plan.consequences.iter().any(|consequence| BROKEN.contains(&consequence.id));
+        let repairs =
+            works_during_outage || plan.consequences.iter().any(|consequence| BROKEN.contains(&consequence.id));
         let (owner, desired, options) = (found.owner.clone(), desired.clone(), options.clone());
         Ok(Change {
             plan,
@@ -211,7 +212,7 @@ impl Cluster {
             leftovers,
             kept,
             repairs,
-            rescues,
+            works_during_outage,
         })
     }
 
@@ -245,7 +246,7 @@ impl Change {
     /// Returns the new revision, before its first step.
     fn revision(&self) -> Revision {
         let is_new = of_kind(&self.found.objects, "StatefulSet").is_empty();
-        let previous = if self.repairs && !self.rescues || is_new {
+        let previous = if self.repairs && !self.works_during_outage || is_new {
             last_success(&self.history).map(|revision| revision.objects.clone()).unwrap_or_default()
         } else {
             as_applied(&self.found.all(), &self.desired.objects).into_iter().map(|manifest| manifest.object).collect()
@@ -269,7 +270,7 @@ impl Change {
             journal: Some(Journal {
                 steps,
                 repairs: self.repairs,
-                rescues: self.rescues,
+                works_during_outage: self.works_during_outage,
                 previous,
                 kept: self.kept.clone(),
                 rollback_to: self.desired.rollback_to,

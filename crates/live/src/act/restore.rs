@@ -8,6 +8,8 @@ pub(super) mod source;
 use std::path::Path;
 use std::time::Duration;
 
+use rqchart_core::plan::COPIES_ON_DISK;
+
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::observe::content::Content;
@@ -22,8 +24,6 @@ pub use source::Source;
 const MAX_THROUGH_LOG: u64 = 16 << 20;
 /// It may be this part of the smallest memory limit at most.
 const MEMORY_FACTOR: u64 = 32;
-/// A node has the backup as its database and as a snapshot, and for a while as a temporary file.
-const DISK_FACTOR: u64 = 3;
 /// How long a load is tried again. That is enough for an election, or for another snapshot to end.
 const LOAD_RETRIES: Duration = Duration::from_secs(30);
 
@@ -184,7 +184,7 @@ fn needs_scale_in(seen: &Observation, bytes: u64) -> bool {
 }
 
 fn check_disks(seen: &Observation, bytes: u64) -> Result<()> {
-    let needed = bytes.saturating_mul(DISK_FACTOR);
+    let needed = bytes.saturating_mul(COPIES_ON_DISK);
     let small =
         seen.pods.iter().filter_map(|pod| Some((&pod.name, pod.disk?.free_bytes))).find(|(_, free)| *free < needed);
     small.map_or(Ok(()), |(pod, free)| {

@@ -1,6 +1,6 @@
 //! Runs one action of a plan. Each is idempotent, so an interrupted run can repeat it.
 
-mod data;
+mod backup;
 mod delete;
 mod manifests;
 mod members;

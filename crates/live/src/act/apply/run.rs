@@ -71,18 +71,18 @@ impl<'a> Run<'a> {
     pub(super) async fn run(mut self) -> Result<Revision> {
         if self.journal.goes_back {
             let error = Error::failed(self.revision.failure.clone().unwrap_or_default());
-            return Err(self.go_back(error).await);
+            return Err(self.revert(error).await);
         }
         match self.run_steps().await {
             Ok(()) => Box::pin(self.conclude()).await,
-            Err(error) if self.is_stored => Err(self.go_back(error).await),
+            Err(error) if self.is_stored => Err(self.revert(error).await),
             Err(error) => Err(error.and("Nothing was changed")),
         }
     }
 
     /// Ends a run whose steps are done. Going back would help neither a volume that doesn't grow nor a pod that was down before.
     async fn conclude(mut self) -> Result<Revision> {
-        match self.settle().await {
+        match self.final_wait().await {
             Ok(pods) => {
                 self.revision.stranded_pods = pods;
                 self.report_init_warnings().await;
@@ -107,25 +107,25 @@ impl<'a> Run<'a> {
     /// Runs the remaining steps. Unless they work during an outage, waits until all pods are members that have caught up.
     pub(super) async fn run_steps(&mut self) -> Result<()> {
         let (cluster, release, sets) = (self.cluster, self.release, self.running_sets());
-        let rescues = self.journal.rescues && !self.journal.goes_back;
+        let works_during_outage = self.journal.works_during_outage && !self.journal.goes_back;
         while let Some(step) = self.journal.steps.get(self.journal.done).cloned() {
             let number = self.journal.done + 1;
             self.cluster.options.step(&format!("Step {number} of {}: {}", self.journal.steps.len(), step.text));
             if self.journal.before.is_none() && (self.is_stored || step.actions.iter().any(Action::changes_cluster)) {
                 self.journal.before = Some(self.cluster.options.retry(|| self.uids()).await?);
-                self.store().await?;
+                self.save_revision().await?;
             }
             for action in &step.actions {
                 let work = Box::pin(self.act(action, &step.text));
-                let needs_no_node =
-                    rescues || matches!(action, Action::Confirm | Action::BackUp { .. } | Action::Load { .. });
+                let needs_no_node = works_during_outage
+                    || matches!(action, Action::Confirm | Action::BackUp { .. } | Action::Load { .. });
                 let result =
                     if needs_no_node { work.await } else { cluster.while_nodes_are_up(release, &sets, work).await };
                 result.map_err(|error| error.after(&format!("step {number} failed")))?;
             }
             (self.journal.done, self.journal.before) = (number, None);
         }
-        if !rescues {
+        if !works_during_outage {
             for set in &sets {
                 let wait = Box::pin(self.wait_for_pods(&set.name, None, false));
                 cluster.while_nodes_are_up(release, &sets, wait).await?;
@@ -165,7 +165,7 @@ impl<'a> Run<'a> {
         Ok(sets.iter().chain(related).map(|object| object.uid().to_owned()).collect())
     }
 
-    pub(super) async fn store(&mut self) -> Result<()> {
+    pub(super) async fn save_revision(&mut self) -> Result<()> {
         let journal = (self.revision.status != RevisionStatus::Succeeded).then(|| self.journal.clone());
         self.cluster.save_revision(self.release, &Revision { journal, ..self.revision.clone() }).await?;
         self.is_stored = true;
@@ -179,7 +179,7 @@ impl<'a> Run<'a> {
 
     async fn end(&mut self, status: RevisionStatus) -> Result<()> {
         self.revision.status = status;
-        self.store().await?;
+        self.save_revision().await?;
         _ = self.cluster.prune_revisions(self.release).await; // the next run tries again
         Ok(())
     }

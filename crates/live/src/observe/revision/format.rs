@@ -38,8 +38,8 @@ pub(crate) struct Journal {
     /// Whether the cluster was broken before, so that the steps can't wait for it to be healthy.
     pub(crate) repairs: bool,
     /// Whether the steps leave it to the end of the run to wait for the pods that can run.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) rescues: bool,
+    #[serde(rename = "rescues", default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) works_during_outage: bool,
     /// The last working state. Empty if there is none.
     pub(crate) previous: Vec<Value>,
     /// The metadata and pod templates of StatefulSets that are replaced while their pods stay as they are.

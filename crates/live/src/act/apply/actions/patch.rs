@@ -7,7 +7,7 @@ use rqchart_core::plan::{ObjectRef, Pods};
 use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
-use crate::act::apply::sizes::needs_patch;
+use crate::act::apply::volume_sizes::needs_patch;
 use crate::error::{Error, Result};
 
 impl Run<'_> {

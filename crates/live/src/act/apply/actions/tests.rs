@@ -4,8 +4,8 @@ use rqchart_core::plan::{Action, Condition};
 use serde_json::{Value, json};
 
 use super::{Run, UNKNOWN_ACTION};
-use crate::act::apply::checks::action_permissions;
 use crate::act::apply::conditions::UNKNOWN_CONDITION;
+use crate::act::apply::preflight::action_permissions;
 use crate::observe::revision::{RevisionStatus, examples};
 use crate::{ApplyOptions, Options};
 

@@ -7,13 +7,12 @@ use rqchart::Manifest;
 use rqchart::internal::views::{ClaimView, ContainerView, ObjectExt, PodView, entries, millis};
 use serde_json::Value;
 
-use super::{Findings, QUOTA};
+use super::{CheckResults, QUOTA};
 use crate::act::apply::optional;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{of_kind, ordinal};
 use crate::connect::refusal::Refusal;
 use crate::error::Result;
-use crate::observe::scheduler::millis;
 
 const ONE: i128 = 1000;
 
@@ -91,7 +90,7 @@ impl Demand {
 }
 
 impl Cluster {
-    pub(super) async fn check_quotas(&self, demand: &Demand, found: &mut Findings) -> Result<()> {
+    pub(super) async fn check_quotas(&self, demand: &Demand, found: &mut CheckResults) -> Result<()> {
         if demand.0.values().all(|more| *more <= 0) {
             return Ok(());
         }

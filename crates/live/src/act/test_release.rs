@@ -1,7 +1,7 @@
 //! Tests values on this Kubernetes cluster, with a temporary release.
 
 mod cases;
-mod values;
+mod isolation;
 mod writer;
 
 use std::hash::{BuildHasher as _, RandomState};
@@ -70,7 +70,7 @@ impl Cluster {
         let release = format!("rqchart-test-{:06x}", RandomState::new().hash_one(()) >> 40);
         let target = self.target(&release).await?.check(renderer.chart().info());
         let target = target.map_err(|findings| Error::refused(rqchart::Findings::from(findings).to_string()))?;
-        let (values, left_out) = values::for_test(values);
+        let (values, left_out) = isolation::for_test(values);
         let render = |replicas: u32| {
             let mut values = values.clone();
             values["replicas"] = replicas.into();
@@ -82,7 +82,7 @@ impl Cluster {
         };
         let sizes = [render(3)?, render(5)?, render(6)?];
         let services = self.api.list::<Service>("").await?;
-        sizes.iter().try_for_each(|size| values::check_isolation(&release, &size.objects, &services))?;
+        sizes.iter().try_for_each(|size| isolation::check_isolation(&release, &size.objects, &services))?;
         if !self.inventory(&release, &sizes[2].objects).await?.all().is_empty() {
             return Err(Error::refused(format!("objects of {release} exist already")));
         }

@@ -7,7 +7,7 @@ use rqchart_core::plan::{Fate, ObjectChange, SetRole};
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
 
-use super::rescue::is_harmless_drift;
+use super::during_outage::is_harmless_drift;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};

@@ -5,8 +5,8 @@ mod dry_run;
 mod health;
 mod nodes;
 mod quota;
+mod rbac;
 mod requirements;
-mod rights;
 mod spread;
 
 use std::fmt;
@@ -28,7 +28,7 @@ use crate::error::{Error, Result};
 use crate::observe::revision::RevisionStatus;
 
 #[cfg(test)]
-pub(super) use rights::action_permissions;
+pub(super) use rbac::action_permissions;
 
 /// A failed preflight check: a reason not to apply a change. `rqchart explain ID` explains each.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -77,14 +77,14 @@ impl fmt::Display for Obstacle {
 
 /// The results of a check.
 #[derive(Default)]
-struct Findings {
+struct CheckResults {
     obstacles: Vec<Obstacle>,
     warnings: Vec<String>,
     /// Dry runs that a quota has refused, with their messages. They become obstacles unless the quota is counted exactly.
     over_quota: Vec<(String, Error)>,
 }
 
-impl Findings {
+impl CheckResults {
     fn add(&mut self, id: &'static str, message: String) {
         self.obstacles.push(Obstacle::new(id, message));
     }
@@ -102,7 +102,7 @@ impl Cluster {
             self.check_health(change),
             self.check_unloaded_backup(change),
         )?;
-        for Findings { obstacles, warnings, .. } in
+        for CheckResults { obstacles, warnings, .. } in
             [check_plan(change), check_names(change)].into_iter().chain(<[_; 7]>::from(found))
         {
             change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);
@@ -142,8 +142,8 @@ impl Change {
 }
 
 /// Finds the refusals of the plan, and the risks that a person must accept.
-fn check_plan(change: &Change) -> Findings {
-    let mut found = Findings::default();
+fn check_plan(change: &Change) -> CheckResults {
+    let mut found = CheckResults::default();
     for step in change.plan.steps.iter().filter(|step| step.actions.contains(&Action::Stop)) {
         found.add(NO_SAFE_STEPS, step.text.clone());
     }
@@ -158,7 +158,7 @@ fn check_plan(change: &Change) -> Findings {
             found.add(consequence.id.name(), format!("data can be lost or left behind: {}", consequence.message));
         } else if consequence.id == ConsequenceKind::NoBackup {
             found.add(consequence.id.name(), consequence.message.clone());
-        } else if obstacles::is_obstacle(consequence.id) && !change.rescues && !change.follows_failure() {
+        } else if obstacles::is_obstacle(consequence.id) && !change.works_during_outage && !change.follows_failure() {
             found.add(consequence.id.name(), format!("the cluster isn't healthy: {}", consequence.message));
         }
     }
@@ -166,8 +166,8 @@ fn check_plan(change: &Change) -> Findings {
 }
 
 /// Finds unowned objects that have the names of new ones.
-fn check_names(change: &Change) -> Findings {
-    let mut found = Findings::default();
+fn check_names(change: &Change) -> CheckResults {
+    let mut found = CheckResults::default();
     for new in change.desired.objects.iter().filter(|new| !new.is_extra() && new.release().is_some()) {
         if let Some(live) = change.found.find(new).filter(|live| live.release() != new.release()) {
             let other = live

@@ -10,14 +10,14 @@ use rqchart_core::kinds;
 use rqchart_core::plan::{Action, Condition};
 use serde_json::json;
 
-use super::{FORBIDDEN, Findings};
+use super::{CheckResults, FORBIDDEN};
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
 use crate::error::Result;
 
 /// A permission in the release's namespace.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::apply) struct ResourceAttributes {
+pub(in crate::act::apply) struct ResourceAttributes {
     group: &'static str,
     /// With its subresource, as in a Role: `pods/exec`.
     resource: String,
@@ -35,14 +35,14 @@ impl ResourceAttributes {
 }
 
 impl Cluster {
-    pub(super) async fn check_rbac(&self, change: &Change) -> Result<Findings> {
+    pub(super) async fn check_rbac(&self, change: &Change) -> Result<CheckResults> {
         let (needed, api) = (&permissions(change), &self.api.in_namespace(None));
         let reviews = try_join_all(needed.iter().map(|ResourceAttributes { group, resource, verb }| {
             let (resource, subresource) = resource.split_once('/').unwrap_or((resource, ""));
             let attributes = json!({ "namespace": self.namespace(), "group": group, "resource": resource, "subresource": subresource, "verb": verb });
             async move { api.create::<SelfSubjectAccessReview>(&json!({ "spec": { "resourceAttributes": attributes } })).await }
         }));
-        let mut found = Findings::default();
+        let mut found = CheckResults::default();
         for (ResourceAttributes { group, resource, verb }, review) in needed.iter().zip(reviews.await?) {
             if review.object["status"]["allowed"] != true {
                 let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verb}]}}");
@@ -59,7 +59,7 @@ fn permissions(change: &Change) -> BTreeSet<ResourceAttributes> {
         needed.insert(ResourceAttributes::new("coordination.k8s.io", "leases", verb));
         needed.insert(ResourceAttributes::new("", "secrets", verb));
     }
-    if change.rescues && change.found.pods.iter().any(ObjectExt::is_terminating) {
+    if change.works_during_outage && change.found.pods.iter().any(ObjectExt::is_terminating) {
         needed.insert(ResourceAttributes::new("", "pods", "patch")); // so that the new StatefulSet adopts them
     }
     needed.extend(change.leftovers.iter().filter_map(|object| ResourceAttributes::for_kind(&object.kind, "delete")));
@@ -68,7 +68,10 @@ fn permissions(change: &Change) -> BTreeSet<ResourceAttributes> {
 }
 
 /// Returns the permissions that an action needs besides reading objects and forwarding ports. `None` for an unknown action.
-pub(in crate::apply) fn action_permissions(action: &Action, manifests: &[Manifest]) -> Option<Vec<ResourceAttributes>> {
+pub(in crate::act::apply) fn action_permissions(
+    action: &Action,
+    manifests: &[Manifest],
+) -> Option<Vec<ResourceAttributes>> {
     let (kinds, verb) = match action {
         Action::Check { condition, .. } | Action::Wait { condition, .. } => return condition_permissions(condition),
         Action::Apply { .. } => {

@@ -1,6 +1,6 @@
 //! Recognizes the changes that need no healthy cluster: larger volumes, and the parallel formation during an outage.
 //!
-//! Their steps neither check nor delete pods. `settle` then waits for the pods that can run.
+//! Their steps neither check nor delete pods. `final_wait` then waits for the pods that can run.
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt;
@@ -9,7 +9,7 @@ use rqchart_core::plan::{
 };
 
 use super::BROKEN;
-use super::sizes::small_volumes;
+use super::volume_sizes::small_volumes;
 use crate::connect::kubernetes::of_kind;
 use crate::observe::inventory::Inventory;
 use crate::observe::observation::{RECOVERING, REPLICAS_BEFORE_RESTORE};
@@ -22,7 +22,7 @@ const EXPECTED: [ConsequenceKind; 4] = [
     ConsequenceKind::WritePause,
 ];
 
-pub(super) fn is_rescue(plan: &Plan, found: &Inventory) -> bool {
+pub(super) fn is_possible(plan: &Plan, found: &Inventory) -> bool {
     let sets = of_kind(&found.objects, "StatefulSet");
     let has = |kind| plan.consequences.iter().any(|it| it.id == kind);
     // A new StatefulSet would forget these.
@@ -121,7 +121,7 @@ mod tests {
             }
             let mut plan = plan_direct(&objects, &wanted, KubeVersion::DEFAULT);
             let found = Inventory { objects, pods: Vec::new(), claims: Vec::new(), owner: None };
-            assert_eq!(is_rescue(&plan, &found), expected, "{old} to {new}: {plan:#?}");
+            assert_eq!(is_possible(&plan, &found), expected, "{old} to {new}: {plan:#?}");
             shorten(&mut plan);
             let applies = plan.steps.iter().flat_map(|step| &step.actions).any(|it| matches!(it, Action::Apply { .. }));
             assert!(applies || !expected, "{new}");

@@ -11,13 +11,13 @@ use tokio::time::{Instant, sleep};
 use super::optional;
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::observe::scheduler::{has_condition, has_lost_its_kubelet, misfit, node_of, reaches};
+use crate::observe::scheduler::{has_lost_its_kubelet, misfit, node_of, reaches};
 
 /// How long a step waits for a node that is down. It may only be rebooting.
 const NODE_TIMEOUT: Duration = Duration::from_mins(1);
 
 #[derive(Default)]
-pub(super) struct Place {
+pub(super) struct Infrastructure {
     /// `None` without the RBAC permission to list them.
     pub(super) nodes: Option<Vec<Manifest>>,
     pub(super) volumes: Vec<Manifest>,
@@ -25,7 +25,7 @@ pub(super) struct Place {
 
 /// A pod that can't run because of a node.
 #[derive(Debug)]
-pub(super) struct Stranded {
+pub(super) struct StrandedPod {
     pub(super) pod: String,
     /// A sentence that names the pod and the node.
     pub(super) message: String,
@@ -33,7 +33,7 @@ pub(super) struct Stranded {
     pub(super) may_move: bool,
 }
 
-impl Place {
+impl Infrastructure {
     pub(super) fn node(&self, name: &str) -> Option<&Manifest> {
         self.nodes.iter().flatten().find(|node| node.name == name)
     }
@@ -42,13 +42,13 @@ impl Place {
         self.volumes.iter().find(|volume| volume.text("/spec/claimRef/name") == Some(claim))
     }
 
-    pub(super) fn stranded(&self, pods: &[Manifest]) -> Vec<Stranded> {
+    pub(super) fn stranded(&self, pods: &[Manifest]) -> Vec<StrandedPod> {
         let examine = |pod: &Manifest| {
             let (reason, may_move) = match pod.as_pod().node_name() {
                 Some(node) => self.trouble_on(pod, node)?,
                 None => self.trouble_with_volume(pod)?,
             };
-            Some(Stranded { pod: pod.name.clone(), message: format!("{} {reason}", pod.name), may_move })
+            Some(StrandedPod { pod: pod.name.clone(), message: format!("{} {reason}", pod.name), may_move })
         };
         pods.iter().filter_map(examine).collect()
     }
@@ -67,7 +67,7 @@ impl Place {
         let nodes = self.nodes.as_ref()?;
         pod.as_pod().claim_names().filter_map(|claim| self.volume_of(claim)).find_map(|volume| {
             let near: Vec<_> = nodes.iter().filter(|node| reaches(node, volume)).collect();
-            if near.iter().any(|node| takes(node, pod)) {
+            if near.iter().any(|node| can_run(node, pod)) {
                 return None;
             }
             let is_local = node_of(volume).is_some();
@@ -83,7 +83,7 @@ impl Place {
 }
 
 /// Whether a pod could start on a node now.
-pub(super) fn takes(node: &Manifest, pod: &Manifest) -> bool {
+pub(super) fn can_run(node: &Manifest, pod: &Manifest) -> bool {
     node.has_condition("Ready") && misfit(pod.spec(), node).is_none()
 }
 
@@ -100,20 +100,24 @@ pub(super) fn location(volume: &Manifest) -> String {
 
 impl Cluster {
     /// Reads the nodes, and the volumes of some PVCs. A missing RBAC permission becomes a warning.
-    pub(super) async fn place(&self, claims: &[Manifest], warnings: &mut Vec<String>) -> Result<Place> {
+    pub(super) async fn infrastructure(
+        &self,
+        claims: &[Manifest],
+        warnings: &mut Vec<String>,
+    ) -> Result<Infrastructure> {
         let Some(nodes) = optional("nodes", self.api.list::<Node>("").await, warnings)? else {
-            return Ok(Place::default());
+            return Ok(Infrastructure::default());
         };
         let names: Vec<_> = claims.iter().filter_map(|claim| claim.as_claim().volume_name()).collect();
         let volumes = try_join_all(names.iter().map(|name| self.api.get::<PersistentVolume>(name))).await;
         let volumes = optional("the zones and nodes of volumes", volumes, warnings)?.unwrap_or_default();
-        Ok(Place { nodes: Some(nodes), volumes: volumes.into_iter().flatten().collect() })
+        Ok(Infrastructure { nodes: Some(nodes), volumes: volumes.into_iter().flatten().collect() })
     }
 
     /// Reads only the nodes and volumes that can explain why some pods aren't Ready.
-    pub(super) async fn place_of_unready(&self, pods: &[Manifest]) -> Result<Place> {
+    pub(super) async fn infrastructure_of_unready(&self, pods: &[Manifest]) -> Result<Infrastructure> {
         if pods.iter().all(|pod| pod.has_condition("Ready")) {
-            return Ok(Place::default());
+            return Ok(Infrastructure::default());
         }
         let names: Vec<_> = pods
             .iter()
@@ -123,7 +127,7 @@ impl Cluster {
             .collect();
         let claims = try_join_all(names.iter().map(|name| self.api.get::<PersistentVolumeClaim>(name))).await?;
         let claims: Vec<_> = claims.into_iter().flatten().collect();
-        self.place(&claims, &mut Vec::new()).await
+        self.infrastructure(&claims, &mut Vec::new()).await
     }
 
     /// Does work that waits for the pods of some StatefulSets, and gives it up if the node of one stays down.
@@ -152,9 +156,9 @@ impl Cluster {
         }
     }
 
-    async fn first_on_dead_node(&self, sets: &[Manifest]) -> Result<Option<Stranded>> {
+    async fn first_on_dead_node(&self, sets: &[Manifest]) -> Result<Option<StrandedPod>> {
         let pods = try_join_all(sets.iter().map(|set| self.api.pods_of(set))).await?.concat();
-        Ok(self.place_of_unready(&pods).await?.stranded(&pods).into_iter().find(|pod| !pod.may_move))
+        Ok(self.infrastructure_of_unready(&pods).await?.stranded(&pods).into_iter().find(|pod| !pod.may_move))
     }
 }
 
@@ -167,7 +171,7 @@ pub(super) mod tests {
     use crate::observe::scheduler::{HOSTNAME, ZONE};
 
     /// Returns the Ready nodes n0, n1, … in some zones, and for the first pods a volume with a label of nodes.
-    pub(in crate::act::apply) fn example(zones: &[&str], volumes: &[(&str, &str)]) -> Place {
+    pub(in crate::act::apply) fn example(zones: &[&str], volumes: &[(&str, &str)]) -> Infrastructure {
         let node = |(at, zone)| {
             let metadata = json!({ "name": format!("n{at}"), "labels": { HOSTNAME: format!("n{at}"), ZONE: zone } });
             manifest(
@@ -182,7 +186,7 @@ pub(super) mod tests {
             )
         };
         let nodes = Some(zones.iter().enumerate().map(node).collect());
-        Place { nodes, volumes: volumes.iter().enumerate().map(volume).collect() }
+        Infrastructure { nodes, volumes: volumes.iter().enumerate().map(volume).collect() }
     }
 
     #[test]
@@ -196,10 +200,11 @@ pub(super) mod tests {
             (None, (HOSTNAME, "n0"), Some(("the node n0", false))),
             (None, (HOSTNAME, "n9"), Some(("hostname=n9", false))),
         ] {
-            let mut place = example(&["a", "a"], &[volume]);
-            place.nodes.as_mut().unwrap()[0].object["status"]["conditions"][0]["status"] = "Unknown".into();
+            let mut infrastructure = example(&["a", "a"], &[volume]);
+            infrastructure.nodes.as_mut().unwrap()[0].object["status"]["conditions"][0]["status"] = "Unknown".into();
             let volumes = json!([{ "persistentVolumeClaim": { "claimName": "data-rqlite-0" } }]);
-            let found = place.stranded(&[manifest(json!({ "spec": { "nodeName": node, "volumes": volumes } }))]).pop();
+            let found =
+                infrastructure.stranded(&[manifest(json!({ "spec": { "nodeName": node, "volumes": volumes } }))]).pop();
             assert_eq!(found.as_ref().map(|it| it.may_move), expected.map(|it| it.1), "{node:?} {volume:?}");
             assert!(found.zip(expected).is_none_or(|(found, (text, _))| found.message.contains(text)));
         }

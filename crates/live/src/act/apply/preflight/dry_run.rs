@@ -6,11 +6,11 @@ use rqchart::Manifest;
 use rqchart_core::plan::{Action, Fate};
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::{Findings, MISSING_NAMESPACE, REJECTED};
+use super::{CheckResults, MISSING_NAMESPACE, REJECTED};
 use crate::act::apply::Change;
 use crate::act::apply::actions::for_server;
-use crate::act::apply::sizes::needs_patch;
 use crate::act::apply::takeover::has_other_appliers;
+use crate::act::apply::volume_sizes::needs_patch;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{MANAGER, of_kind, ordinal, reference};
 use crate::connect::refusal::Refusal;
@@ -18,8 +18,8 @@ use crate::error::{ErrorKind, Result, answered};
 use crate::observe::inventory::is_same;
 
 impl Cluster {
-    pub(super) async fn check_dry_run(&self, change: &Change) -> Result<Findings> {
-        let (mut found, name, objects) = (Findings::default(), self.namespace(), &change.desired.objects);
+    pub(super) async fn check_dry_run(&self, change: &Change) -> Result<CheckResults> {
+        let (mut found, name, objects) = (CheckResults::default(), self.namespace(), &change.desired.objects);
         let has_namespace = !matches!(self.api.get::<Namespace>(name).await, Ok(None));
         if !has_namespace && !change.options.create_namespace {
             let message = format!("the namespace {name} doesn't exist: create it, or add --create-namespace");

@@ -14,24 +14,24 @@ use crate::observe::revision::{RevisionStatus, Task};
 
 impl Run<'_> {
     /// Returns the error to report, with the state that the release ends in.
-    pub(super) async fn go_back(&mut self, error: Error) -> Error {
+    pub(super) async fn revert(&mut self, error: Error) -> Error {
         if error.is_transport_error() {
             return self.leave_unfinished(error);
         }
         self.cluster.options.step(&format!("Revision {} has failed: {error}", self.revision.number));
-        let went_back = async {
+        let reverted = async {
             if !self.journal.goes_back {
-                let steps = self.plan_way_back().await?;
+                let steps = self.plan_revert().await?;
                 self.revision.failure = Some(error.to_string());
                 let journal = &mut self.journal;
                 (journal.steps, journal.done, journal.before, journal.repairs, journal.goes_back) =
                     (steps, 0, None, true, true);
-                self.store().await?;
+                self.save_revision().await?;
             }
             self.cluster.options.step("Going back to the last working state");
             self.run_steps().await
         };
-        match went_back.await {
+        match reverted.await {
             Ok(()) => {
                 self.end_after(error, RevisionStatus::Reverted, "The release is back in its last working state").await
             }
@@ -45,7 +45,7 @@ impl Run<'_> {
         }
     }
 
-    async fn plan_way_back(&mut self) -> Result<Vec<Task>> {
+    async fn plan_revert(&mut self) -> Result<Vec<Task>> {
         let previous: Vec<_> = self.journal.previous.iter().cloned().map(manifest).collect();
         if previous.is_empty() {
             return Err(Error::refused("it has no earlier state"));
@@ -64,7 +64,7 @@ impl Run<'_> {
         self.journal.kept.retain(|kept| sets.iter().all(|live| ObjectView(kept).name() != live.name));
         self.journal.kept.extend(kept);
         let desired = Desired::from_objects(self.release, previous, serde_json::Value::Null);
-        steps_back(&self.cluster.plan_from(&found, &desired, version, &mut Vec::new()).await?)
+        revert_steps(&self.cluster.plan_from(&found, &desired, version, &mut Vec::new()).await?)
     }
 
     /// Scales away new pods that have never joined. A plan would count them as voters, and wait for them.
@@ -90,7 +90,7 @@ fn members_end(seen: &Observation, set: &str) -> Option<u32> {
 /// Returns the steps that revert a change, unless they need a person's decision.
 ///
 /// That state has worked, so it needs no backup and no canary. Disks that work aren't replaced.
-fn steps_back(plan: &Plan) -> Result<Vec<Task>> {
+fn revert_steps(plan: &Plan) -> Result<Vec<Task>> {
     let unsafe_because = |text: &str| Err(Error::refused(format!("going back isn't safe: {text}")));
     if let Some(loss) = plan.consequences.iter().find(|consequence| consequence.id.may_lose_data()) {
         return unsafe_because(&loss.message);
@@ -128,14 +128,14 @@ mod tests {
 
     fn back(failed: &str, previous: &str) -> Result<Vec<Action>> {
         let [old, new] = [failed, previous].map(|values| render(values, &Target::default()).unwrap().objects());
-        Ok(steps_back(&plan_direct(&old, &new, KubeVersion::DEFAULT))?
+        Ok(revert_steps(&plan_direct(&old, &new, KubeVersion::DEFAULT))?
             .into_iter()
             .flat_map(|step| step.actions)
             .collect())
     }
 
     #[test]
-    fn the_way_back_risks_no_data() {
+    fn a_revert_risks_no_data() {
         for (failed, previous) in [
             ("", "image: {tag: 9.4.5}"),
             ("", "storage: {ephemeral: true}"),

@@ -9,7 +9,7 @@ use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Fate, Set};
 
 use super::spread::Choices;
-use super::{Findings, NO_NODE};
+use super::{CheckResults, NO_NODE};
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::of_kind;
@@ -20,15 +20,15 @@ const ORDERED_WARNING: &str = "with formation: ordered, Kubernetes creates no po
     a later pod is deleted, the quorum can be lost until somebody runs rqchart recover";
 
 impl Cluster {
-    pub(super) async fn check_nodes(&self, change: &Change) -> Result<Findings> {
-        let mut found = Findings::default();
+    pub(super) async fn check_nodes(&self, change: &Change) -> Result<CheckResults> {
+        let mut found = CheckResults::default();
         if change.plan.steps.is_empty() {
             return Ok(found);
         }
         let mut unchecked = Vec::new();
-        let place = self.place(&change.found.claims, &mut unchecked).await?;
+        let infrastructure = self.infrastructure(&change.found.claims, &mut unchecked).await?;
         let commands = self.commands(&change.desired.release);
-        for pod in place.stranded(&change.found.pods) {
+        for pod in infrastructure.stranded(&change.found.pods) {
             found.warnings.push(format!("{}. See {}", pod.message, commands.rqchart("status", "")));
         }
         let restarts = |pod: &Manifest| change.plan.restarts.iter().any(|it| it.pod == pod.name);
@@ -37,18 +37,21 @@ impl Cluster {
         for set in of_kind(&change.desired.objects, "StatefulSet") {
             let voters = state.sets.iter().find(|it| it.name == set.name).map_or(0, Set::voting);
             let is_new = change.fate(set) == Some(Fate::Added);
-            if voters > 2 && set.as_set().is_ordered() && place.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1) {
+            if voters > 2
+                && set.as_set().is_ordered()
+                && infrastructure.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1)
+            {
                 let apply = commands.rqchart("apply", "--reuse-values --set formation=parallel");
                 let advice = if is_new { "set formation: parallel" } else { &format!("run this afterwards: {apply}") };
                 found.warnings.push(format!("{ORDERED_WARNING}. To avoid that, {advice}"));
             }
-            if change.rescues || !change.starts_pods(set) {
+            if change.works_during_outage || !change.starts_pods(set) {
                 continue;
             }
             found.warnings.append(&mut unchecked);
-            let Some(nodes) = &place.nodes else { continue };
+            let Some(nodes) = &infrastructure.nodes else { continue };
             found.warnings.extend(windows_node(set, nodes));
-            match lack_of_nodes(set, nodes).map_or_else(|| Choices::new(set, &place, &staying), Err) {
+            match lack_of_nodes(set, nodes).map_or_else(|| Choices::new(set, &infrastructure, &staying), Err) {
                 Ok(choices) => found.warnings.extend(choices.single_point_of_failure(voters).filter(|_| is_new)),
                 Err(reason) => found.add(NO_NODE, format!("the pods of {} would stay Pending: {reason}", set.name)),
             }
@@ -82,9 +85,9 @@ fn lack_of_nodes(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
     }
     exclusive_keys(template.json()).find_map(|key| {
         // A node without the label takes any number of pods.
-        let places: BTreeSet<_> = fitting.iter().map(|node| node.label(key)).collect::<Option<_>>()?;
-        (places.len() < pods)
-            .then(|| format!("each of {pods} pods needs another {key}, but the nodes that fit have {}", places.len()))
+        let domains: BTreeSet<_> = fitting.iter().map(|node| node.label(key)).collect::<Option<_>>()?;
+        (domains.len() < pods)
+            .then(|| format!("each of {pods} pods needs another {key}, but the nodes that fit have {}", domains.len()))
     })
 }
 

@@ -6,7 +6,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::quorum::tolerated_losses;
 
-use crate::act::apply::place::{Place, location};
+use crate::act::apply::stranded_pods::{Infrastructure, location};
 use crate::observe::scheduler::{HOSTNAME, ZONE, exclusive_keys, misfit, reaches};
 
 /// For each pod, the nodes that it can run on.
@@ -14,19 +14,25 @@ pub(super) struct Choices<'a>(Vec<Vec<&'a Manifest>>);
 
 impl<'a> Choices<'a> {
     /// Fails with the reason why volumes keep a pod from starting. The pods `staying` keep their nodes.
-    pub(super) fn new(set: &Manifest, place: &'a Place, staying: &[&Manifest]) -> Result<Self, String> {
+    pub(super) fn new(
+        set: &Manifest,
+        infrastructure: &'a Infrastructure,
+        staying: &[&Manifest],
+    ) -> Result<Self, String> {
         let (view, template) = (set.as_set(), set.as_set().template());
         let fitting: Vec<_> =
-            place.nodes.iter().flatten().filter(|node| misfit(template.spec(), node).is_none()).collect();
+            infrastructure.nodes.iter().flatten().filter(|node| misfit(template.spec(), node).is_none()).collect();
         let nodes_for = |ordinal| {
             let pod = format!("{}-{ordinal}", set.name);
             if let Some(node) =
-                staying.iter().find(|it| it.name == pod).and_then(|it| place.node(it.as_pod().node_name()?))
+                staying.iter().find(|it| it.name == pod).and_then(|it| infrastructure.node(it.as_pod().node_name()?))
             {
                 return Ok(vec![node]);
             }
             let mut nodes = fitting.clone();
-            for volume in view.claim_templates().filter_map(|it| place.volume_of(&format!("{}-{pod}", it.name()))) {
+            for volume in
+                view.claim_templates().filter_map(|it| infrastructure.volume_of(&format!("{}-{pod}", it.name())))
+            {
                 nodes.retain(|node| reaches(node, volume));
                 if nodes.is_empty() {
                     return Err(format!("{pod} has its volume at {}, where no node fits", location(volume)));
@@ -63,7 +69,7 @@ fn can_spread(pods: &[Vec<&Manifest>], key: &str, limit: usize) -> bool {
     (0..candidates.len()).all(|pod| assign(pod, &candidates, limit, &mut assigned, &mut BTreeSet::new()))
 }
 
-/// Finds a place for a pod, and moves others out of its way: one step of a bipartite matching.
+/// Finds a topology domain for a pod, and moves others out of its way: one step of a bipartite matching.
 fn assign<'a>(
     pod: usize,
     candidates: &[BTreeSet<&'a str>],
@@ -71,13 +77,13 @@ fn assign<'a>(
     assigned: &mut [Option<&'a str>],
     tried: &mut BTreeSet<&'a str>,
 ) -> bool {
-    for &place in &candidates[pod] {
-        if !tried.insert(place) {
+    for &domain in &candidates[pod] {
+        if !tried.insert(domain) {
             continue;
         }
-        let others: Vec<_> = (0..assigned.len()).filter(|other| assigned[*other] == Some(place)).collect();
+        let others: Vec<_> = (0..assigned.len()).filter(|other| assigned[*other] == Some(domain)).collect();
         if others.len() < limit || others.into_iter().any(|other| assign(other, candidates, limit, assigned, tried)) {
-            assigned[pod] = Some(place);
+            assigned[pod] = Some(domain);
             return true;
         }
     }
@@ -89,7 +95,7 @@ mod tests {
     use rqchart::{Target, render};
 
     use super::*;
-    use crate::act::apply::place::tests::example;
+    use crate::act::apply::stranded_pods::tests::example;
     use crate::connect::kubernetes::of_kind;
 
     #[test]
@@ -106,9 +112,10 @@ mod tests {
             (hard, &["a", "a", "b"], &[(ZONE, "a"), (HOSTNAME, "n0")], "one zone"),
             ("nodeSelector: {topology.kubernetes.io/zone: a}", three, &[(ZONE, "b")], "rqlite-0 has its volume at"),
         ] {
-            let (objects, place) = (render(values, &Target::default()).unwrap().objects(), example(zones, volumes));
+            let (objects, infrastructure) =
+                (render(values, &Target::default()).unwrap().objects(), example(zones, volumes));
             let set = of_kind(&objects, "StatefulSet")[0];
-            let found = Choices::new(set, &place, &[])
+            let found = Choices::new(set, &infrastructure, &[])
                 .map_or_else(Some, |it| it.single_point_of_failure(set.as_set().replicas()));
             let found = found.unwrap_or_default();
             assert!(found.contains(expected) && found.is_empty() == expected.is_empty(), "{values} {zones:?}: {found}");

@@ -1,4 +1,4 @@
-//! Ends a run that enlarges volumes or [works during an outage](super::rescue): waits for the volumes and the pods that can run.
+//! Ends a run that enlarges volumes or [works during an outage](super::during_outage): waits for the volumes and the pods that can run.
 
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
@@ -8,9 +8,9 @@ use rqchart_core::plan::Action;
 use serde_json::json;
 
 use super::conditions::{first_container, first_trouble, unready};
-use super::place::{Place, Stranded, takes};
 use super::run::Run;
-use super::sizes::{needs_patch, small_volumes};
+use super::stranded_pods::{Infrastructure, StrandedPod, can_run};
+use super::volume_sizes::{needs_patch, small_volumes};
 use crate::connect::kubernetes::{ordinal, owner_reference};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
@@ -19,23 +19,23 @@ use crate::observe::observation::{Observation, SeenPod};
 /// The problems that waiting can't solve.
 #[derive(Default)]
 struct Unresolved {
-    pods: Vec<Stranded>,
+    pods: Vec<StrandedPod>,
     /// Why the change hasn't reached its goal.
     failures: Vec<String>,
 }
 
 impl Run<'_> {
     /// Returns a sentence for each pod that can't run because of a node.
-    pub(super) async fn settle(&self) -> Result<Vec<String>> {
+    pub(super) async fn final_wait(&self) -> Result<Vec<String>> {
         let enlarges = self.journal.actions().any(|action| {
             matches!(action, Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } if ClaimView(patch).requested_size().is_some())
         });
-        if !(enlarges || self.journal.rescues) {
+        if !(enlarges || self.journal.works_during_outage) {
             return Ok(Vec::new());
         }
         let options = &self.cluster.options;
         let originals = options.retry(|| self.uids()).await?;
-        let Unresolved { pods, failures } = options.retry(|| self.check_settled(&originals)).await?;
+        let Unresolved { pods, failures } = options.retry(|| self.check_finished(&originals)).await?;
         let pods: Vec<_> = pods.into_iter().map(|pod| pod.message).collect();
         if failures.is_empty() && (pods.is_empty() || self.options.accept_stranded_pods) {
             return Ok(pods);
@@ -44,15 +44,16 @@ impl Run<'_> {
     }
 
     /// Fails while waiting can help. Only pods with the UIDs `originals` are restarted, so each at most once.
-    async fn check_settled(&self, originals: &[String]) -> Result<Unresolved> {
+    async fn check_finished(&self, originals: &[String]) -> Result<Unresolved> {
         let (api, sets) = (&self.cluster.api, self.running_sets());
         let claims = api.list::<PersistentVolumeClaim>("").await?;
         let (mut rest, mut growing, mut starting) = (Unresolved::default(), None, None);
         for set in &sets {
             let (set, pods) = self.set_with_pods(&set.name).await?;
             self.adopt_terminating(&set, &pods).await?;
-            let (place, small) = (self.cluster.place_of_unready(&pods).await?, small_volumes(&set, &claims));
-            let stranded = with_waiting(&set, &pods, place.stranded(&pods));
+            let (infrastructure, small) =
+                (self.cluster.infrastructure_of_unready(&pods).await?, small_volumes(&set, &claims));
+            let stranded = with_waiting(&set, &pods, infrastructure.stranded(&pods));
             let is_stranded = |name: &str| stranded.iter().any(|it| it.pod == name);
             for volume in &small {
                 // It may have been bound after the step that enlarged the others.
@@ -69,7 +70,10 @@ impl Run<'_> {
             }
             for pod in &pods {
                 let has_space = small.iter().all(|volume| volume.pod != pod.name) && keeps_disk(pod, &claims);
-                if has_space && originals.iter().any(|it| it == pod.uid()) && restart_helps(&set, pod, &pods, &place) {
+                if has_space
+                    && originals.iter().any(|it| it == pod.uid())
+                    && restart_helps(&set, pod, &pods, &infrastructure)
+                {
                     self.cluster.options.step(&format!("  Restarting {}, which is crash-looping", pod.name));
                     api.all::<Pod>().delete_exactly(pod, DeleteParams::background()).await?;
                 }
@@ -102,14 +106,14 @@ impl Run<'_> {
 }
 
 /// Adds the pods that an ordered StatefulSet doesn't create, because an earlier one is stranded.
-fn with_waiting(set: &Manifest, pods: &[Manifest], mut stranded: Vec<Stranded>) -> Vec<Stranded> {
+fn with_waiting(set: &Manifest, pods: &[Manifest], mut stranded: Vec<StrandedPod>) -> Vec<StrandedPod> {
     let first =
         stranded.iter().filter_map(|it| ordinal(&set.name, &it.pod)).min().filter(|_| set.as_set().is_ordered());
     let Some(first) = first else { return stranded };
     for pod in (first..set.as_set().replicas()).map(|ordinal| format!("{}-{ordinal}", set.name)) {
         if pods.iter().all(|it| it.name != pod) {
             let message = format!("{pod} isn't created until {}-{first} is Ready", set.name);
-            stranded.push(Stranded { pod, message, may_move: false });
+            stranded.push(StrandedPod { pod, message, may_move: false });
         }
     }
     stranded
@@ -122,22 +126,22 @@ fn keeps_disk(pod: &Manifest, claims: &[Manifest]) -> bool {
 }
 
 /// Whether rqlited waits for the end of a back-off, which takes up to five minutes, while a new pod would start at once.
-fn restart_helps(set: &Manifest, pod: &Manifest, pods: &[Manifest], place: &Place) -> bool {
+fn restart_helps(set: &Manifest, pod: &Manifest, pods: &[Manifest], infrastructure: &Infrastructure) -> bool {
     let rqlited = pod.as_pod().container_status(first_container(pod));
     let is_crash_looping = rqlited.waiting_reason() == Some("CrashLoopBackOff") || rqlited.is_terminated();
     let is_ready = |wanted| pods.iter().any(|it| ordinal(&set.name, &it.name) == Some(wanted) && unready(it).is_none());
     let has_turn = !set.as_set().is_ordered() || (0..ordinal(&set.name, &pod.name).unwrap_or(0)).all(is_ready);
-    let node = pod.as_pod().node_name().and_then(|name| place.node(name));
-    is_crash_looping && has_turn && !pod.is_terminating() && node.is_none_or(|node| takes(node, pod))
+    let node = pod.as_pod().node_name().and_then(|name| infrastructure.node(name));
+    is_crash_looping && has_turn && !pod.is_terminating() && node.is_none_or(|node| can_run(node, pod))
 }
 
 /// Checks that the other pods are working members. Returns false if they run, but are too few for a quorum.
-fn check_members(seen: &Observation, stranded: &[Stranded]) -> Result<bool> {
-    let can_run = |pod: &SeenPod| stranded.iter().all(|it| it.pod != pod.name);
+fn check_members(seen: &Observation, stranded: &[StrandedPod]) -> Result<bool> {
+    let is_placed = |pod: &SeenPod| stranded.iter().all(|it| it.pod != pod.name);
     let (able, unable): (Vec<_>, Vec<_>) =
-        seen.pods.iter().filter(|pod| pod.is_wanted && pod.may_vote).partition(|pod| can_run(pod));
+        seen.pods.iter().filter(|pod| pod.is_wanted && pod.may_vote).partition(|pod| is_placed(pod));
     if seen.leader().is_some() || able.len() > unable.len() {
-        return check_pods(seen, can_run).map(|()| true);
+        return check_pods(seen, is_placed).map(|()| true);
     }
     let silent = able.iter().find(|pod| pod.state.is_none());
     silent.map_or(Ok(false), |pod| Err(Error::failed(format!("{} doesn't run: {}", pod.name, pod.trouble()))))
@@ -162,14 +166,15 @@ mod tests {
         }))
     }
 
-    fn stranded(pods: &[&str]) -> Vec<Stranded> {
-        pods.iter().map(|pod| Stranded { pod: (*pod).to_owned(), message: String::new(), may_move: false }).collect()
+    fn stranded(pods: &[&str]) -> Vec<StrandedPod> {
+        pods.iter().map(|pod| StrandedPod { pod: (*pod).to_owned(), message: String::new(), may_move: false }).collect()
     }
 
     #[test]
     fn a_pod_is_restarted_or_awaited_only_if_kubernetes_would_create_it() {
         let pods = ["a-0", "a-1"].map(crashing);
-        let restarts = |policy| pods.each_ref().map(|pod| restart_helps(&set(policy), pod, &pods, &Place::default()));
+        let restarts =
+            |policy| pods.each_ref().map(|pod| restart_helps(&set(policy), pod, &pods, &Infrastructure::default()));
         assert_eq!(["OrderedReady", "Parallel"].map(restarts), [[true, false], [true, true]]);
         let last = |policy| with_waiting(&set(policy), &pods, stranded(&["a-0"])).pop().unwrap().pod;
         assert_eq!(["OrderedReady", "Parallel"].map(last), ["a-2", "a-0"]);
