@@ -16,6 +16,7 @@ use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{DeleteParams, LogParams};
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::pod_selector;
 use serde_json::{Value, json};
 use tokio_tungstenite::WebSocketStream;
@@ -26,7 +27,6 @@ use calls::{Built, RbacRule, Tries, logged};
 
 pub(crate) use objects::{MANAGER, Objects, manifest};
 pub(crate) use ports::{NotForwarded, Tunnel};
-pub(crate) use rqchart::internal::views::{items, named};
 
 /// The API server, for one namespace or for all.
 #[derive(Clone)]
@@ -135,11 +135,6 @@ pub(crate) fn ordinal(set: &str, pod: &str) -> Option<u32> {
     pod.strip_prefix(set)?.strip_prefix('-')?.parse().ok()
 }
 
-/// Returns the number of pods that a StatefulSet asks for, unless it leaves that to an autoscaler.
-pub(crate) fn replicas(set: &Manifest) -> Option<u32> {
-    set.object["spec"]["replicas"].as_u64()?.try_into().ok()
-}
-
 /// Whether an object is a StatefulSet that runs rqlite with the chart's scripts.
 pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
     object.kind == "StatefulSet" && rqchart::plan::scripts_of(object).is_some()
@@ -150,17 +145,9 @@ pub(crate) fn has_init_sql(object: &Value) -> bool {
     object["kind"] == "ConfigMap" && object["data"]["init.sh"].is_string()
 }
 
-pub(crate) fn is_deleted(object: &Manifest) -> bool {
-    object.text("/metadata/deletionTimestamp").is_some()
-}
-
-pub(crate) fn is_ordered(set: &Manifest) -> bool {
-    set.text("/spec/podManagementPolicy") != Some("Parallel")
-}
-
 /// Returns a reference to a StatefulSet. It doesn't block a deletion, because some clusters ask for another RBAC permission for that.
 pub(crate) fn owner_reference(set: &Manifest, controls: bool) -> Value {
-    json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": uid(set), "controller": controls })
+    json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": set.uid(), "controller": controls })
 }
 
 /// Returns the objects of one kind.
@@ -171,8 +158,4 @@ pub(crate) fn of_kind<'a>(objects: &'a [Manifest], kind: &str) -> Vec<&'a Manife
 /// Returns `Kind/name`.
 pub(crate) fn reference(object: &Manifest) -> String {
     format!("{}/{}", object.kind, object.name)
-}
-
-pub(crate) fn uid(object: &Manifest) -> &str {
-    object.text("/metadata/uid").unwrap_or_default()
 }

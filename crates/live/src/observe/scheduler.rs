@@ -12,11 +12,6 @@ pub(crate) const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(crate) const ZONE: &str = "topology.kubernetes.io/zone";
 pub(crate) const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 
-/// Whether a node or a pod has a condition, such as `Ready`.
-pub(crate) fn has_condition(object: &Manifest, name: &str) -> bool {
-    object.has_condition(name)
-}
-
 /// Whether a pod shows that its node isn't Ready. A kubelet changes both conditions, and the node controller only one.
 pub(crate) fn has_lost_its_kubelet(pod: &Manifest) -> bool {
     pod.has_condition("ContainersReady") && !pod.has_condition("Ready") && !has_reason(pod, "ReadinessGatesNotReady")
@@ -48,11 +43,6 @@ pub(crate) fn misfit(pod: &Value, node: &Manifest) -> Option<String> {
         let has = quantity(&node.status()["allocatable"][resource]).filter(|has| has.millis() < requested)?;
         Some(format!("the pod requests more {resource} than the node's {has}"))
     })
-}
-
-/// Returns a quantity in thousandths. It can be a text or a number.
-pub(crate) fn millis(value: &Value) -> Option<u128> {
-    rqchart::internal::views::millis(value)
 }
 
 /// Whether a pod on a node can use a PersistentVolume.

@@ -74,17 +74,17 @@ impl Cluster {
             let found = found.ok_or_else(|| Error::failed(format!("CronJob/{} is gone", cron_job.name)))?;
             Jobs { api: &self.api, options: &self.options, commands }.test_store(&found).await
         };
-        let failure = match test.await {
-            Ok(failure) => failure,
-            Err(error) => return untested(&format!(" ({})", error.to_string().lines().next().unwrap_or_default())),
-        };
-        let message = failure.as_ref().map_or_else(
-            || "A test backup has arrived in the store, was read back, and was deleted.".to_owned(),
-            |cause| {
-                format!("the test backup has failed, and the change stays: {cause}\nCorrect that, then run: {command}")
-            },
-        );
-        StoreCheck { has_failed: failure.is_some(), message }
+        match test.await {
+            Ok(None) => {
+                let message = "A test backup has arrived in the store, was read back, and was deleted.".to_owned();
+                StoreCheck { has_failed: false, message }
+            }
+            Ok(Some(cause)) => {
+                let problem = format!("the test backup has failed, and the change stays: {cause}");
+                StoreCheck { has_failed: true, message: format!("{problem}\nCorrect that, then run: {command}") }
+            }
+            Err(error) => untested(&format!(" ({})", error.to_string().lines().next().unwrap_or_default())),
+        }
     }
 }
 
@@ -115,11 +115,8 @@ fn scheduled_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
         if let Some(claim) = backups.get("persistentVolumeClaim") {
             return Some((job, claim["claimName"].clone()));
         }
-        let variables = variables(upload, |name| name != "KEEP");
-        Some((
-            job,
-            json!([variables, upload.json()["envFrom"], upload.image(), remote, pod.spec()["serviceAccountName"]]),
-        ))
+        let (variables, account) = (variables(upload, |name| name != "KEEP"), &pod.spec()["serviceAccountName"]);
+        Some((job, json!([variables, upload.json()["envFrom"], upload.image(), remote, account])))
     })
 }
 

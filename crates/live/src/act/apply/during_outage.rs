@@ -79,7 +79,7 @@ pub(super) fn shorten(plan: &mut Plan) {
     };
     plan.steps.retain(|step| step.actions.iter().all(is_kept));
     let mut last = Step::manual(
-        "Wait until the volumes have their size, and the pods on working nodes are Ready. Restart pods that are crash-looping",
+        "Wait until the volumes have their size, and the pods on working nodes are Ready. Restart crash-looping pods",
     );
     last.actions.clear();
     plan.steps.push(last);

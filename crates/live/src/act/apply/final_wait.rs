@@ -1,4 +1,4 @@
-//! Ends a run that enlarges volumes or [works during an outage](super::during_outage): waits for the volumes and the pods that can run.
+//! Waits for the volumes and the pods that can run, after a volume expansion or a change [during an outage](super::during_outage).
 
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
@@ -27,8 +27,11 @@ struct Unresolved {
 impl Run<'_> {
     /// Returns a sentence for each pod that can't run because of a node.
     pub(super) async fn final_wait(&self) -> Result<Vec<String>> {
-        let enlarges = self.journal.actions().any(|action| {
-            matches!(action, Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } if ClaimView(patch).requested_size().is_some())
+        let enlarges = self.journal.actions().any(|action| match action {
+            Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } => {
+                ClaimView(patch).requested_size().is_some()
+            }
+            _ => false,
         });
         if !(enlarges || self.journal.works_during_outage) {
             return Ok(Vec::new());
@@ -51,9 +54,8 @@ impl Run<'_> {
         for set in &sets {
             let (set, pods) = self.set_with_pods(&set.name).await?;
             self.adopt_terminating(&set, &pods).await?;
-            let (infrastructure, small) =
-                (self.cluster.infrastructure_of_unready(&pods).await?, small_volumes(&set, &claims));
-            let stranded = with_waiting(&set, &pods, infrastructure.stranded(&pods));
+            let (infra, small) = (self.cluster.infrastructure_of_unready(&pods).await?, small_volumes(&set, &claims));
+            let stranded = with_waiting(&set, &pods, infra.stranded(&pods));
             let is_stranded = |name: &str| stranded.iter().any(|it| it.pod == name);
             for volume in &small {
                 // It may have been bound after the step that enlarged the others.
@@ -70,10 +72,8 @@ impl Run<'_> {
             }
             for pod in &pods {
                 let has_space = small.iter().all(|volume| volume.pod != pod.name) && keeps_disk(pod, &claims);
-                if has_space
-                    && originals.iter().any(|it| it == pod.uid())
-                    && restart_helps(&set, pod, &pods, &infrastructure)
-                {
+                let is_original = originals.iter().any(|it| it == pod.uid());
+                if has_space && is_original && restart_helps(&set, pod, &pods, &infra) {
                     self.cluster.options.step(&format!("  Restarting {}, which is crash-looping", pod.name));
                     api.all::<Pod>().delete_exactly(pod, DeleteParams::background()).await?;
                 }
@@ -126,12 +126,12 @@ fn keeps_disk(pod: &Manifest, claims: &[Manifest]) -> bool {
 }
 
 /// Whether rqlited waits for the end of a back-off, which takes up to five minutes, while a new pod would start at once.
-fn restart_helps(set: &Manifest, pod: &Manifest, pods: &[Manifest], infrastructure: &Infrastructure) -> bool {
+fn restart_helps(set: &Manifest, pod: &Manifest, pods: &[Manifest], infra: &Infrastructure) -> bool {
     let rqlited = pod.as_pod().container_status(first_container(pod));
     let is_crash_looping = rqlited.waiting_reason() == Some("CrashLoopBackOff") || rqlited.is_terminated();
     let is_ready = |wanted| pods.iter().any(|it| ordinal(&set.name, &it.name) == Some(wanted) && unready(it).is_none());
     let has_turn = !set.as_set().is_ordered() || (0..ordinal(&set.name, &pod.name).unwrap_or(0)).all(is_ready);
-    let node = pod.as_pod().node_name().and_then(|name| infrastructure.node(name));
+    let node = pod.as_pod().node_name().and_then(|name| infra.node(name));
     is_crash_looping && has_turn && !pod.is_terminating() && node.is_none_or(|node| can_run(node, pod))
 }
 

@@ -77,14 +77,14 @@ impl fmt::Display for Obstacle {
 
 /// The results of a check.
 #[derive(Default)]
-struct CheckResults {
+struct Report {
     obstacles: Vec<Obstacle>,
     warnings: Vec<String>,
     /// Dry runs that a quota has refused, with their messages. They become obstacles unless the quota is counted exactly.
     over_quota: Vec<(String, Error)>,
 }
 
-impl CheckResults {
+impl Report {
     fn add(&mut self, id: &'static str, message: String) {
         self.obstacles.push(Obstacle::new(id, message));
     }
@@ -102,7 +102,7 @@ impl Cluster {
             self.check_health(change),
             self.check_unloaded_backup(change),
         )?;
-        for CheckResults { obstacles, warnings, .. } in
+        for Report { obstacles, warnings, .. } in
             [check_plan(change), check_names(change)].into_iter().chain(<[_; 7]>::from(found))
         {
             change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);
@@ -142,8 +142,8 @@ impl Change {
 }
 
 /// Finds the refusals of the plan, and the risks that a person must accept.
-fn check_plan(change: &Change) -> CheckResults {
-    let mut found = CheckResults::default();
+fn check_plan(change: &Change) -> Report {
+    let mut found = Report::default();
     for step in change.plan.steps.iter().filter(|step| step.actions.contains(&Action::Stop)) {
         found.add(NO_SAFE_STEPS, step.text.clone());
     }
@@ -165,9 +165,9 @@ fn check_plan(change: &Change) -> CheckResults {
     found
 }
 
-/// Finds unowned objects that have the names of new ones.
-fn check_names(change: &Change) -> CheckResults {
-    let mut found = CheckResults::default();
+/// Finds objects outside of the release that have the names of new ones.
+fn check_names(change: &Change) -> Report {
+    let mut found = Report::default();
     for new in change.desired.objects.iter().filter(|new| !new.is_extra() && new.release().is_some()) {
         if let Some(live) = change.found.find(new).filter(|live| live.release() != new.release()) {
             let other = live

@@ -200,11 +200,10 @@ pub(super) mod tests {
             (None, (HOSTNAME, "n0"), Some(("the node n0", false))),
             (None, (HOSTNAME, "n9"), Some(("hostname=n9", false))),
         ] {
-            let mut infrastructure = example(&["a", "a"], &[volume]);
-            infrastructure.nodes.as_mut().unwrap()[0].object["status"]["conditions"][0]["status"] = "Unknown".into();
+            let mut infra = example(&["a", "a"], &[volume]);
+            infra.nodes.as_mut().unwrap()[0].object["status"]["conditions"][0]["status"] = "Unknown".into();
             let volumes = json!([{ "persistentVolumeClaim": { "claimName": "data-rqlite-0" } }]);
-            let found =
-                infrastructure.stranded(&[manifest(json!({ "spec": { "nodeName": node, "volumes": volumes } }))]).pop();
+            let found = infra.stranded(&[manifest(json!({ "spec": { "nodeName": node, "volumes": volumes } }))]).pop();
             assert_eq!(found.as_ref().map(|it| it.may_move), expected.map(|it| it.1), "{node:?} {volume:?}");
             assert!(found.zip(expected).is_none_or(|(found, (text, _))| found.message.contains(text)));
         }

@@ -10,7 +10,7 @@ use rqchart_core::plan::Action;
 use serde_json::{Value, json};
 
 use super::quota::Demand;
-use super::{CheckResults, Obstacle, QUOTA, REJECTED};
+use super::{Obstacle, QUOTA, REJECTED, Report};
 use crate::act::apply::{Change, optional};
 use crate::act::templates::{new_claim, new_pod};
 use crate::connect::cluster::Cluster;
@@ -22,8 +22,8 @@ use crate::error::{Error, ErrorKind, Result, answered};
 const NO_UID: &str = "00000000-0000-0000-0000-000000000000";
 
 impl Cluster {
-    pub(super) async fn check_admission(&self, change: &Change) -> Result<CheckResults> {
-        let (mut found, mut demand) = (CheckResults::default(), Demand::default());
+    pub(super) async fn check_admission(&self, change: &Change) -> Result<Report> {
+        let (mut found, mut demand) = (Report::default(), Demand::default());
         let leftover_sets = of_kind(&change.leftovers, "StatefulSet");
         let leftover_pods = try_join_all(leftover_sets.iter().map(|set| self.api.pods_of(set))).await?.concat();
         demand.subtract(&change.leftovers, &leftover_pods);
@@ -53,13 +53,7 @@ impl Cluster {
         Ok(found)
     }
 
-    async fn try_pods(
-        &self,
-        change: &Change,
-        set: &Manifest,
-        demand: &mut Demand,
-        found: &mut CheckResults,
-    ) -> Result<()> {
+    async fn try_pods(&self, change: &Change, set: &Manifest, demand: &mut Demand, found: &mut Report) -> Result<()> {
         let mut pod = new_pod(set, set.as_set().template().json(), "sample", 0);
         pod["metadata"]["generateName"] = json!(format!("{}-", set.name));
         pod["metadata"]["ownerReferences"][0]["uid"] = json!(NO_UID);
@@ -83,13 +77,7 @@ impl Cluster {
         answered(self.api.all::<Pod>().dry_run().create(&pod).await)
     }
 
-    async fn try_claims(
-        &self,
-        change: &Change,
-        set: &Manifest,
-        demand: &mut Demand,
-        found: &mut CheckResults,
-    ) -> Result<()> {
+    async fn try_claims(&self, change: &Change, set: &Manifest, demand: &mut Demand, found: &mut Report) -> Result<()> {
         let replaces_disks =
             change.actions().any(|action| matches!(action, Action::ReplacePods { claim: Some(_), .. }));
         for template in set.as_set().claim_templates().collect::<Vec<_>>() {
@@ -111,7 +99,7 @@ impl Cluster {
     }
 }
 
-impl CheckResults {
+impl Report {
     /// A full quota matters only for a change that `adds` such objects.
     fn add_refusal(&mut self, subject: &str, error: &Error, adds: bool) {
         let message = format!("{subject}: {error}");

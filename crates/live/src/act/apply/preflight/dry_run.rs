@@ -6,7 +6,7 @@ use rqchart::Manifest;
 use rqchart_core::plan::{Action, Fate};
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::{CheckResults, MISSING_NAMESPACE, REJECTED};
+use super::{MISSING_NAMESPACE, REJECTED, Report};
 use crate::act::apply::Change;
 use crate::act::apply::actions::for_server;
 use crate::act::apply::takeover::has_other_appliers;
@@ -18,8 +18,8 @@ use crate::error::{ErrorKind, Result, answered};
 use crate::observe::inventory::is_same;
 
 impl Cluster {
-    pub(super) async fn check_dry_run(&self, change: &Change) -> Result<CheckResults> {
-        let (mut found, name, objects) = (CheckResults::default(), self.namespace(), &change.desired.objects);
+    pub(super) async fn check_dry_run(&self, change: &Change) -> Result<Report> {
+        let (mut found, name, objects) = (Report::default(), self.namespace(), &change.desired.objects);
         let has_namespace = !matches!(self.api.get::<Namespace>(name).await, Ok(None));
         if !has_namespace && !change.options.create_namespace {
             let message = format!("the namespace {name} doesn't exist: create it, or add --create-namespace");

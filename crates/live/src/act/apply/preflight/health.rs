@@ -6,7 +6,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::Action;
 
-use super::{BACKUP_NOT_LOADED, CheckResults, FORBIDDEN, UNHEALTHY};
+use super::{BACKUP_NOT_LOADED, FORBIDDEN, Report, UNHEALTHY};
 use crate::act::apply::Change;
 use crate::act::apply::actions::for_server;
 use crate::connect::cluster::Cluster;
@@ -24,8 +24,8 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 const EMPTY_BYTES: u64 = 4096;
 
 impl Cluster {
-    pub(super) async fn check_health(&self, change: &Change) -> Result<CheckResults> {
-        let mut found = CheckResults::default();
+    pub(super) async fn check_health(&self, change: &Change) -> Result<Report> {
+        let mut found = Report::default();
         let mut sets: Vec<_> =
             change.found.objects.iter().filter(|set| runs_rqlite(set) && set.as_set().replicas() > 0).collect();
         sets.sort_by_key(|set| change.desired.objects.iter().all(|new| new.name != set.name));
@@ -60,8 +60,8 @@ impl Cluster {
     }
 
     /// A run that has failed before its load may have left an empty database. The next one must not call that a success.
-    pub(super) async fn check_unloaded_backup(&self, change: &Change) -> Result<CheckResults> {
-        let (mut found, name) = (CheckResults::default(), &change.desired.release);
+    pub(super) async fn check_unloaded_backup(&self, change: &Change) -> Result<Report> {
+        let (mut found, name) = (Report::default(), &change.desired.release);
         let mut failures =
             change.history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);
         let Some((number, file)) = failures.find_map(|it| Some((it.number, it.journal.as_ref()?.unloaded_backup()?)))

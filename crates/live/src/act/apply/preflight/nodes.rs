@@ -9,7 +9,7 @@ use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Fate, Set};
 
 use super::spread::Choices;
-use super::{CheckResults, NO_NODE};
+use super::{NO_NODE, Report};
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::of_kind;
@@ -20,15 +20,15 @@ const ORDERED_WARNING: &str = "with formation: ordered, Kubernetes creates no po
     a later pod is deleted, the quorum can be lost until somebody runs rqchart recover";
 
 impl Cluster {
-    pub(super) async fn check_nodes(&self, change: &Change) -> Result<CheckResults> {
-        let mut found = CheckResults::default();
+    pub(super) async fn check_nodes(&self, change: &Change) -> Result<Report> {
+        let mut found = Report::default();
         if change.plan.steps.is_empty() {
             return Ok(found);
         }
         let mut unchecked = Vec::new();
-        let infrastructure = self.infrastructure(&change.found.claims, &mut unchecked).await?;
+        let infra = self.infrastructure(&change.found.claims, &mut unchecked).await?;
         let commands = self.commands(&change.desired.release);
-        for pod in infrastructure.stranded(&change.found.pods) {
+        for pod in infra.stranded(&change.found.pods) {
             found.warnings.push(format!("{}. See {}", pod.message, commands.rqchart("status", "")));
         }
         let restarts = |pod: &Manifest| change.plan.restarts.iter().any(|it| it.pod == pod.name);
@@ -37,10 +37,7 @@ impl Cluster {
         for set in of_kind(&change.desired.objects, "StatefulSet") {
             let voters = state.sets.iter().find(|it| it.name == set.name).map_or(0, Set::voting);
             let is_new = change.fate(set) == Some(Fate::Added);
-            if voters > 2
-                && set.as_set().is_ordered()
-                && infrastructure.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1)
-            {
+            if voters > 2 && set.as_set().is_ordered() && infra.nodes.as_ref().is_some_and(|nodes| nodes.len() > 1) {
                 let apply = commands.rqchart("apply", "--reuse-values --set formation=parallel");
                 let advice = if is_new { "set formation: parallel" } else { &format!("run this afterwards: {apply}") };
                 found.warnings.push(format!("{ORDERED_WARNING}. To avoid that, {advice}"));
@@ -49,9 +46,9 @@ impl Cluster {
                 continue;
             }
             found.warnings.append(&mut unchecked);
-            let Some(nodes) = &infrastructure.nodes else { continue };
+            let Some(nodes) = &infra.nodes else { continue };
             found.warnings.extend(windows_node(set, nodes));
-            match lack_of_nodes(set, nodes).map_or_else(|| Choices::new(set, &infrastructure, &staying), Err) {
+            match lack_of_nodes(set, nodes).map_or_else(|| Choices::new(set, &infra, &staying), Err) {
                 Ok(choices) => found.warnings.extend(choices.single_point_of_failure(voters).filter(|_| is_new)),
                 Err(reason) => found.add(NO_NODE, format!("the pods of {} would stay Pending: {reason}", set.name)),
             }

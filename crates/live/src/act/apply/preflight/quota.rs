@@ -7,7 +7,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::{ClaimView, ContainerView, ObjectExt, PodView, entries, millis};
 use serde_json::Value;
 
-use super::{CheckResults, QUOTA};
+use super::{QUOTA, Report};
 use crate::act::apply::optional;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{of_kind, ordinal};
@@ -90,7 +90,7 @@ impl Demand {
 }
 
 impl Cluster {
-    pub(super) async fn check_quotas(&self, demand: &Demand, found: &mut CheckResults) -> Result<()> {
+    pub(super) async fn check_quotas(&self, demand: &Demand, found: &mut Report) -> Result<()> {
         if demand.0.values().all(|more| *more <= 0) {
             return Ok(());
         }

@@ -10,7 +10,7 @@ use rqchart_core::kinds;
 use rqchart_core::plan::{Action, Condition};
 use serde_json::json;
 
-use super::{CheckResults, FORBIDDEN};
+use super::{FORBIDDEN, Report};
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
 use crate::error::Result;
@@ -35,14 +35,14 @@ impl ResourceAttributes {
 }
 
 impl Cluster {
-    pub(super) async fn check_rbac(&self, change: &Change) -> Result<CheckResults> {
+    pub(super) async fn check_rbac(&self, change: &Change) -> Result<Report> {
         let (needed, api) = (&permissions(change), &self.api.in_namespace(None));
         let reviews = try_join_all(needed.iter().map(|ResourceAttributes { group, resource, verb }| {
             let (resource, subresource) = resource.split_once('/').unwrap_or((resource, ""));
             let attributes = json!({ "namespace": self.namespace(), "group": group, "resource": resource, "subresource": subresource, "verb": verb });
             async move { api.create::<SelfSubjectAccessReview>(&json!({ "spec": { "resourceAttributes": attributes } })).await }
         }));
-        let mut found = CheckResults::default();
+        let mut found = Report::default();
         for (ResourceAttributes { group, resource, verb }, review) in needed.iter().zip(reviews.await?) {
             if review.object["status"]["allowed"] != true {
                 let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verb}]}}");

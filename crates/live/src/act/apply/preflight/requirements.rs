@@ -6,7 +6,7 @@ use rqchart::plan::inventory::api_version;
 use rqchart::requirements::{self, Requirement};
 use rqchart_core::kinds;
 
-use super::{CheckResults, MISSING_OBJECT};
+use super::{MISSING_OBJECT, Report};
 use crate::act::apply::{Change, optional};
 use crate::connect::cluster::Cluster;
 use crate::error::Result;
@@ -24,7 +24,7 @@ const KINDS: [&str; 8] = [
 ];
 
 impl Cluster {
-    pub(super) async fn check_requirements(&self, change: &Change) -> Result<CheckResults> {
+    pub(super) async fn check_requirements(&self, change: &Change) -> Result<Report> {
         // The certificate of an Ingress is often issued only after the Ingress exists.
         let mut objects = change.desired.objects.clone();
         objects.retain(|object| object.kind != "Ingress");
@@ -42,7 +42,7 @@ impl Cluster {
             let Some(objects) = self.api.kind(&version, kind).await? else { return Ok(None) };
             objects.get(name).await
         }));
-        let mut found = CheckResults::default();
+        let mut found = Report::default();
         for (requirement, object) in needed.iter().zip(read.await) {
             let object = optional(&format!("{} objects", requirement.kind), object, &mut found.warnings)?;
             if let Some(message) = object.and_then(|object| describe_missing(requirement, object.as_ref())) {

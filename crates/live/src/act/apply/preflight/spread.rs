@@ -14,25 +14,19 @@ pub(super) struct Choices<'a>(Vec<Vec<&'a Manifest>>);
 
 impl<'a> Choices<'a> {
     /// Fails with the reason why volumes keep a pod from starting. The pods `staying` keep their nodes.
-    pub(super) fn new(
-        set: &Manifest,
-        infrastructure: &'a Infrastructure,
-        staying: &[&Manifest],
-    ) -> Result<Self, String> {
+    pub(super) fn new(set: &Manifest, infra: &'a Infrastructure, staying: &[&Manifest]) -> Result<Self, String> {
         let (view, template) = (set.as_set(), set.as_set().template());
         let fitting: Vec<_> =
-            infrastructure.nodes.iter().flatten().filter(|node| misfit(template.spec(), node).is_none()).collect();
+            infra.nodes.iter().flatten().filter(|node| misfit(template.spec(), node).is_none()).collect();
         let nodes_for = |ordinal| {
             let pod = format!("{}-{ordinal}", set.name);
             if let Some(node) =
-                staying.iter().find(|it| it.name == pod).and_then(|it| infrastructure.node(it.as_pod().node_name()?))
+                staying.iter().find(|it| it.name == pod).and_then(|it| infra.node(it.as_pod().node_name()?))
             {
                 return Ok(vec![node]);
             }
             let mut nodes = fitting.clone();
-            for volume in
-                view.claim_templates().filter_map(|it| infrastructure.volume_of(&format!("{}-{pod}", it.name())))
-            {
+            for volume in view.claim_templates().filter_map(|it| infra.volume_of(&format!("{}-{pod}", it.name()))) {
                 nodes.retain(|node| reaches(node, volume));
                 if nodes.is_empty() {
                     return Err(format!("{pod} has its volume at {}, where no node fits", location(volume)));
@@ -112,10 +106,9 @@ mod tests {
             (hard, &["a", "a", "b"], &[(ZONE, "a"), (HOSTNAME, "n0")], "one zone"),
             ("nodeSelector: {topology.kubernetes.io/zone: a}", three, &[(ZONE, "b")], "rqlite-0 has its volume at"),
         ] {
-            let (objects, infrastructure) =
-                (render(values, &Target::default()).unwrap().objects(), example(zones, volumes));
+            let (objects, infra) = (render(values, &Target::default()).unwrap().objects(), example(zones, volumes));
             let set = of_kind(&objects, "StatefulSet")[0];
-            let found = Choices::new(set, &infrastructure, &[])
+            let found = Choices::new(set, &infra, &[])
                 .map_or_else(Some, |it| it.single_point_of_failure(set.as_set().replicas()));
             let found = found.unwrap_or_default();
             assert!(found.contains(expected) && found.is_empty() == expected.is_empty(), "{values} {zones:?}: {found}");
