@@ -15,7 +15,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::api_version;
 use rqchart_core::kinds;
-use rqchart_core::plan::{Action, ObjectRef, Pods, SetRole};
+use rqchart_core::plan::{Action, ObjectRef, Pods};
 
 use super::run::Run;
 use crate::connect::kubernetes::{Objects, ordinal};
@@ -90,10 +90,11 @@ impl Run<'_> {
     }
 
     /// Whether a StatefulSet has readers whose voters are being replaced. They can't be observed then, and no quorum depends on them.
-    async fn has_lost_its_voters(&self, set: &str) -> Result<bool> {
-        let roles = rqchart::plan::state(&self.objects()).sets;
-        let is_readers = roles.iter().any(|it| it.name == set && it.role == SetRole::Readers);
-        Ok(is_readers && self.cluster.options.retry(|| self.cluster.release_of(set)).await?.is_none())
+    async fn has_lost_its_voters(&self, set: &Manifest) -> Result<bool> {
+        // The new manifests may have no readers, so only the running StatefulSet can tell.
+        let component = set.as_set().selector().match_labels().get("app.kubernetes.io/component");
+        let is_readers = component.is_some_and(|component| component == "reader");
+        Ok(is_readers && self.cluster.options.retry(|| self.cluster.release_of(&set.name)).await?.is_none())
     }
 
     /// Waits until the pods of a running StatefulSet can take a restart. Those from the ordinal `end` on don't matter.
@@ -103,7 +104,7 @@ impl Run<'_> {
         }
         // An earlier step may have deleted it, and pods can't be Ready until it is applied again.
         let service = set.as_set().service_name().unwrap_or_default();
-        if self.get::<Service>(service).await?.is_none() || self.has_lost_its_voters(&set.name).await? {
+        if self.get::<Service>(service).await?.is_none() || self.has_lost_its_voters(set).await? {
             return Ok(());
         }
         let stays = |pod: &str| ordinal(&set.name, pod).is_some_and(|ordinal| ordinal < end.unwrap_or(u32::MAX));

@@ -23,7 +23,7 @@ impl Run<'_> {
         let leaving: Vec<_> =
             (count..set.as_set().replicas()).map(|ordinal| format!("{}-{ordinal}", set.name)).collect();
         let needs_no_quorum = count == 0 || leaving.is_empty() || rqchart::plan::scripts_of(set).is_none();
-        if needs_no_quorum || self.has_lost_its_voters(&set.name).await? {
+        if needs_no_quorum || self.has_lost_its_voters(set).await? {
             return Ok(());
         }
         self.wait_until(&set.name, |seen| {
