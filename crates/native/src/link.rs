@@ -44,11 +44,9 @@ const MAX_NAME: usize = 317;
 /// The most API versions in the release.
 const MAX_API_VERSIONS: usize = 1_000;
 
-/// The prefix of the part with the state.
+// The parts of a link.
 const STATE: &str = "s=";
-/// The prefix of the part with the scenario.
 const SCENARIO: &str = "p=";
-/// The part that says that the release runs already.
 const RUNNING: &str = "running";
 
 /// The content of a link.
@@ -161,7 +159,8 @@ pub fn unpacked(release: &Target, values: &Value) -> Result<Unpacked, Box<Diagno
     let reference = Reference::built_in();
     let mut values = values.clone();
     let omitted = secrets::remove(&mut values, reference);
-    let values = compact::sorted(&compact::without_defaults(values, reference));
+    let mut values = compact::without_defaults(values, reference);
+    values.sort_all_objects();
     let mut release = release.clone();
     let KubeVersion { major, minor } = KubeVersion::DEFAULT;
     release.kube_version = release.kube_version.filter(|version| *version != format!("{major}.{minor}"));

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::loss::{Harm, Loss};
 use super::{extension, irrelevant, versions};
-use crate::objects::command_line::{self, CommandLine, is_true};
+use crate::objects::command_line::{self, CommandLine, is_true, split};
 use crate::values::secrets;
 
 pub(super) const RESTORE: &str = "the new release gets the rows of the old one, and a restore would be in the way. Set restore \
@@ -83,11 +83,6 @@ pub(super) fn convert(line: &CommandLine, new: &NewRelease<'_>) -> Conversion {
 pub(super) fn loss(harm: Harm, argument: &str, meaning: String) -> Loss {
     let is_secret = secrets::contains_secret(argument);
     Loss::new(harm, if is_secret { format!("-{}", flag_name(argument)) } else { argument.to_owned() }, meaning)
-}
-
-/// Returns the name and the value of a flag. One without a value is true.
-fn split(argument: &str) -> (&str, &str) {
-    (flag_name(argument), argument.split_once('=').map_or("true", |(_, value)| value))
 }
 
 impl Conversion {

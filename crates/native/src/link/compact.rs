@@ -24,19 +24,6 @@ fn remove_defaults(setting: Setting<'_>, values: &mut Value) {
     });
 }
 
-/// Sorts the keys of all mappings by name.
-pub(super) fn sorted(value: &Value) -> Value {
-    match value {
-        Value::Object(map) => {
-            let mut entries: Vec<_> = map.iter().map(|(key, value)| (key.clone(), sorted(value))).collect();
-            entries.sort_by(|(a, _), (b, _)| a.cmp(b));
-            Value::Object(entries.into_iter().collect())
-        }
-        Value::Array(items) => items.iter().map(sorted).collect(),
-        scalar => scalar.clone(),
-    }
-}
-
 /// Sorts the keys of all mappings as the schema does. Unknown keys come last.
 pub(super) fn in_schema_order(setting: Option<Setting<'_>>, value: &Value) -> Value {
     let child = |key: &str| setting.and_then(|setting| setting.child(key));

@@ -143,10 +143,14 @@ pub(crate) fn joined<'a>(words: impl IntoIterator<Item = &'a str>) -> Vec<String
     arguments
 }
 
-/// Returns the value of the last flag with a name. One without a value is true.
+/// Returns the name and the value of a flag. One without a value is true.
+pub(crate) fn split(flag: &str) -> (&str, &str) {
+    (flag_name(flag), flag.split_once('=').map_or("true", |(_, value)| value))
+}
+
+/// Returns the value of the last flag with a name.
 pub(crate) fn value<'a>(flags: &'a [String], name: &str) -> Option<&'a str> {
-    let flag = flags.iter().rfind(|flag| flag_name(flag) == name)?;
-    Some(flag.split_once('=').map_or("true", |(_, value)| value))
+    flags.iter().rfind(|flag| flag_name(flag) == name).map(|flag| split(flag).1)
 }
 
 /// Whether a flag's value is true for Go.
