@@ -34,6 +34,19 @@
 //! They come from the text itself, from the type of each setting, from rules about several settings, and from checks of the
 //! manifests. [docs/codes.md](https://github.com/rqchart/rqchart/blob/main/docs/codes.md) explains every code.
 //!
+//! [`Findings::details`] has the rule and the correction of each, for errors and for [warnings](Manifests::warnings):
+//!
+//! ```
+//! use rqchart::rqchart_core::diagnostic::Correction;
+//! use rqchart::{Target, render};
+//!
+//! let errors = render("replica: 3", &Target::default()).unwrap_err();
+//! assert_eq!(errors.details()[0].correction, Some(Correction::Key("replicas".into())));
+//!
+//! let warnings = render("replicas: 4", &Target::default()).unwrap().warnings;
+//! assert_eq!(warnings.details()[0].rule.map(|rule| rule.id), Some("voter-count"));
+//! ```
+//!
 //! # More than one call
 //!
 //! | to | use |
@@ -45,7 +58,7 @@
 //! | change a setting in a file and keep its comments | [`values::edit()`] |
 //! | check manifests that another tool has changed | [`check::check_files`] |
 //! | render your own chart | [`Renderer`], [`Rendered::into_manifests`] |
-//! | get the rule and the correction of each finding, or all checks of `rqchart lint` | [`Input::run`] |
+//! | run all checks of `rqchart lint` | [`Input::run`] |
 //! | simulate failures, or set values as Rust structs | [`rqchart_core`] |
 //!
 //! Complete programs are in [examples/](https://github.com/rqchart/rqchart/tree/main/examples).

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::LazyLock;
 
-use rqchart_core::diagnostic::{Diagnostic, Findings};
+use rqchart_core::diagnostic::Findings;
 use rqchart_core::topology::Topology;
 
 use crate::findings::has_error;
@@ -95,7 +95,7 @@ impl Rendered {
     /// The findings, if the values are invalid. [`Renderer`] has an example.
     pub fn into_manifests(self) -> Result<Manifests, Findings> {
         let has_error = has_error(&self.findings);
-        let warnings = self.findings.into_iter().map(Diagnostic::from).collect::<Vec<_>>().into();
+        let warnings = self.findings.into_iter().collect();
         match self.topology {
             Some(topology) if !has_error => Ok(Manifests { warnings, documents: self.documents, topology }),
             _ => Err(warnings),

@@ -1,6 +1,7 @@
 //! What programs can rely on: the same result for each kind of input, one error with all mistakes, and threads.
 
 use std::fmt::Debug;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::thread;
 
 use proptest::prelude::*;
@@ -9,6 +10,7 @@ use rqchart::{
     Chart, Diagnostic, Document, Error, Findings, Input, Manifest, Manifests, Renderer, Rendering, Target, chart,
     render,
 };
+use rqchart_core::diagnostic::Correction;
 use rqchart_core::plan::Plan;
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::settings::latest::Values;
@@ -20,12 +22,15 @@ use serde_json::{Value, json};
 /// Compiles only if a program can share, copy and log the type.
 fn is_shareable<T: Debug + Clone + Send + Sync>() {}
 
+fn is_unwind_safe<T: UnwindSafe + RefUnwindSafe>() {}
+
 #[test]
 fn types_can_be_shared_copied_and_logged() {
     is_shareable::<(Chart, Renderer, Input<'_>, Target, Merged<'_>, Layer<'_>)>();
     is_shareable::<(Manifests, Manifest, Document, Rendering, Findings, Diagnostic, Error)>();
     is_shareable::<(Values, Release, KubeVersion, Topology, Plan, Summary)>();
     is_shareable::<(Simulator, Scenario, Trace)>();
+    is_unwind_safe::<Findings>();
 }
 
 #[test]
@@ -68,6 +73,21 @@ fn an_error_has_every_mistake_of_the_values_and_the_target() {
 fn warnings_come_with_the_manifests() {
     let manifests = render("replicas: 4", &Target::default()).unwrap();
     assert_eq!(manifests.warnings[0].code.name(), "even-voters");
+}
+
+#[test]
+fn errors_and_warnings_keep_their_rule_and_correction() {
+    let rule = |findings: &Findings| findings.details()[0].rule.map(|rule| rule.id);
+    assert_eq!(rule(&render("replicas: 4", &Target::default()).unwrap().warnings), Some("voter-count"));
+    assert_eq!(rule(&render("membership: {grace: 0s}", &Target::default()).unwrap_err()), Some("grace-time"));
+
+    let errors = render("storage: {siz: 1Gi}", &Target::default()).unwrap_err();
+    assert_eq!(errors.details()[0].correction, Some(Correction::Key("size".into())));
+
+    // As a list of diagnostics, it is compared and serialized without them.
+    let plain = Findings::from(errors.to_vec());
+    assert_eq!((&plain.details()[0].diagnostic, &plain.details()[0].correction), (&errors[0], &None));
+    assert_eq!((&errors, json!(errors)), (&plain, json!(errors.to_vec())));
 }
 
 #[test]

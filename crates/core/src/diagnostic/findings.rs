@@ -5,12 +5,12 @@ use std::ops::Deref;
 
 use serde::Serialize;
 
-use super::{Diagnostic, printable};
+use super::{Diagnostic, Finding, printable};
 
 /// Everything that was found in some input. As an error, it contains at least one mistake, and can contain warnings.
 ///
 /// It is a list of [`Diagnostic`]s. Printed, it has one line for each, with file, line, column and what to write instead. `{:?}`
-/// prints the same, because that is what `main` and `unwrap` show.
+/// prints the same, because that is what `main` and `unwrap` show. [`details`](Self::details) has their rules and corrections.
 ///
 /// # Example
 ///
@@ -21,9 +21,28 @@ use super::{Diagnostic, printable};
 /// assert_eq!(findings.to_string(), "error[out-of-range]: replicas: 0 is less than 1 (use 3)");
 /// assert_eq!(findings[0].path, "/replicas");
 /// ```
-#[derive(Clone, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Default, Eq, Serialize)]
 #[serde(transparent)]
-pub struct Findings(Vec<Diagnostic>);
+pub struct Findings {
+    /// The same findings as in `details`. `Deref` needs them as a slice of their own.
+    diagnostics: Vec<Diagnostic>,
+    #[serde(skip)]
+    details: Vec<Finding>,
+}
+
+impl Findings {
+    /// Returns the same findings in the same order, each with its [rule](Finding::rule) and [correction](Finding::correction) if it
+    /// has one. `==` and `Serialize` of `Findings` ignore these.
+    pub fn details(&self) -> &[Finding] {
+        &self.details
+    }
+}
+
+impl PartialEq for Findings {
+    fn eq(&self, other: &Self) -> bool {
+        self.diagnostics == other.diagnostics
+    }
+}
 
 impl fmt::Display for Findings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -48,19 +67,26 @@ impl Deref for Findings {
     type Target = [Diagnostic];
 
     fn deref(&self) -> &[Diagnostic] {
-        &self.0
+        &self.diagnostics
+    }
+}
+
+impl FromIterator<Finding> for Findings {
+    fn from_iter<I: IntoIterator<Item = Finding>>(findings: I) -> Self {
+        let details = Vec::from_iter(findings);
+        Self { diagnostics: details.iter().map(|finding| finding.diagnostic.clone()).collect(), details }
     }
 }
 
 impl From<Vec<Diagnostic>> for Findings {
     fn from(findings: Vec<Diagnostic>) -> Self {
-        Self(findings)
+        findings.into_iter().map(Finding::from).collect()
     }
 }
 
 impl From<Diagnostic> for Findings {
     fn from(finding: Diagnostic) -> Self {
-        Self(vec![finding])
+        vec![finding].into()
     }
 }
 
@@ -69,7 +95,7 @@ impl IntoIterator for Findings {
     type IntoIter = std::vec::IntoIter<Diagnostic>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.0.into_iter()
+        self.diagnostics.into_iter()
     }
 }
 
