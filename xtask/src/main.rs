@@ -4,6 +4,7 @@ mod bench;
 mod command;
 mod dist;
 mod long_run;
+mod publish;
 mod setup;
 mod test;
 mod web;
@@ -32,6 +33,8 @@ cargo xtask web                 build the page into web/dist; the next build of 
 cargo xtask dist                build the released program: target/dist/rqchart
 cargo xtask dist TARGET...      write the release archives for these platforms, named as by `rustc`
 cargo xtask dist finish         write the rest of a release: SBOM, container image, krew manifest, checksums
+cargo xtask package [FLAG...]   run cargo package for the published crates, with the release profile in rqchart-cli
+cargo xtask publish [FLAG...]   the same with cargo publish; --dry-run tries it
 cargo xtask bench               measure the program, the library and the page, and print the figures beside their budgets
 cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
 cargo xtask changes             plan and make generated changes on the cluster of $KUBECONFIG; see tests/README.md first
@@ -61,6 +64,7 @@ fn main() -> ExitCode {
         ["dist"] => dist::build_for_host(),
         ["dist", "finish"] => dist::finish(),
         ["dist", targets @ ..] if targets.iter().all(|target| !target.starts_with('-')) => dist::pack(targets),
+        [verb @ ("package" | "publish"), options @ ..] => publish::run_cargo(verb, options),
         ["bench"] => bench::run_bench(),
         ["soak", options @ ..] => long_run::soak(options),
         [test @ ("changes" | "incidents"), options @ ..] => long_run::on_cluster(test, options),
