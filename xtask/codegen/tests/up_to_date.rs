@@ -1,4 +1,6 @@
-//! Generated files are what `cargo xtask codegen` would write today.
+//! Generated files are what `cargo xtask codegen` would write today, and `imports` checks the order of modules.
+
+mod imports;
 
 use std::process::Command;
 

@@ -1,0 +1,69 @@
+//! Sibling modules never import each other in a circle, and the floors of `rqchart-live` keep their order.
+//!
+//! This reads `crate::` and `super::` paths from source text, and relies on rustfmt's indentation. Tests and comments don't count.
+//! Neither do methods that one module adds to a type of another.
+
+mod source;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use source::Crate;
+
+/// The top modules of `rqchart-live`. Each may import only those before it.
+const FLOORS: [&str; 6] = ["error", "options", "connect", "observe", "judge", "act"];
+
+fn read(root: &str) -> Crate {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates").join(root);
+    Crate::new(&std::fs::read_to_string(&file).unwrap(), file.parent().unwrap())
+}
+
+/// Returns the imports that are part of a circle, or lead from one circle to another.
+fn circles(code: &Crate) -> Vec<String> {
+    let mut imports = code.imports();
+    // `compat` wraps today's items, and their modules re-export the wrappers at the released paths.
+    imports.retain(|(from, _), _| from != "compat" && !from.starts_with("compat::"));
+    loop {
+        let (sources, targets): (BTreeSet<_>, BTreeSet<_>) = imports.keys().cloned().unzip();
+        let count = imports.len();
+        imports.retain(|(from, to), _| targets.contains(from) && sources.contains(to));
+        if imports.len() == count {
+            return imports.iter().map(|((from, to), example)| format!("{from} -> {to} ({example})")).collect();
+        }
+    }
+}
+
+#[test]
+fn no_crate_has_a_circle_of_imports() {
+    let roots = ["core/src/lib.rs", "native/src/lib.rs", "live/src/lib.rs", "cli/src/main.rs", "wasm/src/lib.rs"];
+    let found = roots.map(|root| (root, circles(&read(root))));
+    let found: Vec<_> = found.iter().filter(|(_, circles)| !circles.is_empty()).collect();
+    assert!(found.is_empty(), "Move the shared items into a module of their own: {found:#?}");
+}
+
+#[test]
+fn a_floor_of_live_imports_only_those_before_it() {
+    let floor =
+        |name: &str| FLOORS.iter().position(|floor| *floor == name).unwrap_or_else(|| panic!("{name} is no floor"));
+    let mut imports = read("live/src/lib.rs").imports();
+    imports.retain(|(from, _), _| !from.contains("::"));
+    assert!(imports.contains_key(&("act".to_owned(), "judge".to_owned())), "{imports:#?}");
+    for ((from, to), example) in &imports {
+        assert!(floor(to) < floor(from), "{from} must not import {to}: {example}");
+    }
+}
+
+#[test]
+fn circles_are_found_through_exports_but_not_in_tests_or_comments() {
+    for (item, is_circle) in [
+        ("use crate::{a::{self, A}, other};", true),
+        ("fn new() -> super::a::A {}", true),
+        ("use crate::Renamed;", true),
+        ("/// See [`crate::a`].", false),
+        ("#[cfg(test)]\n    fn new() {\n        crate::a::A;\n    }", false),
+        ("#[cfg(test)]\n    use std::{fs, io};\n    use crate::a;", true),
+    ] {
+        let text = format!("pub use a::A as Renamed;\nmod a {{\n    use crate::b::B;\n}}\nmod b {{\n    {item}\n}}");
+        assert_eq!(circles(&Crate::new(&text, Path::new(""))).len(), if is_circle { 2 } else { 0 }, "{item}");
+    }
+}
