@@ -1,4 +1,4 @@
-//! Saves a backup of the database in a file.
+//! Backs up the database into a file.
 
 mod job;
 mod store_test;

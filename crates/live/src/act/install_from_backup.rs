@@ -32,34 +32,27 @@ pub struct FirstCopy {
     /// What it contains.
     pub content: Content,
     file: Checked,
-    job: NewJob,
-}
-
-/// The backup job of a release that isn't installed yet.
-#[derive(Debug)]
-struct NewJob {
     release: String,
     cron_job: Manifest,
-    /// The objects of the release that its pod needs.
+    /// The objects of the release that the CronJob's pod needs.
     needed: Vec<Manifest>,
 }
 
 impl Cluster {
     /// Downloads a backup from the store that `backup.scheduled` of a new release names, and checks it. Leaves nothing in the cluster.
     ///
-    /// `copy` is as in [`Source::Scheduled`](crate::Source::Scheduled). `None` means the newest backup with the release's own name and namespace.
+    /// `copy` is as in [`Source::Scheduled`](crate::Source::Scheduled).
+    /// `None` means the newest backup with the release's own name and namespace.
     ///
     /// # Errors
     /// If the release exists or has no scheduled backups, or if the backup is missing, damaged, or encrypted with another key.
     pub async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
         let cron_job = self.backup_job_of_new(desired, copy).await?.clone();
         let is_needed = |it: &&Manifest| NEEDED.contains(&it.kind.as_str()) && it.namespace == cron_job.namespace;
-        let needed = desired.objects.iter().filter(is_needed).cloned().collect();
-        let job = NewJob { release: desired.release.clone(), cron_job, needed };
-        let jobs = self.jobs(&job);
-        let (name, file, content) =
-            self.with_objects(&job.needed, Box::pin(newest::fetch(&jobs, &job.cron_job, copy))).await?;
-        Ok(FirstCopy { name, content, file, job })
+        let needed: Vec<_> = desired.objects.iter().filter(is_needed).cloned().collect();
+        let jobs = self.jobs(&desired.release);
+        let (name, file, content) = self.with_objects(&needed, Box::pin(newest::fetch(&jobs, &cron_job, copy))).await?;
+        Ok(FirstCopy { name, content, file, release: desired.release.clone(), cron_job, needed })
     }
 
     /// Applies the change that installs a release, and loads the backup. The release's job never deletes the backups that exist now.
@@ -69,13 +62,13 @@ impl Cluster {
     /// error names the command that loads the backup.
     #[doc(alias = "install_from_backup")]
     pub async fn install_from_copy(&self, change: &Change, copy: FirstCopy) -> Result<Revision> {
-        let FirstCopy { name, content, file, job } = copy;
+        let FirstCopy { name, content, file, release, cron_job, needed } = copy;
         // First, because the job can run as soon as it is installed, also if this is interrupted.
-        self.with_objects(&job.needed, self.jobs(&job).protect_backups(&job.cron_job)).await?;
-        let restore = self.commands(&job.release).rqchart("restore", &format!("--from-copy {}", quoted(&name)));
+        self.with_objects(&needed, self.jobs(&release).protect_backups(&cron_job)).await?;
+        let restore = self.commands(&release).rqchart("restore", &format!("--from-copy {}", quoted(&name)));
         let install = async {
             let revision = self.apply(change).await?;
-            let release = self.release(Some(&job.release)).await?;
+            let release = self.release(Some(&release)).await?;
             let restore = release.prepare_checked(name, file, content).await?;
             release.lock().hold(release.replace_data(&restore)).await.map(|()| revision)
         };
@@ -83,8 +76,8 @@ impl Cluster {
         Box::pin(install).await.map_err(|error| error.and(&advice))
     }
 
-    fn jobs(&self, job: &NewJob) -> Jobs<'_> {
-        Jobs { api: &self.api, options: &self.options, commands: self.commands(&job.release) }
+    fn jobs(&self, release: &str) -> Jobs<'_> {
+        Jobs { api: &self.api, options: &self.options, commands: self.commands(release) }
     }
 
     /// Creates the objects that don't exist, does some work, and deletes them again.
@@ -116,7 +109,7 @@ impl Cluster {
                 return Err(Error::refused(format!("{release} exists already. This replaces its data: {restore}")));
             } else if self.api.get::<PersistentVolumeClaim>(&claim).await?.is_some() {
                 return Err(Error::refused(format!(
-                    "the PVC {claim} may have data, which the backup would replace. Install without a backup to use it, or delete the claims"
+                    "the PVC {claim} may have data, which the backup would replace. Install without a backup to use it, or delete the PVCs"
                 )));
             } else if set.is_paused() {
                 return Err(Error::refused("a paused release can't load a backup: set paused to false"));

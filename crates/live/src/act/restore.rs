@@ -100,7 +100,7 @@ impl Release {
     /// If this is interrupted, the cluster has either its old data or the backup, and a second run finishes the work.
     ///
     /// # Errors
-    /// If another run is changing the release, a step fails, or a node ends up with other rows than the backup, as it does if clients write.
+    /// If another run is changing the release, a step fails, or a node ends up with other rows, as it does if clients write.
     pub async fn restore(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         let work = async {
             self.options.step(&format!("Saving the present data in {}", save_as.display()));
@@ -120,7 +120,7 @@ impl Release {
     }
 
     pub(crate) async fn replace_data(&self, restore: &Restore) -> Result<()> {
-        // A node whose load has failed half way may have the backup without a snapshot of it. Pods that joined it would get the old rows.
+        // After a failed load, a node may have the new rows without a snapshot of them. Pods that joined would get the old ones.
         let unfinished =
             |error: Error| error.and("Run this again, and don't scale the cluster out before it has succeeded");
         let may_have_loaded = self.options.retry_for(LOAD_RETRIES, || self.observe()).await?.seen.sets[0]

@@ -17,7 +17,10 @@ pub(crate) fn new_pod(set: &Manifest, template: &Value, revision: &str, ordinal:
     metadata["labels"]["controller-revision-hash"] = json!(revision);
     (spec["hostname"], spec["subdomain"]) = (json!(name), json!(set.as_set().service_name()));
     let claims = || set.as_set().claim_templates();
-    let volume = |claim: ClaimView<'_>| json!({ "name": claim.name(), "persistentVolumeClaim": { "claimName": claim_name(claim.json(), &name) } });
+    let volume = |claim: ClaimView<'_>| {
+        let source = json!({ "claimName": claim_name(claim.json(), &name) });
+        json!({ "name": claim.name(), "persistentVolumeClaim": source })
+    };
     let others = PodView(template).volumes().filter(|it| claims().all(|claim| it["name"] != claim.name()));
     spec["volumes"] = claims().map(volume).chain(others.cloned()).collect();
     json!({ "metadata": metadata, "spec": spec })

@@ -145,7 +145,7 @@ pub(crate) fn has_init_sql(object: &Value) -> bool {
     object["kind"] == "ConfigMap" && object["data"]["init.sh"].is_string()
 }
 
-/// Returns a reference to a StatefulSet. It doesn't block a deletion, because some clusters ask for another RBAC permission for that.
+/// Returns a reference to a StatefulSet. It doesn't block a deletion, which needs another permission in some clusters.
 pub(crate) fn owner_reference(set: &Manifest, controls: bool) -> Value {
     json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.name, "uid": set.uid(), "controller": controls })
 }

@@ -24,9 +24,8 @@ pub(crate) fn has_reason(pod: &Manifest, reason: &str) -> bool {
 
 /// Returns why a node can't run a pod.
 pub(crate) fn misfit(pod: &Value, node: &Manifest) -> Option<String> {
-    if let Some((key, value)) =
-        entries(&pod["nodeSelector"]).iter().find(|(key, value)| node.labels().get(*key) != Some(value))
-    {
+    let mut required = entries(&pod["nodeSelector"]).iter();
+    if let Some((key, value)) = required.find(|(key, value)| node.labels().get(*key) != Some(value)) {
         return Some(format!("the label {key}={} of nodeSelector is missing", value.as_str().unwrap_or_default()));
     }
     if !NodeSelector(&pod["affinity"]["nodeAffinity"][REQUIRED]).matches(node) {

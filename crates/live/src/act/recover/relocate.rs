@@ -42,23 +42,19 @@ impl Release {
     async fn hand_over(&self, pod: &str) -> Result<()> {
         let current = self.observe().await?;
         let (leader, state) = current.leader()?;
-        if leader.pod == pod && state.voters().count() > 1 {
-            self.options.step(&format!("Handing over the leadership of {pod}"));
-            // The pods' own users lack the permission for this.
-            if let Err(error) = leader.step_down().await {
-                self.options.step(&format!("  rqlited does that when it stops, because: {error}"));
-            }
-            // The others hear of the new leader a moment later.
-            let followers = |current: &LiveObservation| current.seen.in_contact().count();
-            let check = || async {
-                if followers(&self.observe().await?) < followers(&current) {
-                    Err(Error::failed("the pods are electing a leader"))
-                } else {
-                    Ok(())
-                }
-            };
-            self.options.retry_for(SETTLING, check).await?;
+        if leader.pod != pod || state.voters().count() < 2 {
+            return Ok(());
         }
-        Ok(())
+        self.options.step(&format!("Handing over the leadership of {pod}"));
+        // The pods' own users lack the permission for this.
+        if let Err(error) = leader.step_down().await {
+            self.options.step(&format!("  rqlited does that when it stops, because: {error}"));
+        }
+        // The others hear of the new leader a moment later.
+        let check = || async {
+            let is_over = self.observe().await?.seen.in_contact().count() >= current.seen.in_contact().count();
+            if is_over { Ok(()) } else { Err(Error::failed("the pods are electing a leader")) }
+        };
+        self.options.retry_for(SETTLING, check).await
     }
 }

@@ -15,7 +15,7 @@ type Fetched = (String, Checked, Content);
 
 /// Why a backup can't be used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Fault {
+enum Defect {
     Damaged,
     /// rclone can't tell these apart in the first block.
     DamagedOrOtherKey,
@@ -29,13 +29,13 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
         let mut copies = store.list().await?.candidates(wanted)?;
         let mut first_error = None;
         while let Some(copy) = copies.pop() {
-            let (fault, error) = match fetch_one(jobs, &store, &copy).await {
+            let (defect, error) = match fetch_one(jobs, &store, &copy).await {
                 Ok(fetched) => return Ok(fetched),
-                Err((Fault::Other, error)) => return Err(error),
+                Err((Defect::Other, error)) => return Err(error),
                 Err(failure) => failure,
             };
             // Only a backup that opens with this key shows that the key isn't simply wrong.
-            copies.retain(|older| fault == Fault::Damaged || older.is_encrypted());
+            copies.retain(|older| defect == Defect::Damaged || older.is_encrypted());
             if let Some(older) = copies.last() {
                 let reason = error.to_string();
                 let reason = reason.lines().last().unwrap_or_default();
@@ -48,33 +48,33 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
     .await
 }
 
-async fn fetch_one(jobs: &Jobs<'_>, store: &Store<'_>, copy: &ScheduledCopy) -> Result<Fetched, (Fault, Error)> {
+async fn fetch_one(jobs: &Jobs<'_>, store: &Store<'_>, copy: &ScheduledCopy) -> Result<Fetched, (Defect, Error)> {
     let name = &copy.name;
-    let path = temporary().map_err(|error| (Fault::Other, error))?.into_temp_path();
+    let path = temporary().map_err(|error| (Defect::Other, error))?.into_temp_path();
     if let Err(error) = store.download(name, &path).await {
         let has_begun = path.metadata().is_ok_and(|file| file.len() > 0);
-        let (fault, advice) = download_fault(copy, &error.to_string(), has_begun);
-        return Err((fault, advice.into_iter().fold(error, |error, advice| error.and(&format!("{name} {advice}")))));
+        let (defect, advice) = download_defect(copy, &error.to_string(), has_begun);
+        return Err((defect, advice.into_iter().fold(error, |error, advice| error.and(&format!("{name} {advice}")))));
     }
     match check(Checked::Temporary(path), name, jobs.options).await {
         Ok((file, content)) => Ok((name.clone(), file, content)),
-        Err(bad @ BadFile::Damaged(_)) => Err((Fault::Damaged, bad.into_error(name))),
-        Err(bad) => Err((Fault::Other, bad.into_error(name))),
+        Err(bad @ BadFile::Damaged(_)) => Err((Defect::Damaged, bad.into_error(name))),
+        Err(bad) => Err((Defect::Other, bad.into_error(name))),
     }
 }
 
 /// Also returns the end of a sentence that begins with the backup's name.
-fn download_fault(copy: &ScheduledCopy, message: &str, has_begun: bool) -> (Fault, Option<&'static str>) {
+fn download_defect(copy: &ScheduledCopy, message: &str, has_begun: bool) -> (Defect, Option<&'static str>) {
     let has = |texts: &[&str]| copy.is_encrypted() && texts.iter().any(|text| message.contains(text));
     let is_refused = has(&["failed to authenticate decrypted block"]);
     if is_refused && has_begun || has(&["too short to be encrypted", "truncated block header", "bad magic"]) {
-        (Fault::Damaged, Some("is cut off or damaged"))
+        (Defect::Damaged, Some("is cut off or damaged"))
     } else if is_refused {
         let advice =
             "is encrypted. It is cut off, or backup.scheduled.encryption doesn't name the key that it was made with";
-        (if copy.bytes < ONE_BLOCK { Fault::DamagedOrOtherKey } else { Fault::Other }, Some(advice))
+        (if copy.bytes < ONE_BLOCK { Defect::DamagedOrOtherKey } else { Defect::Other }, Some(advice))
     } else {
-        (Fault::Other, None)
+        (Defect::Other, None)
     }
 }
 
@@ -86,15 +86,15 @@ mod tests {
     fn a_backup_is_skipped_only_if_its_own_bytes_are_wrong() {
         let refused = "failed to authenticate decrypted block - bad password?";
         for (bytes, message, has_begun, expected) in [
-            (100_000, refused, true, Fault::Damaged),
-            (100_000, refused, false, Fault::Other),
-            (900, refused, false, Fault::DamagedOrOtherKey),
-            (10, "file is too short to be encrypted", false, Fault::Damaged),
-            (100_000, "unexpected EOF", true, Fault::Other),
-            (900, "401 Unauthorized", false, Fault::Other),
+            (100_000, refused, true, Defect::Damaged),
+            (100_000, refused, false, Defect::Other),
+            (900, refused, false, Defect::DamagedOrOtherKey),
+            (10, "file is too short to be encrypted", false, Defect::Damaged),
+            (100_000, "unexpected EOF", true, Defect::Other),
+            (900, "401 Unauthorized", false, Defect::Other),
         ] {
             let copy = ScheduledCopy { name: "a.gz.bin".to_owned(), bytes };
-            assert_eq!(download_fault(&copy, message, has_begun).0, expected, "{bytes}: {message}");
+            assert_eq!(download_defect(&copy, message, has_begun).0, expected, "{bytes}: {message}");
         }
     }
 }

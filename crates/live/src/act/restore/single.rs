@@ -70,9 +70,8 @@ fn next_removal(seen: &Observation, first: &str) -> Result<Option<String>> {
         return Err(Error::failed(format!("{first} must be a voter that follows the leader")));
     }
     let others = state.members.iter().filter(|member| member.id != first);
-    Ok(others
-        .min_by_key(|member| (seen.is_in_contact(&member.id), member.id == leader.name, member.votes))
-        .map(|it| it.id.clone()))
+    let next = others.min_by_key(|member| (seen.is_in_contact(&member.id), member.id == leader.name, member.votes));
+    Ok(next.map(|it| it.id.clone()))
 }
 
 #[cfg(test)]
