@@ -1,7 +1,7 @@
 //! `cargo xtask web`: builds the page into `web/dist`, a folder that any static host can serve.
 //!
 //! 1. Cargo compiles the engine to wasm.
-//! 2. `codegen` writes the JavaScript glue, and `about.json`, which the page shows before the engine runs.
+//! 2. `glue` writes the JavaScript around it, and `codegen` writes `about.json`, which the page shows before the engine runs.
 //! 3. Vite bundles the page.
 //! 4. The result is copied to `crates/cli/page`, where the next build of the program embeds it.
 //!
@@ -48,13 +48,19 @@ pub(crate) fn develop() -> Result<(), String> {
 
 /// Compiles the engine and writes its glue.
 pub(crate) fn build_engine() -> Result<(), String> {
-    codegen(&["glue", &compile("engine")?, ENGINE])
+    write_glue(&compile("engine")?)
 }
 
 /// Compiles the engine for [`develop`], as quickly as possible.
 pub(crate) fn build_engine_quickly() -> Result<(), String> {
-    codegen(&["glue", &compile("quick")?, ENGINE])?;
+    write_glue(&compile("quick")?)?;
     codegen(&["about", ABOUT])
+}
+
+/// Runs the program of `xtask/glue`.
+fn write_glue(wasm: &str) -> Result<(), String> {
+    let line = "cargo run --quiet -p glue --features bindgen --";
+    run_command(line, command(line).args([wasm, ENGINE]))
 }
 
 /// Bundles the page. The engine must have been built.

@@ -1,12 +1,11 @@
 //! Writes the generated files of this repository; `cargo xtask codegen` and `cargo xtask web` run it.
 //!
 //! From Rust types: the chart's schema, `values.yaml` and README table; tables in `docs/`; the page's TypeScript types.
-//! For the page's build: the JavaScript glue of the wasm file, and what the page shows before its engine runs.
+//! For the page's build: what the page shows before its engine runs.
 
 mod about;
 mod bugs;
 mod codes;
-mod glue;
 mod metrics;
 mod rclone;
 mod readme;
@@ -24,8 +23,7 @@ const HELP: &str = "\
 codegen                    write all files that are generated from Rust types
 codegen --check            fail if one of them is not up to date
 codegen rclone PROGRAM     write the table of the stores that this rclone has
-codegen about FILE         write what the page shows before its engine runs
-codegen glue WASM DIR      write the JavaScript glue of the wasm file";
+codegen about FILE         write what the page shows before its engine runs";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
@@ -35,7 +33,6 @@ fn main() -> ExitCode {
         ["--check"] => check(),
         ["rclone", program] => rclone::write(program),
         ["about", file] => about::write(file),
-        ["glue", wasm, folder] => glue::write(wasm, folder),
         _ => Err(HELP.to_owned()),
     };
     match result {
