@@ -1,124 +1,214 @@
-//! An operator: keeps rqlite clusters as their `RqliteCluster` resources describe them.
+//! An operator: keeps rqlite clusters as their `RqliteCluster` resources describe them, and reports in their status.
 //!
 //! ```sh
-//! kubectl apply -f examples/operator.yaml      # the CRD, and a cluster
-//! cargo run -p rqchart-examples --bin operator
+//! kubectl apply -f examples/operator.yaml                               # the CRD, and a cluster
+//! cargo run -p rqchart-examples --features operator --bin operator      # add NAMESPACE to watch only that one
+//! kubectl wait rqlitecluster rqdb -n default --for=condition=Ready --timeout=5m
 //! ```
 //!
-//! It applies only objects that differ, and only if that is safe for the running database. It deletes nothing: a cluster
-//! whose resource is gone keeps running.
+//! It runs the same preflight checks and steps as `rqchart apply`. It leaves a change to a person if it may lose data, deletes a
+//! PersistentVolumeClaim or has a manual step. It sets no owner references and no finalizer, so a cluster whose resource is
+//! deleted keeps running.
+//!
+//! Some changes begin with a backup, which is written to the current folder. In a pod, make that a persistent volume.
 
-use std::error::Error;
-use std::io::Write;
-use std::process::{Command, Stdio};
-use std::thread;
+use std::env;
+use std::sync::Arc;
 use std::time::Duration;
 
-use rqchart::objects::parse_text;
-use rqchart::plan::{self, PlanVerdict, Sources, get_command};
-use rqchart::{Manifest, Target, render};
-use serde_json::Value;
+use futures_util::StreamExt;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
+use kube::api::{Patch, PatchParams};
+use kube::runtime::controller::Action;
+use kube::runtime::{Controller, PredicateConfig, WatchStreamExt, predicates, reflector, watcher};
+use kube::{Api, Client, CustomResource, ResourceExt};
+use rqchart::rqchart_core::plan;
+use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Progress, RevisionStatus, Timestamp};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-type Result<T> = std::result::Result<T, Box<dyn Error>>;
+/// The time between two checks of a cluster that is as it should be.
+const RESYNC: Duration = Duration::from_mins(5);
+/// The time until the next try after a problem that can end by itself.
+const RETRY: Duration = Duration::from_mins(1);
 
-/// What the operator does in Kubernetes. The tests have a cluster in memory.
-trait Kubernetes {
-    /// Returns the objects that a release has now, of all kinds that are in `new`.
-    fn get(&self, target: &Target, new: &[Manifest]) -> Result<Vec<Manifest>>;
-    fn apply(&mut self, object: &Manifest) -> Result<()>;
+/// The content of a values file. rqchart validates it, so one invalid or missing `spec` doesn't break the watch of all resources.
+#[derive(CustomResource, Clone, Debug, Deserialize, Serialize)]
+#[kube(group = "rqchart.github.io", version = "v1", kind = "RqliteCluster", namespaced)]
+#[kube(status = "ClusterStatus", schema = "disabled")] // operator.yaml has the CRD
+#[serde(transparent)]
+struct Values(Option<Value>);
+
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[serde(default, rename_all = "camelCase")]
+struct ClusterStatus {
+    observed_generation: Option<i64>,
+    conditions: Vec<Condition>,
 }
 
-/// Applies the differences between a resource and the objects in the cluster. Returns what it did.
-fn reconcile(kubernetes: &mut impl Kubernetes, resource: &Value) -> Result<String> {
-    let metadata = |key: &str| resource["metadata"][key].as_str().unwrap_or_default();
-    let target = Target::new(metadata("name"), metadata("namespace"));
-    let new = render(resource["spec"].clone(), &target)?.objects();
-
-    let plan = plan::plan(&kubernetes.get(&target, &new)?, &new, &Sources::default());
-    if plan.verdict != PlanVerdict::Safe {
-        // A person has to follow the steps of the plan.
-        return Ok(format!("nothing applied\n{}", plan::text::plain(&plan)));
-    }
-    let differs = |object: &&Manifest| plan.objects.iter().any(|it| it.kind == object.kind && it.name == object.name);
-    let different: Vec<_> = new.iter().filter(differs).collect();
-    for object in &different {
-        kubernetes.apply(object)?;
-    }
-    Ok(format!("{} of {} objects applied", different.len(), new.len()))
+/// The reason of the condition `Ready`.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Reason {
+    Healthy,
+    Paused,
+    Applying,
+    Unhealthy,
+    InvalidValues,
+    /// A preflight check has failed, or the change needs a person.
+    Blocked,
+    /// The change has failed, and was undone.
+    Reverted,
+    Error,
 }
 
-/// The cluster that kubectl talks to.
-struct Kubectl;
-
-impl Kubernetes for Kubectl {
-    fn get(&self, target: &Target, new: &[Manifest]) -> Result<Vec<Manifest>> {
-        let command = get_command(&target.name, &target.namespace, new);
-        let words: Vec<_> = command.split(' ').skip(1).collect();
-        Ok(parse_text("the cluster", &kubectl(&words, "")?).map_err(rqchart::Findings::from)?)
-    }
-
-    fn apply(&mut self, object: &Manifest) -> Result<()> {
-        kubectl(&["apply", "-f", "-"], &object.object.to_string()).map(drop)
-    }
-}
-
-fn kubectl(arguments: &[&str], input: &str) -> Result<String> {
-    let mut child = Command::new("kubectl").args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-    child.stdin.take().expect("it is piped").write_all(input.as_bytes())?;
-    let output = child.wait_with_output()?;
-    if output.status.success() { Ok(String::from_utf8(output.stdout)?) } else { Err("kubectl failed".into()) }
-}
-
-fn main() -> Result<()> {
-    loop {
-        let list = kubectl(&["get", "rqliteclusters", "--all-namespaces", "--output", "json"], "")?;
-        let list: Value = serde_json::from_str(&list)?;
-        for resource in list["items"].as_array().into_iter().flatten() {
-            let name = &resource["metadata"]["name"];
-            match reconcile(&mut Kubectl, resource) {
-                Ok(done) => println!("{name}: {done}"),
-                Err(error) => eprintln!("{name}: {error}"),
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> kube::Result<()> {
+    let client = Client::try_default().await?;
+    let resources: Api<RqliteCluster> = match env::args().nth(1) {
+        Some(namespace) => Api::namespaced(client.clone(), &namespace),
+        None => Api::all(client.clone()),
+    };
+    // Writing the status doesn't change the generation, so it doesn't trigger another reconciliation.
+    let (store, writer) = reflector::store();
+    let changes = watcher(resources, watcher::Config::default())
+        .default_backoff()
+        .reflect(writer)
+        .applied_objects()
+        .predicate_filter(predicates::generation, PredicateConfig::default());
+    Controller::for_stream(changes, store)
+        .shutdown_on_signal()
+        .run(reconcile, |_, _, _| Action::requeue(RETRY), Arc::new(client))
+        .for_each(async |result| {
+            if let Err(error) = result {
+                eprintln!("{error:?}");
             }
+        })
+        .await;
+    Ok(())
+}
+
+async fn reconcile(resource: Arc<RqliteCluster>, client: Arc<Client>) -> kube::Result<Action> {
+    let mut resource = Arc::unwrap_or_clone(resource);
+    if resource.metadata.deletion_timestamp.is_some() {
+        return Ok(Action::await_change());
+    }
+    let outcome = converge(&mut resource, &client).await;
+    let (reason, message) = outcome.unwrap_or_else(|error| (Reason::Error, error.to_string()));
+    write_status(&mut resource, &client, reason, message).await?;
+    Ok(match reason {
+        Reason::InvalidValues => Action::await_change(),
+        Reason::Healthy | Reason::Paused | Reason::Reverted => Action::requeue(RESYNC),
+        Reason::Applying | Reason::Unhealthy | Reason::Blocked | Reason::Error => Action::requeue(RETRY),
+    })
+}
+
+/// Brings the release to the state of its resource, and returns the reason and the message for the status.
+async fn converge(resource: &mut RqliteCluster, client: &Client) -> Result<(Reason, String), rqchart_live::Error> {
+    let Some(values) = resource.spec.0.clone() else {
+        return Ok((Reason::InvalidValues, "The spec is missing. For the default values, write spec: {}".to_owned()));
+    };
+    let (name, cluster) = (resource.name_any(), connect(resource, client)?);
+    let desired = match rqchart::render(values.clone(), &cluster.target(&name).await?) {
+        Ok(manifests) => Desired::new(&name, &manifests, values.clone()),
+        Err(findings) => return Ok((Reason::InvalidValues, findings.to_string())),
+    };
+    // `allow` stays empty, so each risk of data loss is an obstacle. Nobody is here to confirm a manual step.
+    let options = ApplyOptions::default().with_confirm(|_| false);
+
+    // The operator may have been killed in the middle of a change.
+    if let Some(unfinished) = cluster.unfinished(&desired).await? {
+        cluster.finish(&unfinished, &options).await?;
+    }
+    // Trying the same values again would restart pods again and again.
+    let last = cluster.history(&name).await?.pop();
+    if let Some(last) = last.filter(|last| last.status == RevisionStatus::Reverted && last.values == values) {
+        let failure = last.failure.unwrap_or_default();
+        return Ok((Reason::Reverted, format!("{failure}\nTo try again, change the spec or run rqchart apply")));
+    }
+
+    let change = cluster.prepare_apply(&desired, &options).await?;
+    if let Some(message) = blocker(&change) {
+        return Ok((Reason::Blocked, message));
+    }
+    if let count @ 1.. = change.plan.steps.len() {
+        // The change doesn't depend on this write. If the error lasts, the write of the result reports it.
+        _ = write_status(resource, client, Reason::Applying, format!("The plan has {count} steps")).await;
+    }
+    let revision = cluster.apply(&change).await?;
+    health(&cluster, &name, revision.number).await
+}
+
+/// Returns a handle for the namespace of a resource, which shares the operator's connection and logs each step.
+fn connect(resource: &RqliteCluster, client: &Client) -> Result<Cluster, rqchart_live::Error> {
+    let label = label(resource);
+    let mut options = Options::default().with_progress(move |progress| {
+        if let Progress::Step(text) = progress {
+            eprintln!("{label}: {text}");
         }
-        thread::sleep(Duration::from_secs(10));
+    });
+    options.namespace = resource.namespace();
+    Cluster::from_client(client.clone(), options)
+}
+
+/// Returns why the operator must not make a change.
+fn blocker(change: &Change) -> Option<String> {
+    if let Some(owner) = &change.owner {
+        return Some(format!("{owner} manages this release"));
+    }
+    if !change.obstacles.is_empty() {
+        return Some(change.obstacles.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"));
+    }
+    let step = change.plan.steps.iter().find(|step| step.actions.iter().any(needs_person))?;
+    Some(format!("This step needs a person, so run rqchart apply with the values of the spec: {}", step.text))
+}
+
+/// Whether an action is manual, replaces the data, or deletes a PersistentVolumeClaim.
+fn needs_person(action: &plan::Action) -> bool {
+    use plan::Action::{Confirm, Delete, DeleteClaims, Load, ReplacePods};
+    match action {
+        Confirm | Load { .. } | DeleteClaims { .. } | ReplacePods { claim: Some(_), .. } => true,
+        Delete { objects, .. } => objects.iter().any(|object| object.kind == "PersistentVolumeClaim"),
+        _ => false,
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
+async fn health(cluster: &Cluster, name: &str, revision: u32) -> Result<(Reason, String), rqchart_live::Error> {
+    let status = cluster.release(Some(name)).await?.status().await?;
+    let reason = match (status.is_paused, status.is_healthy) {
+        (true, _) => Reason::Paused,
+        (false, true) => Reason::Healthy,
+        (false, false) => Reason::Unhealthy,
+    };
+    let problems: String = status.problems.iter().map(|problem| format!("\n{}", problem.message)).collect();
+    Ok((reason, format!("Revision {revision} is applied{problems}")))
+}
 
-    use super::*;
+async fn write_status(
+    resource: &mut RqliteCluster,
+    client: &Client,
+    reason: Reason,
+    message: String,
+) -> kube::Result<()> {
+    eprintln!("{}: {reason:?}: {message}", label(resource));
+    let is_ready = if reason == Reason::Healthy { "True" } else { "False" };
+    let mut conditions = resource.status.iter().flat_map(|status| &status.conditions);
+    let unchanged = conditions.find(|old| old.type_ == "Ready" && old.status == is_ready);
+    let ready = Condition {
+        type_: "Ready".to_owned(),
+        status: is_ready.to_owned(),
+        reason: format!("{reason:?}"),
+        message,
+        observed_generation: resource.metadata.generation,
+        last_transition_time: unchanged.map_or_else(|| Time(Timestamp::now()), |old| old.last_transition_time.clone()),
+    };
+    let status = ClusterStatus { observed_generation: resource.metadata.generation, conditions: vec![ready] };
+    let api: Api<RqliteCluster> = Api::namespaced(client.clone(), &resource.namespace().unwrap_or_default());
+    let patch = Patch::Merge(json!({ "status": status }));
+    resource.status = api.patch_status(&resource.name_any(), &PatchParams::default(), &patch).await?.status;
+    Ok(())
+}
 
-    #[derive(Default)]
-    struct InMemory(Vec<Manifest>);
-
-    impl Kubernetes for InMemory {
-        fn get(&self, _: &Target, _: &[Manifest]) -> Result<Vec<Manifest>> {
-            Ok(self.0.clone())
-        }
-
-        fn apply(&mut self, object: &Manifest) -> Result<()> {
-            self.0.retain(|old| (&old.kind, &old.name) != (&object.kind, &object.name));
-            self.0.push(object.clone());
-            Ok(())
-        }
-    }
-
-    #[test]
-    fn only_safe_differences_are_applied() {
-        let mut cluster = InMemory::default();
-        let mut reconcile = |spec: Value| {
-            let resource = json!({ "metadata": { "name": "rqdb", "namespace": "db" }, "spec": spec });
-            reconcile(&mut cluster, &resource).map_err(|error| error.to_string())
-        };
-        assert_eq!(reconcile(json!({ "replicas": 5 })).unwrap(), "7 of 7 objects applied");
-        assert_eq!(reconcile(json!({ "replicas": 5 })).unwrap(), "0 of 7 objects applied");
-        assert_eq!(
-            reconcile(json!({ "replicas": 5, "resources": { "requests": { "cpu": 1 } } })).unwrap(),
-            "1 of 7 objects applied"
-        );
-        assert!(reconcile(json!({ "replicas": 1 })).unwrap().starts_with("nothing applied\nVerdict: dangerous"));
-        assert!(reconcile(json!({ "replicas": 0 })).unwrap_err().starts_with("error[out-of-range]: replicas"));
-    }
+/// Returns `namespace/name`, for the log.
+fn label(resource: &RqliteCluster) -> String {
+    format!("{}/{}", resource.namespace().unwrap_or_default(), resource.name_any())
 }

@@ -10,6 +10,7 @@ mod failures;
 mod habits;
 mod manual;
 mod moves;
+mod operator;
 mod others;
 mod pause;
 mod recovery;
@@ -109,6 +110,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("from-set", "{replicas: 1}", moves::from_a_stateful_set)),
     ("open", ("from-deployment", "{replicas: 1}", moves::from_a_deployment)),
     ("open", ("apply-smaller", "{storage: {size: 1Gi}}", apply::smaller_disks)),
+    ("open", ("operator", "{replicas: 5, storage: {size: 1Gi}}", operator::five_to_one)),
     ("open", ("store-sftp", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::Sftp, false))),
     ("open", ("store-sftp-key", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::Sftp, true))),
     ("open", ("store-webdav", "{replicas: 1}", |it| stores::copies_in_a_store(it, Kind::WebDav, false))),
@@ -167,6 +169,7 @@ fn main() -> ExitCode {
                 "others-fields" | "fail-small-volume" => others::growing_class().err(),
                 "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),
                 "client-library" => habits::client().err(),
+                "operator" => operator::program().err(),
                 _ => None,
             }),
             move || {

@@ -9,12 +9,15 @@ pub(crate) mod systems;
 use std::env;
 use std::thread;
 
-use crate::command::{Program, build, command, exists, run, run_command};
+use crate::command::{Program, build, command, exists, run, run_command, target_dir};
 use crate::setup::{self, tools};
 use crate::web;
 use session::Session;
 
 const CARGO_TEST: &str = "cargo test --workspace --no-fail-fast";
+
+/// Selects the example operator. With `--examples`, dependencies have the features that they have for the tests, as far as possible.
+const OPERATOR: &str = "--workspace --features rqchart-examples/operator --bin operator --examples --quiet";
 
 /// The drills of the default tier. Together they have both formations, TLS and users, and every kind of pod that starts.
 const DRILLS: [&str; 4] =
@@ -53,9 +56,15 @@ pub(crate) fn drills(options: &[&str]) -> Result<(), String> {
     }
     let tests =
         if on_kubernetes { "--test kubernetes --test steps --test live" } else { "--test drills --test simulator" };
+    let operator = target_dir().join("debug/operator");
+    let mut programs = Vec::new();
+    if on_kubernetes && (filters.is_empty() || filters.iter().any(|filter| "live::open::operator".contains(filter))) {
+        let is_built = session.check("the operator is built", || run(&format!("cargo build {OPERATOR}")));
+        programs.extend(is_built.then_some(("RQCHART_OPERATOR", operator.as_os_str())));
+    }
     // The harness of these tests takes one filter at most.
     for filter in if filters.is_empty() { &[""][..] } else { &filters } {
-        session.cargo_test(&format!("{CARGO_TEST} {tests} -- {ignored}{filter}"), &[]);
+        session.cargo_test(&format!("{CARGO_TEST} {tests} -- {ignored}{filter}"), &programs);
     }
     if on_kubernetes && filters.is_empty() && !ignored.is_empty() {
         session.cargo_test(&format!("{CARGO_TEST} --test tools -- --ignored gitops"), &[]);
@@ -94,6 +103,7 @@ fn default_tier(session: &mut Session) {
         // `--all-targets` leaves out the tests of the third tier.
         lint(session, "--tests --benches --test *");
         check_docs(session);
+        session.check("the operator passes clippy", || run(&format!("cargo clippy {OPERATOR} -- -Dwarnings")));
         let is_compiled = session.check("the tests compile", || run(&format!("{CARGO_TEST} --no-run")));
         (is_compiled, engine.join().expect("it returns its errors"))
     });
