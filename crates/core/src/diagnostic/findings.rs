@@ -73,7 +73,7 @@ impl Deref for Findings {
 
 impl FromIterator<Finding> for Findings {
     fn from_iter<I: IntoIterator<Item = Finding>>(findings: I) -> Self {
-        let details = Vec::from_iter(findings);
+        let details: Vec<_> = findings.into_iter().collect();
         Self { diagnostics: details.iter().map(|finding| finding.diagnostic.clone()).collect(), details }
     }
 }
