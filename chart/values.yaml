@@ -2,7 +2,8 @@
 # Every setting with its default. Generated from crates/core/src/settings by `cargo xtask codegen`.
 
 # Number of pods. Use 3 or 5: the cluster works as long as more than half of its voters run. Pods beyond maxVoters hold
-# all data and serve reads, but don't vote.
+# all data and serve reads, but don't vote. If the leader fails, the other voters elect a new one within seconds
+# (failover). Scale up or down with `rqchart apply`, which keeps the quorum.
 replicas: 3
 
 # How many pods vote, counted from pod 0. Voters elect the leader and confirm writes. Use an odd number: 5 voters
@@ -29,9 +30,9 @@ membership:
   # After a scale-in, removes the members of deleted pods within about ten seconds. This renders a small Deployment that
   # knows `replicas`, so always scale through these values: a member beyond `replicas` that doesn't answer is removed.
   prune: false
-  # Rebuilds the cluster from the data of one pod, after a majority of the voters' disks is lost for good. Rows that
-  # only the lost disks had are gone. Apply this, then delete that pod: the recovery starts when it restarts, and the
-  # other pods join it. Remove the setting when all pods are Ready.
+  # Disaster recovery: rebuilds the cluster from the data of one pod, after a majority of the voters' disks is lost for
+  # good. Rows that only the lost disks had are gone. Apply this, then delete that pod: the recovery starts when it
+  # restarts, and the other pods join it. Remove the setting when all pods are Ready.
   recovery: null
 
 # A pool of read-only pods: a second StatefulSet without votes, with its own size, volumes and Service.
@@ -140,7 +141,7 @@ readers:
     # Who replaces the pods.
     # One of: RollingUpdate, OnDelete.
     type: RollingUpdate
-    # Replaces only pods with this number or a higher one. Use it to try an update on the last pods first.
+    # Replaces only pods with this number or a higher one. Use it for a canary: try an update on the last pods first.
     partition: 0
   # Extra labels for the readers, in addition to `podLabels`.
   podLabels: {}
@@ -168,8 +169,8 @@ rqlite:
     # Which messages of Raft are logged. null means WARN.
     # One of: ERROR, WARN, INFO, DEBUG.
     logLevel: null
-    # How long a follower waits for the leader's heartbeat before it calls an election. Use more than the longest pause
-    # of network and disk, or leaders change without need. null means 1s.
+    # How long a follower waits for the leader's heartbeat before it calls an election. A failover takes at least this
+    # long. Use more than the longest pause of network and disk, or leaders change without need. null means 1s.
     heartbeatTimeout: null
     # How long a candidate waits for votes. At least heartbeatTimeout. null means 1s.
     electionTimeout: null
@@ -220,7 +221,7 @@ rqlite:
     # A file for an execution trace. It grows as long as rqlited runs.
     trace: null
 
-# Users of the HTTP API. Without users, everyone who can reach the API has full access.
+# Authentication: the users of the HTTP API. Without users, everyone who can reach the API has full access.
 auth:
   # A Secret with all credentials, which `rqchart users` can make: `users.json` (rqlited's user file), `probe-password`
   # and `member-password` (without colons). The file needs the users `rqchart-probe` (permissions ready, status) and
@@ -279,7 +280,8 @@ metrics:
         memory: "32Mi"
         # Local disk in bytes, for logs and temporary files such as uploads in /tmp. null sets none.
         ephemeral-storage: "16Mi"
-      # What the container may use at most. Above the memory limit it is killed. A CPU limit slows a Raft leader down.
+      # What the container may use at most. Above the memory limit it is killed (OOMKilled). A CPU limit slows a Raft
+      # leader down.
       limits:
         # CPU in cores. null sets none.
         cpu: null
@@ -429,9 +431,10 @@ image:
   # Names of Secrets with credentials for the registry.
   pullSecrets: []
 
-# The volumes that hold the database.
+# The volumes that hold the database: one PersistentVolumeClaim (PVC) for each pod.
 storage:
-  # Size of each volume. Use two to three times the size of the database.
+  # Size of each volume. Use two to three times the size of the database. To resize the volumes of a running cluster,
+  # use `rqchart apply`.
   size: "10Gi"
   # The StorageClass. null means the cluster's default.
   storageClassName: null
@@ -466,7 +469,7 @@ storage:
 # Backups of the database, made by rqlited itself or by a scheduled job.
 backup:
   # Uploads by rqlited itself: the leader writes the whole database to one place if it has changed. This is active if
-  # s3, gcs or file is set. The copy is made in /tmp, so resources.limits.ephemeral-storage must have room for it.
+  # s3, gcs or file is set. The backup is made in /tmp, so resources.limits.ephemeral-storage must have room for it.
   automatic:
     # Uploads to a bucket of Amazon S3 or a compatible store.
     s3: null
@@ -478,12 +481,12 @@ backup:
     # How often the leader checks whether there are changes to upload. If the cluster is lost, so is everything written
     # since the last upload.
     interval: "15m"
-    # Makes the copy smaller with VACUUM, which reads and writes the whole database.
+    # Makes the backup smaller with VACUUM, which reads and writes the whole database.
     vacuum: false
-    # Compresses the copy with gzip. Restoring detects that by itself.
+    # Compresses the backup with gzip. Restoring detects that by itself.
     compress: true
-    # Gives each copy its own name, with the time and `_` before the last part. Otherwise each copy overwrites the one
-    # before. rqlited never deletes old copies: use a lifecycle rule of the bucket.
+    # Gives each backup its own name, with the time and `_` before the last part. Otherwise each backup overwrites the
+    # one before. rqlited never deletes old backups: use a lifecycle rule of the bucket.
     timestamp: false
   # A CronJob that downloads a backup, checks that it can be restored, and keeps the newest ones in an S3 bucket, in
   # another store or on a volume. It is rendered if it has a schedule.
@@ -501,12 +504,12 @@ backup:
     # Keeps backups in another store that rclone knows, such as Azure Blob Storage, Google Cloud Storage, SFTP, WebDAV
     # or B2.
     remote: null
-    # Encrypts each copy for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends
+    # Encrypts each backup for s3 or remote before it leaves the pod, in the format of rclone crypt. Its name then ends
     # with `.bin`.
     encryption: null
     # Where backups are kept without s3 or remote, as uncompressed files `<fullname>-<UTC time>.sqlite`.
     volume:
-      # Size of the volume. Allow for `keep` + 2 copies of the database.
+      # Size of the volume. Allow for `keep` + 2 backups of the database.
       size: "10Gi"
       # The StorageClass. null means the cluster's default. Kubernetes refuses to change it.
       storageClassName: null
@@ -525,7 +528,8 @@ backup:
         memory: "64Mi"
         # Local disk in bytes, for logs and temporary files such as uploads in /tmp. null sets none.
         ephemeral-storage: "1Gi"
-      # What the container may use at most. Above the memory limit it is killed. A CPU limit slows a Raft leader down.
+      # What the container may use at most. Above the memory limit it is killed (OOMKilled). A CPU limit slows a Raft
+      # leader down.
       limits:
         # CPU in cores. null sets none.
         cpu: null
@@ -576,7 +580,8 @@ resources:
     memory: "128Mi"
     # Local disk in bytes, for logs and temporary files such as uploads in /tmp. null sets none.
     ephemeral-storage: "64Mi"
-  # What the container may use at most. Above the memory limit it is killed. A CPU limit slows a Raft leader down.
+  # What the container may use at most. Above the memory limit it is killed (OOMKilled). A CPU limit slows a Raft leader
+  # down.
   limits:
     # CPU in cores. null sets none.
     cpu: null
@@ -587,7 +592,8 @@ resources:
 
 # The Kubernetes Services of the pods.
 services:
-  # The Service for clients. It reaches the pods that are Ready, and each of them takes reads and writes.
+  # The Service for clients. It reaches the pods that are Ready, and each of them takes reads and writes. Writes stop
+  # during a failover, so clients should retry. Make writes idempotent, because one can be applied twice.
   client:
     # Renders the Service.
     enabled: true
@@ -806,7 +812,7 @@ dnsPolicy: ClusterFirst
 # Extra settings for the pods' DNS resolver.
 dnsConfig: {}
 
-# Limits how many pods can be evicted at once, for example by a node drain. null renders no PodDisruptionBudget.
+# Limits evictions: how many pods a node drain, for example, can evict at once. null renders no PodDisruptionBudget.
 podDisruptionBudget:
   # How many pods may be unavailable. null, with minAvailable null too, means one if enough voters remain, otherwise
   # none.
@@ -871,12 +877,12 @@ lifecycle: {}
 # One of: File, FallbackToLogsOnError.
 terminationMessagePolicy: File
 
-# How pods are replaced after a change that needs a restart.
+# How pods are replaced after a change that needs a restart. The default is a rolling update.
 updateStrategy:
   # Who replaces the pods.
   # One of: RollingUpdate, OnDelete.
   type: RollingUpdate
-  # Replaces only pods with this number or a higher one. Use it to try an update on the last pods first.
+  # Replaces only pods with this number or a higher one. Use it for a canary: try an update on the last pods first.
   partition: 0
 
 # How long a pod must be Ready before the next one is replaced.
@@ -951,13 +957,13 @@ securityContext:
   # Overrides podSecurityContext for this container, unless it is null.
   seLinuxOptions: null
 
-# The ServiceAccount of the pods. rqlite doesn't use the Kubernetes API.
+# The ServiceAccount of the pods. rqlite doesn't use the Kubernetes API, so it needs no RBAC permissions.
 serviceAccount:
   # Renders the ServiceAccount. Otherwise it must exist.
   create: true
   # Its name. null means the fullname, or `default` if it isn't rendered.
   name: null
-  # Its annotations, for example for a cloud's workload identity.
+  # Its annotations, for example for a cloud's workload identity, such as IRSA on EKS.
   annotations: {}
   # Gives the pods a token for the Kubernetes API.
   automountToken: false

@@ -14,7 +14,7 @@ pub struct Error {
     kind: ErrorKind,
     message: String,
     source: Option<Arc<dyn std::error::Error + Send + Sync>>,
-    is_transport_error: bool,
+    is_transport: bool,
 }
 
 /// The error of a library.
@@ -45,7 +45,7 @@ impl Error {
     }
 
     fn new(kind: ErrorKind, message: String) -> Self {
-        Self { kind, message, source: None, is_transport_error: false }
+        Self { kind, message, source: None, is_transport: false }
     }
 
     pub(crate) fn forbidden(message: impl Into<String>) -> Self {
@@ -78,16 +78,16 @@ impl Error {
 
     /// Whether RBAC forbids a request although the credentials are good.
     pub(crate) fn is_missing_permission(&self) -> bool {
-        self.kind == ErrorKind::Forbidden && !self.is_transport_error
+        self.kind == ErrorKind::Forbidden && !self.is_transport
     }
 
     /// Whether the API server or the way to it has failed. That says nothing about the release.
     pub(crate) fn is_transport_error(&self) -> bool {
-        self.is_transport_error
+        self.is_transport
     }
 
     pub(crate) fn into_transport_error(self) -> Self {
-        Self { is_transport_error: true, ..self }
+        Self { is_transport: true, ..self }
     }
 
     pub(crate) fn with_source(self, source: impl Into<Cause>) -> Self {

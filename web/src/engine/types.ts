@@ -58,7 +58,7 @@ export interface AttachRequest {
 
 /** A place for backups. */
 export interface Backup {
-  /** The name of the bucket, folder or claim. */
+  /** The name of the bucket, folder or PVC. */
   place: string;
   /** When a job makes backups, in cron's syntax; null if rqlited makes them whenever data has changed. */
   schedule: string | null;
@@ -78,11 +78,6 @@ export interface Budget {
   minAvailable?: Amount | null;
   /** Whether pods that aren't Ready may be evicted in any case. */
   unhealthyPodEvictionPolicy: EvictionPolicy;
-}
-
-/** A cluster, as `simulator` returns it. */
-export interface ScenariosRequest {
-  simulator: Json;
 }
 
 /** Text to copy. */
@@ -238,7 +233,7 @@ export interface Edited {
 /** The effect of changing a setting in a running cluster. */
 export type Effect = "none" | "roll" | "immutable" | "data";
 
-/** The expected state of the cluster at the end of a scenario. Lost rows and second clusters are never expected. */
+/** The expected state of the cluster at the end of a scenario. Lost rows and a split brain are never expected. */
 export type Ends = "serving" | "waiting" | "either";
 
 /** A file of an archive. */
@@ -559,7 +554,7 @@ export interface Plan {
 /**
  * One action of a step. Each says when it has succeeded; the next one must not start before that.
  * 
- * The actions of a step can be run again from the first one, after any of them has failed or was interrupted.
+ * A step is idempotent: its actions can be run again from the first one, after any of them has failed or was interrupted.
  */
 export type PlanAction = {
   action: "confirm";
@@ -670,7 +665,7 @@ export type PlanCondition = {
   release: HelmRelease;
 } | {
   is: "storage-class";
-  /** The name of the class. */
+  /** The name of the StorageClass. */
   name: string;
 } | {
   is: "field";
@@ -889,7 +884,7 @@ export interface Preview {
   features: FeatureLine[];
 }
 
-/** The release that the values are for. */
+/** The release that the values are for, before it is checked: a `Target` as JSON. */
 export interface ReleaseTarget {
   /** Its name, and the prefix of its objects. */
   name: string;
@@ -974,6 +969,11 @@ export interface Scenario {
   longestOutage?: string | null;
   /** Whether a majority of the voters must be Ready at all times. */
   keepsQuorum: boolean;
+}
+
+/** A cluster, as `simulator` returns it. */
+export interface ScenariosRequest {
+  simulator: Json;
 }
 
 /** How a run has ended. */
@@ -1194,7 +1194,7 @@ export interface Trace {
   acknowledged: number;
   /** How many acknowledged rows were lost. */
   lost: number;
-  /** How many clusters were created. More than one is a split. */
+  /** How many clusters were created. More than one is a split brain. */
   foundings: number;
   /** What happened, in order. */
   events: Event[];
@@ -1232,7 +1232,7 @@ export type Verdict = "held" | "interrupted" | "degraded" | "stuck" | "led" | "l
 
 /** A volume of a pod. */
 export interface Volume {
-  /** The name of the claim, or that of the volume if it has no claim. */
+  /** The name of the PersistentVolumeClaim, or that of the volume if it has no claim. */
   name: string;
   /** The size as a Kubernetes quantity; null if a claim from values has no valid size. */
   size: string | null;

@@ -17,7 +17,7 @@ struct Classes<'a> {
     names: String,
     default: Option<&'a str>,
     /// The classes of PersistentVolumes; empty for those without one. A claim can bind them without a StorageClass.
-    volume_classes: HashSet<&'a str>,
+    static_names: HashSet<&'a str>,
 }
 
 /// What the claims of an object need from their classes. `None` stands for the default class.
@@ -122,11 +122,11 @@ impl<'a> Classes<'a> {
         let all = |kind: &'static str| old.iter().copied().chain(new).filter(move |it| it.kind == kind);
         let by_name: HashMap<_, _> = all("StorageClass").map(|class| (class.name.as_str(), class)).collect();
         let default = by_name.iter().filter(|(_, class)| is_default(class)).map(|(name, _)| *name).min();
-        let volume_classes =
+        let static_names =
             all("PersistentVolume").map(|it| it.as_claim().storage_class().unwrap_or_default()).collect();
         let names: BTreeSet<_> = by_name.keys().copied().collect();
         let names = if names.is_empty() { "none".to_owned() } else { shortened(&Vec::from_iter(names).join(", ")) };
-        Self { by_name, names, default, volume_classes }
+        Self { by_name, names, default, static_names }
     }
 
     /// Returns the message and the advice if new claims of a class get no volumes.
@@ -134,8 +134,8 @@ impl<'a> Classes<'a> {
         let (problem, advice) = match class {
             // An empty name asks for a volume that was made by hand.
             Some("") => return None,
-            Some(name) if self.by_name.contains_key(name) || self.volume_classes.contains(name) => return None,
-            None if self.default.is_some() || self.volume_classes.contains("") => return None,
+            Some(name) if self.by_name.contains_key(name) || self.static_names.contains(name) => return None,
+            None if self.default.is_some() || self.static_names.contains("") => return None,
             Some(name) => (
                 format!("there is no StorageClass {}, and the plan sees no volume of that class", shortened(name)),
                 "correct storageClassName, or create the StorageClass",
