@@ -45,6 +45,6 @@ fn after_the_start_loops_wait_without_a_process() {
     assert!(pod.run("start.sh", &[]).status.success());
     let start = Instant::now();
     let run = pod.run("test.sh", &[]);
-    assert!(run.status.success() && run.log.is_empty(), "{run:?}");
+    assert!(run.status.success() && !pod.has("slept"), "{run:?}");
     assert!(start.elapsed().as_millis() >= 900, "a loop that doesn't wait would use a whole core");
 }

@@ -15,7 +15,7 @@ fn a_setting_is_explained() {
     $ rqchart explain storage.size
     storage.size
 
-    Size of each volume. Use two to three times the size of the database.
+    Size of each volume. Use two to three times the size of the database. To resize the volumes of a running cluster, use `rqchart apply`.
 
     type      a quantity
     default   "10Gi"
@@ -46,7 +46,7 @@ fn a_setting_is_explained() {
       grace                          How long a member may be away before the leader removes it.
       readerGrace                    Like grace, for members without a vote: readers, and pods beyond maxVoters.
       prune                          After a scale-in, removes the members of deleted pods within about ten seconds.
-      recovery                       Rebuilds the cluster from the data of one pod, after a majority of the voters' disks is lost for good.
+      recovery                       Disaster recovery: rebuilds the cluster from the data of one pod, after a majority of the voters' disks is lost for good.
     "#);
 }
 
@@ -102,7 +102,7 @@ fn words_are_searched() {
     metrics.exporter.resources.limits                      What the container may use at most.
     backup.scheduled.resources.limits                      What the container may use at most.
     yaml-limit                                             A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings.
-    2 more: add a word to see fewer
+    3 more: add a word to see fewer
     $ rqchart explain backup s3 bucket
     backup.automatic.s3.bucket          The bucket.
     backup.scheduled.s3.bucket          The bucket.
@@ -123,7 +123,7 @@ fn words_are_searched() {
 
     Reported by `rqchart plan`, with the verdict: needs steps.
     $ rqchart explain workload identity
-    serviceAccount.annotations              Its annotations, for example for a cloud's workload identity.
+    serviceAccount.annotations              Its annotations, for example for a cloud's workload identity, such as IRSA on EKS.
     restore.s3.credentialsSecret            A Secret with the access keys.
     restore.gcs.credentialsSecret           A Secret with the key file of a service account.
     backup.automatic.s3.credentialsSecret   A Secret with the access keys.

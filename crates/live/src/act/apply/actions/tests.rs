@@ -35,7 +35,9 @@ fn variants(schema: &schemars::Schema) -> Vec<Value> {
 #[tokio::test]
 async fn each_action_and_condition_is_run_and_has_its_rbac_permissions() {
     // The server forbids every request, so each action ends at once.
-    let cluster = crate::connect::kubernetes::tests::cluster(Options::default(), |_, _, _| Some((403, Value::Null)));
+    let mut no_retries = Options::default();
+    no_retries.timeout = std::time::Duration::ZERO;
+    let cluster = crate::connect::kubernetes::tests::cluster(no_retries, |_, _, _| Some((403, Value::Null)));
     let options = ApplyOptions::default();
     let mut run = Run::new(&cluster, "a", &options, examples(&[RevisionStatus::Unfinished]).remove(0), None);
     let mut is_run = async |action: &Value| {
