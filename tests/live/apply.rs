@@ -83,7 +83,8 @@ pub fn reused_values(release: &Release) -> Outcome {
     release.expect(&format!("{reuse} --set annotations.c=d"), 0, &["values of revision 1"])?;
     check_has_values(release, "--set annotations.a=b,annotations.c=d")?;
 
-    let first_line = |flags: &str| format!("rqchart apply rqdb --dry-run {flags} >out 2>&1 || :; head -1 out");
+    let first_line =
+        |flags: &str| format!("rqchart apply rqdb --dry-run {flags} >out 2>&1 || :; grep -v ^note: out | head -1");
     for flags in ["--set annotations.a=b", "-f /dev/null"] {
         release.expect(&first_line(flags), 0, &["podAnnotations.old", "--reuse-values", "--reset-values"])?;
     }
