@@ -10,7 +10,7 @@
 mod access;
 mod alerts;
 mod apis;
-mod arguments;
+pub(crate) mod arguments;
 mod autoscaler;
 mod backup;
 mod backup_job;
@@ -32,7 +32,7 @@ mod paths;
 pub mod placeholder;
 mod pod;
 mod policy;
-mod probes;
+pub(crate) mod probes;
 mod readers;
 mod routes;
 mod scheduling;

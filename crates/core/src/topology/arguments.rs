@@ -35,8 +35,22 @@ impl Argument {
 
 /// Returns the name of the flag that an argument sets, without dashes.
 pub fn flag_name(argument: &str) -> &str {
+    split_flag(argument).0
+}
+
+/// Returns the name and the value of a flag. One without a value is true.
+pub fn split_flag(argument: &str) -> (&str, &str) {
     let flag = argument.trim_start_matches('-');
-    flag.split_once('=').map_or(flag, |(name, _)| name)
+    flag.split_once('=').unwrap_or((flag, "true"))
+}
+
+/// Returns the value of the last flag with a name, which is the one that rqlited uses.
+pub fn flag_value<'a, T: AsRef<str> + ?Sized + 'a>(
+    arguments: impl IntoIterator<Item = &'a T>,
+    name: &str,
+) -> Option<&'a str> {
+    let flags = arguments.into_iter().map(|argument| split_flag(argument.as_ref()));
+    flags.filter(|flag| flag.0 == name).last().map(|flag| flag.1)
 }
 
 /// Raft's timeouts, in milliseconds, and its thresholds in a node.

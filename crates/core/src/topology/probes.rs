@@ -8,6 +8,9 @@ use super::container::SCRIPTS;
 use crate::settings::latest::Values;
 use crate::settings::{self, Formation, Int, Object};
 
+/// The shortest timeout, in seconds, of the probes that run `alive.sh` and `ready.sh`. One run of `ready.sh` can linger for 20 s of it.
+pub const MIN_SCRIPT_TIMEOUT: i64 = 30;
+
 /// The probes of the rqlite container.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[non_exhaustive]
@@ -128,7 +131,7 @@ impl Probes {
         // The scripts ask their own pod up to three times and each pod that may vote once; ask.sh waits this long for an answer.
         // They must end before the kubelet kills them, because a killed script leaves dead processes behind.
         let patience = if access.authenticates || access.https { 4 } else { 2 };
-        let timeout = ((3 + values.max_voters.get()) * patience + 2).max(30);
+        let timeout = ((3 + values.max_voters.get()) * patience + 2).max(MIN_SCRIPT_TIMEOUT);
         let liveness = ChartProbe {
             check: ProbeCheck::AliveScript,
             handler: script("alive.sh", None),

@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 
 use rqchart::Manifest;
-use rqchart::internal::views::{
-    ContainerView, NodeSelector, ObjectExt as _, PodView, Selector, entries, items, quantity,
-};
+use rqchart::internal::views::{NodeSelector, ObjectExt as _, PodView, Selector, entries, items, quantity};
 use serde_json::{Value, json};
 
 pub(crate) const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -23,22 +21,22 @@ pub(crate) fn has_reason(pod: &Manifest, reason: &str) -> bool {
 }
 
 /// Returns why a node can't run a pod.
-pub(crate) fn misfit(pod: &Value, node: &Manifest) -> Option<String> {
-    let mut required = entries(&pod["nodeSelector"]).iter();
+pub(crate) fn misfit(pod: PodView<'_>, node: &Manifest) -> Option<String> {
+    let mut required = entries(&pod.spec()["nodeSelector"]).iter();
     if let Some((key, value)) = required.find(|(key, value)| node.labels().get(*key) != Some(value)) {
         return Some(format!("the label {key}={} of nodeSelector is missing", value.as_str().unwrap_or_default()));
     }
-    if !NodeSelector(&pod["affinity"]["nodeAffinity"][REQUIRED]).matches(node) {
+    if !NodeSelector(&pod.spec()["affinity"]["nodeAffinity"][REQUIRED]).matches(node) {
         return Some("the required nodeAffinity doesn't match".to_owned());
     }
     let is_tolerated = |taint: &Value| {
-        taint["effect"] == "PreferNoSchedule" || items(&pod["tolerations"]).any(|it| tolerates(it, taint))
+        taint["effect"] == "PreferNoSchedule" || items(&pod.spec()["tolerations"]).any(|it| tolerates(it, taint))
     };
     if let Some(taint) = items(&node.spec()["taints"]).find(|taint| !is_tolerated(taint)) {
         return Some(format!("the taint {} isn't tolerated", taint["key"].as_str().unwrap_or_default()));
     }
     ["cpu", "memory"].into_iter().find_map(|resource| {
-        let requested = items(&pod["containers"]).filter_map(|it| ContainerView(it).request_millis(resource)).sum();
+        let requested = pod.containers().filter_map(|it| it.request_millis(resource)).sum();
         let has = quantity(&node.status()["allocatable"][resource]).filter(|has| has.millis() < requested)?;
         Some(format!("the pod requests more {resource} than the node's {has}"))
     })
@@ -69,28 +67,35 @@ fn only_value<'a>(volume: &'a Manifest, endings: &[&str]) -> Option<&'a str> {
 }
 
 /// Returns the labels of nodes in which all pods of a template must differ.
-pub(crate) fn exclusive_keys(template: &Value) -> impl Iterator<Item = &str> {
-    let is_about_itself = |term: &&Value| Selector(&term["labelSelector"]).matches(PodView(template).labels());
-    let terms = items(&template["spec"]["affinity"]["podAntiAffinity"][REQUIRED]);
+pub(crate) fn exclusive_keys(template: PodView<'_>) -> impl Iterator<Item = &str> {
+    let is_about_itself = move |term: &&Value| Selector(&term["labelSelector"]).matches(template.labels());
+    let terms = items(&template.spec()["affinity"]["podAntiAffinity"][REQUIRED]);
     terms.filter(is_about_itself).filter_map(|term| term["topologyKey"].as_str())
 }
 
 /// Returns the nodes that may get another pod of a template. `taken` has the node of each pod that it has already.
-pub(crate) fn allowed_nodes<'a>(template: &Value, nodes: &'a [Manifest], taken: &[&Manifest]) -> Vec<&'a Manifest> {
+pub(crate) fn allowed_nodes<'a>(
+    template: PodView<'_>,
+    nodes: &'a [Manifest],
+    taken: &[&Manifest],
+) -> Vec<&'a Manifest> {
     let pods_in = |key: &str, value: &str| taken.iter().filter(|node| node.label(key) == Some(value)).count() as u64;
-    let mut allowed: Vec<_> = nodes.iter().filter(|node| misfit(&template["spec"], node).is_none()).collect();
+    let mut allowed: Vec<_> = nodes.iter().filter(|node| misfit(template, node).is_none()).collect();
     for key in exclusive_keys(template) {
         allowed.retain(|node| node.label(key).is_none_or(|value| pods_in(key, value) == 0));
     }
-    let rules = items(&template["spec"]["topologySpreadConstraints"]);
+    let rules = items(&template.spec()["topologySpreadConstraints"]);
     for rule in rules.filter(|rule| rule["whenUnsatisfiable"] == "DoNotSchedule") {
         // By default a zone counts even if all its nodes are down.
-        let (key, mut pod) = (rule["topologyKey"].as_str().unwrap_or_default(), template["spec"].clone());
+        let (key, mut pod) = (rule["topologyKey"].as_str().unwrap_or_default(), template.json().clone());
         if rule["nodeTaintsPolicy"] != "Honor" {
-            pod["tolerations"] = json!([{ "operator": "Exists" }]);
+            pod["spec"]["tolerations"] = json!([{ "operator": "Exists" }]);
         }
-        let domains: BTreeSet<_> =
-            nodes.iter().filter(|node| misfit(&pod, node).is_none()).filter_map(|node| node.label(key)).collect();
+        let domains: BTreeSet<_> = nodes
+            .iter()
+            .filter(|node| misfit(PodView(&pod), node).is_none())
+            .filter_map(|node| node.label(key))
+            .collect();
         let fewest = domains.iter().map(|value| pods_in(key, value)).min();
         let fewest = fewest.filter(|_| rule["minDomains"].as_u64() <= Some(domains.len() as u64)).unwrap_or(0);
         let limit = fewest + rule["maxSkew"].as_u64().unwrap_or(1);
@@ -131,7 +136,7 @@ mod tests {
             (&spread, ""),
         ] {
             let objects = render(values, &Target::default()).unwrap().objects();
-            let template = &of_kind(&objects, "StatefulSet")[0].object["spec"]["template"];
+            let template = of_kind(&objects, "StatefulSet")[0].as_set().template();
             let allowed = allowed_nodes(template, &nodes, &[&nodes[0], &nodes[2]]);
             assert_eq!(allowed.iter().map(|node| node.name.as_str()).collect::<String>(), expected, "{values}");
         }

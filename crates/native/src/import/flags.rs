@@ -1,5 +1,6 @@
 //! Turns the flags of an old rqlited into settings of a new release. The schema knows the flag of each setting that tunes rqlite.
 
+use rqchart_core::internal::{flag_value, split_flag};
 use rqchart_core::manual::MANUAL;
 use rqchart_core::rqlited::{Flag, Kind, Version};
 use rqchart_core::rules::is_reserved_argument;
@@ -9,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::loss::{Harm, Loss};
 use super::{extension, irrelevant, versions};
-use crate::objects::command_line::{self, CommandLine, is_true, split};
+use crate::objects::command_line::{CommandLine, is_true};
 use crate::values::secrets;
 
 pub(super) const RESTORE: &str = "the new release gets the rows of the old one, and a restore would be in the way. Set restore \
@@ -65,7 +66,7 @@ pub(super) fn convert(line: &CommandLine, new: &NewRelease<'_>) -> Conversion {
     let mut conversion = Conversion { losses: line.gaps.iter().map(gap).collect(), ..Conversion::default() };
     let mut others = Vec::new();
     for (at, argument) in line.flags.iter().enumerate() {
-        let (name, value) = split(argument);
+        let (name, value) = split_flag(argument);
         // rqlited takes the last one, and an empty text is its default.
         let is_unused = value.is_empty() || line.flags[at + 1..].iter().any(|later| flag_name(later) == name);
         if !is_unused && !irrelevant::contains(&["flag", name]) {
@@ -88,7 +89,7 @@ pub(super) fn loss(harm: Harm, argument: &str, meaning: String) -> Loss {
 impl Conversion {
     /// Converts one flag. Returns it for `extraArgs` if it has no setting, or the reason why it is left out.
     fn add(&mut self, argument: &str, all: &[String], new: &NewRelease<'_>) -> Result<Option<String>, (Harm, String)> {
-        let (name, value) = split(argument);
+        let (name, value) = split_flag(argument);
         let (release, side) = (new.name, if name.starts_with("http-") { "client" } else { "node" });
         let (flag, version) = (Flag::find(name), new.tag.map_or(Some(versions::default()), Version::from_tag));
         // A newer version can have any flag.
@@ -116,7 +117,7 @@ impl Conversion {
                 return Err((Harm::Data, "its value is a variable. Set it yourself".to_owned()));
             }
             "http-verify-client" | "node-verify-client" => {
-                let has_certificate = command_line::value(all, &name.replace("verify-client", "cert")).is_some();
+                let has_certificate = flag_value(all, &name.replace("verify-client", "cert")).is_some();
                 if !has_certificate && !new.tls.contains(&side) {
                     return Err((Harm::Little, "it has no effect without TLS".to_owned()));
                 }
@@ -155,7 +156,7 @@ impl Conversion {
 
 /// Returns the setting for a flag that tunes rqlite or its membership.
 fn setting(argument: &str) -> Option<(String, Value)> {
-    match split(argument) {
+    match split_flag(argument) {
         ("raft-reap-node-timeout", time) => Some(("membership.grace".to_owned(), time.into())),
         ("raft-reap-read-only-node-timeout", time) => Some(("membership.readerGrace".to_owned(), time.into())),
         _ => tuning(argument),
@@ -168,7 +169,7 @@ fn is_valid((path, value): &(String, Value)) -> bool {
 
 /// Returns the setting for a flag that tunes rqlite, with its value.
 pub(super) fn tuning(argument: &str) -> Option<(String, Value)> {
-    let (name, text) = split(argument);
+    let (name, text) = split_flag(argument);
     let find = |group: &str| find(Reference::built_in().find(group).ok()?, group, &format!("-{name}"));
     let is_plain = !["extensions-path", "otlp-ca-cert", "otlp-cert"].contains(&name);
     let (path, setting) = find("rqlite").or_else(|| find("metrics.otlp")).filter(|_| is_plain)?;

@@ -3,6 +3,7 @@
 mod script;
 mod variables;
 
+use rqchart_core::internal::flag_value;
 use rqchart_core::rqlited::{Flag, Kind};
 use rqchart_core::topology::flag_name;
 use serde_json::Value;
@@ -103,7 +104,7 @@ impl CommandLine {
     /// Whether a flag is true wherever rqlited starts.
     pub(crate) fn is_always(&self, name: &str) -> bool {
         let count = self.flags.iter().filter(|flag| flag_name(flag) == name).count();
-        value(&self.flags, name).is_some_and(is_true) && count >= self.starts
+        flag_value(&self.flags, name).is_some_and(is_true) && count >= self.starts
     }
 }
 
@@ -141,16 +142,6 @@ pub(crate) fn joined<'a>(words: impl IntoIterator<Item = &'a str>) -> Vec<String
             .push(words.next_if(|_| takes_value).map_or_else(|| word.to_owned(), |value| format!("{word}={value}")));
     }
     arguments
-}
-
-/// Returns the name and the value of a flag. One without a value is true.
-pub(crate) fn split(flag: &str) -> (&str, &str) {
-    (flag_name(flag), flag.split_once('=').map_or("true", |(_, value)| value))
-}
-
-/// Returns the value of the last flag with a name.
-pub(crate) fn value<'a>(flags: &'a [String], name: &str) -> Option<&'a str> {
-    flags.iter().rfind(|flag| flag_name(flag) == name).map(|flag| split(flag).1)
 }
 
 /// Whether a flag's value is true for Go.

@@ -1,11 +1,12 @@
 //! Finds what a cluster of another chart has, and the release that replaces it lacks.
 
+use rqchart_core::internal::flag_value;
 use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, is_rqlite_image};
 
 use super::running::scripts_of;
 use crate::Manifest;
-use crate::objects::command_line::{self, CommandLine, is_true};
+use crate::objects::command_line::{CommandLine, is_true};
 use crate::objects::views::ObjectExt as _;
 
 /// A flag of rqlited, what it stands for, and the setting that keeps it.
@@ -36,7 +37,7 @@ pub(super) fn concerns<'a>(old: &[Manifest], new: &'a [Manifest]) -> Vec<(&'a Ma
     let replaced: Vec<_> =
         old.iter().filter(is_replaced).map(|set| (set, CommandLine::read(&set.object, old))).collect();
     let lost = FEATURES.iter().filter(|(name, ..)| {
-        replaced.iter().any(|(_, line)| is_on(name, command_line::value(&line.flags, name)))
+        replaced.iter().any(|(_, line)| is_on(name, flag_value(&line.flags, name)))
             && !is_on(name, voters.as_set().rqlite_container().flag(name))
     });
     let concern = |(flag, meaning, setting): &(&str, &str, &str)| {

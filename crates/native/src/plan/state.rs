@@ -2,11 +2,12 @@
 
 use std::collections::{HashMap, HashSet};
 
+use rqchart_core::internal::flag_value;
 use rqchart_core::plan::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
 
 use crate::Manifest;
 use crate::image::Image;
-use crate::objects::command_line::{self, CommandLine};
+use crate::objects::command_line::CommandLine;
 use crate::objects::views::{ClaimView, ObjectExt as _, PodView};
 use crate::render::rendered_release::{Affixes, RenderedRelease};
 
@@ -93,9 +94,7 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
         let objects = if is_rqlite_image(container.image()) { surroundings.objects } else { &[] };
         CommandLine::read(&set.object, objects).flags
     });
-    let arg = |name: &str| {
-        foreign_flags.as_ref().map_or_else(|| container.flag(name), |flags| command_line::value(flags, name))
-    };
+    let arg = |name: &str| foreign_flags.as_ref().map_or_else(|| container.flag(name), |flags| flag_value(flags, name));
     let traffic = |side: &str| Traffic {
         tls: arg(&format!("{side}-cert")).is_some(),
         mutual: arg(&format!("{side}-verify-client")) == Some("true"),

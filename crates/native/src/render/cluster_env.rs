@@ -6,6 +6,7 @@
 
 use std::fmt;
 
+use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
 use rqchart_core::settings::Formation;
 use rqchart_core::topology::Topology;
 
@@ -72,7 +73,12 @@ impl<'a> ClusterEnv<'a> {
                 .as_ref()
                 .map(|recovery| Recovery { survivor: recovery.survivor.count(), attempt: recovery.attempt.as_str() }),
             quick_readiness: voters.formation == Formation::Ordered
-                && voters.pod.probes.readiness.as_ref().is_some_and(|it| it.is_foreign || it.timeout_seconds < 30),
+                && voters
+                    .pod
+                    .probes
+                    .readiness
+                    .as_ref()
+                    .is_some_and(|it| it.is_foreign || it.timeout_seconds < MIN_SCRIPT_TIMEOUT),
         }
     }
 

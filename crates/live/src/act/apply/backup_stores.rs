@@ -9,7 +9,6 @@ use super::{Change, Desired, fate};
 use crate::act::backup::TEST_VARIABLE;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::of_kind;
-use crate::error::Error;
 use crate::observe::scheduled::Jobs;
 
 /// What is known about a new or changed store of backups.
@@ -70,8 +69,7 @@ impl Cluster {
             return untested("");
         }
         let test = async {
-            let found = self.api.get::<CronJob>(&cron_job.name).await?;
-            let found = found.ok_or_else(|| Error::failed(format!("CronJob/{} is gone", cron_job.name)))?;
+            let found = self.api.require::<CronJob>(&cron_job.name).await?;
             Jobs { api: &self.api, options: &self.options, commands }.test_store(&found).await
         };
         match test.await {

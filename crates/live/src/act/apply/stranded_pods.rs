@@ -84,7 +84,7 @@ impl Infrastructure {
 
 /// Whether a pod could start on a node now.
 pub(super) fn can_run(node: &Manifest, pod: &Manifest) -> bool {
-    node.has_condition("Ready") && misfit(pod.spec(), node).is_none()
+    node.has_condition("Ready") && misfit(pod.as_pod(), node).is_none()
 }
 
 /// Returns the nodes or zones that a volume belongs to: `topology.kubernetes.io/zone=a`.

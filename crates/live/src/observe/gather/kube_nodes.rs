@@ -45,7 +45,7 @@ pub(super) fn add(seen: &mut Observation, sets: &[Manifest], nodes: &[Manifest],
             .filter(|(name, set, _)| *set == pod.set && *name != pod.name)
             .map(|(.., node)| *node)
             .collect();
-        let allowed = allowed_nodes(set.as_set().template().json(), nodes, &others);
+        let allowed = allowed_nodes(set.as_set().template(), nodes, &others);
         pod.allowed_nodes = allowed.into_iter().map(|node| node.name.clone()).collect();
         let Some(name) = pod.home().map(str::to_owned) else { continue };
         match seen.kube_nodes.iter().find(|node| node.name == name) {

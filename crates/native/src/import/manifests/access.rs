@@ -1,15 +1,16 @@
 //! Reads users, certificates, extensions and change data capture: the settings that consist of flags and volumes.
 
+use rqchart_core::internal::flag_value;
 use rqchart_core::topology::flag_name;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, Source};
 use crate::import::{extension, flags};
-use crate::objects::{command_line, list};
+use crate::objects::list;
 
 /// `arguments` are those that settings have rendered, without `extraArgs`.
 pub(super) fn read(draft: &mut Draft, source: Source<'_>, arguments: &[String]) {
-    let flag = |name: &str| command_line::value(arguments, name);
+    let flag = |name: &str| flag_value(arguments, name);
     let secret = |volume: &str| source.volume(volume)["secret"]["secretName"].clone();
     for (path, value) in arguments.iter().filter_map(|argument| flags::tuning(argument)) {
         draft.set(&path, value);

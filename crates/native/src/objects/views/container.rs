@@ -2,7 +2,7 @@
 
 use std::slice::Iter;
 
-use rqchart_core::topology::flag_name;
+use rqchart_core::internal::flag_value;
 use serde_json::Value;
 
 use super::{items, millis};
@@ -33,8 +33,7 @@ impl<'a> ContainerView<'a> {
 
     /// Returns the value of a flag of rqlited, which uses the last one. A flag without a value is true.
     pub fn flag(self, name: &str) -> Option<&'a str> {
-        let argument = self.args().filter(|argument| flag_name(argument) == name).last()?;
-        Some(argument.split_once('=').map_or("true", |(_, value)| value))
+        flag_value(self.args(), name)
     }
 
     pub fn ports(self) -> Iter<'a, Value> {
@@ -56,7 +55,11 @@ impl<'a> ContainerView<'a> {
 
     /// Returns the request for a resource in thousandths. It defaults to the limit.
     pub fn request_millis(self, resource: &str) -> Option<u128> {
-        ["requests", "limits"].iter().find_map(|kind| millis(&self.0["resources"][kind][resource]))
+        millis(&self.0["resources"]["requests"][resource]).or_else(|| self.limit_millis(resource))
+    }
+
+    pub fn limit_millis(self, resource: &str) -> Option<u128> {
+        millis(&self.0["resources"]["limits"][resource])
     }
 
     /// Returns whether it runs the chart's start script, directly or through a shell.

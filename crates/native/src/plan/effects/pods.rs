@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 
+use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
 use rqchart_core::plan::ConsequenceKind::{
     AuthChange, ClientTlsChange, DigestUnchanged, Downgrade, ImmutableField, MajorUpgrade, UnknownVersion,
     UpgradeSkips, UserChange, VersionChange,
@@ -60,12 +61,14 @@ pub(super) fn chart_probe(field: &Field<'_>) -> Effect {
     let needed = match (field.key, request.unwrap_or(&words.join(" "))) {
         ("startupProbe", "/readyz?noleader" | "sh /etc/rqlite/ready.sh answers")
         | ("readinessProbe", "/readyz?sync&timeout=3s" | "sh /etc/rqlite/ready.sh synced") => 5,
-        ("livenessProbe", "sh /etc/rqlite/alive.sh") | ("readinessProbe", "sh /etc/rqlite/ready.sh") => 30,
+        ("livenessProbe", "sh /etc/rqlite/alive.sh") | ("readinessProbe", "sh /etc/rqlite/ready.sh") => {
+            MIN_SCRIPT_TIMEOUT
+        }
         _ => return Effect::Parts,
     };
     let is_same = |key: &&str| old[key] == new[key];
-    let timeout = new["timeoutSeconds"].as_u64();
-    let only_waits_longer = ["exec", "httpGet"].iter().all(is_same) && timeout >= old["timeoutSeconds"].as_u64();
+    let timeout = new["timeoutSeconds"].as_i64();
+    let only_waits_longer = ["exec", "httpGet"].iter().all(is_same) && timeout >= old["timeoutSeconds"].as_i64();
     let has_same_pace =
         ["periodSeconds", "initialDelaySeconds", "failureThreshold", "successThreshold"].iter().all(is_same);
     if only_waits_longer || !has_same_pace || timeout < Some(needed) {

@@ -111,8 +111,7 @@ impl Run<'_> {
     }
 
     pub(in crate::act::apply) async fn set_with_pods(&self, name: &str) -> Result<(Manifest, Vec<Manifest>)> {
-        let set = self.cluster.api.get::<StatefulSet>(name).await?;
-        let set = set.ok_or_else(|| Error::failed(format!("StatefulSet/{name} is gone")))?;
+        let set = self.cluster.api.require::<StatefulSet>(name).await?;
         let pods = self.cluster.api.pods_of(&set).await?;
         Ok((set, pods))
     }

@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::Service;
 use rqchart::internal::views::ObjectExt as _;
 
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
+use crate::error::Result;
 
 /// Any status counts, so this needs no user. A server with TLS answers a plain request, too, with the status 400.
 const ASK_TEN_TIMES: &str = r#". /etc/rqlite/env.sh
@@ -19,9 +19,7 @@ const ROUTING_TIMEOUT: Duration = Duration::from_mins(1);
 /// Sends requests from a container of a pod.
 pub(crate) async fn service_answers(cluster: &Cluster, from: (&str, &str), name: &str) -> Result<()> {
     let ask = || async {
-        let service =
-            cluster.api.get::<Service>(name).await?.ok_or_else(|| Error::failed(format!("Service/{name} is gone")))?;
-        let port = service.spec()["ports"][0]["port"].to_string();
+        let port = cluster.api.require::<Service>(name).await?.spec()["ports"][0]["port"].to_string();
         cluster.api.run(from, ASK_TEN_TIMES, &[name, &port], ROUTING_TIMEOUT / 2).await.map(drop)
     };
     cluster.options.retry_for(ROUTING_TIMEOUT, ask).await

@@ -60,7 +60,7 @@ impl Cluster {
 /// The scheduler doesn't look at the operating system of an image.
 fn windows_node(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
     let is_windows = |node: &&Manifest| node.label("kubernetes.io/os") == Some("windows");
-    let node = nodes.iter().filter(is_windows).find(|node| misfit(set.as_set().template().spec(), node).is_none())?;
+    let node = nodes.iter().filter(is_windows).find(|node| misfit(set.as_set().template(), node).is_none())?;
     Some(format!(
         "the pods of {} could land on the Windows node {}, where they can't start. Set nodeSelector to {{kubernetes.io/os: linux}}",
         set.name, node.name
@@ -71,7 +71,7 @@ fn lack_of_nodes(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
     let (template, pods) = (set.as_set().template(), set.as_set().replicas() as usize);
     let (mut fitting, mut misfits) = (Vec::new(), BTreeMap::<_, u32>::new());
     for node in nodes {
-        match misfit(template.spec(), node) {
+        match misfit(template, node) {
             Some(reason) => *misfits.entry(reason).or_default() += 1,
             None => fitting.push(node),
         }
@@ -80,7 +80,7 @@ fn lack_of_nodes(set: &Manifest, nodes: &[Manifest]) -> Option<String> {
         let reasons = misfits.iter().map(|(reason, count)| format!("; {count} of {}: {reason}", nodes.len()));
         return Some(format!("no node fits{}", reasons.collect::<String>()));
     }
-    exclusive_keys(template.json()).find_map(|key| {
+    exclusive_keys(template).find_map(|key| {
         // A node without the label takes any number of pods.
         let domains: BTreeSet<_> = fitting.iter().map(|node| node.label(key)).collect::<Option<_>>()?;
         (domains.len() < pods)

@@ -47,9 +47,8 @@ impl Demand {
             pod.init_containers().partition(|it| it.json()["restartPolicy"] == "Always");
         for resource in ["cpu", "memory", "ephemeral-storage"] {
             for kind in ["requests", "limits"] {
-                // A request defaults to its limit.
-                let of = |container: ContainerView<'_>| {
-                    [kind, "limits"].iter().find_map(|kind| amount(&container.json()["resources"][kind][resource]))
+                let of = |it: ContainerView<'_>| {
+                    clamp(if kind == "limits" { it.limit_millis(resource) } else { it.request_millis(resource) }?)
                 };
                 let running = pod.containers().chain(sidecars.iter().copied()).filter_map(of).sum();
                 let peak = setup.iter().copied().filter_map(of).fold(running, i128::max);

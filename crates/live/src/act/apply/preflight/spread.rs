@@ -16,8 +16,7 @@ impl<'a> Choices<'a> {
     /// Fails with the reason why volumes keep a pod from starting. The pods `staying` keep their nodes.
     pub(super) fn new(set: &Manifest, infra: &'a Infrastructure, staying: &[&Manifest]) -> Result<Self, String> {
         let (view, template) = (set.as_set(), set.as_set().template());
-        let fitting: Vec<_> =
-            infra.nodes.iter().flatten().filter(|node| misfit(template.spec(), node).is_none()).collect();
+        let fitting: Vec<_> = infra.nodes.iter().flatten().filter(|node| misfit(template, node).is_none()).collect();
         let nodes_for = |ordinal| {
             let pod = format!("{}-{ordinal}", set.name);
             if let Some(node) =
@@ -35,7 +34,7 @@ impl<'a> Choices<'a> {
             Ok(nodes)
         };
         let choices = Self((0..view.replicas()).map(nodes_for).collect::<Result<_, _>>()?);
-        match exclusive_keys(template.json()).find(|key| !can_spread(&choices.0, key, 1)) {
+        match exclusive_keys(template).find(|key| !can_spread(&choices.0, key, 1)) {
             Some(key) => Err(format!("each pod needs another {key}, but their volumes bind several to the same one")),
             None => Ok(choices),
         }
