@@ -1,16 +1,16 @@
 // What tests with clusters share: manifests from the program, and the ways in which users bring and take them.
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { RQCHART } from "./page.mjs";
+import { temporaryFolder } from "./temporary.mjs";
 
 /** Runs the program, and returns its output. */
 export const run = (...args) => execFileSync(RQCHART, args, { stdio: ["ignore", "pipe", "ignore"] });
 
 /** Writes a text into a new file, and returns its path. */
 export function fileWith(text) {
-  const file = join(mkdtempSync(join(tmpdir(), "rqchart-page-")), "values.yaml");
+  const file = join(temporaryFolder(), "values.yaml");
   writeFileSync(file, text);
   return file;
 }

@@ -1,8 +1,7 @@
 // Importing values, and taking the result away: links, downloads and commands.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe } from "node:test";
 import { CASES, load } from "../../tests/wasm/cases.mjs";
@@ -11,6 +10,7 @@ import {
   holdAnswers, holdRequests, importValues, linked, open, openFindings, replicas, RQCHART, screenshot, show, showOtherFiles,
   skipWithoutProgram, stored, test, useBrowser, workersOf,
 } from "./page.mjs";
+import { temporaryFolder } from "./temporary.mjs";
 
 useBrowser();
 
@@ -262,7 +262,7 @@ describe("a link", () => {
 
 describe("the tab Install", () => {
   test("downloads the same bytes as the command-line program, for every example", async (page) => {
-    const folder = mkdtempSync(join(tmpdir(), "rqchart-page-"));
+    const folder = temporaryFolder();
     await showOtherFiles(page);
     const take = async (button) => readFileSync(await (await downloadBy(page, button)).path());
     for (const name of readdirSync(EXAMPLES)) {

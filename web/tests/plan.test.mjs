@@ -1,10 +1,10 @@
 // The plan in the tab Changes: what applying the values does to a running cluster.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expectCount, expectFocus, holdAnswers, importValues, replicas, RQCHART, show, skipWithoutProgram, test, TYPING_CALLS, useBrowser } from "./page.mjs";
+import { temporaryFolder } from "./temporary.mjs";
 
 useBrowser();
 
@@ -36,7 +36,7 @@ test("the plan is that of the command-line program, and can start from pasted ma
   await plan(page).getByRole("button", { name: "Copy for a pull request" }).click();
   await page.getByText("Copied").waitFor();
   const markdown = await page.evaluate(() => navigator.clipboard.readText());
-  const folder = mkdtempSync(join(tmpdir(), "rqchart-"));
+  const folder = temporaryFolder();
   const [oldFile, valuesFile] = [join(folder, "old.yaml"), join(folder, "values.yaml")];
   writeFileSync(oldFile, render());
   writeFileSync(valuesFile, values);

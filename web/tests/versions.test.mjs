@@ -1,13 +1,13 @@
 // A new version of the page, while tabs of an earlier one are open.
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DIST, open, openTab, ready, skip, test, useBrowser } from "./page.mjs";
 import { serve } from "./serve.mjs";
+import { temporaryFolder } from "./temporary.mjs";
 
 /** A copy of the built page, which the tests replace by a new version. */
-const folder = skip ? "" : mkdtempSync(join(tmpdir(), "rqchart-dist-"));
+const folder = skip ? "" : temporaryFolder();
 let server;
 useBrowser({
   host: async () => {

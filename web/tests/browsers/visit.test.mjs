@@ -1,13 +1,13 @@
 // A short visit in Firefox and WebKit: the quick start, the editor, a simulation and a download. It isn't part of the default tier.
 // Usage: npm --prefix web run test:browsers
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { it } from "node:test";
 import { render } from "../clusters.mjs";
 import { DIST, eventually, OUTPUT, RQCHART } from "../page.mjs";
 import { serve } from "../serve.mjs";
+import { temporaryFolder } from "../temporary.mjs";
 import { startSession } from "./webdriver.mjs";
 
 const onPath = (name) => process.env.PATH.split(delimiter).map((folder) => join(folder, name)).find(existsSync);
@@ -46,7 +46,7 @@ function focusEditor() {
 for (const [name, { missing, options }] of Object.entries(BROWSERS)) {
   const reason = missing || (!(existsSync(`${DIST}/index.html`) && RQCHART) && "the page or the program is not built");
   it(`a visit in ${name} ends with the same manifests as the program's`, { skip: reason && `skipped: ${reason}` }, async (context) => {
-    const home = mkdtempSync(join(tmpdir(), "rqchart-browser-"));
+    const home = temporaryFolder();
     const server = await serve(DIST);
     context.after(() => server.close());
     const browser = await startSession(options(home));
