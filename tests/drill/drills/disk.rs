@@ -58,10 +58,13 @@ pub(super) fn disk_lost_leader_silent(stage: &mut Stage) -> Outcome {
     stage.cluster.lose_disk(other)?;
     stage.cluster.freeze(leader, true)?;
     stage.cluster.freeze(lagging, false)?;
-    // Longer than the scripts wait for an answer, but too short for the kubelet to restart the container.
+    // Longer than the scripts wait for an answer.
     stage.write_for(Duration::from_secs(25));
     stage.cluster.freeze(leader, false)?;
     stage.wait_all_ready("back after", 3, ALL_BACK)?;
+    // Three liveness probes can fail in that time. The kubelet then restarts the leader, which runs and is Ready for some more seconds.
+    stage.write_for(Duration::from_secs(15));
+    stage.wait_all_ready("still Ready after", 3, ALL_BACK)?;
     stage.allow_restarts();
     stage.finish(3)
 }
