@@ -202,9 +202,13 @@ fn with_scripts_of(commit: &str) -> Vec<Manifest> {
 #[test]
 fn the_scripts_of_one_version_are_known_and_a_mixture_is_not() {
     let own = manifests([&None, &None]);
-    for (commit, other) in
-        [("1b64549", "c343ead"), ("06189c1", "c343ead"), ("c343ead", "06189c1"), ("2432175", "c343ead")]
-    {
+    for (commit, other) in [
+        ("1b64549", "c343ead"),
+        ("06189c1", "c343ead"),
+        ("c343ead", "06189c1"),
+        ("2432175", "c343ead"),
+        ("1810a04", "2432175"),
+    ] {
         let other = with_scripts_of(other);
         let start = other.iter().find_map(|it| it.object["data"].get("start.sh")).unwrap();
         let mut released = with_scripts_of(commit);

@@ -183,3 +183,38 @@ mod since_2432175 {
         cluster.install_from_copy(new.1, cluster.download_first_copy(new.0, None).await?).await
     }
 }
+
+/// What commit 1810a04 has added.
+mod since_1810a04 {
+    use rqchart_live::{LogLine, LogOptions, Logs, ReleaseSummary, SqlAnswer, StoreCheck, UserEdit, UsersChange};
+
+    use super::{Change, Cluster, Desired, Duration, Error, Release, RevisionStatus, Timestamp};
+
+    fields! {
+        LogLine { time: Timestamp, source: String, text: String }
+        LogOptions { tail: Option<u32>, since: Option<Duration>, previous: bool }
+        Logs { lines: Vec<LogLine>, errors: Vec<Error> }
+        ReleaseSummary {
+            name: String, namespace: String, revision: Option<u32>, updated: Option<Timestamp>,
+            status: Option<RevisionStatus>, ready_replicas: u64, replicas: u64, image: Option<String>,
+            managed_by: Option<String>
+        }
+        StoreCheck { has_failed: bool, message: String }
+        UsersChange { secret: String, changes: Vec<String>, client_keys: Vec<String>, restart: Option<String> }
+    }
+
+    async fn _cluster(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<(), Error> {
+        let _: Vec<StoreCheck> = cluster.check_backup_stores(desired, Some(change)).await;
+        let _: Vec<ReleaseSummary> = cluster.list(true).await?;
+        let _: bool = cluster.has_release("rqdb").await?;
+        let _: Vec<String> = cluster.locked_releases();
+        cluster.unlock("rqdb").await
+    }
+
+    async fn _release(release: &Release, edits: &[UserEdit]) -> Result<(), Error> {
+        let _: SqlAnswer = release.run_script("SELECT 1").await?;
+        let _: Vec<(String, Option<String>)> = release.pod_states().await?;
+        let _: Logs = release.logs(&LogOptions::default()).await?;
+        release.change_users(&release.prepare_users(edits).await?).await
+    }
+}

@@ -16,12 +16,17 @@ use serde_json::Value;
 
 use crate::workdir::Workdir;
 
-const RELEASES: [(&str, &[u8]); 4] = [
+const RELEASES: [(&str, &[u8]); 5] = [
     ("1b64549", include_bytes!("released_charts/1b64549.tgz")),
     ("06189c1", include_bytes!("released_charts/06189c1.tgz")),
     ("c343ead", include_bytes!("released_charts/c343ead.tgz")),
     ("2432175", include_bytes!("released_charts/2432175.tgz")),
+    ("1810a04", include_bytes!("released_charts/1810a04.tgz")),
 ];
+
+fn is_since_2432175(commit: &str) -> bool {
+    !["1b64549", "06189c1", "c343ead"].contains(&commit)
+}
 
 fn unpack(archive: &[u8]) -> Workdir {
     let workdir = Workdir::new();
@@ -35,7 +40,7 @@ fn released_charts_render_all_their_examples() {
     for (commit, archive) in RELEASES {
         let workdir = unpack(archive);
         let examples = workdir.files("chart/examples");
-        assert_eq!(examples.len(), if commit == "2432175" { 14 } else { 11 }, "{commit}");
+        assert_eq!(examples.len(), if is_since_2432175(commit) { 14 } else { 11 }, "{commit}");
         let examples = examples.into_keys().map(|name| format!("chart/examples/{name}"));
         for values in examples.chain(["tests/golden/everything_is_set/values.yaml".to_owned()]) {
             let run = workdir.run(&format!("rqchart template rqdb --chart chart -f {values}"));
@@ -78,7 +83,7 @@ fn released_charts_refuse_the_settings_that_they_would_ignore() {
         ] {
             let run = workdir.run(&format!("rqchart template rqdb --chart chart --set {setting}"));
             let is_refused = run.code == 1 && run.to_string().contains("from a new copy of the chart");
-            assert!(if commit == "2432175" { run.code == 0 } else { is_refused }, "{commit}: {run}");
+            assert!(if is_since_2432175(commit) { run.code == 0 } else { is_refused }, "{commit}: {run}");
         }
     }
 }
@@ -116,7 +121,7 @@ fn fixed_fields(workdir: &Workdir, flags: &str) -> String {
     checksum(fields.iter().map(String::as_str))
 }
 
-/// The program of 2432175 has made `fixed_fields.txt`. Never update it: the golden cases show which field has changed.
+/// Released programs have made `fixed_fields.txt`. Never change a line: the golden cases show which field has changed.
 #[test]
 fn released_values_render_the_same_database_pods_and_immutable_fields() {
     let (mut known, mut lines) = (BTreeSet::new(), Vec::new());

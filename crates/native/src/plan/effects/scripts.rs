@@ -60,6 +60,20 @@ const RELEASED: &[&[(&str, &str)]] = &[
         ("start.sh", "a00d3f82933bf5f9b2431d4624433254fc59c6aad80e04e7b7538cb491d44143"),
         ("upload.sh", "4b3b1002513969d4163c6e2636ed2cb1c31c5af91c48b9f50d3245e1c00fb7aa"),
     ],
+    // Commit 1810a04
+    &[
+        ("alive.sh", "24ff42fd2a271dad00c8c99219c280f17509e41d1436fbee20ecb4728ad3f676"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "ebb50bb1c57f53696c3d44ac41832bf1e8fba2f2887b85d2aedb5e656d09780a"),
+        ("env.sh", "ccec5dd6f9662ba9c6b2484e6a18572689abbaf6f6dce8937222eeabfb7fd474"),
+        ("init.sh", "7c085a602d93bad9eeb04366ef963f4d399cc2191472fdfae38ed1c2effa787b"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "a9842621f58e7fdb7c20e04c00105f991e2f79b5ca548791098e362513dea207"),
+        ("snapshots.sh", "75d3698b52d184cdc0cae9adde6a9e3cf5ccc15ec25d665061c34af9f771a6b8"),
+        ("space.sh", "dda4813cdcbbc3dc9595aafbf56f55342f81c4261585c997cae06943db87eb94"),
+        ("start.sh", "dc85c54acdc47aa89bee9190793bc833816b32c6263b4551ec5a674357853dc9"),
+        ("upload.sh", "32ccc466aa99c1ee5a9857de58588fcb66a26b3b89b76a291f66de7d90587528"),
+    ],
 ];
 
 /// Scripts that a release has only if something runs them.
