@@ -1,6 +1,7 @@
 //! Code that several tests of this folder share. No crate outside `tests/` may depend on it.
 
 pub mod api_server;
+pub mod bulk;
 pub mod drill;
 pub mod listed;
 pub mod programs;

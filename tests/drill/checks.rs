@@ -13,8 +13,9 @@ use super::watch::Observations;
 /// The limit for one answer.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What rqlited logs when it bootstraps a new cluster: alone, or after enough others have notified it.
-const BOOTSTRAP_LOGS: [&str; 2] = ["bootstrapping single new node", "cluster bootstrap successful"];
+/// What rqlited logs when it bootstraps a new cluster: alone, or after enough others have notified it. The last is from a restore.
+const BOOTSTRAP_LOGS: [&str; 3] =
+    ["bootstrapping single new node", "cluster bootstrap successful", "start.sh: node auto-restored"];
 
 /// Checks that every pod reports the same members: exactly the pods, with one leader. Pods below [`MAX_VOTERS`] vote, others and
 /// readers don't.
@@ -66,6 +67,7 @@ pub fn rows(cluster: &dyn Cluster, replicas: u32, acknowledged: &BTreeSet<u64>) 
             let text = format!("pod {ordinal} lost {count} of {} acknowledged rows: {lost:?}…", acknowledged.len());
             return Err(Failure::new(text));
         }
+        rqlite::check_bulk(cluster, ordinal).map_err(|f| f.context(format!("pod {ordinal}")))?;
     }
     Ok(())
 }

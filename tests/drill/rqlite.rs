@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::cluster::{Cluster, Failure, Outcome, SetRole};
 use super::http::{Request, Response};
+use crate::bulk;
 
 /// The drills' table.
 pub const TABLE: &str = "drill";
@@ -167,9 +168,19 @@ pub fn add_ballast(cluster: &dyn Cluster, ordinal: u32, rows: u32) -> Outcome {
             "WITH RECURSIVE n(id) AS (SELECT {first} UNION ALL SELECT id + 1 FROM n WHERE id + 1 < {rows} LIMIT {BATCH}) \
              INSERT INTO ballast(id, text) SELECT id, id || printf('%.3900c', char(97 + id % 26)) FROM n"
         );
-        post(cluster, ordinal, "/db/execute", &json!([insert]), LONG_TIMEOUT)?;
+        execute_long(cluster, ordinal, &insert)?;
     }
     Ok(())
+}
+
+/// Executes a statement that writes many pages.
+pub fn execute_long(cluster: &dyn Cluster, ordinal: u32, statement: &str) -> Outcome {
+    post(cluster, ordinal, "/db/execute", &json!([statement]), LONG_TIMEOUT).map(drop)
+}
+
+/// Checks the table of [`bulk`] in this node's own database.
+pub fn check_bulk(cluster: &dyn Cluster, ordinal: u32) -> Outcome {
+    bulk::check(|query| Ok(post(cluster, ordinal, "/db/query?level=none", &json!([query]), LONG_TIMEOUT)?[0].take()))
 }
 
 /// Returns the version of rqlite that this node runs, such as `10.2.7`.

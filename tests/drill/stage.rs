@@ -17,10 +17,13 @@ use super::rqlite;
 use super::store::Store;
 use super::variant::Variant;
 use super::watch::Observer;
+use crate::bulk;
 use crate::writer::Writer;
 
 /// The time between two checks of a condition.
 const POLL: Duration = Duration::from_millis(100);
+/// The limit for each step that makes the database large.
+const FILLING: Duration = Duration::from_secs(120);
 
 /// A running release, as a drill sees it.
 pub struct Stage {
@@ -89,6 +92,7 @@ impl Stage {
         if ready.elapsed() > POLL {
             report.add_time("Ready without a leader for", ready.elapsed());
         }
+        bulk::fill(|statement| until("filling", FILLING, || rqlite::execute_long(&*cluster, 0, statement)))?;
         let writer = Arc::new(Writer::default());
         let load = Load::start(Arc::clone(&cluster), Arc::clone(&writer));
         observer.expect_rows(&writer);
@@ -110,6 +114,15 @@ impl Stage {
             readers_may_restart: false,
             readers_may_lead: false,
         };
+        // The log of a grown database doesn't reach back to its start, so a new member needs a snapshot.
+        if bulk::megabytes() > 0 && case.rqlite.is_none() {
+            for ordinal in 0..case.replicas {
+                until("cutting the log", FILLING, || {
+                    rqlite::check_bulk(&*stage.cluster, ordinal)?;
+                    rqlite::cut_log(&*stage.cluster, ordinal)
+                })?;
+            }
+        }
         // Every drill starts with some rows that could be lost.
         sleep(Duration::from_secs(2));
         Ok(stage)
@@ -118,6 +131,7 @@ impl Stage {
     /// Waits until a condition holds, and reports the time as `label`.
     ///
     /// The limit is extended by three times the DNS cache, because several nodes may have to see a change one after the other.
+    /// It also grows with the database.
     ///
     /// # Errors
     /// When the condition doesn't hold in time.
@@ -131,7 +145,7 @@ impl Stage {
     /// When the condition doesn't hold in time, with its last reason.
     pub fn wait_for(&mut self, label: &str, limit: Duration, holds: impl FnMut() -> Outcome) -> Outcome<Duration> {
         let begin = Instant::now();
-        until(label, limit + 3 * self.dns_cache, holds)?;
+        until(label, limit + 3 * self.dns_cache + bulk::copy_time(), holds)?;
         self.report.add_time(label, begin.elapsed());
         Ok(begin.elapsed())
     }

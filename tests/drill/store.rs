@@ -27,12 +27,12 @@ pub struct Store {
 
 #[derive(Debug, Clone)]
 struct Object {
-    bytes: Vec<u8>,
+    bytes: Arc<[u8]>,
     uploaded: Instant,
 }
 
 impl Store {
-    /// Starts an empty store that waits for `delay` before each answer.
+    /// Starts an empty store that waits for `delay` before each answer, except for the later parts of a download.
     ///
     /// # Errors
     /// When this machine doesn't have the address.
@@ -58,7 +58,7 @@ impl Store {
     /// Replaces the object.
     pub fn put(&self, bytes: Vec<u8>) {
         *self.object.lock().expect("no thread panics while it holds the lock") =
-            Some(Object { bytes, uploaded: Instant::now() });
+            Some(Object { bytes: bytes.into(), uploaded: Instant::now() });
     }
 
     /// Returns when the last upload ended.
@@ -82,12 +82,19 @@ impl Store {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
         }
-        let lengths = head.lines().filter_map(|line| line.split_once(": "));
-        let length =
-            lengths.filter(|(name, _)| name.eq_ignore_ascii_case("content-length")).find_map(|(_, n)| n.parse().ok());
+        let header = |wanted: &str| {
+            let mut headers = head.lines().filter_map(|line| line.split_once(": "));
+            headers.find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value)
+        };
+        let length = header("content-length").and_then(|length| length.parse().ok());
+        let range = header("range").and_then(|range| range.strip_prefix("bytes=")?.split_once('-'));
+        let (first, last) =
+            range.and_then(|(first, last)| first.parse().ok().zip(last.parse().ok())).unwrap_or((0, usize::MAX));
         let mut body = vec![0; length.unwrap_or_default()];
         reader.read_exact(&mut body)?;
-        sleep(delay);
+        if first == 0 {
+            sleep(delay);
+        }
         let mut stream = reader.into_inner();
         let method = head.split(' ').next().unwrap_or_default();
         let object = self.object.lock().expect("no thread panics while it holds the lock").clone();
@@ -99,13 +106,15 @@ impl Store {
             }
             (_, None) => stream.write_all(b"HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"),
             (_, Some(Object { bytes, .. })) => {
-                let (length, last) = (bytes.len(), bytes.len().saturating_sub(1));
+                let (total, last) = (bytes.len(), last.min(bytes.len().saturating_sub(1)));
+                let part = bytes.get(first..=last).unwrap_or_default();
+                let length = part.len();
                 let head = format!(
                     "HTTP/1.1 206 Partial Content\r\nConnection: close\r\nContent-Length: {length}\r\n\
-                     Content-Range: bytes 0-{last}/{length}\r\n\r\n"
+                     Content-Range: bytes {first}-{last}/{total}\r\n\r\n"
                 );
                 stream.write_all(head.as_bytes())?;
-                if method == "GET" { stream.write_all(&bytes) } else { Ok(()) }
+                if method == "GET" { stream.write_all(part) } else { Ok(()) }
             }
         }
     }

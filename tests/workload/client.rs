@@ -107,8 +107,7 @@ impl<'a> Client<'a> {
 
     /// Returns all rows of a pod's own database.
     pub fn own_rows(&self, pod: &Value) -> Outcome<Vec<Value>> {
-        let address = text(pod, "/status/podIP").parse().map_err(|_| Failure::new("it has no address"))?;
-        self.select(SocketAddr::new(address, RQLITE_PORT), "none")
+        self.select(pod_address(pod)?, "none")
     }
 
     fn select(&self, to: SocketAddr, level: &str) -> Outcome<Vec<Value>> {
@@ -124,6 +123,11 @@ impl<'a> Client<'a> {
         let response = self.http.send(to, &Request::post(path, &json!([statement]).to_string(), self.timeout))?;
         Ok(rqlite::results(response)?[0].take())
     }
+}
+
+pub fn pod_address(pod: &Value) -> Outcome<SocketAddr> {
+    let address = text(pod, "/status/podIP").parse().map_err(|_| Failure::new("it has no address"))?;
+    Ok(SocketAddr::new(address, RQLITE_PORT))
 }
 
 /// Writes through the Service while `work` runs. Each row is sent by the first of the clients that succeeds.

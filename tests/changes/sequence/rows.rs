@@ -1,9 +1,10 @@
 //! The rows that a release must have, and the checks that it is healthy.
 
+use rqchart_tests::bulk;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::credentials::CLIENT_SERVICE;
 use rqchart_tests::workload::checks::{self, SETTLING, eventually, require};
-use rqchart_tests::workload::client::Client;
+use rqchart_tests::workload::client::{Client, pod_address};
 use rqchart_tests::workload::namespace::Namespace;
 use rqchart_tests::writer::Writer;
 
@@ -15,6 +16,7 @@ pub struct Rows {
     pub writer: Writer,
     /// Whether a command since the last check has said that it deletes the data.
     pub may_be_lost: bool,
+    has_bulk: bool,
 }
 
 pub fn client<'a>(namespace: &'a Namespace, setup: &Setup) -> Outcome<Client<'a>> {
@@ -29,7 +31,7 @@ impl Rows {
         if setup.has(PAUSE) {
             return Ok(());
         }
-        let client = client(namespace, setup).map_err(false_success)?;
+        let mut client = client(namespace, setup).map_err(false_success)?;
         let present = eventually(SETTLING, || {
             client.create_empty_table()?;
             client.rows(client.service()?)
@@ -40,8 +42,16 @@ impl Rows {
             return Err((Ending::LostRows, format!("{missing} of {} acknowledged rows are missing", expected.len())));
         }
         self.writer.forget(|id| !present.contains(&id));
-        self.may_be_lost = false;
-        checks::database_is_whole(&client, &self.writer).map_err(false_success)
+        if self.may_be_lost || !self.has_bulk {
+            bulk::fill(|statement| eventually(SETTLING, || client.execute(client.service()?, statement)))
+                .map_err(false_success)?;
+        }
+        (self.may_be_lost, self.has_bulk) = (false, true);
+        checks::database_is_whole(&client, &self.writer).map_err(false_success)?;
+        client.timeout = SETTLING;
+        let check = |pod: &_| bulk::check(|query| client.send(pod_address(pod)?, "/db/query?level=none", query));
+        eventually(SETTLING, || checks::nodes(namespace)?.iter().try_for_each(check))
+            .map_err(|failure| (Ending::LostRows, failure.to_string()))
     }
 }
 

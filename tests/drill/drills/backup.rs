@@ -72,6 +72,7 @@ pub(super) fn begins_with_a_backup(stage: &mut Stage) -> Outcome {
         stage.readers.lose_disk(reader.ordinal)?;
     }
     stage.bootstraps = 2;
+    stage.observer.allow_one_voter(); // pod 0 has the backup first, and the others join it
     stage.cluster.apply(&[Store::secret()])?;
     let location = json!({
         "bucket": "drill", "path": "copy", "endpoint": format!("http://{}", store.address()), "forcePathStyle": true,
@@ -125,8 +126,8 @@ pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
 
 /// Makes a backup from pod 0 and returns it as base64. Uses the chart's user for backups, if there are users.
 pub(super) fn make_backup(cluster: &dyn Cluster) -> Outcome<String> {
-    let script = "echo '.backup /tmp/copy' | shell 20 backup $here >/dev/null && base64 /tmp/copy";
-    Ok(run_script(cluster, 0, script)?.split_whitespace().collect())
+    let script = "echo '.backup /tmp/copy' | shell 600 backup $here -t 10m >/dev/null && base64 /tmp/copy";
+    Ok(run_script(cluster, 0, script)?.lines().collect())
 }
 
 /// Runs a script in a pod, with the variables and functions of the chart's scripts.
@@ -138,7 +139,7 @@ pub(super) fn run_script(cluster: &dyn Cluster, ordinal: u32, script: &str) -> O
 /// do that.
 pub(super) fn restore_command(file: &str, host: &str) -> String {
     let user = Credentials::user();
-    format!(". /etc/rqlite/ask.sh && auth=/none && echo .restore {file} | shell 20 - {host} -u {user}")
+    format!(". /etc/rqlite/ask.sh && auth=/none && echo .restore {file} | shell 600 - {host} -t 10m -u {user}")
 }
 
 /// Waits until the log of a pod contains a text.

@@ -111,7 +111,8 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { dns_cache: Duration::ZERO, access: Access::Open, family: IpFamily::V4, volume_size: 256 }
+        let volume_size = 256 + 6 * crate::bulk::megabytes();
+        Self { dns_cache: Duration::ZERO, access: Access::Open, family: IpFamily::V4, volume_size }
     }
 }
 
@@ -193,7 +194,7 @@ impl Netns {
         let handle = self.control_plane().pods.get(pod).and_then(|pod| pod.state().handle.clone());
         handle
             .ok_or_else(|| Failure::new(format!("no container runs in {pod}")))?
-            .exec(command, Duration::from_secs(20))
+            .exec(command, Duration::from_secs(20) + crate::bulk::copy_time())
     }
 
     fn control_plane(&self) -> MutexGuard<'_, ControlPlane> {
