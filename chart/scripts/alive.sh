@@ -3,11 +3,7 @@
 # The leader removes members that are away too long, and rqlited joins only at start, so it must restart.
 . "${0%/*}/env.sh"
 
-if ! ask "$here" 'readyz?noleader' >/dev/null; then
-  # A node that restores a backup opens its port after the download, and exits by itself if that fails.
-  [ -e "$restoring" ] && exit 0 || exit 1
-fi
-[ ! -e "$restoring" ] || rm -f "$restoring"
+ask "$here" 'readyz?noleader' >/dev/null || exit 1
 [ ! -d "$waiting" ] || exit 0 # start.sh is still deciding
 case $(ask "$here" 'status?key=store.leader') in
 *'"node_id":""'*) ;;
@@ -20,14 +16,20 @@ esac
 # probes would keep it forever, so it counts for only a minute.
 [ -z "$(find "$joining" -mmin -1 2>/dev/null)" ] || exit 0
 
-i=0
+without_me='' without_data='' i=0
 while [ "$i" -lt "$MAX_VOTERS" ]; do
   if [ "$i" != "$ordinal" ]; then
-    case $(ask "$base-$i.$domain" 'nodes?nonvoters&ver=2&timeout=1s') in
+    members=$(ask "$base-$i.$domain" 'nodes?nonvoters&ver=2&timeout=1s')
+    case $members in
     *"\"id\":\"$me\""*) ;;
-    *'"leader":true'*) exit 1 ;;
+    *'"leader":true'*) without_me=$members ;;
+    *'"nodes":[]'*) without_data="$without_data $base-$i" ;;
     esac
   fi
   i=$((i + 1))
 done
-exit 0
+# While a new member gets the database, which can take any time, the leader may be unable to add another.
+for member in $without_data; do
+  case $without_me in *"\"id\":\"$member\""*) exit 0 ;; esac
+done
+[ -z "$without_me" ]

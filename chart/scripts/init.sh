@@ -1,18 +1,9 @@
-# shellcheck shell=sh disable=SC2154 # env.sh and start.sh set the variables
+# shellcheck shell=sh disable=SC2154 # env.sh, draft.sh and start.sh set the variables
 # Runs the SQL of initSql before a new cluster starts. start.sh sources this file, and calls it in pod 0 only.
-# A private rqlited runs the SQL in another folder. That folder becomes the data only when it is complete, so the SQL runs
-# exactly once, whenever the pod dies. docs/scripts.md explains the steps.
-draft=${data%/*}/init
+# It runs in a draft, so exactly once, whenever the pod dies. docs/scripts.md explains the steps.
 init_file=$scripts/init.sql
 [ -f "$init_file" ] || init_file=/etc/rqlite-init/init.sql
 tried=''
-
-# tell TEXT COMMAND: runs COMMAND in the private node's shell. Its exit status is 0 even on errors, so TEXT must be in the output.
-tell() {
-  output=$(echo "$2" | within 3600 rqlite -H 127.0.0.2 -p 14001 -t 1h 2>&1) || return 1
-  reason=$(echo "$output" | grep -m 1 -o '\(ERR!\|Error:\) .*' | cut -d ' ' -f 2-)
-  [ -z "$reason" ] && echo "$output" | grep -qF "$1"
-}
 
 # hide_sql: removes the SQL from reason, because it may come from a Secret. Only names of tables and columns stay.
 hide_sql() {
@@ -48,13 +39,11 @@ upload_exists() {
     [ -s "$(sed -n 's/.*"dir": *"\([^"]*\)".*/\1/p' "$config")/$(sed -n 's/.*"name": *"\([^"]*\)".*/\1/p' "$config")" ]
     return
   fi
-  # Only rqlited can ask the store. It stops the download at 2 MB, and exits after a shorter one because its list of users is invalid.
+  # Only rqlited can ask the store. It stops the download at 2 MB.
   answer=$(
-    strip_line_breaks
     ulimit -f 4096
-    TMPDIR=$draft timeout 60 rqlited -http-addr=127.0.0.2:14001 -raft-addr=127.0.0.2:14002 -auth=/dev/null \
-      -auto-restore="$config" "$draft/probe" 2>&1
-  ) || :
+    download "$config" "$draft/probe" timeout 60
+  )
   case $(echo "$answer" | grep 'auto-restore file') in
   *'file downloaded'* | *'file too large'*) return 0 ;;
   *NoSuchKey* | *NoSuchBucket* | *'No such object'* | *'Not Found'*) ;;
@@ -65,13 +54,6 @@ upload_exists() {
 
 # fill_draft: runs the SQL in the private node, or sets reason.
 fill_draft() {
-  until within 10 wget -q -O /dev/null http://127.0.0.2:14001/readyz 2>/dev/null; do
-    if ! kill -0 "$private" 2>/dev/null; then
-      reason="rqlited does not start: $(tail -n 1 "$draft/log")"
-      return 1
-    fi
-    sleep 1
-  done
   # The added statements fail if the SQL has left a transaction open.
   { without_storage_pragmas && printf '\n;BEGIN;COMMIT;\n'; } >"$draft/sql" || return 1
   if ! tell 'restored successfully' ".restore $draft/sql"; then
@@ -104,19 +86,9 @@ run_init_sql() {
     echo 'init.sh: failed: the ConfigMap or Secret of initSql is missing, or lacks the key'
     return 1
   fi
-  for flag; do
-    shift
-    case $flag in -fk | -fk=* | -extensions-path=*) set -- "$@" "$flag" ;; esac
-  done
   echo 'init.sh: running the SQL'
-  rqlited -node-id="$me" -http-addr=127.0.0.2:14001 -raft-addr=127.0.0.2:14002 -raft-adv-addr="$fqdn:4002" "$@" \
-    "$draft/data" >"$draft/log" 2>&1 &
-  private=$! reason=''
-  fill_draft && filled=yes || filled=''
-  kill "$private" 2>/dev/null || :
-  if wait "$private" && [ -n "$filled" ] && sync && rm -rf "$data" && mv "$draft/data" "$data"; then
-    sync
-    rm -rf "$draft"
+  open_draft "$@" && fill_draft && filled=yes || filled=''
+  if close_draft && [ -n "$filled" ] && adopt_draft; then
     echo 'init.sh: the SQL has run'
     return 0
   fi

@@ -11,12 +11,23 @@ answers() {
 
 # In one URL, `noleader` would override `sync`, so there are two requests.
 synced() {
-  ask "$here" 'readyz?sync&timeout=3s' 4 >/dev/null
+  if ! ask "$here" 'readyz?sync&timeout=3s' 4 >/dev/null; then
+    [ -s "$in_sync" ] && true >"$in_sync" && is_busy || return 1
+  fi
+  [ -s "$in_sync" ] || echo yes 2>/dev/null >"$in_sync" || :
 }
 
-# read_clock: sets now to the seconds since the machine has started.
+# is_busy: /readyz ends with a query, which waits while clients use all read-only connections. If the leader is reachable,
+# nothing else keeps it waiting. Without this node, the others would only get more of these clients.
+is_busy() {
+  case $(ask "$here" 'nodes?ver=2&timeout=500ms' 1) in *'"leader":true'*) ;; *) return 1 ;; esac
+  read_clock && asked=$centiseconds && ! ask "$here" 'readyz?timeout=5s' 1 >/dev/null &&
+    read_clock && [ "$((centiseconds - asked))" -ge 95 ]
+}
+
+# read_clock: sets now to the seconds since the machine has started, and centiseconds.
 read_clock() {
-  read -r now _ </proc/uptime && now=${now%.*}
+  read -r now _ </proc/uptime && centiseconds=${now%.*}${now#*.} now=${now%.*}
 }
 
 # linger: checks every 2 s, for 20 s or until a check fails. The kubelet starts no other probe meanwhile, and starting one

@@ -6,6 +6,8 @@ set -eu
 . "${0%/*}/env.sh"
 . "${0%/*}/snapshots.sh"
 . "${0%/*}/space.sh"
+. "${0%/*}/draft.sh"
+. "${0%/*}/restore.sh"
 # shellcheck source=init.sh
 [ ! -f "$scripts/init.sh" ] || . "$scripts/init.sh"
 
@@ -47,6 +49,9 @@ survey_voters() {
       *"ID:$me "*) with_data="$with_data $host" listed=yes listing="$listing $host" ;;
       *ID:*) with_data="$with_data $host" dropped=yes ;;
       *'[]'*) [ "$i" -ge "$VOTERS" ] || empty=$((empty + 1)) ;;
+      '{}') # it restores its database, which can take any time
+        case "$before " in *" $host "*) listed=yes listing="$listing $host" ;; esac
+        ;;
       *) case "$before " in *" $host "*) listing="$listing $host" ;; esac ;;
       esac
     fi
@@ -173,12 +178,12 @@ try_to_decide() {
   fi
 }
 
-# has_init_sql FLAG...: whether this pod runs initSql. A cluster that restores a backup doesn't.
-has_init_sql() {
+# find_restore FLAG...: sets restore to the file that names the backup to start from, in pod 0 only.
+find_restore() {
+  restore=''
   for flag; do
-    case $flag in -auto-restore=*) return 1 ;; esac
+    case $ordinal$flag in 0-auto-restore=*) restore=${flag#*=} ;; esac
   done
-  [ "$ordinal" = 0 ] && [ -f "$scripts/init.sh" ]
 }
 
 # decide_without_data FLAG...: waits until it can set decision to join or bootstrap. A voter without data votes for any
@@ -197,7 +202,13 @@ decide_without_data() {
       exit 1
     fi
     try_to_decide
-    if [ "$decision" = bootstrap ] && has_init_sql "$@"; then
+    if [ "$decision" = bootstrap ] && [ -n "$restore" ]; then
+      restore_backup "$@" & # in the background, so that SIGTERM needn't wait for it
+      if ! wait "$!"; then
+        kill -9 "$placeholder"
+        exit 1
+      fi
+    elif [ "$decision" = bootstrap ] && [ "$ordinal" = 0 ] && [ -f "$scripts/init.sh" ]; then
       run_init_sql "$@" || decision=''
     fi
     [ -z "$decision" ] || break
@@ -246,15 +257,25 @@ strip_line_breaks() {
   done
 }
 
+# limit_memory: makes Go collect garbage before the container's limit is reached, with cgroup v2 or v1. A tenth is left for
+# SQLite and the probes. Without a limit, the file has "max" or a number of 19 digits.
+limit_memory() {
+  for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
+    if [ -z "${GOMEMLIMIT+set}" ] && read -r bytes 2>/dev/null <"$file"; then
+      case $bytes in '' | *[!0-9]*) ;; *) [ "${#bytes}" -ge 19 ] || export GOMEMLIMIT=$((bytes - bytes / 10)) ;; esac
+    fi
+  done
+}
+
 # run_rqlited FLAG...: becomes rqlited, with the flags for this pod and its decision.
 run_rqlited() {
   # The advertised address is the pod's own, or a template with placeholders.
-  advertised=$fqdn:4001 restore=''
+  advertised=$fqdn:4001
   for flag; do
     shift
     case $flag in
     -http-adv-addr=*) advertised=$(echo "${flag#*=}" | sed "s/{ordinal}/$ordinal/g; s/{pod}/$me/g") ;;
-    -auto-restore=*) restore=$flag ;;
+    -auto-restore=*) ;; # restore.sh does that
     -cdc-config=*) # non-voters exit if they get it
       [ "$ordinal" -ge "$MAX_VOTERS" ] || set -- "$@" "$(cdc_flag "$flag")"
       ;;
@@ -265,18 +286,13 @@ run_rqlited() {
 
   # Without -join a node would start its own cluster. A cluster's only member can't start with -join alone, but it can
   # with -bootstrap-expect.
-  rm -f "$joining" "$restoring" "$last_probe"
+  rm -f "$joining" "$in_sync" "$last_probe"
   if [ "$decision" = join ]; then
     # Only joins, and keeps trying even after a late heartbeat.
     set -- -join="$(join_addresses)" -join-attempts=600 -join-interval=1s "$@"
     : >"$joining"
   elif [ "$ordinal" = 0 ]; then
     # Starts a new cluster when all seeds are there. Only ordinal 0 can reach the expected number, so it leads first.
-    # Only this pod may restore a backup: in others, rqlited would overwrite existing rows or exit.
-    if [ -n "$restore" ] && [ "$decision" = bootstrap ]; then
-      set -- "$restore" "$@"
-      : >"$restoring"
-    fi
     set -- -join="$seeds" -bootstrap-expect="$SEEDS" -bootstrap-expect-timeout=87600h "$@"
   elif [ "$ordinal" -lt "$MAX_VOTERS" ]; then
     # Expects more nodes than exist: it notifies ordinal 0 and joins, but never starts a cluster.
@@ -289,6 +305,10 @@ run_rqlited() {
     -raft-adv-addr="$fqdn:4002" "$@" "$data"
 }
 
+limit_memory
+strip_line_breaks
+find_restore "$@"
+rm -rf "$draft" # it may have filled the volume
 wait_for_space
 keep_database
 check_mark
@@ -297,10 +317,9 @@ prepare_recovery
 rm -rf "$waiting"
 if [ -s "$data/raft.db" ]; then
   decide_with_data
-else
-  decide_without_data "$@"
+  if [ -n "$restore" ] && is_unused; then rm -f "$data/raft.db"; fi
 fi
-strip_line_breaks
+[ -s "$data/raft.db" ] || decide_without_data "$@"
 [ -p "$silent" ] || mkfifo "$silent" || :
 watch_space &
 watch_restores &

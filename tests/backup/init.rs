@@ -1,6 +1,7 @@
 //! Tests `init.sh` with a real rqlited.
 
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use rqchart::Chart;
@@ -10,24 +11,34 @@ use rqchart_tests::skip::or_skip;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+/// Runs commands with the functions that prepare the first data, in the folder of a volume. Returns the log.
+pub fn run_script(folder: &Path, commands: &str) -> Option<String> {
+    let (rqlited, busybox) = (or_skip(programs::rqlited())?, or_skip(programs::busybox())?);
+    let chart = Chart::embedded();
+    let script = |wanted| chart.scripts().find(|(name, _)| *name == wanted).unwrap().1;
+    let [http, raft] = [(); 2].map(|()| reserve_port().port().to_string());
+    let scripts = ["ask.sh", "draft.sh", "init.sh", "restore.sh"].map(script).concat();
+    let scripts = scripts
+        .replace("127.0.0.2", "127.0.0.1")
+        .replace("14001", &http)
+        .replace("14002", &raft)
+        .replace("/dev/termination-log", "message");
+    let text = format!("set -eu; data=$PWD/data scripts=. me=rqdb-0 fqdn=localhost\n{scripts}{commands}");
+    let path = format!("{}:/usr/bin:/bin", rqlited.canonicalize().unwrap().parent().unwrap().display());
+    let mut shell = Command::new(busybox.canonicalize().unwrap());
+    shell.args(["sh", "-c", &text]).current_dir(folder).env_clear();
+    let output = shell.env("PATH", path).env("HOME", folder).env("AWS_EC2_METADATA_DISABLED", "true").output();
+    Some(String::from_utf8_lossy(&output.unwrap().stdout).into_owned())
+}
+
 /// Runs SQL from a Secret, with a configuration of `backup.automatic`. Returns the log, and whether the pod has got data.
 fn run(sql: &str, uploads: Option<&Value>) -> Option<(String, bool)> {
-    let (rqlited, busybox) = (or_skip(programs::rqlited())?, or_skip(programs::busybox())?);
     let folder = TempDir::new().unwrap();
-    let chart = Chart::embedded();
-    let script = |wanted: &str| chart.scripts().find(|(name, _)| *name == wanted).unwrap().1.to_owned();
-    let [http, raft] = [(); 2].map(|()| reserve_port().port().to_string());
-    let init = script("init.sh").replace("127.0.0.2", "127.0.0.1").replace("14001", &http).replace("14002", &raft);
     fs::write(folder.path().join("secret.sql"), sql).unwrap();
     fs::write(folder.path().join("backup.json"), json!(uploads).to_string()).unwrap();
     let flag = if uploads.is_some() { "-auto-backup=backup.json" } else { "" };
-    let start = "set -eu; data=$PWD/data scripts=. me=rqdb-0 fqdn=localhost; strip_line_breaks() { :; }";
-    let text = format!("{start}\n{}\n{init}\ninit_file=secret.sql\nrun_init_sql {flag}", script("ask.sh"));
-    let path = format!("{}:/usr/bin:/bin", rqlited.canonicalize().unwrap().parent().unwrap().display());
-    let mut shell = Command::new(busybox.canonicalize().unwrap());
-    shell.args(["sh", "-c", &text]).current_dir(folder.path()).env_clear();
-    let output = shell.env("PATH", path).env("HOME", folder.path()).env("AWS_EC2_METADATA_DISABLED", "true").output();
-    Some((String::from_utf8_lossy(&output.unwrap().stdout).into_owned(), folder.path().join("data").exists()))
+    let log = run_script(folder.path(), &format!("init_file=secret.sql; run_init_sql {flag}"))?;
+    Some((log, folder.path().join("data").exists()))
 }
 
 #[test]

@@ -18,6 +18,7 @@ mod gcs;
 mod init;
 mod relay;
 mod remotes;
+mod restore;
 mod seaweed;
 mod store;
 mod upload;

@@ -24,6 +24,13 @@ const CASES: &[Case] = &[
     ("a_reader_asks_the_voters", "rqdb-readers-0", &[("rqdb-0", &["rqdb-0"], "rqdb-0")], false),
     ("a_reader_that_is_a_member", "rqdb-readers-0", &[("rqdb-0", &["rqdb-0", "rqdb-readers-0"], "rqdb-0")], true),
     ("another_reader_is_a_member", "rqdb-readers-0", &[("rqdb-0", &["rqdb-0", "rqdb-readers-1"], "rqdb-0")], false),
+    (
+        "another_member_gets_the_database_first",
+        "rqdb-2",
+        &[("rqdb-0", &["rqdb-0", "rqdb-1"], "rqdb-0"), ("rqdb-1", &[], "")],
+        true,
+    ),
+    ("an_empty_pod_is_no_member_either", "rqdb-2", &[("rqdb-0", &["rqdb-0"], "rqdb-0"), ("rqdb-1", &[], "")], false),
     ("a_non_voter_asks_too", "rqdb-7", &[("rqdb-0", &["rqdb-0"], "rqdb-0")], false),
     ("its_own_answer_is_ignored", "rqdb-1", &[("rqdb-1", &["rqdb-0"], "rqdb-0")], true),
     (

@@ -255,6 +255,8 @@ fn it_waits_a_minute_for_such_a_node_that_falls_silent() {
     };
     waits(&pod(3));
     assert_eq!(start(&pod(70)).0.removals().len(), 62);
+    // With this answer it restores its database, so it isn't dead.
+    waits(&pod(63).answers_after(1, &fqdn("rqdb-2"), CONFIGURATION, "{}"));
 }
 
 fn it_joins_when_there_is_a_quorum_again() {

@@ -151,6 +151,7 @@ impl Pod {
             text = text.replace("/etc/rqlite-", &format!("{here}/etc/rqlite-"));
             text = text.replace(" /etc/hosts)", &format!(" {here}/etc/hosts)"));
             text = text.replace("/proc/uptime", &format!("{here}/uptime"));
+            text = text.replace("/sys/fs/cgroup", &format!("{here}/cgroup"));
             text = text.replace("=/backups", &format!("={here}/backups"));
             // They would run on after the test, and use up its rounds. `space.rs` and `snapshots.rs` run them alone.
             text = text.replace("watch_space &", "").replace("watch_restores &", "");

@@ -1,6 +1,6 @@
 //! Tests `ready.sh`, the readiness probe.
 
-use crate::pod::{CONFIGURATION, Pod, fqdn};
+use crate::pod::{CONFIGURATION, Pod, fqdn, nodes};
 use crate::{Test, test, tests};
 
 /// A pod without a leader; the numbers of voters now and at most; the members that each answering pod reports; and whether the pod is
@@ -125,6 +125,7 @@ pub fn tests() -> Vec<Test> {
     cases
         .chain(tests![
             a_synced_node_is_ready,
+            a_node_without_a_free_connection_stays_ready,
             with_synced_only_a_synced_node_is_ready,
             with_answers_any_answer_is_enough,
             a_node_that_does_not_answer_is_not_ready,
@@ -173,6 +174,20 @@ fn with_synced_only_a_synced_node_is_ready() {
     assert_eq!(exit_code(&answering("rqdb-0"), "synced"), Some(1));
     let synced = Pod::new("rqdb-0").answers("127.0.0.1", "readyz?sync&timeout=3s", "[+]sync ok");
     assert_eq!(exit_code(&synced, "synced"), Some(0));
+}
+
+fn a_node_without_a_free_connection_stays_ready() {
+    for (was_in_sync, leader, end_of_query, code) in [
+        ("yes", "rqdb-0", "101.25 7\n", 0),
+        ("", "rqdb-0", "101.25 7\n", 1),
+        ("yes", "", "101.25 7\n", 1),
+        ("yes", "rqdb-0", "100.30 7\n", 1),
+    ] {
+        let pod = answering("rqdb-2").with_text("tmp/in-sync", was_in_sync);
+        let pod = pod.answers("127.0.0.1", "nodes?ver=2&timeout=500ms", &nodes(&[("rqdb-0", true)], leader));
+        let pod = pod.answers("127.0.0.1", "readyz?timeout=5s.uptime", end_of_query);
+        assert_eq!((exit_code(&pod, "synced"), pod.read("tmp/in-sync").is_empty()), (Some(code), code == 1));
+    }
 }
 
 fn with_answers_any_answer_is_enough() {

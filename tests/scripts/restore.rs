@@ -1,6 +1,6 @@
-//! Tests that only the pod that bootstraps a cluster restores a backup.
+//! Tests that only the pod that bootstraps a cluster restores a backup. `../backup/restore.rs` tests how it does that.
 
-use crate::pod::{Pod, Run, Started, fqdn};
+use crate::pod::{Pod, Run, fqdn};
 use crate::start::{Way, expected};
 use crate::{Test, tests};
 
@@ -17,25 +17,25 @@ pub fn tests() -> Vec<Test> {
         a_recovered_pod_does_not_restore,
         an_interrupted_bootstrap_restores_again,
         the_placeholder_does_not_restore,
-        a_pod_is_alive_during_its_download,
-        the_mark_of_a_download_is_removed,
+        rqlited_does_not_start_after_a_failure,
     ]
 }
 
-fn start(pod: &Pod) -> (Run, Started) {
-    let run = pod.run("start.sh", &[RESTORE, OTHER]);
-    let started = pod.started("rqlited").unwrap_or_else(|| panic!("no rqlited: {run:?}"));
-    (run, started)
+/// Replace the functions that need a real rqlited. The file `unwritten` stands for Raft files without any write.
+const STUBS: &str = "restore_backup() { echo restores; [ ! -e fails ]; }
+    download() { [ ! -e unwritten ] || echo 'initiating download'; }";
+
+fn start(pod: &Pod) -> Run {
+    std::fs::write(pod.path("scripts/restore.sh"), pod.read("scripts/restore.sh") + STUBS).unwrap();
+    pod.run("start.sh", &[RESTORE, OTHER])
 }
 
-/// Returns whether rqlited restores a backup. Its other arguments must be as usual.
+/// Returns whether the pod restores a backup. rqlited never gets the flag.
 fn restores(pod: &Pod, name: &str, way: &Way) -> bool {
-    let (_, started) = start(pod);
-    let is_restored = started.arguments.iter().any(|argument| argument == RESTORE);
-    let flags: &[&str] = if is_restored { &[RESTORE, OTHER] } else { &[OTHER] };
-    assert_eq!(started.arguments, expected(pod, name, 3, way, flags));
-    assert_eq!(pod.has("tmp/restoring"), is_restored);
-    is_restored
+    let run = start(pod);
+    let started = pod.started("rqlited").unwrap_or_else(|| panic!("no rqlited: {run:?}"));
+    assert_eq!(started.arguments, expected(pod, name, 3, way, &[OTHER]));
+    run.out.iter().any(|line| line == "restores")
 }
 
 /// Returns a pod beside two others without data.
@@ -71,14 +71,22 @@ fn a_restarted_member_does_not_restore() {
 }
 
 fn a_recovered_pod_does_not_restore() {
-    let pod = with_empty_others("rqdb-0").with_data().with_file("data/raft/peers.json");
+    let pod = with_empty_others("rqdb-0").with_data().with_file("unwritten").with_file("data/raft/peers.json");
     assert!(!restores(&pod, "rqdb-0", &Way::Bootstraps(3)));
 }
 
-/// rqlited created its files and ended before the other pods were up. It restores nothing itself if that would overwrite rows.
+/// rqlited created its files and ended before the other pods were up.
 fn an_interrupted_bootstrap_restores_again() {
-    assert!(restores(&with_empty_others("rqdb-0").with_data(), "rqdb-0", &Way::Bootstraps(3)));
-    assert!(!restores(&with_empty_others("rqdb-1").with_data(), "rqdb-1", &Way::Notifies));
+    let pod = |name| with_empty_others(name).with_data();
+    assert!(restores(&pod("rqdb-0").with_file("unwritten"), "rqdb-0", &Way::Bootstraps(3)));
+    assert!(!restores(&pod("rqdb-0"), "rqdb-0", &Way::Bootstraps(3)));
+    assert!(!restores(&pod("rqdb-1").with_file("unwritten"), "rqdb-1", &Way::Notifies));
+    let alone = Pod::new("rqdb-0").with_data().with_file("unwritten").rounds(1);
+    assert!(restores(
+        &alone.members_after(1, "rqdb-1", &[]).members_after(1, "rqdb-2", &[]),
+        "rqdb-0",
+        &Way::Bootstraps(3)
+    ));
 }
 
 fn the_placeholder_does_not_restore() {
@@ -87,18 +95,8 @@ fn the_placeholder_does_not_restore() {
     assert!(!pod.started("placeholder").unwrap().arguments.iter().any(|argument| argument.contains("restore")));
 }
 
-fn a_pod_is_alive_during_its_download() {
-    let pod = with_empty_others("rqdb-0");
-    assert_eq!(pod.run("alive.sh", &[]).status.code(), Some(1));
-    start(&pod);
-    assert_eq!(pod.run("alive.sh", &[]).status.code(), Some(0));
-}
-
-fn the_mark_of_a_download_is_removed() {
-    let answers = Pod::new("rqdb-0").with_file("tmp/restoring").answers("127.0.0.1", "readyz?noleader", "[+]node ok");
-    assert_eq!(answers.run("alive.sh", &[]).status.code(), Some(0));
-    assert!(!answers.has("tmp/restoring"));
-    let again = Pod::new("rqdb-0").with_file("tmp/restoring").with_data();
-    start(&again);
-    assert!(!again.has("tmp/restoring"));
+fn rqlited_does_not_start_after_a_failure() {
+    let pod = with_empty_others("rqdb-0").with_file("fails").with_file("rqchart-draft/backup");
+    assert_eq!(start(&pod).status.code(), Some(1));
+    assert!(pod.started("rqlited").is_none() && !pod.has("rqchart-draft"));
 }

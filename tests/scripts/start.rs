@@ -153,6 +153,7 @@ pub fn tests() -> Vec<Test> {
         the_endpoint_of_a_secret_is_added_to_the_file,
         rqlited_replaces_the_shell,
         rqlited_gets_the_containers_environment,
+        go_gets_the_memory_limit,
         keys_of_backup_stores_lose_their_line_break,
         each_voter_is_asked_once_in_order,
         only_joining_pods_are_marked,
@@ -249,6 +250,21 @@ fn rqlited_gets_the_containers_environment() {
         .filter(|name| !["HTTPS_PROXY", "TEXT", "PATH", "STAGE", "PWD", "OLDPWD", "SHLVL", "_"].contains(name))
         .collect();
     assert_eq!(added, [""; 0]);
+}
+
+fn go_gets_the_memory_limit() {
+    let (v1, v2) = ("cgroup/memory/memory.limit_in_bytes", "cgroup/memory.max");
+    for (file, limit, own, expected) in [
+        (v1, "1073741824\n", None, Some("966367642")),
+        (v2, "10000000000\n", None, Some("9000000000")),
+        (v1, "9223372036854771712\n", None, None),
+        (v2, "max\n", None, None),
+        (v2, "1073741824\n", Some("off"), Some("off")),
+    ] {
+        let pod = Pod::new("rqdb-1").with_data().with_text(file, limit);
+        let (_, started) = start(&own.into_iter().fold(pod, |pod, own| pod.variable("GOMEMLIMIT", own)));
+        assert_eq!(started.environment.iter().find_map(|line| line.strip_prefix("GOMEMLIMIT=")), expected);
+    }
 }
 
 fn keys_of_backup_stores_lose_their_line_break() {

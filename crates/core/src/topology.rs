@@ -175,6 +175,8 @@ pub struct Settings {
     pub init_sql: InitSql,
     /// The settings of `rqlite.extensions`.
     pub extensions: Vec<Extension>,
+    /// `rqlite.database.maxReadOnlyConnections`.
+    pub(crate) read_connections: Option<i64>,
     /// The settings of `rqlite.raft`.
     pub raft: Raft,
     /// The settings of `cdc`.
@@ -262,6 +264,7 @@ impl Topology {
                 restore: values.restore,
                 init_sql: values.init_sql,
                 extensions: values.rqlite.extensions,
+                read_connections: values.rqlite.database.max_read_only_connections.map(crate::settings::Int::get),
                 raft: values.rqlite.raft,
                 cdc: values.cdc,
                 metrics: values.metrics,

@@ -170,6 +170,11 @@ pub(super) fn cases() -> Vec<Case> {
             json!({ "storage": { "ephemeral": true }, "readinessProbe": null }),
             vec!["warning ephemeral-storage /storage/ephemeral", "warning ephemeral-storage /readinessProbe"],
         ),
+        (
+            json!({ "auth": {}, "formation": "parallel", "rqlite": { "database": { "maxReadOnlyConnections": 2 } } }),
+            vec!["warning probe-fails /rqlite/database/maxReadOnlyConnections"],
+        ),
+        (json!({ "auth": {}, "rqlite": { "database": { "maxReadOnlyConnections": 2 } } }), vec![]),
         // The kubelet has no password and no certificate.
         (json!({ "startupProbe": http_probe("/readyz?noleader") }), vec!["warning probe-fails /startupProbe/handler"]),
         (json!({ "auth": users(&json!({})), "startupProbe": http_probe("/readyz?noleader") }), vec![]),

@@ -7,6 +7,7 @@ while [ -n "${PLACEHOLDER:-}" ] && [ ! -e "$STAGE/placeholder.args" ] && [ "$i" 
   i=$((i + 1))
 done
 answer=$STAGE/answers/${4#http://}
+[ ! -e "$answer.uptime" ] || busybox cp "$answer.uptime" "$STAGE/uptime" # the request takes until then
 if [ "$1 $2" != '-q -O' ] || [ ! -s "$answer" ]; then
   echo "wget: can't connect to remote host: Connection refused" >&2
   exit 1

@@ -1,4 +1,4 @@
-//! Rules about probes whose handlers users write.
+//! Rules about probes.
 
 use serde_json::Value;
 
@@ -34,6 +34,20 @@ pub(super) fn early_readiness(topology: &Topology, findings: &mut Vec<Diagnostic
         let message = "an update deletes the next pod before the last one has its data again, so all data may be lost";
         let hint = "use the default probe, or set storage.ephemeral to false";
         findings.warning(Code::EphemeralStorage, "/readinessProbe", message).hint(hint);
+    }
+}
+
+/// `/readyz` ends with a query. `ready.sh` notices when that only waits for a connection, but the kubelet can't.
+pub(super) fn read_connections(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    /// The pools of a few clients can use up fewer connections.
+    const ENOUGH: i64 = 32;
+    let limit = topology.settings.read_connections.unwrap_or_default();
+    let queries = |probe: &Probe| probe.handler.contains_key("httpGet") && Probe::waits_for_cluster(&probe.handler);
+    if (1..ENOUGH).contains(&limit) && topology.voters.pod.probes.readiness.as_ref().is_some_and(queries) {
+        let message =
+            "the readiness probe needs one of these connections, so a pod isn't Ready while slow reads use them all";
+        let hint = "remove it, or set readinessProbe to {timeoutSeconds: 10, handler: {exec: {command: [sh, /etc/rqlite/ready.sh, synced]}}}";
+        findings.warning(Code::ProbeFails, "/rqlite/database/maxReadOnlyConnections", message).hint(hint);
     }
 }
 

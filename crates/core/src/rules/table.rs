@@ -147,6 +147,8 @@ rules! {
         "A probe has no handler, or more than one."
     probes::http_requests "probe-requests" [ProbeFails]
         "rqlited answers the HTTP request of a probe with an error."
+    probes::read_connections "probe-connections" [ProbeFails]
+        "Slow reads can leave no connection for the readiness probe."
     probes::early_readiness "early-readiness" [EphemeralStorage]
         "Pods are Ready before they have the data, so an update can delete its last copies."
     health_checks::ingress "ingress-health-check" [ProbeFails]

@@ -124,8 +124,8 @@ impl Probes {
             handler: request("/readyz?noleader", "answers"),
             period: 1,
             timeout: 5,
-            // rqlited opens its port before it restores its database from a snapshot, so the size doesn't matter. The pod that
-            // creates the cluster opens it only after it has downloaded the backup to start from.
+            // rqlited opens its port before it restores its database from a snapshot, so the size doesn't matter. With older
+            // scripts, pod 0 opens it only after it has downloaded the backup to start from.
             failures: 300 + values.restore.download_seconds().unwrap_or(0),
         };
         // The scripts ask their own pod up to three times and each pod that may vote once; ask.sh waits this long for an answer.

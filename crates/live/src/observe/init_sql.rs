@@ -4,7 +4,10 @@ use crate::connect::release::Release;
 use crate::connect::rqlite::{Node, NodeState};
 use crate::error::Result;
 
-/// The private rqlited of `init.sh` wins the first election of its log, which has this term. The real one begins a later term.
+/// What pod 0 logs when it has got the rows of `initSql` or of `restore`.
+const FIRST_ROWS: [&str; 2] = ["init.sh: the SQL has run", "start.sh: node auto-restored successfully"];
+
+/// The private rqlited of `draft.sh` wins the first election of its log, which has this term. The real one begins a later term.
 const PRIVATE_TERM: u64 = 2;
 
 /// The log of pod 0 since its container has started. Empty if it can't be read.
@@ -40,9 +43,9 @@ impl InitLog {
         last.lines().filter_map(|line| line.strip_prefix("init.sh: warning: "))
     }
 
-    /// Returns whether a node has only the rows of the SQL: nothing was written or restored since. `None` if the log doesn't show that the SQL has run.
+    /// Returns whether a node has only its first rows: nothing was written or restored since. `None` if the log doesn't show such rows.
     fn has_only_first_rows(&self, node: &NodeState) -> Option<bool> {
-        let has_run = self.0.lines().any(|line| line == "init.sh: the SQL has run");
+        let has_run = self.0.lines().any(|line| FIRST_ROWS.contains(&line));
         has_run.then_some(node.snapshot_term == PRIVATE_TERM && node.write_index <= node.snapshot_index)
     }
 }
