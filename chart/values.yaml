@@ -160,7 +160,7 @@ rqlite:
     # How many reads a node serves at once. 0 means no limit, null means 256.
     maxReadOnlyConnections: null
     # How often each node returns unused space to the disk (VACUUM). Writes wait meanwhile, and the disk needs room for
-    # a second copy of the database. null or 0s means never.
+    # two more copies of the database. null or 0s means never.
     autoVacuumInterval: null
     # How often each node updates SQLite's statistics for queries (PRAGMA optimize). 0s means never, null means 24h.
     autoOptimizeInterval: null
@@ -433,8 +433,8 @@ image:
 
 # The volumes that hold the database: one PersistentVolumeClaim (PVC) for each pod.
 storage:
-  # Size of each volume. Use two to three times the size of the database. To resize the volumes of a running cluster,
-  # use `rqchart apply`.
+  # Size of each volume. Use eight times the size of the database, for its snapshots, the Raft log and repairs. To
+  # resize the volumes of a running cluster, use `rqchart apply`.
   size: "10Gi"
   # The StorageClass. null means the cluster's default.
   storageClassName: null

@@ -212,7 +212,7 @@ fn values_with_all_alerts() -> Value {
         "metrics": { "exporter": { "enabled": true }, "alerts": { "enabled": true } },
         "cdc": { "endpoint": "http://example.com/" },
         "extraArgs": ["-auto-backup=/etc/backup.json"],
-        "backup": { "scheduled": { "schedule": "@daily" } },
+        "backup": { "scheduled": { "schedule": "@daily", "volume": { "size": "100Gi" } } },
     })
 }
 
@@ -239,7 +239,7 @@ fn prometheus_accepts_the_rules() {
     else {
         return;
     };
-    assert!(passed && text.contains(&format!("{} rules found", ALERTS.len())), "{text}");
+    assert!(passed && text.contains(&format!("{} rules found", ALERTS.len() + 1)), "{text}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! Most tests run with default values (`open`), and with users and mutual TLS (`secured`). See `../README.md`.
 
 mod apply;
+mod capacity;
 mod connection;
 mod data;
 mod disks;
@@ -96,6 +97,11 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
         "secured",
         ("fault-reset-before", "{replicas: 1}", |it| connection::each_request_fails_once(it, Fault::ResetBefore)),
     ),
+    ("open", ("room-400", "{replicas: 1}", |it| capacity::survives_with_the_size_that_fits(it, "400Mi"))),
+    ("open", ("room-1200", "{replicas: 1}", |it| capacity::survives_with_the_size_that_fits(it, "1200Mi"))),
+    ("open", ("room-twice", "{replicas: 1}", capacity::twice_the_size_needs_larger_volumes)),
+    ("open", ("room-repair", "{replicas: 1}", capacity::volumes_grow_during_a_repair)),
+    ("open", ("room-log", "{replicas: 1}", capacity::the_log_is_shortened_in_time)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
     (
@@ -167,6 +173,7 @@ fn main() -> ExitCode {
             When::Always,
             missing.clone().or_else(|| match name {
                 "others-fields" | "fail-small-volume" => others::growing_class().err(),
+                _ if name.starts_with("room-") => others::growing_class().err(),
                 "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),
                 "client-library" => habits::client().err(),
                 "operator" => operator::program().err(),

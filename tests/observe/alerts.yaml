@@ -337,6 +337,64 @@ tests:
               description: >-
                 data-rqdb-1 in default is 90 % full. A node without room stops.
               runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitediskfilling
+  - name: the database has less than 80% of what fits
+    interval: 1m
+    input_series:
+      - { series: 'rqlite_database_bytes{namespace="default",pod="rqdb-1"}', values: '1120000000x30' }
+      - { series: 'rqlite_raft_log_bytes{namespace="default",pod="rqdb-1"}', values: '100000000x30' }
+      - { series: 'rqlite_data_bytes{namespace="default",pod="rqdb-1"}', values: '2340000000x30' }
+    alert_rule_test:
+      - { alertname: RqliteCapacityLow, eval_time: 20m, exp_alerts: [] }
+  - name: the database has more
+    interval: 1m
+    input_series:
+      - { series: 'rqlite_database_bytes{namespace="default",pod="rqdb-1"}', values: '1140000000x30' }
+      - { series: 'rqlite_raft_log_bytes{namespace="default",pod="rqdb-1"}', values: '100000000x30' }
+      - { series: 'rqlite_data_bytes{namespace="default",pod="rqdb-1"}', values: '2380000000x30' }
+    alert_rule_test:
+      - alertname: RqliteCapacityLow
+        eval_time: 20m
+        exp_alerts: &low
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb }
+            exp_annotations:
+              summary: rqlite is running out of room for repairs or backups
+              description: >-
+                The database of rqdb in default has 80 % of the size that fits, or its Raft log takes half of a volume. rqchart status prints the command that makes room.
+              runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitecapacitylow
+  - name: the volume is a folder on a larger disk
+    interval: 1m
+    input_series:
+      - { series: 'rqlite_database_bytes{namespace="default",pod="rqdb-1"}', values: '1140000000x30' }
+      - { series: 'rqlite_raft_log_bytes{namespace="default",pod="rqdb-1"}', values: '100000000x30' }
+      - { series: 'rqlite_data_bytes{namespace="default",pod="rqdb-1"}', values: '2380000000x30' }
+      - { series: 'kubelet_volume_stats_available_bytes{namespace="default",persistentvolumeclaim="data-rqdb-1"}', values: '90000000000x30' }
+    alert_rule_test:
+      - { alertname: RqliteCapacityLow, eval_time: 20m, exp_alerts: [] }
+  - name: the local disk limits the database first
+    interval: 1m
+    input_series:
+      - { series: 'rqlite_database_bytes{namespace="default",pod="rqdb-1"}', values: '4400000000x30' }
+      - { series: 'rqlite_raft_log_bytes{namespace="default",pod="rqdb-1"}', values: '100000000x30' }
+      - { series: 'rqlite_data_bytes{namespace="default",pod="rqdb-1"}', values: '8900000000x30' }
+      - { series: 'kubelet_volume_stats_available_bytes{namespace="default",persistentvolumeclaim="data-rqdb-1"}', values: '90000000000x30' }
+    alert_rule_test:
+      - { alertname: RqliteCapacityLow, eval_time: 20m, exp_alerts: *low }
+  - name: the log takes room from the database
+    interval: 1m
+    input_series:
+      - { series: 'rqlite_database_bytes{namespace="default",pod="rqdb-1"}', values: '900000000x30' }
+      - { series: 'rqlite_raft_log_bytes{namespace="default",pod="rqdb-1"}', values: '4000000000x30' }
+      - { series: 'rqlite_data_bytes{namespace="default",pod="rqdb-1"}', values: '5800000000x30' }
+    alert_rule_test:
+      - { alertname: RqliteCapacityLow, eval_time: 20m, exp_alerts: *low }
+  - name: the log takes half of the volume
+    interval: 1m
+    input_series:
+      - { series: 'rqlite_database_bytes{namespace="default",pod="rqdb-1"}', values: '10000000x30' }
+      - { series: 'rqlite_raft_log_bytes{namespace="default",pod="rqdb-1"}', values: '5000000000x30' }
+      - { series: 'rqlite_data_bytes{namespace="default",pod="rqdb-1"}', values: '5020000000x30' }
+    alert_rule_test:
+      - { alertname: RqliteCapacityLow, eval_time: 20m, exp_alerts: *low }
   - name: snapshots fail every ten minutes
     interval: 1m
     input_series:

@@ -37,7 +37,7 @@ fn rules() -> Vec<Value> {
 #[test]
 fn alerts_use_metrics_of_the_exporter() {
     let rules = rules();
-    assert_eq!(rules.len(), ALERTS.len());
+    assert_eq!(rules.len(), ALERTS.len() + 1, "with the alert on capacity");
     for rule in &rules {
         let expr = rule["expr"].as_str().unwrap();
         assert_eq!(unknown(expr), [""; 0], "{}", rule["alert"]);

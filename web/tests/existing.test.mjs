@@ -44,10 +44,10 @@ for (const [place, device] of Object.entries(DEVICES)) {
 
       // The volume for backups follows the disk. If the user makes it too small, the plan says so.
       await changeSettings(page, () => page.getByLabel("Disk for each pod").fill("20Gi"));
-      await expectValue(page.getByLabel("Size of the volume", { exact: true }), "20Gi");
+      await expectValue(page.getByLabel("Size of the volume", { exact: true }), "26Gi");
       await page.getByText("each pod's data volume grows from 10Gi to 20Gi").waitFor();
-      await changeSettings(page, () => page.getByLabel("Size of the volume", { exact: true }).fill("15Gi"));
-      await page.locator(".plan .outcome").getByText("a backup has 15Gi, but the database can grow to 20Gi").waitFor();
+      await changeSettings(page, () => page.getByLabel("Size of the volume", { exact: true }).fill("11Gi"));
+      await page.locator(".plan .outcome").getByText("the database can grow to 2.8 GB, but above 1.2 GB the backups fill their volume").waitFor();
       await expectTitles(page.locator(".plan h3").filter({ hasText: /command|step/i }), ["With one command", "Or step by step, with kubectl"]);
       await expectNoBarriers(page);
       await expectFits(page, "Changes");

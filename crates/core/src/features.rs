@@ -9,7 +9,8 @@ use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
-use crate::diagnostic::pointer_keys;
+use crate::capacity::{Capacity, size_text};
+use crate::diagnostic::{dotted, pointer_keys};
 use crate::topology::Topology;
 
 pub use table::{FEATURES, WITHOUT_FEATURE};
@@ -64,7 +65,7 @@ struct Statement {
 #[schemars(rename = "FeatureLine")]
 #[non_exhaustive]
 pub struct Line {
-    /// The id of the feature that it is about.
+    /// The id of the feature that it is about, or `capacity`.
     pub feature: &'static str,
     /// Whether the release has that feature.
     pub is_on: bool,
@@ -76,7 +77,7 @@ pub struct Line {
     pub setting: &'static str,
 }
 
-/// Returns a line for each feature of a release, and for those whose absence matters.
+/// Returns a line for each feature of a release, and for those whose absence matters. The last line is its capacity.
 pub fn describe(topology: &Topology) -> Vec<Line> {
     let line = |feature: &Feature| {
         let is_on = (feature.is_on)(topology);
@@ -84,7 +85,14 @@ pub fn describe(topology: &Topology) -> Vec<Line> {
             if is_on { (feature.describe)(topology) } else { (feature.describe_absence)(topology)? };
         Some(Line { feature: feature.name, is_on, text, is_risk, setting: feature.settings[0] })
     };
-    FEATURES.iter().filter_map(line).collect()
+    FEATURES.iter().filter_map(line).chain(capacity(topology)).collect()
+}
+
+fn capacity(topology: &Topology) -> Option<Line> {
+    let limit = Capacity::of(topology).lowest()?.clone();
+    let (size, name) = (size_text(limit.database_bytes), dotted(&limit.setting));
+    let text = format!("The database may grow to {size}, with room for repairs. For more, raise {name}.");
+    Some(Line { feature: "capacity", is_on: false, text, is_risk: false, setting: limit.resource.setting() })
 }
 
 impl Feature {

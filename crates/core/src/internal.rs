@@ -2,8 +2,15 @@
 
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 
+pub use crate::capacity::volume::{
+    Operation, REPAIR_COPIES, RaftLog, contains as is_on_volume, largest_load, size_with as volume_size_with,
+};
+pub use crate::topology::alerts::CAPACITY_ALERT;
 pub use crate::topology::arguments::{flag_value, split_flag};
 pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;
 
 /// The users that pods log in as.
 pub const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];
+
+/// `lint` warns if the volumes hold this many times the database that backups allow. The page raises their settings then.
+pub const BACKUP_TOLERANCE: u64 = 2;

@@ -7,7 +7,7 @@
 //! 3. [`rules::findings`] finds problems that involve several settings.
 //!
 //! From the cluster, [`picture::Picture`] and [`summary::Summary`] make a drawing and a text, [`simulate`] plays failures, and
-//! [`plan`] compares two versions of its manifests.
+//! [`plan`] compares two versions of its manifests. [`capacity`] says how large its database may grow.
 //!
 //! Most programs need the crate [`rqchart`](https://docs.rs/rqchart), which reads YAML, renders manifests, and re-exports this
 //! one. This crate does neither, and it uses no files, clock, environment or network.
@@ -15,6 +15,7 @@
 #![deny(clippy::disallowed_methods)]
 #![warn(missing_debug_implementations)]
 
+pub mod capacity;
 mod compat;
 pub mod diagnostic;
 #[doc(hidden)]

@@ -46,6 +46,8 @@ mod volumes;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+#[doc(hidden)] // for rqchart-live
+pub use crate::capacity::volume::REPAIR_COPIES as COPIES_ON_DISK;
 #[doc(hidden)]
 pub use crate::compat::plan::*;
 pub use action::{Action, Condition, DryRun};
@@ -61,8 +63,6 @@ pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqli
 pub use step::Step;
 pub use target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
 pub use versions::LAST_OF_9;
-#[doc(hidden)] // for rqchart-live
-pub use volumes::COPIES_ON_DISK;
 
 use actual::Actual;
 use draft::Draft;

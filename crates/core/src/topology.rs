@@ -8,7 +8,7 @@
 //! then `shared` and the pod templates, then `sets`.
 
 mod access;
-mod alerts;
+pub(crate) mod alerts;
 mod apis;
 pub(crate) mod arguments;
 mod autoscaler;
@@ -79,6 +79,7 @@ pub use uploader::Uploader;
 
 pub use crate::kinds::is_cluster_scoped;
 
+use crate::capacity::Capacity;
 use crate::compat::frozen::{freeze, freeze_twice};
 use crate::release::{ApiVersions, KubeVersion, Release};
 use crate::rqlited::Version;
@@ -228,6 +229,7 @@ impl Topology {
         let voters = PodSet::voters(&values, parts, members);
         let readers = PodSet::readers(&values, parts);
         backup.scheduled = backup_job::resolve(&values, release, &names, &voters);
+        let capacity = || Capacity::of_parts([&voters].into_iter().chain(&readers), &backup);
         Self {
             chart: release.chart.name.clone(),
             release: release.name.to_string(),
@@ -244,7 +246,7 @@ impl Topology {
             monitoring: Monitoring {
                 exporter,
                 pod_monitor: PodMonitor::resolve(&values, &metadata, &access),
-                alerts: Alerts::resolve(&values, release, &names, &metadata, &voters.arguments),
+                alerts: Alerts::resolve(&values, release, &names, &metadata, &voters.arguments, capacity),
                 dashboard: Dashboard::resolve(&values, release, &names, &metadata),
             },
             services: Services::resolve(&values, &names, &metadata, &voters.members),

@@ -6,6 +6,7 @@ pub(crate) mod delete;
 pub(crate) mod install_from_backup;
 mod recover;
 pub(crate) mod restore;
+mod room;
 pub(crate) mod shell;
 pub(crate) mod sql;
 pub(crate) mod status;

@@ -5,3 +5,4 @@ pub(crate) mod placement;
 pub(crate) mod problems;
 pub(crate) mod quorum;
 pub(crate) mod recovery;
+pub(crate) mod room;

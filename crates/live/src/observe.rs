@@ -8,6 +8,7 @@ pub(crate) mod content;
 pub(crate) mod gather;
 pub(crate) mod init_sql;
 pub(crate) mod inventory;
+pub(crate) mod job_room;
 pub(crate) mod list;
 pub(crate) mod logs;
 pub(crate) mod observation;

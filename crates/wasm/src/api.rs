@@ -387,13 +387,13 @@ mod tests {
     #[test]
     fn a_plan_has_only_the_warnings_that_the_change_brings() {
         let from = "replicas: 4\nbackup: { scheduled: { schedule: '@daily', volume: { size: 10Gi } } }\n";
-        let to = format!("{from}storage: {{ size: 11Gi }}\n");
+        let to = format!("{from}storage: {{ size: 20Gi }}\n");
         let values = json!({ "release": rqdb(), "from": from, "to": to });
         let (old, new) = (stream(&rqdb(), from), stream(&rqdb(), &to));
         let planned = plan(&json!({ "old": old, "new": new, "command": "render", "values": values }).to_string());
         let planned: Value = planned.parse().unwrap();
         let shown = format!("{}{}", planned["warnings"], planned["plan"]["consequences"]);
-        assert_eq!(shown.matches("the database can grow to 11Gi").count(), 1, "{shown}");
+        assert_eq!(shown.matches("the database can grow to 2.8 GB").count(), 1, "{shown}");
         assert!(!shown.contains("even-voters"), "{shown}");
     }
 

@@ -196,7 +196,7 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         // Room for copies
         (
-            json!({ "storage": { "size": "100Gi" }, "backup": { "automatic": { "s3": bucket() }, "scheduled": { "schedule": "@daily" } } }),
+            json!({ "storage": { "size": "300Gi" }, "backup": { "automatic": { "s3": bucket() }, "scheduled": { "schedule": "@daily" } } }),
             vec![
                 "warning invalid-quantity /resources/limits/ephemeral-storage",
                 "warning invalid-quantity /backup/scheduled/resources/limits/ephemeral-storage",
@@ -380,9 +380,9 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["warning invalid-value /restore/s3/endpoint"],
         ),
         // The job's local disk: three times the database, and five times with a bucket
-        (job_disk("29Gi", &json!(null)), vec![JOB_DISK]),
-        (job_disk("30Gi", &json!(null)), vec![]),
-        (job_disk("49Gi", &json!({ "bucket": "b" })), vec![JOB_DISK]),
-        (job_disk("50Gi", &json!({ "bucket": "b" })), vec![]),
+        (job_disk("1Gi", &json!(null)), vec![JOB_DISK]),
+        (job_disk("2Gi", &json!(null)), vec![]),
+        (job_disk("3Gi", &json!({ "bucket": "b" })), vec![JOB_DISK]),
+        (job_disk("4Gi", &json!({ "bucket": "b" })), vec![]),
     ]
 }

@@ -20,6 +20,7 @@ export interface About {
   groups: Group[];
   /** All features that a release can have. */
   features: Feature[];
+  backupSizes: BackupSizes;
   /** The chart's examples. */
   examples: Example[];
   /** The causes of findings, by code. */
@@ -68,6 +69,17 @@ export interface Backup {
   isPaused: boolean;
   /** Whether they are encrypted. */
   isEncrypted: boolean;
+}
+
+/** The room that scheduled backups need when the database has grown to its limit, in thousandths of `storage.size`. */
+export interface BackupSizes {
+  job: number;
+  jobWithStore: number;
+  /** The volume for backups, without those that `keep` counts. */
+  volume: number;
+  keptBackup: number;
+  /** A size may be too small by this factor without a warning. */
+  tolerance: number;
 }
 
 /** A disruption budget, with Kubernetes' field names. */
@@ -296,7 +308,7 @@ export interface Feature {
 
 /** One line of what a release gets. */
 export interface FeatureLine {
-  /** The id of the feature that it is about. */
+  /** The id of the feature that it is about, or `capacity`. */
   feature: string;
   /** Whether the release has that feature. */
   isOn: boolean;

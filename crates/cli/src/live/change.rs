@@ -181,7 +181,7 @@ fn summary(desired: &Desired, revision: &Revision) -> String {
     let (state, objects) = (format!("{} has revision {}", desired.release(), revision.number), desired.objects());
     if !revision.stranded_pods.is_empty() {
         let pods = revision.stranded_pods.join("\n  ");
-        return format!("{state} and a quorum, but isn't healthy:\n  {pods}\nrqchart status says what to do next.");
+        return format!("{state}, but isn't healthy:\n  {pods}\nrqchart status says what to do next.");
     }
     if objects.iter().any(rqchart::Manifest::is_paused) {
         return format!("Done: {state}, and is paused.");

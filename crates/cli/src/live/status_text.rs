@@ -14,7 +14,7 @@ pub(crate) fn screen(status: &Status) -> String {
     }
     let mut fact =
         |name: &str, value: Option<String>| text.extend(value.map(|it| format!("{name:14}{}\n", printable(&it))));
-    fact("Database:", status.database_bytes.map(size));
+    fact("Database:", database(status));
     fact("Last backup:", status.backups.as_ref().map(|backups| last_backup(backups, status.time)));
     let expiry = |it: &rqchart_live::Certificate| {
         format!("{} of Secret/{} expires first, {}", it.key, it.secret, relative(it.expires, status.time))
@@ -38,6 +38,11 @@ pub(crate) fn screen(status: &Status) -> String {
         }
     }
     text
+}
+
+fn database(status: &Status) -> Option<String> {
+    let fits = status.max_database_bytes.map(|bytes| format!(", and may grow to {}", size(bytes))).unwrap_or_default();
+    Some(format!("{}{fits}. Its Raft log has {}", size(status.database_bytes?), size(status.raft_log_bytes?)))
 }
 
 fn headline(status: &Status) -> String {

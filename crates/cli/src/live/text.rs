@@ -1,5 +1,6 @@
 //! Tables, sizes and results of comparisons, for reading. Text from a cluster can't control the terminal.
 
+pub(crate) use rqchart_core::capacity::size_text as size;
 use rqchart_core::diagnostic::printable;
 use rqchart_live::{Comparison, Content, TableDifference};
 
@@ -14,18 +15,6 @@ pub(crate) fn table<const N: usize>(head: [&str; N], rows: impl Iterator<Item = 
         format!("{}\n", cells.trim_end())
     };
     rows.iter().map(line).collect()
-}
-
-/// Returns a size with a decimal unit: `1.5 MB`.
-pub(crate) fn size(bytes: u64) -> String {
-    let units = [(1_000_000_000_000, "TB"), (1_000_000_000, "GB"), (1_000_000, "MB"), (1000, "kB")];
-    match units.into_iter().find(|(factor, _)| bytes >= *factor) {
-        Some((factor, unit)) if bytes < 10 * factor => {
-            format!("{}.{} {unit}", bytes / factor, bytes % factor * 10 / factor)
-        }
-        Some((factor, unit)) => format!("{} {unit}", bytes / factor),
-        None => count(bytes, "byte"),
-    }
 }
 
 /// Returns a number with its noun: `1 row`, `2 rows`.

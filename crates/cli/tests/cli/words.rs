@@ -15,7 +15,7 @@ fn a_setting_is_explained() {
     $ rqchart explain storage.size
     storage.size
 
-    Size of each volume. Use two to three times the size of the database. To resize the volumes of a running cluster, use `rqchart apply`.
+    Size of each volume. Use eight times the size of the database, for its snapshots, the Raft log and repairs. To resize the volumes of a running cluster, use `rqchart apply`.
 
     type      a quantity
     default   "10Gi"

@@ -206,6 +206,16 @@ pub(super) const WARNINGS: &[Row] = &[
         "Correct the bucket, its credentials or the network policy. Pods read new credentials only when they restart.",
     ),
     (
+        "database-large",
+        "The database has 80% of the size that the release can still recover, vacuum, back up and restore.",
+        "Run the printed command, which makes room for twice the database: docs/sizing.md.",
+    ),
+    (
+        "raft-log-large",
+        "The Raft log takes more than its share of a volume. rqlited limits it by entries, and not by bytes.",
+        "Lower rqlite.raft.snapshotThreshold, or enlarge the volumes: docs/sizing.md#the-raft-log.",
+    ),
+    (
         "backup-disk",
         "The backup job needs more local disk to check a backup than it requests. A node may evict it, and GKE Autopilot does.",
         "Raise backup.scheduled.resources.requests.ephemeral-storage, and its limit if that is lower.",

@@ -9,10 +9,8 @@ use super::draft::{Draft, Method, Phase};
 use super::joining::{join_problem, pods_before_apply};
 use super::refused::{RefusedField, is_claim, is_database_claim};
 use super::state::{DATABASE, Set, SetRole};
+use crate::capacity::volume::{REPAIR_COPIES, usable};
 use crate::quorum::tolerated_losses;
-
-/// The database, its last snapshot, and the next one while it is written.
-pub const COPIES_ON_DISK: u64 = 3;
 
 /// Fields that Kubernetes refuses to change.
 pub(super) fn refused_fields(draft: &mut Draft<'_>) {
@@ -186,9 +184,9 @@ fn check_room(draft: &mut Draft<'_>, old: &Set, new: &Set) {
         return;
     };
     draft.back_up(voters);
-    let bytes = u64::try_from(size.millis() / 1000 / u128::from(COPIES_ON_DISK)).unwrap_or(u64::MAX);
+    let bytes = usable(size.bytes()) / REPAIR_COPIES;
     let text = format!(
-        "Check that the backup has at most {} MB: a disk of {size} must hold the database and two snapshots of it",
+        "Check that the backup has at most {} MB: a disk of {size} must hold it {REPAIR_COPIES} times during a repair",
         bytes / 1_000_000
     );
     draft.step(Phase::Prepare, text, vec![Condition::DataFits { backup: voters.object(), bytes }.check()]);

@@ -2,11 +2,12 @@
 
 use std::net::IpAddr;
 
-use super::bytes::MIN_SIZE_MILLIS;
 use super::cdc::port;
 use super::policy::blocked_egress;
 use super::proxy;
+use crate::capacity::{Capacity, Resource, gibibytes, size_text};
 use crate::diagnostic::{Code, Diagnostic, Report, dotted};
+use crate::internal::BACKUP_TOLERANCE;
 use crate::rqlited::Version;
 use crate::settings::{AutomaticBackup, Restore, S3};
 use crate::topology::{Place, Topology, contains_parent, lies_in};
@@ -191,43 +192,24 @@ pub(super) fn startup_probe(topology: &Topology, findings: &mut Vec<Diagnostic>)
     }
 }
 
-/// rqlited writes each backup to the local disk first: an upload to `/tmp`, and a scheduled one to the volume for backups.
+/// Finds the disks for backups that allow a much smaller database than the volumes do.
 pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let database = &topology.voters.storage.size;
-    let settings = &topology.settings.backup_values.scheduled;
     let uploads = topology.backup.uploads.iter().any(|(_, place)| !matches!(place, Place::File(_)));
-    let job = topology.backup.scheduled.as_ref();
-    let volume = job.and_then(|job| job.claim.as_ref()).map(|claim| &claim.size);
-    // The job restores the backup, takes a snapshot and copies it again. For a bucket, the backup and its gzip file are local, too.
-    let job_copies = if settings.store().is_some() { 5 } else { 3 };
-    for (room, copies, path, purpose, effect) in [
-        (
-            topology.voters.pod.resources.limits.ephemeral_storage.as_ref().filter(|_| uploads),
-            1,
-            "/resources/limits/ephemeral-storage",
-            "the backup for an upload",
-            "the leader would be evicted",
-        ),
-        (
-            settings.resources.limits.ephemeral_storage.as_ref().filter(|_| job.is_some()),
-            job_copies,
-            "/backup/scheduled/resources/limits/ephemeral-storage",
-            "the check of a backup",
-            "the job would be evicted",
-        ),
-        (volume, 1, "/backup/scheduled/volume/size", "a backup", "the job would fail"),
-    ] {
-        let needed = database.millis().saturating_mul(copies);
-        // Sizes without a unit have a finding of their own.
-        if let Some(room) = room.filter(|room| (MIN_SIZE_MILLIS..needed).contains(&room.millis())) {
-            let (times, enough) = match copies {
-                1 => (String::new(), database.to_string()),
-                _ => (format!(", and it needs {copies} copies"), format!("{}Gi", needed.div_ceil(1000 << 30))),
-            };
-            let message = format!("{purpose} has {room}, but the database can grow to {database}{times}: {effect}");
-            let hint = format!("set {} to {enough} or more", dotted(path));
-            findings.warning(Code::InvalidQuantity, path, message).hint(hint);
-        }
+    let limits = Capacity::of_parts([&topology.voters].into_iter(), &topology.backup).limits;
+    let database = limits[0].database_bytes;
+    // Sizes without a unit have a finding of their own.
+    for limit in limits.iter().filter(|limit| (1024..database / BACKUP_TOLERANCE).contains(&limit.database_bytes)) {
+        let effect = match limit.resource {
+            Resource::PodDisk { .. } if uploads => "the leader can be evicted during an upload",
+            Resource::JobDisk { .. } => "the backup job is evicted",
+            Resource::BackupVolume { .. } => "the backups fill their volume",
+            _ => continue,
+        };
+        let [fits, grown] = [limit.database_bytes, database].map(size_text);
+        let message = format!("the database can grow to {grown}, but above {fits} {effect}");
+        let hint =
+            format!("set {} to {} or more", dotted(&limit.setting), gibibytes(limit.resource.size_for(database)));
+        findings.warning(Code::InvalidQuantity, limit.resource.setting(), message).hint(hint);
     }
 }
 

@@ -237,7 +237,7 @@ pub enum AlertName {
     RqliteLeaderChanging,
     /// A node restarts often, as in a crash loop.
     RqliteRestarting,
-    /// A volume is nearly full.
+    /// A volume is nearly full. This name also stands for `RqliteCapacityLow`, which warns earlier.
     RqliteDiskFilling,
     /// Snapshots fail, so the log grows.
     RqliteSnapshotFailing,

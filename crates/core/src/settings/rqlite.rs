@@ -46,7 +46,7 @@ pub struct Database {
     /// How many reads a node serves at once. 0 means no limit, null means 256.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-db-max-ro-conns", "unit": "connections", "since": "10.0.3" }))]
     pub max_read_only_connections: Option<Int<0, 1_000_000>>,
-    /// How often each node returns unused space to the disk (VACUUM). Writes wait meanwhile, and the disk needs room for a second copy of the database. null or 0s means never.
+    /// How often each node returns unused space to the disk (VACUUM). Writes wait meanwhile, and the disk needs room for two more copies of the database. null or 0s means never.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "roll", "flag": "-auto-vacuum-int", "unit": "duration", "since": "8.17.0", "docs": "https://rqlite.io/docs/guides/performance/" }))]
     pub auto_vacuum_interval: Option<Duration>,
     /// How often each node updates SQLite's statistics for queries (PRAGMA optimize). 0s means never, null means 24h.

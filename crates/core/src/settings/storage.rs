@@ -10,7 +10,7 @@ use super::{AbsolutePath, Annotations, DnsLabel, DnsName, Kind, LabelSelector, L
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct Storage {
-    /// Size of each volume. Use two to three times the size of the database. To resize the volumes of a running cluster, use `rqchart apply`.
+    /// Size of each volume. Use eight times the size of the database, for its snapshots, the Raft log and repairs. To resize the volumes of a running cluster, use `rqchart apply`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "storage", "effect": "immutable", "unit": "bytes" }))]
     pub size: Quantity,
     /// The StorageClass. null means the cluster's default.

@@ -32,6 +32,11 @@ impl Quantity {
             fraction.parse::<u128>().unwrap_or(0).saturating_mul(scale).div_ceil(10_u128.saturating_pow(digits));
         whole.saturating_add(fraction)
     }
+
+    /// Returns a size in whole bytes, and at most `u64::MAX`.
+    pub fn bytes(&self) -> u64 {
+        u64::try_from(self.millis() / 1000).unwrap_or(u64::MAX)
+    }
 }
 
 impl Duration {

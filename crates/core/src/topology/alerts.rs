@@ -5,9 +5,13 @@
 use serde_json::{Map, Value, json};
 
 use super::{Argument, Names};
+use crate::capacity::{Capacity, WARNING_PERCENT, volume};
 use crate::quorum::tolerated_losses;
 use crate::settings::latest::Values;
 use crate::settings::{AlertName, Duration};
+
+/// [`AlertName`] is released, and can't get this name. The alert is disabled together with `RqliteDiskFilling`.
+pub const CAPACITY_ALERT: &str = "RqliteCapacityLow";
 
 /// The parts of an alerting rule that depend on the alert.
 struct Alert {
@@ -22,7 +26,13 @@ struct Alert {
 }
 
 /// Returns the enabled alerts that make sense for these values, followed by the rules that users add.
-pub(super) fn rules(values: &Values, names: &Names, namespace: &str, arguments: &[Argument]) -> Vec<Value> {
+pub(super) fn rules(
+    values: &Values,
+    names: &Names,
+    namespace: &str,
+    arguments: &[Argument],
+    capacity: &Capacity,
+) -> Vec<Value> {
     if values.paused {
         return Vec::new(); // the object stays, because `kubectl apply` wouldn't delete it
     }
@@ -30,9 +40,10 @@ pub(super) fn rules(values: &Values, names: &Names, namespace: &str, arguments: 
     let uploads = arguments.iter().any(|argument| argument.flag() == "auto-backup");
     let series = Series { values, namespace, set: &names.fullname, volume: &names.volume, job: &names.backup, uploads };
     let alerts = ALERTS.iter().filter(|name| !settings.disabled.contains(name) && applies(**name, values, uploads));
-    let rule = |name: &AlertName| {
-        let Alert { is_critical, expr, pending_for, summary, description } = series.alert(*name);
-        let name = format!("{name:?}");
+    let early_warning = (!settings.disabled.contains(&AlertName::RqliteDiskFilling))
+        .then(|| (CAPACITY_ALERT.to_owned(), series.low_capacity(capacity)));
+    let alerts = alerts.map(|name| (format!("{name:?}"), series.alert(*name))).chain(early_warning);
+    let rule = |(name, Alert { is_critical, expr, pending_for, summary, description }): (String, Alert)| {
         let mut labels: Map<_, _> =
             settings.alert_labels.iter().map(|(key, value)| (key.to_string(), value.clone().into())).collect();
         labels.entry("severity").or_insert(if is_critical { "critical" } else { "warning" }.into());
@@ -67,7 +78,7 @@ fn applies(alert: AlertName, values: &Values, uploads: bool) -> bool {
     }
 }
 
-/// All alerts, the most serious first.
+/// The alerts that can be disabled by name, the most serious first.
 pub const ALERTS: &[AlertName] = &[
     AlertName::RqliteNoLeader,
     AlertName::RqliteTwoLeaders,
@@ -127,6 +138,35 @@ impl Series<'_> {
         format!(
             "(({succeeded} or {created}) < {scheduled} and time() - {scheduled} > {deadline}) or time() - {next} > {deadline}"
         )
+    }
+
+    /// Selects the claims of the voters' pods.
+    fn claims(&self) -> String {
+        format!(r#"{{namespace="{}",persistentvolumeclaim=~"{}-{}-[0-9]+"}}"#, self.namespace, self.volume, self.set)
+    }
+
+    /// The database or the Raft log is outgrowing the release. If the kubelets measure the volumes, that replaces `storage.size`.
+    fn low_capacity(&self, capacity: &Capacity) -> Alert {
+        let (volumes, others) = capacity.limits.split_first().expect("voters have volumes");
+        let [database, log, folder] = ["database", "raft_log", "data"]
+            .map(|name| format!("max({})", self.metric(&format!("rqlite_{name}_bytes"), "")));
+        let (claims, usable) = (self.claims(), volume::usable(self.values.storage.size.bytes()));
+        let measured = format!("min(kubelet_volume_stats_available_bytes{claims}) + {folder}");
+        let room = format!("(({measured} or vector({usable})) - {})", volume::RESERVE);
+        let copies = volumes.resource.copies();
+        let fits = [format!("{room} / {copies}"), format!("({room} - {log}) / {}", copies - 1)];
+        let fits = fits.into_iter().chain(others.iter().map(|it| it.database_bytes).min().map(|it| it.to_string()));
+        let is_large: String = fits.map(|fits| format!("{database} > {WARNING_PERCENT} / 100 * {fits} or ")).collect();
+        Alert {
+            is_critical: false,
+            expr: format!("{is_large}{log} > {room} / 2"),
+            pending_for: "10m",
+            summary: "rqlite is running out of room for repairs or backups",
+            description: format!(
+                "The database of {} in {} has {WARNING_PERCENT} % of the size that fits, or its Raft log takes half of a volume. rqchart status prints the command that makes room.",
+                self.set, self.namespace
+            ),
+        }
     }
 
     #[expect(clippy::too_many_lines, reason = "a table")]
@@ -224,8 +264,7 @@ impl Series<'_> {
                 "rqlited in {{ $labels.pod }} in {{ $labels.namespace }} started {{ $value }} times in an hour.",
             ),
             AlertName::RqliteDiskFilling => {
-                let claims =
-                    format!(r#"{{namespace="{namespace}",persistentvolumeclaim=~"{}-{set}-[0-9]+"}}"#, self.volume);
+                let claims = self.claims();
                 warning(
                     format!(
                         "100 * kubelet_volume_stats_used_bytes{claims} / kubelet_volume_stats_capacity_bytes{claims} > {}",

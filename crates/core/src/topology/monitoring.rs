@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::alerts::{self, prometheus_duration};
 use super::exporter::{PORT_NAME, target_url};
 use super::{Access, Argument, Exporter, Metadata, Names};
+use crate::capacity::Capacity;
 use crate::metrics::Source;
 use crate::release::Release;
 use crate::settings::Object;
@@ -80,11 +81,12 @@ impl Alerts {
         names: &Names,
         metadata: &Metadata,
         arguments: &[Argument],
+        capacity: impl FnOnce() -> Capacity,
     ) -> Option<Self> {
         let settings = &values.metrics.alerts;
         settings.enabled.then(|| Self {
             group: names.fullname.clone(),
-            rules: alerts::rules(values, names, release.namespace.as_str(), arguments),
+            rules: alerts::rules(values, names, release.namespace.as_str(), arguments, &capacity()),
             labels: metadata.labels_with(&settings.labels),
             annotations: metadata.annotations_with(&settings.annotations),
         })

@@ -6,6 +6,7 @@ mod conditions;
 mod current_values;
 mod desired;
 mod during_outage;
+mod during_repair;
 mod final_wait;
 mod foreign_fields;
 mod options;
@@ -193,7 +194,7 @@ impl Cluster {
         for other in plan.consequences.iter().filter(|it| is_ours && it.id == ConsequenceKind::OtherManager) {
             warnings.push(format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message));
         }
-        let works_during_outage = during_outage::is_possible(&plan, &found);
+        let works_during_outage = during_outage::is_possible(&plan, &found, &kept);
         if works_during_outage {
             during_outage::shorten(&mut plan);
         }

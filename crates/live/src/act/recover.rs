@@ -31,13 +31,19 @@ impl Release {
     ///
     /// # Errors
     /// If no pod waits and there is a leader, if the quorum can return by itself, or if a pod that doesn't answer may have newer rows.
+    /// Also if the new leader's disk has no room for it.
     pub async fn prepare_recovery(&self, survivor: Option<&str>) -> Result<Recovery> {
         self.check_not_stopped().await?;
         let decide = || async { recovery::propose(&self.observe_in_detail().await?.seen, survivor) };
         // An interrupted recovery has restarted a pod, which can take long.
         let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
         let is_resumed = set.is_some_and(|set| set.annotation(RECOVERING).is_some());
-        if is_resumed { self.options.retry(decide).await } else { self.options.retry_for(SETTLING, decide).await }
+        let recovery =
+            if is_resumed { self.options.retry(decide).await } else { self.options.retry_for(SETTLING, decide).await }?;
+        if let Action::Survive { survivor, leader } = &recovery.action {
+            self.check_room_for_recovery(survivor, leader).await?;
+        }
+        Ok(recovery)
     }
 
     /// Proposes to replace the disk of a pod, so that it gets all rows from the others.

@@ -8,10 +8,11 @@ pub(super) mod source;
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart_core::plan::COPIES_ON_DISK;
+use rqchart_core::internal::largest_load;
 
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
+use crate::judge::room;
 use crate::observe::content::Content;
 use crate::observe::gather::{Depth, LiveObservation};
 use crate::observe::observation::Observation;
@@ -19,11 +20,6 @@ use source::Checked;
 
 pub use source::Source;
 
-/// A backup that passes through the Raft log is in each node's memory several times, and must arrive within the time limit
-/// for a write. Larger ones are loaded into one node.
-const MAX_THROUGH_LOG: u64 = 16 << 20;
-/// It may be this part of the smallest memory limit at most.
-const MEMORY_FACTOR: u64 = 32;
 /// How long a load is tried again. That is enough for an election, or for another snapshot to end.
 const LOAD_RETRIES: Duration = Duration::from_secs(30);
 
@@ -78,7 +74,7 @@ impl Release {
         for permission in ["backup", "load"].into_iter().chain(scales_in.then_some("remove")) {
             leader.access.login(permission)?;
         }
-        check_disks(&current.seen, content.bytes)?;
+        room::check_restore(&current.seen, content.bytes, scales_in || current.seen.pods.len() == 1)?;
         Ok(Restore { name, content, replaced_bytes: state.database_bytes, scales_in, starts_empty: false, file })
     }
 
@@ -180,25 +176,12 @@ impl Release {
 fn needs_scale_in(seen: &Observation, bytes: u64) -> bool {
     let memory = seen.pods.iter().filter_map(|pod| pod.memory_limit).min().unwrap_or(u64::MAX);
     let has_others = seen.pods.len() > 1 || seen.leader().is_some_and(|(_, leader)| leader.members.len() > 1);
-    has_others && bytes > MAX_THROUGH_LOG.min(memory / MEMORY_FACTOR)
-}
-
-fn check_disks(seen: &Observation, bytes: u64) -> Result<()> {
-    let needed = bytes.saturating_mul(COPIES_ON_DISK);
-    let small =
-        seen.pods.iter().filter_map(|pod| Some((&pod.name, pod.disk?.free_bytes))).find(|(_, free)| *free < needed);
-    small.map_or(Ok(()), |(pod, free)| {
-        let (free, needed) = (free / 1_000_000, needed.div_ceil(1_000_000));
-        Err(Error::refused(format!(
-            "{pod} has {free} MB of free disk space, but this backup needs {needed} MB: enlarge the volumes"
-        )))
-    })
+    has_others && bytes > largest_load(memory)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::observe::observation::Disk;
     use crate::observe::observation::examples::healthy;
 
     #[test]
@@ -208,13 +191,5 @@ mod tests {
         assert!(!needs_scale_in(&healthy(1, 0), 1 << 30) && needs_scale_in(&healthy(1, 1), 1 << 30));
         // The other pod was removed by an interrupted restore, and would join during the upload.
         assert!(needs_scale_in(&healthy(2, 0).with_state(&[0], |state| state.members.truncate(1)), 1 << 30));
-    }
-
-    #[test]
-    fn a_backup_must_fit_on_each_disk() {
-        let seen =
-            healthy(3, 0).with(&[2], |pod| pod.disk = Some(Disk { total_bytes: 1 << 30, free_bytes: 300_000_000 }));
-        assert!(check_disks(&seen, 100_000_000).is_ok());
-        assert!(check_disks(&seen, 100_000_001).unwrap_err().to_string().starts_with("a-2 has 300 MB"));
     }
 }

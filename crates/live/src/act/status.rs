@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use crate::connect::release::Release;
 use crate::error::Result;
-use crate::judge::placement;
 use crate::judge::problems::{self, Problem, ProblemKind};
+use crate::judge::{placement, room};
 use crate::observe::gather::Depth;
 use crate::observe::observation::{Backups, Certificate, Disk, Observation, SeenPod};
 use crate::observe::revision::{LABEL, RevisionStatus, newest};
@@ -39,6 +39,10 @@ pub struct Status {
     pub critical_zones: Option<Vec<String>>,
     /// The size of the leader's database, without its WAL.
     pub database_bytes: Option<u64>,
+    /// The size up to which the release can recover, vacuum, back up and restore its database. `None` without a leader.
+    pub max_database_bytes: Option<u64>,
+    /// The size of the leader's Raft log.
+    pub raft_log_bytes: Option<u64>,
     /// The pods that should exist, and those that still do.
     pub pods: Vec<PodStatus>,
     /// The backups. `None` if they can't be read.
@@ -138,6 +142,8 @@ impl Release {
             critical_nodes: critical(&seen, SeenPod::home),
             critical_zones: critical(&seen, |pod| pod.zone.as_deref()),
             database_bytes: leader.map(|(_, state)| state.database_bytes),
+            max_database_bytes: leader.and(room::capacity(&seen, &known).lowest()).map(|limit| limit.database_bytes),
+            raft_log_bytes: leader.map(|(_, state)| state.log.bytes),
             pods: seen.pods.iter().map(|pod| pod_status(&seen, pod)).collect(),
             backups,
             certificates,

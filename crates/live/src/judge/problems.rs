@@ -1,6 +1,7 @@
 //! Decides what is wrong with a release, and what to do next.
 
 mod backups;
+mod capacity;
 mod disks;
 mod kube_nodes;
 mod pods;
@@ -14,7 +15,7 @@ use serde::Serialize;
 use crate::connect::commands::Commands;
 use crate::error::Error;
 use crate::judge::outage::{self, Outage};
-use crate::observe::observation::{Backups, Certificate, JobDisk, Observation, Phase, SeenPod};
+use crate::observe::observation::{Backups, Certificate, Observation, Phase, SeenPod};
 
 /// Pods are asked at slightly different times, so a small lag is normal while clients write.
 const MAX_LAG: u64 = 1000;
@@ -93,6 +94,8 @@ pub enum ProblemKind {
     BackupClaimLost,
     BackupSecretMissing,
     UploadFailed,
+    DatabaseLarge,
+    RaftLogLarge,
 }
 
 impl Problem {
@@ -129,10 +132,8 @@ pub(crate) fn find(seen: &Observation, backups: &Backups, certificates: &[Certif
         return Vec::new();
     }
     let causes = pods::causes(seen);
-    // Unfinished work needs the nodes, and `apply` enlarges no disk before it is finished.
-    let first_disk = causes.iter().position(|cause| cause.id == ProblemKind::DiskNearlyFull);
-    let (before, after) = causes.split_at(first_disk.unwrap_or(causes.len()));
-    let mut problems = [before, &unfinished_work(seen), after].concat();
+    // Unfinished work needs the nodes and room on the disks.
+    let mut problems = [causes.clone(), unfinished_work(seen)].concat();
     problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::no_room_for_snapshot(seen, pod)));
     // Pods refuse an expired certificate, so their silence says nothing about the quorum.
@@ -150,7 +151,9 @@ pub(crate) fn find(seen: &Observation, backups: &Backups, certificates: &[Certif
     problems.extend(seen.pods.iter().filter_map(|pod| kube_nodes::threat(seen, pod)));
     problems.extend(disks::small_claims(seen));
     problems.extend(backups::find(&seen.commands, backups));
-    problems.extend(small_backup_disk(seen, backups));
+    if problems.iter().all(|problem| problem.id != ProblemKind::DiskNearlyFull) {
+        problems.extend(capacity::find(seen, backups));
+    }
     problems.extend([kube_nodes::single_point(seen), known_bugs(seen)].into_iter().flatten());
     let mut messages = BTreeSet::new();
     problems.retain(|problem| messages.insert(problem.message.clone()));
@@ -291,25 +294,6 @@ fn known_bugs(seen: &Observation) -> Option<Problem> {
         format!("rqlite {version} has known bugs that can affect data; the chart can't prevent {count} of them");
     let next = "rqchart explain known-bugs".to_owned();
     (count > 0).then(|| Problem::warning(ProblemKind::KnownBugs, message, next))
-}
-
-fn small_backup_disk(seen: &Observation, backups: &Backups) -> Option<Problem> {
-    let JobDisk { request, limit, copies } = backups.disk?;
-    let needed = seen.leader()?.1.database_bytes.saturating_mul(copies);
-    (needed > request).then(|| {
-        let (request, needed) = (request >> 20, needed.div_ceil(1 << 20));
-        let message = format!(
-            "the backup job requests {request}Mi of local disk, but its {copies} copies of the database need {needed}Mi"
-        );
-        let gibibytes = (needed * 3 / 2).div_ceil(1024);
-        // A request above the limit is refused.
-        let keys = ["requests"].into_iter().chain(limit.filter(|limit| limit >> 30 < gibibytes).map(|_| "limits"));
-        let flags: String = keys
-            .map(|key| format!(" --set backup.scheduled.resources.{key}.ephemeral-storage={gibibytes}Gi"))
-            .collect();
-        let next = seen.commands.rqchart("apply", &format!("--reuse-values{flags}"));
-        Problem::warning(ProblemKind::BackupDisk, message, next)
-    })
 }
 
 fn expiring(seen: &Observation, certificate: &Certificate) -> Option<Problem> {

@@ -16,8 +16,8 @@ use crate::connect::release::Release;
 use crate::connect::rqlite::{NodeState, UploadCounts};
 use crate::error::{Result, permitted};
 use crate::observe::gather::LiveObservation;
-use crate::observe::gather::objects::bytes;
-use crate::observe::observation::{BackupFault, Backups, JobDisk};
+use crate::observe::job_room::JobRoom;
+use crate::observe::observation::{BackupFault, Backups};
 use crate::observe::scheduled::cause;
 
 /// How long a pod of the job may be Pending, and how late a job may start.
@@ -47,7 +47,7 @@ impl Release {
         // The backups have gone with their claim, also if a new one has its name.
         last_copy.take_if(|last| claim.is_some() && found.as_ref().is_none_or(|it| created(it) > Some(*last)));
         Ok(Backups {
-            disk: job_disk(template),
+            room: JobRoom::read(&job, found.as_ref()),
             cron_job: Some(job.name.clone()),
             last_copy,
             has_failed: failure.is_some(),
@@ -95,13 +95,6 @@ fn time(object: &Manifest, pointer: &str) -> Option<Timestamp> {
 
 fn created(object: &Manifest) -> Option<Timestamp> {
     time(object, "/metadata/creationTimestamp")
-}
-
-fn job_disk(pod: PodView<'_>) -> Option<JobDisk> {
-    let disk = |key: &str| bytes(&pod.containers().next()?.json()["resources"][key]["ephemeral-storage"]);
-    // With an upload, the copy and its gzip file are on the local disk, too.
-    let copies = if pod.container("upload").json().is_null() { 3 } else { 5 };
-    disk("requests").map(|request| JobDisk { request, limit: disk("limits"), copies })
 }
 
 /// Whether a pod makes backups for a CronJob. Others mount the same scripts only to read backups.

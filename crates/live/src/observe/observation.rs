@@ -13,6 +13,7 @@ use serde::Serialize;
 use crate::connect::commands::Commands;
 use crate::connect::rqlite::NodeState;
 use crate::error::{Error, Result};
+use crate::observe::job_room::JobRoom;
 
 pub(crate) use kube_node::{Health, KubeNode, Reach};
 
@@ -92,6 +93,8 @@ pub(crate) struct SeenPod {
     pub(crate) node: Option<String>,
     pub(crate) zone: Option<String>,
     pub(crate) memory_limit: Option<u64>,
+    /// Its limit of ephemeral storage.
+    pub(crate) local_disk_limit: Option<u64>,
     pub(crate) checks_foreign_keys: bool,
     /// Whether its disk may have data, as far as Kubernetes knows.
     pub(crate) has_volume: bool,
@@ -146,6 +149,7 @@ pub(crate) struct Claim {
     pub(crate) is_deleted: bool,
     pub(crate) uid: String,
     pub(crate) volume: Option<String>,
+    pub(crate) class: Option<String>,
     pub(crate) reach: Reach,
 }
 
@@ -185,7 +189,7 @@ pub struct Backups {
     /// Whether it is suspended.
     pub is_suspended: bool,
     #[serde(skip)]
-    pub(crate) disk: Option<JobDisk>,
+    pub(crate) room: Option<JobRoom>,
     #[serde(skip)]
     pub(crate) faults: Vec<BackupFault>,
 }
@@ -218,15 +222,6 @@ pub(crate) enum BackupFault {
         count: u64,
         cause: Option<String>,
     },
-}
-
-/// The local disk of the backup job, in bytes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct JobDisk {
-    pub(crate) request: u64,
-    pub(crate) limit: Option<u64>,
-    /// How many copies of the database the job holds there.
-    pub(crate) copies: u64,
 }
 
 /// A certificate that the pods use.

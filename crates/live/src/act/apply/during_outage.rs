@@ -9,10 +9,11 @@ use rqchart_core::plan::{
 };
 
 use super::BROKEN;
+use super::during_repair::{is_under_repair, keeps_annotations};
 use super::volume_sizes::small_volumes;
 use crate::connect::kubernetes::of_kind;
 use crate::observe::inventory::Inventory;
-use crate::observe::observation::{RECOVERING, REPLICAS_BEFORE_RESTORE};
+use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
 
 /// The consequences that these changes can have, apart from safe ones.
 const EXPECTED: [ConsequenceKind; 4] = [
@@ -22,11 +23,18 @@ const EXPECTED: [ConsequenceKind; 4] = [
     ConsequenceKind::WritePause,
 ];
 
-pub(super) fn is_possible(plan: &Plan, found: &Inventory) -> bool {
+pub(super) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Value]) -> bool {
     let sets = of_kind(&found.objects, "StatefulSet");
     let has = |kind| plan.consequences.iter().any(|it| it.id == kind);
-    // A new StatefulSet would forget these.
-    let is_busy = |set: &&Manifest| set.annotation(RECOVERING).or(set.annotation(REPLICAS_BEFORE_RESTORE)).is_some();
+    let forgets_repair = |set: &&Manifest| {
+        let is_replaced = super::fate(&plan.objects, set) == Some(Fate::Replaced);
+        is_under_repair(set) && (!plan.restarts.is_empty() || is_replaced && !keeps_annotations(set, kept))
+    };
+    let is_scaled_by_restore = |object: &ObjectChange, field: &FieldChange| {
+        let before =
+            sets.iter().find(|set| set.name == object.name).and_then(|set| set.annotation(REPLICAS_BEFORE_RESTORE));
+        field.path == "spec.replicas" && before.is_some() && field.to.as_deref() == before
+    };
     // The formation restarts pods. So they must keep their data, and have no quorum that a restart could cost.
     let ends_order = |object: &ObjectChange| {
         let keeps_data = |set: &&Manifest| set.as_set().template().volume("data").is_null();
@@ -39,9 +47,13 @@ pub(super) fn is_possible(plan: &Plan, found: &Inventory) -> bool {
             let is_size =
                 field.path.starts_with("spec.volumeClaimTemplates") && field.path.ends_with(".requests.storage");
             let is_formation = is_parallel(field) || field.path.contains(".readinessProbe");
-            // `kubectl scale` leaves the PodDisruptionBudget as it was.
-            let follows_replicas = object.kind == "PodDisruptionBudget";
-            is_size || follows_replicas || is_formation && ends_order(object) || is_harmless_drift(object, field)
+            // `kubectl scale` leaves the PodDisruptionBudget as it was. An alert contains the size of the volumes.
+            let follows = matches!(object.kind.as_str(), "PodDisruptionBudget" | "PrometheusRule");
+            is_size
+                || follows
+                || is_scaled_by_restore(object, field)
+                || is_formation && ends_order(object)
+                || is_harmless_drift(object, field)
         };
         matches!(object.change, Fate::Changed | Fate::Replaced) && object.fields.iter().all(helps)
     };
@@ -52,7 +64,7 @@ pub(super) fn is_possible(plan: &Plan, found: &Inventory) -> bool {
     (grows || plan.objects.iter().any(ends_order))
         && plan.objects.iter().all(only_helps)
         && plan.consequences.iter().all(|it| it.verdict == PlanVerdict::Safe || is_expected(it.id))
-        && !(may_lose_disk || found.owner.is_some() || sets.iter().any(is_busy))
+        && !(may_lose_disk || found.owner.is_some() || sets.iter().any(forgets_repair))
 }
 
 fn is_parallel(field: &FieldChange) -> bool {
@@ -103,6 +115,12 @@ mod tests {
             ("", "storage: {size: 20Gi}", 0, true),
             ("", "storage: {size: 20Gi}", 2, true),
             ("readers: {replicas: 3}", "{readers: {replicas: 3}, storage: {size: 20Gi}}", 0, true),
+            (
+                "metrics: {exporter: {enabled: true}, alerts: {enabled: true}}",
+                "{metrics: {exporter: {enabled: true}, alerts: {enabled: true}}, storage: {size: 20Gi}}",
+                0,
+                true,
+            ),
             ("", "formation: parallel", 0, true),
             ("", "{formation: parallel, storage: {size: 20Gi}}", 1, true),
             ("", "formation: parallel", 2, false),
@@ -121,7 +139,7 @@ mod tests {
             }
             let mut plan = plan_direct(&objects, &wanted, KubeVersion::DEFAULT);
             let found = Inventory { objects, pods: Vec::new(), claims: Vec::new(), owner: None };
-            assert_eq!(is_possible(&plan, &found), expected, "{old} to {new}: {plan:#?}");
+            assert_eq!(is_possible(&plan, &found, &[]), expected, "{old} to {new}: {plan:#?}");
             shorten(&mut plan);
             let applies = plan.steps.iter().flat_map(|step| &step.actions).any(|it| matches!(it, Action::Apply { .. }));
             assert!(applies || !expected, "{new}");

@@ -8,6 +8,7 @@ use rqchart_core::plan::Action;
 use serde_json::json;
 
 use super::conditions::{first_container, first_trouble, unready};
+use super::during_repair::next_repair;
 use super::run::Run;
 use super::stranded_pods::{Infrastructure, StrandedPod, can_run};
 use super::volume_sizes::{needs_patch, small_volumes};
@@ -20,12 +21,14 @@ use crate::observe::observation::{Observation, SeenPod};
 #[derive(Default)]
 struct Unresolved {
     pods: Vec<StrandedPod>,
+    /// The repair that a person must run next.
+    repair: Option<String>,
     /// Why the change hasn't reached its goal.
     failures: Vec<String>,
 }
 
 impl Run<'_> {
-    /// Returns a sentence for each pod that can't run because of a node.
+    /// Returns a sentence for each pod that can't run because of a node, and for a repair that has waited for room.
     pub(super) async fn final_wait(&self) -> Result<Vec<String>> {
         let enlarges = self.journal.actions().any(|action| match action {
             Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } => {
@@ -38,8 +41,8 @@ impl Run<'_> {
         }
         let options = &self.cluster.options;
         let originals = options.retry(|| self.uids()).await?;
-        let Unresolved { pods, failures } = options.retry(|| self.check_finished(&originals)).await?;
-        let pods: Vec<_> = pods.into_iter().map(|pod| pod.message).collect();
+        let Unresolved { pods, repair, failures } = options.retry(|| self.check_finished(&originals)).await?;
+        let pods: Vec<_> = pods.into_iter().map(|pod| pod.message).chain(repair).collect();
         if failures.is_empty() && (pods.is_empty() || self.options.accept_stranded_pods) {
             return Ok(pods);
         }
@@ -84,7 +87,10 @@ impl Run<'_> {
         }
         growing.map_or(Ok(()), |reason| Err(Error::failed(reason)))?;
         let Some(set) = sets.first() else { return Ok(rest) };
-        if check_members(&self.observe(&set.name).await?.seen, &rest.pods)? {
+        let seen = self.observe(&set.name).await?.seen;
+        if let Some(repair) = next_repair(&seen) {
+            rest.repair = Some(repair);
+        } else if check_members(&seen, &rest.pods)? {
             starting.map_or(Ok(()), |reason| Err(Error::failed(reason)))?;
         } else {
             rest.failures.push("too few voters can run for a quorum".to_owned());

@@ -68,7 +68,9 @@ impl Cluster {
             let template = std::mem::replace(&mut live.object["spec"]["template"], pod.new.clone());
             let mut metadata = live.metadata().clone();
             metadata["annotations"][LAST_APPLIED] = json!("");
-            kept = Some(json!({ "metadata": metadata, "template": template }));
+            kept = Some(
+                json!({ "metadata": metadata, "template": template, "spec": { "replicas": live.as_set().replicas() } }),
+            );
         }
         versions.hide(&mut live.object);
         Ok(kept)

@@ -7,6 +7,7 @@ mod nodes;
 mod quota;
 mod rbac;
 mod requirements;
+mod room;
 mod spread;
 
 use std::fmt;
@@ -14,8 +15,8 @@ use std::fmt;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::ids::obstacles::{
-    self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_SAFE_STEPS, QUOTA,
-    REJECTED, UNHEALTHY,
+    self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_ROOM, NO_SAFE_STEPS,
+    QUOTA, REJECTED, UNHEALTHY,
 };
 use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate};
@@ -54,7 +55,15 @@ impl Obstacle {
     pub fn allowable() -> impl Iterator<Item = &'static str> {
         let kinds = ConsequenceKind::ALL.iter().filter(|kind| obstacles::is_obstacle(**kind));
         // These checks can be wrong, such as with a cluster autoscaler.
-        kinds.map(|kind| kind.name()).chain([MISSING_OBJECT, NO_NODE, UNHEALTHY, QUOTA, REJECTED, BACKUP_NOT_LOADED])
+        kinds.map(|kind| kind.name()).chain([
+            MISSING_OBJECT,
+            NO_NODE,
+            NO_ROOM,
+            UNHEALTHY,
+            QUOTA,
+            REJECTED,
+            BACKUP_NOT_LOADED,
+        ])
     }
 
     pub(super) fn check_ids(ids: &[String]) -> Result<()> {
@@ -100,10 +109,11 @@ impl Cluster {
             self.check_requirements(change),
             self.check_nodes(change),
             self.check_health(change),
+            self.check_room(change),
             self.check_unloaded_backup(change),
         )?;
         for Report { obstacles, warnings, .. } in
-            [check_plan(change), check_names(change)].into_iter().chain(<[_; 7]>::from(found))
+            [check_plan(change), check_names(change)].into_iter().chain(<[_; 8]>::from(found))
         {
             change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);
             for obstacle in obstacles {

@@ -54,7 +54,10 @@ impl Release {
             }
         });
         match survival.await? {
-            Some((survivor, leader)) => self.survive(&survivor, &leader).await,
+            Some((survivor, leader)) => {
+                self.check_room_for_recovery(&survivor, &leader).await?;
+                self.survive(&survivor, &leader).await
+            }
             None => Ok(()),
         }
     }

@@ -5,9 +5,10 @@ use std::path::Path;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use serde_json::json;
 
-use super::{Restore, check_disks};
+use super::Restore;
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
+use crate::judge::room;
 use crate::observe::content::Content;
 use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
 
@@ -21,7 +22,7 @@ impl Release {
         let (pod, part) = (&current.pods[0], crate::act::backup::new_part(save_as)?);
         let volume = self.open_volume(pod).await?;
         current.seen.pods[0].disk = self.disk(volume.container(), self.options.timeout).await?;
-        check_disks(&current.seen, restore.content.bytes)?;
+        room::check_restore(&current.seen, restore.content.bytes, true)?;
         let saved = match crate::act::backup::save_volume(&volume, part, save_as).await {
             Err(error) if error.kind() == ErrorKind::Refused => {
                 self.options.step(&format!("  nothing was saved: {error}"));

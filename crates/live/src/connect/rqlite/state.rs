@@ -2,6 +2,7 @@
 
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::internal::views::items;
+use rqchart_core::internal::{RaftLog, is_on_volume};
 use serde_json::Value;
 
 /// The parts of rqlited's `/status` that decisions need.
@@ -27,7 +28,14 @@ pub(crate) struct NodeState {
     pub(crate) snapshot_index: u64,
     pub(crate) snapshot_term: u64,
     pub(crate) database_bytes: u64,
+    /// The free pages of the database, which a VACUUM drops.
+    pub(crate) unused_bytes: u64,
     pub(crate) wal_bytes: u64,
+    /// All files of rqlited.
+    pub(crate) folder_bytes: u64,
+    pub(crate) log: RaftLog,
+    /// Whether `backup.automatic` writes to the database's own volume.
+    pub(crate) uploads_to_volume: bool,
     /// Whether `backup.automatic` is on.
     pub(crate) uploads: bool,
     /// The last upload of this process.
@@ -76,6 +84,8 @@ impl NodeState {
         let last_upload = text(&status["auto_backups"]["last_upload_time"]).parse().ok();
         let entry =
             |kind: &str| (number(&raft[format!("last_{kind}_term")]), number(&raft[format!("last_{kind}_index")]));
+        let (pages, destination) =
+            (&store["sqlite3"]["mem_stats"], text(&status["auto_backups"]["upload_destination"]));
         Ok(Self {
             version: text(&status["build"]["version"]).trim_start_matches('v').to_owned(),
             address: text(&store["addr"]),
@@ -91,6 +101,17 @@ impl NodeState {
             snapshot_term: entry("snapshot").0,
             database_bytes: number(&store["sqlite3"]["db_size"]),
             wal_bytes: number(&store["sqlite3"]["wal_size"]),
+            unused_bytes: number(&pages["freelist_count"]).saturating_mul(number(&pages["page_size"])),
+            folder_bytes: number(&store["dir_size"]),
+            log: RaftLog {
+                bytes: number(&raft["log_size"]),
+                last_index: entry("log").1,
+                threshold: number(&store["snapshot_threshold"]),
+            },
+            uploads_to_volume: destination
+                .strip_prefix("dir:")
+                .and_then(|it| it.split(',').next())
+                .is_some_and(is_on_volume),
             uploaded_index: text(&status["auto_backups"]["last_index"]).parse().unwrap_or_default(),
             upload_interval: text(&status["auto_backups"]["upload_interval"]).parse().unwrap_or_default(),
             uploads: status["auto_backups"].is_object(),

@@ -1,10 +1,10 @@
 //! The problems of disks and PersistentVolumeClaims.
 
-use super::{Problem, ProblemKind, kube_nodes};
-use crate::observe::observation::{Fault, Observation, SeenPod};
+use rqchart_core::internal::Operation;
 
-/// Room for the Raft log and the WAL until the next snapshot, and for the 4 MiB at which `space.sh` stops rqlited.
-const RESERVE: u64 = 16 << 20;
+use super::{Problem, ProblemKind, kube_nodes};
+use crate::judge::room;
+use crate::observe::observation::{Fault, Observation, SeenPod};
 
 /// Returns the problem of a disk that keeps its pod from running.
 pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
@@ -32,7 +32,8 @@ pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
 }
 
 pub(super) fn no_room_for_snapshot(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
-    let needed = needed_room(seen, pod);
+    let wal = pod.state.as_ref().map_or(0, |state| state.wal_bytes);
+    let needed = Operation::Snapshot.needs(room::database_bytes(seen).saturating_add(wal));
     let free = pod.disk.map(|disk| disk.free_bytes).filter(|free| *free < needed && pod.fault.is_none())?;
     let message = format!(
         "the disk of {} has {} MB free, but its next snapshot can need {} MB. A node stops when its disk is full",
@@ -43,30 +44,14 @@ pub(super) fn no_room_for_snapshot(seen: &Observation, pod: &SeenPod) -> Option<
     Some(lack_of_room(seen, pod, message))
 }
 
-/// A full snapshot is a copy of the database, and the one before stays until it is complete.
-fn needed_room(seen: &Observation, pod: &SeenPod) -> u64 {
-    let database = seen.states().map(|(_, state)| state.database_bytes).max().unwrap_or(0);
-    database.saturating_add(pod.state.as_ref().map_or(0, |state| state.wal_bytes)).saturating_add(RESERVE)
-}
-
 fn lack_of_room(seen: &Observation, pod: &SeenPod, message: String) -> Problem {
-    let pods = || seen.pods.iter().filter(|other| other.set == pod.set);
-    // A folder on a larger file system has no limit of its own.
-    let measured = pod.disk.map(|disk| (disk, pod)).or_else(|| pods().find_map(|other| Some((other.disk?, other))));
-    if measured.is_some_and(|(disk, pod)| pod.volume_bytes.is_none_or(|size| disk.total_bytes / 2 > size)) {
+    if room::shares_disk(seen, pod) {
         let message = format!(
             "{message}. It shares that disk, so a larger claim doesn't help: free space there, or move the pod"
         );
         return Problem::error(ProblemKind::DiskNearlyFull, message, kube_nodes::move_away(seen, pod));
     }
-    // A node that gets a snapshot from the leader has two new copies beside its old ones.
-    let enough = |pod: &SeenPod| {
-        let size = pod.volume_bytes.unwrap_or(0);
-        size.saturating_add(size.max(needed_room(seen, pod).saturating_mul(3)))
-    };
-    let size = pods().map(enough).max().unwrap_or(0).div_ceil(1 << 30);
-    let prefix = if pod.set == seen.sets[0].name { "" } else { "readers." };
-    let next = seen.commands.rqchart("apply", &format!("--reuse-values --set {prefix}storage.size={size}Gi"));
+    let next = room::apply_command(seen, [room::larger_volumes(seen, pod, room::database_bytes(seen), 0)]);
     Problem::error(ProblemKind::DiskNearlyFull, message, next)
 }
 

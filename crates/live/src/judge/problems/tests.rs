@@ -52,20 +52,6 @@ fn each_state_has_its_cause_first() {
 }
 
 #[test]
-fn the_advice_for_a_small_backup_disk_raises_a_limit_that_is_too_low() {
-    let seen = healthy(1, 0).with_state(&[0], |state| state.database_bytes = 400 << 20);
-    let advice = |request: u64, limit: Option<u64>| {
-        let disk = JobDisk { request: request << 30, limit: limit.map(|limit| limit << 30), copies: 5 };
-        let problem = small_backup_disk(&seen, &Backups { disk: Some(disk), ..Backups::default() })?;
-        Some(problem.next.split(" --set backup.scheduled.resources.").skip(1).collect::<Vec<_>>().join(" "))
-    };
-    assert_eq!(advice(2, None), None);
-    assert_eq!(advice(1, None).unwrap(), "requests.ephemeral-storage=3Gi");
-    assert_eq!(advice(1, Some(3)).unwrap(), "requests.ephemeral-storage=3Gi");
-    assert_eq!(advice(1, Some(2)).unwrap(), "requests.ephemeral-storage=3Gi limits.ephemeral-storage=3Gi");
-}
-
-#[test]
 fn the_margin_counts_voters_that_follow_the_leader() {
     assert_eq!(
         [healthy(1, 0), healthy(3, 2), healthy(4, 0), healthy(5, 0)].map(|seen| seen.margin()),
@@ -185,7 +171,7 @@ fn a_disk_needs_room_for_a_snapshot() {
             .with(&[pod], |pod| (pod.disk, pod.fault) = (None, Some(fault.clone())))
     };
     for (seen, expected) in [
-        (sized([150, 70, 352, 400]), ENLARGE),
+        (sized([150, 70, 352, 400]), &*ENLARGE.replace("1Gi", "2Gi")),
         (sized([150, 500, 10_000, 10_240]), ""),
         (sized([150, 70, 90_000, 400]), "DiskNearlyFull: rqchart recover --move a-0"),
         (ended(sized([10, 300, 352, 400]), 1, Fault::FullDisk), ENLARGE),
@@ -200,10 +186,10 @@ fn a_disk_needs_room_for_a_snapshot() {
 }
 
 #[test]
-fn a_recovery_is_finished_before_disks_are_enlarged() {
+fn disks_are_enlarged_before_a_recovery_is_finished() {
     let mut seen = spread().with_down(&[1], Phase::Failing, "").with(&[1], |pod| pod.fault = Some(Fault::FullDisk));
     seen.sets[0].recovering = Some("a-0".to_owned());
-    assert_eq!(advice(&seen), "UnfinishedRecovery: rqchart recover");
+    assert_eq!(advice(&seen), "DiskNearlyFull: rqchart apply --reuse-values --set storage.size=1Gi");
 }
 
 #[test]

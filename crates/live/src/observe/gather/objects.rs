@@ -97,6 +97,7 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> 
         node: view.node_name().map(str::to_owned),
         zone: pod.label(ZONE).map(str::to_owned),
         memory_limit: bytes(&rqlite.json()["resources"]["limits"]["memory"]),
+        local_disk_limit: bytes(&rqlite.json()["resources"]["limits"]["ephemeral-storage"]),
         checks_foreign_keys: rqlite.flag("fk") == Some("true"),
         ..SeenPod::default()
     }
@@ -116,6 +117,7 @@ fn read_claim(claim: &Manifest, template: ClaimView<'_>) -> Claim {
         is_deleted: claim.is_terminating(),
         uid: claim.uid().to_owned(),
         volume: view.volume_name().map(str::to_owned),
+        class: view.storage_class().map(str::to_owned),
         ..Claim::default()
     }
 }

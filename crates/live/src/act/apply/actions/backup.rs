@@ -3,7 +3,8 @@
 use std::path::Path;
 use std::time::Duration;
 
-use rqchart_core::plan::{Action, COPIES_ON_DISK};
+use rqchart_core::internal::{REPAIR_COPIES, volume_size_with};
+use rqchart_core::plan::Action;
 
 use crate::act::apply::run::Run;
 use crate::act::restore::Source;
@@ -89,7 +90,7 @@ impl Run<'_> {
             return Ok(());
         }
         let megabytes = size.div_ceil(1_000_000);
-        let needed = COPIES_ON_DISK * megabytes;
+        let needed = volume_size_with(size.saturating_mul(REPAIR_COPIES)).div_ceil(1_000_000);
         Err(Error::refused(format!("the database has {megabytes} MB, so it needs disks of at least {needed} MB")))
     }
 

@@ -8,7 +8,7 @@ use rqchart::plan::LAST_APPLIED;
 use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
-use crate::act::apply::takeover;
+use crate::act::apply::{during_repair, takeover};
 use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference};
 use crate::error::{Error, Result};
 
@@ -17,7 +17,13 @@ const MAX_ANNOTATION: usize = 128 << 10;
 
 impl Run<'_> {
     pub(super) async fn apply(&self) -> Result<()> {
-        let objects = self.objects();
+        let mut objects = self.objects();
+        for set in objects.iter_mut().filter(|it| it.kind == "StatefulSet" && self.journal.works_during_outage) {
+            let live = self.set(&set.name).await?.map(|live| live.object);
+            if let Some(old) = live.as_ref().or(self.kept(set)) {
+                during_repair::keep_scaled_in(set, old);
+            }
+        }
         for set in of_kind(&objects, "StatefulSet") {
             let Some(live) = self.set(&set.name).await? else { continue };
             let count = set.as_set().explicit_replicas();
@@ -35,12 +41,15 @@ impl Run<'_> {
         Ok(())
     }
 
+    fn kept(&self, object: &Manifest) -> Option<&Value> {
+        self.journal.kept.iter().find(|kept| object.kind == "StatefulSet" && ObjectView(kept).name() == object.name)
+    }
+
     async fn apply_object(&self, object: &Manifest) -> Result<()> {
         // Its CustomResourceDefinition may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
-        let is_kept = |kept: &&Value| object.kind == "StatefulSet" && ObjectView(kept).name() == object.name;
-        if let Some(kept) = self.journal.kept.iter().find(is_kept) {
+        if let Some(kept) = self.kept(object) {
             create_as_before(&objects, object, kept).await?;
         }
         takeover::take(&objects, &object.name).await?;

@@ -1,0 +1,221 @@
+//! How large the database of a release may grow, and which settings a database needs. All sizes are in bytes.
+//!
+//! This module has all factors between a database and its disks. `docs/sizing.md` says how they were measured.
+//!
+//! ```
+//! # use rqchart_core::release::{ChartInfo, KubeVersion, Release};
+//! # use rqchart_core::{capacity::Capacity, settings::latest::Values, topology::Topology};
+//! # let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
+//! # let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
+//! let capacity = Capacity::of(&Topology::from_values(Values::default(), &release));
+//! let limit = capacity.lowest().unwrap();
+//! assert_eq!((limit.database_bytes / 1_000_000, limit.setting.as_str()), (1412, "/storage/size"));
+//! assert_eq!(capacity.settings_for(3_000_000_000), [("/storage/size", "22Gi".to_owned())]);
+//! ```
+
+pub(crate) mod volume;
+
+use crate::settings::Quantity;
+use crate::topology::{Place, PodSet, Scheduled, Topology};
+
+/// `status` and the alert warn when the database has reached this percentage of the size that fits.
+pub const WARNING_PERCENT: u64 = 80;
+
+/// A disk or memory that limits the database.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Resource {
+    /// The volume of a pod.
+    Volume {
+        /// Whether `backup.automatic.file` writes to it.
+        has_backup: bool,
+    },
+    /// The local disk (ephemeral storage) of a pod.
+    PodDisk {
+        /// Whether the database itself is there, with `storage.ephemeral`.
+        has_database: bool,
+    },
+    /// The local disk of the backup job.
+    JobDisk {
+        /// Whether the job uploads to a store.
+        uploads: bool,
+    },
+    /// The memory of the backup job. The job streams the database, so it needs the same for every size.
+    JobMemory {
+        /// Whether the job uploads to a store.
+        uploads: bool,
+    },
+    /// The volume for scheduled backups.
+    BackupVolume {
+        /// The value of `backup.scheduled.keep`.
+        keep: u64,
+    },
+}
+
+impl Resource {
+    /// Returns the JSON pointer to its setting.
+    pub const fn setting(self) -> &'static str {
+        match self {
+            Self::Volume { .. } => "/storage/size",
+            Self::PodDisk { .. } => "/resources/limits/ephemeral-storage",
+            Self::JobDisk { .. } => "/backup/scheduled/resources/limits/ephemeral-storage",
+            Self::JobMemory { .. } => "/backup/scheduled/resources/limits/memory",
+            Self::BackupVolume { .. } => "/backup/scheduled/volume/size",
+        }
+    }
+
+    /// Returns how many times it must hold the database.
+    pub const fn copies(self) -> u64 {
+        match self {
+            // The Raft log counts as one. A backup stays until the next one is complete.
+            Self::Volume { has_backup } => volume::PEAK_COPIES + 1 + if has_backup { 2 } else { 0 },
+            // A VACUUM and an upload each have a file in /tmp, and can run at the same time.
+            Self::PodDisk { has_database: false } => 2,
+            Self::PodDisk { has_database: true } => Self::Volume { has_backup: false }.copies() + 1,
+            // The job loads the backup, takes a snapshot and copies it again. For a store, the backup and its gzip file are local, too.
+            Self::JobDisk { uploads: false } => 3,
+            Self::JobDisk { uploads: true } => 5,
+            Self::JobMemory { .. } => 0,
+            // The job writes a backup before it deletes one, and keeps one more after a loss of data.
+            Self::BackupVolume { keep } => keep.saturating_add(2),
+        }
+    }
+
+    /// Returns the part that doesn't grow with the database.
+    const fn reserve(self) -> u64 {
+        match self {
+            Self::Volume { .. } => volume::RESERVE,
+            Self::JobMemory { uploads: false } => 64 << 20,
+            Self::JobMemory { uploads: true } => 256 << 20,
+            Self::PodDisk { .. } | Self::JobDisk { .. } | Self::BackupVolume { .. } => 0,
+        }
+    }
+
+    const fn has_file_system(self) -> bool {
+        matches!(self, Self::Volume { .. } | Self::BackupVolume { .. })
+    }
+
+    /// Returns the largest database for a value of its setting.
+    pub fn largest_database(self, size: u64) -> u64 {
+        self.largest_in(if self.has_file_system() { volume::usable(size) } else { size }, 0)
+    }
+
+    /// Returns the largest database for the room that files can use, beside a Raft log of a measured size.
+    pub fn largest_in(self, room: u64, log: u64) -> u64 {
+        let Some(room) = room.checked_sub(self.reserve()) else { return 0 };
+        let Some(share) = room.checked_div(self.copies()) else { return u64::MAX };
+        if log > share { room.saturating_sub(log) / (self.copies() - 1) } else { share }
+    }
+
+    /// Returns the value that its setting needs for a database.
+    pub fn size_for(self, database: u64) -> u64 {
+        let room = database.saturating_mul(self.copies()).saturating_add(self.reserve());
+        if self.has_file_system() { volume::size_with(room) } else { room }
+    }
+}
+
+/// The largest database that one setting allows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Limit {
+    /// The disk or memory.
+    pub resource: Resource,
+    /// The JSON pointer to the setting. It begins with `/readers` if these have their own.
+    pub setting: String,
+    /// The size of that database.
+    pub database_bytes: u64,
+}
+
+impl Limit {
+    /// Returns the limit for a value of the resource's setting.
+    pub fn new(resource: Resource, size: u64) -> Self {
+        Self { resource, setting: resource.setting().to_owned(), database_bytes: resource.largest_database(size) }
+    }
+}
+
+/// The limits of a release. Below all of them it can run, recover, catch up, vacuum, back up and restore.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Capacity {
+    /// The voters' volume is first. A setting that is null has no limit, and the size of an existing claim is unknown.
+    pub limits: Vec<Limit>,
+}
+
+impl Capacity {
+    /// Returns the limits that follow from the settings.
+    pub fn of(topology: &Topology) -> Self {
+        Self::of_parts(topology.sets(), &topology.backup)
+    }
+
+    pub(crate) fn of_parts<'a>(sets: impl Iterator<Item = &'a PodSet>, backup: &crate::topology::Backup) -> Self {
+        let is_on_volume = |place: &Place| matches!(place, Place::File(file) if volume::contains(file.dir.as_str()));
+        let has_backup = backup.uploads.iter().any(|(_, place)| is_on_volume(place));
+        let pods = sets.enumerate().flat_map(|(index, set)| pod_limits(set, has_backup && index == 0));
+        Self { limits: pods.chain(backup.scheduled.iter().flat_map(job_limits)).collect() }
+    }
+
+    /// Returns the limit that the database reaches first.
+    pub fn lowest(&self) -> Option<&Limit> {
+        self.limits.iter().min_by_key(|limit| limit.database_bytes)
+    }
+
+    /// Returns the settings that are too low for a database, as JSON pointers, each with a quantity that is enough.
+    pub fn settings_for(&self, database: u64) -> Vec<(&str, String)> {
+        let mut sizes: Vec<(&str, u64)> = Vec::new();
+        for limit in self.limits.iter().filter(|limit| limit.database_bytes < database) {
+            let size = limit.resource.size_for(database);
+            match sizes.iter_mut().find(|(setting, _)| *setting == limit.setting) {
+                Some((_, shared)) => *shared = size.max(*shared),
+                None => sizes.push((&limit.setting, size)),
+            }
+        }
+        sizes.into_iter().map(|(setting, size)| (setting, gibibytes(size))).collect()
+    }
+}
+
+fn pod_limits(set: &PodSet, has_backup: bool) -> impl Iterator<Item = Limit> {
+    let local_disk = Resource::PodDisk { has_database: set.storage.ephemeral };
+    limits([
+        (Resource::Volume { has_backup }, Some(&set.storage.size)),
+        (local_disk, set.pod.resources.limits.ephemeral_storage.as_ref()),
+    ])
+    .map(|limit| Limit { setting: set.setting(&limit.setting), ..limit })
+}
+
+fn job_limits(job: &Scheduled) -> impl Iterator<Item = Limit> {
+    let (uploads, keep) = (job.uploader.is_some(), job.keep.parse().unwrap_or(1));
+    limits([
+        (Resource::JobDisk { uploads }, job.resources.limits.ephemeral_storage.as_ref()),
+        (Resource::JobMemory { uploads }, job.resources.limits.memory.as_ref()),
+        (Resource::BackupVolume { keep }, job.claim.as_ref().map(|claim| &claim.size)),
+    ])
+}
+
+fn limits<const N: usize>(sizes: [(Resource, Option<&Quantity>); N]) -> impl Iterator<Item = Limit> {
+    sizes.into_iter().filter_map(|(resource, size)| Some(Limit::new(resource, size?.bytes())))
+}
+
+/// Returns the memory that rqlited needs to answer a query for all rows of a database.
+pub const fn memory_for_answer(database: u64) -> u64 {
+    database.saturating_mul(10).saturating_add(128 << 20)
+}
+
+/// Rounds a size up to a quantity such as `3Gi`. Most providers of volumes have no smaller steps.
+pub fn gibibytes(bytes: u64) -> String {
+    format!("{}Gi", bytes.div_ceil(1 << 30).max(1))
+}
+
+/// Rounds a size down to a text with at least two digits, such as `1.4 GB`.
+pub fn size_text(bytes: u64) -> String {
+    let units = [(1_000_000_000_000, "TB"), (1_000_000_000, "GB"), (1_000_000, "MB"), (1000, "kB")];
+    match units.into_iter().find(|(factor, _)| bytes >= *factor) {
+        Some((factor, unit)) if bytes < 10 * factor => {
+            format!("{}.{} {unit}", bytes / factor, bytes % factor * 10 / factor)
+        }
+        Some((factor, unit)) => format!("{} {unit}", bytes / factor),
+        None => format!("{bytes} byte{}", if bytes == 1 { "" } else { "s" }),
+    }
+}
+
+#[cfg(test)]
+mod tests;

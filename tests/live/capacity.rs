@@ -1,0 +1,142 @@
+//! Compares the model of capacity with rqlited, on volumes that enforce their size.
+
+use rqchart_core::capacity::{Resource, gibibytes};
+use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::workload::checks::require;
+use serde_json::Value;
+
+use crate::others::growing_class;
+use crate::release::{Release, setting};
+
+const PATIENTLY: &str = "--yes --timeout 20m";
+const VOLUME: Resource = Resource::Volume { has_backup: false };
+/// With this, a row takes 25 pages.
+const ROW_BYTES: u64 = 102_000;
+
+/// Replaces the release by an empty one with such volumes.
+fn reinstall(release: &Release, size: &str, more: &str) -> Outcome {
+    let class = growing_class().map_err(Failure::new)?;
+    release.ok("kubectl delete statefulset rqdb --cascade=foreground; kubectl delete pvc data-rqdb-0")?;
+    release.ok("rqchart delete rqdb --yes")?;
+    let settings = format!("formation=parallel,storage.storageClassName={class},storage.size={size}{more}");
+    release.expect(&format!("rqchart apply rqdb {PATIENTLY} --set {settings}"), 0, &["may grow to"]).map(drop)
+}
+
+/// Writes `big.sqlite`, whose rows don't compress, and returns their number.
+fn make_backup(release: &Release, bytes: u64) -> Outcome<u64> {
+    let rows = bytes / (25 * 4096);
+    release.ok(&format!(
+        "rm -f *.sqlite; sqlite3 big.sqlite 'CREATE TABLE t (id INTEGER PRIMARY KEY, content); CREATE TABLE big (content);
+         INSERT INTO big SELECT randomblob({ROW_BYTES}) FROM generate_series(1, {rows}); INSERT INTO t SELECT rowid, 0 FROM big'"
+    ))?;
+    Ok(rows)
+}
+
+fn size_that_fits(release: &Release) -> Outcome<u64> {
+    let status: Value = release.ok("rqchart status -o json 2>/dev/null")?.parse()?;
+    status["maxDatabaseBytes"].as_u64().ok_or_else(|| Failure::new(status))
+}
+
+/// Runs the first `rqchart apply` that a text has after some words.
+fn follow(release: &Release, text: &str, after: &str) -> Outcome<String> {
+    let command = text.split_once(after).and_then(|(_, rest)| rest[rest.find("rqchart apply")?..].lines().next());
+    release.ok(&format!("{} {PATIENTLY}", command.ok_or_else(|| Failure::new(text))?))
+}
+
+/// `RQCHART_MEGABYTES` sets the size of the database. The volumes then follow from it.
+pub fn survives_with_the_size_that_fits(release: &Release, size: &str) -> Outcome {
+    let wanted = setting("RQCHART_MEGABYTES", 0) * 1_000_000;
+    let size = if wanted > 0 { gibibytes(VOLUME.size_for(wanted)) } else { size.to_owned() };
+    reinstall(release, &size, ",backup.scheduled.schedule=@yearly,backup.scheduled.keep=1")?;
+    let rows = make_backup(release, if wanted > 0 { wanted } else { size_that_fits(release)? })?;
+    let step = |command: &str| {
+        eprintln!("{size}: {command}");
+        release.ok(&format!("rqchart {command}; rm -f rqdb-*.sqlite"))?;
+        release.wait_until_healthy()?;
+        release.expect_rows(&[rows])
+    };
+    step(&format!("restore --from big.sqlite {PATIENTLY}"))?;
+    release.expect("rqchart status", 0, &["warning[database-large]"])?;
+    // No write comes between these, so that the snapshots pile up.
+    release.lose_disks(&[1])?;
+    release.wait_until_healthy()?;
+    release.lose_disks(&[1, 2])?;
+    release.wait_for("rqchart status", 1, &["disks-lost"])?;
+    step(&format!("recover {PATIENTLY}"))?;
+    step("shell -c VACUUM --timeout 20m")?;
+    step(&format!("apply rqdb --reuse-values --set replicas=4 {PATIENTLY}"))?;
+    step("backup --job --timeout 20m")?;
+    // A restore compares each pod with its backup.
+    step(&format!("restore --from-copy latest {PATIENTLY}"))?;
+    let equal = release
+        .ok("rqchart backup -o end.sqlite >/dev/null 2>&1; sqlite3 end.sqlite \"ATTACH 'big.sqlite' AS first;
+         SELECT count(*) FROM big a JOIN first.big b ON a.rowid = b.rowid AND a.content = b.content\"; rm *.sqlite")?;
+    require(equal.trim() == rows.to_string(), || format!("{equal} of {rows} rows are unchanged"))
+}
+
+pub fn twice_the_size_needs_larger_volumes(release: &Release) -> Outcome {
+    reinstall(release, "400Mi", "")?;
+    let rows = make_backup(release, 2 * size_that_fits(release)?)?;
+    let [restore, recover] = ["restore --from big.sqlite", "recover"].map(|it| format!("rqchart {it} {PATIENTLY}"));
+    release.ok(&restore)?;
+    release.expect("rqchart shell -c VACUUM", 2, &["a VACUUM needs", "storage.size=1Gi"])?;
+    release.expect(&restore, 2, &["this backup needs", "storage.size=1Gi"])?;
+    let reader = "readers.replicas=1,readers.storage.ephemeral=true,readers.storage.size=100Mi";
+    release.expect(&format!("rqchart apply rqdb --reuse-values --yes --set {reader}"), 1, &["no-room", "to 1Gi"])?;
+    release.lose_disks(&[1, 2])?;
+    release.wait_for("rqchart status", 1, &["disks-lost"])?;
+    follow(release, &release.expect(&recover, 2, &["the recovery needs"])?, "Enlarge")?;
+    release.ok(&recover)?;
+    release.expect_rows(&[rows])
+}
+
+/// Another file takes the room after the check, so that both repairs stop half way.
+pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
+    reinstall(release, "400Mi", "")?;
+    let rows = make_backup(release, 40_000_000)?;
+    let fill = |name: &str| {
+        let size = "$(($(stat -f -c %a*%S /rqlite/file) - 20000000))";
+        release.ok(&format!("kubectl exec rqdb-0 -- sh -c 'fallocate -l {size} /rqlite/file/{name}'"))
+    };
+    let restore = "restore --from big.sqlite --yes";
+    release.kill_at(restore, "Loading")?;
+    release.ok("kubectl delete lease --all")?;
+    fill("first")?;
+    follow(release, &release.expect(&format!("rqchart {restore}"), 2, &["this backup needs"])?, "Enlarge")?;
+    release.expect("kubectl get statefulset rqdb", 0, &["1/1"])?;
+    release.ok(&format!("rqchart {restore}"))?;
+    release.expect("rqchart status | grep claims-too-small", 1, &[])?;
+
+    release.lose_disks(&[1, 2])?;
+    release.wait_for("rqchart status", 1, &["disks-lost"])?;
+    fill("second")?;
+    let peers = r#"[{"id":"rqdb-0","address":"rqdb-0.rqdb-headless.'$NAMESPACE'.svc.cluster.local:4002"}]"#;
+    release.ok(&format!(
+        "kubectl annotate statefulset rqdb rqchart/recovering=rqdb-0
+         echo '{peers}' | kubectl exec -i rqdb-0 -- sh -c 'cd /rqlite/file/data; mkdir -p raft; cat >raft/peers.json'
+         kubectl delete pod rqdb-0"
+    ))?;
+    release.wait_for("rqchart status", 1, &["its disk is full"])?;
+    follow(release, &release.run("rqchart status").1, "disk-nearly-full")?;
+    release.ok(&format!("rqchart recover {PATIENTLY}"))?;
+    release.expect_rows(&[rows])
+}
+
+/// The same 10 MB are written again and again, in pieces of 100 kB.
+pub fn the_log_is_shortened_in_time(release: &Release) -> Outcome {
+    reinstall(release, "400Mi", ",replicas=1")?;
+    release.execute("CREATE TABLE t (id INTEGER PRIMARY KEY, content)")?;
+    let client = release.client()?;
+    let service = client.service()?;
+    let write = |count: u32| {
+        (0..count).try_for_each(|number| {
+            std::thread::sleep(std::time::Duration::from_millis(30));
+            let statement = format!("REPLACE INTO t VALUES ({}, randomblob(100000))", number % 100);
+            client.send(service, "/db/execute", &statement).map(drop)
+        })
+    };
+    write(500)?;
+    follow(release, &release.expect("rqchart status", 0, &["snapshotThreshold=256"])?, "raft-log-large")?;
+    write(3000)?;
+    release.expect("rqchart status -o json", 0, &[r#""restarts": 0"#]).map(drop)
+}
