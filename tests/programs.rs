@@ -60,10 +60,14 @@ pub fn busybox() -> Result<PathBuf, String> {
     find("BUSYBOX", "busybox")
 }
 
-/// Returns the folder with the program `rqchart`, after building it from this workspace.
+/// Returns the folder with the program `rqchart`: that of `$RQCHART`, or the one that it builds from this workspace.
 pub fn rqchart_folder() -> &'static Path {
     static FOLDER: OnceLock<PathBuf> = OnceLock::new();
     FOLDER.get_or_init(|| {
+        if let Some(program) = env::var_os("RQCHART").map(PathBuf::from) {
+            assert!(program.ends_with("rqchart"), "the file that RQCHART names must be called rqchart");
+            return std::path::absolute(program).unwrap().with_file_name("");
+        }
         let mut build = Command::new(env!("CARGO"));
         // `cargo build` would choose other features than the tests have, and compile many crates again.
         build.args(["test", "--quiet", "--workspace", "--no-run", "--test", "cli"]);
