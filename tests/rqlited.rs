@@ -35,6 +35,7 @@ impl Drop for Process {
 #[derive(Debug)]
 pub struct Rqlited {
     process: Process,
+    command: Command,
     /// Where it answers HTTP.
     pub address: SocketAddr,
     /// Where it speaks Raft.
@@ -59,7 +60,8 @@ impl Rqlited {
             }
         }
         let (address, raft) = (reserve_port(), reserve_port());
-        let process = Command::new(rqlited)
+        let mut command = Command::new(rqlited);
+        let process = command
             .args([format!("-http-addr={address}"), format!("-raft-addr={raft}")])
             .args(options.iter().map(|option| option.replace('@', &folder.path().display().to_string())))
             .arg(folder.path().join("data"))
@@ -71,7 +73,14 @@ impl Rqlited {
             .stderr(fs::File::create(folder.path().join("log")).unwrap())
             .spawn()
             .unwrap();
-        Some(Self { process: Process(process), address, raft, folder })
+        Some(Self { process: Process(process), command, address, raft, folder })
+    }
+
+    /// Kills it, and starts it again with its data.
+    pub fn restart(&mut self) {
+        self.process.0.kill().unwrap();
+        self.process.0.wait().unwrap();
+        self.process = Process(self.command.spawn().unwrap());
     }
 
     /// Returns the folder of its files.

@@ -106,7 +106,7 @@ pub fn slow_restore(release: &Release) -> Outcome {
     require(code == 0 && output.matches("Loading").count() == 2, || output.clone())?;
     release.expect_rows(&[rows])?;
     let idle = format!(
-        r"(sleep 20; printf 'SELECT 7000 + 7\r.exit\r'; sleep 5) | script -qec 'stty rows 24 cols 80; rqchart shell {flag}' /dev/null"
+        r"(sleep 20; printf 'SELECT 7000 + 7;\r.exit\r'; sleep 5) | script -qec 'stty rows 24 cols 80; rqchart shell {flag}' /dev/null"
     );
     release.expect(&idle, 0, &["7007"]).map(drop)
 }

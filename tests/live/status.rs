@@ -24,7 +24,7 @@ pub fn healthy(release: &Release) -> Outcome {
     release.expect("rqchart recover --rebuild rqdb-1 --yes", 2, &["there is nothing to repair"])?;
     release.expect("echo 'SELECT sum(id) FROM t' | rqchart shell", 0, &["500500"])?;
     // `script` gives it a terminal.
-    let keys = r"(sleep 8; printf 'SELECT sum(id) FROM t\r'; sleep 2; printf '.exit\r')";
+    let keys = r"(sleep 8; printf 'SELECT sum(id) \rFROM t;\r'; sleep 2; printf '.exit\r')";
     release.expect(&format!("{keys} | script -qec 'stty rows 24 cols 80; rqchart shell' /dev/null"), 0, &["500500"])?;
     if release.is_secured() {
         release.expect("RQLITE_PASSWORD=drill rqchart status --user drill", 0, &["is healthy"])?;

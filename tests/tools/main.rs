@@ -29,3 +29,4 @@ mod renamed;
 mod reports;
 #[path = "../secured.rs"]
 mod secured;
+mod sql;

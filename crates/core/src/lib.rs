@@ -43,6 +43,8 @@ pub mod schema;
 pub mod search;
 pub mod settings;
 pub mod simulate;
+#[doc(hidden)] // for the other crates
+pub mod sql;
 pub mod summary;
 pub mod topology;
 

@@ -49,6 +49,8 @@ pub use act::install_from_backup::FirstCopy;
 pub use act::restore::{Restore, Source};
 pub use act::shell::Shell;
 pub use act::sql::{PipedInput, SqlAnswer, StatementResult};
+#[doc(hidden)] // for the CLI and the tests
+pub use act::sql::{PodEndpoint, PodTask, SqlConsole, SqlEndpoint, SqlInput, SqlPlan, SqlScreen, SqlSession};
 pub use act::status::{PodStatus, Role, Status};
 pub use act::test_release::{CaseResult, Outcome, Trial};
 pub use act::users::{UserEdit, UsersChange};

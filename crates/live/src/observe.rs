@@ -17,3 +17,4 @@ pub(crate) mod revision;
 pub(crate) mod rows;
 pub(crate) mod scheduled;
 pub(crate) mod scheduler;
+pub(crate) mod schema;

@@ -25,6 +25,11 @@ pub(crate) fn cases() -> Vec<Case> {
         ),
         (json!({ "initSql": { "text": "PRAGMA foreign_keys = ON; CREATE TABLE a (synchronous)" } }), vec![]),
         (
+            json!({ "initSql": { "text": "CREATE TABLE a (id PRIMARY KEY DEFAULT (random()))" } }),
+            vec!["warning invalid-value /initSql/text"],
+        ),
+        (json!({ "initSql": { "text": "UPDATE a SET id = random()" } }), vec![]),
+        (
             json!({ "paused": true, "storage": { "ephemeral": true } }),
             vec!["warning ephemeral-storage /storage/ephemeral", "warning ephemeral-storage /paused"],
         ),

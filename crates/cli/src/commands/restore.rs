@@ -61,6 +61,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         if restore.content.tables.is_empty() {
             report::warning("the backup has no table");
         }
+        restore.content.warnings().iter().for_each(|warning| report::warning(warning));
         live::print(&lines.join("\n"))?;
         live::confirm(args.yes).await?;
         let saved = release.restore(&restore, &save_as).await?;

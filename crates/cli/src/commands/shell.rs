@@ -1,21 +1,26 @@
-//! `rqchart shell`: rqlite's shell in a running cluster.
+//! `rqchart shell`: runs SQL in a cluster.
+
+mod editor;
+mod screen;
+mod terminal;
 
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use rqchart_live::{PipedInput, Release, SqlAnswer};
+use rqchart_live::{PipedInput, Release, SqlAnswer, SqlConsole, SqlInput, SqlScreen as _, SqlSession};
 use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::live::ClusterArgs;
 use crate::verdict::Verdict;
 use crate::{output, report};
+use screen::Screen;
 
-/// The shell runs in the leader's pod, with its certificates. Without --user, it logs in as the user of the release's Secret who has the most permissions.
+/// SQL runs on the leader. Without --user, the shell logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "With -c or -f, the exit code is 1 if a statement fails. Piped input runs as with -c, unless each of its lines is a dot command or a whole statement: then the exit code is 0 even if one fails."
+    after_help = "With -c or -f, the exit code is 1 if a statement fails. Piped input runs as with -f, unless each of its lines is a dot command or a whole statement: then the exit code is 0 even if one fails."
 )]
 pub(crate) struct ShellArgs {
     /// Run this SQL, and print only its rows. It stops at the first statement that fails
@@ -27,6 +32,9 @@ pub(crate) struct ShellArgs {
     /// Output format of -c and -f
     #[arg(short, long, value_enum, default_value_t = Format::Text, requires = "sql")]
     output: Format,
+    /// Run nothing if the result may differ from that of SQLite, or between the nodes
+    #[arg(long)]
+    strict: bool,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
@@ -42,19 +50,17 @@ enum Format {
 pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
     let script = args.file.as_deref().map(read_script).transpose()?;
     args.cluster.run_on_release(async |release| {
-        if let Some(sql) = &script {
-            return print(&release.run_script(sql).await?, args.output);
+        let (sql, input) = match (script, &args.command) {
+            (Some(sql), _) => (sql, SqlInput::Script),
+            (None, Some(sql)) => (sql.clone(), SqlInput::Command),
+            (None, None) if std::io::stdin().is_terminal() => (String::new(), SqlInput::Terminal),
+            (None, None) => read_pipe().await?,
+        };
+        let screen = Screen { is_strict: args.strict, is_terminal: input == SqlInput::Terminal, ..Screen::default() };
+        match input {
+            SqlInput::Lines | SqlInput::Terminal => Box::pin(run_console(&release, &sql, input, screen)).await,
+            _ => Box::pin(run_to_first_error(&release, &sql, input, screen, args)).await,
         }
-        if let Some(sql) = &args.command {
-            return print(&release.run_sql(sql).await?, args.output);
-        }
-        if !std::io::stdin().is_terminal() {
-            return run_piped(&release).await;
-        }
-        let shell = release.prepare_shell().await?;
-        let terminal = RawTerminal::enter();
-        shell.run(tokio::io::stdin(), tokio::io::stdout(), terminal.as_ref().map(|terminal| terminal.size)).await?;
-        Ok(Verdict::Fine)
     })
 }
 
@@ -64,31 +70,68 @@ fn read_script(file: &Path) -> Result<String, Failure> {
     text.map_err(|error| Failure::new(format!("cannot read {}: {error}", file.display())))
 }
 
-async fn run_piped(release: &Release) -> Result<Verdict, Failure> {
+async fn read_pipe() -> Result<(String, SqlInput), Failure> {
     match PipedInput::read(tokio::io::stdin()).await? {
+        PipedInput::Sql(sql) => Ok((sql, SqlInput::Script)),
         PipedInput::Lines(lines) => {
-            release.prepare_shell().await?.run(lines.as_slice(), tokio::io::stdout(), None).await?;
-            Ok(Verdict::Fine)
-        }
-        PipedInput::Sql(sql) => {
-            let answer = release.run_sql(&sql).await?;
-            if answer.error.as_ref().is_some_and(|error| error.ends_with("syntax error")) {
-                report::note(
-                    "not each line is a whole statement, so the input runs as with -c: statements need semicolons, and dot commands don't work",
-                );
-            }
-            print(&answer, Format::Text)
+            let lines = String::from_utf8(lines).map_err(|_| Failure::new("the input isn't UTF-8, so nothing has run"));
+            Ok((lines?, SqlInput::Lines))
         }
     }
 }
 
-fn print(answer: &SqlAnswer, format: Format) -> Result<Verdict, Failure> {
+async fn run_console(release: &Release, lines: &str, input: SqlInput, mut screen: Screen) -> Result<Verdict, Failure> {
+    let endpoint = release.sql_endpoint(input).await?;
+    let (greeting, prompt) = endpoint.greeting_and_prompt();
+    let mut console = SqlConsole::new(endpoint);
+    screen.print(&greeting);
+    let result = if screen.is_terminal {
+        screen.print("End each statement with a semicolon.\n");
+        terminal::run(&mut console, &prompt, &mut screen).await
+    } else {
+        screen.prompt = prompt;
+        console.run(lines, input, &mut screen).await.map_err(Failure::from)
+    };
+    let closed = console.session.close().await;
+    result?;
+    closed?;
+    if !lines.lines().next_back().is_some_and(SqlInput::is_exit) {
+        screen.reach_line(lines.split('\n').count() + 1);
+    }
+    screen.print("bye~\n");
+    screen.failure.map_or(Ok(Verdict::Fine), Err)
+}
+
+async fn run_to_first_error(
+    release: &Release,
+    sql: &str,
+    input: SqlInput,
+    mut screen: Screen,
+    args: &ShellArgs,
+) -> Result<Verdict, Failure> {
+    let mut session = SqlSession::new(release.sql_endpoint(input).await?);
+    let plan = session.plan(sql, input).await?;
+    if !screen.allows(&plan) {
+        return Err(Failure::new("nothing has run, because of the warnings and --strict"));
+    }
+    let answer = session.answer(&plan).await?;
+    let is_piped = args.command.is_none() && args.file.is_none();
+    if is_piped && answer.error.as_ref().is_some_and(|error| error.ends_with("syntax error")) {
+        report::note(
+            "not each line is a whole statement, so the input runs as with -f: statements need semicolons, and dot commands don't work",
+        );
+    }
+    print(&answer, args.output, plan.warnings().len())
+}
+
+/// `shown` counts the warnings that were printed before the SQL ran.
+fn print(answer: &SqlAnswer, format: Format, shown: usize) -> Result<Verdict, Failure> {
     let line = |row: &Vec<Value>| row.iter().map(field).collect::<Vec<_>>().join("\t") + "\n";
     output::print(&match format {
         Format::Text => answer.results.iter().flat_map(|result| &result.rows).map(line).collect(),
         Format::Json => report::json::indented(answer),
     })?;
-    answer.warnings.iter().for_each(|warning| report::warning(warning));
+    answer.warnings.iter().skip(shown).for_each(|warning| report::warning(warning));
     let Some(error) = &answer.error else { return Ok(Verdict::Fine) };
     report::failure(&Failure::new(error));
     Ok(Verdict::Findings)
@@ -101,40 +144,5 @@ fn field(value: &Value) -> String {
         Value::Null => String::new(),
         Value::String(text) => text.chars().map(escape).collect(),
         other => other.to_string(),
-    }
-}
-
-/// A terminal that passes each key on at once, until this is dropped.
-struct RawTerminal {
-    size: (u16, u16),
-    #[cfg(unix)]
-    before: rustix::termios::Termios,
-}
-
-#[cfg(unix)]
-impl RawTerminal {
-    /// Returns `None` unless the input and the output are a terminal.
-    fn enter() -> Option<Self> {
-        use rustix::termios::{OptionalActions, tcgetattr, tcgetwinsize, tcsetattr};
-        let (before, size) = (tcgetattr(std::io::stdin()).ok()?, tcgetwinsize(std::io::stdout()).ok()?);
-        let mut raw = before.clone();
-        raw.make_raw();
-        tcsetattr(std::io::stdin(), OptionalActions::Now, &raw).ok()?;
-        Some(Self { size: (size.ws_col, size.ws_row), before })
-    }
-}
-
-#[cfg(unix)]
-impl Drop for RawTerminal {
-    fn drop(&mut self) {
-        _ = rustix::termios::tcsetattr(std::io::stdin(), rustix::termios::OptionalActions::Now, &self.before);
-    }
-}
-
-/// Elsewhere the shell gets whole lines.
-#[cfg(not(unix))]
-impl RawTerminal {
-    fn enter() -> Option<Self> {
-        None
     }
 }

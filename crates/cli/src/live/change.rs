@@ -46,6 +46,7 @@ impl ChangeArgs {
         name_cluster(cluster);
         let backup = cluster.download_first_copy(desired, Some(name).filter(|name| *name != "latest")).await?;
         end_bar();
+        backup.content.warnings().iter().for_each(|warning| report::warning(warning));
         let content = super::text::content(&backup.content);
         print(&format!("{} is good: {content}. The new release starts with it.\n", backup.name))?;
         let change = cluster.prepare_apply(desired, &self.options(false)).await?;

@@ -20,6 +20,7 @@ pub(crate) fn screen(status: &Status) -> String {
         format!("{} of Secret/{} expires first, {}", it.key, it.secret, relative(it.expires, status.time))
     };
     fact("Certificates:", status.certificates.first().map(expiry));
+    fact("Schema:", status.time_in_schema.clone());
     // Nearly every version has known bugs, so they aren't worth a warning.
     let (bugs, problems): (Vec<_>, Vec<_>) = status.problems.iter().partition(|it| it.id == ProblemKind::KnownBugs);
     fact("Known bugs:", bugs.first().map(|bugs| format!("some in this version of rqlite: {}", bugs.next)));

@@ -2,7 +2,7 @@
 
 pub(crate) use rqchart_core::capacity::size_text as size;
 use rqchart_core::diagnostic::printable;
-use rqchart_live::{Comparison, Content, TableDifference};
+use rqchart_live::{Comparison, Content, Difference, TableDifference};
 
 /// Returns rows with aligned columns.
 pub(crate) fn table<const N: usize>(head: [&str; N], rows: impl Iterator<Item = [String; N]>) -> String {
@@ -44,14 +44,32 @@ pub(crate) fn comparison(rows: &Comparison) -> String {
     }
     for difference in &rows.different {
         lines.push(format!("error[rows-differ]: {} differs from {equal}", difference.pod));
-        lines.extend(difference.tables.iter().map(|table| format!("  table {:?}: {}", table.name, describe(table))));
-        let undecided = "no majority of the voters agrees: see rqchart explain rows-differ";
-        lines.push(format!("  next: {}", difference.repair.as_deref().unwrap_or(undecided)));
+        for table in &difference.tables {
+            lines.push(format!("  table {:?}: {}", table.name, describe(table)));
+            lines.extend(table.cause.iter().map(|cause| format!("    because of {cause}")));
+        }
+        lines.extend(advice(difference));
     }
     lines.extend(
         rows.not_compared.iter().map(|it| format!("error[not-compared]: {} wasn't compared: {}", it.pod, it.reason)),
     );
     lines.iter().map(|line| printable(line) + "\n").collect()
+}
+
+fn advice(Difference { pod, tables, repair, .. }: &Difference) -> Vec<String> {
+    let has = if tables.iter().any(|table| table.rows >= table.expected_rows) { "has" } else { "may have" };
+    match repair {
+        Some(command) => vec![
+            format!(
+                "  {pod} {has} rows that the others lack. The next command saves its database in a file, and then removes them"
+            ),
+            format!("  next: {command}"),
+        ],
+        None if tables.iter().all(|table| table.cause.is_some()) => {
+            vec!["  next: let each write pass the value, because a new disk would differ again: see rqchart explain rows-differ".to_owned()]
+        }
+        None => vec!["  next: no majority of the voters agrees: see rqchart explain rows-differ".to_owned()],
+    }
 }
 
 fn describe(table: &TableDifference) -> String {

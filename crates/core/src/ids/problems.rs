@@ -134,7 +134,7 @@ pub(super) const ERRORS: &[Row] = &[
     (
         "rows-differ",
         "With --rows: the tables of a node differ from those of the others.",
-        "Rebuild that node. If no majority of the voters agrees, only you can decide which rows are right: docs/status.md#compare-the-rows.",
+        "If a default or a trigger is named as the cause, let each write pass that value, and then back up and restore. Otherwise rebuild that node. If no majority of the voters agrees, only you can decide which rows are right: docs/status.md#compare-the-rows.",
     ),
     (
         "not-compared",
@@ -144,6 +144,11 @@ pub(super) const ERRORS: &[Row] = &[
 ];
 
 pub(super) const WARNINGS: &[Row] = &[
+    (
+        "random-in-schema",
+        "A default or a trigger calls random() or randomblob(). Each node draws its own values, so their rows differ.",
+        "Pass the value in each INSERT. Then make the nodes equal again: docs/sql.md#time-and-random-values.",
+    ),
     (
         "claims-too-small",
         "Volumes are smaller than the StatefulSet's template for PersistentVolumeClaims (PVCs).",

@@ -2,6 +2,7 @@
 
 use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::InitSql;
+use crate::sql::{self, Pragma, Statement, Volatile};
 use crate::topology::{Place, Topology};
 
 /// `kubectl apply` repeats the ConfigMap in an annotation, which may have 256 kB. The scripts and escapes take some of that.
@@ -50,16 +51,27 @@ pub(super) fn with_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) 
 
 /// `init.sh` leaves these out where the SQL begins with them.
 pub(super) fn pragmas(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    const OF_RQLITE: [&str; 4] = ["journal_mode", "synchronous", "wal_autocheckpoint", "wal_checkpoint"];
-    let lines = topology.settings.init_sql.text.iter().flat_map(|text| text.lines());
-    let sql =
-        lines.map(|line| line.split("--").next().unwrap_or_default()).collect::<Vec<_>>().join(" ").to_lowercase();
-    let pragmas = sql.split(';').map_while(|statement| statement.trim_start().strip_prefix("pragma"));
-    let words = pragmas.flat_map(|pragma| pragma.split(|c: char| c != '_' && !c.is_alphanumeric()));
-    let names: Vec<_> = words.filter(|word| OF_RQLITE.contains(word)).collect();
+    let pragmas = statements(topology).map_while(|statement| Pragma::parse(statement.text));
+    let names: Vec<_> = pragmas.filter(Pragma::sets_storage).map(|pragma| pragma.name).collect();
     if !names.is_empty() {
         let message =
             format!("PRAGMA {} has no effect, because rqlite decides how the file is written", names.join(" and "));
         findings.warning(Code::UnusedValue, "/initSql/text", message).hint("remove it from the SQL");
     }
+}
+
+/// The SQL itself runs on one node, so only its defaults and triggers matter: they run on each node for later writes.
+pub(super) fn hazards(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let hazards: Vec<_> = statements(topology).flat_map(|statement| sql::hazards(statement.text)).collect();
+    for source in [Volatile::Random, Volatile::Time] {
+        let first = statements(topology).find(|it| sql::hazards(it.text).iter().any(|it| it.source == source));
+        if let Some((first, summary)) = first.zip(sql::summarize(&hazards, source)) {
+            let message = format!("line {} of the SQL: {summary}", first.line);
+            findings.warning(Code::InvalidValue, "/initSql/text", message).hint(source.advice());
+        }
+    }
+}
+
+fn statements(topology: &Topology) -> impl Iterator<Item = Statement<'_>> {
+    sql::statements(topology.settings.init_sql.text.as_deref().unwrap_or_default())
 }

@@ -249,6 +249,8 @@ rules! {
         "After the loss of all disks, the rows of the SQL for the first start could overwrite the only upload."
     init_sql::pragmas "init-sql-pragmas" [UnusedValue]
         "The SQL for the first start begins with a PRAGMA that rqlite sets itself."
+    init_sql::hazards "init-sql-not-deterministic" [InvalidValue]
+        "The SQL for the first start has a default or a trigger that gives each node another time or random value."
     pod::resources "resource-amounts" [InvalidQuantity]
         "A request is larger than its limit, or Kubernetes rejects an amount."
     pod::memory "memory-limit" [InvalidQuantity]

@@ -8,6 +8,7 @@ use crate::connect::release::Release;
 use crate::connect::rqlite::Node;
 use crate::error::{Error, Result};
 use crate::observe::gather::Depth;
+use crate::observe::observation::Observation;
 use crate::options::Login;
 
 /// Keeps a login from the input in a file, and prints its name. A terminal would echo the password.
@@ -34,31 +35,68 @@ impl Release {
     /// # Errors
     /// If no pod answers.
     pub async fn prepare_shell(&self) -> Result<Shell<'_>> {
-        let node = self.node_for_shell().await?;
+        let (node, _) = self.node_for_shell(false).await?;
+        self.name_user(&node);
+        self.shell_in(&node).await
+    }
+
+    pub(super) fn name_user(&self, node: &Node) {
+        if let Some(login) = node.access.personal_login() {
+            self.options.step(&format!("Logging in as {}", login.name));
+        }
+    }
+
+    async fn shell_in(&self, node: &Node) -> Result<Shell<'_>> {
         let login_file = match node.access.personal_login() {
             Some(login) => self.keep_login(self.container_of(&node.pod), login).await?,
             None => String::new(),
         };
-        Ok(Shell { release: self, pod: node.pod, login_file })
+        Ok(Shell { release: self, pod: node.pod.clone(), login_file })
     }
 
-    async fn node_for_shell(&self) -> Result<Node> {
-        let current = self.observe_at(Depth::Pods).await?;
+    /// Runs one dot command, and returns its output without the greeting and the prompts.
+    pub(super) async fn run_dot_command(&self, node: &Node, command: &str) -> Result<String> {
+        let mut output = Vec::new();
+        self.shell_in(node).await?.run(command.as_bytes(), &mut output, None).await?;
+        let output = String::from_utf8_lossy(&output);
+        let Some(rest) = output.splitn(4, '\n').nth(3) else { return Ok(output.into_owned()) };
+        let prompt = rest.split_inclusive(' ').next().filter(|word| word.ends_with("> ")).unwrap_or_default();
+        Ok(rest[prompt.len()..].trim_end_matches("bye~\n").trim_end_matches(prompt).to_owned())
+    }
+
+    /// Returns the leader, or else any node that answers, unless a leader is needed.
+    pub(super) async fn node_for_shell(&self, needs_leader: bool) -> Result<(Node, Observation)> {
+        // A leader doesn't tell its state during a long write or a snapshot. Only the outer error is retried.
+        let unless_busy = || async {
+            let current = self.observe_at(Depth::Pods).await;
+            if let Ok(current) = &current
+                && current.seen.pods.iter().any(|pod| pod.leader_while_busy.is_some())
+                && (needs_leader || current.seen.states().next().is_none())
+            {
+                current.leader()?;
+            }
+            Ok(current)
+        };
+        let current = self.options.retry(unless_busy).await??;
         if let Some(node) = current.node_without_status() {
-            // The shell would start with a wrong password, too.
-            node.connect().await?.query("SELECT 1").await?;
-            return Ok(node.clone());
+            // A shell would start with a wrong password, too.
+            if !needs_leader {
+                node.connect().await?.query("SELECT 1").await?;
+            }
+            return Ok((node.clone(), current.seen));
         }
         let current = current.reached()?;
+        if needs_leader {
+            current.leader()?;
+        }
         let Some((pod, _)) = current.seen.leader().or(current.seen.states().next()) else {
             current.seen.check_not_stopped()?;
             return Err(Error::failed("no pod answers"));
         };
-        current.node(&pod.name).cloned()
+        Ok((current.node(&pod.name)?.clone(), current.seen))
     }
 
     async fn keep_login(&self, at: (&str, &str), login: &Login) -> Result<String> {
-        self.options.step(&format!("Logging in as {}", login.name));
         let (line, mut file) = (format!("{}:{}\n", login.name, login.password), Vec::new());
         let mut input = line.as_bytes();
         let keep = self.api.pipe(at, KEEP_LOGIN, &[], Some(&mut input), &mut file);
@@ -70,7 +108,7 @@ impl Release {
 impl Shell<'_> {
     /// Runs it until it or its input ends. `terminal` has the columns and rows, if the input is a terminal in raw mode.
     ///
-    /// Each line runs as a statement of its own. Use [`Release::run_sql`] for SQL whose statements may span lines.
+    /// Each line runs as a statement of its own, and nothing checks whether it can be replicated. Prefer [`Release::run_sql`] for SQL.
     ///
     /// # Errors
     /// If the connection breaks. The shell reports errors of statements only in its output.

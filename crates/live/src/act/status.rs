@@ -2,6 +2,7 @@
 
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
+use rqchart_core::sql::{Volatile, summarize};
 use serde::Serialize;
 
 use crate::connect::release::Release;
@@ -11,6 +12,7 @@ use crate::judge::{placement, room};
 use crate::observe::gather::Depth;
 use crate::observe::observation::{Backups, Certificate, Disk, Observation, SeenPod};
 use crate::observe::revision::{LABEL, RevisionStatus, newest};
+use crate::observe::schema;
 
 /// The state of a release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -49,6 +51,9 @@ pub struct Status {
     pub backups: Option<Backups>,
     /// The certificates, the first to expire first.
     pub certificates: Vec<Certificate>,
+    /// The defaults and triggers for which each node reads its own clock, in a sentence. `None` also if the user may not read the schema.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_in_schema: Option<String>,
     /// What is wrong, errors first.
     pub problems: Vec<Problem>,
 }
@@ -109,6 +114,7 @@ impl Release {
         let mut current = current?;
         let (certificates, upload_faults) =
             tokio::join!(self.certificates(&current.pods), Box::pin(self.upload_faults(&current)));
+        let hazards = schema::hazards(&current).await;
         // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not rqchart's.
         if !certificates.iter().flatten().any(|certificate| certificate.is_expired(current.seen.time)) {
             current = current.reached()?;
@@ -127,6 +133,7 @@ impl Release {
         let mut problems = problems::find(&seen, &known, &certificates);
         problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
         problems.extend(self.unfinished_revision().await);
+        problems.extend(Problem::random_in_schema(&hazards));
         let leader = seen.leader();
         Ok(Status {
             release: self.name().to_owned(),
@@ -147,6 +154,7 @@ impl Release {
             pods: seen.pods.iter().map(|pod| pod_status(&seen, pod)).collect(),
             backups,
             certificates,
+            time_in_schema: summarize(&hazards, Volatile::Time),
             problems,
         })
     }

@@ -18,7 +18,7 @@ use crate::connect::kubernetes::{Api, Tunnel};
 use crate::error::{Cause, Error, Result};
 
 pub(crate) use access::{Access, Mounted, parse_users};
-pub(crate) use http::{Connection, Download};
+pub(crate) use http::{Connection, Download, IdleConnection};
 #[cfg(test)]
 pub(crate) use state::Member;
 pub(crate) use state::{NodeState, UploadCounts};

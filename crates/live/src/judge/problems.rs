@@ -5,6 +5,7 @@ mod capacity;
 mod disks;
 mod kube_nodes;
 mod pods;
+mod schema;
 
 use std::collections::BTreeSet;
 
@@ -96,6 +97,7 @@ pub enum ProblemKind {
     UploadFailed,
     DatabaseLarge,
     RaftLogLarge,
+    RandomInSchema,
 }
 
 impl Problem {

@@ -1,5 +1,7 @@
 //! Checks a SQLite file, and sums up its rows.
 
+mod hazards;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::fs::File;
@@ -30,6 +32,7 @@ pub struct Content {
     pub tables: BTreeMap<String, Table>,
     /// SQLite's own tables that all nodes share.
     internal: BTreeMap<String, Table>,
+    hazards: hazards::Hazards,
 }
 
 /// The rows of a table.
@@ -110,7 +113,7 @@ pub(crate) fn read(path: &Path) -> Result<Content, BadFile> {
     }
     let all = sum_up(&database).map_err(BadFile::from_sqlite)?;
     let (internal, tables) = all.into_iter().partition(|(name, _)| name.starts_with("sqlite_"));
-    Ok(Content { bytes, tables, internal })
+    Ok(Content { bytes, tables, internal, hazards: hazards::Hazards::read(&path) })
 }
 
 /// SQLite takes an empty file for an empty database, and has only a general message for the other cases.

@@ -34,6 +34,7 @@ pub struct Difference {
     /// The tables that differ. `sqlite_schema` stands for the definitions of tables, indexes, views and triggers.
     pub tables: Vec<TableDifference>,
     /// The command that repairs it. `None` if no majority of the voters agrees, so that a person must decide who is right.
+    /// Also `None` if each table has a [cause](TableDifference::cause), which would make a rebuilt pod differ again.
     pub repair: Option<String>,
 }
 
@@ -48,6 +49,9 @@ pub struct TableDifference {
     pub rows: Option<u64>,
     /// The rows of the largest group.
     pub expected_rows: Option<u64>,
+    /// The defaults or triggers that give each node other values, if they explain the difference.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<String>,
 }
 
 /// A pod that couldn't be compared.
@@ -102,8 +106,9 @@ impl Release {
         let (mut equal, others) = groups.finish(|pod| state.member(pod).is_some_and(|member| member.votes));
         equal.sort();
         let is_decided = state.voters().filter(|voter| equal.contains(&voter.id)).count() >= state.majority();
-        let difference = |(pod, tables): (String, _)| {
-            let repair = is_decided.then(|| current.seen.commands.rqchart("recover", &format!("--rebuild {pod}")));
+        let difference = |(pod, tables): (String, Vec<TableDifference>)| {
+            let helps = is_decided && tables.iter().any(|table| table.cause.is_none());
+            let repair = helps.then(|| current.seen.commands.rqchart("recover", &format!("--rebuild {pod}")));
             Difference { pod, tables, repair }
         };
         Ok(Comparison { different: others.into_iter().map(difference).collect(), equal, not_compared })

@@ -18,6 +18,7 @@ use crate::error::{Error, Result};
 use crate::observe::gather::LiveObservation;
 use crate::observe::observation::Observation;
 use crate::observe::revision::{Journal, Revision, RevisionStatus};
+use crate::observe::schema;
 
 pub(super) struct Run<'a> {
     pub(super) cluster: &'a Cluster,
@@ -100,6 +101,12 @@ impl<'a> Run<'a> {
     /// An install succeeds also if `initSql` was skipped or has left no table. Only the log of pod 0 says so.
     async fn report_init_warnings(&self) {
         let Some(set) = self.running_sets().pop().filter(|_| self.journal.previous.is_empty()) else { return };
+        // The schema can come from a Secret or a backup, which no rule sees.
+        if let Ok(current) = async { self.release_of(&set.name).await?.observe().await }.await {
+            for warning in schema::warnings(&schema::hazards(&current).await) {
+                self.cluster.options.step(&format!("warning: {warning}"));
+            }
+        }
         let Some(log) = self.init_log(&set.name).await else { return };
         log.warnings().for_each(|warning| self.cluster.options.step(&format!("warning: {warning}")));
     }

@@ -1,142 +1,115 @@
-//! Groups statements into requests. A node has one connection for the writes of all clients, so neither a transaction nor a pragma may outlast a request.
+//! Groups statements into requests. A node has one connection for the writes of all clients, so no transaction may outlast a request.
 
-use super::split::{begins_with, has_word, words};
-use crate::error::{Error, Result};
+use std::ops::Range;
 
-/// The first words of statements that may return rows, or that work in no transaction.
-const ALONE: [&str; 6] = ["select", "values", "with", "pragma", "explain", "vacuum"];
-const OF_TRANSACTIONS: [&str; 6] = ["begin", "commit", "end", "rollback", "savepoint", "release"];
-/// The results of more statements may not fit into an answer.
-const MAX_STATEMENTS: usize = 80_000;
+use rqchart_core::sql::{begins_with, tokens};
 
-/// The statements of one request.
+use super::flags::FOREIGN_KEYS;
+use super::step::{Kind, SqlInput, Step};
+use crate::error::Result;
+
+/// The steps of one request.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Batch<'a> {
-    /// The number of the first one, from 1.
-    pub(super) first: usize,
-    pub(super) statements: &'a [&'a str],
-    pub(super) is_transaction: bool,
-    /// The value of `PRAGMA foreign_keys` that the script has set before them.
-    pub(super) foreign_keys: Option<bool>,
+pub(super) struct Batch {
+    pub(super) steps: Range<usize>,
+    /// Whether there are several, and an error undoes them all.
+    pub(super) is_atomic: bool,
 }
 
-/// Whether a statement returns rows and changes nothing.
-pub(super) fn is_query(statement: &str) -> bool {
-    begins_with(statement, &["select", "values"])
-        || begins_with(statement, &["with"]) && !has_word(statement, &["into", "update", "delete"])
-}
-
-/// Makes a transaction of writes that follow each other. `before` counts earlier statements.
-fn group<'a>(statements: &'a [&'a str], before: usize, foreign_keys: Option<bool>) -> impl Iterator<Item = Batch<'a>> {
-    let is_write = move |statement: &str| {
-        !begins_with(statement, &ALONE)
-            || foreign_keys.is_some() && begins_with(statement, &["with"]) && !is_query(statement)
-    };
-    let mut next = before + 1;
-    statements.chunk_by(move |one, other| is_write(one) && is_write(other)).map(move |statements| {
-        next += statements.len();
-        let foreign_keys = foreign_keys.filter(|_| is_write(statements[0]));
-        Batch { first: next - statements.len(), statements, is_transaction: statements.len() > 1, foreign_keys }
-    })
-}
-
-/// Returns the requests for SQL that has no transactions of its own.
-pub(super) fn for_command<'a>(statements: &'a [&'a str]) -> Result<Vec<Batch<'a>>> {
-    if statements.iter().any(|statement| begins_with(statement, &OF_TRANSACTIONS)) {
-        return Err(Error::refused(
-            "leave out BEGIN, COMMIT and savepoints: writes that follow each other are one transaction",
-        )
-        .and("Or run the SQL with rqchart shell -f, which takes them"));
-    }
-    Ok(group(statements, 0, None).collect())
-}
-
-/// Returns the requests for a script, which may have transactions and `PRAGMA foreign_keys`.
-pub(super) fn for_script<'a>(statements: &'a [&'a str]) -> Result<Vec<Batch<'a>>> {
-    let (mut batches, mut foreign_keys, mut at) = (Vec::new(), None, 0);
-    let is_special =
-        |statement: &&str| begins_with(statement, &OF_TRANSACTIONS) || sets_foreign_keys(statement).is_some();
-    while let Some(offset) = statements[at..].iter().position(is_special) {
-        batches.extend(group(&statements[at..at + offset], at, foreign_keys));
-        at += offset;
-        if let Some(is_on) = sets_foreign_keys(statements[at]) {
-            foreign_keys = Some(is_on);
-        } else {
-            let body = transaction_body(&statements[at..])
-                .map_err(|reason| Error::refused(format!("nothing has run, because statement {} {reason}", at + 1)))?;
-            batches.extend((!body.is_empty()).then_some(Batch {
-                first: at + 2,
-                statements: body,
-                is_transaction: true,
-                foreign_keys,
-            }));
-            at += body.len() + 1;
-        }
-        at += 1;
-    }
-    batches.extend(group(&statements[at..], at, foreign_keys));
-    if batches.iter().any(|batch| batch.statements.len() > MAX_STATEMENTS) {
-        return Err(Error::refused(format!(
-            "nothing has run, because a transaction has more than {MAX_STATEMENTS} statements"
-        ))
-        .and(
-            "Split it. For a dump, make a database with sqlite3 NEW.sqlite < FILE, and load that with rqchart restore",
-        ));
+pub(super) fn group(steps: &[Step<'_>], input: SqlInput) -> Result<Vec<Batch>> {
+    let (mut batches, mut at, mut has_set_keys) = (Vec::new(), 0, false);
+    while let Some(first) = steps.get(at) {
+        let rest = &steps[at..];
+        has_set_keys |= input == SqlInput::Script && matches!(first.kind, Kind::Set(FOREIGN_KEYS, _));
+        let alone = if has_set_keys { "pragma vacuum" } else { "pragma vacuum with" };
+        let length = match first.kind {
+            Kind::Begin | Kind::Commit | Kind::Rollback | Kind::Savepoint => checked_transaction(rest, input)?,
+            _ if input.is_console() => 1,
+            _ => rest.iter().take_while(|it| it.kind == Kind::Write && !begins_with(it.text, alone)).count().max(1),
+        };
+        // An error skips the rest of its line, which may have the COMMIT.
+        let is_atomic = rest[..length].windows(2).any(|pair| input != SqlInput::Lines || pair[0].line == pair[1].line);
+        batches.push(Batch { steps: at..at + length, is_atomic });
+        at += length;
     }
     Ok(batches)
 }
 
-/// Returns the statements between the first one and its COMMIT. An error completes a sentence about the first one.
-fn transaction_body<'a>(statements: &'a [&'a str]) -> Result<&'a [&'a str], &'static str> {
-    if !begins_with(statements[0], &["begin"]) {
-        return Err("needs a BEGIN before it");
+/// Whether a transaction has begun, and not ended.
+pub(super) fn has_open_transaction(mut steps: &[Step<'_>]) -> bool {
+    while let Some(start) = steps.iter().position(begins_transaction) {
+        let Some(length) = transaction_length(&steps[start..]) else { return true };
+        steps = &steps[start + length..];
     }
-    let is_end = |statement: &&str| {
-        begins_with(statement, &["begin", "commit", "end"])
-            || begins_with(statement, &["rollback"]) && !has_word(statement, &["to"])
-    };
-    let rest = &statements[1..];
-    match rest.iter().position(is_end) {
-        Some(end) if begins_with(rest[end], &["commit", "end"]) => Ok(&rest[..end]),
-        Some(end) if begins_with(rest[end], &["rollback"]) => Err("begins a transaction that ends with ROLLBACK"),
-        _ => Err("begins a transaction that has no COMMIT. Is the file cut off?"),
+    false
+}
+
+fn begins_transaction(step: &Step<'_>) -> bool {
+    step.kind == Kind::Begin || begins_with(step.text, "savepoint")
+}
+
+/// Returns the length of the transaction that the first step begins, if the input may have it.
+fn checked_transaction(steps: &[Step<'_>], input: SqlInput) -> Result<usize> {
+    let first = &steps[0];
+    if input == SqlInput::Command {
+        let reason = "leave out BEGIN, COMMIT and savepoints: writes that follow each other are one transaction";
+        return Err(first.refuse(reason).and("Or run the SQL with rqchart shell -f, which takes them"));
+    }
+    if !begins_transaction(first) {
+        return if input.is_console() { Ok(1) } else { Err(first.refuse("it needs a BEGIN before it")) };
+    }
+    match transaction_length(steps).filter(|length| steps[1..*length].iter().all(|it| it.kind != Kind::Begin)) {
+        None => Err(first.refuse("it begins a transaction that has no COMMIT. Is the input cut off?")),
+        // That is how sqlite3 ends the dump of a damaged database.
+        Some(length) if input == SqlInput::Script && steps[length - 1].kind == Kind::Rollback => {
+            Err(first.refuse("it begins a transaction that ends with ROLLBACK. Remove it, or write COMMIT"))
+        }
+        Some(length) => Ok(length),
     }
 }
 
-/// Returns the value if a statement is `PRAGMA foreign_keys = VALUE`.
-fn sets_foreign_keys(statement: &str) -> Option<bool> {
-    let mut words = words(statement).map(|word| word.trim_matches(['\'', '"']).to_lowercase());
-    words.next().filter(|word| word == "pragma")?;
-    let value = words.skip_while(|word| word != "foreign_keys").nth(2)?;
-    Some(["on", "yes", "true"].contains(&value.as_str()) || value.parse::<u64>().is_ok_and(|number| number > 0))
+fn transaction_length(steps: &[Step<'_>]) -> Option<usize> {
+    let mut savepoints = Vec::new();
+    let last = steps.iter().position(|step| {
+        if step.kind == Kind::Savepoint {
+            let name = tokens(step.text).last().unwrap_or_default().name().to_ascii_lowercase();
+            if begins_with(step.text, "savepoint") {
+                savepoints.push(name);
+            } else if let Some(index) = savepoints.iter().rposition(|other| *other == name) {
+                savepoints.truncate(index + usize::from(begins_with(step.text, "rollback")));
+            }
+        }
+        matches!(step.kind, Kind::Commit | Kind::Rollback) || steps[0].kind != Kind::Begin && savepoints.is_empty()
+    });
+    Some(last? + 1)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::act::sql::split::statements;
 
-    /// Returns the first number, the length and the foreign keys of each request.
-    fn requests(sql: &str) -> Result<Vec<(usize, usize, Option<bool>)>> {
-        Ok(for_script(&statements(sql))?.iter().map(|it| (it.first, it.statements.len(), it.foreign_keys)).collect())
+    fn lengths(sql: &str, input: SqlInput) -> Result<Vec<usize>> {
+        Ok(group(&input.steps(sql), input)?.iter().map(|batch| batch.steps.len()).collect())
     }
 
     #[test]
     fn a_transaction_is_one_request() {
         let sql = "DROP TABLE a; PRAGMA foreign_keys=OFF; BEGIN; SAVEPOINT s; SELECT 1; ROLLBACK TO s; END;
-            SELECT 2; pragma main.foreign_keys('on'); BEGIN; COMMIT; DELETE FROM b; DELETE FROM c";
-        assert_eq!(requests(sql), Ok(vec![(1, 1, None), (4, 3, Some(false)), (8, 1, None), (12, 2, Some(true))]));
+            SAVEPOINT a; SAVEPOINT b; RELEASE b; RELEASE \"A\"; DELETE FROM b; DELETE FROM c";
+        assert_eq!(lengths(sql, SqlInput::Script), Ok(vec![1, 1, 5, 4, 2]));
+        assert_eq!(lengths(sql, SqlInput::Lines), Ok(vec![1, 1, 5, 4, 1, 1]));
+        assert!(lengths(sql, SqlInput::Command).is_err());
     }
 
     #[test]
-    fn a_transaction_must_be_committed() {
+    fn a_script_must_commit_its_transactions() {
         for (sql, reason) in [
-            ("SELECT 1; BEGIN; DELETE FROM a", "statement 2 begins a transaction that has no COMMIT"),
+            ("SELECT 1;\nBEGIN; DELETE FROM a", "line 2: it begins a transaction that has no COMMIT"),
             ("BEGIN; BEGIN; COMMIT", "has no COMMIT"),
             ("BEGIN; DELETE FROM a; ROLLBACK", "ends with ROLLBACK"),
-            ("SAVEPOINT a; RELEASE a", "needs a BEGIN"),
+            ("RELEASE a", "needs a BEGIN"),
         ] {
-            assert!(requests(sql).unwrap_err().to_string().contains(reason), "{sql}");
+            assert!(lengths(sql, SqlInput::Script).unwrap_err().to_string().contains(reason), "{sql}");
         }
     }
 }

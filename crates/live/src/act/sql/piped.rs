@@ -1,16 +1,15 @@
 //! Decides how to run the input of a shell that isn't a terminal.
 //!
-//! rqlite's shell runs each line as a statement. So it would delete all rows for `DELETE FROM t`, and then reject the next line, `WHERE id = 1`.
+//! A line needs no semicolon. But running each line alone would delete all rows for `DELETE FROM t`, and then reject the next line, `WHERE id = 1`.
 
+use rqchart_core::sql::{statements, tokens};
 use tokio::io::{AsyncBufReadExt as _, AsyncRead, BufReader};
 
-use super::split::{statements, words};
+use super::step::{EXITS, is_dot_command, is_one_of};
 use super::syntax::is_valid;
 use crate::error::{Error, Result};
 
-/// The commands that end rqlite's shell.
-const EXITS: [&str; 4] = [".exit", ".quit", "exit", "quit"];
-/// Its other commands.
+/// The commands of rqlite's shell that don't end it.
 const COMMANDS: &str = ".backup .blobarray .boot .changes .consistency .dump .expvar .extensions .forcewrites .help .indexes \
     .leader .mode .nodes .output .read .ready .reap .remove .restore .schema .show .snapshot .status .stepdown .sysdump .tables .timer";
 
@@ -20,7 +19,7 @@ const COMMANDS: &str = ".backup .blobarray .boot .changes .consistency .dump .ex
 pub enum PipedInput {
     /// Each line is a command or complete SQL, as [`Shell::run`](crate::Shell::run) needs it.
     Lines(Vec<u8>),
-    /// Other input, for [`Release::run_sql`](crate::Release::run_sql).
+    /// Other input, for [`Release::run_script`](crate::Release::run_script).
     Sql(String),
 }
 
@@ -47,19 +46,17 @@ impl PipedInput {
     }
 }
 
-fn is_one_of<'a>(line: &str, commands: impl IntoIterator<Item = &'a str>) -> bool {
-    let first = line.trim().split(' ').next().unwrap_or_default();
-    commands.into_iter().any(|command| command.eq_ignore_ascii_case(first))
-}
-
-fn is_known_command(line: &str) -> bool {
+pub(super) fn is_known_command(line: &str) -> bool {
     is_one_of(line, COMMANDS.split(' ').chain(EXITS))
 }
 
 /// Whether a line is a command or complete SQL. The shell reports an unknown dot command, and goes on.
 fn is_whole(line: &str) -> bool {
-    let is_dot_command = line.trim().strip_prefix('.').is_some_and(|name| name.starts_with(char::is_alphabetic));
-    is_dot_command || is_known_command(line) || statements(line).into_iter().all(is_valid)
+    is_dot_command(line.trim_start_matches('\u{feff}')) || statements(line).all(|statement| is_valid(statement.text))
+}
+
+fn words(statement: &str) -> impl Iterator<Item = &str> {
+    tokens(statement).map(|token| token.text)
 }
 
 /// Fails if the lines between two commands are also valid as one text, and then have other statements.
@@ -67,8 +64,8 @@ fn check_one_meaning(input: &str) -> Result<()> {
     let lines: Vec<_> = input.lines().zip(1_usize..).collect();
     for part in lines.split(|(line, _)| is_known_command(line)) {
         let text = part.iter().map(|(line, _)| *line).collect::<Vec<_>>().join("\n");
-        let whole = statements(&text);
-        let by_line = part.iter().flat_map(|(line, number)| statements(line).into_iter().map(move |it| (it, number)));
+        let whole: Vec<_> = statements(&text).map(|statement| statement.text).collect();
+        let by_line = part.iter().flat_map(|(line, number)| statements(line).map(move |it| (it.text, number)));
         let differs =
             |(index, (one, _)): &(usize, (&str, _))| whole.get(*index).is_none_or(|other| !words(one).eq(words(other)));
         if let Some((_, (_, number))) = by_line.enumerate().find(differs)

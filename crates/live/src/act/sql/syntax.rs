@@ -1,22 +1,32 @@
-//! Asks SQLite's parser whether a statement is well-formed. Nothing runs.
+//! Asks a local SQLite without data: whether a statement is well-formed, and for the value of an expression.
 
+use rqchart_core::sql::{begins_with, tokens};
 use rusqlite::Connection;
 
-use super::split::{begins_with, words};
+/// Opens an empty database that takes any collation.
+pub(super) fn scratch_database() -> rusqlite::Result<Connection> {
+    let database = Connection::open_in_memory()?;
+    database.collation_needed(|database, name| database.create_collation(name, str::cmp))?;
+    Ok(database)
+}
+
+/// Returns the value of an expression as a literal.
+pub(super) fn evaluate(expression: &str) -> rusqlite::Result<String> {
+    scratch_database()?.query_row(&format!("SELECT quote({expression})"), [], |row| row.get(0))
+}
 
 /// Whether one statement has no syntax error. Its tables needn't exist.
 pub(super) fn is_valid(statement: &str) -> bool {
     let mut statement = statement.to_owned();
     // SQLite applies these pragmas to the whole process while it parses them.
-    if begins_with(&statement, &["pragma"]) {
+    if begins_with(&statement, "pragma") {
         statement = statement.to_lowercase().replace("heap_limit", "x").replace("store_directory", "x");
     }
     let mut error = parse(&statement, "");
     // CREATE TRIGGER and ALTER TABLE look their table up before the parser has read the rest.
-    if let Some(table) = error.strip_prefix("no such table: ").filter(|_| begins_with(&statement, &["create", "alter"]))
-    {
+    if let Some(table) = error.strip_prefix("no such table: ").filter(|_| begins_with(&statement, "create alter")) {
         let table = table.strip_prefix("main.").unwrap_or(table).replace('"', "\"\"");
-        let is_view = words(&statement).take(9).any(|word| word.eq_ignore_ascii_case("instead"));
+        let is_view = tokens(&statement).take(9).any(|word| word.is("instead"));
         let kind = if is_view { "VIEW" } else { "TABLE" };
         error = parse(&statement, &format!("CREATE {kind} \"{table}\" AS SELECT 1"));
     }
@@ -26,8 +36,7 @@ pub(super) fn is_valid(statement: &str) -> bool {
 /// Returns the error of preparing a statement in a new database with a schema, or an empty text.
 fn parse(statement: &str, schema: &str) -> String {
     let prepare = || {
-        let database = Connection::open_in_memory()?;
-        database.collation_needed(|database, name| database.create_collation(name, str::cmp))?;
+        let database = scratch_database()?;
         database.execute_batch(schema)?;
         database.prepare(statement).map(drop)
     };

@@ -148,6 +148,10 @@ impl Access {
         Self { tls: self.tls.clone(), users }
     }
 
+    pub(crate) fn has_tls(&self) -> bool {
+        self.tls.is_some()
+    }
+
     /// Explains the status 401.
     pub(super) fn explain_refusal(&self, pod: &str, permission: &str) -> String {
         match &self.users {

@@ -12,8 +12,9 @@ use hyper::body::{Bytes, Frame, Incoming};
 use hyper::client::conn::http1::{self, SendRequest};
 use hyper::{Method, Request, StatusCode, header};
 use hyper_util::rt::TokioIo;
+use serde_json::Value;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, DuplexStream};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::Node;
 use crate::connect::kubernetes::Tunnel;
@@ -33,6 +34,17 @@ pub(crate) struct Connection<'a> {
     pub(super) node: &'a Node,
     sender: SendRequest<Body>,
     tunnel: Tunnel,
+}
+
+/// A connection between two requests.
+pub(crate) struct IdleConnection(SendRequest<Body>, Tunnel, Instant);
+
+impl IdleConnection {
+    /// Returns `None` after a pause, in which it may have broken unnoticed.
+    pub(crate) fn resume(self, node: &Node) -> Option<Connection<'_>> {
+        let Self(sender, tunnel, since) = self;
+        (since.elapsed() < Duration::from_secs(2) && !sender.is_closed()).then_some(Connection { node, sender, tunnel })
+    }
 }
 
 /// A backup that a node has begun to send.
@@ -58,6 +70,31 @@ impl<'a> Connection<'a> {
     pub(super) async fn ask(&mut self, method: Method, path: &str, permission: &str, body: String) -> Result<Bytes> {
         let answer = self.send_text(method, path, permission, body).await?;
         self.read(answer).await
+    }
+
+    pub(crate) fn pause(self) -> IdleConnection {
+        IdleConnection(self.sender, self.tunnel, Instant::now())
+    }
+
+    /// Sends the SQL of a user, whose answer may have any size. `limit` is how long the node may be silent.
+    pub(crate) async fn post_sql(
+        &mut self,
+        url: &str,
+        permission: &str,
+        texts: &[String],
+        limit: Duration,
+    ) -> Result<Value> {
+        let node = self.node;
+        let late =
+            |_| node.silent().and(&format!("The time limit of {} s is over. Raise it with --timeout", limit.as_secs()));
+        let body = Full::from(serde_json::to_vec(texts).expect("texts are JSON")).map_err(|never| match never {});
+        let mut body =
+            timeout(limit, self.send(Method::POST, url, permission, body.boxed_unsync())).await.map_err(late)??;
+        let mut bytes = Vec::new();
+        while let Some(frame) = timeout(limit, body.frame()).await.map_err(late)? {
+            bytes.extend_from_slice(&frame.map_err(|error| self.broken(error))?.into_data().unwrap_or_default());
+        }
+        serde_json::from_slice(&bytes).map_err(|error| self.broken(error))
     }
 
     /// Asks for the node's own database. With `must_lead`, it refuses unless it is the leader.

@@ -35,9 +35,9 @@ impl Groups {
         let (best, largest) =
             self.0.iter().enumerate().rev().max_by_key(|(_, group)| size(group)).expect("there is a first");
         let mirrored = |table: &TableDifference| TableDifference {
-            name: table.name.clone(),
             rows: table.expected_rows,
             expected_rows: table.rows,
+            ..table.clone()
         };
         let mut others = Vec::new();
         for (index, group) in self.0.iter().enumerate().filter(|(index, _)| *index != best) {
@@ -62,8 +62,12 @@ mod tests {
         let mut groups = Groups::new("0");
         for pod in (1..rows.len()).map(|pod| pod.to_string()) {
             let compare = |other: &String| {
-                let table =
-                    TableDifference { name: "t".to_owned(), rows: rows_of(&pod), expected_rows: rows_of(other) };
+                let table = TableDifference {
+                    name: "t".to_owned(),
+                    rows: rows_of(&pod),
+                    expected_rows: rows_of(other),
+                    cause: None,
+                };
                 Vec::from_iter(Some(table).filter(|table| table.rows != table.expected_rows))
             };
             groups.add(&pod, groups.samples().iter().map(compare).collect());

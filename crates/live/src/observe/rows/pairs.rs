@@ -64,8 +64,12 @@ impl<'a> Pairs<'a> {
         let [own, expected] = downloads;
         let (own, expected) = tokio::try_join!(self.read(node, index, own), self.read(other, index, expected))?;
         let rows = |content: &Content, name: &str| content.table(name).map(|table| table.rows);
-        let table =
-            |name: String| TableDifference { rows: rows(&own, &name), expected_rows: rows(&expected, &name), name };
+        let table = |name: String| TableDifference {
+            rows: rows(&own, &name),
+            expected_rows: rows(&expected, &name),
+            cause: own.cause_of_difference(&expected, &name),
+            name,
+        };
         let tables = own.differences(&expected).into_iter().map(table).collect();
         self.known.extend([(node.pod.clone(), (index, own)), (other.pod.clone(), (index, expected))]);
         Ok(tables)
@@ -112,7 +116,7 @@ impl<'a> Pairs<'a> {
         let file = tempfile::NamedTempFile::new_in(self.folder)
             .map_err(|error| Error::file("write to", self.folder, error))?;
         download.save(file.path(), |_| {}).await?;
-        Content::read(file.path(), &format!("the backup of {}", node.pod)).await
+        Content::read_to_compare(file.path(), &format!("the backup of {}", node.pod)).await
     }
 }
 

@@ -1,0 +1,139 @@
+//! Carries SQL to an rqlited of a release.
+
+use std::fmt;
+use std::time::Duration;
+
+use rqchart_core::topology::HTTP_PORT;
+use serde_json::Value;
+
+use super::step::SqlInput;
+use crate::connect::release::Release;
+use crate::connect::rqlite::{IdleConnection, Node};
+use crate::error::{Error, Result};
+
+/// What a dot command needs from the pod.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub enum PodTask<'a> {
+    /// A command for rqlite's own shell.
+    Command(&'a str),
+    Read(&'a str),
+    Create(&'a str),
+    Append {
+        file: &'a str,
+        text: &'a str,
+    },
+}
+
+/// The way to a cluster. Tests implement it for rqlited without Kubernetes.
+#[doc(hidden)]
+pub trait SqlEndpoint {
+    fn checks_foreign_keys(&self) -> bool;
+    /// Returns the smallest memory limit of the nodes, in bytes.
+    fn memory_limit(&self) -> Option<u64>;
+    fn restore_command(&self) -> String;
+    /// Sends statements to a path with a query string, and returns the whole answer.
+    fn post(&mut self, url: &str, permission: &str, texts: &[String]) -> impl Future<Output = Result<Value>> + Send;
+    fn check_room_for_vacuum(&self) -> impl Future<Output = Result<()>> + Send;
+    /// Returns the output of a task.
+    fn in_pod(&self, task: PodTask<'_>) -> impl Future<Output = Result<String>> + Send;
+}
+
+/// One pod of a release. If it doesn't lead, it passes requests on.
+#[doc(hidden)]
+pub struct PodEndpoint {
+    release: Release,
+    node: Node,
+    version: String,
+    checks_foreign_keys: bool,
+    memory_limit: Option<u64>,
+    idle: Option<IdleConnection>,
+}
+
+impl fmt::Debug for PodEndpoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("PodEndpoint").field("pod", &self.node.pod).finish_non_exhaustive()
+    }
+}
+
+impl Release {
+    /// Chooses the pod for SQL.
+    ///
+    /// # Errors
+    /// If no pod answers. Input without dot commands also needs a leader.
+    #[doc(hidden)] // for the CLI
+    pub async fn sql_endpoint(&self, input: SqlInput) -> Result<PodEndpoint> {
+        let (mut node, seen) = Box::pin(self.node_for_shell(!input.is_console())).await?;
+        if input.is_console() {
+            self.name_user(&node);
+        }
+        node.access = node.access.for_person();
+        let pod = seen.pod(&node.pod);
+        let version = pod
+            .and_then(|pod| pod.state.as_ref())
+            .map_or_else(|| "unknown".to_owned(), |it| format!("v{}", it.version));
+        let checks_foreign_keys = pod.is_some_and(|pod| pod.checks_foreign_keys);
+        let memory_limit = seen.pods.iter().filter_map(|pod| pod.memory_limit).min();
+        Ok(PodEndpoint { release: self.clone(), node, version, checks_foreign_keys, memory_limit, idle: None })
+    }
+}
+
+impl PodEndpoint {
+    /// Returns the first lines and the prompt of rqlite's shell. Scripts that read a pipe's output count on them.
+    pub fn greeting_and_prompt(&self) -> (String, String) {
+        let (scheme, host) =
+            if self.node.access.has_tls() { ("https", &*self.node.pod) } else { ("http", "127.0.0.1") };
+        let connected = format!("Connected to {scheme}://{host}:{HTTP_PORT} running version {}", self.version);
+        (
+            format!("Welcome to the rqlite CLI.\nEnter \".help\" for usage hints.\n{connected}\n"),
+            format!("{host}:{HTTP_PORT}> "),
+        )
+    }
+
+    fn timeout(&self) -> Duration {
+        self.release.options.timeout
+    }
+}
+
+impl SqlEndpoint for PodEndpoint {
+    fn checks_foreign_keys(&self) -> bool {
+        self.checks_foreign_keys
+    }
+
+    fn memory_limit(&self) -> Option<u64> {
+        self.memory_limit
+    }
+
+    fn restore_command(&self) -> String {
+        self.release.commands().rqchart("restore", "")
+    }
+
+    async fn post(&mut self, url: &str, permission: &str, texts: &[String]) -> Result<Value> {
+        let mut connection = match self.idle.take().and_then(|idle| idle.resume(&self.node)) {
+            Some(connection) => connection,
+            None => self.node.connect().await?,
+        };
+        // The parameter is how long a follower waits for the leader.
+        let url = format!("{url}&timeout={}s", self.timeout().as_secs().clamp(1, u32::MAX.into()));
+        let response = connection.post_sql(&url, permission, texts, self.timeout()).await?;
+        self.idle = Some(connection.pause());
+        Ok(response)
+    }
+
+    async fn check_room_for_vacuum(&self) -> Result<()> {
+        self.release.check_room_for_vacuum().await
+    }
+
+    async fn in_pod(&self, task: PodTask<'_>) -> Result<String> {
+        let (script, file, text) = match task {
+            PodTask::Command(command) => return Box::pin(self.release.run_dot_command(&self.node, command)).await,
+            PodTask::Read(file) => (r#"cat <"$1""#, file, ""),
+            PodTask::Create(file) => (r#": >"$1""#, file, ""),
+            PodTask::Append { file, text } => (r#"head -c "$2" >>"$1""#, file, text),
+        };
+        let (at, mut input, mut output) = (self.release.container_of(&self.node.pod), text.as_bytes(), Vec::new());
+        self.release.api.pipe(at, script, &[file, &text.len().to_string()], Some(&mut input), &mut output).await?;
+        String::from_utf8(output).map_err(|error| Error::cannot(&format!("read {file}"), error))
+    }
+}

@@ -1,0 +1,208 @@
+//! The one runner of SQL. It stands in for a connection of SQLite, which rqlite has only one of for all clients.
+
+use k8s_openapi::jiff::Timestamp;
+use rqchart_core::sql::{self, begins_with};
+use serde_json::{Value, json};
+
+use super::batch::{self, Batch};
+use super::endpoint::SqlEndpoint;
+use super::flags::{DEFER_FOREIGN_KEYS, FOREIGN_KEYS, Flags, OF_QUERIES};
+use super::judge::{Judgement, judge};
+use super::pin::{self, Edit};
+use super::request::{EXECUTE, Parts, QUERY, Request, reads_last_write};
+use super::step::{Kind, SqlInput, Step};
+use crate::error::{Error, ErrorKind, Result};
+use crate::observe::schema;
+
+/// A transaction may take this part of the memory limit. It is one entry of the Raft log: with 50 MB, the leader peaked at 465 MiB.
+const MEMORY_FACTOR: u64 = 16;
+/// The memory that is assumed for pods without a limit.
+const USUAL_MEMORY: u64 = 1 << 30;
+/// What a statement counts besides its text.
+const STATEMENT_BYTES: u64 = 200;
+
+/// SQL that was judged, and can run.
+#[doc(hidden)] // for the CLI
+#[derive(Debug)]
+pub struct SqlPlan<'a> {
+    pub(super) input: SqlInput,
+    pub(super) steps: Vec<Step<'a>>,
+    pub(super) batches: Vec<Batch>,
+    judgement: Judgement,
+}
+
+impl SqlPlan<'_> {
+    pub fn warnings(&self) -> &[String] {
+        &self.judgement.warnings
+    }
+
+    /// Whether a warning says that the result may not be that of SQLite.
+    pub fn is_doubtful(&self) -> bool {
+        self.judgement.is_doubtful
+    }
+}
+
+/// Runs SQL, and remembers its pragmas and temporary tables.
+#[doc(hidden)] // for the CLI
+#[derive(Debug)]
+pub struct SqlSession<E> {
+    pub(super) endpoint: E,
+    /// More parameters for each request, each after a `&`.
+    pub(super) parameters: String,
+    /// Whether single statements go to [`EXECUTE`], also queries.
+    pub(super) forces_writes: bool,
+    flags: Flags,
+    has_written: bool,
+    /// The statements that drop its temporary objects.
+    cleanup: Vec<String>,
+}
+
+impl<E: SqlEndpoint> SqlSession<E> {
+    pub fn new(endpoint: E) -> Self {
+        let flags = Flags { release_checks_foreign_keys: endpoint.checks_foreign_keys(), changed: Vec::new() };
+        Self {
+            endpoint,
+            parameters: String::new(),
+            forces_writes: false,
+            flags,
+            has_written: false,
+            cleanup: Vec::new(),
+        }
+    }
+
+    /// Splits and judges SQL. Changes nothing.
+    ///
+    /// # Errors
+    /// If a statement can't be replicated, or a transaction has no end or is too large.
+    pub async fn plan<'a>(&mut self, sql: &'a str, input: SqlInput) -> Result<SqlPlan<'a>> {
+        let steps = input.steps(sql);
+        if steps.is_empty() && !input.is_console() {
+            return Err(Error::refused("there is no SQL statement"));
+        }
+        steps
+            .iter()
+            .try_for_each(|it| if let Kind::Refused(reason) = it.kind { Err(it.refuse(reason)) } else { Ok(()) })?;
+        let batches = batch::group(&steps, input)?;
+        batches.iter().try_for_each(|batch| self.check_size(&steps[batch.steps.clone()]))?;
+        let writes = steps.iter().any(|step| step.kind == Kind::Write);
+        let definitions = if writes { self.query(schema::DEFINITIONS, "none").await? } else { Value::Null };
+        let judgement = judge(&steps, &schema::definitions(&definitions["values"]))?;
+        Ok(SqlPlan { input, steps, batches, judgement })
+    }
+
+    fn check_size(&self, steps: &[Step<'_>]) -> Result<()> {
+        let bytes: u64 = steps.iter().map(|step| step.text.len() as u64 + STATEMENT_BYTES).sum();
+        let limit = self.endpoint.memory_limit().unwrap_or(USUAL_MEMORY) / MEMORY_FACTOR;
+        if bytes <= limit {
+            return Ok(());
+        }
+        let [size, limit] = [bytes.div_ceil(1_000_000), limit / 1_000_000];
+        let reason = format!(
+            "its transaction takes {size} MB, and the pods' memory allows {limit} MB. Split it with BEGIN and COMMIT"
+        );
+        let restore = self.endpoint.restore_command();
+        Err(steps[0]
+            .refuse(&reason)
+            .and(&format!("Or replace ALL data by a dump: sqlite3 NEW.sqlite < FILE && {restore} --from NEW.sqlite")))
+    }
+
+    /// Returns the result of a query of rqchart's own, or null if the user may not read.
+    pub(super) async fn query(&mut self, query: &str, level: &str) -> Result<Value> {
+        match self.endpoint.post(&format!("{QUERY}?noparse&level={level}"), "query", &[query.to_owned()]).await {
+            Err(error) if error.is_missing_permission() => Ok(Value::Null),
+            response => Ok(response?.pointer_mut("/results/0").map(Value::take).unwrap_or_default()),
+        }
+    }
+
+    /// Runs a batch, and returns the result of each step. After an error of the kind `Refused` or `Forbidden`, it hasn't run.
+    pub(super) async fn run(&mut self, plan: &SqlPlan<'_>, batch: &Batch) -> Result<Vec<Value>> {
+        let (steps, edits) = (&plan.steps[batch.steps.clone()], &plan.judgement.edits[batch.steps.clone()]);
+        if let [Step { kind: kind @ (Kind::Set(..) | Kind::Skipped | Kind::DotCommand), .. }] = steps {
+            if let Kind::Set(flag, is_on) = *kind {
+                self.flags.change(flag, is_on);
+            }
+            return Ok(vec![json!({})]);
+        }
+        if begins_with(steps[0].text, "vacuum") {
+            self.endpoint.check_room_for_vacuum().await?;
+        }
+        let now = if edits.iter().flatten().any(Edit::needs_time) { self.now().await? } else { String::new() };
+        let texts =
+            steps.iter().zip(edits).map(|(step, edits)| pin::apply(step.text, edits, &now)).collect::<Result<_>>()?;
+        let parts = Parts {
+            steps,
+            is_atomic: batch.is_atomic,
+            input: plan.input,
+            flags: &self.flags,
+            is_plain: steps.len() == 1 && self.is_plain(&steps[0]),
+        };
+        let request = Request::new(&parts, texts);
+        let mut results = request.results(self.send(&request).await?)?;
+        for (step, result) in steps.iter().zip(&mut results).filter(|(_, result)| result["error"].is_null()) {
+            match step.kind {
+                Kind::Set(flag, is_on) if flag != FOREIGN_KEYS => self.flags.change(flag, is_on),
+                Kind::Write => self.cleanup.extend(drop_if_temporary(step.text)),
+                _ => {}
+            }
+            self.has_written |= step.kind == Kind::Write;
+            // For other statements, rqlited repeats the number of the last write.
+            if let Some(count) =
+                result.get_mut("rows_affected").filter(|_| !begins_with(step.text, "insert replace update delete with"))
+            {
+                *count = 0.into();
+            }
+        }
+        self.flags.change(DEFER_FOREIGN_KEYS, false);
+        Ok(results)
+    }
+
+    /// Whether a step needs neither the flags nor help to reach the connection for writes.
+    pub(super) fn is_plain(&self, step: &Step<'_>) -> bool {
+        let matters = |flag: &&str| OF_QUERIES.contains(flag) || step.text.to_ascii_lowercase().contains(flag);
+        match step.kind {
+            Kind::Query => !(self.flags.changed.iter().any(matters) || self.has_written && reads_last_write(step.text)),
+            kind => kind == Kind::Write && self.flags.changed.is_empty() && !begins_with(step.text, "pragma"),
+        }
+    }
+
+    async fn send(&mut self, request: &Request) -> Result<Value> {
+        if request.texts.is_empty() {
+            return Ok(Value::Null);
+        }
+        let url = |path| format!("{path}?{}{}", request.parameters, self.parameters);
+        let path = if self.forces_writes && request.is_plain { EXECUTE } else { request.path };
+        match self.endpoint.post(&url(path), "execute", &request.texts).await {
+            Err(error) if error.kind() == ErrorKind::Forbidden && request.is_plain => {
+                self.endpoint.post(&url(QUERY), "query", &request.texts).await
+            }
+            response => response,
+        }
+    }
+
+    /// Returns the time of the node, which other clients get too. For a user who may not read, it is that of this machine.
+    async fn now(&mut self) -> Result<String> {
+        let result = self.query("SELECT strftime('%Y-%m-%dT%H:%M:%fZ')", "none").await?;
+        let time = result["values"][0][0].as_str().and_then(|text| text.parse().ok());
+        Ok(format!("{:.3}", time.unwrap_or_else(Timestamp::now)))
+    }
+
+    /// Drops its temporary objects, which all clients would see.
+    ///
+    /// # Errors
+    /// If the cluster doesn't answer.
+    pub async fn close(&mut self) -> Result<()> {
+        let texts: Vec<_> = self.cleanup.drain(..).rev().collect();
+        if !texts.is_empty() {
+            let response = self.endpoint.post(&format!("{EXECUTE}?noparse"), "execute", &texts).await;
+            response.map_err(|error| error.after("the SQL has run, but its temporary tables are still there"))?;
+        }
+        Ok(())
+    }
+}
+
+fn drop_if_temporary(statement: &str) -> Option<String> {
+    let tokens: Vec<_> = sql::tokens(statement).take(10).collect();
+    let (kind, name) = sql::created(&tokens)?;
+    let is_temporary = tokens[..name].iter().any(|token| token.is("temp temporary \"temp\""));
+    is_temporary.then(|| format!("DROP {} IF EXISTS temp.{}", kind.text, tokens[name].text))
+}
