@@ -5,9 +5,11 @@
 # shellcheck disable=SC2153 # NAME is not a misspelling of name
 set -eu
 . "${0%/*}/env.sh"
+. "${0%/*}/rotate.sh"
 folder=/backups
 try=/tmp/try
 log=/tmp/try.log
+long=604800 # seconds. No job has a later deadline, so only activeDeadlineSeconds limits the work on a large database
 
 fail() {
   echo "backup.sh: $*; earlier copies stay" >&2
@@ -27,46 +29,54 @@ told() {
   return 1
 }
 
-# own: runs rqlite's shell on the local test node.
+# own: runs rqlite's shell on the local test node. Without -t, it gives up after 30 s, and wget would after 15 minutes.
 own() {
-  within 86400 rqlite -H 127.0.0.1 -p 4001 -t 24h
+  within "$long" rqlite -H 127.0.0.1 -p 4001 -t "${long}s"
 }
 
-# own_says QUERY: prints that node's answer as JSON.
-own_says() {
-  within 86400 wget -q -O - "http://127.0.0.1:4001/db/query?level=none&q=$1" 2>/dev/null
+# number EXPRESSION SOURCE: puts the result of a query on that node into $answer.
+number() {
+  told 'number=' "SELECT 'number=' || ($1) AS n FROM $2" own || fail "the restored copy cannot be read: $answer"
+  answer=${answer##*number=}
+  answer=${answer%%[!0-9]*}
+}
+
+# state KEY: prints a part of the leader's status, as `ask` does. That waits until a long write has ended.
+state() {
+  { echo '.backup /dev/fd/2' | shell "$long" probe "$host" -t "${long}s" -P "/status?key=store.$1&" >/dev/null; } 2>&1
 }
 
 # copied: downloads a copy from the leader. A follower would have to forward it, which rqlited limits to 30 s.
 copied() {
   answer="no pod from $base-0.$domain on knows a leader"
   host=$(leader) || return 1
+  # rqlited refuses a backup during another one, or during a snapshot.
+  while state snapshot_cas | grep -q '"duration"'; do sleep 2; done
+  index=$(state raft.last_log_index | grep -xE '[0-9]+') || index=0 # in doubt, the last copy is held
   rm -f "$part" # the shell doesn't truncate an existing file
-  # Without -t, it gives up after 30 s.
-  told 'backup file written' ".backup $part" shell 86400 backup "$host" -t 24h
+  told 'backup file written' ".backup $part" shell "$long" backup "$host" -t "${long}s"
 }
 
 # copies: lists all copies of NAME, the oldest first. The pattern excludes other files, also those of NAME-2.
 copies() {
   for file in "$folder/$NAME"-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z.sqlite; do
-    [ ! -f "$file" ] || echo "$file"
+    [ ! -f "$file" ] || echo "${file##*/}"
   done
 }
 
-# own_copies: lists those that this release may delete. A file COPY.rqchart-keep protects that copy and all before it:
-# they are those of an earlier release with this name.
-own_copies() {
-  copies | sort -r | while read -r file; do
-    [ ! -e "$file.rqchart-keep" ] || break
-    echo "$file"
-  done | sort
-}
+# The functions for rotate.sh.
+is_listed() { [ -e "$folder/$1" ]; }
+show() { cat "$folder/$1"; }
+mark() { echo "$2" >"$part" && sync && mv "$part" "$folder/$1" && sync; }
+remove() { rm -f "$folder/$1"; }
+sizes() { for file in $(copies); do echo "$(stat -c %s "$folder/$file");$file"; done; }
 
 rm -f "$folder/.$NAME".*.part # left by a stopped job
 name=$NAME-$(date -u +%Y%m%dT%H%M%SZ).sqlite
 part=$folder/.$NAME.$$.part
 tries=1
 until copied; do # the leader may have changed
+  case $answer in *'no space left'* | *'quota exceeded'*) fail "no copy: $answer" ;; esac
   [ "$tries" -lt 5 ] || fail "no copy: $answer"
   tries=$((tries + 1))
   sleep 2
@@ -88,12 +98,15 @@ until within 10 wget -q -O /dev/null http://127.0.0.1:4001/readyz 2>/dev/null; d
   sleep 1
 done
 told 'booted successfully' ".boot $part" own || fail "the copy cannot be restored: $answer"
-answer=$(own_says 'PRAGMA%20integrity_check') || answer='no answer'
-case $answer in *'[["ok"]]'*) ;; *) fail "the restored copy is damaged: $answer" ;; esac
-answer=$(own_says "SELECT%20count(*)%20FROM%20sqlite_master%20WHERE%20type='table'") || answer='no answer'
-tables=${answer##*'[['}
-tables=${tables%%']]'*}
-case $tables in '' | *[!0-9]*) fail "the restored copy cannot be read: $answer" ;; esac
+told 'check=' "SELECT 'check=' || group_concat(integrity_check) || '.' AS n FROM (SELECT * FROM pragma_integrity_check LIMIT 3)" own ||
+  case $answer in *malformed*) ;; *) fail "the restored copy cannot be checked: $answer" ;; esac
+case $answer in *' check=ok. '*) ;; *) fail "the restored copy is damaged: $(echo "${answer#*check=}" | sed '/^+-/,$d; s/ *|$//')" ;; esac
+number 'count(*)' "sqlite_master WHERE type = 'table'"
+tables=$answer
+# A file doesn't shrink when its rows are deleted.
+number 'coalesce(sum(payload), 0)' "dbstat WHERE name IN (SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*')"
+checksum=$(md5sum <"$part") || fail 'the copy has no checksum'
+facts="$answer $index md5:${checksum%% *}"
 # If a cluster has lost all data, empty copies must not replace the last good ones.
 if [ "$tables" = 0 ] && [ -n "$(copies)" ]; then
   fail 'the database has no table, but there are earlier copies'
@@ -105,14 +118,6 @@ cmp "$part" "$try.sqlite" || fail 'the restored copy is another one'
 sync
 mv "$part" "$folder/$name"
 sync
-size=$(wc -c <"$folder/$name")
+size=$(stat -c %s "$folder/$name")
 echo "backup.sh: $name has $size bytes and $tables tables, and can be restored"
-
-# A copy with a later date comes from a wrong clock, and counts as the oldest.
-# shellcheck disable=SC2046 # the names contain no spaces
-set -- $(own_copies | sed -n "/$name/,\$p" | sed 1d) $(own_copies | sed "/$name/q")
-while [ $# -gt "$KEEP" ] && [ $# -gt 1 ]; do
-  rm -f "$1"
-  echo "backup.sh: removed ${1##*/}"
-  shift
-done
+rotate "$name" "$facts" ".$NAME.rqchart-record" "$(copies)"

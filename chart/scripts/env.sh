@@ -65,6 +65,8 @@ leader() {
   while [ "$i" -lt "$MAX_VOTERS" ]; do
     answer=$(ask "$base-$i.$domain" 'status?key=store.leader') || :
     id=${answer#*'"node_id":"'}
+    # A long write blocks the status, but not the list of nodes.
+    [ -n "$answer" ] || id=$(ask "$base-$i.$domain" 'nodes?ver=2&timeout=1s' | sed -n 's/.*"id":"\([^}]*\)"leader":true.*/\1/p')
     id=${id%%'"'*}
     case $id in
     "$base"-*)

@@ -65,7 +65,6 @@ passwords() {
 
 export RCLONE_CONFIG=/dev/null RCLONE_S3_NO_CHECK_BUCKET=true
 export RCLONE_IGNORE_CHECKSUM=true # stores that encrypt report other checksums, so the copy is read back instead
-export RCLONE_B2_HARD_DELETE="${RCLONE_B2_HARD_DELETE-true}" # otherwise B2 only hides a deleted file
 export RCLONE_S3_ENV_AUTH=true # if there are no keys, the AWS SDK finds credentials
 export RCLONE_CA_CERT="${AWS_CA_BUNDLE-}" # rqlited reads AWS_CA_BUNDLE
 unset AWS_CA_BUNDLE # rclone ignores it, or fails if it is set
@@ -95,6 +94,10 @@ for file in "$secret"/*; do
   esac
   export "RCLONE_CONFIG_STORE_$(echo "$option" | tr '[:lower:]' '[:upper:]')=$value"
 done
+# Otherwise B2 only hides a deleted file. This variable overrides the store's option.
+export RCLONE_B2_HARD_DELETE="${RCLONE_CONFIG_STORE_HARD_DELETE-${RCLONE_B2_HARD_DELETE-true}}"
+# An upload has several chunks in memory. By default, those of these stores have 48 to 96 MiB.
+case ${RCLONE_CONFIG_STORE_TYPE-} in b2 | hidrive | shade) export RCLONE_CONFIG_STORE_CHUNK_SIZE="${RCLONE_CONFIG_STORE_CHUNK_SIZE-16M}" ;; esac
 if [ -n "${ENCRYPTION_KEY-}" ]; then
   RCLONE_CRYPT_PASSWORD=$(printf %s "$ENCRYPTION_KEY" | rclone obscure -)
   export RCLONE_CRYPT_PASSWORD RCLONE_CRYPT_REMOTE="$FOLDER" RCLONE_CRYPT_FILENAME_ENCRYPTION=off
@@ -121,7 +124,9 @@ list() {
   two='[0-9][0-9]'
   # Without the slash, rclone first asks for an object with the folder's name, which keys for this folder may not read.
   # Exit code 3 means that the folder doesn't exist yet.
-  files=$(rclone lsf --files-only --include "/$release-$two$two$two${two}T$two$two${two}Z.sqlite.gz*" "$FOLDER/") || [ $? = 3 ]
+  listing=$(rclone lsf --files-only --format sp --include "/$release-$two$two$two${two}T$two$two${two}Z.sqlite.gz*" \
+    --include "/$record" "$FOLDER/") || [ $? = 3 ] || return 1
+  files=$(echo "$listing" | cut -d ';' -f 2-)
 }
 
 is_listed() {
@@ -151,15 +156,22 @@ mark() {
   echo "$2" | rclone rcat "$FOLDER/$1"
 }
 
+# The other functions for rotate.sh.
+show() { rclone cat "$FOLDER/$1"; }
+remove() { rclone deletefile "$FOLDER/$1"; }
+sizes() { printf '%s\n' "$listing" "$(stat -c %s "$copy.gz");$new"; }
+
 upload() {
   rclone copyto "$copy.gz" "$place" || fail "cannot upload $new; earlier copies stay"
   rclone cat "$place" | gunzip | cmp - "$copy" || fail "cannot read $new back as it was; earlier copies stay"
 }
 
+. "${0%/*}/rotate.sh"
 copy=$(echo /backups/*.sqlite)
 errors=$copy.errors
 : >"$errors"
 release=$NAME.$NAMESPACE # many releases can use one store
+record=$release-0.rqchart-record # the last name in a listing stays that of the newest copy
 new=$release-${copy##*-}.gz
 [ -z "${RQCHART_TRY-}" ] || new=$release-try.sqlite.gz # without a time, it is never listed or counted
 place=$FOLDER/$new
@@ -196,16 +208,4 @@ mark "$new.rqchart-part" 'The upload of this copy has not finished.' || fail "ca
 rclone deletefile "$FOLDER/$new.rqchart-part" || mark "$new.rqchart-whole" 'The upload of this copy has finished.' ||
   fail "cannot finish the upload of $new; earlier copies stay"
 echo "upload.sh: $new is in the store"
-
-# A file COPY.rqchart-keep protects that copy and all before it: they are those of an earlier release with this name.
-own=$(echo "$earlier" | sort -r | sed '/\.rqchart-keep$/,$d')
-# A copy with a later date comes from a wrong clock, and counts as the oldest.
-all=$(printf '%s\n' "$own" "$new" | sort -u)
-# shellcheck disable=SC2046 # the names contain no spaces
-set -- $(echo "$all" | sed -n "/$new/,\$p" | sed 1d) $(echo "$all" | sed "/$new/q")
-while [ $# -gt "$KEEP" ]; do
-  rclone deletefile "$FOLDER/$1" || fail "$new is safe, but $1 cannot be deleted: allow the keys to delete objects"
-  for file in "$1.rqchart-part" "$1.rqchart-whole"; do ! is_listed "$file" || rclone deletefile "$FOLDER/$file" || :; done
-  echo "upload.sh: removed $1"
-  shift
-done
+rotate "$new" "$(cut -d ' ' -f 2- "/backups/.$NAME.rqchart-record" 2>/dev/null || :)" "$record" "$earlier"

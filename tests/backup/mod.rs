@@ -42,8 +42,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 /// The programs that `backup.sh` uses, besides those of rqlite.
-const APPLETS: [&str; 15] = [
-    "busybox", "cat", "cmp", "date", "grep", "mv", "rm", "sed", "sh", "sleep", "sync", "tail", "timeout", "wc", "wget",
+const APPLETS: [&str; 18] = [
+    "awk", "busybox", "cat", "cmp", "date", "grep", "md5sum", "mv", "rm", "sed", "sh", "sleep", "sort", "stat", "sync",
+    "tail", "timeout", "wget",
 ];
 
 /// Starts one rqlited, which leads.
@@ -123,10 +124,11 @@ impl Job {
         command.stdin(Stdio::null()).output().unwrap()
     }
 
-    /// Returns the names of all files on the volume.
+    /// Returns the names of all files on the volume, except the record of `rotate.sh`.
     fn files(&self) -> Vec<String> {
         let files = fs::read_dir(self.path("backups")).unwrap();
         let mut names: Vec<_> = files.map(|file| file.unwrap().file_name().into_string().unwrap()).collect();
+        names.retain(|name| name != ".rqdb.rqchart-record");
         names.sort();
         names
     }
@@ -236,6 +238,35 @@ fn an_empty_database_replaces_no_copy() {
     let output = job.run(1);
     assert!(!output.status.success() && text(&output).contains("no table"), "{}", text(&output));
     assert_eq!(job.files(), first);
+}
+
+#[test]
+fn the_last_copy_with_rows_is_held_on_a_volume_and_in_a_store() {
+    let Some(rqlited) = or_skip(programs::rqlited()) else { return };
+    let store = TempDir::new().unwrap();
+    let remote = json!({ "type": "sftp", "path": "a", "secretName": "a" });
+    let values = json!({ "backup": { "scheduled": { "schedule": "@daily", "remote": remote } } });
+    let Some(mut uploader) = upload::Uploader::for_values(&values) else { return };
+    uploader.set("FOLDER", store.path().to_str().unwrap()); // a folder stands for the store
+    uploader.set("ENCRYPTION_KEY", "key");
+    let node = start_leader();
+    let Some(job) = Job::new(&rqlited, node.address) else { return };
+    // Both files have the same size.
+    for statement in ["CREATE TABLE t AS SELECT 'a row'", "DELETE FROM t"] {
+        node.execute(statement);
+        let output = job.run(1);
+        assert!(output.status.success(), "{}", text(&output));
+        let local = TempDir::new().unwrap();
+        for name in [&job.files().pop().unwrap(), ".rqdb.rqchart-record"] {
+            fs::copy(job.path("backups").join(name), local.path().join(name)).unwrap();
+        }
+        let output = uploader.run(local.path(), 1);
+        assert!(output.status.success(), "{}", text(&output));
+    }
+    let (files, uploads) = (job.files(), uploader.listed());
+    assert_eq!((files.len(), &files[1]), (3, &format!("{}.rqchart-hold", files[0])));
+    assert_eq!((uploads.len(), &uploads[1]), (3, &uploads[0]), "a held copy has a second line");
+    assert_eq!(uploader.termination_message(), format!("held: {}\n", uploads[0]));
 }
 
 /// Serves this copy, like a leader with such a database.

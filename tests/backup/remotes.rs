@@ -245,3 +245,17 @@ fn exactly_the_passwords_of_a_store_are_obscured_and_b2_deletes_for_good() {
         assert!(failure(&uploader, copy(1, 200).path()).contains(expected), "{kind}");
     }
 }
+
+#[test]
+fn b2_gets_small_chunks_and_the_users_options_win() {
+    for (options, expected) in
+        [(json!({}), "16M true"), (json!({ "chunk_size": "50M", "hard_delete": "false" }), "50M false")]
+    {
+        let remote = json!({ "type": "b2", "path": "a", "options": options, "secretName": "a" });
+        let values = json!({ "backup": { "scheduled": { "schedule": "@daily", "remote": remote } } });
+        let Some(uploader) = Uploader::for_values(&values) else { return };
+        // This ends before it contacts a store.
+        uploader.wrap_rclone("echo has $RCLONE_CONFIG_STORE_CHUNK_SIZE $RCLONE_B2_HARD_DELETE >&2; exit 1");
+        assert!(failure(&uploader, copy(1, 200).path()).contains(expected), "{options}");
+    }
+}

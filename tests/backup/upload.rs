@@ -17,8 +17,8 @@ use super::relay::{Network, Relay};
 use super::{Job, start, start_leader, store, text};
 
 /// The programs that `upload.sh` uses, besides rclone.
-const APPLETS: [&str; 14] =
-    ["awk", "busybox", "cmp", "cut", "grep", "gunzip", "gzip", "od", "sed", "sh", "sort", "tail", "tee", "tr"];
+const APPLETS: [&str; 15] =
+    ["awk", "busybox", "cmp", "cut", "grep", "gunzip", "gzip", "od", "sed", "sh", "sort", "stat", "tail", "tee", "tr"];
 
 /// Copies that earlier jobs uploaded.
 pub(crate) const OLD: [&str; 3] = [
@@ -112,9 +112,9 @@ impl Uploader {
         }
     }
 
-    /// Returns the names of all objects in the folder.
+    /// Returns the names of all objects in the folder, except the record of `rotate.sh`.
     pub(crate) fn names(&self) -> Vec<String> {
-        self.rclone(&["lsf", "FOLDER"]).lines().map(str::to_owned).collect()
+        self.rclone(&["lsf", "--exclude=*.rqchart-record", "FOLDER"]).lines().map(str::to_owned).collect()
     }
 
     /// Uploads the copy in a folder, and keeps this many.
@@ -125,11 +125,12 @@ impl Uploader {
     pub(crate) fn script(&self, backups: &Path, keep: u32) -> Command {
         let here = self.folder.path();
         let chart = Chart::embedded();
-        let (_, text) = chart.scripts().find(|(name, _)| *name == "upload.sh").unwrap();
-        let text = text.replace("/backups", backups.to_str().unwrap());
-        let text = text.replace("/etc/rqlite-remote", here.join("secret").to_str().unwrap());
-        fs::write(here.join("upload.sh"), text.replace("/dev/termination-log", here.join("message").to_str().unwrap()))
-            .unwrap();
+        for (name, text) in chart.scripts() {
+            let text = text.replace("/backups", backups.to_str().unwrap());
+            let text = text.replace("/etc/rqlite-remote", here.join("secret").to_str().unwrap());
+            let text = text.replace("/dev/termination-log", here.join("message").to_str().unwrap());
+            fs::write(here.join(name), text).unwrap();
+        }
         fs::write(here.join("message"), "").unwrap();
         let mut command = self.command(&here.join("bin/sh"));
         command.arg(here.join("upload.sh")).env("KEEP", keep.to_string());

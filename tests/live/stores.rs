@@ -42,9 +42,9 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
 
     let in_store = |lines: &str| other.ok(&format!("kubectl exec store -- sh -ec 'cd /store/copies/new; {lines}'"));
     let search = format!("(gunzip -c <$file 2>/dev/null || cat $file) | grep -q \"{SECRET_ROW}\"");
-    let copies = in_store(&format!("for file in *; do if {search}; then echo plain; else echo hidden; fi; done"))?;
+    let copies = in_store(&format!("for file in *.gz*; do if {search}; then echo plain; else echo hidden; fi; done"))?;
     assert_eq!(copies, if is_encrypted { "hidden\nhidden\n" } else { "plain\nplain\n" });
-    let old_copies = in_store("ls")?;
+    let old_copies = in_store("ls *.gz*")?;
     let (oldest, newest) = old_copies.trim().split_once('\n').expect("there are two copies");
     if is_encrypted {
         open_as_documented(&other, oldest)?;

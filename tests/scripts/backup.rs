@@ -9,6 +9,7 @@ pub fn tests() -> Vec<Test> {
     tests![
         the_leader_makes_the_backup,
         a_new_leader_is_asked_next,
+        the_leader_is_found_during_a_long_write,
         each_attempt_starts_with_a_new_file,
         without_a_leader_there_is_no_backup,
         it_uses_the_user_for_backups,
@@ -31,12 +32,12 @@ fn fails(pod: &Pod, message: &str) -> Run {
 
 /// Returns the pods that were asked for a backup, in order.
 fn asked(run: &Run) -> Vec<&str> {
-    let lines = run.log.iter().filter(|line| line.contains(" -t 24h: .backup "));
+    let lines = run.log.iter().filter(|line| line.contains(" -t 604800s: .backup "));
     lines.map(|line| line.split_once(" rqlite -H ").unwrap().1.split_once(": ").unwrap().0).collect()
 }
 
 fn host(name: &str) -> String {
-    format!("{} -p 4001 -t 24h", fqdn(name))
+    format!("{} -p 4001 -t 604800s", fqdn(name))
 }
 
 fn the_leader_makes_the_backup() {
@@ -50,6 +51,12 @@ fn a_new_leader_is_asked_next() {
     let pod = job().leader("rqdb-0", "rqdb-1").leader_after(1, "rqdb-0", "").leader_after(2, "rqdb-0", "rqdb-2");
     let run = fails(&pod.answers(&fqdn("rqdb-2"), COPY, "rows"), "rqlited does not start here");
     assert_eq!(asked(&run), [host("rqdb-1"), host("rqdb-2")]);
+}
+
+fn the_leader_is_found_during_a_long_write() {
+    let nodes = r#"{"nodes":[{"id":"rqdb-0","leader":false},{"id":"rqdb-1","voter":true,"leader":true},{"id":"rqdb-2","leader":false}]}"#;
+    let pod = job().answers(&fqdn("rqdb-0"), "nodes?ver=2&timeout=1s", nodes).answers(&fqdn("rqdb-1"), COPY, "rows");
+    assert_eq!(asked(&fails(&pod, "rqlited does not start here")), [host("rqdb-1")]);
 }
 
 fn each_attempt_starts_with_a_new_file() {
@@ -73,7 +80,7 @@ fn without_a_leader_there_is_no_backup() {
 fn it_uses_the_user_for_backups() {
     let pod = job().with_users().leader("rqdb-0", "rqdb-0").answers(&fqdn("rqdb-0"), COPY, "rows");
     let run = fails(&pod, "rqlited does not start here");
-    assert_eq!(asked(&run), [format!("{} -p 4001 -u rqchart-backup:b* -t 24h", fqdn("rqdb-0"))]);
+    assert_eq!(asked(&run), [format!("{} -p 4001 -u rqchart-backup:b* -t 604800s", fqdn("rqdb-0"))]);
     let answers = format!("{} -p 4001 -u rqchart-probe:p w -P /{LEADER}&", fqdn("rqdb-0"));
     assert!(run.log[0].contains(&answers), "{run:?}");
 }

@@ -11,6 +11,7 @@ mod pod;
 mod prune;
 mod ready;
 mod restore;
+mod rotate;
 mod secured;
 mod snapshots;
 mod space;
@@ -53,6 +54,7 @@ fn main() -> ExitCode {
         ("prune", prune::tests()),
         ("ready", ready::tests()),
         ("restore", restore::tests()),
+        ("rotate", rotate::tests()),
         ("secured", secured::tests()),
         ("snapshots", snapshots::tests()),
         ("space", space::tests()),

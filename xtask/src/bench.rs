@@ -6,17 +6,28 @@ mod budgets;
 mod growth;
 mod timing;
 
+use std::path::PathBuf;
+
 use crate::command::{exists, run, target_dir};
 use crate::{dist, web};
 
 /// Builds the program and the page, and prints all measurements.
 pub(crate) fn run_bench() -> Result<(), String> {
     let dist = dist::build()?;
-    run("cargo build --quiet --locked --release -p rqchart-cli")?;
-    budgets::print(&dist, &target_dir().join("release/rqchart"))?;
+    budgets::print(&dist, &build_release()?)?;
     growth::print(&dist)?;
     run("cargo bench --quiet -p rqchart --bench simulate")?;
     measure_page()
+}
+
+/// Builds the program, and measures `backup` and `restore` on the cluster of `$KUBECONFIG`.
+pub(crate) fn run_on_cluster() -> Result<(), String> {
+    budgets::print_copies(&build_release()?)
+}
+
+fn build_release() -> Result<PathBuf, String> {
+    run("cargo build --quiet --locked --release -p rqchart-cli")?;
+    Ok(target_dir().join("release/rqchart"))
 }
 
 /// Measures the page in Chromium, and the size of its engine.

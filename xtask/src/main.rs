@@ -36,6 +36,7 @@ cargo xtask dist finish         write the rest of a release: SBOM, container ima
 cargo xtask package [FLAG...]   run cargo package for the published crates, with the release profile in rqchart-cli
 cargo xtask publish [FLAG...]   the same with cargo publish; --dry-run tries it
 cargo xtask bench               measure the program, the library and the page, and print the figures beside their budgets
+    --kubernetes                measure backup and restore on the cluster of $KUBECONFIG instead; needs curl and sqlite3
 cargo xtask soak --minutes N    cause random faults in real clusters, and check what clients saw; --seed N chooses others
 cargo xtask changes             plan and make generated changes on the cluster of $KUBECONFIG; see tests/README.md first
     --seed N --count N          which changes, and how many; --workers N makes that many at a time
@@ -66,6 +67,7 @@ fn main() -> ExitCode {
         ["dist", targets @ ..] if targets.iter().all(|target| !target.starts_with('-')) => dist::pack(targets),
         [verb @ ("package" | "publish"), options @ ..] => publish::run_cargo(verb, options),
         ["bench"] => bench::run_bench(),
+        ["bench", "--kubernetes"] => bench::run_on_cluster(),
         ["soak", options @ ..] => long_run::soak(options),
         [test @ ("changes" | "incidents"), options @ ..] => long_run::on_cluster(test, options),
         ["fuzz", "--seconds", seconds, targets @ ..] => long_run::fuzz(seconds, targets),

@@ -15,6 +15,7 @@ pub struct Error {
     message: String,
     source: Option<Arc<dyn std::error::Error + Send + Sync>>,
     is_transport: bool,
+    is_busy: bool,
 }
 
 /// The error of a library.
@@ -45,7 +46,7 @@ impl Error {
     }
 
     fn new(kind: ErrorKind, message: String) -> Self {
-        Self { kind, message, source: None, is_transport: false }
+        Self { kind, message, source: None, is_transport: false, is_busy: false }
     }
 
     pub(crate) fn forbidden(message: impl Into<String>) -> Self {
@@ -88,6 +89,15 @@ impl Error {
 
     pub(crate) fn into_transport_error(self) -> Self {
         Self { is_transport: true, ..self }
+    }
+
+    /// Whether rqlited is in a write, a snapshot or a backup. Their time grows with the database.
+    pub(crate) fn is_busy(&self) -> bool {
+        self.is_busy
+    }
+
+    pub(crate) fn busy(message: String) -> Self {
+        Self { is_busy: true, ..Self::failed(message) }
     }
 
     pub(crate) fn with_source(self, source: impl Into<Cause>) -> Self {

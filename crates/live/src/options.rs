@@ -34,6 +34,11 @@ impl Options {
         Self { listener: Some(Callback(Arc::new(listener))), ..self }
     }
 
+    /// Returns how long a container lives that serves downloads. A download may take longer than any wait.
+    pub(crate) fn helper_seconds(&self) -> u64 {
+        self.timeout.as_secs().saturating_mul(3).clamp(3 * 3600, 1 << 30)
+    }
+
     pub(crate) fn report(&self, progress: Progress<'_>) {
         match &self.listener {
             Some(Callback(listener)) => listener(progress),

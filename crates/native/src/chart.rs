@@ -35,6 +35,7 @@ files! {
     "scripts/prune.sh"
     "scripts/ready.sh"
     "scripts/restore.sh"
+    "scripts/rotate.sh"
     "scripts/snapshots.sh"
     "scripts/space.sh"
     "scripts/start.sh"

@@ -16,6 +16,10 @@ const MAX_SHARE_OF_HELM: f64 = 0.1;
 /// The most time for one release in a long-running program.
 const MAX_RELEASE_MILLISECONDS: f64 = 0.4;
 
+/// The most time for `backup` and for `restore`, as multiples of a download with curl and a check with sqlite3.
+const MAX_TIMES_CURL: [(&str, f64); 2] = [("backup", 1.2), ("restore", 8.0)];
+
+const HEADER: &str = "\n| what | figure | budget | result | times |\n| --- | --- | --- | --- | --- |";
 const ROUNDS: usize = 300;
 
 /// Prints the table. The arguments are the program of `cargo xtask dist` and that of `cargo build --release`.
@@ -23,7 +27,22 @@ pub(super) fn print(dist: &Path, release: &Path) -> Result<(), String> {
     let folder = target_dir().join("bench");
     fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     let rows = [against_cat(dist, &folder)?, against_helm(release, &folder)?, one_release()?];
-    println!("\n| what | figure | budget | result | times |\n| --- | --- | --- | --- | --- |\n{}", rows.join("\n"));
+    println!("{HEADER}\n{}", rows.join("\n"));
+    Ok(())
+}
+
+/// Prints the table for the cluster of `$KUBECONFIG`.
+pub(super) fn print_copies(release: &Path) -> Result<(), String> {
+    let report = output(command("bash xtask/src/bench/copies.sh").arg(release))?;
+    let times: Vec<f64> = report.lines().filter_map(|line| line.parse().ok()).collect();
+    let [reference, backup, restore] = times[..] else {
+        return Err(format!("copies.sh gave no three times:\n{report}"));
+    };
+    println!("{HEADER}");
+    for ((name, budget), time) in MAX_TIMES_CURL.into_iter().zip([backup, restore]) {
+        let name = format!("`{name}` of a release build / curl and sqlite3");
+        println!("{}", row(&name, time / reference, budget, &format!("{time} ms / {reference} ms")));
+    }
     Ok(())
 }
 

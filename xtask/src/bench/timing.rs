@@ -13,7 +13,8 @@ pub(super) fn shortest_times(lines: &[String], rounds: usize) -> Result<Vec<Dura
     for _ in 0..rounds {
         for (line, minimum) in lines.iter().zip(&mut minima) {
             let mut command = command(line);
-            command.stdout(Stdio::null()).stderr(Stdio::null());
+            // With another locale, `cat` takes a third longer.
+            command.env("LC_ALL", "C").stdout(Stdio::null()).stderr(Stdio::null());
             let start = Instant::now();
             let status = command.status().map_err(|error| format!("{line}: {error}"))?;
             *minimum = (*minimum).min(start.elapsed());

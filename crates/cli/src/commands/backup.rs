@@ -17,7 +17,7 @@ pub(crate) struct BackupArgs {
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
     /// If there is no leader, save the newest data that a pod or its volume has, and say what may be missing
-    #[arg(long, conflicts_with_all = ["job", "list"])]
+    #[arg(long, conflicts_with_all = ["job", "list", "let_go"])]
     without_leader: bool,
     /// Run the job of backup.scheduled now, and follow its log
     #[arg(long, group = "task")]
@@ -25,6 +25,9 @@ pub(crate) struct BackupArgs {
     /// List the backups of backup.scheduled
     #[arg(long, group = "task")]
     list: bool,
+    /// Stop holding a backup from before a loss of data, so that the job may delete it
+    #[arg(long, value_name = "NAME", group = "task")]
+    let_go: Option<String>,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
@@ -34,7 +37,7 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
         return Err(Failure::new("a backup is verified first, so it can't go to standard output: name a file"));
     }
     args.cluster.run(async |cluster| {
-        if args.job {
+        if args.job || args.let_go.is_some() {
             live::name_cluster(&cluster);
         }
         let release = cluster.release(args.cluster.release.as_deref()).await?;
@@ -59,6 +62,9 @@ pub(crate) fn run(args: &BackupArgs) -> Result<Verdict, Failure> {
             // The job goes on if nobody reads its log.
             release.run_backup_job(|line| _ = output::print(&format!("{}\n", printable(line)))).await?;
             "The job has succeeded.".to_owned()
+        } else if let Some(name) = &args.let_go {
+            release.let_backup_go(name).await?;
+            format!("{name} is no longer held. The next job deletes it if it is beyond keep, and ends the warning of status.")
         } else {
             let backups = release.scheduled_copies().await?;
             text::table(["COPY", "SIZE"], backups.into_iter().map(|it| [it.name, text::size(it.bytes)]))

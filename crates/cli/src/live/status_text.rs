@@ -15,7 +15,7 @@ pub(crate) fn screen(status: &Status) -> String {
     let mut fact =
         |name: &str, value: Option<String>| text.extend(value.map(|it| format!("{name:14}{}\n", printable(&it))));
     fact("Database:", database(status));
-    fact("Last backup:", status.backups.as_ref().map(|backups| last_backup(backups, status.time)));
+    fact("Last backup:", status.backups.as_ref().map(|backups| last_backup(backups, status)));
     let expiry = |it: &rqchart_live::Certificate| {
         format!("{} of Secret/{} expires first, {}", it.key, it.secret, relative(it.expires, status.time))
     };
@@ -94,10 +94,15 @@ fn row(pod: &PodStatus) -> [String; 9] {
     ]
 }
 
-fn last_backup(backups: &Backups, now: Timestamp) -> String {
+fn last_backup(backups: &Backups, status: &Status) -> String {
+    let now = status.time;
+    let no_upload = if status.pods.iter().any(|pod| pod.version.is_some()) {
+        "none since the pods started"
+    } else {
+        "unknown while no pod answers"
+    };
     let when = |time: Option<Timestamp>, otherwise: &str| time.map_or(otherwise.to_owned(), |time| relative(time, now));
-    let automatic =
-        backups.uploads.then(|| format!("automatic: {}", when(backups.last_upload, "none since the pods started")));
+    let automatic = backups.uploads.then(|| format!("automatic: {}", when(backups.last_upload, no_upload)));
     let scheduled = backups.cron_job.as_ref().map(|_| format!("scheduled: {}", when(backups.last_copy, "none")));
     let kinds: Vec<_> = automatic.into_iter().chain(scheduled).collect();
     if kinds.is_empty() { "none are set up".to_owned() } else { kinds.join("; ") }

@@ -136,6 +136,7 @@ fn a_package_has_one_folder_with_readable_files() {
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/prune.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/ready.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/restore.sh
+    -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/rotate.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/snapshots.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/space.sh
     -rw-r--r-- 0/0 1970-01-01 rqlite/scripts/start.sh

@@ -191,6 +191,16 @@ pub(super) const WARNINGS: &[Row] = &[
         "Correct the cause. `rqchart backup --job` runs it again.",
     ),
     (
+        "backup-held",
+        "The database has started again from nothing, or has lost most of its data. The job holds the last backup from before, beyond backup.scheduled.keep.",
+        "If rows are missing, restore that backup by its name. Then, or if the loss was intended, run `rqchart backup --let-go NAME`. The warning ends with the next job.",
+    ),
+    (
+        "backup-volume-full",
+        "The volume for backups has no room for another one. The job deletes nothing before a new backup has passed its check, so a lower keep doesn't help.",
+        "Raise backup.scheduled.volume.size, or enlarge the PVC of existingClaim. If its StorageClass can't expand volumes, free space on its disk, or use another PVC or a store.",
+    ),
+    (
         "backup-missed",
         "The CronJob of backup.scheduled hasn't started a job for longer than its schedule allows.",
         "Read the CronJob's events, and delete a job that hangs. `rqchart backup --job` makes a backup now.",

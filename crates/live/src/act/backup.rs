@@ -16,9 +16,7 @@ use crate::observe::gather::LiveObservation;
 use crate::observe::observation::{Observation, Phase, SeenPod};
 use crate::options::Progress;
 
-pub(super) use store_test::TEST_VARIABLE;
-
-/// How long a backup is tried again. That is enough for an election, or for another snapshot to end.
+/// How long a backup is tried again. That is enough for an election.
 const RETRIES: Duration = Duration::from_secs(15);
 
 /// A backup that may not come from a leader.
@@ -47,7 +45,7 @@ impl Release {
             let (leader, state) = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
             self.save(leader, state, true, file).await
         };
-        self.options.retry_for(RETRIES, attempt).await
+        self.options.retry_while_busy(RETRIES, attempt).await
     }
 
     /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. If no pod has
@@ -80,7 +78,7 @@ impl Release {
             copy.gaps.extend(other_disks(&current.seen, &pod.name));
             Ok(copy)
         };
-        self.options.retry_for(RETRIES, attempt).await
+        self.options.retry_while_busy(RETRIES, attempt).await
     }
 
     pub(crate) async fn save_follower(
@@ -104,13 +102,22 @@ impl Release {
     /// Saves the database of a node in a new file. With `must_lead`, only if the node still is the leader.
     pub(crate) async fn save(&self, node: &Node, state: &NodeState, must_lead: bool, file: &Path) -> Result<Content> {
         let part = new_part(file)?;
-        let download = node.connect().await?.back_up(must_lead).await?;
-        let progress =
-            |bytes: u64| self.options.report(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
-        download.save(part.path(), progress).await?;
-        let content = Content::read(part.path(), &format!("the backup of {}", node.pod)).await?;
+        self.download(node, state, must_lead, part.path()).await?;
+        // The disk writes while SQLite reads.
+        let unwritable = |error| Error::file("write", file, error);
+        let written = tokio::fs::File::from_std(part.as_file().try_clone().map_err(unwritable)?);
+        let name = format!("the backup of {}", node.pod);
+        let (content, synced) = tokio::join!(Content::read(part.path(), &name), written.sync_all());
+        let content = synced.map_err(unwritable).and(content)?;
         keep(part, file)?;
         Ok(content)
+    }
+
+    /// Writes the database of a node into a file, without a check.
+    pub(crate) async fn download(&self, node: &Node, state: &NodeState, must_lead: bool, file: &Path) -> Result<()> {
+        let progress =
+            |bytes: u64| self.options.report(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
+        node.connect().await?.back_up(must_lead).await?.save(file, progress).await
     }
 }
 

@@ -1,5 +1,6 @@
 //! Replaces the data of a running cluster by a backup.
 
+mod compare;
 mod damaged;
 pub(super) mod newest;
 mod single;
@@ -20,7 +21,7 @@ use source::Checked;
 
 pub use source::Source;
 
-/// How long a load is tried again. That is enough for an election, or for another snapshot to end.
+/// How long a load is tried again. That is enough for an election.
 const LOAD_RETRIES: Duration = Duration::from_secs(30);
 
 /// A checked backup, and what restoring it does. Nothing has changed yet.
@@ -38,6 +39,8 @@ pub struct Restore {
     /// Whether the only pod starts without data first, because rqlited can't open what it has.
     pub starts_empty: bool,
     file: Checked,
+    /// The hash of the pages that were checked.
+    pages: u128,
 }
 
 impl Release {
@@ -65,9 +68,9 @@ impl Release {
     }
 
     pub(super) async fn prepare_checked(&self, name: String, file: Checked, content: Content) -> Result<Restore> {
-        let current = self.observe_before_restore().await?;
+        let (pages, current) = tokio::try_join!(compare::hash_pages(file.path()), self.observe_before_restore())?;
         if current.seen.only_pod_if_damaged().is_some() {
-            return Ok(Restore { name, content, replaced_bytes: 0, scales_in: false, starts_empty: true, file });
+            return Ok(Restore { name, content, replaced_bytes: 0, scales_in: false, starts_empty: true, file, pages });
         }
         let (leader, state) = current.leader()?;
         let scales_in = needs_scale_in(&current.seen, content.bytes);
@@ -75,7 +78,7 @@ impl Release {
             leader.access.login(permission)?;
         }
         room::check_restore(&current.seen, content.bytes, scales_in || current.seen.pods.len() == 1)?;
-        Ok(Restore { name, content, replaced_bytes: state.database_bytes, scales_in, starts_empty: false, file })
+        Ok(Restore { name, content, replaced_bytes: state.database_bytes, scales_in, starts_empty: false, file, pages })
     }
 
     async fn observe_before_restore(&self) -> Result<LiveObservation> {
@@ -87,7 +90,7 @@ impl Release {
             }
             Ok(current)
         };
-        self.options.retry_for(Duration::from_secs(15), attempt).await
+        self.options.retry_while_busy(Duration::from_secs(15), attempt).await
     }
 
     /// Saves the present data in a new file, replaces it on all nodes, and compares each node with the backup. Returns what was saved.
@@ -127,7 +130,7 @@ impl Release {
         {
             return if may_have_loaded { Err(unfinished(error)) } else { self.scale_back().await.and(Err(error)) };
         }
-        self.options.retry_for(LOAD_RETRIES, || self.load(restore)).await.map_err(unfinished)?;
+        self.options.retry_while_busy(LOAD_RETRIES, || self.load(restore)).await.map_err(unfinished)?;
         self.scale_back().await?;
         self.options.step("Waiting for all pods");
         self.check_nodes(&self.wait_for_all_pods().await?, restore).await
@@ -145,31 +148,6 @@ impl Release {
         }
         let path = if is_alone { "/boot" } else { "/db/load?redirect" };
         leader.connect().await?.load(path, restore.file.path(), &self.options).await
-    }
-
-    async fn check_nodes(&self, current: &LiveObservation, restore: &Restore) -> Result<()> {
-        let index = current.leader()?.1.database_index;
-        let mut wrong = Vec::new();
-        for (pod, _) in current.seen.in_contact() {
-            self.options.step(&format!("Comparing {} with the backup", pod.name));
-            let node = current.node(&pod.name)?;
-            let content = self.options.retry(|| async {
-                let state = node.state().await?;
-                if state.database_index.max(state.snapshot_index) < index {
-                    return Err(Error::failed(format!("{} hasn't caught up", pod.name)));
-                }
-                self.content_of(node, &state).await
-            });
-            let tables = content.await?.differences(&restore.content);
-            wrong.extend((!tables.is_empty()).then(|| format!("{} in {tables:?}", pod.name)));
-        }
-        if wrong.is_empty() {
-            return Ok(());
-        }
-        let rows = current.seen.commands.rqchart("status", "--rows");
-        let message = format!("the backup was loaded, but these pods differ from it: {}", wrong.join("; "));
-        Err(Error::failed(message)
-            .and(&format!("If clients are writing, that is expected. This compares the pods with each other: {rows}")))
     }
 }
 

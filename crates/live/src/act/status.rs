@@ -2,6 +2,7 @@
 
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
+use rqchart::internal::views::PodView;
 use rqchart_core::sql::{Volatile, summarize};
 use serde::Serialize;
 
@@ -119,12 +120,14 @@ impl Release {
         if !certificates.iter().flatten().any(|certificate| certificate.is_expired(current.seen.time)) {
             current = current.reached()?;
         }
+        let is_uploading = |set| PodView::template_of(set).containers().any(|it| it.flag("auto-backup").is_some());
+        let uploads = current.sets.iter().any(is_uploading);
         let mut unknown = current.unread;
         let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
         let certificates = certificates.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
         let seen = current.seen;
         if let Some(backups) = &mut backups {
-            backups.uploads = seen.states().any(|(_, state)| state.uploads);
+            backups.uploads = uploads || seen.states().any(|(_, state)| state.uploads);
             backups.last_upload = seen.states().filter_map(|(_, state)| state.last_upload).max();
         }
         // Uploads can fail also if the scheduled backups can't be read.

@@ -1,7 +1,6 @@
 //! Reaches the files of a pod whose rqlited doesn't start, through an ephemeral container.
 
 use std::path::Path;
-use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
@@ -12,7 +11,6 @@ use crate::connect::release::Release;
 use crate::error::{Error, Result};
 
 const SCRIPT: &str = include_str!("volume.sh");
-const SHORT: Duration = Duration::from_secs(30);
 
 /// The volume of a pod's database.
 pub(crate) struct Volume<'a> {
@@ -26,8 +24,8 @@ impl Release {
     pub(crate) async fn open_volume<'a>(&'a self, pod: &'a Manifest) -> Result<Volume<'a>> {
         let rqlite = pod.as_pod().container(&self.voters().container).json();
         let name = format!("rqchart-{}", items(&pod.spec()["ephemeralContainers"]).len());
-        // It can't be removed, so it must end by itself. A download may take longer than any wait.
-        let seconds = self.options.timeout.as_secs().saturating_mul(3).max(3 * 3600).to_string();
+        // It can't be removed, so it must end by itself.
+        let seconds = self.options.helper_seconds().to_string();
         let container = json!({
             "name": name,
             "image": rqlite["image"],
@@ -84,6 +82,12 @@ impl Volume<'_> {
     }
 
     async fn run(&self, arguments: &[&str]) -> Result<String> {
-        Ok(self.release.api.run(self.container(), SCRIPT, arguments, SHORT).await?.trim().to_owned())
+        Ok(self
+            .release
+            .api
+            .run(self.container(), SCRIPT, arguments, self.release.options.timeout)
+            .await?
+            .trim()
+            .to_owned())
     }
 }

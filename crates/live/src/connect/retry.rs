@@ -27,6 +27,22 @@ impl Options {
         self.retry(|| async { answered(attempt().await) }).await?
     }
 
+    /// Like [`retry_for`](Self::retry_for), but waits for a busy rqlited up to the whole time limit.
+    pub(crate) async fn retry_while_busy<T, F>(&self, limit: Duration, attempt: impl Fn() -> F) -> Result<T>
+    where
+        F: Future<Output = Result<T>>,
+    {
+        let unless_busy = || async {
+            match Box::pin(attempt()).await {
+                Err(error) if error.is_busy() => Ok(Err(error)),
+                result => result.map(Ok),
+            }
+        };
+        // The outer loop gets only the errors of a busy rqlited, and the inner one all others.
+        self.retry(|| async { self.retry_for(limit, unless_busy).await.map_or_else(|it| Ok(Err(it)), |it| it.map(Ok)) })
+            .await?
+    }
+
     /// Like [`retry`](Self::retry), with a shorter limit. A refusal ends it at once.
     ///
     /// Attempts with a transport error don't use up that limit. They end when such failures have lasted for the whole time limit.

@@ -98,6 +98,8 @@ pub enum ProblemKind {
     DatabaseLarge,
     RaftLogLarge,
     RandomInSchema,
+    BackupHeld,
+    BackupVolumeFull,
 }
 
 impl Problem {
@@ -152,7 +154,7 @@ pub(crate) fn find(seen: &Observation, backups: &Backups, certificates: &[Certif
     problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| kube_nodes::threat(seen, pod)));
     problems.extend(disks::small_claims(seen));
-    problems.extend(backups::find(&seen.commands, backups));
+    problems.extend(backups::find(seen, backups));
     if problems.iter().all(|problem| problem.id != ProblemKind::DiskNearlyFull) {
         problems.extend(capacity::find(seen, backups));
     }

@@ -5,20 +5,23 @@ use std::time::Duration;
 use futures_util::future::try_join_all;
 use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod, Secret};
+use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerStatus, ObjectExt, PodView, items};
 use rqchart::requirements;
 use rqchart::schedule::longest_gap;
+use rqchart_core::settings::Quantity;
 use tokio::time::timeout;
 
 use crate::connect::release::Release;
 use crate::connect::rqlite::{NodeState, UploadCounts};
 use crate::error::{Result, permitted};
 use crate::observe::gather::LiveObservation;
-use crate::observe::job_room::JobRoom;
-use crate::observe::observation::{BackupFault, Backups};
-use crate::observe::scheduled::cause;
+use crate::observe::job_room::{self, JobRoom};
+use crate::observe::observation::{BackupFault, Backups, FullVolume};
+use crate::observe::revision;
+use crate::observe::scheduled::{TEST_VARIABLE, cause, held};
 
 /// How long a pod of the job may be Pending, and how late a job may start.
 const GRACE: SignedDuration = SignedDuration::from_mins(5);
@@ -46,15 +49,38 @@ impl Release {
         let lost = lost.map(|name| BackupFault::Claim { name: name.to_owned(), exists: found.is_some() });
         // The backups have gone with their claim, also if a new one has its name.
         last_copy.take_if(|last| claim.is_some() && found.as_ref().is_none_or(|it| created(it) > Some(*last)));
+        let mut faults: Vec<_> = lost.into_iter().chain(secrets).collect();
+        if let Some(claim) = found.as_ref().filter(|_| failure.as_ref().is_some_and(is_lack_of_room)) {
+            faults.push(BackupFault::Full(Box::pin(self.full_volume(claim, template)).await));
+        }
+        faults.extend(failure.clone().into_iter().chain(missed(&job, now)));
+        if claim.is_none() || last_copy.is_some() {
+            faults.extend(held_backups(&job, &pods).into_iter().map(|name| BackupFault::Held { name }));
+        }
         Ok(Backups {
             room: JobRoom::read(&job, found.as_ref()),
             cron_job: Some(job.name.clone()),
             last_copy,
             has_failed: failure.is_some(),
             is_suspended: job.spec()["suspend"] == true,
-            faults: lost.into_iter().chain(secrets).chain(failure).chain(missed(&job, now)).collect(),
+            faults,
             ..Backups::default()
         })
+    }
+
+    async fn full_volume(&self, claim: &Manifest, job: PodView<'_>) -> FullVolume {
+        let selector = format!("{}={}", revision::LABEL, self.name());
+        let (secrets, classes) = tokio::join!(self.api.list::<Secret>(&selector), self.api.list::<StorageClass>(""));
+        let applied = revision::newest(&secrets.unwrap_or_default()).map(|it| it.objects()).unwrap_or_default();
+        let class = classes.unwrap_or_default().into_iter().find(|it| claim.spec()["storageClassName"] == it.name);
+        let sizes = [claim.as_claim().capacity(), claim.as_claim().requested_size()];
+        FullVolume {
+            name: claim.name.clone(),
+            bytes: sizes.iter().flatten().map(Quantity::bytes).max().unwrap_or(0),
+            keep: job_room::keep(job.container("backup")),
+            is_applied: applied.iter().any(|it| it.kind == "PersistentVolumeClaim" && it.name == claim.name),
+            is_fixed: class.is_some_and(|it| it.object["allowVolumeExpansion"] != true),
+        }
     }
 
     /// Returns the faults of `backup.automatic`.
@@ -104,6 +130,21 @@ fn is_pod_of(cron_job: &Manifest, pod: &Manifest) -> bool {
         && pod.as_pod().containers().all(|container| container.command().next() != Some("sleep"))
 }
 
+/// Whether `backup.sh` couldn't write the backup. Its later steps write to the pod's local disk.
+fn is_lack_of_room(failure: &BackupFault) -> bool {
+    let BackupFault::Job { cause: Some(cause) } = failure else { return false };
+    cause.starts_with("no copy: ") && ["no space left", "quota exceeded"].iter().any(|text| cause.contains(text))
+}
+
+/// Returns the backups that the last successful job has held. A test of the store doesn't look at them.
+fn held_backups(cron_job: &Manifest, pods: &[Manifest]) -> Vec<String> {
+    let is_backup = |pod: &&Manifest| {
+        is_pod_of(cron_job, pod) && pod.as_pod().container("upload").variable(TEST_VARIABLE).is_null()
+    };
+    let succeeded = pods.iter().filter(is_backup).filter(|pod| pod.phase() == Some("Succeeded"));
+    succeeded.max_by_key(|pod| created(pod)).map(held::reported_by).unwrap_or_default()
+}
+
 /// Returns the last failure since the last success. Pods know its cause, but a Job deletes them at its deadline.
 fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: Timestamp) -> Option<BackupFault> {
     let pods = || pods.iter().filter(|pod| is_pod_of(cron_job, pod));
@@ -114,18 +155,23 @@ fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: T
             && items(&pod.status()["initContainerStatuses"]).all(|it| ContainerStatus(it).is_waiting())
             && now.duration_since(created(pod)?) > GRACE;
         let cause = cause::failure(pod).or_else(|| is_late.then(|| cause::explain(pod)))?;
-        Some((created(pod), cause))
+        Some((created(pod), BackupFault::Job { cause: Some(cause) }))
     });
     let own_jobs = jobs.iter().filter(|job| job.text("/metadata/ownerReferences/0/uid") == Some(cron_job.uid()));
     let from_jobs = own_jobs.filter_map(|job| {
         let message = job.condition("Failed")["message"].as_str().filter(|_| job.has_condition("Failed"))?;
-        Some((created(job), message.to_owned()))
+        let deadline = job.spec()["activeDeadlineSeconds"].as_u64();
+        let fault = match deadline.filter(|_| job.condition("Failed")["reason"] == "DeadlineExceeded") {
+            Some(seconds) => BackupFault::Deadline { seconds },
+            None => BackupFault::Job { cause: Some(message.to_owned()) },
+        };
+        Some((created(job), fault))
     });
     // Of equal times, the last one wins.
     let last = from_jobs.chain(from_pods).filter(|(time, _)| *time > success).max_by_key(|(time, _)| *time);
     let has_ended_badly =
         time(cron_job, "/status/lastScheduleTime") > success && items(&cron_job.status()["active"]).next().is_none();
-    (last.is_some() || has_ended_badly).then(|| BackupFault::Job { cause: last.map(|(_, cause)| cause) })
+    last.map(|(_, fault)| fault).or(has_ended_badly.then_some(BackupFault::Job { cause: None }))
 }
 
 /// The controller's time zone is unknown, so this waits for the longest gap of the schedule.

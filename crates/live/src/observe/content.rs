@@ -11,12 +11,16 @@ use std::path::Path;
 use rqchart_core::plan::{FIND_DAMAGE, MISSING_EXTENSION};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags};
-use sha2::{Digest as _, Sha256};
+use twox_hash::XxHash3_128;
 
 use crate::error::{Error, Result};
 
 const MAGIC: &[u8] = b"SQLite format 3\0";
-const HEADER_BYTES: usize = 100;
+pub(crate) const HEADER_BYTES: usize = 100;
+/// SQLite's cache for the integrity check, which looks up each row in each index.
+const CACHE_KIB: i32 = 24 << 10;
+/// A longer value is hashed by itself, so that it isn't copied.
+const MAX_COPIED: usize = 256;
 /// The name that differences in the definitions of tables, indexes, views and triggers have.
 const SCHEMA: &str = "sqlite_schema";
 /// Each node analyzes its tables by itself, so these statistics differ.
@@ -103,17 +107,26 @@ pub(crate) fn read(path: &Path) -> Result<Content, BadFile> {
     let (bytes, mut header) = (file.metadata().map_err(BadFile::unreadable)?.len(), Vec::new());
     file.take(HEADER_BYTES as u64).read_to_end(&mut header).map_err(BadFile::unreadable)?;
     check_header(&header, bytes).map_err(BadFile::Damaged)?;
-    let database = open(&std::path::absolute(path).map_err(BadFile::unreadable)?).map_err(BadFile::from_sqlite)?;
-    match database.query_row(FIND_DAMAGE, [], |row| row.get::<_, String>(0)) {
-        Err(rusqlite::Error::QueryReturnedNoRows) => {}
-        Ok(result) => return Err(BadFile::from_sqlite(result.lines().take(2).collect::<Vec<_>>().join(" "))),
-        // An index needs an extension. All rows are still read below.
-        Err(error) if MISSING_EXTENSION.iter().any(|text| error.to_string().contains(text)) => {}
-        Err(error) => return Err(BadFile::from_sqlite(error)),
-    }
-    let all = sum_up(&database).map_err(BadFile::from_sqlite)?;
+    let path = std::path::absolute(path).map_err(BadFile::unreadable)?;
+    let (check, all) = std::thread::scope(|scope| {
+        let all = scope.spawn(|| sum_up(&open(&path)?));
+        (check_integrity(&path), all.join().expect("it returns its errors"))
+    });
+    let all = check.and(all.map_err(BadFile::from_sqlite))?;
     let (internal, tables) = all.into_iter().partition(|(name, _)| name.starts_with("sqlite_"));
     Ok(Content { bytes, tables, internal, hazards: hazards::Hazards::read(&path) })
+}
+
+fn check_integrity(path: &Path) -> Result<(), BadFile> {
+    let database = open(path).map_err(BadFile::from_sqlite)?;
+    database.pragma_update(None, "cache_size", -CACHE_KIB).map_err(BadFile::from_sqlite)?;
+    match database.query_row(FIND_DAMAGE, [], |row| row.get::<_, String>(0)) {
+        Err(rusqlite::Error::QueryReturnedNoRows) => Ok(()),
+        Ok(result) => Err(BadFile::from_sqlite(result.lines().take(2).collect::<Vec<_>>().join(" "))),
+        // An index needs an extension. All rows are still read for their sum.
+        Err(error) if MISSING_EXTENSION.iter().any(|text| error.to_string().contains(text)) => Ok(()),
+        Err(error) => Err(BadFile::from_sqlite(error)),
+    }
 }
 
 /// SQLite takes an empty file for an empty database, and has only a general message for the other cases.
@@ -145,7 +158,7 @@ fn check_header(header: &[u8], bytes: u64) -> Result<(), String> {
 /// With `immutable`, SQLite creates no files beside a database that is in WAL mode.
 fn open(path: &Path) -> rusqlite::Result<Connection> {
     let escaped: String = path.as_os_str().as_encoded_bytes().iter().map(|byte| format!("%{byte:02X}")).collect();
-    let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI;
+    let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let database = Connection::open_with_flags(format!("file:{escaped}?immutable=1"), flags)?;
     database.pragma_update(None, "cell_size_check", true)?;
     // A table WITHOUT ROWID can be read only if its collation exists. Its order doesn't matter for that.
@@ -175,13 +188,17 @@ fn sum_up(database: &Connection) -> rusqlite::Result<BTreeMap<String, Table>> {
 fn sum(database: &Connection, query: &str) -> rusqlite::Result<Table> {
     let mut statement = database.prepare(query)?;
     let (columns, mut table) = (statement.column_count(), Table::default());
-    let mut rows = statement.query([])?;
+    let (mut rows, mut record) = (statement.query([])?, Vec::new());
     while let Some(row) = rows.next()? {
-        let mut hash = Sha256::new();
+        record.clear();
         let mut add = |kind: u8, bytes: &[u8]| {
-            hash.update([kind]);
-            hash.update(bytes.len().to_le_bytes());
-            hash.update(bytes);
+            record.push(kind);
+            record.extend_from_slice(&bytes.len().to_le_bytes());
+            if bytes.len() > MAX_COPIED {
+                record.extend_from_slice(&XxHash3_128::oneshot(bytes).to_le_bytes());
+            } else {
+                record.extend_from_slice(bytes);
+            }
         };
         for column in 0..columns {
             match row.get_ref(column)? {
@@ -192,7 +209,7 @@ fn sum(database: &Connection, query: &str) -> rusqlite::Result<Table> {
                 ValueRef::Blob(bytes) => add(4, bytes),
             }
         }
-        let hash = u128::from_le_bytes(*hash.finalize().first_chunk().expect("it has 32 bytes"));
+        let hash = XxHash3_128::oneshot(&record);
         table = Table { rows: table.rows + 1, checksum: table.checksum.wrapping_add(hash) };
     }
     Ok(table)

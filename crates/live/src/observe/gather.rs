@@ -108,7 +108,7 @@ impl LiveObservation {
     fn check_none_is_busy(&self) -> Result<()> {
         let busy =
             self.seen.pods.iter().find(|pod| pod.leader_while_busy.is_some()).filter(|_| self.seen.leader().is_none());
-        busy.map_or(Ok(()), |pod| Err(Error::failed(format!("{} has a leader, but {}", pod.name, pod.trouble()))))
+        busy.map_or(Ok(()), |pod| Err(Error::busy(format!("{} has a leader, but {}", pod.name, pod.trouble()))))
     }
 
     fn add_answers(&mut self, answers: Vec<Option<Answer>>) {

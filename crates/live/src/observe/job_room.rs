@@ -1,7 +1,7 @@
 //! Reads the disks and the memory of the backup job.
 
 use rqchart::Manifest;
-use rqchart::internal::views::{ObjectExt, PodView};
+use rqchart::internal::views::{ContainerView, ObjectExt, PodView};
 use rqchart_core::capacity::{Limit, Resource};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,14 +20,13 @@ impl JobRoom {
         let pod = PodView::template_of(cron_job);
         let (container, uploads) = (pod.containers().next()?, !pod.container("upload").json().is_null());
         let bytes = |millis: Option<u128>| u64::try_from(millis? / 1000).ok();
-        let keep = container.variable("KEEP")["value"].as_str().and_then(|keep| keep.parse().ok()).unwrap_or(1);
         let claim = claim.filter(|claim| claim.name == cron_job.name).map(ObjectExt::as_claim);
         let disk = Resource::JobDisk { uploads };
         let sizes = [
             (disk, bytes(container.limit_millis("ephemeral-storage"))),
             (Resource::JobMemory { uploads }, bytes(container.limit_millis("memory"))),
             (
-                Resource::BackupVolume { keep },
+                Resource::BackupVolume { keep: keep(container) },
                 claim.and_then(|it| Some(it.capacity().or(it.requested_size())?.bytes())),
             ),
         ];
@@ -38,4 +37,9 @@ impl JobRoom {
             volume_class: claim.and_then(|claim| claim.storage_class().map(str::to_owned)),
         })
     }
+}
+
+/// Returns `backup.scheduled.keep`.
+pub(super) fn keep(container: ContainerView<'_>) -> u64 {
+    container.variable("KEEP")["value"].as_str().and_then(|keep| keep.parse().ok()).unwrap_or(1)
 }

@@ -208,8 +208,18 @@ pub(crate) enum BackupFault {
         keys: Vec<String>,
         is_encryption_key: bool,
     },
+    /// The last job had no room on its volume.
+    Full(FullVolume),
     Job {
         cause: Option<String>,
+    },
+    /// The last job was stopped after `activeDeadlineSeconds`.
+    Deadline {
+        seconds: u64,
+    },
+    /// The job holds this backup, because the database lost data after it.
+    Held {
+        name: String,
     },
     /// The CronJob starts no job, perhaps because an earlier one is still running.
     Missed {
@@ -222,6 +232,18 @@ pub(crate) enum BackupFault {
         count: u64,
         cause: Option<String>,
     },
+}
+
+/// The PVC for backups, when it is full.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct FullVolume {
+    pub(crate) name: String,
+    pub(crate) bytes: u64,
+    pub(crate) keep: u64,
+    /// Whether `rqchart apply` is known to manage it.
+    pub(crate) is_applied: bool,
+    /// Whether its StorageClass is known not to expand volumes.
+    pub(crate) is_fixed: bool,
 }
 
 /// A certificate that the pods use.

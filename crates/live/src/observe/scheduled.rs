@@ -4,6 +4,7 @@
 //! the same policies.
 
 pub(crate) mod cause;
+pub(crate) mod held;
 mod store;
 
 use std::path::Path;
@@ -23,8 +24,12 @@ use crate::options::Options;
 
 pub(crate) use store::Store;
 
+/// With this variable, `upload.sh` only tests the store. Earlier versions of the script ignore it.
+pub(crate) const TEST_VARIABLE: &str = "RQCHART_TRY";
+
 /// A backup that `backup.scheduled` has made.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 #[doc(alias = "backup")]
 pub struct ScheduledCopy {
@@ -32,6 +37,8 @@ pub struct ScheduledCopy {
     pub name: String,
     /// The size of that file. In a bucket it is compressed.
     pub bytes: u64,
+    /// Whether the job holds it beyond `keep`, because the database lost data after it.
+    pub is_held: bool,
 }
 
 impl ScheduledCopy {
@@ -79,7 +86,22 @@ impl Release {
             self.options
                 .step(&format!("note: the store also has backups of {others}. This loads the newest one: {restore}"));
         }
-        Ok(listing.own())
+        let own = listing.own();
+        for ScheduledCopy { name, .. } in own.iter().filter(|copy| copy.is_held) {
+            self.options.step(&format!("warning: {}", held::message(name)));
+            self.options.step(&format!("  This restores it: {}", held::restore(&self.commands(), name)));
+            self.options.step(&format!("  This lets it go: {}", held::let_go(&self.commands(), name)));
+        }
+        Ok(own)
+    }
+
+    /// Stops [holding](ScheduledCopy::is_held) a backup. The next job deletes it if it is beyond `keep`.
+    ///
+    /// # Errors
+    /// If the release holds no backup with this name, or the store refuses.
+    pub async fn let_backup_go(&self, name: &str) -> Result<()> {
+        let cron_job = self.required_cron_job().await?;
+        self.jobs().with_store(&cron_job, |store| async move { store.let_go(name).await }).await
     }
 
     pub(crate) fn jobs(&self) -> Jobs<'_> {

@@ -181,7 +181,7 @@ fn scripts<'a>(topology: &'a Topology, chart: &'a Chart) -> Vec<File<'a>> {
     let is_used = |name: &str| match name {
         "prune.sh" => topology.prune,
         "init.sh" => topology.settings.init_sql.sources() > 0,
-        "backup.sh" => topology.backup.scheduled.is_some(),
+        "backup.sh" | "rotate.sh" => topology.backup.scheduled.is_some(),
         "upload.sh" => topology.backup.scheduled.as_ref().is_some_and(|job| job.uploader.is_some()),
         _ => true,
     };
@@ -260,6 +260,7 @@ mod tests {
             "prune.sh",
             "ready.sh",
             "restore.sh",
+            "rotate.sh",
             "snapshots.sh",
             "space.sh",
             "start.sh",

@@ -6,10 +6,10 @@ use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, has_label
 use serde_json::{Value, json};
 
 use super::{Change, Desired, fate};
-use crate::act::backup::TEST_VARIABLE;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::of_kind;
 use crate::observe::scheduled::Jobs;
+use crate::observe::scheduled::TEST_VARIABLE;
 
 /// What is known about a new or changed store of backups.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,10 +9,8 @@ use serde_json::{Value, json};
 
 use super::job::TEST_LABEL;
 use crate::error::{Error, Result};
-use crate::observe::scheduled::{Jobs, cause, new_job};
+use crate::observe::scheduled::{Jobs, TEST_VARIABLE, cause, new_job};
 
-/// With this variable, `upload.sh` only tests the store. Earlier versions of the script ignore it.
-pub(crate) const TEST_VARIABLE: &str = "RQCHART_TRY";
 /// How long a change waits for the result.
 const PATIENCE: Duration = Duration::from_mins(2);
 

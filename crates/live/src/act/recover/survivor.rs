@@ -22,7 +22,7 @@ impl Release {
         }
         self.options.step(&format!("Restarting {leader} as the only member"));
         let task = if survivor == leader { "lead" } else { "lead-with-copy" };
-        self.api.run(self.container_of(leader), SCRIPT, &[task], SHORT).await?;
+        self.api.run(self.container_of(leader), SCRIPT, &[task], self.options.timeout).await?;
         let has_leader = || async {
             let seen = self.observe().await?.seen;
             let trouble = seen.pod(leader).map_or("missing", SeenPod::trouble);

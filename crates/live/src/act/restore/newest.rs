@@ -5,7 +5,7 @@ use rqchart::Manifest;
 use super::source::{Checked, check, temporary};
 use crate::error::{Error, Result};
 use crate::observe::content::{BadFile, Content};
-use crate::observe::scheduled::{Jobs, ScheduledCopy, Store};
+use crate::observe::scheduled::{Jobs, ScheduledCopy, Store, held};
 
 /// rclone encrypts blocks of 64 KiB. This is the size of a file with one block.
 const ONE_BLOCK: u64 = 32 + 16 + (64 << 10);
@@ -30,7 +30,15 @@ pub(crate) async fn fetch(jobs: &Jobs<'_>, cron_job: &Manifest, wanted: Option<&
         let mut first_error = None;
         while let Some(copy) = copies.pop() {
             let (defect, error) = match fetch_one(jobs, &store, &copy).await {
-                Ok(fetched) => return Ok(fetched),
+                Ok(fetched) => {
+                    for ScheduledCopy { name, .. } in copies.iter().filter(|older| older.is_held) {
+                        let (loss, newer) = (held::message(name), &copy.name);
+                        jobs.options.step(&format!(
+                            "warning: {loss}. {newer} may lack its rows. To get them, use --from-copy {name}"
+                        ));
+                    }
+                    return Ok(fetched);
+                }
                 Err((Defect::Other, error)) => return Err(error),
                 Err(failure) => failure,
             };
@@ -93,7 +101,7 @@ mod tests {
             (100_000, "unexpected EOF", true, Defect::Other),
             (900, "401 Unauthorized", false, Defect::Other),
         ] {
-            let copy = ScheduledCopy { name: "a.gz.bin".to_owned(), bytes };
+            let copy = ScheduledCopy { name: "a.gz.bin".to_owned(), bytes, is_held: false };
             assert_eq!(download_defect(&copy, message, has_begun).0, expected, "{bytes}: {message}");
         }
     }

@@ -22,7 +22,7 @@ use crate::connect::request_log::RequestLog;
 use crate::error::{Cause, Error, Result};
 use crate::options::{Options, Progress};
 
-/// How long a node may be silent. A snapshot of a large database takes that long.
+/// How long a node may be silent, except in a backup or a load: these have the caller's time limit.
 const SILENCE: Duration = Duration::from_mins(2);
 /// The most bytes of an answer that isn't a backup.
 const MAX_ANSWER: usize = 4 << 20;
@@ -100,7 +100,9 @@ impl<'a> Connection<'a> {
     /// Asks for the node's own database. With `must_lead`, it refuses unless it is the leader.
     pub(crate) async fn back_up(mut self, must_lead: bool) -> Result<Download<'a>> {
         let path = if must_lead { "/db/backup?redirect" } else { "/db/backup?noleader" };
-        let body = self.send_text(Method::GET, path, "backup", String::new()).await?;
+        // The node first finishes its writes, and takes a snapshot.
+        let (node, request) = (self.node, self.send(Method::GET, path, "backup", Body::default()));
+        let body = timeout(node.api.connection.timeout, request).await.map_err(|_| node.silent())??;
         Ok(Download { connection: self, body })
     }
 
@@ -119,7 +121,7 @@ impl<'a> Connection<'a> {
         });
         let feed = async {
             loop {
-                let mut part = Vec::with_capacity(1 << 16);
+                let mut part = Vec::with_capacity(1 << 20);
                 let count = file.read_buf(&mut part).await.map_err(unreadable)?;
                 let is_taken = timeout(options.timeout, parts.send(part)).await.map_err(|_| node.silent())?.is_ok();
                 if count == 0 || !is_taken {
@@ -172,7 +174,10 @@ impl<'a> Connection<'a> {
             status => {
                 let answer = self.read(response.into_body()).await?;
                 let reason: String = String::from_utf8_lossy(&answer).trim().chars().take(300).collect();
-                Err(Error::failed(format!("{pod} answers {status}: {reason}")))
+                // rqlited has one lock for snapshots and backups.
+                let is_busy = ["CAS conflict", "CAS lock"].iter().any(|text| reason.contains(text));
+                let message = format!("{pod} answers {status}: {reason}");
+                Err(if is_busy { Error::busy(message) } else { Error::failed(message) })
             }
         }
     }
@@ -212,7 +217,9 @@ impl Download<'_> {
         let unwritable = |error| Error::file("write", path, error);
         let file = tokio::fs::File::create(path).await.map_err(unwritable)?;
         let (mut file, mut bytes) = (tokio::io::BufWriter::with_capacity(1 << 20, file), 0);
-        while let Some(frame) = timeout(SILENCE, self.body.frame()).await.map_err(|_| node.silent())? {
+        while let Some(frame) =
+            timeout(node.api.connection.timeout, self.body.frame()).await.map_err(|_| node.silent())?
+        {
             if let Some(data) = frame.map_err(|error| self.connection.broken(error))?.data_ref() {
                 file.write_all(data).await.map_err(unwritable)?;
                 bytes += data.len() as u64;

@@ -1,19 +1,25 @@
 //! Describes why backups don't work. These are warnings, because the database itself does.
 
-use super::{Problem, ProblemKind};
-use crate::connect::commands::Commands;
-use crate::observe::observation::{BackupFault, Backups};
+use rqchart_core::capacity::{Resource, gibibytes};
 
-pub(super) fn find(commands: &Commands, backups: &Backups) -> Vec<Problem> {
+use super::{Problem, ProblemKind};
+use crate::observe::observation::{BackupFault, Backups, FullVolume, Observation};
+use crate::observe::scheduled::held;
+
+/// The highest value of `backup.scheduled.activeDeadlineSeconds`.
+const MAX_DEADLINE: u64 = 604_800;
+
+pub(super) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
     let job = backups.cron_job.as_deref().unwrap_or_default();
     let suspended = backups.is_suspended.then(|| {
         let next = "set backup.scheduled.suspend to false".to_owned();
         Problem::warning(ProblemKind::BackupSuspended, format!("CronJob/{job} is suspended"), next)
     });
-    backups.faults.iter().map(|fault| describe(commands, job, fault)).chain(suspended).collect()
+    backups.faults.iter().map(|fault| describe(seen, job, fault)).chain(suspended).collect()
 }
 
-fn describe(commands: &Commands, job: &str, fault: &BackupFault) -> Problem {
+fn describe(seen: &Observation, job: &str, fault: &BackupFault) -> Problem {
+    let commands = &seen.commands;
     let because = |cause: &Option<String>| cause.as_ref().map_or_else(String::new, |cause| format!(": {cause}"));
     let (id, message, next) = match fault {
         BackupFault::Claim { name, exists } => {
@@ -39,6 +45,30 @@ fn describe(commands: &Commands, job: &str, fault: &BackupFault) -> Problem {
             let message = format!("the last job of CronJob/{job} has failed{}", because(cause));
             (ProblemKind::BackupFailed, message, commands.rqchart("backup", "--job"))
         }
+        BackupFault::Full(volume) => {
+            let message = format!(
+                "PersistentVolumeClaim/{} is full. The job deletes old backups only after it has made a new one, so all further jobs fail",
+                volume.name
+            );
+            (ProblemKind::BackupVolumeFull, message, make_room(seen, volume))
+        }
+        BackupFault::Deadline { seconds } => {
+            let message =
+                format!("the last job of CronJob/{job} has failed: it didn't end within its deadline of {seconds} s");
+            let longer = seconds.saturating_mul(4).min(MAX_DEADLINE);
+            let apply = commands
+                .rqchart("apply", &format!("--reuse-values --set backup.scheduled.activeDeadlineSeconds={longer}"));
+            (
+                ProblemKind::BackupFailed,
+                message,
+                format!("{apply} && {}", commands.rqchart("backup", &format!("--job --timeout {longer}s"))),
+            )
+        }
+        BackupFault::Held { name } => {
+            let message =
+                format!("{}. If you no longer need it: {}", held::message(name), held::let_go(commands, name));
+            (ProblemKind::BackupHeld, message, format!("if rows are missing: {}", held::restore(commands, name)))
+        }
         BackupFault::Missed { since, running } => {
             let cause = running.as_ref().map(|name| format!("Job/{name} still runs"));
             let since = since.strftime("%F %R UTC");
@@ -59,4 +89,45 @@ fn describe(commands: &Commands, job: &str, fault: &BackupFault) -> Problem {
         }
     };
     Problem::warning(id, message, next)
+}
+
+fn make_room(seen: &Observation, volume: &FullVolume) -> String {
+    let commands = &seen.commands;
+    let database =
+        seen.states().map(|(_, state)| state.database_bytes.saturating_add(state.wal_bytes)).max().unwrap_or(0);
+    // The volume may be full of files that the job never deletes.
+    let size =
+        gibibytes(volume.bytes.saturating_add(Resource::BackupVolume { keep: volume.keep }.size_for(database).max(1)));
+    let job = commands.rqchart("backup", "--job");
+    if volume.is_fixed {
+        format!(
+            "its StorageClass can't expand volumes. Free space on its disk, or name a new PVC of {size} in backup.scheduled.volume.existingClaim. Then: {job}"
+        )
+    } else if volume.is_applied {
+        let apply = commands.rqchart("apply", &format!("--reuse-values --set backup.scheduled.volume.size={size}"));
+        format!("{apply} && {job}")
+    } else {
+        let patch = serde_json::json!({ "spec": { "resources": { "requests": { "storage": size } } } });
+        let patch = commands.kubectl(&format!("patch pvc {} -p '{patch}'", volume.name));
+        format!("{patch} && {job} # also set this size in the values or the manifest of that PVC")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::observe::observation::examples::healthy;
+
+    #[test]
+    fn a_full_volume_grows_by_the_way_that_manages_it() {
+        for (is_applied, is_fixed, expected) in [
+            (true, false, "--set backup.scheduled.volume.size=6Gi"),
+            (false, false, r#"patch pvc b -p '{"spec":{"resources":{"requests":{"storage":"6Gi"}}}}'"#),
+            (true, true, "can't expand volumes"),
+        ] {
+            let volume = FullVolume { name: "b".to_owned(), bytes: 5 << 30, keep: 2, is_applied, is_fixed };
+            let advice = make_room(&healthy(1, 0), &volume);
+            assert!(advice.contains(expected), "{advice}");
+        }
+    }
 }

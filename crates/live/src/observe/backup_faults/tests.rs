@@ -63,6 +63,22 @@ fn the_last_failure_since_the_last_success_counts() {
 }
 
 #[test]
+fn the_last_successful_backup_says_what_is_held() {
+    let done = |hour, message| pod(hour, "Succeeded", &json!({ "terminated": { "message": message } }));
+    let mut test = done(3, "");
+    test.object["spec"]["containers"][0] = json!({ "name": "upload", "env": [{ "name": TEST_VARIABLE }] });
+    let held = |later| held_backups(&cron_job(&json!({})), &[later, done(2, "held: a b\n")]).join(",");
+    assert_eq!([test, failed(3, "backup.sh: a"), done(3, "")].map(held), ["a,b", "a,b", ""]);
+}
+
+#[test]
+fn a_full_local_disk_is_no_full_volume() {
+    let is_full =
+        |step| is_lack_of_room(&BackupFault::Job { cause: Some(format!("{step}: write: no space left on device")) });
+    assert_eq!(["no copy", "the copy cannot be restored"].map(is_full), [true, false]);
+}
+
+#[test]
 fn a_schedule_is_missed_after_its_longest_gap() {
     let mut job = cron_job(&json!({ "lastScheduleTime": at(2) }));
     assert_eq!([27, 28].map(|hour| missed(&job, at(hour)).is_some()), [false, true]);

@@ -64,6 +64,8 @@ fn each_change_of_a_row_is_a_difference() {
         assert_eq!(differences("", change), ["t"], "{change}");
     }
     assert_eq!(differences("INSERT INTO t VALUES ('ab', 'c')", "INSERT INTO t VALUES ('a', 'bc')"), ["t"]);
+    let [one, other] = [1, 2].map(|last| format!("INSERT INTO t VALUES (0, printf('%900d', {last}))"));
+    assert_eq!(differences(&one, &other), ["t"]);
     assert_eq!(differences("", "DROP INDEX i"), ["sqlite_schema"]);
 }
 

@@ -2,6 +2,7 @@
 # Reaches the scheduled backups from a container of the backup job.
 # `list` prints how the names of this release's backups begin, and then SIZE;NAME for the whole backups of all releases.
 # `read NAME` prints a backup, and `keep NAME` protects it and the older ones from the job.
+# The list also has held;NAME for each backup that rotate.sh holds. `let-go NAME` ends that.
 set -eu
 time='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z'
 if [ -n "${FOLDER-}" ]; then
@@ -11,11 +12,12 @@ if [ -n "${FOLDER-}" ]; then
   list:*)
     echo "$NAME.$NAMESPACE"
     # Exit code 3 means that the folder doesn't exist yet.
-    files=$(rclone lsf --files-only --format sp --include "/*-$time.sqlite.gz{,.bin}{,.rqchart-part,.rqchart-whole}" "$FOLDER/") || [ $? = 3 ]
+    files=$(rclone lsf --files-only --format sp --include "/*-$time.sqlite.gz{,.bin}{,.rqchart-part,.rqchart-whole,.rqchart-hold}" "$FOLDER/") || [ $? = 3 ]
     # upload.sh marks an unfinished upload with these files.
     echo "$files" | awk -F ';' '{ size[$2] = $1 } END {
       for (name in size) if (name ~ /\.(gz|bin)$/ && (!((name ".rqchart-part") in size) || (name ".rqchart-whole") in size))
         print size[name] ";" name
+      for (name in size) if ((name ".rqchart-hold") in size) print "held;" name
     }'
     ;;
   read:*.bin)
@@ -23,6 +25,7 @@ if [ -n "${FOLDER-}" ]; then
     rclone cat --retries 1 --low-level-retries 2 ":crypt:${2%.bin}"
     ;;
   read:*) rclone cat "$FOLDER/$2" ;;
+  let-go:*) rclone deletefile "$FOLDER/$2.rqchart-hold" ;;
   keep:*) echo 'The backup job keeps this copy and the older ones.' | rclone rcat "$FOLDER/$2.rqchart-keep" ;;
   esac
 else
@@ -31,9 +34,13 @@ else
   list)
     echo "$NAME"
     # shellcheck disable=SC2231 # it is a pattern
-    for file in ./*-$time.sqlite; do [ ! -f "$file" ] || echo "$(stat -c %s "$file");${file#./}"; done
+    for file in ./*-$time.sqlite; do
+      [ ! -f "$file" ] || echo "$(stat -c %s "$file");${file#./}"
+      [ ! -f "$file.rqchart-hold" ] || echo "held;${file#./}"
+    done
     ;;
   read) cat "./$2" ;;
+  let-go) rm "./$2.rqchart-hold" ;;
   keep) : >"./$2.rqchart-keep" && sync ;;
   esac
 fi

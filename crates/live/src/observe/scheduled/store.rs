@@ -14,8 +14,6 @@ use super::{Jobs, ScheduledCopy, new_job};
 use crate::error::{Error, Result};
 
 const COPIES: &str = include_str!("copies.sh");
-/// A Job that rqchart has left behind ends after so many seconds.
-const HELPER_SECONDS: u64 = 3 * 3600;
 /// How far the clock of this machine may be behind.
 const CLOCK_ERROR: Duration = Duration::from_hours(1);
 
@@ -40,7 +38,7 @@ impl Jobs<'_> {
         cron_job: &Manifest,
         work: impl FnOnce(Store<'s>) -> F,
     ) -> Result<T> {
-        let (job, container) = helper_job(cron_job);
+        let (job, container) = helper_job(cron_job, self.options.helper_seconds());
         let name = self.api.create::<Job>(&job).await?.name;
         self.options.step(&format!("Waiting for the pod of Job/{name}, which reads the backups"));
         let running = self.options.retry(|| async {
@@ -74,9 +72,14 @@ impl Store<'_> {
         let text = self.run(&["list"]).await?;
         let mut lines = text.lines();
         let own = lines.next().unwrap_or_default().to_owned();
+        let held: BTreeSet<_> = text.lines().filter_map(|line| line.strip_prefix("held;")).collect();
         let copy = |line: &str| {
             let (bytes, name) = line.split_once(';')?;
-            Some(ScheduledCopy { name: name.to_owned(), bytes: bytes.trim().parse().ok()? })
+            Some(ScheduledCopy {
+                name: name.to_owned(),
+                bytes: bytes.trim().parse().ok()?,
+                is_held: held.contains(name),
+            })
         };
         let mut copies: Vec<_> = lines.filter_map(copy).collect();
         let count = sort(&mut copies, Timestamp::now());
@@ -86,6 +89,15 @@ impl Store<'_> {
             self.jobs.options.step(&warning);
         }
         Ok(Listing { own, copies })
+    }
+
+    pub(super) async fn let_go(&self, name: &str) -> Result<()> {
+        let held: Vec<_> = self.list().await?.own().into_iter().filter(|it| it.is_held).map(|it| it.name).collect();
+        if !held.iter().any(|held| held == name) {
+            let held = if held.is_empty() { "none".to_owned() } else { held.join(", ") };
+            return Err(Error::refused(format!("{name} isn't a held backup of this release. Held backups: {held}")));
+        }
+        self.run(&["let-go", name]).await.map(drop)
     }
 
     pub(crate) async fn download(&self, name: &str, path: &Path) -> Result<()> {
@@ -134,14 +146,14 @@ fn sort(copies: &mut [ScheduledCopy], now: Timestamp) -> usize {
 }
 
 /// Returns a Job whose only container waits, and its name. It is the one that stores the backups.
-fn helper_job(cron_job: &Manifest) -> (Value, String) {
+fn helper_job(cron_job: &Manifest, seconds: u64) -> (Value, String) {
     let mut job = new_job(cron_job, "read");
     let spec = &mut job["spec"];
     (spec["backoffLimit"], spec["ttlSecondsAfterFinished"]) = (json!(0), json!(0));
-    spec["activeDeadlineSeconds"] = json!(HELPER_SECONDS);
+    spec["activeDeadlineSeconds"] = json!(seconds);
     let pod = &mut spec["template"]["spec"];
     let mut container = pod["containers"][0].take();
-    (container["command"], container["args"]) = (json!(["sleep", HELPER_SECONDS.to_string()]), Value::Null);
+    (container["command"], container["args"]) = (json!(["sleep", seconds.to_string()]), Value::Null);
     // A release that isn't installed yet has no certificates.
     let is_needed = |entry: &&Value| !["client-tls", "node-tls"].iter().any(|name| entry["name"] == *name);
     container["volumeMounts"] = items(&container["volumeMounts"]).filter(is_needed).cloned().collect();
@@ -157,7 +169,7 @@ mod tests {
     use super::*;
 
     fn listing(names: &[&str]) -> Listing {
-        let copy = |name: &&str| ScheduledCopy { name: (*name).to_owned(), bytes: 1 };
+        let copy = |name: &&str| ScheduledCopy { name: (*name).to_owned(), bytes: 1, is_held: false };
         let mut copies: Vec<_> = names.iter().map(copy).collect();
         sort(&mut copies, "2026-01-02T00:00:00Z".parse().unwrap());
         Listing { own: "a-b.db".to_owned(), copies }

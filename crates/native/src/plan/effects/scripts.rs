@@ -77,7 +77,7 @@ const RELEASED: &[&[(&str, &str)]] = &[
 ];
 
 /// Scripts that a release has only if something runs them.
-const OPTIONAL: &[&str] = &["backup.sh", "init.sh", "prune.sh", "upload.sh"];
+const OPTIONAL: &[&str] = &["backup.sh", "init.sh", "prune.sh", "rotate.sh", "upload.sh"];
 
 /// The highest `MAX_VOTERS` that the settings allow.
 const MAX_VOTERS: u32 = 31;
