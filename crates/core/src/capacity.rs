@@ -86,7 +86,7 @@ impl Resource {
         match self {
             Self::Volume { .. } => volume::RESERVE,
             Self::JobMemory { uploads: false } => 64 << 20,
-            Self::JobMemory { uploads: true } => 256 << 20,
+            Self::JobMemory { uploads: true } => 128 << 20,
             Self::PodDisk { .. } | Self::JobDisk { .. } | Self::BackupVolume { .. } => 0,
         }
     }
