@@ -13,7 +13,7 @@ use serde_json::json;
 use cluster::{Cluster, Endpoint};
 
 /// How many scripts share a database and a restart. Each change of a schema takes longer with its size.
-const ROUND: usize = 24;
+const ROUND: usize = 8;
 const WAYS: [&str; 4] = ["command", "file", "pipe", "terminal"];
 
 #[derive(Debug, Default)]
@@ -103,7 +103,7 @@ fn assert_clean(node: Endpoint, sql: &str) {
 fn scripts_give_the_result_of_sqlite() {
     let setting = |name, default| std::env::var(name).map_or(default, |number| number.parse().unwrap());
     let start = setting("RQCHART_SEED", 0);
-    let seeds: Vec<_> = (start..start + setting("RQCHART_SCRIPTS", ROUND)).collect();
+    let seeds: Vec<_> = (start..start + setting("RQCHART_SCRIPTS", 24)).collect();
     let mut tally = BTreeMap::<_, u32>::new();
     for round in seeds.chunks(ROUND) {
         let Some(mut cluster) = Cluster::start(3) else { return };

@@ -20,7 +20,9 @@ impl Cluster {
             let join = nodes.first().map(|first| format!("-join={}", first.raft));
             // Without snapshots, a restart runs each statement again. Only the first node votes, so a busy machine causes no election.
             let options =
-                ["-fk", "-raft-snap-int=1h"].into_iter().chain(join.iter().flat_map(|join| [join, "-raft-non-voter"]));
+                ["-fk", "-raft-snap-int=1h", "-raft-heartbeat-timeout=200ms", "-raft-leader-lease-timeout=200ms"]
+                    .into_iter()
+                    .chain(join.iter().flat_map(|join| [join, "-raft-non-voter"]));
             let node = Rqlited::start(&[], &options.collect::<Vec<_>>())?;
             node.wait_ready(&Client::PLAIN);
             nodes.push(node);
