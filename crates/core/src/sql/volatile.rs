@@ -62,10 +62,11 @@ pub fn calls(tokens: &[Token<'_>]) -> Vec<Call> {
                     add(Form::Now, index);
                 }
             }
-            _ if token.is("'subsec' 'subsecond'") => {
-                if function.is(TIME_FUNCTIONS) && commas == usize::from(function.is("strftime")) {
-                    add(Form::Omitted, index);
-                }
+            _ if token.is("'subsec' 'subsecond'")
+                && function.is(TIME_FUNCTIONS)
+                && commas == usize::from(function.is("strftime")) =>
+            {
+                add(Form::Omitted, index);
             }
             _ if token.is("current_timestamp current_date current_time") => {
                 let is_listed = before.is("( ,") && after.is(") ,") && is_column_list();

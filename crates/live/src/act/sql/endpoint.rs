@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::step::SqlInput;
 use crate::connect::release::Release;
-use crate::connect::rqlite::{IdleConnection, Node};
+use crate::connect::rqlite::{IdleConnection, Node, NodeState};
 use crate::error::{Error, Result};
 
 /// What a dot command needs from the pod.
@@ -45,7 +45,8 @@ pub trait SqlEndpoint {
 pub struct PodEndpoint {
     release: Release,
     node: Node,
-    version: String,
+    /// As it was at the start. `None` without the permission `status`.
+    state: Option<NodeState>,
     checks_foreign_keys: bool,
     memory_limit: Option<u64>,
     idle: Option<IdleConnection>,
@@ -70,21 +71,21 @@ impl Release {
         }
         node.access = node.access.for_person();
         let pod = seen.pod(&node.pod);
-        let version = pod
-            .and_then(|pod| pod.state.as_ref())
-            .map_or_else(|| "unknown".to_owned(), |it| format!("v{}", it.version));
+        let state = pod.and_then(|pod| pod.state.clone());
         let checks_foreign_keys = pod.is_some_and(|pod| pod.checks_foreign_keys);
         let memory_limit = seen.pods.iter().filter_map(|pod| pod.memory_limit).min();
-        Ok(PodEndpoint { release: self.clone(), node, version, checks_foreign_keys, memory_limit, idle: None })
+        Ok(PodEndpoint { release: self.clone(), node, state, checks_foreign_keys, memory_limit, idle: None })
     }
 }
 
 impl PodEndpoint {
     /// Returns the first lines and the prompt of rqlite's shell. Scripts that read a pipe's output count on them.
     pub fn greeting_and_prompt(&self) -> (String, String) {
-        let (scheme, host) =
-            if self.node.access.has_tls() { ("https", &*self.node.pod) } else { ("http", "127.0.0.1") };
-        let connected = format!("Connected to {scheme}://{host}:{HTTP_PORT} running version {}", self.version);
+        let (pod, state) = (self.node.pod.as_str(), self.state.as_ref());
+        let name = state.and_then(|state| state.member(pod)?.address.split(':').next()).unwrap_or(pod);
+        let (scheme, host) = if self.node.access.has_tls() { ("https", name) } else { ("http", "127.0.0.1") };
+        let version = state.map_or_else(|| "unknown".to_owned(), |state| format!("v{}", state.version));
+        let connected = format!("Connected to {scheme}://{host}:{HTTP_PORT} running version {version}");
         (
             format!("Welcome to the rqlite CLI.\nEnter \".help\" for usage hints.\n{connected}\n"),
             format!("{host}:{HTTP_PORT}> "),
