@@ -115,6 +115,8 @@ pub fn with_kubectl_alone(release: &Release) -> Outcome {
     let blocks = documented("repairs.md", "## With kubectl alone", "sh");
     let [functions, back_up, restore, recover] = &blocks[..] else { panic!("the section has {} blocks", blocks.len()) };
     let run = |block: &str| release.ok(&format!("{functions}{block}"));
+    // More than the buffers between kubectl and the pod hold.
+    release.execute("CREATE TABLE large AS SELECT zeroblob(3000000) AS bytes")?;
     run(back_up)?;
     release.execute("DELETE FROM t WHERE id > 10")?;
     run(restore)?;
