@@ -267,6 +267,22 @@ limit_memory() {
   done
 }
 
+# note_start: leaves what `rqchart status` can't ask rqlited for. That is the size of the database, in case it runs out of
+# memory, and the checksums of the files and keys that it reads only now.
+note_start() {
+  if [ -s "$data/db.sqlite" ]; then
+    echo "start.sh: the database has $(du -ck "$data"/db.sqlite* | tail -n 1 | tr -dc 0-9) KiB"
+  fi
+  {
+    sha256sum "$auth/users.json" /etc/rqlite-tls/*/ca.crt /etc/rqlite-backup/backup.json /etc/rqlite-backup-key/* \
+      /etc/rqlite-cdc*/* /etc/rqlite-otlp-*/* /etc/rqlite-extensions/*/*
+    for key in RQCHART_BACKUP_ACCESS_KEY_ID RQCHART_BACKUP_SECRET_ACCESS_KEY; do
+      eval "value=\${$key-}"
+      [ -z "$value" ] || printf %s "$value" | sha256sum | sed "s/-/$key/"
+    done
+  } >/tmp/started-with
+}
+
 # run_rqlited FLAG...: becomes rqlited, with the flags for this pod and its decision.
 run_rqlited() {
   # The advertised address is the pod's own, or a template with placeholders.
@@ -321,6 +337,7 @@ if [ -s "$data/raft.db" ]; then
 fi
 [ -s "$data/raft.db" ] || decide_without_data "$@"
 [ -p "$silent" ] || mkfifo "$silent" || :
+note_start 2>/dev/null || :
 watch_space &
 watch_restores &
 run_rqlited "$@"

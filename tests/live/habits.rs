@@ -79,7 +79,7 @@ pub fn client_library(release: &Release) -> Outcome {
     let connects = |pod: &str| release.wait_for(&format!("kubectl exec {pod} -- /client/run"), 0, &["1000 rows"]);
     let is_refused = |pod: &str| release.wait_for(&format!("kubectl exec {pod} -- /client/run"), 1, &["401"]);
     release.expect("rqchart users edit app=all --yes", 2, &["has no users"])?;
-    release.ok("rqchart users app=execute,query admin=all --secret users -o - | kubectl create -f -
+    release.ok("rqchart users app=execute,query,status admin=all --secret users -o - | kubectl create -f -
          rqchart apply rqdb -f values.yaml --set auth.existingSecret=users --yes")?;
     release.expect("rqchart users edit --yes", 0, &["address, user.admin.password"])?;
     start_client(release, "first", "app")?;

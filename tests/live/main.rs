@@ -9,6 +9,7 @@ mod data;
 mod disks;
 mod failures;
 mod habits;
+mod health;
 mod manual;
 mod moves;
 mod operator;
@@ -158,6 +159,14 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("manual-bucket", "{}", manual::start_from_a_bucket)),
     ("open", ("manual-ca", "{}", manual::replace_a_ca)),
     ("secured", ("manual-passwords", "{}", manual::rotate_passwords)),
+    ("secured", ("health-objects", health::EVERYTHING, health::each_object_is_taken_away)),
+    ("open", ("health-kubectl", "{replicas: 1}", health::without_a_revision)),
+    ("secured", ("health-users", "{}", health::removed_user)),
+    (
+        "open",
+        ("health-memory", "{resources: {limits: {memory: 64Mi}, requests: {memory: 64Mi}}}", health::out_of_memory),
+    ),
+    ("open", ("health-start", "{}", health::failed_first_start)),
     ("secured", ("expired", "{}", status::expired_certificate)),
 ];
 

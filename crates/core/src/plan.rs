@@ -14,6 +14,7 @@
 mod access;
 mod action;
 mod actual;
+mod added_restarts;
 mod apply;
 mod backup;
 mod change;

@@ -5,6 +5,7 @@
 mod backup_faults;
 mod certificates;
 pub(crate) mod content;
+pub(crate) mod exits;
 pub(crate) mod gather;
 pub(crate) mod init_sql;
 pub(crate) mod inventory;
@@ -13,8 +14,10 @@ pub(crate) mod list;
 pub(crate) mod logs;
 pub(crate) mod observation;
 pub(crate) mod owner;
+pub(crate) mod parts;
 pub(crate) mod revision;
 pub(crate) mod rows;
 pub(crate) mod scheduled;
 pub(crate) mod scheduler;
 pub(crate) mod schema;
+pub(crate) mod start_files;

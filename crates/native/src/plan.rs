@@ -113,7 +113,8 @@ pub fn as_applied(live: &[Manifest], new: &[Manifest]) -> Vec<Manifest> {
 }
 
 /// Returns the objects that differ, without judging them.
-pub(crate) fn differences(old: &[Manifest], new: &[Manifest]) -> Vec<rqchart_core::plan::ObjectChange> {
+#[doc(hidden)] // for rqchart-live
+pub fn differences(old: &[Manifest], new: &[Manifest]) -> Vec<rqchart_core::plan::ObjectChange> {
     let (old, new) = (as_applied(old, new), live::normalize_new(new, release_namespace(new)));
     compare::changed_objects(&old, &new, KubeVersion::DEFAULT).into_iter().map(|changed| changed.change).collect()
 }

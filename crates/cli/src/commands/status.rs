@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal as _};
 use std::time::Duration;
 
 use clap::Args;
-use rqchart_live::{Cluster, Comparison, Release, Status};
+use rqchart_live::{Cluster, Comparison, ErrorKind, Release, Status};
 use serde::Serialize;
 
 use crate::failure::Failure;
@@ -61,11 +61,9 @@ pub(crate) fn run(args: &StatusArgs) -> Result<Verdict, Failure> {
 
 /// Prints the status once. `before` is printed right before it.
 async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verdict, Failure> {
-    let releases = match &args.cluster.release {
-        _ if args.all_namespaces => cluster.releases().await?,
-        name => vec![cluster.release(name.as_deref()).await?],
-    };
-    let (mut reports, mut failures) = (Vec::new(), Vec::new());
+    let (releases, remains) = find(args, cluster).await?;
+    let mut reports: Vec<_> = remains.into_iter().map(|status| Report { status, rows: None }).collect();
+    let mut failures = Vec::new();
     for release in &releases {
         if let Err(error) = examine(args, release, &mut reports).await {
             let prefix = args.all_namespaces.then(|| format!("{} in {}: ", release.name(), release.namespace()));
@@ -77,7 +75,7 @@ async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verd
             + &rows.as_ref().map(|rows| format!("\n{}", text::comparison(rows))).unwrap_or_default()
     };
     let text = match args.output {
-        Format::Text if releases.is_empty() => "No namespace has a release.\n".to_owned(),
+        Format::Text if releases.is_empty() && reports.is_empty() => "No namespace has a release.\n".to_owned(),
         Format::Text => reports.iter().map(screen).collect::<Vec<_>>().join("\n"),
         Format::Json if args.all_namespaces => report::json::indented(&reports),
         Format::Json => reports.iter().map(report::json::indented).collect(),
@@ -94,6 +92,22 @@ async fn show(args: &StatusArgs, cluster: &Cluster, before: &str) -> Result<Verd
         Err(Failure::new("not all nodes could be compared"))
     } else {
         Ok(Verdict::Fine)
+    }
+}
+
+/// Returns the releases to examine, and the status of those that have lost their StatefulSet.
+async fn find(args: &StatusArgs, cluster: &Cluster) -> Result<(Vec<Release>, Vec<Status>), rqchart_live::Error> {
+    if args.all_namespaces {
+        return Ok((cluster.releases().await?, cluster.remains(true).await?));
+    }
+    let name = args.cluster.release.as_deref();
+    match cluster.release(name).await {
+        Err(error) if error.kind() == ErrorKind::Refused => {
+            let mut remains = cluster.remains(false).await.unwrap_or_default();
+            remains.retain(|status| name.is_none_or(|name| name == status.release));
+            if remains.len() == 1 { Ok((Vec::new(), remains)) } else { Err(error) }
+        }
+        release => Ok((vec![release?], Vec::new())),
     }
 }
 

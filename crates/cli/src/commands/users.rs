@@ -24,7 +24,7 @@ use crate::{output, report};
 
 /// The Secret also has the users of the pods themselves: rqchart-probe, rqchart-member and rqchart-backup.
 #[derive(Debug, Args)]
-#[command(after_help = "Example: rqchart users app=execute,query admin=all -n db -o - | kubectl create -f -")]
+#[command(after_help = "Example: rqchart users app=execute,query,status admin=all -n db -o - | kubectl create -f -")]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub(crate) struct UsersArgs {
     #[cfg(feature = "live")]

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use rqchart::connect;
 use rqchart::plan::text;
-use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Revision};
+use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Problem, ProblemKind, Revision};
 
 use super::{allow, ask, confirm, end_bar, name_cluster, print, prompt};
 use crate::failure::Failure;
@@ -105,7 +105,10 @@ impl ChangeArgs {
             confirm(self.yes).await?;
             match cluster.finish(&unfinished, &options).await {
                 Ok(revision) if unfinished.is_desired => {
-                    return report_success(cluster, desired, None, &revision).await.map(Some);
+                    // The users can have changed since its steps were planned.
+                    if problems(cluster, desired).await.iter().all(|it| it.id != ProblemKind::RestartNeeded) {
+                        return report_success(cluster, desired, None, &revision).await.map(Some);
+                    }
                 }
                 Ok(_) => {}
                 // The new values may be the correction.
@@ -175,7 +178,19 @@ async fn report_success(
     for check in Box::pin(cluster.check_backup_stores(desired, change)).await {
         if check.has_failed { report::warning(&check.message) } else { print(&check.message)? }
     }
+    let problems = problems(cluster, desired).await;
+    if !problems.is_empty() {
+        print(&format!("\nrqchart status reports:\n{}", super::status_text::list(&Vec::from_iter(&problems))))?;
+    }
     Ok(Verdict::Fine)
+}
+
+/// Returns the problems that `status` finds. The change has succeeded also if it can't run.
+async fn problems(cluster: &Cluster, desired: &Desired) -> Vec<Problem> {
+    let status = Box::pin(async { cluster.release(Some(desired.release())).await?.status().await }).await;
+    let mut problems = status.map(|status| status.problems).unwrap_or_default();
+    problems.retain(|problem| ![ProblemKind::KnownBugs, ProblemKind::NotChecked].contains(&problem.id));
+    problems
 }
 
 fn summary(desired: &Desired, revision: &Revision) -> String {

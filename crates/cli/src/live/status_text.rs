@@ -1,7 +1,7 @@
 //! The screen of `rqchart status`: the headline, the pods, backups and certificates, and the problems.
 
 use rqchart_core::diagnostic::printable;
-use rqchart_live::{Backups, PodStatus, ProblemKind, Role, Status, Timestamp};
+use rqchart_live::{Backups, PodStatus, Problem, ProblemKind, Role, Status, Timestamp};
 use serde::Serialize;
 
 use super::text::{cell, count, size, table};
@@ -9,7 +9,7 @@ use super::text::{cell, count, size, table};
 pub(crate) fn screen(status: &Status) -> String {
     let head = ["POD", "ROLE", "READY", "LAG", "VERSION", "DISK", "RESTARTS", "NODE", "ZONE"];
     let mut text = format!("{}\n\n", printable(&headline(status)));
-    if !(status.is_paused && status.pods.is_empty()) {
+    if !status.pods.is_empty() {
         text.push_str(&format!("{}\n", table(head, status.pods.iter().map(row))));
     }
     let mut fact =
@@ -24,9 +24,15 @@ pub(crate) fn screen(status: &Status) -> String {
     // Nearly every version has known bugs, so they aren't worth a warning.
     let (bugs, problems): (Vec<_>, Vec<_>) = status.problems.iter().partition(|it| it.id == ProblemKind::KnownBugs);
     fact("Known bugs:", bugs.first().map(|bugs| format!("some in this version of rqlite: {}", bugs.next)));
-    if !problems.is_empty() {
+    if !problems.is_empty() && !text.ends_with("\n\n") {
         text.push('\n');
     }
+    text + &list(&problems)
+}
+
+/// Returns the lines of some problems, with their advice.
+pub(super) fn list(problems: &[&Problem]) -> String {
+    let mut text = String::new();
     for (index, problem) in problems.iter().enumerate() {
         let severity = if problem.is_error { "error" } else { "warning" };
         text.push_str(&format!("{severity}[{}]: {}\n", json_name(&problem.id), printable(&problem.message)));

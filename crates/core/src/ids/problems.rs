@@ -6,6 +6,31 @@ const NEXT: &str = "Follow the advice that `status` prints after `next:`.";
 
 pub(super) const ERRORS: &[Row] = &[
     (
+        "object-missing",
+        "An object of the release, or one that it refers to, doesn't exist. It is a warning unless clients are cut off or a pod couldn't start again.",
+        "Apply the same values again. For a Secret of your own, `status` prints a command: docs/status.md#objects.",
+    ),
+    (
+        "object-changed",
+        "An object of the release can't do its job, as with a wrong selector or port, or a missing key. It is a warning unless clients are cut off or a pod couldn't start again.",
+        NEXT,
+    ),
+    (
+        "out-of-memory",
+        "Pods were OOMKilled. A query with level=strong is in the Raft log, so it kills them again at each start. If they work again, this is a warning for ten minutes.",
+        "Raise resources.limits.memory with the command that `status` prints. It needs no quorum.",
+    ),
+    (
+        "start-failed",
+        "A pod can't start. The message has the cause, from the pod's state, its events or the end of its log.",
+        NEXT,
+    ),
+    (
+        "restore-failed",
+        "The backup of restore can't be downloaded or loaded, so the new cluster hasn't started.",
+        "Correct the backup, its credentials or the setting, and apply the values again.",
+    ),
+    (
         "init-sql-failed",
         "The SQL of initSql fails, so the new cluster hasn't started. Nothing of the SQL was kept.",
         "Correct it, and apply the values again. Pod 0 tries the new SQL within two minutes.",
@@ -94,7 +119,7 @@ pub(super) const ERRORS: &[Row] = &[
     (
         "pod-failing",
         "A pod is crash-looping (CrashLoopBackOff), as after OOMKilled. Or its container can't start, as with ImagePullBackOff.",
-        "`kubectl describe pod` and `kubectl logs --previous` show the cause. After OOMKilled, raise resources.limits.memory.",
+        "An earlier problem names the cause, if you may read logs. `rqchart logs --previous` shows more.",
     ),
     (
         "pod-not-ready",
@@ -148,6 +173,11 @@ pub(super) const WARNINGS: &[Row] = &[
         "random-in-schema",
         "A default or a trigger calls random() or randomblob(). Each node draws its own values, so their rows differ.",
         "Pass the value in each INSERT. Then make the nodes equal again: docs/sql.md#time-and-random-values.",
+    ),
+    (
+        "restart-needed",
+        "Users, a CA, credentials or extensions have changed since pods have started, and rqlited reads them only at its start. Removed users and old passwords still work.",
+        NEXT,
     ),
     (
         "claims-too-small",
@@ -239,7 +269,7 @@ pub(super) const WARNINGS: &[Row] = &[
     ("certificate-expires", "A certificate expires within a week.", "Renew it: docs/certificates.md."),
     (
         "not-checked",
-        "Disks, nodes, volumes, backups or certificates can't be read, for example because an RBAC permission is missing.",
+        "Objects, disks, nodes, volumes, backups or certificates can't be read, for example because an RBAC permission is missing.",
         "Correct the cause in the message. Until then, `status` can miss problems.",
     ),
 ];

@@ -18,7 +18,7 @@ pub struct Restart {
     pub pod: String,
     /// Whether the pod votes.
     pub votes: bool,
-    /// The state of the quorum while the pod is down; absent if it is unknown who votes.
+    /// The state of the quorum while the pod is down; absent if it is unknown who votes, or voters are down already.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub standing: Option<Standing>,
 }
@@ -69,10 +69,14 @@ pub(super) fn restarts(draft: &mut Draft<'_>) -> Vec<Restart> {
         return Vec::new();
     }
     let mut restarts = Vec::new();
+    let is_degraded = is_degraded(draft);
     for (old, new) in draft.common_sets() {
         let stops = draft.method == Method::StopPods && old.is_rqlite();
         if stops || draft.changes_pods(old) {
-            let set = RestartingSet::new(old, new, stops, draft.new.voters().map(Set::voting));
+            let mut set = RestartingSet::new(old, new, stops, draft.new.voters().map(Set::voting));
+            for restart in &mut set.restarts {
+                restart.standing.take_if(|standing| standing.writes && is_degraded);
+            }
             set.add_consequence(draft);
             if !stops {
                 stopped_update(draft, old);
@@ -81,6 +85,13 @@ pub(super) fn restarts(draft: &mut Draft<'_>) -> Vec<Restart> {
         }
     }
     restarts
+}
+
+/// Whether pods of the voters aren't Ready before the change.
+fn is_degraded(draft: &Draft<'_>) -> bool {
+    let kinds = [ConsequenceKind::NoQuorum, ConsequenceKind::PodsNotReady];
+    let mut concerns = draft.context.concerns.iter().filter(|concern| kinds.contains(&concern.kind));
+    draft.old.voters().is_some_and(|voters| concerns.any(|concern| concern.is_about(voters)))
 }
 
 /// An earlier update that waits for a broken pod. Kubernetes would wait for it again, whatever the new manifests say.
@@ -157,8 +168,11 @@ impl<'a> RestartingSet<'a> {
             let message = format!("{names} {restart}. Too few voters stay up, so writes fail each time");
             draft.add_for_set(ConsequenceKind::WritePause, new, message);
         } else {
-            let leader =
-                if new.voting() > 0 { ". When the leader restarts, writes fail for about two seconds" } else { "" };
+            let leader = match new.voting() {
+                0 => "",
+                _ if is_degraded(draft) => ". Some are down already, so writes can fail until all are Ready",
+                _ => ". When the leader restarts, writes fail for about two seconds",
+            };
             draft.add_for_set(ConsequenceKind::RollingRestart, new, format!("{names} {restart}{leader}"));
         }
     }

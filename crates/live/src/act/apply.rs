@@ -9,8 +9,11 @@ mod during_outage;
 mod during_repair;
 mod final_wait;
 mod foreign_fields;
+mod more_memory;
 mod options;
+mod outdated_pods;
 mod preflight;
+mod put_back;
 mod reinstall;
 mod resume;
 mod revert;
@@ -143,6 +146,9 @@ impl Cluster {
             }
         }
         self.delete_leftovers(&desired.release, &now.leftovers).await?;
+        if !change.repairs {
+            self.remove_notes(&now.found).await?;
+        }
         let revision = Change { repairs: change.repairs, ..now }.revision();
         let is_same = |last: &&Revision| {
             last.status == RevisionStatus::Succeeded
@@ -194,12 +200,19 @@ impl Cluster {
         for other in plan.consequences.iter().filter(|it| is_ours && it.id == ConsequenceKind::OtherManager) {
             warnings.push(format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message));
         }
-        let works_during_outage = during_outage::is_possible(&plan, &found, &kept);
+        let puts_back = leftovers.is_empty() && put_back::is_all(&plan, &found, &history, objects);
+        if puts_back {
+            put_back::simplify(&mut plan, objects, version);
+        }
+        let works_during_outage = puts_back || during_outage::is_possible(&plan, &found, &kept);
         if works_during_outage {
             during_outage::shorten(&mut plan);
         }
         let repairs =
             works_during_outage || plan.consequences.iter().any(|consequence| BROKEN.contains(&consequence.id));
+        if is_ours && !repairs {
+            Box::pin(self.restart_outdated_pods(&mut plan, &found, objects)).await?;
+        }
         let (owner, desired, options) = (found.owner.clone(), desired.clone(), options.clone());
         Ok(Change {
             plan,

@@ -95,6 +95,7 @@ impl Release {
             let removed = self.remove_blockers().await;
             repaired.and_then(|rows| removed.map(|()| rows))
         };
+        self.check_scripts().await?;
         self.lock().hold(work).await
     }
 

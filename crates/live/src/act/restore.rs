@@ -115,6 +115,7 @@ impl Release {
                 result => result.map(|()| saved),
             }
         };
+        self.check_scripts().await?;
         self.lock().hold(work).await
     }
 

@@ -1,7 +1,10 @@
 //! The state of a release: whether it is healthy, its pods, and its problems.
 
+mod remains;
+
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
+use rqchart::Manifest;
 use rqchart::internal::views::PodView;
 use rqchart_core::sql::{Volatile, summarize};
 use serde::Serialize;
@@ -10,13 +13,14 @@ use crate::connect::release::Release;
 use crate::error::Result;
 use crate::judge::problems::{self, Problem, ProblemKind};
 use crate::judge::{placement, room};
-use crate::observe::gather::Depth;
-use crate::observe::observation::{Backups, Certificate, Disk, Observation, SeenPod};
-use crate::observe::revision::{LABEL, RevisionStatus, newest};
+use crate::observe::gather::{Depth, LiveObservation};
+use crate::observe::observation::{BackupFault, Backups, Certificate, Disk, Observation, SeenPod};
+use crate::observe::parts::{Parts, stub};
+use crate::observe::revision::{LABEL, RevisionStatus, newest, settled};
 use crate::observe::schema;
 
 /// The state of a release.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Status {
@@ -111,10 +115,20 @@ impl Release {
     /// # Errors
     /// If the state can't be read, such as without RBAC permissions. A broken cluster is no error.
     pub async fn status(&self) -> Result<Status> {
-        let (current, backups) = tokio::join!(self.observe_at(Depth::AllDisks), Box::pin(self.scheduled_backups()));
+        let (current, backups, (parts, unfinished)) =
+            tokio::join!(self.observe_at(Depth::AllDisks), Box::pin(self.scheduled_backups()), Box::pin(self.parts()));
         let mut current = current?;
-        let (certificates, upload_faults) =
-            tokio::join!(self.certificates(&current.pods), Box::pin(self.upload_faults(&current)));
+        let mut pods = current.pods.clone();
+        pods.retain(|pod| current.seen.pod(&pod.name).is_some_and(|it| it.has_lost_its_kubelet || !it.is_unreachable));
+        let (certificates, upload_faults, outdated) = tokio::join!(
+            self.certificates(&current.pods),
+            Box::pin(self.upload_faults(&current)),
+            Box::pin(self.outdated_files(&pods, &parts.live))
+        );
+        let mut problems = object_problems(&current, &parts, &upload_faults);
+        if problems.iter().any(|problem| problem.is_error && problem.message.starts_with("Secret/")) {
+            current.blame_secret();
+        }
         let hazards = schema::hazards(&current).await;
         // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not rqchart's.
         if !certificates.iter().flatten().any(|certificate| certificate.is_expired(current.seen.time)) {
@@ -123,6 +137,7 @@ impl Release {
         let is_uploading = |set| PodView::template_of(set).containers().any(|it| it.flag("auto-backup").is_some());
         let uploads = current.sets.iter().any(is_uploading);
         let mut unknown = current.unread;
+        unknown.extend(parts.unread.into_iter().map(|error| ("some objects", error)));
         let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
         let certificates = certificates.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
         let seen = current.seen;
@@ -133,9 +148,11 @@ impl Release {
         // Uploads can fail also if the scheduled backups can't be read.
         let mut known = backups.clone().unwrap_or_default();
         known.faults.extend(upload_faults);
-        let mut problems = problems::find(&seen, &known, &certificates);
+        problems.extend(problems::restarts::find(&seen, &outdated, parts.owner.is_some()));
+        problems.extend(problems::find(&seen, &known, &certificates));
+        problems.sort_by_key(|problem| !problem.is_error);
         problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
-        problems.extend(self.unfinished_revision().await);
+        problems.extend(unfinished);
         problems.extend(Problem::random_in_schema(&hazards));
         let leader = seen.leader();
         Ok(Status {
@@ -162,15 +179,40 @@ impl Release {
         })
     }
 
-    /// The Role for `status` can't list Secrets, so a failure to read the revisions is no problem.
-    async fn unfinished_revision(&self) -> Option<Problem> {
-        let secrets = self.api.list::<Secret>(&format!("{LABEL}={}", self.name())).await.ok()?;
-        let revision = newest(&secrets).filter(|revision| revision.status == RevisionStatus::Unfinished)?;
-        let message =
-            format!("revision {} ({}) is still running, or was interrupted", revision.number, revision.description);
-        let next = "if it was interrupted, run the same command again".to_owned();
-        Some(Problem::warning(ProblemKind::UnfinishedRevision, message, next))
+    /// Returns the objects around the pods, and the warning about an unfinished revision.
+    async fn parts(&self) -> (Parts, Option<Problem>) {
+        let listed = self.api.list::<Secret>(&format!("{LABEL}={}", self.name())).await;
+        let secrets = listed.as_deref().unwrap_or_default();
+        let known =
+            self.sets.iter().map(|set| stub("StatefulSet", &set.name)).chain([stub("ConfigMap", &self.scripts)]);
+        let (known, revision) = (known.collect(), settled(secrets));
+        let mut parts = Parts::read(&self.api, known, revision.as_ref()).await;
+        let unfinished = revision.is_none().then(|| unfinished_revision(secrets)).flatten();
+        parts.unread.extend(listed.err().filter(|_| parts.owner.is_none()));
+        (parts, unfinished)
     }
+}
+
+fn unfinished_revision(secrets: &[Manifest]) -> Option<Problem> {
+    let revision = newest(secrets).filter(|revision| revision.status == RevisionStatus::Unfinished)?;
+    let message =
+        format!("revision {} ({}) is still running, or was interrupted", revision.number, revision.description);
+    let next = "if it was interrupted, run the same command again".to_owned();
+    Some(Problem::warning(ProblemKind::UnfinishedRevision, message, next))
+}
+
+/// While all pods run, the Secret of `backup.automatic` has only its own warning.
+fn object_problems(current: &LiveObservation, parts: &Parts, upload_faults: &[BackupFault]) -> Vec<Problem> {
+    if current.seen.is_paused() {
+        return Vec::new();
+    }
+    let mut problems = problems::objects::find(&current.seen.commands, parts, &current.pods);
+    for fault in upload_faults.iter().filter(|_| current.seen.pods.iter().all(|pod| pod.unready.is_none())) {
+        if let BackupFault::Secret { name, .. } = fault {
+            problems.retain(|problem| !problem.message.starts_with(&format!("Secret/{name} ")));
+        }
+    }
+    problems
 }
 
 fn critical(seen: &Observation, place: fn(&SeenPod) -> Option<&str>) -> Option<Vec<String>> {

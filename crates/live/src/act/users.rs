@@ -87,6 +87,15 @@ impl Release {
         changes.extend(other_address.map(|new| format!("the key {ADDRESS_KEY} becomes {new}")));
         let mut data = keys_for_clients(&secret, &after, address.as_deref());
         let client_keys = data.iter().filter(|(_, text)| !text.is_null()).map(|(key, _)| key.clone()).collect();
+        // The scripts read the passwords of the pods' users from keys of their own.
+        for (Login { name, password }, _) in after.iter().filter(|(login, _)| POD_USERS.contains(&login.name.as_str()))
+        {
+            let key = format!("{}-password", name.trim_start_matches("rqchart-"));
+            if secret.object["data"][&key].is_null() {
+                changes.push(format!("the key {key} is put back"));
+                data.insert(key, encoded(password));
+            }
+        }
         if after != before {
             data.insert(key.to_owned(), encoded(&write_accounts(&after)));
         }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use futures_util::future::try_join_all;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::ConfigMap;
+use rqchart::plan::inventory::named_by_scripts;
 use rqchart::plan::scripts_of;
 use rqchart::{Manifest, Target};
 use rqchart_core::plan::SetRole;
@@ -15,7 +16,7 @@ use rqchart_core::settings::DnsLabel;
 
 use crate::connect::commands::Commands;
 use crate::connect::connection::Connection;
-use crate::connect::kubernetes::Api;
+use crate::connect::kubernetes::{Api, is_readers};
 use crate::connect::lease::Lock;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
@@ -162,6 +163,13 @@ impl Cluster {
                 let label = objects[0].release().map(str::to_owned);
                 objects.extend(api.get::<ConfigMap>(config_map).await?);
                 let mut sets = rqchart::plan::state(&objects).sets;
+                if objects.iter().all(|object| named_by_scripts(object).is_empty()) {
+                    // The ConfigMap is gone or damaged. The pods still run, and can be asked or backed up.
+                    for (set, object) in sets.iter_mut().zip(&objects) {
+                        let voters = SetRole::Voters { max_voters: set.replicas.unwrap_or(1) };
+                        set.role = if is_readers(object) { SetRole::Readers } else { voters };
+                    }
+                }
                 sets.retain(|set| set.role != SetRole::Other);
                 sets.sort_by_key(|set| set.role == SetRole::Readers);
                 let has_voters = sets.first().is_some_and(|set| set.role != SetRole::Readers);

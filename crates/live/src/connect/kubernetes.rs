@@ -140,6 +140,11 @@ pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
     object.kind == "StatefulSet" && rqchart::plan::scripts_of(object).is_some()
 }
 
+/// Whether a StatefulSet is the pool of readers.
+pub(crate) fn is_readers(set: &Manifest) -> bool {
+    set.as_set().selector().match_labels().get("app.kubernetes.io/component").is_some_and(|it| it == "reader")
+}
+
 /// Whether an object is the ConfigMap with the scripts of a release that has `initSql`.
 pub(crate) fn has_init_sql(object: &Value) -> bool {
     object["kind"] == "ConfigMap" && object["data"]["init.sh"].is_string()

@@ -3,16 +3,17 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::api::core::v1::{ConfigMap, Pod};
 use k8s_openapi::jiff::Timestamp;
 use kube::api::DeleteParams;
+use rqchart::plan::inventory::named_by_scripts;
 use rqchart_core::plan::Set;
 use rqchart_core::settings::DnsLabel;
 
 use crate::connect::commands::Commands;
 use crate::connect::kubernetes::Api;
 use crate::connect::lease::Lock;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::options::Options;
 
 /// A release of rqchart that runs in a cluster.
@@ -69,6 +70,17 @@ impl Release {
         // Other tools overwrite the label with texts that can't name a Lease, such as `apps_rqdb`.
         let name = if DnsLabel::new(self.name()).is_some() { self.name() } else { &self.voters().name };
         Lock::new(&self.api, &self.options, name)
+    }
+
+    /// Fails if the scripts are gone, without which no pod starts again.
+    pub(crate) async fn check_scripts(&self) -> Result<()> {
+        if self.api.get::<ConfigMap>(&self.scripts).await?.is_some_and(|it| !named_by_scripts(&it).is_empty()) {
+            return Ok(());
+        }
+        let (name, status) = (&self.scripts, self.commands().status());
+        Err(Error::refused(format!(
+            "ConfigMap/{name} is missing or damaged, so no pod could start again. See {status}"
+        )))
     }
 
     /// Deletes a pod, and waits until it is gone.

@@ -62,6 +62,7 @@ impl Options {
                 lost += begin.elapsed() + PAUSE;
                 first_break.get_or_insert_with(Instant::now).elapsed() >= self.timeout
             } else {
+                first_break = None;
                 start.elapsed().saturating_sub(lost) >= limit
             };
             if is_over {

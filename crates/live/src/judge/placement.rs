@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::observe::observation::{KubeNode, Observation, Phase, SeenPod};
+use crate::observe::observation::{Fault, KubeNode, Observation, Phase, SeenPod};
 
 /// Returns the working nodes that could run a pod if its database got a new disk.
 pub(crate) fn places_with_new_disk<'a>(seen: &'a Observation, pod: &SeenPod) -> Vec<&'a KubeNode> {
@@ -32,8 +32,9 @@ pub(crate) fn is_stranded(seen: &Observation, pod: &SeenPod) -> bool {
 
 /// Whether a pod is down, and not just starting or stopping.
 pub(crate) fn is_stuck(seen: &Observation, pod: &SeenPod) -> bool {
-    let has_cause =
-        pod.phase == Phase::Failing || pod.is_unschedulable || pod.is_stuck_terminating || pod.fault.is_some();
+    // A pod can get over these by itself.
+    let has_fault = !matches!(pod.fault, None | Some(Fault::OutOfMemory { .. } | Fault::Blocked(_)));
+    let has_cause = pod.phase == Phase::Failing || pod.is_unschedulable || pod.is_stuck_terminating || has_fault;
     pod.state.is_none() && (has_cause || is_stranded(seen, pod))
 }
 

@@ -4,8 +4,12 @@ mod backups;
 mod capacity;
 mod disks;
 mod kube_nodes;
+mod memory;
+pub(crate) mod objects;
 mod pods;
+pub(crate) mod restarts;
 mod schema;
+mod start;
 
 use std::collections::BTreeSet;
 
@@ -100,6 +104,13 @@ pub enum ProblemKind {
     RandomInSchema,
     BackupHeld,
     BackupVolumeFull,
+    #[doc(alias = "OOMKilled")]
+    OutOfMemory,
+    StartFailed,
+    RestoreFailed,
+    ObjectMissing,
+    ObjectChanged,
+    RestartNeeded,
 }
 
 impl Problem {
@@ -141,14 +152,15 @@ pub(crate) fn find(seen: &Observation, backups: &Backups, certificates: &[Certif
     problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::no_room_for_snapshot(seen, pod)));
     // Pods refuse an expired certificate, so their silence says nothing about the quorum.
-    let is_locked_out =
-        seen.states().next().is_none() && problems.iter().any(|it| it.id == ProblemKind::CertificateExpired);
+    let is_locked_out = seen.lacks_credentials
+        || seen.states().next().is_none() && problems.iter().any(|it| it.id == ProblemKind::CertificateExpired);
     if !is_locked_out {
         problems.extend(leadership(seen, causes.first()));
         problems.extend(busy_pods(seen));
         problems.extend(updates(seen));
         problems.extend(seen.pods.iter().filter_map(|pod| pods::absence(seen, pod)));
     }
+    problems.extend(memory::find(seen));
     problems.extend(members_without_pods(seen));
     problems.extend(seen.pods.iter().filter_map(|pod| lag(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
@@ -163,6 +175,11 @@ pub(crate) fn find(seen: &Observation, backups: &Backups, certificates: &[Certif
     problems.retain(|problem| messages.insert(problem.message.clone()));
     problems.sort_by_key(|problem| !problem.is_error);
     problems
+}
+
+/// Returns the first known reason why a pod doesn't run.
+pub(crate) fn first_cause(seen: &Observation) -> Option<Problem> {
+    pods::causes(seen).into_iter().find(|cause| cause.id != ProblemKind::PodPending)
 }
 
 fn unfinished_work(seen: &Observation) -> Vec<Problem> {
@@ -199,10 +216,11 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
         }
         Outage::SilentLeader(pod) => {
             let message = format!("other pods still follow {pod}, which doesn't answer here. Writes may work");
-            let next = commands.kubectl(&format!("describe pod {pod}"));
+            let next =
+                format!("ask again in a minute. If it lasts, repair the kubelet or the network on the node of {pod}");
             (ProblemKind::LeaderSilent, message, next)
         }
-        Outage::Forming if cause.is_some_and(|cause| cause.id == ProblemKind::InitSqlFailed) => return None,
+        Outage::Forming if cause.is_some() => return None,
         Outage::Forming => (ProblemKind::NoLeader, "no pod has data: they are starting a new cluster".to_owned(), log),
         Outage::NoElection => {
             let message = "a majority of the voters runs, but has elected no leader. If that lasts, they can't reach each other \
@@ -214,7 +232,8 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
                 "too few voters answer for a quorum. It returns when these start with their data: {}",
                 pods.join(", ")
             );
-            let next = commands.kubectl(&format!("describe pod {}", pods.join(" ")));
+            let first = pods.iter().find_map(|pod| pods::absence(seen, seen.pod(pod)?));
+            let next = first.map_or(log, |problem| problem.next);
             return Some(Problem::error(ProblemKind::QuorumLost, message, next).caused_by(cause));
         }
         Outage::ScaledIn(before) => {

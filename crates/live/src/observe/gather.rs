@@ -61,7 +61,7 @@ pub(crate) enum Depth {
 /// What a detailed observation reads while the pods are asked. Lists are in the order of the pods.
 struct Details {
     disks: Vec<Result<Option<Disk>>>,
-    faults: Vec<Option<Fault>>,
+    faults: Vec<faults::Diagnosis>,
     nodes: Result<Vec<Manifest>>,
     volumes: Result<Vec<Manifest>>,
 }
@@ -75,6 +75,11 @@ impl LiveObservation {
     /// Fails if the fault is on the way to the pods. That would otherwise look like a lost quorum.
     pub(crate) fn reached(mut self) -> Result<Self> {
         self.refusal.take().map_or(Ok(self), Err)
+    }
+
+    /// Notes that a damaged Secret is the reason, if no pod could be asked.
+    pub(crate) fn blame_secret(&mut self) {
+        self.seen.lacks_credentials = self.refusal.take().is_some();
     }
 
     /// Fails unless the Kubernetes nodes and the volumes were read.
@@ -139,10 +144,11 @@ impl LiveObservation {
         let failure =
             of_working_pods.filter_map(|(_, disk)| disk.as_ref().err()).min_by_key(|error| error.is_retryable());
         self.unread.extend(failure.map(|error| (DISKS, error.clone())));
-        for ((pod, disk), fault) in self.seen.pods.iter_mut().zip(disks).zip(faults) {
+        for ((pod, disk), diagnosis) in self.seen.pods.iter_mut().zip(disks).zip(faults) {
             pod.disk = disk.unwrap_or_default();
             let is_full = pod.state.is_none() && pod.disk.is_some_and(|disk| disk.free_bytes < MIN_FREE_BYTES);
-            pod.fault = fault.or(is_full.then_some(Fault::FullDisk));
+            pod.has_never_started |= diagnosis.has_ended_empty;
+            pod.fault = diagnosis.fault.or(is_full.then_some(Fault::FullDisk));
         }
         match nodes {
             Ok(nodes) => {
@@ -217,8 +223,9 @@ impl Release {
         }
         let (sets, pods): (_, Vec<_>) = sets.into_iter().unzip();
         let pods = pods.concat();
-        let details =
-            Box::pin(async { if depth == Depth::Pods { None } else { Some(self.read_details(&seen, depth).await) } });
+        let details = Box::pin(async {
+            if depth == Depth::Pods { None } else { Some(self.read_details(&seen, &pods, depth).await) }
+        });
         let (answers, details) = tokio::join!(self.ask_all(&seen, &pods, delay), details);
         let mut current = LiveObservation { seen, pods, sets, ..LiveObservation::default() };
         current.add_answers(answers?);
@@ -229,14 +236,15 @@ impl Release {
         Ok(current)
     }
 
-    async fn read_details(&self, seen: &Observation, depth: Depth) -> Details {
+    async fn read_details(&self, seen: &Observation, pods: &[Manifest], depth: Depth) -> Details {
         let disks = join_all(seen.pods.iter().map(|pod| async {
             // A command in a pod is the most expensive request, and a Ready pod hasn't stopped on a full disk.
             let is_wanted = depth == Depth::AllDisks || pod.unready.is_some();
             let runs = pod.phase == Phase::Running && !pod.has_lost_its_kubelet;
             if runs && is_wanted { self.disk(self.container_of(&pod.name), PATIENCE).await } else { Ok(None) }
         }));
-        let faults = join_all(seen.pods.iter().map(|pod| self.find_fault(seen, pod)));
+        let faults =
+            join_all(seen.pods.iter().map(|pod| self.diagnose(seen, pod, pods.iter().find(|it| it.name == pod.name))));
         let (disks, faults, nodes, volumes) = tokio::join!(disks, faults, self.read_nodes(), self.read_volumes(seen));
         Details { disks, faults, nodes, volumes }
     }

@@ -3,6 +3,7 @@
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Node, NodeState};
 use crate::error::Result;
+use crate::observe::exits::quote;
 
 /// What pod 0 logs when it has got the rows of `initSql` or of `restore`.
 const FIRST_ROWS: [&str; 2] = ["init.sh: the SQL has run", "start.sh: node auto-restored successfully"];
@@ -30,11 +31,27 @@ impl Release {
 }
 
 impl InitLog {
+    pub(crate) fn new(log: String) -> Self {
+        Self(log)
+    }
+
+    /// Returns why the last attempt to load the backup of `restore` has failed.
+    pub(crate) fn restore_failure(&self) -> Option<String> {
+        // With the scripts of earlier versions, rqlited itself exits.
+        let last = self.0.lines().last().filter(|line| {
+            line.contains(" failed to ") && line.contains("auto-restore") && !line.contains("continuing")
+        });
+        self.since_decision().find_map(|line| line.strip_prefix("start.sh: restore failed: ")).or(last).map(quote)
+    }
+
+    /// Returns the lines after the decision of `start.sh`, or all if it has made none. The last comes first.
+    fn since_decision(&self) -> impl Iterator<Item = &str> {
+        self.0.lines().rev().take_while(|line| !["start.sh: bootstrap", "start.sh: join"].contains(line))
+    }
+
     /// Returns why the last attempt to run the SQL has failed. `start.sh` prints its decision when the SQL has run, or is no longer wanted.
     pub(crate) fn failure(&self) -> Option<String> {
-        let mut since_decision =
-            self.0.lines().rev().take_while(|line| !["start.sh: bootstrap", "start.sh: join"].contains(line));
-        Some(since_decision.find_map(|line| line.strip_prefix("init.sh: failed: "))?.chars().take(300).collect())
+        Some(self.since_decision().find_map(|line| line.strip_prefix("init.sh: failed: "))?.chars().take(300).collect())
     }
 
     /// Returns the warnings of the last attempt.

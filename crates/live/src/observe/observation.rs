@@ -38,6 +38,8 @@ pub(crate) struct Observation {
     /// Whether `kube_nodes` has all nodes of Kubernetes. Only a detailed observation reads them, if RBAC allows it.
     pub(crate) knows_kube_nodes: bool,
     pub(crate) kube_nodes: Vec<KubeNode>,
+    /// Whether no pod could be asked, because a Secret with users or certificates is missing or damaged.
+    pub(crate) lacks_credentials: bool,
     pub(crate) commands: Commands,
     pub(crate) time: Timestamp,
 }
@@ -84,6 +86,8 @@ pub(crate) struct SeenPod {
     pub(crate) is_unreachable: bool,
     /// Only a detailed observation finds it.
     pub(crate) fault: Option<Fault>,
+    /// Whether rqlited has provably never opened a database on its volume. Only a detailed observation finds it.
+    pub(crate) has_never_started: bool,
     /// The nodes that the scheduler may choose for a new pod in its place, whatever its volumes.
     pub(crate) allowed_nodes: BTreeSet<String>,
     /// Whether it has the newest template of its StatefulSet.
@@ -136,6 +140,19 @@ pub(crate) enum Fault {
     DamagedData,
     /// The SQL for the first start fails, with this message.
     InitSql(String),
+    /// The same for the backup of `restore`.
+    Restore(String),
+    /// It was OOMKilled lately, and may work again. With the size of its database, if its log has that.
+    OutOfMemory {
+        database_bytes: Option<u64>,
+    },
+    /// Kubernetes can't start it, with this reason and message.
+    Blocked(String),
+    /// A container exits with these lines. `None` is that of rqlited.
+    Exits {
+        container: Option<String>,
+        lines: Vec<String>,
+    },
 }
 
 /// A PersistentVolumeClaim (PVC) from a template of a StatefulSet.

@@ -91,8 +91,19 @@ pub(crate) fn applied_revisions(history: &[Revision]) -> impl DoubleEndedIterato
 
 /// Returns the newest revision among the Secrets of one release, unless it is damaged.
 pub(crate) fn newest<'a>(secrets: impl IntoIterator<Item = &'a Manifest>) -> Option<Revision> {
-    let number = |secret: &&Manifest| secret.name.rsplit_once(".v").and_then(|(_, it)| it.parse::<u32>().ok());
-    format::read(secrets.into_iter().max_by_key(number)?).ok()
+    format::read(secrets.into_iter().max_by_key(|secret| number_of(secret))?).ok()
+}
+
+/// Returns the revision that a release should be like, among its Secrets. `None` while it is half changed.
+pub(crate) fn settled(secrets: &[Manifest]) -> Option<Revision> {
+    let mut secrets = Vec::from_iter(secrets);
+    secrets.sort_by_key(|secret| number_of(secret));
+    let mut revisions = secrets.into_iter().rev().map_while(|secret| format::read(secret).ok());
+    revisions.find(|it| it.status != RevisionStatus::Reverted).filter(|it| it.status == RevisionStatus::Succeeded)
+}
+
+fn number_of(secret: &Manifest) -> Option<u32> {
+    secret.name.rsplit_once(".v")?.1.parse().ok()
 }
 
 impl Cluster {

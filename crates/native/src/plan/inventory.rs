@@ -13,6 +13,7 @@ use super::running::scripts_of;
 use crate::Manifest;
 use crate::objects::Identity;
 use crate::objects::views::ObjectExt as _;
+use crate::render::rendered_release::RenderedRelease;
 
 pub use super::live::{claim_prefixes, generated, split_ordinal};
 pub use super::observed::{needs_classes, needs_volumes};
@@ -50,6 +51,13 @@ pub fn selector(release: &str) -> String {
 pub fn pod_selector(set: &Manifest) -> String {
     let labels = set.as_set().selector().match_labels().iter();
     labels.filter_map(|(key, value)| Some(format!("{key}={}", value.as_str()?))).collect::<Vec<_>>().join(",")
+}
+
+/// Returns the kind and name of the objects that a ConfigMap with the scripts names: StatefulSets, and the Service for clients.
+pub fn named_by_scripts(config_map: &Manifest) -> Vec<(&'static str, String)> {
+    let Some(release) = RenderedRelease::find(config_map) else { return Vec::new() };
+    let sets = [release.voters()].into_iter().chain(release.readers()).map(|name| ("StatefulSet", name));
+    sets.chain(release.env.client.map(|name| ("Service", release.affixes.added_to(name)))).collect()
 }
 
 /// Returns whether a PVC has the name of one that a StatefulSet creates.

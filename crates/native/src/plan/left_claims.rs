@@ -165,7 +165,10 @@ fn with_note(new: &Set, object: &Manifest, disks: &[Disk<'_>], note: &Note) -> F
         ..new.clone()
     };
     let noted: Vec<_> = disks.iter().filter(|disk| disk.note.is_some()).map(|disk| disk.claim.name.clone()).collect();
-    let message = format!("the release was deleted at {time}, and its data is on {}", noted.join(", "));
+    let message = format!(
+        "the release was deleted at {time}, and its data is on {}. If another tool has run it since, first remove their annotation {NOTE}",
+        noted.join(", ")
+    );
     let remedy = Remedy::RemoveAnnotation { claims: noted, key: NOTE.to_owned() };
     let mut concerns = vec![concern(ConsequenceKind::ClaimsReused, new, message, remedy)];
     let voting = *replicas.min(max_voters);

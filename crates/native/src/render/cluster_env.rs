@@ -26,6 +26,8 @@ pub(crate) struct ClusterEnv<'a> {
     pub(crate) set: &'a str,
     /// `HEADLESS`: the Service that gives the voters their DNS names.
     pub(crate) headless: &'a str,
+    /// `CLIENT_SERVICE`: the voters' Service for clients. Only `status` reads it, to see whether that is missing.
+    pub(crate) client: Option<&'a str>,
     /// `REPLICAS`: how many pods the StatefulSet has, if some of them never vote.
     pub(crate) replicas: Option<u32>,
     pub(crate) readers: Option<ReaderPool<'a>>,
@@ -63,6 +65,7 @@ impl<'a> ClusterEnv<'a> {
             max_voters: cluster.max_voters,
             set: &voters.name,
             headless: &voters.headless.name,
+            client: topology.services.client.as_ref().map(|service| service.name.as_str()),
             replicas: (cluster.replicas > cluster.max_voters).then_some(cluster.replicas),
             readers: readers.as_ref().map(|readers| ReaderPool {
                 count: readers.members.len(),
@@ -97,6 +100,7 @@ impl<'a> ClusterEnv<'a> {
             max_voters: number("MAX_VOTERS")?,
             set: value("SET")?,
             headless: value("HEADLESS")?,
+            client: value("CLIENT_SERVICE"),
             replicas: number("REPLICAS"),
             readers: readers(),
             recovery: recovery(),
@@ -110,6 +114,9 @@ impl fmt::Display for ClusterEnv<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { seeds, voters, max_voters, set, headless, .. } = self;
         writeln!(f, "SEEDS={seeds}\nVOTERS={voters}\nMAX_VOTERS={max_voters}\nSET={set}\nHEADLESS={headless}")?;
+        if let Some(client) = self.client {
+            writeln!(f, "CLIENT_SERVICE={client}")?;
+        }
         if let Some(replicas) = self.replicas {
             writeln!(f, "REPLICAS={replicas}")?;
         }

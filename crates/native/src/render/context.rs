@@ -274,13 +274,16 @@ mod tests {
     #[test]
     fn scaling_changes_the_file_for_the_scripts_and_not_the_pods() {
         let (three, seven) = (context(&json!({})), context(&json!({ "replicas": 7 })));
-        assert_eq!(three["scripts"][0]["text"], "SEEDS=3\nVOTERS=3\nMAX_VOTERS=5\nSET=rqdb\nHEADLESS=rqdb-headless\n");
+        assert_eq!(
+            three["scripts"][0]["text"],
+            "SEEDS=3\nVOTERS=3\nMAX_VOTERS=5\nSET=rqdb\nHEADLESS=rqdb-headless\nCLIENT_SERVICE=rqdb-client\n"
+        );
         assert_eq!(three["sets"][0]["pod"], seven["sets"][0]["pod"]);
         assert_eq!(
             context(&json!({ "replicas": 1 }))["scripts"][0]["text"],
-            "SEEDS=1\nVOTERS=1\nMAX_VOTERS=5\nSET=rqdb\nHEADLESS=rqdb-headless\n"
+            "SEEDS=1\nVOTERS=1\nMAX_VOTERS=5\nSET=rqdb\nHEADLESS=rqdb-headless\nCLIENT_SERVICE=rqdb-client\n"
         );
-        let names = "SET=rqdb\nHEADLESS=rqdb-headless\n";
+        let names = "SET=rqdb\nHEADLESS=rqdb-headless\nCLIENT_SERVICE=rqdb-client\n";
         assert_eq!(seven["scripts"][0]["text"], format!("SEEDS=3\nVOTERS=5\nMAX_VOTERS=5\n{names}REPLICAS=7\n"));
         let pool = context(&json!({ "readers": { "replicas": 2 } }));
         let pool_lines = "READERS=2\nREADER_SET=rqdb-readers\nREADER_HEADLESS=rqdb-readers-headless\n";

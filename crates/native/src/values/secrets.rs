@@ -133,6 +133,28 @@ pub(crate) fn mask_after_name(line: &mut String) {
     line.replace_range(value.., &mask);
 }
 
+/// Returns a line of a log without what may be secret: all of a URL but its host, and all after a name such as `password:`.
+pub fn mask_secrets(line: &str) -> String {
+    let mut words = Vec::new();
+    for word in line.split(' ') {
+        let (before, url) = word.split_once("://").map_or((word, None), |(before, url)| (before, Some(url)));
+        let mut names = before.match_indices([':', '=']).map(|(end, _)| &before[..=end]);
+        let option = Some(word).filter(|word| word.starts_with('-') && is_secret_name(word));
+        if let Some(name) = names.find(|name| is_secret_name(name)).or(option) {
+            words.push(format!("{name} ***"));
+            break;
+        }
+        words.push(url.map_or_else(
+            || word.to_owned(),
+            |url| {
+                let host = url.rsplit('@').next().and_then(|rest| rest.split(['/', '?', '#']).next());
+                format!("{before}://{}/***", host.unwrap_or_default())
+            },
+        ));
+    }
+    words.join(" ")
+}
+
 /// Whether text contains a secret: a private key, or a password in a URL or in `name=value`.
 pub(crate) fn contains_secret(text: &str) -> bool {
     let has_password = |after_scheme: &str| {

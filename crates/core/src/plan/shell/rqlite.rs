@@ -105,8 +105,23 @@ impl Shell<'_> {
         // The counts of the backup get another first field.
         let counts = format!("{{ {} | sed s/rows/backup/; {}; }}", count_file(&file), self.count_rows(cluster));
         let fail = r#"print "the cluster has rows that the backup lacks: are clients writing?"; exit 1"#;
+        let check =
+            format!(r#"{counts} | awk -F: '$1 == "backup" {{ c[$2] = $3; next }} $3 > c[$2] + 0 {{ {fail} }}'"#);
+        if !cluster.has_scripts {
+            return format!("test -s {file} && {check}");
+        }
+        let excuse = "echo no: these are only the rows of initSql or restore";
+        format!("test -s {file} && {{ {check} || {{ {} && {excuse}; }}; }}", self.has_only_first_rows(cluster))
+    }
+
+    /// Succeeds if pod 0 has prepared the first rows, and the leader has no later write or snapshot. That snapshot has the term 2.
+    fn has_only_first_rows(self, cluster: &Endpoint) -> String {
+        let (pod, container) = (quoted(&format!("{}-0", cluster.set.name)), quoted(&cluster.container));
+        let log = format!("{} logs {}{pod} -c {container}", self.kubectl(), namespace_flag(&cluster.set));
+        let is_untouched = r#"n() { ask "$(leader)" "status?key=store.$1"; }; [ "$(n raft.last_snapshot_term)" -eq 2 ] && [ "$(n db_applied_index)" -le "$(n raft.last_snapshot_index)" ]"#;
         format!(
-            r#"test -s {file} && {counts} | awk -F: '$1 == "backup" {{ c[$2] = $3; next }} $3 > c[$2] + 0 {{ {fail} }}'"#
+            "{log} | grep -E '^(init.sh: the SQL has run|start.sh: node auto-restored)' && {}",
+            self.exec(cluster, "", is_untouched)
         )
     }
 

@@ -18,11 +18,11 @@ use rqchart_core::kinds;
 use rqchart_core::plan::{Action, ObjectRef, Pods};
 
 use super::run::Run;
-use crate::connect::kubernetes::{Objects, ordinal};
+use crate::connect::kubernetes::{Objects, is_readers, ordinal};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
 
-pub(super) use manifests::for_server;
+pub(super) use manifests::{for_server, renumbered_ports};
 
 const UNKNOWN_ACTION: &str = "this version of rqchart can't run the step";
 
@@ -92,9 +92,7 @@ impl Run<'_> {
     /// Whether a StatefulSet has readers whose voters are being replaced. They can't be observed then, and no quorum depends on them.
     async fn has_lost_its_voters(&self, set: &Manifest) -> Result<bool> {
         // The new manifests may have no readers, so only the running StatefulSet can tell.
-        let component = set.as_set().selector().match_labels().get("app.kubernetes.io/component");
-        let is_readers = component.is_some_and(|component| component == "reader");
-        Ok(is_readers && self.cluster.options.retry(|| self.cluster.release_of(&set.name)).await?.is_none())
+        Ok(is_readers(set) && self.cluster.options.retry(|| self.cluster.release_of(&set.name)).await?.is_none())
     }
 
     /// Waits until the pods of a running StatefulSet can take a restart. Those from the ordinal `end` on don't matter.

@@ -9,8 +9,10 @@ use serde_json::Value;
 
 use super::during_outage::is_harmless_drift;
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::of_kind;
+use crate::connect::kubernetes::{of_kind, reference};
 use crate::error::{Error, Result};
+use crate::judge::damage::{is_vital, lost_keys};
+use crate::observe::parts::was_applied_as;
 use crate::observe::revision::{Revision, RevisionStatus, applied_by, applied_revisions, last_success};
 
 /// The values that a release has now. `Debug` doesn't show them.
@@ -90,13 +92,26 @@ fn choose(
     changes(&rendered.objects()).iter().find_map(difference).map_or(Ok(current), Err)
 }
 
-/// Returns the values of a revision, if the cluster differs from it only by `kubectl scale` and by missing objects.
+/// Returns the values of a revision, if the cluster differs from it only by `kubectl scale` and by missing or broken objects.
 fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]) -> Option<CurrentValues> {
     let (mut values, mut origin) = (revision.values.clone(), format!("revision {}", revision.number));
-    for object in changes.iter().filter(|object| object.change != Fate::Added) {
+    let manifests = revision.objects();
+    let is_broken = |change: &ObjectChange| {
+        let [live, manifest] =
+            [live, manifests.as_slice()].map(|all| all.iter().find(|it| reference(it) == change.reference()));
+        live.zip(manifest).is_some_and(|(live, manifest)| {
+            let has_damage =
+                change.fields.iter().any(|field| is_vital(change, field)) || !lost_keys(live, manifest).is_empty();
+            has_damage && revision.status == RevisionStatus::Succeeded && was_applied_as(live, manifest) != Some(false)
+        })
+    };
+    for object in changes.iter().filter(|object| object.change != Fate::Added && !is_broken(object)) {
         let is_scaled =
             object.kind == "StatefulSet" && matches!(&object.fields[..], [it] if it.path == "spec.replicas");
-        let set = state(live).sets.into_iter().find(|set| is_scaled && set.name == object.name)?;
+        let set = state(&[live, manifests.as_slice()].concat())
+            .sets
+            .into_iter()
+            .find(|set| is_scaled && set.name == object.name)?;
         let settings = match set.role {
             SetRole::Voters { .. } => &mut values,
             SetRole::Readers => &mut values["readers"],

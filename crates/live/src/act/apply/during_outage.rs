@@ -1,4 +1,4 @@
-//! Recognizes the changes that need no healthy cluster: larger volumes, and the parallel formation during an outage.
+//! Recognizes the changes that need no healthy cluster: larger volumes, and more memory or the parallel formation during an outage.
 //!
 //! Their steps neither check nor delete pods. `final_wait` then waits for the pods that can run.
 
@@ -10,8 +10,9 @@ use rqchart_core::plan::{
 
 use super::BROKEN;
 use super::during_repair::{is_under_repair, keeps_annotations};
+use super::more_memory::{raises_memory, was_killed};
 use super::volume_sizes::small_volumes;
-use crate::connect::kubernetes::of_kind;
+use crate::connect::kubernetes::{is_readers, of_kind};
 use crate::observe::inventory::Inventory;
 use crate::observe::observation::REPLICAS_BEFORE_RESTORE;
 
@@ -42,6 +43,13 @@ pub(super) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Va
             && sets.iter().filter(|set| set.name == object.name).all(keeps_data)
             && object.fields.iter().any(is_parallel)
     };
+    let lacks_memory = BROKEN.into_iter().any(has) && found.pods.iter().any(was_killed);
+    let adds_memory = |object: &ObjectChange| {
+        let may_restart = |set: &&Manifest| is_readers(set) || set.as_set().template().volume("data").is_null();
+        lacks_memory
+            && sets.iter().filter(|set| set.name == object.name).all(may_restart)
+            && object.fields.iter().any(raises_memory)
+    };
     let only_helps = |object: &ObjectChange| {
         let helps = |field: &FieldChange| {
             let is_size =
@@ -52,16 +60,19 @@ pub(super) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Va
             is_size
                 || follows
                 || is_scaled_by_restore(object, field)
+                || raises_memory(field) && adds_memory(object)
                 || is_formation && ends_order(object)
                 || is_harmless_drift(object, field)
         };
         matches!(object.change, Fate::Changed | Fate::Replaced) && object.fields.iter().all(helps)
     };
-    let is_expected = |kind| BROKEN.contains(&kind) || EXPECTED.contains(&kind);
+    let is_expected = |kind| {
+        BROKEN.contains(&kind) || EXPECTED.contains(&kind) || lacks_memory && kind == ConsequenceKind::RestartByHand
+    };
     let grows =
         has(ConsequenceKind::VolumeExpansion) || sets.iter().any(|set| !small_volumes(set, &found.claims).is_empty());
     let may_lose_disk = !plan.restarts.is_empty() && found.claims.iter().any(ObjectExt::is_terminating);
-    (grows || plan.objects.iter().any(ends_order))
+    (grows || plan.objects.iter().any(|object| ends_order(object) || adds_memory(object)))
         && plan.objects.iter().all(only_helps)
         && plan.consequences.iter().all(|it| it.verdict == PlanVerdict::Safe || is_expected(it.id))
         && !(may_lose_disk || found.owner.is_some() || sets.iter().any(forgets_repair))
@@ -91,7 +102,7 @@ pub(super) fn shorten(plan: &mut Plan) {
     };
     plan.steps.retain(|step| step.actions.iter().all(is_kept));
     let mut last = Step::manual(
-        "Wait until the volumes have their size, and the pods on working nodes are Ready. Restart crash-looping pods",
+        "Restart crash-looping pods. Wait until the pods on working nodes are Ready, and their volumes have their size",
     );
     last.actions.clear();
     plan.steps.push(last);

@@ -9,10 +9,11 @@ use serde_json::json;
 
 use super::conditions::{first_container, first_trouble, unready};
 use super::during_repair::next_repair;
+use super::more_memory::awaits_memory;
 use super::run::Run;
 use super::stranded_pods::{Infrastructure, StrandedPod, can_run};
 use super::volume_sizes::{needs_patch, small_volumes};
-use crate::connect::kubernetes::{ordinal, owner_reference};
+use crate::connect::kubernetes::{is_readers, ordinal, owner_reference};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
 use crate::observe::observation::{Observation, SeenPod};
@@ -54,8 +55,8 @@ impl Run<'_> {
         let (api, sets) = (&self.cluster.api, self.running_sets());
         let claims = api.list::<PersistentVolumeClaim>("").await?;
         let (mut rest, mut growing, mut starting) = (Unresolved::default(), None, None);
-        for set in &sets {
-            let (set, pods) = self.set_with_pods(&set.name).await?;
+        for wanted in &sets {
+            let (set, pods) = self.set_with_pods(&wanted.name).await?;
             self.adopt_terminating(&set, &pods).await?;
             let (infra, small) = (self.cluster.infrastructure_of_unready(&pods).await?, small_volumes(&set, &claims));
             let stranded = with_waiting(&set, &pods, infra.stranded(&pods));
@@ -74,15 +75,25 @@ impl Run<'_> {
                 }
             }
             for pod in &pods {
-                let has_space = small.iter().all(|volume| volume.pod != pod.name) && keeps_disk(pod, &claims);
+                let has_space = small.iter().all(|volume| volume.pod != pod.name);
+                let needs_memory = awaits_memory(&set, pod) && !is_stranded(&pod.name);
+                let may_restart = keeps_disk(pod, &claims) || needs_memory && is_readers(&set);
                 let is_original = originals.iter().any(|it| it == pod.uid());
-                if has_space && is_original && restart_helps(&set, pod, &pods, &infra) {
+                if has_space && may_restart && is_original && (needs_memory || restart_helps(&set, pod, &pods, &infra))
+                {
+                    if needs_memory {
+                        self.open_partition(&set).await?;
+                    }
                     self.cluster.options.step(&format!("  Restarting {}, which is crash-looping", pod.name));
                     api.all::<Pod>().delete_exactly(pod, DeleteParams::background()).await?;
                 }
             }
             let count = if stranded.is_empty() { set.as_set().replicas() } else { 0 };
-            starting = starting.or(first_trouble(&set, &pods, count, set.as_set().is_rolling()));
+            let trouble = first_trouble(&set, &pods, count, set.as_set().is_rolling());
+            if trouble.is_none() && stranded.is_empty() {
+                self.close_partition(&set, wanted).await?;
+            }
+            starting = starting.or(trouble);
             rest.pods.extend(stranded);
         }
         growing.map_or(Ok(()), |reason| Err(Error::failed(reason)))?;

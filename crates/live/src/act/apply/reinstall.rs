@@ -2,6 +2,9 @@
 //!
 //! - None of its PVCs has ever been bound. The PVCs are deleted too, because their StorageClass can't change.
 //! - Its `initSql` fails. All PVCs stay. New pods get the present SQL at once; running ones would try the old one for a minute.
+//! - Its `restore` fails, or rqlited has never started. All PVCs stay.
+
+use std::time::Duration;
 
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::{DeleteParams, Preconditions};
@@ -11,10 +14,15 @@ use rqchart_core::plan::{Fate, ObjectChange};
 
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{has_init_sql, of_kind, runs_rqlite};
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, answered};
+use crate::observe::gather::Depth;
+use crate::observe::gather::objects::was_made_for;
 use crate::observe::inventory::Inventory;
-use crate::observe::observation::{Observation, Phase, SeenPod};
+use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
 use crate::observe::revision::{Revision, last_success};
+
+/// How long a failing container may take to answer or exit.
+const STARTING: Duration = Duration::from_secs(10);
 
 /// Takes the StatefulSets and their PVCs if no PVC has a volume.
 fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
@@ -44,11 +52,12 @@ fn is_unbound(claim: &Manifest) -> bool {
     claim.kind == "PersistentVolumeClaim" && claim.as_claim().awaits_new_volume()
 }
 
-/// Whether no data is lost with the pods. Every voter must have said that it is empty, and so must a reader whose data would go with its pod.
+/// Whether no data is lost with the pods. Every voter must be known to be empty, and so must a reader whose data would go with its pod.
 fn is_empty(seen: &Observation) -> bool {
     let has_started = |pod: &SeenPod| !matches!(pod.phase, Phase::Missing | Phase::Pending);
     let must_answer = |pod: &SeenPod| pod.may_vote || !seen.set_of(pod).has_claims && has_started(pod);
-    !seen.pods.iter().any(|pod| pod.has_data() || pod.state.is_none() && must_answer(pod))
+    let is_unused = |pod: &SeenPod| pod.has_never_started || !pod.has_volume;
+    !seen.pods.iter().any(|pod| pod.has_data() || pod.state.is_none() && must_answer(pod) && !is_unused(pod))
 }
 
 impl Cluster {
@@ -66,7 +75,44 @@ impl Cluster {
             found.pods.clear();
             return Ok((found.objects.extract_if(.., |it| runs_rqlite(it)).collect(), "initSql hasn't succeeded yet"));
         }
-        Ok((take_without_volumes(found, history, changes), "no PVC has a volume"))
+        let unbound = take_without_volumes(found, history, changes);
+        if !unbound.is_empty() || !self.has_never_started(found, history).await? {
+            return Ok((unbound, "no PVC has a volume"));
+        }
+        // The new pods would get the old volumes.
+        if changes.iter().flat_map(|it| &it.fields).any(|field| field.path.ends_with(".storageClassName")) {
+            let release = found.objects.iter().find_map(Manifest::release).unwrap_or_default();
+            let delete = self.commands(release).rqchart("delete", "--delete-volumes");
+            return Err(Error::refused("rqlited has never started, but its PVCs can't get another StorageClass").and(
+                &format!("This deletes all PVCs of the release, also one with backups: {delete}\nThen apply again"),
+            ));
+        }
+        found.pods.clear();
+        Ok((found.objects.extract_if(.., |it| runs_rqlite(it)).collect(), "rqlited has never started"))
+    }
+
+    /// Whether pods fail at their start, and all are known to be empty.
+    async fn has_never_started(&self, found: &Inventory, history: &[Revision]) -> Result<bool> {
+        let is_down = found.pods.iter().any(|pod| !pod.has_condition("Ready"));
+        let Some(set) = found.objects.iter().find(|it| is_down && runs_rqlite(it)) else { return Ok(false) };
+        let Some(release) = self.release_of(&set.name).await? else { return Ok(false) };
+        // A pod also finds no data in a folder that it may not read.
+        let is_first = history.first().is_some_and(|first| first.description == "install")
+            && last_success(history).is_none()
+            || found.claims.iter().all(|claim| found.pods.iter().any(|pod| was_made_for(claim, pod)));
+        let attempt = || async {
+            let seen = release.observe_at(Depth::Causes).await?.seen;
+            let fails = |pod: &SeenPod| {
+                matches!(pod.fault, Some(Fault::Restore(_))) || is_first && (pod.fault.is_some() || pod.restarts > 0)
+            };
+            if !seen.pods.iter().any(fails) || seen.pods.iter().any(SeenPod::has_data) {
+                return Ok(false);
+            }
+            // A container that has just started proves nothing yet.
+            let starting = seen.pods.iter().find(|pod| pod.phase == Phase::Running && pod.state.is_none());
+            starting.map_or(Ok(is_empty(&seen)), |pod| Err(Error::no_answer(&pod.name)))
+        };
+        Ok(answered(self.options.retry_for(STARTING, attempt).await)?.unwrap_or(false))
     }
 
     async fn is_stopped_by_init_sql(&self, found: &Inventory) -> Result<bool> {

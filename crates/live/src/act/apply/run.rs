@@ -89,7 +89,10 @@ impl<'a> Run<'a> {
                 self.report_init_warnings().await;
                 self.end(RevisionStatus::Succeeded).await.map(|()| self.revision)
             }
-            Err(error) => {
+            Err(mut error) => {
+                if let Some(set) = self.running_sets().first().filter(|_| !error.is_transport_error()) {
+                    error = self.with_causes(&set.name, error).await;
+                }
                 let status = self.cluster.commands(self.release).rqchart("status", "");
                 let result =
                     format!("The new manifests and the requested sizes stay. This says what to do next: {status}");

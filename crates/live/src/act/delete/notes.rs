@@ -3,16 +3,26 @@
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::plan::left_claims::{NOTE, notes};
+use rqchart::plan::left_claims::{NOTE, has_note, notes};
 use serde_json::json;
 
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{of_kind, runs_rqlite};
-use crate::error::Result;
+use crate::error::{Result, permitted};
 use crate::judge::outage::{self, Outage};
+use crate::observe::inventory::Inventory;
 use crate::observe::observation::Observation;
 
 impl Cluster {
+    /// Removes the notes from the claims of a release that works. Another tool has installed it again, and changes outdate them.
+    pub(crate) async fn remove_notes(&self, found: &Inventory) -> Result<()> {
+        for claim in found.claims.iter().filter(|claim| has_note(claim) && !found.pods.is_empty()) {
+            let patch = json!({ "metadata": { "annotations": { NOTE: null } } });
+            permitted(self.api.patch::<PersistentVolumeClaim>(&claim.name, patch).await)?;
+        }
+        Ok(())
+    }
+
     /// Notes on the claims that stay what a new install must agree with. `objects` are those of the release.
     pub(super) async fn write_notes(&self, objects: &[Manifest], kept: &[Manifest]) -> Result<()> {
         let Some(set) = objects.iter().find(|object| runs_rqlite(object)) else { return Ok(()) };

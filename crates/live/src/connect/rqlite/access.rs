@@ -34,18 +34,22 @@ impl<'a> Mounted<'a> {
 
     /// Returns the Secret and the key that the file of a flag comes from.
     pub(crate) fn source(&self, flag: &str) -> Option<(&'a str, &'a str)> {
-        let path = self.flag(flag)?;
+        self.origin(self.flag(flag)?).filter(|(kind, ..)| *kind == "Secret").map(|(_, name, key)| (name, key))
+    }
+
+    /// Returns the kind and name of the Secret or ConfigMap that a file comes from, and its key.
+    pub(crate) fn origin(&self, path: &'a str) -> Option<(&'static str, &'a str, &'a str)> {
         let below =
             |mount: &'a Value| Some((mount, path.strip_prefix(mount["mountPath"].as_str()?)?.strip_prefix('/')?));
         let (mount, file) = self.container.mounts().filter_map(below).min_by_key(|(_, file)| file.len())?;
         let volume = self.pod.volume(mount["name"].as_str()?);
-        let projected = items(&volume["projected"]["sources"]).map(|source| &source["secret"]);
-        projected.chain([&volume["secret"]]).find_map(|secret| {
-            let name = secret["secretName"].as_str().or(secret["name"].as_str())?;
-            if secret["items"].is_null() {
-                return Some((name, file));
+        let secrets = items(&volume["projected"]["sources"]).chain([volume]).map(|it| ("Secret", &it["secret"]));
+        secrets.chain([("ConfigMap", &volume["configMap"])]).find_map(|(kind, source)| {
+            let name = source["secretName"].as_str().or(source["name"].as_str())?;
+            if source["items"].is_null() {
+                return Some((kind, name, file));
             }
-            Some((name, items(&secret["items"]).find(|item| item["path"] == file)?["key"].as_str()?))
+            Some((kind, name, items(&source["items"]).find(|item| item["path"] == file)?["key"].as_str()?))
         })
     }
 

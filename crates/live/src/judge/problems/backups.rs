@@ -74,8 +74,11 @@ fn describe(seen: &Observation, job: &str, fault: &BackupFault) -> Problem {
             let since = since.strftime("%F %R UTC");
             let message =
                 format!("CronJob/{job} has missed its time, and started no job since {since}{}", because(&cause));
-            let object = running.as_ref().map_or_else(|| format!("cronjob {job}"), |name| format!("job {name}"));
-            (ProblemKind::BackupMissed, message, commands.kubectl(&format!("describe {object}")))
+            let next = match running {
+                Some(name) => format!("if it hangs: {}", commands.kubectl(&format!("delete job {name}"))),
+                None => commands.rqchart("backup", "--job"),
+            };
+            (ProblemKind::BackupMissed, message, next)
         }
         BackupFault::Upload { pod, count, cause } => {
             let message = match cause {

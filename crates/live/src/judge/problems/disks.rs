@@ -27,14 +27,15 @@ pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
             let next = format!("correct it, and run {}", commands.rqchart("apply", "-f VALUES"));
             Some(Problem::error(ProblemKind::InitSqlFailed, format!("the SQL of initSql fails: {reason}"), next))
         }
-        Fault::NotAttached(_) => None,
+        _ => None,
     }
 }
 
 pub(super) fn no_room_for_snapshot(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let wal = pod.state.as_ref().map_or(0, |state| state.wal_bytes);
     let needed = Operation::Snapshot.needs(room::database_bytes(seen).saturating_add(wal));
-    let free = pod.disk.map(|disk| disk.free_bytes).filter(|free| *free < needed && pod.fault.is_none())?;
+    let free =
+        pod.disk.map(|disk| disk.free_bytes).filter(|free| *free < needed && pod.fault != Some(Fault::FullDisk))?;
     let message = format!(
         "the disk of {} has {} MB free, but its next snapshot can need {} MB. A node stops when its disk is full",
         pod.name,

@@ -83,7 +83,7 @@ pub(super) fn threat(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     let node = seen.home_of(pod).filter(|node| pod.state.is_some() && !node.is_usable())?;
     let message = format!("{}, so {} may be evicted", node.describe(), pod.name);
     let next = if node.is_down() {
-        seen.commands.kubectl(&format!("describe node {}", node.name))
+        format!("start the kubelet of {} again, or reconnect it", node.name)
     } else {
         move_away(seen, pod)
     };

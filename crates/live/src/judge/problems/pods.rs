@@ -1,19 +1,21 @@
 //! The problems of single pods, and their causes.
 
-use super::{Problem, ProblemKind, disks, kube_nodes};
+use super::{Problem, ProblemKind, disks, kube_nodes, memory, start};
 use crate::judge::placement;
-use crate::observe::observation::{Observation, Phase, SeenPod};
+use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
 
 /// Returns the known causes of all pods that are down, in the order in which to repair them.
 pub(super) fn causes(seen: &Observation) -> Vec<Problem> {
     let mut causes: Vec<_> = seen.pods.iter().filter_map(|pod| cause(seen, pod)).collect();
     // Repairs that give nothing up come first. But a pod can be moved only while the others run.
     causes.sort_by_key(|cause| match cause.id {
+        ProblemKind::OutOfMemory | ProblemKind::RestoreFailed => -1,
         ProblemKind::PodPending => 0,
         ProblemKind::NodeSilent => 1,
         ProblemKind::DiskNearlyFull => 2,
         ProblemKind::NodeCordoned if cause.if_lost.is_none() => 2,
         ProblemKind::NodeDown => 3,
+        ProblemKind::StartFailed => 5,
         _ => 4,
     });
     causes
@@ -21,9 +23,18 @@ pub(super) fn causes(seen: &Observation) -> Vec<Problem> {
 
 fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     if placement::waits_for_its_turn(seen, pod) {
+        // It would fail like the pod before it, if all have the same mistake.
+        let shared = placement::awaited_pod(seen, pod).and_then(|awaited| start::cause(seen, awaited));
+        if shared.is_some() && seen.states().next().is_none() {
+            return shared;
+        }
         return Some(Problem { next: seen.commands.rqchart("recover", ""), ..symptom(seen, pod) });
     }
-    kube_nodes::cause(seen, pod).or_else(|| disks::cause(seen, pod))
+    let is_killed = matches!(pod.fault, Some(Fault::OutOfMemory { .. }));
+    kube_nodes::cause(seen, pod)
+        .or_else(|| disks::cause(seen, pod))
+        .or_else(|| memory::find(seen).filter(|problem| is_killed && problem.is_error))
+        .or_else(|| start::cause(seen, pod))
 }
 
 pub(super) fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
@@ -37,10 +48,14 @@ pub(super) fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
         .then(|| symptom(seen, pod).caused_by(cause(seen, pod).as_ref()))
 }
 
+fn wait_for(pod: &str) -> String {
+    format!("wait pod/{pod} --for=condition=Ready --timeout=2m")
+}
+
 fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
     use ProblemKind::{PodFailing, PodNotReady, PodPending};
     let (name, trouble) = (&pod.name, pod.trouble());
-    let (describe, log) = (format!("describe pod {name}"), format!("logs {name}"));
+    let (wait, log) = (wait_for(name), format!("logs {name}"));
     let (id, state, next) = match (pod.phase, seen.dead_home_of(pod), placement::awaited_pod(seen, pod)) {
         (_, Some(node), _) => {
             let (id, state) = match pod.node {
@@ -50,11 +65,11 @@ fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
             };
             let is_bound = pod.claims().any(|claim| claim.reach.local().is_some());
             let bond = if is_bound { ", and its volume binds it to that node" } else { "" };
-            (id, format!("{state} {}{bond}", node.name), describe)
+            (id, format!("{state} {}{bond}", node.name), wait)
         }
         (_, _, Some(SeenPod { name: awaited, .. })) => {
             let state = format!("waits behind {awaited}: the ordered formation starts it only when that pod is Ready");
-            (PodPending, state, format!("describe pod {awaited}"))
+            (PodPending, state, wait_for(awaited))
         }
         _ if pod.is_stuck_terminating => {
             let state = "is stuck in Terminating: a finalizer or its kubelet holds it".to_owned();
@@ -62,14 +77,14 @@ fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
         }
         (Phase::Missing, ..) => {
             let state = "doesn't exist. If that lasts, Kubernetes can't create it".to_owned();
-            (PodPending, state, format!("describe statefulset {}", pod.set))
+            (PodPending, state, format!("rollout status statefulset/{} --timeout=2m", pod.set))
         }
-        (Phase::Pending, ..) => (PodPending, format!("hasn't started: {trouble}"), describe),
-        (Phase::Failing, ..) if pod.restarts == 0 => (PodFailing, format!("doesn't run: {trouble}"), describe),
+        (Phase::Pending, ..) => (PodPending, format!("hasn't started: {trouble}"), wait),
+        (Phase::Failing, ..) if pod.restarts == 0 => (PodFailing, format!("doesn't run: {trouble}"), log),
         (Phase::Failing, ..) => (PodFailing, format!("is crash-looping: {trouble}"), log),
         (Phase::Running | Phase::Stopping, ..) => (PodNotReady, format!("isn't ready: {trouble}"), log),
     };
-    let next = if pod.is_unschedulable && seen.knows_kube_nodes && placement::is_stranded(seen, pod) {
+    let next = if pod.is_unschedulable {
         format!("add a node that can run {name}, or loosen its nodeSelector, affinity or requests")
     } else {
         seen.commands.kubectl(&next)

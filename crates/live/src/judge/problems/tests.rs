@@ -121,7 +121,10 @@ fn trouble_with_nodes_has_a_way_out() {
         (outage().with_deleted(&[1]).with(&[1], |pod| pod.has_volume = false), &start("n0", "--lost-node n0")),
         (outage().with_cordon(1).with_deleted(&[1]), "NodeCordoned: kubectl uncordon n1"),
         (spread().with(&[1], |pod| (pod.state, pod.is_unreachable) = (None, true)), "NodeSilent: kubectl get node n1"),
-        (spread().with_down(&[0], Phase::Running, ""), "LeaderSilent: kubectl describe pod a-0"),
+        (
+            spread().with_down(&[0], Phase::Running, ""),
+            "LeaderSilent: ask again in a minute. If it lasts, repair the kubelet or the network on the node of a-0",
+        ),
         (spread().with_cordon(1), "NodeCordoned: rqchart recover --move a-1"),
         (pressed, "NodePressure: rqchart recover --move a-1"),
         (spread().with_cordon(1).with_deleted(&[1]), "NodeCordoned: kubectl uncordon n1 | rqchart recover --move a-1"),
@@ -190,6 +193,44 @@ fn disks_are_enlarged_before_a_recovery_is_finished() {
     let mut seen = spread().with_down(&[1], Phase::Failing, "").with(&[1], |pod| pod.fault = Some(Fault::FullDisk));
     seen.sets[0].recovering = Some("a-0".to_owned());
     assert_eq!(advice(&seen), "DiskNearlyFull: rqchart apply --reuse-values --set storage.size=1Gi");
+}
+
+#[test]
+fn a_lack_of_memory_comes_before_the_lost_quorum() {
+    let killed = |seen: Observation, database_bytes| {
+        seen.with(&[0, 1, 2], |pod| {
+            (pod.memory_limit, pod.fault) = (Some(1 << 30), Some(Fault::OutOfMemory { database_bytes }))
+        })
+    };
+    let down = |readers| healthy(3, readers).without_leader().with_down(&[0, 1, 2], Phase::Failing, "OOMKilled");
+    assert_eq!(kinds(&killed(down(0), None))[..2], [OutOfMemory, QuorumLost]);
+    for (database, size) in [(None, 4), (Some(1 << 20), 2), (Some(1 << 30), 11)] {
+        let expected = format!("OutOfMemory: rqchart apply --reuse-values --set resources.limits.memory={size}Gi");
+        assert_eq!(advice(&killed(down(0), database)), expected);
+    }
+    let with_reader = killed(down(1), None).with(&[3], |pod| pod.memory_limit = Some(1 << 29));
+    assert!(advice(&with_reader).ends_with("memory=4Gi --set readers.resources.limits.memory=4Gi"));
+    let recovered = &find(&killed(healthy(3, 0), None), &Backups::default(), &[])[0];
+    assert_eq!((recovered.id, recovered.is_error), (OutOfMemory, false));
+}
+
+#[test]
+fn a_failed_start_names_its_setting_or_quotes_the_log() {
+    let exits = |line: &str| Fault::Exits { container: None, lines: vec!["earlier".to_owned(), line.to_owned()] };
+    for (fault, expected) in [
+        (exits("failed to create extension store: mkdir /rqlite/file/data: permission denied"), "fsGroup"),
+        (exits("flag provided but not defined: -a"), "extraArgs"),
+        (exits("failed to get credential store: unexpected EOF"), "auth.existingSecret"),
+        (exits("failed to start HTTP server: tls: failed to find any PEM data"), "tls.client"),
+        (exits("something new"), "earlier | something new"),
+        (Fault::Blocked("ImagePullBackOff: no such image".to_owned()), "image.pullSecrets"),
+        (Fault::Restore("not a database".to_owned()), "the setting restore"),
+    ] {
+        let seen = healthy(1, 0).with_down(&[0], Phase::Failing, "").with(&[0], |pod| pod.fault = Some(fault.clone()));
+        let problems = find(&seen, &Backups::default(), &[]);
+        assert!(format!("{} {}", problems[0].message, problems[0].next).contains(expected), "{problems:#?}");
+        assert_eq!((problems[1].id, &problems[1].next), (QuorumLost, &problems[0].next));
+    }
 }
 
 #[test]

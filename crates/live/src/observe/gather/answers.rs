@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
+use rqchart::internal::views::ObjectExt as _;
 use tokio::time::timeout;
 
 use super::PATIENCE;
@@ -74,13 +76,27 @@ impl Release {
         let context =
             format!("no port can be forwarded to {}, as with gVisor or Kata, and a command in it has failed", pod.name);
         let (first, mut second) = (error.clone(), Box::pin(ask_node(relayed, for_server)).await);
+        let has_exited =
+            second.result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Failed) && self.has_exited(pod).await;
         second.result = second.result.map_err(|error| match error.kind() {
             ErrorKind::NoAnswer => error,
-            // Its container has exited a moment ago.
-            _ if error.to_string().contains("container") => first,
+            _ if has_exited => first,
             _ => error.after(&context),
         });
         Answer { is_unreachable: false, ..second }
+    }
+
+    /// Whether the container that was seen has exited since. Its kubelet takes a moment to report that.
+    async fn has_exited(&self, seen: &SeenPod) -> bool {
+        tokio::time::sleep(BRIEF).await;
+        let Ok(pod) = self.api.get::<Pod>(&seen.name).await else { return false };
+        pod.is_none_or(|pod| {
+            let status = pod.as_pod().container_status(&self.voters().container);
+            pod.uid() != seen.uid
+                || pod.is_terminating()
+                || !status.is_running()
+                || status.restart_count() != seen.restarts
+        })
     }
 }
 

@@ -62,6 +62,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
             claim: claim.map(|(claim, template)| read_claim(claim, template)),
             other_claims: others.filter_map(|template| Some(read_claim(claim_from(template)?, template))).collect(),
             volume_bytes: bytes(size),
+            has_never_started: pod.is_some_and(|pod| is_unused(pod, &facts.container, claim.map(|(claim, _)| claim))),
             name,
             ..pod.map_or_else(missing, |pod| read_pod(pod, set, &facts.container, seen.time))
         });
@@ -101,6 +102,22 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> 
         checks_foreign_keys: rqlite.flag("fk") == Some("true"),
         ..SeenPod::default()
     }
+}
+
+/// Whether a container has never run, and no earlier one has had its volume.
+fn is_unused(pod: &Manifest, container: &str, claim: Option<&Manifest>) -> bool {
+    let status = pod.as_pod().container_status(container);
+    let has_run = !status.is_waiting() || status.json()["containerID"].is_string() || status.restart_count() > 0;
+    !has_run && claim.is_none_or(|claim| was_made_for(claim, pod))
+}
+
+/// Whether a claim was created together with its pod, and has got an empty volume.
+pub(crate) fn was_made_for(claim: &Manifest, pod: &Manifest) -> bool {
+    let created = |object: &Manifest| object.creation_timestamp()?.parse::<Timestamp>().ok().map(Timestamp::as_second);
+    pod.as_pod().claim_names().any(|name| name == claim.name)
+        && created(pod).zip(created(claim)).is_some_and(|(pod, claim)| pod - claim <= 1)
+        && PROVISIONED.iter().any(|key| claim.annotation(key).is_some())
+        && claim.spec()["dataSourceRef"].is_null()
 }
 
 /// Annotations of a claim whose volume is provisioned. The scheduler sets the second, and a quick provisioner doesn't wait for the first.

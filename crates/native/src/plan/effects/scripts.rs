@@ -1,6 +1,7 @@
 //! Judges the ConfigMap of the pods' scripts.
 
 use rqchart_core::plan::ConsequenceKind::{InitSqlIgnored, Recovery, RecoveryWhileStopped, ScriptsChange};
+use rqchart_core::settings::DnsLabel;
 use rqchart_core::topology::checksum;
 
 use super::{Effect, Field, harmless_if, rule};
@@ -131,6 +132,7 @@ pub(super) fn cluster_env(field: &Field<'_>) -> Effect {
         && (1..=MAX_VOTERS).contains(&new.max_voters)
         && new.replicas == (replicas > voting).then_some(replicas)
         && has_readers
+        && new.client.is_none_or(|name| DnsLabel::new(name).is_some())
         && (new.readers.is_some()
             || old
                 .readers

@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use rqchart::Manifest;
-use rqchart::internal::views::{ObjectExt as _, ObjectView, entries};
+use rqchart::internal::views::{ObjectExt as _, ObjectView, entries, named};
 use rqchart::plan::LAST_APPLIED;
 use serde_json::{Value, json};
 
@@ -11,6 +11,7 @@ use crate::act::apply::run::Run;
 use crate::act::apply::{during_repair, takeover};
 use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference};
 use crate::error::{Error, Result};
+use crate::observe::parts::was_applied_as;
 
 /// Kubernetes allows 256 KiB for all annotations of an object.
 const MAX_ANNOTATION: usize = 128 << 10;
@@ -52,9 +53,31 @@ impl Run<'_> {
         if let Some(kept) = self.kept(object) {
             create_as_before(&objects, object, kept).await?;
         }
+        if object.kind == "Service" {
+            reset_ports(&objects, object).await?;
+        }
         takeover::take(&objects, &object.name).await?;
         objects.apply(MANAGER, &object.name, &for_server(object)).await.map(drop)
     }
+}
+
+/// Gives the ports of a Service their numbers again. An apply would add a port beside one that somebody has renumbered, and
+/// Kubernetes refuses two with one name.
+async fn reset_ports(services: &Objects, new: &Manifest) -> Result<()> {
+    let Some(live) = services.get(&new.name).await? else { return Ok(()) };
+    let Some(ports) = renumbered_ports(&live, new) else { return Ok(()) };
+    services.patch(&new.name, &json!({ "spec": { "ports": ports } })).await
+}
+
+/// Returns the ports of a Service with the numbers that were applied, if somebody has changed one.
+pub(in crate::act::apply) fn renumbered_ports(live: &Manifest, new: &Manifest) -> Option<Value> {
+    let mut ports = live.spec()["ports"].clone();
+    for port in ports.as_array_mut().filter(|_| was_applied_as(live, new) == Some(true))? {
+        if let Some(number) = named(&new.spec()["ports"], port["name"].as_str()?).get("port") {
+            port["port"] = number.clone();
+        }
+    }
+    (ports != live.spec()["ports"]).then_some(ports)
 }
 
 /// Creates a StatefulSet with the pods, metadata and field managers of the one that it replaces. The next apply then keeps the

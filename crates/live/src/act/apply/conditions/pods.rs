@@ -4,8 +4,7 @@ use std::ops::ControlFlow::{Break, Continue};
 use std::time::Duration;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{Event, Pod};
-use kube::api::ListParams;
+use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerStatus, ContainerView, ObjectExt as _, items};
 use rqchart::plan::{scripts_of, unready_reason};
@@ -14,11 +13,16 @@ use crate::act::apply::run::Run;
 use crate::connect::kubernetes::{has_init_sql, ordinal};
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::outage::dead_end;
+use crate::judge::problems::{ProblemKind, first_cause};
 use crate::judge::quorum::check_pods;
+use crate::observe::gather::Depth;
 use crate::observe::init_sql::InitLog;
+use crate::observe::observation::{Fault, Observation, SeenPod};
 
 /// How long a canary is watched. A liveness probe needs half a minute to restart a container.
 const CANARY_TIME: Duration = Duration::from_mins(1);
+/// After so many restarts of a container, a first install is given up. A kubelet takes a minute for them.
+const MAX_RESTARTS: u64 = 3;
 
 impl Run<'_> {
     /// Waits until the first pods of a StatefulSet, or all of them, are Ready members that have caught up.
@@ -65,7 +69,7 @@ impl Run<'_> {
                     Err(error) if error.is_retryable() => error,
                     result => return result.map(|()| Break(Ok(()))),
                 };
-                if self.init_sql_failure(name).await.is_some() || self.dead_end(name).await.is_some() {
+                if self.init_sql_failure(name).await.is_some() || self.install_is_stuck(name).await {
                     return Ok(Break(Err(error)));
                 }
                 let set = self.cluster.api.get::<StatefulSet>(name).await?.map(|set| set.object).unwrap_or_default();
@@ -126,48 +130,49 @@ impl Run<'_> {
         self.init_log(set).await?.failure()
     }
 
-    /// Returns why an install can never elect a leader with the data that it has found, and the way out.
-    async fn dead_end(&self, set: &str) -> Option<String> {
-        self.journal.previous.is_empty().then_some(())?;
-        dead_end(&self.release_of(set).await.ok()?.observe().await.ok()?.seen)
+    async fn observe_at(&self, set: &str, depth: Depth) -> Option<Observation> {
+        Some(Box::pin(self.release_of(set).await.ok()?.observe_at(depth)).await.ok()?.seen)
     }
 
-    /// Adds the causes that events and logs show: a volume that can't be provisioned or mounted, or a pod that can't be created.
-    async fn with_causes(&self, name: &str, mut error: Error) -> Error {
-        let Ok((set, pods)) = self.set_with_pods(name).await else { return error };
-        let broken: Vec<_> = pods.iter().filter(|pod| unready(pod).is_some()).collect();
-        let trouble = pods.iter().find_map(unready);
-        if let Some(trouble) = trouble.filter(|trouble| !error.to_string().contains(trouble)) {
-            error = error.and(&trouble);
+    /// Whether no waiting helps a first install.
+    async fn install_is_stuck(&self, set: &str) -> bool {
+        if !self.journal.previous.is_empty() {
+            return false;
         }
-        let only_warnings = ListParams::default().fields("type=Warning");
-        let events = self.cluster.api.all::<Event>().list_with(&only_warnings).await.unwrap_or_default();
-        let causes = events.iter().filter(|event| is_cause(event, &set, &broken));
-        if let Some(message) = causes.max_by_key(|it| it.text("/lastTimestamp")).and_then(|it| it.text("/message")) {
-            error = error.and(&format!("Kubernetes reports: {message}"));
+        let Some(seen) = self.observe_at(set, Depth::Pods).await else { return false };
+        if dead_end(&seen).is_some() {
+            return true;
+        }
+        let keeps_failing = |pod: &SeenPod| match pod.fault {
+            Some(Fault::Restore(_) | Fault::Exits { container: None, .. }) => pod.restarts >= MAX_RESTARTS,
+            _ => false,
+        };
+        seen.pods.iter().any(|pod| pod.restarts >= MAX_RESTARTS)
+            && self.observe_at(set, Depth::Causes).await.is_some_and(|seen| seen.pods.iter().any(keeps_failing))
+    }
+
+    /// Adds the first cause that `status` would report.
+    pub(in crate::act::apply) async fn with_causes(&self, name: &str, mut error: Error) -> Error {
+        let Ok((_, pods)) = self.set_with_pods(name).await else { return error };
+        if let Some(trouble) = pods.iter().find_map(unready).filter(|trouble| !error.to_string().contains(trouble)) {
+            error = error.and(&trouble);
         }
         if let Some(reason) = self.init_sql_failure(name).await {
             return error.and(&format!("The SQL of initSql fails: {reason}\nCorrect it, and run this again"));
         }
-        if let Some(advice) = self.dead_end(name).await {
+        let Some(seen) = self.observe_at(name, Depth::Causes).await else { return error };
+        let is_install = self.journal.previous.is_empty();
+        if let Some(advice) = dead_end(&seen).filter(|_| is_install) {
             return error.and(&advice);
         }
-        let Some(pod) = broken.first().filter(|_| self.journal.previous.is_empty()) else { return error };
-        error.and(&format!("Its log: {}", self.cluster.commands(self.release).kubectl(&format!("logs {}", pod.name))))
-    }
-}
-
-/// Whether an event explains why pods of a StatefulSet are missing or `broken`.
-fn is_cause(event: &Manifest, set: &Manifest, broken: &[&Manifest]) -> bool {
-    let subject = &event.object["involvedObject"];
-    let name = subject["name"].as_str().unwrap_or_default();
-    match event.text("/reason").unwrap_or_default() {
-        "FailedCreate" => subject["uid"] == set.uid() && broken.is_empty(),
-        "FailedMount" | "FailedAttachVolume" | "FailedCreatePodSandBox" => {
-            broken.iter().any(|pod| subject["uid"] == pod.uid())
+        if let Some(cause) = first_cause(&seen) {
+            let error = error.and(&format!("Cause: {}", cause.message));
+            // A change is reverted next, which outdates other advice.
+            let is_useful = is_install || self.journal.works_during_outage || cause.id == ProblemKind::StartFailed;
+            return if is_useful { error.and(&format!("Next: {}", cause.next)) } else { error };
         }
-        "ProvisioningFailed" => broken.iter().any(|pod| name.ends_with(&format!("-{}", pod.name))),
-        _ => false,
+        let Some(pod) = pods.iter().find(|pod| is_install && unready(pod).is_some()) else { return error };
+        error.and(&format!("Its log: {}", seen.commands.kubectl(&format!("logs {}", pod.name))))
     }
 }
 

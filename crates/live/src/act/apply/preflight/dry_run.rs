@@ -8,7 +8,7 @@ use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::{MISSING_NAMESPACE, REJECTED, Report};
 use crate::act::apply::Change;
-use crate::act::apply::actions::for_server;
+use crate::act::apply::actions::{for_server, renumbered_ports};
 use crate::act::apply::takeover::has_other_appliers;
 use crate::act::apply::volume_sizes::needs_patch;
 use crate::connect::cluster::Cluster;
@@ -74,6 +74,7 @@ impl Cluster {
         let is_prepared = change.fate(object) == Some(Fate::Replaced)
             || change.leftovers.iter().any(|old| is_same(old, object))
             || change.found.find(object).is_some_and(has_other_appliers)
+            || change.found.find(object).is_some_and(|live| renumbered_ports(live, object).is_some())
             || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
         if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {
             let created = kind.create(&sent).await.map(drop);

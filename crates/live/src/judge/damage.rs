@@ -1,0 +1,101 @@
+//! Tells whether an object can still do its job. The planner finds its differences; this says which of them matter.
+
+use rqchart::Manifest;
+use rqchart::internal::views::{ContainerView, ObjectExt, entries, items};
+use rqchart_core::plan::{FieldChange, ObjectChange};
+use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
+use serde_json::Value;
+
+use crate::connect::rqlite::Mounted;
+use crate::observe::parts::requirements_of;
+
+/// For each kind, the fields that decide where traffic goes or which pods are protected.
+const VITAL: &[(&str, &[&str])] = &[
+    ("Service", &["spec.selector", "spec.ports", "spec.publishNotReadyAddresses"]),
+    ("NetworkPolicy", &["spec.podSelector", "spec.policyTypes", "spec.ingress", "spec.egress"]),
+    ("PodDisruptionBudget", &["spec.selector"]),
+    ("PodMonitor", &["spec.selector"]),
+    ("HorizontalPodAutoscaler", &["spec.scaleTargetRef"]),
+    ("Ingress", &["spec.rules"]),
+    ("HTTPRoute", &["spec.parentRefs", "spec.rules"]),
+    ("TLSRoute", &["spec.parentRefs", "spec.rules"]),
+];
+
+/// Whether a difference between a live object and its manifest keeps the object from its job. What others have added doesn't.
+pub(crate) fn is_vital(object: &ObjectChange, field: &FieldChange) -> bool {
+    let mut paths = VITAL.iter().filter(|(kind, _)| *kind == object.kind).flat_map(|(_, paths)| *paths);
+    field.to.is_some() && !field.path.ends_with(".appProtocol") && paths.any(|path| field.path.starts_with(path))
+}
+
+/// Returns the keys of a Secret or ConfigMap that have a value.
+fn keys(object: &Manifest) -> impl Iterator<Item = &String> {
+    let all = ["data", "stringData", "binaryData"].into_iter().flat_map(|field| entries(&object.object[field]));
+    all.filter(|(_, value)| *value != "").map(|(key, _)| key)
+}
+
+/// Returns the keys that a manifest has, and its live object lacks.
+pub(crate) fn lost_keys(live: &Manifest, manifest: &Manifest) -> Vec<String> {
+    keys(manifest).filter(|key| keys(live).all(|other| other != *key)).cloned().collect()
+}
+
+/// Returns the keys that the pods of some StatefulSets need, and a Secret or ConfigMap lacks.
+pub(crate) fn needed_keys(live: &Manifest, sets: &[Manifest]) -> Vec<String> {
+    let is_this = |kind: &str, name: &str| kind == live.kind && name == live.name;
+    let required = requirements_of(sets).into_iter().filter(|it| is_this(&it.kind, &it.name));
+    let mut needed: Vec<_> = required.flat_map(|it| it.keys).collect();
+    for set in sets.iter().map(ObjectExt::as_set) {
+        let container = set.rqlite_container();
+        let files = Mounted::new(set.template(), container.name());
+        let probes = entries(container.json()).values().flat_map(|probe| items(&probe["exec"]["command"]));
+        let words = container.command().chain(container.args()).chain(probes.filter_map(Value::as_str));
+        let origins = words.flat_map(|word| word.split(['=', ',', ' '])).filter_map(|path| files.origin(path));
+        needed.extend(origins.filter(|(kind, name, _)| is_this(kind, name)).map(|(.., key)| key.to_owned()));
+    }
+    if sets.iter().any(|set| rqchart::plan::scripts_of(set).is_some_and(|name| is_this("ConfigMap", name))) {
+        let lines = entries(&live.object["data"]).values().filter_map(Value::as_str).flat_map(str::lines);
+        let sourced = lines.filter_map(|line| line.strip_prefix(". \"")?.strip_suffix('"')?.rsplit('/').next());
+        needed.extend(sourced.map(str::to_owned));
+    }
+    needed.retain(|key| live.object["data"][key].is_null() && live.object["binaryData"][key].is_null());
+    needed.sort();
+    needed.dedup();
+    needed
+}
+
+/// Returns the labels in the selector of a Service that no pod of the release has, with the fewest for any StatefulSet.
+pub(crate) fn stray_labels<'a>(service: &'a Manifest, sets: &[Manifest], pods: &[Manifest]) -> Vec<&'a String> {
+    let candidates = sets.iter().map(|set| set.as_set().template().labels()).chain(pods.iter().map(ObjectExt::labels));
+    let stray = candidates.map(|labels| {
+        // Kubernetes adds the name to each pod.
+        let selector = entries(&service.spec()["selector"]).iter().filter(|(key, _)| !key.ends_with("/pod-name"));
+        selector.filter(|(key, value)| labels.get(*key) != Some(value)).map(|(key, _)| key).collect::<Vec<_>>()
+    });
+    stray.min_by_key(Vec::len).unwrap_or_default()
+}
+
+/// Returns why a Service doesn't lead to the pods.
+pub(crate) fn dead_end(service: &Manifest, sets: &[Manifest], pods: &[Manifest]) -> Option<String> {
+    if entries(&service.spec()["selector"]).is_empty() || !stray_labels(service, sets, pods).is_empty() {
+        return Some("has a selector that matches no pod of the release".to_owned());
+    }
+    if sets.iter().any(|set| set.as_set().service_name() == Some(&service.name)) {
+        return (service.spec()["publishNotReadyAddresses"] != true)
+            .then(|| "lacks publishNotReadyAddresses".to_owned());
+    }
+    let templates = sets.iter().map(|set| set.as_set().template()).chain(pods.iter().map(ObjectExt::as_pod));
+    let open: Vec<_> = templates.flat_map(|pod| pod.all_containers().flat_map(ContainerView::ports)).collect();
+    let is_open = |target: &Value| {
+        open.iter().any(|port| port["name"] != "raft" && [&port["name"], &port["containerPort"]].contains(&target))
+    };
+    let leads_there = items(&service.spec()["ports"]).any(|port| is_open(&port["targetPort"]));
+    (!leads_there).then(|| "has no targetPort that the pods serve".to_owned())
+}
+
+/// Whether a NetworkPolicy admits nobody to one of rqlited's ports.
+pub(crate) fn closes_port(policy: &Manifest) -> bool {
+    let admits = |(name, number): (&str, u16)| {
+        let is_meant = |it: &Value| it["port"] == name || it["port"] == number || !it["endPort"].is_null();
+        items(&policy.spec()["ingress"]).any(|rule| rule["ports"].is_null() || items(&rule["ports"]).any(is_meant))
+    };
+    policy.kind == "NetworkPolicy" && ![("http", HTTP_PORT), ("raft", RAFT_PORT)].into_iter().all(admits)
+}
