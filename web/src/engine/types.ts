@@ -928,7 +928,7 @@ export interface Restart {
   pod: string;
   /** Whether the pod votes. */
   votes: boolean;
-  /** The state of the quorum while the pod is down; absent if it is unknown who votes. */
+  /** The state of the quorum while the pod is down; absent if it is unknown who votes, or voters are down already. */
   standing?: Standing | null;
 }
 
