@@ -5,6 +5,7 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::time::Instant;
 
+use rqchart_tests::bulk;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::namespace::Namespace;
 use rqchart_tests::workload::program::{Program, WAIT};
@@ -42,7 +43,8 @@ impl Session<'_> {
 
     /// Returns the line of a command for the release.
     pub fn line(&self, command: &str, flags: &str) -> String {
-        let timeout = if flags.contains("--timeout") { String::new() } else { format!(" --timeout {WAIT}") };
+        let wait = WAIT.parse::<u64>().expect("it is a number") + bulk::copy_time().as_secs();
+        let timeout = if flags.contains("--timeout") { String::new() } else { format!(" --timeout {wait}") };
         format!("rqchart {command} {RELEASE} -n {} {flags}{timeout}", self.namespace)
     }
 }
