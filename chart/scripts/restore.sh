@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # env.sh, draft.sh and start.sh set the variables
 # Loads the backup of `restore` into a draft before a new cluster starts. start.sh calls this in pod 0 only.
 # rqlited's own restore reads the whole file into memory, and leaves an empty cluster if it is interrupted.
-more_room='Increase storage.size. If the PVCs cannot grow, delete the release and its empty data PVCs, and install it again'
+more_room='Delete the release and its empty data PVCs, and install it again with a larger storage.size'
 other_backup='Set the path in restore to another backup'
 
 # refuse CAUSE: exits. Kubernetes starts the container again, with the current keys and settings.
