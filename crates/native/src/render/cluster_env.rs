@@ -155,6 +155,7 @@ mod tests {
             max_voters: 5,
             set: "rqdb",
             headless: "rqdb-headless",
+            client: None,
             replicas: None,
             readers: None,
             recovery: None,

@@ -137,6 +137,10 @@ impl Judge<'_> {
             (Some(Owner::Helm), _) => "run helm upgrade with the same chart and values".to_owned(),
             (Some(owner), _) => format!("let {owner} sync the release"),
             (None, Some(_)) => self.commands.rqchart("apply", "--reuse-values"),
+            // kustomize may have renamed the objects.
+            (None, None) if self.sets.iter().all(|set| set.name != self.commands.release) => {
+                "apply the same manifests again".to_owned()
+            }
             (None, None) => {
                 format!("apply the same manifests again, or run {}", self.commands.rqchart("apply", "-f VALUES"))
             }
