@@ -1,8 +1,13 @@
 //! Reads what a person types.
 
-use std::io::{self, Write as _};
+use rustyline::error::ReadlineError;
+use rustyline::{Cmd, Config, DefaultEditor, KeyEvent};
 
 use crate::failure::Failure;
+use crate::report;
+
+/// Where Linux cuts a line that isn't edited here, as with `TERM=dumb`.
+const CUT_LENGTH: usize = 4095;
 
 pub(super) enum Typed {
     /// One line, or several that were pasted.
@@ -12,23 +17,31 @@ pub(super) enum Typed {
     End,
 }
 
-pub(super) struct Editor(io::Stdin);
+/// Its history is only in memory, because SQL can contain secrets.
+pub(super) struct Editor(DefaultEditor);
 
 impl Editor {
     pub(super) fn new() -> Result<Self, Failure> {
-        Ok(Self(io::stdin()))
+        let editor = DefaultEditor::with_config(Config::builder().auto_add_history(true).build());
+        let mut editor = editor.map_err(|error| Failure::new(format!("cannot use the terminal: {error}")))?;
+        // Nothing is completed, and a pasted tab is a part of the SQL.
+        editor.bind_sequence(KeyEvent::from('\t'), Cmd::Insert(1, "\t".to_owned()));
+        Ok(Self(editor))
     }
 
     pub(super) fn read(&mut self, prompt: &str) -> Typed {
-        _ = write!(io::stderr(), "{prompt}");
-        let mut line = String::new();
-        match self.0.read_line(&mut line) {
-            Ok(0) | Err(_) => Typed::End,
-            Ok(4096..) => {
-                crate::report::warning("the terminal has cut the line, so it doesn't run. Use -f");
+        match self.0.readline(prompt) {
+            Ok(text) if text.len() == CUT_LENGTH && !text.ends_with(';') => {
+                report::warning("the terminal may have cut the line, so its statement doesn't run. Use -f");
                 Typed::Cancel
             }
-            Ok(_) => Typed::Text(line.trim_end_matches('\n').to_owned()),
+            Ok(text) => Typed::Text(text),
+            Err(ReadlineError::Interrupted) => Typed::Cancel,
+            Err(ReadlineError::Eof) => Typed::End,
+            Err(error) => {
+                report::warning(&format!("cannot read from the terminal: {error}"));
+                Typed::End
+            }
         }
     }
 }
