@@ -67,6 +67,11 @@ pub fn largest_load(memory: u64) -> u64 {
     (memory / 32).min(16 << 20)
 }
 
+/// Returns the largest transaction for a memory limit. It is one entry of the Raft log: with 50 MB, the leader peaked at 465 MiB.
+pub const fn largest_transaction(memory: u64) -> u64 {
+    memory / 16
+}
+
 /// The Raft log of a node. rqlited limits it by entries, whatever their size.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RaftLog {

@@ -267,7 +267,8 @@ mod tests {
         ];
         let both = json!({ "membership": { "prune": true }, "backup": { "scheduled": { "schedule": "@daily" } } });
         assert_eq!(script_names(&context(&both)), names);
-        let without: Vec<_> = names.into_iter().filter(|name| !["backup.sh", "prune.sh"].contains(name)).collect();
+        let without: Vec<_> =
+            names.into_iter().filter(|name| !["backup.sh", "prune.sh", "rotate.sh"].contains(name)).collect();
         assert_eq!(script_names(&context(&json!({}))), without);
     }
 

@@ -12,6 +12,7 @@ use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{of_kind, reference};
 use crate::error::{Error, Result};
 use crate::judge::damage::{is_vital, lost_keys};
+use crate::observe::observation::replicas_before_restore;
 use crate::observe::parts::was_applied_as;
 use crate::observe::revision::{Revision, RevisionStatus, applied_by, applied_revisions, last_success};
 
@@ -112,13 +113,16 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
             .sets
             .into_iter()
             .find(|set| is_scaled && set.name == object.name)?;
+        // An unfinished restore has scaled it in only for a while.
+        let is_its = |it: &&Manifest| it.kind == "StatefulSet" && it.name == set.name;
+        let replicas = live.iter().find(is_its).and_then(replicas_before_restore).or(set.replicas)?;
         let settings = match set.role {
             SetRole::Voters { .. } => &mut values,
             SetRole::Readers => &mut values["readers"],
             SetRole::Other => return None,
         };
-        settings.as_object_mut()?.insert("replicas".to_owned(), set.replicas?.into());
-        origin = format!("{origin}, with the {} replicas that {} has now", set.replicas?, set.name);
+        settings.as_object_mut()?.insert("replicas".to_owned(), replicas.into());
+        origin = format!("{origin}, with the {replicas} replicas that {} has now", set.name);
     }
     Some(CurrentValues { values, origin })
 }

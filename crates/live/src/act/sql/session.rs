@@ -1,6 +1,7 @@
 //! The one runner of SQL. It stands in for a connection of SQLite, which rqlite has only one of for all clients.
 
 use k8s_openapi::jiff::Timestamp;
+use rqchart_core::internal::largest_transaction;
 use rqchart_core::sql::{self, begins_with};
 use serde_json::{Value, json};
 
@@ -14,8 +15,6 @@ use super::step::{Kind, SqlInput, Step};
 use crate::error::{Error, ErrorKind, Result};
 use crate::observe::schema;
 
-/// A transaction may take this part of the memory limit. It is one entry of the Raft log: with 50 MB, the leader peaked at 465 MiB.
-const MEMORY_FACTOR: u64 = 16;
 /// The memory that is assumed for pods without a limit.
 const USUAL_MEMORY: u64 = 1 << 30;
 /// What a statement counts besides its text.
@@ -92,7 +91,7 @@ impl<E: SqlEndpoint> SqlSession<E> {
 
     fn check_size(&self, steps: &[Step<'_>]) -> Result<()> {
         let bytes: u64 = steps.iter().map(|step| step.text.len() as u64 + STATEMENT_BYTES).sum();
-        let limit = self.endpoint.memory_limit().unwrap_or(USUAL_MEMORY) / MEMORY_FACTOR;
+        let limit = largest_transaction(self.endpoint.memory_limit().unwrap_or(USUAL_MEMORY));
         if bytes <= limit {
             return Ok(());
         }

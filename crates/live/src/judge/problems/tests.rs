@@ -175,7 +175,8 @@ fn a_disk_needs_room_for_a_snapshot() {
     };
     for (seen, expected) in [
         (sized([150, 70, 352, 400]), &*ENLARGE.replace("1Gi", "2Gi")),
-        (sized([150, 500, 10_000, 10_240]), ""),
+        (sized([150, 1500, 10_000, 10_240]), ""),
+        (sized([150, 500, 10_000, 10_240]), "DatabaseLarge: rqchart apply --reuse-values --set storage.size=20Gi"),
         (sized([150, 70, 90_000, 400]), "DiskNearlyFull: rqchart recover --move a-0"),
         (ended(sized([10, 300, 352, 400]), 1, Fault::FullDisk), ENLARGE),
         (ended(spread(), 1, Fault::DamagedData), "DataDamaged: rqchart recover --rebuild a-1"),
