@@ -15,9 +15,6 @@
 
 pub(crate) mod volume;
 
-use crate::settings::Quantity;
-use crate::topology::{Place, PodSet, Scheduled, Topology};
-
 /// `status` and the alert warn when the database has reached this percentage of the size that fits.
 pub const WARNING_PERCENT: u64 = 80;
 
@@ -142,18 +139,6 @@ pub struct Capacity {
 }
 
 impl Capacity {
-    /// Returns the limits that follow from the settings.
-    pub fn of(topology: &Topology) -> Self {
-        Self::of_parts(topology.sets(), &topology.backup)
-    }
-
-    pub(crate) fn of_parts<'a>(sets: impl Iterator<Item = &'a PodSet>, backup: &crate::topology::Backup) -> Self {
-        let is_on_volume = |place: &Place| matches!(place, Place::File(file) if volume::contains(file.dir.as_str()));
-        let has_backup = backup.uploads.iter().any(|(_, place)| is_on_volume(place));
-        let pods = sets.enumerate().flat_map(|(index, set)| pod_limits(set, has_backup && index == 0));
-        Self { limits: pods.chain(backup.scheduled.iter().flat_map(job_limits)).collect() }
-    }
-
     /// Returns the limit that the database reaches first.
     pub fn lowest(&self) -> Option<&Limit> {
         self.limits.iter().min_by_key(|limit| limit.database_bytes)
@@ -171,28 +156,6 @@ impl Capacity {
         }
         sizes.into_iter().map(|(setting, size)| (setting, gibibytes(size))).collect()
     }
-}
-
-fn pod_limits(set: &PodSet, has_backup: bool) -> impl Iterator<Item = Limit> {
-    let local_disk = Resource::PodDisk { has_database: set.storage.ephemeral };
-    limits([
-        (Resource::Volume { has_backup }, Some(&set.storage.size)),
-        (local_disk, set.pod.resources.limits.ephemeral_storage.as_ref()),
-    ])
-    .map(|limit| Limit { setting: set.setting(&limit.setting), ..limit })
-}
-
-fn job_limits(job: &Scheduled) -> impl Iterator<Item = Limit> {
-    let (uploads, keep) = (job.uploader.is_some(), job.keep.parse().unwrap_or(1));
-    limits([
-        (Resource::JobDisk { uploads }, job.resources.limits.ephemeral_storage.as_ref()),
-        (Resource::JobMemory { uploads }, job.resources.limits.memory.as_ref()),
-        (Resource::BackupVolume { keep }, job.claim.as_ref().map(|claim| &claim.size)),
-    ])
-}
-
-fn limits<const N: usize>(sizes: [(Resource, Option<&Quantity>); N]) -> impl Iterator<Item = Limit> {
-    sizes.into_iter().filter_map(|(resource, size)| Some(Limit::new(resource, size?.bytes())))
 }
 
 /// Returns the memory that rqlited needs to answer a query for all rows of a database.

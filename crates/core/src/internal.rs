@@ -3,11 +3,11 @@
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 
 pub use crate::capacity::volume::{
-    Operation, REPAIR_COPIES, RaftLog, contains as is_on_volume, largest_load, largest_transaction,
-    size_with as volume_size_with,
+    Operation, REPAIR_COPIES, RaftLog, largest_load, largest_transaction, size_with as volume_size_with,
 };
 pub use crate::topology::alerts::CAPACITY_ALERT;
 pub use crate::topology::arguments::{flag_value, split_flag};
+pub use crate::topology::limits::is_on_volume;
 pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;
 
 /// The users that pods log in as.

@@ -22,6 +22,7 @@ mod exporter;
 mod extensions;
 mod hooks;
 mod init_sql;
+pub(crate) mod limits;
 mod members;
 mod metadata;
 mod monitoring;

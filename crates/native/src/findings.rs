@@ -124,11 +124,11 @@ mod tests {
     #[test]
     fn a_default_that_a_larger_disk_outgrows_is_reported_at_the_disk() {
         let text =
-            b"backup: {automatic: {s3: {bucket: abc, path: a, credentialsSecret: {name: a}}}}\nstorage: {size: 20Gi}\n";
+            b"backup: {automatic: {s3: {bucket: abc, path: a, credentialsSecret: {name: a}}}}\nstorage: {size: 100Gi}\n";
         let findings = found(&[Layer::File { name: "v.yaml", text }]);
         let finding = findings.iter().find(|it| it.path == "/resources/limits/ephemeral-storage").unwrap();
         assert_eq!(finding.location.as_ref().unwrap().line, 2);
-        assert_eq!(finding.hint.as_deref(), Some("set resources.limits.ephemeral-storage to 20Gi or more"));
+        assert_eq!(finding.hint.as_deref(), Some("set resources.limits.ephemeral-storage to 27Gi or more"));
     }
 
     #[test]

@@ -202,15 +202,15 @@ fn finished_manifests_are_checked_without_their_values() {
         "rqchart lint scaled.yaml 2>&1 | head -4",
         "rqchart lint broken.yaml",
         "rqchart lint other.yaml",
-    ]).replace(&line, "NNN"), @r#"
+    ]).replace(&line, "NNNN"), @r#"
     $ rqchart lint rqdb.yaml deploy/ --strict
     ! note: only the objects were checked in rqdb.yaml and 1 more, not the settings behind them, such as the number of voters: for that, check the values
     ! note: deploy/ was checked without its kustomization.yaml; to check the result, use kubectl kustomize deploy/ | rqchart lint -
     ! note: these objects must be in the cluster already: Secret/users
     $ rqchart lint scaled.yaml 2>&1 | head -4
-    scaled.yaml:NNN:1: error[patch-identity]: StatefulSet rqdb: has 5 replicas, but the scripts of its pods were rendered for 3
-     NNN | apiVersion: apps/v1
-         | ^^^^^^^^^^^^^^^^^^^
+    scaled.yaml:NNNN:1: error[patch-identity]: StatefulSet rqdb: has 5 replicas, but the scripts of its pods were rendered for 3
+     NNNN | apiVersion: apps/v1
+          | ^^^^^^^^^^^^^^^^^^^
       hint: set replicas in the values and render again
     $ rqchart lint broken.yaml
     ! broken.yaml:1:1: error[invalid-manifest]: metadata.name is missing

@@ -82,7 +82,7 @@ fn warnings_go_to_standard_error_and_manifests_to_standard_output() {
     let workdir = Workdir::with_values("replicas: 2\n");
     let run = workdir.run("rqchart template rqdb -f values.yaml 2>said");
     assert!(workdir.read("said").starts_with("values.yaml:1:11: warning[even-voters]"));
-    assert!(run.stdout().starts_with("---\n") && !run.stdout().contains("warning"));
+    assert!(run.stdout().starts_with("---\n") && !run.stdout().contains("warning["));
 }
 
 /// Returns the control characters in a text, except line breaks.

@@ -92,6 +92,7 @@ fn words_are_searched() {
     backup.scheduled.resources.limits.memory               Memory in bytes.
     rqlite.profiles.memory                                 A file for a memory profile, written when rqlited stops.
     readers.autoscaling.targetMemoryUtilizationPercentage  Target for the average memory usage of rqlite, in percent of its request.
+    out-of-memory                                          Pods were OOMKilled.
     resources                                              CPU and memory of each rqlite container.
     readers.resources                                      CPU and memory of each reader's rqlite container.
     resources.limits                                       What the container may use at most.
@@ -101,7 +102,6 @@ fn words_are_searched() {
     backup.scheduled.resources                             CPU, memory and local disk of the job.
     metrics.exporter.resources.limits                      What the container may use at most.
     backup.scheduled.resources.limits                      What the container may use at most.
-    yaml-limit                                             A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings.
     3 more: add a word to see fewer
     $ rqchart explain backup s3 bucket
     backup.automatic.s3.bucket          The bucket.

@@ -13,11 +13,6 @@ const MIN_THRESHOLD: u64 = 256;
 /// The default of `-raft-snap`.
 const DEFAULT_THRESHOLD: u64 = 8192;
 
-/// Whether a folder of a pod is on its volume.
-pub fn contains(folder: &str) -> bool {
-    crate::topology::lies_in(folder, "/rqlite/file")
-}
-
 /// Returns the room for files on a volume. ext4 keeps 5% for root, and about 2% for inodes.
 pub(crate) fn usable(size: u64) -> u64 {
     size - size / 14 - JOURNAL.min(size / 5)

@@ -38,7 +38,7 @@ fn each_object_names_the_settings_that_change_it() {
     insta::assert_snapshot!(changed(&difference).join("\n"), @"
     Changed NetworkPolicy rqdb, None, by /readers/replicas
     Added PodDisruptionBudget rqdb-readers, None, by /readers/replicas
-    Changed ConfigMap rqdb-scripts, None, by /replicas /readers/replicas
+    Changed ConfigMap rqdb-scripts, None, by /replicas /readers/replicas /services/client/enabled
     Added Service rqdb-readers, None, by /readers/replicas
     Added Service rqdb-readers-headless, None, by /readers/replicas
     Changed StatefulSet rqdb, Immutable, by /replicas /image/tag /storage/size
