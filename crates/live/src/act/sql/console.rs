@@ -180,7 +180,7 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 })?;
                 match PipedInput::read(text.as_bytes()).await? {
                     PipedInput::Lines(lines) => {
-                        self.run_nested(&String::from_utf8_lossy(&lines), SqlInput::Lines, screen, true).await?
+                        self.run_nested(&String::from_utf8_lossy(&lines), SqlInput::Lines, screen, true).await?;
                     }
                     PipedInput::Sql(sql) => self.run_nested(&sql, SqlInput::Terminal, screen, true).await?,
                 }
@@ -195,7 +195,7 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                     )));
                 }
                 None if is_known_command(line) => {
-                    screen.print(&self.session.endpoint.in_pod(PodTask::Command(line)).await?)
+                    screen.print(&self.session.endpoint.in_pod(PodTask::Command(line)).await?);
                 }
                 None => screen.print(&format!("Error: unknown command .{name}: see .help\n")),
             },

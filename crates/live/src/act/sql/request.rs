@@ -176,7 +176,7 @@ impl Request {
             match *role {
                 Role::Rows(index) if has_failed => results[index] = json!({ "rows_error": answer["error"] }),
                 Role::Result(index) | Role::Check(index) if has_failed && results[index]["error"].is_null() => {
-                    results[index] = answer
+                    results[index] = answer;
                 }
                 Role::Result(index) | Role::Rows(index) if results[index] == json!({}) => results[index] = answer,
                 _ => {}

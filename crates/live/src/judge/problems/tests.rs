@@ -200,7 +200,7 @@ fn disks_are_enlarged_before_a_recovery_is_finished() {
 fn a_lack_of_memory_comes_before_the_lost_quorum() {
     let killed = |seen: Observation, database_bytes| {
         seen.with(&[0, 1, 2], |pod| {
-            (pod.memory_limit, pod.fault) = (Some(1 << 30), Some(Fault::OutOfMemory { database_bytes }))
+            (pod.memory_limit, pod.fault) = (Some(1 << 30), Some(Fault::OutOfMemory { database_bytes }));
         })
     };
     let down = |readers| healthy(3, readers).without_leader().with_down(&[0, 1, 2], Phase::Failing, "OOMKilled");
