@@ -68,7 +68,7 @@ describe("JSON", () => {
 });
 
 describe("the form", () => {
-  const schema = JSON.parse(readFileSync(new URL("../../chart/values.schema.json", import.meta.url), "utf8"));
+  const schema = JSON.parse(readFileSync(new URL("../../crates/schema/src/values.schema.json", import.meta.url), "utf8"));
 
   it("has an editor for every setting of the schema", async () => {
     const { leaves, readSettings } = await load("form/schema.ts");

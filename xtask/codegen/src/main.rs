@@ -6,6 +6,7 @@
 mod about;
 mod bugs;
 mod codes;
+mod editor;
 mod metrics;
 mod rclone;
 mod readme;
@@ -55,7 +56,7 @@ fn files() -> Result<Vec<(&'static str, String)>, String> {
     let reference = Reference::new(schema.clone());
     Ok(vec![
         ("crates/schema/src/values.schema.json", schema::text(&schema)),
-        ("chart/values.schema.json", schema::text(&generate(Dialect::Draft07))),
+        ("chart/values.schema.json", schema::text(&editor::schema())),
         ("chart/values.yaml", values::yaml(&reference)),
         with_table("chart/README.md", "settings", &readme::table(&reference))?,
         with_table("docs/monitoring.md", "metrics", &metrics::table())?,
