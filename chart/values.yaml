@@ -153,7 +153,7 @@ rqlite:
   # Makes SQLite enforce foreign keys. Existing rows aren't checked.
   foreignKeys: false
   # SQLite extensions that every node loads. If a table needs an extension that a node lacks, the node can't apply
-  # writes to it.
+  # writes to it. `sqliteai-vector` has the Elastic License 2.0, which isn't open source.
   extensions: []
   # Settings of SQLite.
   database:
@@ -436,7 +436,7 @@ storage:
   # Size of each volume. Use eight times the size of the database, for its snapshots, the Raft log and repairs. To
   # resize the volumes of a running cluster, use `rqchart apply`.
   size: "10Gi"
-  # The StorageClass. null means the cluster's default.
+  # The StorageClass. null means the cluster's default. An empty text binds to PersistentVolumes without a class.
   storageClassName: null
   # How nodes may mount a volume.
   accessModes: [ReadWriteOnce]
@@ -547,7 +547,7 @@ backup:
     failedJobsHistoryLimit: 3
 
 # Loads a backup into a new cluster. An existing cluster is never changed. Pod 0 restarts until it finds the backup, so
-# for the first install it must exist. It is held in memory; rqlite advises against more than 100 MB.
+# for the first install it must exist.
 restore:
   # Loads a backup from a bucket of Amazon S3 or a compatible store.
   s3: null

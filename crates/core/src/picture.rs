@@ -279,7 +279,7 @@ impl Backup {
 fn schedule_in_words(ScheduleSpec { schedule, time_zone, .. }: &ScheduleSpec) -> String {
     let zone = time_zone.as_deref().unwrap_or("cluster time");
     let is_number = |field: &str| field.bytes().all(|byte| byte.is_ascii_digit());
-    match schedule.split(' ').collect::<Vec<_>>()[..] {
+    match schedule.replace('?', "*").split_whitespace().collect::<Vec<_>>()[..] {
         [minute, hour, "*", "*", "*"] if is_number(minute) && is_number(hour) => {
             format!("Daily backup, {hour}:{minute:0>2} {zone}")
         }

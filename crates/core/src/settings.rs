@@ -50,6 +50,7 @@ mod services;
 mod storage;
 mod text;
 mod units;
+mod wider;
 
 use std::collections::BTreeMap;
 

@@ -89,6 +89,7 @@ files! {
 files! {
     /// The documentation. Rendering doesn't need it.
     DOCUMENTS:
+    "LICENSE"
     "README.md"
     "templates/zz-for-helm.txt"
     "values.schema.json"
@@ -206,7 +207,7 @@ impl Chart {
     pub fn has_file(path: &str) -> bool {
         match path.split_once('/') {
             _ if path == FOR_HELM => true,
-            None => matches!(path, "Chart.yaml" | "README.md" | "values.yaml" | "values.schema.json"),
+            None => matches!(path, "Chart.yaml" | "LICENSE" | "README.md" | "values.yaml" | "values.schema.json"),
             Some(("templates", name)) => {
                 !name.contains('/') && [".tera", ".yaml", ".yml"].iter().any(|end| name.ends_with(end))
             }

@@ -86,8 +86,8 @@ pub struct RenderedCluster {
 }
 
 impl RenderedCluster {
-    fn unreadable(diagnostics: Vec<Diagnostic>) -> Self {
-        let findings = diagnostics.iter().cloned().map(Finding::from).collect();
+    fn unreadable(findings: Vec<Finding>) -> Self {
+        let diagnostics = diagnostics(&findings);
         Self {
             name: String::new(),
             namespace: String::new(),
@@ -123,7 +123,7 @@ impl<'a> Clusters<'a> {
     pub fn render(&self, source: &str, text: &str) -> Result<RenderedCluster, Error> {
         let object_text = match ObjectText::split(source, text) {
             Ok(object_text) => object_text,
-            Err(diagnostics) => return Ok(RenderedCluster::unreadable(diagnostics)),
+            Err(findings) => return Ok(RenderedCluster::unreadable(findings)),
         };
         let object = Envelope::read(source, &object_text);
         let name = object.name().map(str::to_owned).or_else(|| self.name.clone());

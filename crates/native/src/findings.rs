@@ -1,9 +1,13 @@
 //! Findings located in the text of the values: line, column, and the layers that were overridden.
 
+mod quotes;
+
 use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS};
 use rqchart_core::schema::Reference;
 
 use crate::values::{Merged, secrets, too_many_findings};
+pub use quotes::mark_free_text;
+pub(crate) use quotes::mark_in_manifest;
 
 const DISK_SIZE: &str = "/storage/size";
 
@@ -75,9 +79,6 @@ pub(crate) fn sort_by_location<F: AsRef<Diagnostic>>(mut findings: Vec<F>) -> Ve
 }
 
 /// Removes secrets from messages and from the lines that findings show, because reports are kept in logs.
-///
-/// Findings of the schema and the rules never quote a secret. Findings about the text may: its reader doesn't know what is
-/// secret.
 pub(crate) fn hide_secrets(findings: &mut [impl AsMut<Diagnostic>], merged: &Merged<'_>) {
     if findings.is_empty() {
         return;
@@ -89,6 +90,10 @@ pub(crate) fn hide_secrets(findings: &mut [impl AsMut<Diagnostic>], merged: &Mer
         if finding.code == Code::AmbiguousScalar && secrets.contains(&finding.path) {
             "YAML 1.1 and YAML 1.2 read this differently".clone_into(&mut finding.message);
             finding.hint = Some("put it in quotes".to_owned());
+        }
+        let own = merged.values().pointer(&finding.path).and_then(|value| value.as_str());
+        if let Some(text) = own.filter(|text| secrets::contains_secret(text)) {
+            finding.hide(&quotes::quotes(finding, text));
         }
         for location in finding.location.iter_mut().chain(&mut finding.overrides) {
             mask.apply(location);

@@ -2,14 +2,13 @@
 
 use rqchart_core::diagnostic::{Diagnostic, Finding};
 use rqchart_core::release::{ChartInfo, Release};
-use rqchart_core::schema::Reference;
 use rqchart_core::simulate::{self, Scenario, Simulator};
 use serde_json::Value;
 
-use crate::findings::{hide_secrets, limited, locate_all, sort_by_location};
+use crate::findings::{hide_secrets, limited, locate_all, mark_free_text, sort_by_location};
 use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
-use crate::{Error, Operation, Rendered, Renderer, unfinished_values};
+use crate::{Error, Operation, Rendered, Renderer, global_values, unfinished_values};
 
 pub use crate::compat::input::*;
 pub use crate::findings::{has_error, is_readable, locate};
@@ -92,9 +91,11 @@ pub fn run(
     let is_new = |finding: &Finding| finding.path.is_empty() || !ambiguous.contains(&finding.path);
     let found = release_findings.into_iter().map(Finding::from).chain(limited(std::mem::take(&mut rendered.findings)));
     findings.extend(found.filter(is_new).map(|finding| locate(finding, merged)));
+    findings.extend(global_values::check(merged.values()).into_iter().map(|finding| locate(finding, merged)));
     unfinished_values::explain(&mut findings, merged);
     let mut findings = limited(findings);
     hide_secrets(&mut findings, merged);
+    mark_free_text(&mut findings, merged);
     if has_error(&findings) {
         rendered = Rendered::failed(Vec::new());
     }
@@ -129,5 +130,5 @@ pub fn scenario(merged: &Merged<'_>, simulator: &Simulator) -> (Option<Scenario>
 /// assert!(says_secrets(Layer::Set("replicas=3,auth.probePassword=x")) && !says_secrets(Layer::Set("replicas=3")));
 /// ```
 pub fn says_secrets(layer: Layer<'_>) -> bool {
-    !secrets::find(values::merge(&[layer]).values(), Reference::built_in()).is_empty()
+    secrets::Search::Wide.finds_in(layer)
 }

@@ -85,6 +85,7 @@ mod document;
 mod error;
 pub mod export;
 mod findings;
+mod global_values;
 mod image;
 pub mod import;
 #[cfg(feature = "package")]

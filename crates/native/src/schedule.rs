@@ -9,6 +9,9 @@ const DAYS_OF_MONTHS: [u32; 12] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 3
 
 /// Returns the longest time between two runs, in minutes. `None` if the schedule can't be read or runs less than once a year.
 pub fn longest_gap(schedule: &str) -> Option<u32> {
+    if let Some(duration) = schedule.strip_prefix("@every ") {
+        return rqchart_core::settings::Duration::new(duration)?.as_millis().div_ceil(60_000).max(1).try_into().ok();
+    }
     let schedule = match schedule {
         "@hourly" => "0 * * * *",
         "@daily" | "@midnight" => "0 0 * * *",
@@ -67,6 +70,8 @@ mod tests {
             ("* * * * *", Some(1)),
             ("*/25 * * * *", Some(25)),
             ("@hourly", Some(60)),
+            ("@every 1h30m", Some(90)),
+            ("0  2 ? * *", Some(DAY)),
             ("0 9-17 * * *", Some(16 * 60)),
             ("30 1,23 * * *", Some(22 * 60)),
             ("30 4 * * *", Some(DAY)),

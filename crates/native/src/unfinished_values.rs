@@ -1,9 +1,9 @@
-//! Finds values that a pipeline hasn't finished: encrypted ones, references to a secret store, and placeholders in secrets.
+//! Finds values that a pipeline hasn't finished: encrypted ones, references to a secret store, placeholders in secrets, and templates of Helm.
 
 use std::cell::LazyCell;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding, is_within, pointer};
-use rqchart_core::rules::elsewhere::{ENCRYPTED_VALUES, SECRET_PLACEHOLDER};
+use rqchart_core::rules::elsewhere::{ENCRYPTED_VALUES, HELM_TEMPLATE, SECRET_PLACEHOLDER};
 use rqchart_core::schema::Reference;
 use serde_json::Value;
 
@@ -35,6 +35,8 @@ pub(crate) fn explain(findings: &mut Vec<Finding>, merged: &Merged<'_>) {
             causes.push(reference(path));
         } else if is_placeholder_at(path, text) && secrets.iter().any(|secret| is_within(path, secret)) {
             causes.push(placeholder(path));
+        } else if !has_error && is_template_at(path, text) {
+            causes.push(template(path));
         }
     }
     findings.extend(causes.into_iter().map(|finding| locate(finding, merged)));
@@ -78,6 +80,25 @@ fn is_placeholder(text: &str) -> bool {
 fn is_placeholder_at(path: &str, text: &str) -> bool {
     let is_setting = ["/auth/", "/backup/scheduled/remote/", "/cdc/"].iter().any(|parent| path.starts_with(parent));
     is_setting || text.starts_with("${") && text.ends_with('}')
+}
+
+/// Prometheus and injectors of secrets have templates in alerts and annotations. In containers, extra objects and SQL, another
+/// program may read them too, so only the words of Helm count there.
+fn is_template_at(path: &str, text: &str) -> bool {
+    let is_for_others =
+        ["/metrics/alerts/", "/global/"].iter().any(|it| path.starts_with(it)) || path.contains("nnotations/");
+    let is_setting = ["/backup/", "/restore/", "/cdc/"].iter().any(|parent| path.starts_with(parent));
+    let is_of_helm =
+        |action: &str| [".Release.", ".Values.", ".Chart.", "include \""].iter().any(|it| action.contains(it));
+    let mut actions = text.split("{{").skip(1).filter_map(|rest| rest.split_once("}}"));
+    !is_for_others && actions.any(|(action, _)| is_setting || is_of_helm(action))
+}
+
+fn template(path: &str) -> Finding {
+    let effect = if path.starts_with("/backup/") { ", and all releases with it back up to the same place" } else { "" };
+    let finding = Diagnostic::warning(Code::InvalidValue, path, format!("this template stays text{effect}"));
+    Finding::from(finding.with_hint("write the text itself, or give each release its own with --set"))
+        .with_rule(&HELM_TEMPLATE)
 }
 
 fn encrypted(path: &str) -> Finding {

@@ -9,7 +9,7 @@ use rqchart_core::rules::elsewhere::SHARED_BACKUPS;
 use rqchart_core::topology::{Topology, flag_name};
 use serde_json::Value;
 
-use crate::findings::{hide_secrets, locate};
+use crate::findings::{hide_secrets, locate, mark_free_text};
 use crate::objects::views::{ContainerView, PodView};
 use crate::objects::{Identity, Manifest, by_identity, needed_objects};
 use crate::values::Merged;
@@ -137,6 +137,7 @@ impl Upload {
         let located = automatic.into_iter().chain(scheduled).map(|Self { destination, finding }| {
             let mut finding = locate(finding, values);
             hide_secrets(std::slice::from_mut(&mut finding), values);
+            mark_free_text(std::slice::from_mut(&mut finding), values);
             Self { destination, finding }
         });
         located.collect()

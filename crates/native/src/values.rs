@@ -20,6 +20,7 @@ mod cursor;
 mod decode;
 mod edit;
 mod findings;
+pub(crate) mod free_text;
 mod json;
 mod layer;
 mod mask;

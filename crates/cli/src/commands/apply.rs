@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use rqchart::Renderer;
+use rqchart::internal::SecretSearch;
 use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 use serde_json::Value;
 
@@ -159,7 +160,7 @@ impl ApplyArgs {
             values = input.values.values().clone();
             input.run(Operation::Lint)
         })?;
-        let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_warnings() };
+        let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_warnings(), show_values: false };
         let findings = rules.filter(rendered.findings.clone());
         report::findings(&findings);
         let (Ok(manifests), Verdict::Fine) = (rendered.into_manifests(), rules.verdict(&findings)) else {
@@ -167,7 +168,7 @@ impl ApplyArgs {
         };
         // The steps for another tool must keep the reused values, too.
         let all = sources.reuses().then(|| ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() });
-        let source = template_command(&release, all.as_ref().unwrap_or(&self.values));
+        let source = template_command(&release, all.as_ref().unwrap_or(&self.values), SecretSearch::Wide);
         Ok(Some(Desired::new(name, &manifests, values).with_source(source)))
     }
 }

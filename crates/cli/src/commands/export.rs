@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use rqchart::export::helm;
+use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
 use crate::flags::{ReleaseArgs, ValueArgs, helm_variables};
@@ -35,6 +36,9 @@ pub(crate) struct HelmArgs {
     /// Version of the exported chart, such as 1.4.0 [default: that of --chart, or else the one in DIR, or else the built-in one]
     #[arg(long, value_name = "VERSION", value_parser = parse_version)]
     pub(crate) chart_version: Option<String>,
+    /// Name of the exported chart. Each release needs its own in a registry [default: as for --chart-version]
+    #[arg(long, value_name = "NAME", value_parser = parse_name)]
+    pub(crate) chart_name: Option<String>,
     /// Treat warnings as errors
     #[arg(long)]
     pub(crate) strict: bool,
@@ -49,9 +53,12 @@ pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     let Format::Helm(args) = &args.format;
     let chart = chart::load(args.release.place.chart.as_deref())?;
     let mut info = chart.info().clone();
-    // The manifests keep the version in their labels, so a new number alone restarts nothing.
-    let kept = || earlier_version(&args.destination).filter(|_| args.release.place.chart.is_none());
-    info.version = args.chart_version.clone().or_else(kept).unwrap_or(info.version);
+    // The manifests keep their labels, so a new name or version alone restarts nothing.
+    let kept =
+        earlier_description(&args.destination).filter(|_| args.release.place.chart.is_none()).unwrap_or_default();
+    let choose = |flag: &Option<String>, kept: String| flag.clone().or(Some(kept).filter(|it| !it.is_empty()));
+    info.name = choose(&args.chart_name, kept.name).unwrap_or(info.name);
+    info.version = choose(&args.chart_version, kept.version).unwrap_or(info.version);
     let sources = Sources::read(&args.values, &mut files::read)?;
     let rendered = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
     let mut findings = rendered.findings;
@@ -84,14 +91,21 @@ fn parse_version(text: &str) -> Result<String, &'static str> {
     if is_valid { Ok(text.to_owned()) } else { Err("write a semantic version, such as 1.4.0 or 1.4.0-rc.1") }
 }
 
-/// Returns the version of the chart in a folder.
-fn earlier_version(dir: &Path) -> Option<String> {
-    #[derive(serde::Deserialize)]
-    struct Description {
-        version: String,
-    }
-    let description: Description = serde_yaml::from_str(&fs::read_to_string(dir.join("Chart.yaml")).ok()?).ok()?;
-    Some(description.version).filter(|version| !version.is_empty())
+/// A registry has the name in the path of the chart.
+fn parse_name(text: &str) -> Result<String, &'static str> {
+    DnsLabel::new(text).map(|_| text.to_owned()).ok_or("write lowercase letters, digits and `-`, such as shop-db")
+}
+
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+struct Description {
+    name: String,
+    version: String,
+}
+
+/// Reads the `Chart.yaml` of a folder.
+fn earlier_description(dir: &Path) -> Option<Description> {
+    serde_yaml::from_str(&fs::read_to_string(dir.join("Chart.yaml")).ok()?).ok()
 }
 
 /// Returns an error if the folder has files that the new chart would overwrite, unless they are an earlier chart of the release.

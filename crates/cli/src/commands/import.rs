@@ -77,7 +77,7 @@ pub(crate) fn run(args: &ImportArgs) -> Result<Verdict, Failure> {
 fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
     let objects = match (&args.file, &args.release) {
         (Some(file), _) => match Side::read(file)? {
-            Side::Manifests(objects, _) => objects.map_err(Findings::from),
+            Side::Manifests(objects, _) => objects.map_err(Findings::from_iter),
             Side::Values(files) => {
                 return Err(no_manifests(file, Shape::from_text(&String::from_utf8_lossy(&files[0].1))));
             }
@@ -100,7 +100,7 @@ fn from_manifests(args: &ManifestArgs) -> Result<Verdict, Failure> {
             output::print(&imported.text()).map(|()| Verdict::Fine)
         }
         Err(findings) => {
-            report::findings(&findings);
+            report::findings(findings.details());
             Ok(Verdict::Findings)
         }
     }
@@ -154,6 +154,8 @@ fn from_helm(args: &HelmArgs) -> Result<Verdict, Failure> {
     let imported = match helm::convert_for(&merged, args.release.as_deref()) {
         Ok(imported) => imported,
         Err(findings) => {
+            let mut findings: Vec<_> = findings.into_iter().map(Into::into).collect();
+            rqchart::internal::mark_free_text(&mut findings, &merged);
             report::findings(&findings);
             return Ok(Verdict::Findings);
         }

@@ -72,10 +72,13 @@ pub(crate) fn run(args: &LintArgs) -> Result<Verdict, Failure> {
     }
     let release = names.first().copied();
     let (mut checked, mut notes) = if files.is_empty() {
-        let folder = release.filter(|name| args.values.is_empty() && Path::new(name).is_dir());
-        let note =
-            |name| format!("{name} was taken for the name of a release; to check its files, write {name}/*.yaml");
-        (vec![check_values(args, release)?], folder.map(note).into_iter().collect())
+        let mut checked = check_values(args, release)?;
+        let path = release.filter(|name| args.values.is_empty() && Path::new(name).exists());
+        let unread = path.and_then(files::unread_values);
+        let note = |name| format!("{name} was taken for the name of a release; to check its files, write {name}/");
+        let notes = path.filter(|name| unread.is_none() && Path::new(name).is_dir()).map(note).into_iter().collect();
+        checked.findings.extend(unread);
+        (vec![checked], notes)
     } else {
         files::check(args, release, &files)?
     };

@@ -1,5 +1,7 @@
 //! `rqchart package`: the chart as an archive.
 
+mod helmignore;
+
 use std::path::PathBuf;
 
 use clap::{ArgAction, Args};
@@ -37,6 +39,9 @@ pub(crate) struct PackageArgs {
 
 pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
     let mut chart = chart::load(args.chart.as_deref())?;
+    if let Some(folder) = &args.chart {
+        chart = helmignore::apply(chart, folder)?;
+    }
     if let Some(name) = &args.values {
         let text = files::read_text(name)?;
         // The schema alone judges them: a release may add the settings that the rules would miss.

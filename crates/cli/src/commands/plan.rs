@@ -2,6 +2,7 @@
 
 use clap::{Args, ValueEnum};
 use rqchart::Manifest;
+use rqchart::internal::SecretSearch;
 use rqchart::plan::{self, text};
 use rqchart_core::plan::{KubeContext, Plan, Source, Sources, Verdict as PlanVerdict, script_for};
 use rqchart_core::release::KubeVersion;
@@ -91,8 +92,11 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let applied = applied.with_owner(old.iter().find_map(plan::helm_release).as_ref());
     let sources = |objects: &[&Manifest]| Sources { old: old_source.clone(), new: applied.source(objects) };
     let version = kube_version(args)?;
-    let plan =
+    let mut plan =
         report::while_working("Comparing the objects", || plan::plan_with(&old, &new, version, options, sources));
+    if args.findings.show_values {
+        plan.objects.iter_mut().flat_map(|object| &mut object.fields).for_each(|field| field.masked = None);
+    }
     if !plan.steps.is_empty() && has_clusters {
         report::note("where a step applies NEW, apply the manifests that your tool renders from the RqliteCluster");
     }
@@ -158,7 +162,9 @@ struct Change {
 
 /// Loads the objects of both sides and reports findings. Returns `None` when the findings forbid a plan.
 fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<Change>, Failure> {
-    let mut release = ReleaseChoice { name: args.release.clone(), place: args.place.clone() };
+    let is_for_people = matches!(args.output, PlanFormat::Text | PlanFormat::Markdown);
+    let secrets = if is_for_people { SecretSearch::Wide } else { SecretSearch::Narrow };
+    let mut release = ReleaseChoice { name: args.release.clone(), place: args.place.clone(), secrets };
     release.complete(old.as_ref().and_then(Side::release).or_else(|| new.release()));
     let no_flags = ValueArgs::default();
     let old = old.map(|old| old.objects(&release, &no_flags)).transpose()?;

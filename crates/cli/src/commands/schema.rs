@@ -10,7 +10,7 @@ use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 pub(crate) struct SchemaArgs {
-    /// Use draft 7, which editors and Helm understand best
+    /// Use draft 7, for editors. It accepts a file that leaves required keys to another one
     #[arg(long)]
     pub(crate) draft07: bool,
 }

@@ -56,7 +56,7 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
         values = input.values.values().clone();
         input.run(Operation::Render)
     })?;
-    let rules = FindingArgs { strict: args.strict, allow: allow::warnings(&args.allow) };
+    let rules = FindingArgs { strict: args.strict, allow: allow::warnings(&args.allow), show_values: false };
     let findings = rules.filter(rendered.findings);
     report::findings(&findings);
     if rules.verdict(&findings) == Verdict::Findings {

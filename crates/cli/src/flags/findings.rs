@@ -14,6 +14,9 @@ pub(crate) struct FindingArgs {
     /// Leave out warnings with this code or rule, such as even-voters. Errors can't be left out
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = parse_id)]
     pub(crate) allow: Vec<&'static str>,
+    /// Show the values of variables, arguments, options and URL queries, although they may contain passwords
+    #[arg(long)]
+    pub(crate) show_values: bool,
 }
 
 impl FindingArgs {
@@ -23,7 +26,10 @@ impl FindingArgs {
     }
 
     /// Removes the allowed warnings. Errors stay: they keep the manifests from being rendered, or from working.
-    pub(crate) fn filter(&self, findings: Vec<Finding>) -> Vec<Finding> {
+    pub(crate) fn filter(&self, mut findings: Vec<Finding>) -> Vec<Finding> {
+        for finding in findings.iter_mut().filter(|_| self.show_values) {
+            finding.free_text.clear();
+        }
         findings.into_iter().filter(|finding| finding.is_error() || !self.names(finding)).collect()
     }
 

@@ -12,6 +12,12 @@ use crate::failure::Failure;
 /// Loads the chart at a path. Without a path: the built-in chart.
 pub(crate) fn load(path: Option<&Path>) -> Result<Chart, Failure> {
     let Some(path) = path else { return Ok(Chart::embedded()) };
+    if path.to_string_lossy().contains("://") && !path.exists() {
+        let command = format!("helm pull {}", rqchart_core::plan::quoted(&path.to_string_lossy()));
+        return Err(Failure::new(format!(
+            "rqchart downloads nothing: run `{command}`, and give its archive to --chart"
+        )));
+    }
     let metadata = fs::metadata(path).map_err(|error| Failure::io("read", path, &error))?;
     if !metadata.is_dir() {
         return unpack(path, &files::read_bytes_of(path)?);
@@ -39,6 +45,13 @@ fn collect(root: &Path, dir: &Path, prefix: &str, files: &mut Vec<(String, Strin
             continue;
         }
         let entry = entry.path();
+        if path == "LICENSE" {
+            // Rendering doesn't need it, and it is often a link to that of the repository.
+            let is_inside = fs::canonicalize(&entry).is_ok_and(|target| target.starts_with(root) && target.is_file());
+            let bytes = is_inside.then(|| files::read_bytes_of(&entry).ok()).flatten();
+            files.extend(bytes.map(|bytes| (path, String::from_utf8_lossy(&bytes).into_owned())));
+            continue;
+        }
         let failed = |error: io::Error| Failure::io("read", &entry, &error);
         let target = fs::canonicalize(&entry).map_err(failed)?;
         if !target.starts_with(root) {

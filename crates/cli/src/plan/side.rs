@@ -2,12 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
+use rqchart::check::check_files;
 use rqchart::cluster::is_cluster;
+use rqchart::internal::SecretSearch;
 use rqchart::objects;
 use rqchart::values::Layer;
-use rqchart::{Chart, Manifest, input};
-use rqchart_core::diagnostic::{Diagnostic, Finding};
+use rqchart::{Chart, Manifest};
+use rqchart_core::diagnostic::Finding;
 use rqchart_core::plan::{HelmRelease, Source, Tool, quoted};
+use rqchart_core::release::ApiVersions;
 
 use super::folder;
 use crate::failure::Failure;
@@ -26,7 +29,7 @@ pub(crate) enum Side {
     /// A chart with values of its own.
     Chart(PathBuf, Box<Chart>),
     /// Objects, or findings about their text; and how they are applied.
-    Manifests(Result<Vec<Manifest>, Vec<Diagnostic>>, Applied),
+    Manifests(Result<Vec<Manifest>, Vec<Finding>>, Applied),
     /// Objects of which some are an `RqliteCluster`, and their files.
     Clusters(Vec<Manifest>, Vec<TextFile>),
 }
@@ -46,6 +49,8 @@ pub(crate) enum Applied {
 pub(crate) struct ReleaseChoice {
     pub(crate) name: Option<String>,
     pub(crate) place: PlaceArgs,
+    /// Which flags become variables in printed commands.
+    pub(crate) secrets: SecretSearch,
 }
 
 /// The objects of one side.
@@ -110,10 +115,12 @@ impl Side {
                     }
                     None => kubectl_files(&files),
                 };
-                let texts = files.iter().map(|(name, text)| (display_name(name), text.as_str()));
-                match objects::parse_files(texts) {
+                let texts: Vec<_> = files.iter().map(|(name, text)| (display_name(name), text.as_str())).collect();
+                match objects::parse_files(texts.iter().copied()) {
                     Ok(objects) if objects.iter().any(|it| is_cluster(&it.object)) => Self::Clusters(objects, files),
-                    objects => Self::Manifests(objects, applied),
+                    Ok(objects) => Self::Manifests(Ok(objects), applied),
+                    // `lint` has the same findings, and knows their free text.
+                    Err(_) => Self::Manifests(Err(check_files(&texts, &ApiVersions::default()).detailed), applied),
                 }
             }
         })
@@ -162,7 +169,7 @@ impl Side {
                 let namespace = release.place.namespace.clone().unwrap_or_else(|| "default".to_owned());
                 let (manifests, findings) = match objects {
                     Ok(manifests) => (manifests, Vec::new()),
-                    Err(findings) => (Vec::new(), findings.into_iter().map(Finding::from).collect()),
+                    Err(findings) => (Vec::new(), findings),
                 };
                 Ok(Objects { manifests, findings, applied, release: (name, namespace) })
             }
@@ -174,11 +181,11 @@ impl Side {
             }
             Self::Chart(path, chart) => {
                 let place = PlaceArgs { chart: Some(path), ..release.place.clone() };
-                render_objects(*chart, &[], release.name.clone(), place, flags)
+                render_objects(*chart, &[], release, place, flags)
             }
             Self::Values(files) => {
                 let chart = chart::load(release.place.chart.as_deref())?;
-                render_objects(chart, &files, release.name.clone(), release.place.clone(), flags)
+                render_objects(chart, &files, release, release.place.clone(), flags)
             }
         }
     }
@@ -187,7 +194,7 @@ impl Side {
 fn render_objects(
     chart: Chart,
     files: &[File],
-    name: Option<String>,
+    choice: &ReleaseChoice,
     place: PlaceArgs,
     flags: &ValueArgs,
 ) -> Result<Objects, Failure> {
@@ -199,18 +206,18 @@ fn render_objects(
     };
     let sources = Sources::read(&values, &mut read)?;
     let link = sources.target();
-    let name = name.unwrap_or(link.name);
+    let name = choice.name.clone().unwrap_or(link.name);
     let namespace = place.namespace.clone().unwrap_or(link.namespace);
     let release =
         ReleaseArgs { name: Some(name.clone()), place: PlaceArgs { namespace: Some(namespace.clone()), ..place } };
-    let applied = Applied::Together(template_command(&release, &values));
+    let applied = Applied::Together(template_command(&release, &values, choice.secrets));
     let rendered = render::run_loaded(Operation::Lint, &release, chart, &sources)?;
     let manifests = objects::parse(&rendered.documents).expect("lint has parsed them before");
     Ok(Objects { manifests, findings: rendered.findings, applied, release: (name, namespace) })
 }
 
 /// Returns the `rqchart template` command that renders the same, without secrets.
-pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs) -> Source {
+pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs, search: SecretSearch) -> Source {
     let PlaceArgs { namespace, kube_version, api_versions, chart } = &release.place;
     let ValueArgs { presets, from_link, files, set, set_string, set_json, set_file, set_literal } = values;
     if files.iter().any(|name| name == "-") {
@@ -233,7 +240,7 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs) -> Sou
     let repeated = repeated.iter().flat_map(|(flag, values)| values.iter().map(move |value| (*flag, value)));
     let mut secrets = 0;
     for (flag, value) in single.chain(repeated) {
-        let word = if contains_secret(flag, value) {
+        let word = if contains_secret(search, flag, value) {
             secrets += 1;
             with_variable(value, secrets)
         } else {
@@ -244,7 +251,7 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs) -> Sou
     Tool::Rqchart.source(&words)
 }
 
-fn contains_secret(flag: &str, value: &str) -> bool {
+fn contains_secret(search: SecretSearch, flag: &str, value: &str) -> bool {
     let layer = match flag {
         "--set-json" => Layer::SetJson(value),
         "--set" => Layer::Set(value),
@@ -252,7 +259,7 @@ fn contains_secret(flag: &str, value: &str) -> bool {
         "--set-literal" => Layer::SetLiteral(value),
         _ => return false, // file names, and links, which carry no secrets
     };
-    input::says_secrets(layer)
+    search.finds_in(layer)
 }
 
 /// Replaces a flag's value by a shell variable, because plans are kept in pull requests. `:?` stops a shell that lacks it.

@@ -121,7 +121,7 @@ pub(super) fn annotations<'c>(checked: &'c [Checked], repository: &Repository) -
         let in_file = location.filter(|at| is_file(&at.source));
         let name = in_file.map(|at| at.source.as_str()).or(unique.file.filter(|file| is_file(file)));
         let path = name.map(|name| repository.path(name));
-        let mut message = message(finding, location.filter(|_| in_file.is_none()));
+        let mut message = message(&finding.masked(), location.filter(|_| in_file.is_none()));
         message.extend(unique.found_with().map(|files| format!(" [{files}]")));
         // A setting can have one finding of a kind, whatever its value is. Without a setting, only the message tells them apart.
         let subject = if finding.path.is_empty() { &finding.message } else { &finding.path };

@@ -65,7 +65,11 @@ fn case(checked: &Checked, has_failed: bool) -> String {
     };
     let text = escape(&text::report(&unique(slice::from_ref(checked)), &Style::PLAIN));
     let result = if has_failed {
-        format!("<failure type=\"{}\" message=\"{}\">{text}</failure>", first.code, escape(&printable(&first.message)))
+        format!(
+            "<failure type=\"{}\" message=\"{}\">{text}</failure>",
+            first.code,
+            escape(&printable(&first.masked().message))
+        )
     } else {
         format!("<system-out>{text}</system-out>")
     };

@@ -51,6 +51,7 @@ impl Style {
 
 fn describe(unique: &Unique<'_>, style: &Style) -> String {
     let Unique { finding, file, .. } = unique;
+    let finding = finding.masked();
     let colour = if finding.is_error() { RED } else { YELLOW };
     let kind = style.paint(colour, &format!("{}[{}]", finding.severity, finding.code));
     let path = printable(&finding.dotted_path());

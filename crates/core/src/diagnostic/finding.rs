@@ -35,6 +35,9 @@ pub struct Finding {
     /// The name of a built-in scenario of the simulator that shows the problem.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scenario: Option<&'static str>,
+    #[doc(hidden)] // what `masked` hides
+    #[serde(skip)]
+    pub free_text: Vec<String>,
 }
 
 /// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
@@ -73,6 +76,14 @@ impl Finding {
         self.is_error() || strict && !self.rule.is_some_and(|rule| rule.is_advice)
     }
 
+    /// Returns it with asterisks in place of the user's free text, such as the value of a variable. Use it for logs and comments.
+    #[must_use]
+    pub fn masked(&self) -> Self {
+        let mut masked = Self { free_text: Vec::new(), ..self.clone() };
+        masked.hide(&self.free_text);
+        masked
+    }
+
     /// Adds the rule that reports it.
     #[must_use]
     pub fn with_rule(mut self, rule: &'static Rule) -> Self {
@@ -100,9 +111,31 @@ impl Finding {
     }
 }
 
+impl Diagnostic {
+    /// Replaces texts by as many asterisks, except where they are a part of a longer word.
+    #[doc(hidden)] // for the other crates
+    pub fn hide(&mut self, texts: &[String]) {
+        let mut texts: Vec<_> = texts.iter().filter(|text| !text.is_empty()).collect();
+        texts.sort_by_key(|text| std::cmp::Reverse(text.len()));
+        let lines = self.location.iter_mut().chain(&mut self.overrides).map(|at| &mut at.text);
+        let joins =
+            |one: &str, next: &str| one.ends_with(char::is_alphanumeric) && next.starts_with(char::is_alphanumeric);
+        for shown in lines.chain(&mut self.hint).chain([&mut self.message]) {
+            for text in &texts {
+                let places = shown.rmatch_indices(text.as_str()).map(|(at, _)| at..at + text.len());
+                let places: Vec<_> =
+                    places.filter(|at| !joins(&shown[..at.start], text) && !joins(text, &shown[at.end..])).collect();
+                for place in places {
+                    shown.replace_range(place, &"*".repeat(text.chars().count()));
+                }
+            }
+        }
+    }
+}
+
 impl From<Diagnostic> for Finding {
     fn from(diagnostic: Diagnostic) -> Self {
-        Self { diagnostic, rule: None, correction: None, scenario: None }
+        Self { diagnostic, rule: None, correction: None, scenario: None, free_text: Vec::new() }
     }
 }
 

@@ -95,6 +95,9 @@ pub struct FieldChange {
     pub to: Option<String>,
     /// Whether Kubernetes refuses the change.
     pub refused: bool,
+    /// `from` and `to` with `***` in place of free text, which may hold a password. Text and Markdown show these, if they are set.
+    #[serde(skip)]
+    pub masked: Option<[Option<String>; 2]>,
 }
 
 impl ObjectChange {
@@ -156,7 +159,13 @@ impl ObjectChange {
 impl FieldChange {
     /// Creates a change that Kubernetes accepts.
     pub fn new(path: &str, from: Option<&str>, to: Option<&str>) -> Self {
-        Self { path: path.to_owned(), from: from.map(str::to_owned), to: to.map(str::to_owned), refused: false }
+        Self {
+            path: path.to_owned(),
+            from: from.map(str::to_owned),
+            to: to.map(str::to_owned),
+            refused: false,
+            masked: None,
+        }
     }
 
     /// Marks the change as refused by Kubernetes.

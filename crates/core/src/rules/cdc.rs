@@ -1,7 +1,5 @@
 //! Rules about change data capture.
 
-use regex_lite::Regex;
-
 use super::{go_regex, policy};
 use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::rqlited::Version;
@@ -41,14 +39,12 @@ pub(super) fn tls(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 /// rqlited exits if it can't parse the regular expression.
 pub(super) fn table_filter(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let Some(filter) = &topology.settings.cdc.table_filter else { return };
-    let error = match go_regex::check(filter) {
-        Err(error) => Some(error.to_owned()),
-        Ok(()) if go_regex::is_only_valid_in_go(filter) => None,
-        Ok(()) => Regex::new(filter).err().map(|error| error.to_string()),
-    };
-    if let Some(error) = error {
-        let message = format!("rqlited can't parse this regular expression: {error}");
-        findings.error(Code::InvalidValue, "/cdc/tableFilter", message).hint("write it like ^(orders|invoices)$");
+    if let Err(mistake) = go_regex::check(filter) {
+        let message = format!("rqlited can't parse this regular expression: {mistake}");
+        let finding = if go_regex::stops_rendering(filter, mistake) { Diagnostic::error } else { Diagnostic::warning };
+        findings
+            .add(finding(Code::InvalidValue, "/cdc/tableFilter", message))
+            .hint("write it like ^(orders|invoices)$");
     }
 }
 

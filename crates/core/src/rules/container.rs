@@ -12,6 +12,7 @@ pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     let mut used: BTreeSet<_> = topology.backup.environment.iter().map(|variable| variable.name.as_str()).collect();
     for (index, variable) in topology.voters.pod.extra_env().iter().enumerate() {
         let path = format!("/extraEnv/{index}");
+        variable_name(topology, variable.name.as_str(), format!("{path}/name"), findings);
         if !used.insert(variable.name.as_str()) {
             let message = format!("{} is already set", variable.name);
             findings.error(Code::ReservedName, &path, message);
@@ -24,6 +25,16 @@ pub(super) fn environment(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             let hint = "write it like secretKeyRef: {name: my-secret, key: password}";
             findings.error(Code::InvalidValue, path + "/valueFrom", "valueFrom needs exactly one source").hint(hint);
         }
+    }
+}
+
+/// Kubernetes allows any printable character since 1.32 (`RelaxedEnvironmentVariableValidation`).
+fn variable_name(topology: &Topology, name: &str, path: String, findings: &mut Vec<Diagnostic>) {
+    let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._".contains(&byte))
+        && !(name.starts_with(|c: char| c.is_ascii_digit()) || name == "." || name.starts_with(".."));
+    if !is_plain && topology.kube_version < super::kubernetes::minor_version(32) {
+        let hint = "write letters, digits, `-`, `_` and `.`, with a letter first";
+        findings.error(Code::InvalidValue, path, "Kubernetes rejects this name before version 1.32").hint(hint);
     }
 }
 
@@ -60,6 +71,9 @@ pub(super) fn entrypoint_variables(topology: &Topology, findings: &mut Vec<Diagn
 
 pub(super) fn environment_sources(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     for (index, source) in topology.voters.pod.conduct.env_from.iter().enumerate() {
+        if let Some(prefix) = &source.prefix {
+            variable_name(topology, prefix.as_str(), format!("/extraEnvFrom/{index}/prefix"), findings);
+        }
         if source.config_map_ref.is_some() == source.secret_ref.is_some() {
             let message = "an entry needs exactly one of configMapRef and secretRef";
             findings.error(Code::InvalidValue, format!("/extraEnvFrom/{index}"), message);

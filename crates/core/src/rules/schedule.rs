@@ -48,8 +48,8 @@ const MONTHS: &[&str] = &["", "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "
 
 /// Finds schedules that match the schema's pattern but that the API server rejects.
 pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(schedule) = schedule(topology) else { return };
-    let fields = schedule.split(' ').filter(|field| !field.starts_with('@'));
+    let Some(schedule) = schedule(topology).filter(|schedule| !schedule.starts_with('@')) else { return };
+    let fields = schedule.split_whitespace();
     for ((name, words), field) in FIELDS.into_iter().zip(fields) {
         let number = |text: &str| number(words, text);
         for range in ranges(field).filter(|range| *range != "*") {
@@ -74,7 +74,10 @@ fn schedule(topology: &Topology) -> Option<&str> {
 
 /// Splits a field into its ranges, without their steps.
 fn ranges(field: &str) -> impl Iterator<Item = &str> {
-    field.split(',').map(|item| item.split('/').next().unwrap_or(item))
+    field
+        .split(',')
+        .map(|item| item.split('/').next().unwrap_or(item))
+        .map(|range| if range == "?" { "*" } else { range })
 }
 
 fn ends(range: &str) -> (&str, &str) {
@@ -90,9 +93,9 @@ const DAYS: [usize; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /// Finds schedules for days that never come, such as 30 February. Kubernetes accepts them.
 pub(super) fn days(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let fields: Vec<&str> = schedule(topology).unwrap_or_default().split(' ').collect();
+    let fields: Vec<&str> = schedule(topology).unwrap_or_default().split_whitespace().collect();
     // With a day of the week, the job also runs on that day.
-    let [_, _, days, months, "*"] = fields[..] else { return };
+    let [_, _, days, months, "*" | "?"] = fields[..] else { return };
     let first_day = |range: &str| if range == "*" { Some(1) } else { number(&[], ends(range).0) };
     let Some(earliest) = ranges(days).filter_map(first_day).min() else { return };
     let has_day = |range: &str| {

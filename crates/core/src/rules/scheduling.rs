@@ -6,19 +6,26 @@ use crate::diagnostic::{Code, Diagnostic, Report};
 use crate::settings::{Formation, TaintEffect, Toleration, TolerationOperator, WhenUnsatisfiable};
 use crate::topology::{PodSet, Topology};
 
-pub(super) fn anti_affinity(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    for set in topology.sets() {
-        for key in &set.pod.scheduling.required {
-            let (path, places) = match *key {
-                "kubernetes.io/hostname" => ("/antiAffinity/host", "nodes"),
-                _ => ("/antiAffinity/zone", "zones"),
-            };
-            let count = set.members.len();
-            let message = format!("{count} pods need {count} {places}; with fewer, some pods stay Pending");
-            let hint = "use soft to spread pods only where possible";
-            findings.warning(Code::HardAntiAffinity, set.setting(path), message).hint(hint);
-        }
+const HOSTNAME: &str = "kubernetes.io/hostname";
+
+pub(super) fn own_nodes(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    for set in topology.sets().filter(|set| set.pod.scheduling.required.contains(&HOSTNAME)) {
+        let hint = "keep a spare node, so that a pod can move when its node fails";
+        findings.push(pending(set, "/antiAffinity/host", "nodes").with_hint(hint));
     }
+}
+
+pub(super) fn own_zones(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    for set in topology.sets().filter(|set| set.pod.scheduling.required.iter().any(|key| *key != HOSTNAME)) {
+        findings
+            .push(pending(set, "/antiAffinity/zone", "zones").with_hint("use soft to spread pods only where possible"));
+    }
+}
+
+fn pending(set: &PodSet, path: &str, places: &str) -> Diagnostic {
+    let count = set.members.len();
+    let message = format!("{count} pods need {count} {places}; with fewer, some pods stay Pending");
+    Diagnostic::warning(Code::HardAntiAffinity, set.setting(path), message)
 }
 
 /// Returns the tolerations of all pod sets, with their JSON pointers.

@@ -157,8 +157,10 @@ rules! {
         "The health check of Azure's load balancer for a Service fails."
     health_checks::readiness_gates "readiness-gates" [Contradiction]
         "A load balancer's readiness gate keeps ordered pods from starting."
-    scheduling::anti_affinity "required-anti-affinity" [HardAntiAffinity]
-        "Pods stay Pending if there are fewer nodes or zones than pods."
+    scheduling::own_nodes "node-for-each-pod" [HardAntiAffinity] advice
+        "Pods stay Pending if there are fewer nodes than pods. This doesn't fail `--strict`."
+    scheduling::own_zones "required-anti-affinity" [HardAntiAffinity]
+        "Pods stay Pending if there are fewer zones than pods."
     scheduling::tolerations "toleration-fields" [InvalidValue]
         "Kubernetes rejects a toleration."
     scheduling::all_taints "tolerates-all-taints" [InvalidValue]
@@ -314,7 +316,7 @@ rules! {
     cdc::egress "cdc-egress" [BlockedPort]
         "The NetworkPolicy blocks the endpoint of change data capture."
     container::environment "env-variables" [ReservedName, InvalidValue]
-        "A variable has a reserved name, or not exactly one value."
+        "A variable has a reserved or invalid name, or not exactly one value."
     container::entrypoint_variables "entrypoint-variables" [UnusedValue]
         "A variable is only read by the image's entrypoint, which the pods don't run."
     container::environment_sources "env-sources" [InvalidValue]
@@ -346,6 +348,12 @@ pub mod elsewhere {
     statics! {
         EMPTY_INPUT "empty-input" [MissingKey]
             "A pipe with values is empty, so the command that writes into it has probably failed."
+        UNREAD_VALUES "unread-values" [UnusedValue]
+            "`lint` has taken a folder with values for the name of a release, and has checked only the defaults."
+        GLOBAL_VALUES "global-values" [UnusedValue]
+            "A key below `global`, such as `imageRegistry`, has an effect in other charts, but not in this one."
+        HELM_TEMPLATE "helm-template" [InvalidValue]
+            "A value has a template such as `{{ .Release.Name }}`, which stays text."
         ENCRYPTED_VALUES "encrypted-values" [InvalidValue]
             "Values are still encrypted with SOPS, or are references of vals."
         SECRET_PLACEHOLDER "secret-placeholder" [InvalidValue]

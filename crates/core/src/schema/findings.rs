@@ -10,7 +10,7 @@ use super::mistakes::{self, Mistake, Problem};
 use super::validator::VALUES;
 use super::{Reference, document};
 use crate::diagnostic::{Code, Correction, Diagnostic, Finding, closest, dotted};
-use crate::settings::Quantity;
+use crate::settings::{Quantity, Registry, Repository, UploaderImage};
 use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 
 /// Checks values against the schema and returns the findings, in the order of the values.
@@ -31,10 +31,17 @@ fn with_split_registry(finding: Finding, values: &Value) -> Finding {
         let address = address.split_once("://").map_or(address, |(_, rest)| rest).trim_end_matches('/');
         let (registry, folder) = address.split_once('/').unwrap_or((address, ""));
         let repository = format!("{image}/repository");
-        let defaults = Reference::built_in().defaults();
-        let repository = values.pointer(&repository).or_else(|| defaults.pointer(&repository))?.as_str()?;
-        let repository = format!("{folder}/{repository}");
-        Some(format!("set registry to {registry} and repository to {}", repository.trim_start_matches('/')))
+        let of_uploader = UploaderImage::default().repository; // it has no defaults while its store is null
+        let repository = values.pointer(&repository).or_else(|| Reference::built_in().defaults().pointer(&repository));
+        let repository = repository.and_then(Value::as_str).unwrap_or(of_uploader.as_str());
+        // The path can already end with the repository, or with its first part.
+        let folder = folder.split([':', '@']).next()?.to_ascii_lowercase();
+        let [mut path, name] = [&*folder, repository].map(|it| it.split_terminator('/').collect::<Vec<_>>());
+        let shared = (0..=name.len()).rfind(|count| path.ends_with(&name[..*count]))?;
+        path.extend(&name[shared..]);
+        let (registry, path) = (Registry::new(registry)?, Repository::new(path.join("/"))?);
+        let rest = if path.as_str() == repository { String::new() } else { format!(" and repository to {path}") };
+        Some(format!("set registry to {registry}{rest}"))
     };
     match split() {
         Some(hint) => finding.with_hint(hint),
@@ -85,15 +92,42 @@ fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Finding {
     if group == "/rqlite" && is_top(key) {
         return finding.with_hint(format!("write {key:?} at the top level"));
     }
-    if let Some(similar) = closest(key, known.iter().copied()) {
+    let nearby = find_in_section(group, key);
+    let similar = closest(key, known.iter().copied());
+    let is_below = |setting: &String| !value.is_object() && setting.starts_with(&format!("\"{}.", dotted(group)));
+    if !nearby.is_empty() && (similar.is_none() || nearby.iter().any(is_below)) {
+        return finding.with_hint(format!("did you mean {}?", nearby.join(" or ")));
+    }
+    if let Some(similar) = similar {
         return finding.with_correction(Correction::Key(similar.to_owned()));
     }
     // In other charts, nearly every group has a switch named `enabled`, so it says nothing about the group that was meant.
-    match find_elsewhere(key).filter(|_| key != "enabled") {
+    match find_elsewhere(key).filter(|setting| key != "enabled" && (group.is_empty() || setting == key)) {
         Some(setting) => finding.with_hint(format!("did you mean {setting:?}?")),
         None if group.is_empty() => finding.with_hint("`rqchart show values` lists all settings"),
         None => finding.with_hint(format!("the settings here are {}", known.join(", "))),
     }
+}
+
+/// Returns the nearest settings with a name in the section of a group, such as `backup`. Their paths are in quotes.
+fn find_in_section(mut group: &str, key: &str) -> Vec<String> {
+    // Entries of lists are objects of their own, and other charts have an `enabled` everywhere.
+    while !group.is_empty() && !dotted(group).contains('[') && key != "enabled" {
+        let mut level = Vec::from_iter(Reference::built_in().find(&dotted(group)).ok().map(|it| (dotted(group), it)));
+        while !level.is_empty() {
+            let owners = level.iter().filter(|(_, setting)| setting.names().any(|name| name == key));
+            let found: Vec<_> = owners.map(|(path, _)| format!("\"{path}.{key}\"")).collect();
+            if !found.is_empty() {
+                return found;
+            }
+            let children = level.iter().flat_map(|(path, setting)| {
+                setting.names().filter_map(move |name| Some((format!("{path}.{name}"), setting.child(name)?)))
+            });
+            level = children.filter(|(_, setting)| !setting.accepts("array")).collect();
+        }
+        group = group.rsplit_once('/').map_or("", |(parent, _)| parent);
+    }
+    Vec::new()
 }
 
 /// Returns the names of a mapping's properties.
@@ -190,6 +224,9 @@ fn wrong_form(mistake: &Mistake<'_>) -> Finding {
     let length = value.as_str().map_or(0, |text| text.chars().count() as u64);
     match schema.get("maxLength").and_then(Value::as_u64) {
         Some(max) if length > max => finding.with_hint(format!("it has {length} characters, {max} are allowed")),
+        _ if *value == "" && schema.get("default").is_some() => {
+            finding.with_hint("leave the key out to get the default")
+        }
         _ if value.as_str().is_some_and(|text| text.contains("{{")) => {
             finding.with_hint("values are no templates: write the text itself")
         }

@@ -278,6 +278,8 @@ pub struct BackupVolume {
     pub size: Quantity,
     /// The StorageClass. null means the cluster's default. Kubernetes refuses to change it.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "none" }))]
+    #[serde(deserialize_with = "super::wider::class_name")]
+    #[schemars(with = "Option<super::wider::ClassName>")]
     pub storage_class_name: Option<DnsName>,
     /// How nodes may mount the volume. Kubernetes refuses to change this.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "backup", "effect": "none" }))]

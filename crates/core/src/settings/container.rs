@@ -96,6 +96,8 @@ pub struct VolumeMount {
     /// The volume's name.
     pub name: DnsLabel,
     /// The path in the container.
+    #[serde(deserialize_with = "super::wider::mount_path")]
+    #[schemars(with = "super::wider::MountPath")]
     pub mount_path: AbsolutePath,
     /// The part of the volume to mount.
     #[serde(default, skip_serializing_if = "Option::is_none")]

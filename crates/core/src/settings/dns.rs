@@ -36,6 +36,8 @@ pub struct DnsConfig {
     /// Domains to try for short names.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "network", "effect": "roll" }))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "super::wider::search_domains")]
+    #[schemars(with = "Vec<super::wider::SearchDomain>")]
     pub searches: Vec<DnsName>,
     /// Resolver options, such as `ndots`.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "network", "effect": "roll" }))]

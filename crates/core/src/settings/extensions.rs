@@ -31,7 +31,7 @@ pub enum BuiltinExtension {
     Sqlean,
     /// Vector search (sqlite-vec).
     SqliteVec,
-    /// Vector search (SQLite AI).
+    /// Vector search (SQLite AI). It has the Elastic License 2.0.
     SqliteaiVector,
     /// Language-aware comparison and search of text (ICU).
     Icu,

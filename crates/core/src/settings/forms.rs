@@ -4,7 +4,9 @@ use std::sync::OnceLock;
 
 use regex_lite::Regex;
 
-use super::names::{is_dns_label, is_dns_name, is_label_value, is_qualified_name, is_quantity, is_service_name};
+use super::names::{
+    is_class_name, is_dns_label, is_dns_name, is_label_value, is_qualified_name, is_quantity, is_service_name,
+};
 use super::text::{Form, Text};
 
 // Parts of patterns. They are macros because `concat!` accepts no constants.
@@ -34,10 +36,10 @@ macro_rules! cron_field {
     };
 }
 
-/// An item of a cron schedule: `*`, a value or a range, with an optional step.
+/// An item of a cron schedule: `*`, `?`, a value or a range, with an optional step.
 macro_rules! cron_item {
     ($value:expr) => {
-        concat!(r"(\*|", $value, "(-", $value, ")?)(/[1-9][0-9]?)?")
+        concat!("([*?]|", $value, "(-", $value, ")?)(/0?[1-9][0-9]{0,3})?")
     };
 }
 
@@ -60,6 +62,7 @@ macro_rules! forms {
         $(
             #[doc = concat!("The form of ", $what, ".")]
             #[derive(Debug, Clone, Copy)]
+            #[allow(unreachable_pub, reason = "most of them are in public types")]
             pub struct $form;
 
             impl Form for $form {
@@ -84,6 +87,7 @@ macro_rules! forms {
             }
 
             $(#[$doc])*
+            #[allow(unreachable_pub, reason = "most of them are exported")]
             pub type $name = Text<$form>;
         )*
 
@@ -102,6 +106,15 @@ forms! {
     /// The name of most other objects (RFC 1123 subdomain).
     DnsName(DnsNameForm) "a DNS name": r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$";
         max 253, example "my-name", check is_dns_name;
+    /// The name of a StorageClass, or an empty text for volumes without one.
+    ClassName(ClassNameForm) "the name of a StorageClass": r"^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$";
+        max 253, example "standard", check is_class_name;
+    /// A search domain in resolv.conf.
+    SearchDomain(SearchDomainForm) "a search domain": r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\.?$";
+        max 253, example "example.com";
+    /// The folder at which a volume is mounted. No script reads it.
+    MountPath(MountPathForm) "a path from the root": r"^/[\x20-\x39\x3b-\x7e]*$";
+        max 1024, example "/srv/rqlite";
     /// The key of a label or annotation, with an optional DNS prefix.
     QualifiedName(QualifiedNameForm) "a qualified name": r"^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$", and PREFIX;
         max 317, example "example.com/team", check is_qualified_name;
@@ -109,7 +122,7 @@ forms! {
     LabelValue(LabelValueForm) "a label value": r"^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$";
         max 63, example "storage", check is_label_value;
     /// A Kubernetes quantity of bytes or cores.
-    Quantity(QuantityForm) "a quantity": r"^(0|[1-9][0-9]*)(\.[0-9]+)?([KMGTPE]i|[mkMGTPE]|[eE][0-9]{1,2})?$";
+    Quantity(QuantityForm) "a quantity": r"^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[mkMGTPE]|[eE][0-9]{1,2})?$";
         max 32, example "10Gi", number true, check is_quantity;
     /// A number or percentage of pods.
     Share(ShareForm) "a number of pods or a percentage of them": r"^([0-9]{1,16}|(100|[1-9]?[0-9])%)$";
@@ -130,7 +143,7 @@ forms! {
     Digest(DigestForm) "an image digest": r"^sha256:[a-f0-9]{64}$";
         max 71, example "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     /// The name of an environment variable.
-    EnvName(EnvNameForm) "the name of an environment variable": r"^[A-Za-z_][A-Za-z0-9_.-]*$";
+    EnvName(EnvNameForm) "the name of an environment variable": r"^[\x20-\x3c\x3e-\x7e]+$";
         max 256, example "TZ";
     /// An absolute path in a container or on a node.
     AbsolutePath(AbsolutePathForm) "an absolute path": r"^/[A-Za-z0-9._/-]*$";
@@ -186,7 +199,7 @@ forms! {
     ImageReference(ImageReferenceForm) "an image reference": r"^[A-Za-z0-9][A-Za-z0-9._:/@-]*$";
         max 512, example "registry.example.com/extensions:1";
     /// The name of an option in resolv.conf.
-    ResolverOption(ResolverOptionForm) "an option of the resolver": r"^[a-z][a-z0-9-]*$";
+    ResolverOption(ResolverOptionForm) "an option of the resolver": r"^[a-z][a-z0-9_-]*$";
         max 63, example "ndots";
     /// The value of an option in resolv.conf.
     ResolverValue(ResolverValueForm) "a number": r"^[0-9]{1,16}$";
@@ -225,16 +238,16 @@ forms! {
     FileName(FileNameForm) "a file's name": r"^[A-Za-z0-9_][A-Za-z0-9_-]*(\.[A-Za-z0-9_-]+)*$";
         max 200, example "db.sqlite.gz";
     /// A key of a Secret.
-    SecretKey(SecretKeyForm) "a key of a Secret": r"^[A-Za-z0-9_-][-._A-Za-z0-9]*$";
+    SecretKey(SecretKeyForm) "a key of a Secret": r"^\.?[A-Za-z0-9_-][-._A-Za-z0-9]*$";
         max 253, example "access-key-id";
     /// The schedule of a CronJob: five fields, or a word such as `@daily`.
     CronSchedule(CronScheduleForm) "a schedule of cron": concat!(
-        "^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|",
-        cron_field!("[0-5]?[0-9]"), " ",
-        cron_field!("([01]?[0-9]|2[0-3])"), " ",
-        cron_field!("(0?[1-9]|[12][0-9]|3[01])"), " ",
-        cron_field!("(0?[1-9]|1[0-2]|[A-Za-z]{3})"), " ",
-        cron_field!("([0-6]|[A-Za-z]{3})"), ")$"
+        r"^(@(yearly|annually|monthly|weekly|daily|midnight|hourly|every ([0-9]{1,5}(\.[0-9]{1,3})?[smh]){1,3})|[ \t]*",
+        cron_field!("[0-5]?[0-9]"), r"[ \t]+",
+        cron_field!("([01]?[0-9]|2[0-3])"), r"[ \t]+",
+        cron_field!("(0?[1-9]|[12][0-9]|3[01])"), r"[ \t]+",
+        cron_field!("(0?[1-9]|1[0-2]|[A-Za-z]{3})"), r"[ \t]+",
+        cron_field!("(0?[0-6]|[A-Za-z]{3})"), r"[ \t]*)$"
     );
         max 255, example "30 3 * * *";
     /// The name of a time zone in the IANA database.
@@ -279,6 +292,7 @@ mod tests {
                 assert_same::<ServiceNameForm>(&text);
                 assert_same::<DnsLabelForm>(&text);
                 assert_same::<DnsNameForm>(&text);
+                assert_same::<ClassNameForm>(&text);
                 assert_same::<LabelValueForm>(&text);
             }
         }

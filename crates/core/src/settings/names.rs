@@ -30,6 +30,10 @@ pub(super) fn is_dns_name(text: &str) -> bool {
     text.split('.').all(is_dns_label)
 }
 
+pub(super) fn is_class_name(text: &str) -> bool {
+    text.is_empty() || is_dns_name(text)
+}
+
 pub(super) fn is_label_value(text: &str) -> bool {
     text.is_empty() || is_part(text, usize::MAX, u8::is_ascii_alphanumeric, b"-_.")
 }
@@ -43,7 +47,6 @@ pub(super) fn is_qualified_name(text: &str) -> bool {
 pub(super) fn is_quantity(text: &str) -> bool {
     let is_digits = |text| is_part(text, usize::MAX, u8::is_ascii_digit, b"");
     let (number, unit) = text.split_at(text.bytes().take_while(|byte| byte.is_ascii_digit() || *byte == b'.').count());
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
     let is_unit = match unit.as_bytes() {
         [] => true,
         [prefix] => b"mkMGTPE".contains(prefix),
@@ -51,5 +54,5 @@ pub(super) fn is_quantity(text: &str) -> bool {
         [b'e' | b'E', ..] => unit.len() <= 3 && is_digits(&unit[1..]),
         _ => false,
     };
-    is_unit && is_digits(whole) && is_digits(fraction) && (whole == "0" || !whole.starts_with('0'))
+    is_unit && number.contains(|c| c != '.') && number.matches('.').count() < 2
 }

@@ -97,6 +97,8 @@ pub struct ReaderStorage {
     pub size: Option<Quantity>,
     /// The StorageClass. null means the same as in `storage`.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "readers", "effect": "immutable" }))]
+    #[serde(deserialize_with = "super::wider::class_name")]
+    #[schemars(with = "Option<super::wider::ClassName>")]
     pub storage_class_name: Option<DnsName>,
     /// What happens to the volumes of deleted readers. null means the same as in `storage`. A reader that comes back to its old volume needs fewer rows from the leader.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "readers", "effect": "data" }))]

@@ -63,7 +63,7 @@ pub struct Values {
     /// Backups of the database, made by rqlited itself or by a scheduled job.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "backup", "effect": "roll", "docs": "https://rqlite.io/docs/guides/backup/" }))]
     pub backup: Backup,
-    /// Loads a backup into a new cluster. An existing cluster is never changed. Pod 0 restarts until it finds the backup, so for the first install it must exist. It is held in memory; rqlite advises against more than 100 MB.
+    /// Loads a backup into a new cluster. An existing cluster is never changed. Pod 0 restarts until it finds the backup, so for the first install it must exist.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "backup", "effect": "roll", "docs": "https://rqlite.io/docs/guides/backup/", "also": ["config.backup.autoRestore"] }))]
     pub restore: Restore,
     /// SQL that runs once, before a new cluster starts: the schema and first rows. It never runs on a cluster that has data or restores a backup. If it fails, nothing of it is kept, and the cluster waits until you correct it.

@@ -16,7 +16,7 @@ pub struct Rqlite {
     /// Makes SQLite enforce foreign keys. Existing rows aren't checked.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "rqlite", "effect": "data", "flag": "-fk", "docs": "https://rqlite.io/docs/guides/config/" }))]
     pub foreign_keys: bool,
-    /// SQLite extensions that every node loads. If a table needs an extension that a node lacks, the node can't apply writes to it.
+    /// SQLite extensions that every node loads. If a table needs an extension that a node lacks, the node can't apply writes to it. `sqliteai-vector` has the Elastic License 2.0, which isn't open source.
     #[schemars(extend("x-rqchart" = { "level": "advanced", "group": "rqlite", "effect": "data", "flag": "-extensions-path", "since": "8.27.0", "docs": "https://rqlite.io/docs/guides/extensions/" }))]
     pub extensions: Vec<Extension>,
     /// Settings of SQLite.

@@ -13,8 +13,10 @@ pub struct Storage {
     /// Size of each volume. Use eight times the size of the database, for its snapshots, the Raft log and repairs. To resize the volumes of a running cluster, use `rqchart apply`.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "storage", "effect": "immutable", "unit": "bytes" }))]
     pub size: Quantity,
-    /// The StorageClass. null means the cluster's default.
+    /// The StorageClass. null means the cluster's default. An empty text binds to PersistentVolumes without a class.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "storage", "effect": "immutable" }))]
+    #[serde(deserialize_with = "super::wider::class_name")]
+    #[schemars(with = "Option<super::wider::ClassName>")]
     pub storage_class_name: Option<DnsName>,
     /// How nodes may mount a volume.
     #[schemars(extend("x-rqchart" = { "level": "expert", "group": "storage", "effect": "immutable" }))]

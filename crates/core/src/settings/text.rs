@@ -68,6 +68,11 @@ impl<F: Form> Text<F> {
         Self::fits(&text).then_some(Self(Cow::Owned(text), PhantomData))
     }
 
+    /// Gives a text another form, without a check. See `wider`.
+    pub(super) fn cast<G: Form>(self) -> Text<G> {
+        Text(self.0, PhantomData)
+    }
+
     /// Returns the text.
     pub fn as_str(&self) -> &str {
         &self.0

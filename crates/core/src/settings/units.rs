@@ -23,7 +23,7 @@ impl Quantity {
             _ if unit.ends_with('i') => 1_000 * 1024_u128.pow(power("KMGTPE")),
             exponent => 1_000_u128.saturating_mul(10_u128.saturating_pow(exponent[1..].parse().unwrap_or(0))),
         };
-        let whole = whole.parse::<u128>().unwrap_or(u128::MAX).saturating_mul(scale);
+        let whole = whole.parse::<u128>().unwrap_or(0).saturating_mul(scale);
         if fraction.is_empty() {
             return whole;
         }
@@ -93,7 +93,7 @@ mod tests {
         let millis = |text: &str| Quantity::new(text).unwrap().millis();
         assert_eq!(millis("1.5Ki"), 1_536_000);
         assert_eq!(millis("1e3"), millis("1k"));
-        assert_eq!(millis("0.5"), 500);
+        assert_eq!(["0.5", ".5", "0500.m"].map(millis), [500; 3]);
         assert_eq!(millis("0.1234"), 124);
         assert!(millis("1Ei") > millis("999Pi"));
     }

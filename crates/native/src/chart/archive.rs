@@ -78,7 +78,12 @@ fn read_files(mut reader: impl Read) -> Result<Vec<(String, String)>, Error> {
         let Some((_, path)) = full_path.split_once('/') else { continue };
         let path = path.trim_end_matches('/');
         let entry_type = entry.header().entry_type();
-        if Chart::has_file(path) && entry_type == EntryType::Regular {
+        if path == "LICENSE" {
+            // Rendering doesn't need it, so it may be a link or have any encoding.
+            let mut bytes = Vec::new();
+            entry.read_to_end(&mut bytes).map_err(invalid)?;
+            files.extend(entry_type.is_file().then(|| (path.to_owned(), String::from_utf8_lossy(&bytes).into_owned())));
+        } else if Chart::has_file(path) && entry_type == EntryType::Regular {
             let mut text = String::new();
             entry.read_to_string(&mut text).map_err(invalid)?;
             files.push((path.to_owned(), text));

@@ -29,7 +29,7 @@ pub const OWNER: &str = "rqchart.github.io/cluster";
 pub struct Output {
     /// The text for standard output. With an error among the diagnostics, the items are those of the input.
     pub text: String,
-    /// The findings about all clusters. `results` in the text contains them, too.
+    /// The findings about all clusters, without free text. `results` in the text contains them, too.
     pub diagnostics: Vec<Diagnostic>,
 }
 
@@ -63,7 +63,10 @@ pub struct Output {
 pub fn run(clusters: &Clusters<'_>, input: &str) -> Result<Output, Error> {
     let Some(list) = ResourceList::read(input) else {
         let replaced = stream::replace(clusters, "<stdin>", input)?;
-        return Ok(Output { text: replaced.text, diagnostics: replaced.diagnostics });
+        return Ok(Output {
+            text: replaced.text,
+            diagnostics: replaced.findings.iter().map(|it| it.masked().into()).collect(),
+        });
     };
     let mut findings = Findings::default();
     let mut rendered: Vec<Rendered> = Vec::new();
@@ -71,7 +74,7 @@ pub fn run(clusters: &Clusters<'_>, input: &str) -> Result<Output, Error> {
         let source = place.map_or("functionConfig".to_owned(), |index| format!("items[{index}]"));
         let mut cluster = clusters.render(annotation(&item.object, "path").unwrap_or(&source), &item.text)?;
         let other = duplicate(rendered.iter().map(|rendered| &rendered.cluster), &cluster);
-        findings.extend(cluster.diagnostics.drain(..).chain(other), &item.object);
+        findings.extend(cluster.findings.drain(..).map(|it| it.masked().into()).chain(other), &item.object);
         let owner = format!("{}/{}", cluster.namespace, cluster.name);
         rendered.push(Rendered { place, object: &item.object, owner, cluster });
     }

@@ -3,7 +3,7 @@
 use rqchart_core::diagnostic::{Code, Diagnostic, closest, pointer};
 
 use super::{API_VERSION, KIND};
-use crate::findings::{hide_secrets, is_readable, locate};
+use crate::findings::{hide_secrets, is_readable, locate, mark_free_text};
 use crate::objects;
 use crate::values::{self, Merged, Outline, clear, keep};
 
@@ -22,15 +22,16 @@ impl ObjectText {
     /// # Errors
     ///
     /// Findings, if the text can't be parsed.
-    pub(super) fn split(source: &str, text: &str) -> Result<Self, Vec<Diagnostic>> {
+    pub(super) fn split(source: &str, text: &str) -> Result<Self, Vec<crate::Finding>> {
         let whole = values::document(source, text);
         if !is_readable(&whole) {
-            let mut findings = whole.diagnostics().to_vec();
+            let mut findings: Vec<_> = whole.diagnostics().iter().cloned().map(Into::into).collect();
             hide_secrets(&mut findings, &whole);
+            mark_free_text(&mut findings, &whole);
             return Err(findings);
         }
         let outline = Outline::of(text, &[]).map_err(|refusal| {
-            vec![Diagnostic::error(Code::UnsupportedYaml, "", format!("{source} can't be read: {refusal}"))]
+            vec![Diagnostic::error(Code::UnsupportedYaml, "", format!("{source} can't be read: {refusal}")).into()]
         })?;
         Ok(match outline.and_then(|outline| outline.value("spec")) {
             Some(spec) => Self { envelope: clear(text, &spec), spec: keep(text, &spec) },

@@ -12,9 +12,10 @@ use super::immutable;
 use crate::Manifest;
 use crate::objects::views::millis;
 use crate::objects::{as_text, by_identity};
-use crate::values::secrets;
+use crate::values::free_text::Place;
+use crate::values::secrets::{self, Search};
 pub(super) use display::field_path;
-use display::{abridged, changed_lines, changed_part};
+use display::{abridged, shortened};
 
 /// Fields that can identify the entries of a list. The first is used that all entries have, each with another value.
 const ENTRY_KEYS: &[&str] =
@@ -213,18 +214,14 @@ impl<'a> Comparison<'a> {
         pairs.extend(added.into_iter().map(|value| (None, Some(value))));
         for (from, to) in pairs {
             let is_hidden = from.is_some_and(is_secret) || to.is_some_and(is_secret);
-            let shown = |value: Option<&Value>| value.filter(|_| !is_hidden).map(as_text);
-            self.push(&field_path(path), (shown(from).as_deref(), shown(to).as_deref()), refused);
+            self.push(path, "", [from, to].map(|value| value.filter(|_| !is_hidden).cloned()), refused);
         }
     }
 
     fn add_order_change(&mut self, path: &[String], old: &[Value], new: &[Value]) {
         let refused = self.is_refused(path, None, None);
         let is_hidden = !secret_entries(old).is_empty();
-        let shown = |list: &[Value]| {
-            (!is_hidden).then(|| list.iter().map(|value| abridged(&as_text(value))).collect::<Vec<_>>().join(", "))
-        };
-        self.push(&format!("{} {ORDER}", field_path(path)), (shown(old).as_deref(), shown(new).as_deref()), refused);
+        self.push(path, ORDER, [old, new].map(|list| (!is_hidden).then(|| list.into())), refused);
     }
 
     /// Adds a change of one field. Values that may be secrets are not shown.
@@ -236,21 +233,27 @@ impl<'a> Comparison<'a> {
         let (old, new) = (without_secrets(old), without_secrets(new));
         let is_hidden = [&old, &new].contains(&&Some(None))
             || self.new.kind == "Secret" && path.first().is_some_and(|part| part == "data" || part == "stringData");
-        let shown = |value: Option<Option<Value>>| value.flatten().filter(|_| !is_hidden).as_ref().map(as_text);
-        let (from, to) = (shown(old), shown(new));
-        self.push(&field_path(path), (from.as_deref(), to.as_deref()), refused);
+        self.push(path, "", [old, new].map(|value| value.flatten().filter(|_| !is_hidden)), refused);
     }
 
-    fn push(&mut self, path: &str, texts: (Option<&str>, Option<&str>), refused: bool) {
-        let (from, to) = match texts {
-            (Some(from), Some(to)) => {
-                let has_lines = from.contains('\n') || to.contains('\n');
-                let (from, to) = if has_lines { changed_lines(from, to) } else { changed_part(from, to) };
-                (Some(from), Some(to))
+    /// Adds a change with the values that may be shown. `suffix` is empty or [`ORDER`].
+    fn push(&mut self, path: &[String], suffix: &str, values: [Option<Value>; 2], refused: bool) {
+        let text = |value: &Value| match value {
+            Value::Array(list) if suffix == ORDER => {
+                list.iter().map(|it| abridged(&as_text(it))).collect::<Vec<_>>().join(", ")
             }
-            (from, to) => (from.map(abridged), to.map(abridged)),
+            _ => as_text(value),
         };
-        let change = FieldChange::new(path, from.as_deref(), to.as_deref());
+        let shown = |values: &[Option<Value>; 2]| shortened(values.each_ref().map(|value| value.as_ref().map(text)));
+        let [from, to] = shown(&values);
+        let name = if suffix.is_empty() { field_path(path) } else { format!("{} {suffix}", field_path(path)) };
+        let mut change = FieldChange::new(&name, from.as_deref(), to.as_deref());
+        let place = Place::in_manifest(&self.new.kind, path);
+        let masked = values.each_ref().map(|value| value.as_ref().map(|value| place.mask(value)));
+        let has_only_names = suffix == ORDER && place == Place::Variables;
+        if masked != values && !has_only_names {
+            change.masked = Some(shown(&masked).map(|text| text.filter(|text| !text.is_empty())));
+        }
         self.changes.push(if refused { change.refused() } else { change });
     }
 
@@ -261,7 +264,11 @@ impl<'a> Comparison<'a> {
 
 /// Returns the entries of a list that may be secrets.
 fn secret_entries(list: &[Value]) -> Vec<&Value> {
-    list.iter().zip(secrets::are_secret(list)).filter(|(_, is_secret)| *is_secret).map(|(value, _)| value).collect()
+    list.iter()
+        .zip(secrets::are_secret(Search::Wide, list))
+        .filter(|(_, is_secret)| *is_secret)
+        .map(|(value, _)| value)
+        .collect()
 }
 
 /// Removes the first matching value and returns it.

@@ -150,7 +150,8 @@ fn object_title(object: &ObjectChange) -> String {
 }
 
 fn field_change(field: &FieldChange) -> String {
-    let FieldChange { path, from, to, refused, .. } = field;
+    let FieldChange { path, from, to, refused, masked, .. } = field;
+    let [from, to] = masked.as_ref().map_or([from, to], <[_; 2]>::each_ref);
     let change = match (from, to) {
         (None, None) => "changes (not shown)".to_owned(),
         (None, Some(to)) => format!("+ {to}"),

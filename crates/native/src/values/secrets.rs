@@ -7,6 +7,8 @@ use rqchart_core::rules::is_secret_option;
 use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
 
+use super::Layer;
+
 /// The fields with the content of a Kubernetes Secret, or of a patch for one.
 const SECRET_CONTENT: [&str; 4] = ["data", "stringData", "merge", "json"];
 
@@ -17,9 +19,37 @@ pub(crate) fn find(values: &Value, reference: &Reference) -> Vec<String> {
 
 /// Removes the secrets from values, and returns their JSON pointers.
 pub(crate) fn remove(values: &mut Value, reference: &Reference) -> Vec<String> {
-    let mut found = Vec::new();
-    remove_below(Some(reference.root()), values, "", &mut found);
-    found
+    Search::Wide.remove(Some(reference.root()), values)
+}
+
+/// How much counts as a secret.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Search {
+    /// For commands that programs run. These need a variable for each secret, so this must not grow.
+    Narrow,
+    /// Also short names such as `DB_PASS`, and `name=value` in the middle of a connection string or URL.
+    Wide,
+}
+
+impl Search {
+    /// Whether a layer contains secrets.
+    pub fn finds_in(self, layer: Layer<'_>) -> bool {
+        !self.remove(Some(Reference::built_in().root()), &mut super::merge(&[layer]).into_values()).is_empty()
+    }
+
+    fn remove(self, setting: Option<Setting<'_>>, value: &mut Value) -> Vec<String> {
+        let mut found = Vec::new();
+        remove_below(self, setting, value, "", &mut found);
+        found
+    }
+
+    fn is_secret_name(self, name: &str) -> bool {
+        has_secret_word(name) || self == Self::Wide && is_secret_name(name)
+    }
+
+    fn contains_secret(self, text: &str) -> bool {
+        if self == Self::Wide { contains_secret(text) } else { has_plain_secret(text) }
+    }
 }
 
 /// Returns a field of an object without its secrets, or `None` if the field itself is a secret.
@@ -27,24 +57,32 @@ pub(crate) fn remove(values: &mut Value, reference: &Reference) -> Vec<String> {
 /// `name` is that of the object: the value of an environment variable is a secret if the variable's name says so.
 pub(crate) fn strip_field(name: Option<&str>, key: &str, value: &Value) -> Option<Value> {
     let mut object = json!({ "name": name, key: value });
-    remove_below(None, &mut object, "", &mut Vec::new());
+    Search::Wide.remove(None, &mut object);
     object.as_object_mut()?.remove(key)
 }
 
 /// Removes the secrets below a value. `setting` is the value's schema, where it has one.
-fn remove_below(setting: Option<Setting<'_>>, value: &mut Value, path: &str, found: &mut Vec<String>) {
+fn remove_below(search: Search, setting: Option<Setting<'_>>, value: &mut Value, path: &str, found: &mut Vec<String>) {
+    // In SQL and PromQL, `token=…` compares or sets a column.
+    let search = if ["/initSql", "/metrics/alerts/extraRules"].contains(&path) { Search::Narrow } else { search };
     match value {
-        Value::Object(map) => remove_from_object(setting, map, path, found),
-        Value::Array(items) => remove_from_list(setting, items, path, found),
+        Value::Object(map) => remove_from_object(search, setting, map, path, found),
+        Value::Array(items) => remove_from_list(search, setting, items, path, found),
         _ => {}
     }
 }
 
-fn remove_from_object(setting: Option<Setting<'_>>, map: &mut Map<String, Value>, path: &str, found: &mut Vec<String>) {
+fn remove_from_object(
+    search: Search,
+    setting: Option<Setting<'_>>,
+    map: &mut Map<String, Value>,
+    path: &str,
+    found: &mut Vec<String>,
+) {
     let known: Vec<_> = setting.iter().flat_map(Setting::names).collect();
     let is_kubernetes_secret = map.get("kind").is_some_and(|kind| kind == "Secret");
     let name = ["name", "path"].iter().find_map(|key| map.get(*key)?.as_str());
-    let is_value_secret = name.is_some_and(is_secret_name);
+    let is_value_secret = name.is_some_and(|name| search.is_secret_name(name));
     let is_beside_secrets = LazyCell::new(|| setting.is_some_and(has_secrets));
     map.retain(|key, value| {
         let child = setting.and_then(|setting| setting.child(key));
@@ -56,19 +94,25 @@ fn remove_from_object(setting: Option<Setting<'_>>, map: &mut Map<String, Value>
                 || child.is_some_and(|child| child.is_secret())
                 || path == "/backup/scheduled/remote/options" && is_secret_option(key)
                 || is_kubernetes_secret && SECRET_CONTENT.contains(&key.as_str())
-                || value.is_string() && (is_unknown && is_secret_name(key) || is_value_secret && key == "value")
-                || value.as_str().is_some_and(contains_secret));
+                || value.is_string() && (is_unknown && search.is_secret_name(key) || is_value_secret && key == "value")
+                || value.as_str().is_some_and(|text| search.contains_secret(text)));
         if is_secret {
             found.push(pointer(path, key));
         } else {
-            remove_below(child, value, &pointer(path, key), found);
+            remove_below(search, child, value, &pointer(path, key), found);
         }
         !is_secret
     });
 }
 
-fn remove_from_list(setting: Option<Setting<'_>>, items: &mut Vec<Value>, path: &str, found: &mut Vec<String>) {
-    let mut secrets = are_secret(items).into_iter();
+fn remove_from_list(
+    search: Search,
+    setting: Option<Setting<'_>>,
+    items: &mut Vec<Value>,
+    path: &str,
+    found: &mut Vec<String>,
+) {
+    let mut secrets = are_secret(search, items).into_iter();
     let mut index = 0;
     items.retain_mut(|item| {
         let key = index.to_string();
@@ -78,7 +122,7 @@ fn remove_from_list(setting: Option<Setting<'_>>, items: &mut Vec<Value>, path: 
         if is_secret {
             found.push(pointer(path, &key));
         } else {
-            remove_below(child, item, &pointer(path, &key), found);
+            remove_below(search, child, item, &pointer(path, &key), found);
         }
         !is_secret
     });
@@ -100,6 +144,14 @@ fn is_instead_of_secrets(setting: Option<Setting<'_>>, value: &Value) -> bool {
 
 /// Whether a name says that its value is a secret: `API_TOKEN`, but not `tokenFile` or `secretName`.
 fn is_secret_name(name: &str) -> bool {
+    let lower = name.trim_end_matches([':', '=']).to_ascii_lowercase();
+    let last = lower.rsplit(|c: char| !c.is_ascii_alphanumeric()).next().unwrap_or_default();
+    let is_other_word = ["bypass", "compass", "proxy_pass", "proxy-pass"].iter().any(|word| lower.ends_with(word));
+    let is_short = last.ends_with("pass") || last.ends_with("pwd") || ["pw", "sig", "accountkey"].contains(&last);
+    is_short && !is_other_word || has_secret_word(name)
+}
+
+fn has_secret_word(name: &str) -> bool {
     const WORDS: [&str; 10] = [
         "password",
         "passwd",
@@ -157,6 +209,16 @@ pub fn mask_secrets(line: &str) -> String {
 
 /// Whether text contains a secret: a private key, or a password in a URL or in `name=value`.
 pub(crate) fn contains_secret(text: &str) -> bool {
+    let is_secret = |pair: &str| {
+        let Some((names, value)) = pair.trim_end_matches('=').rsplit_once('=') else { return false };
+        let value = value.trim_start_matches(['"', '\'']);
+        let mut names = names.split('=').filter_map(|name| name.rsplit(['/', '"', '\'', ':']).next());
+        !value.is_empty() && !value.starts_with('$') && names.any(is_secret_name)
+    };
+    has_plain_secret(text) || text.split(|c: char| c.is_whitespace() || ";&?,".contains(c)).any(is_secret)
+}
+
+fn has_plain_secret(text: &str) -> bool {
     let has_password = |after_scheme: &str| {
         let authority = after_scheme.split(['/', '?', '#', ' ']).next().unwrap_or_default();
         authority.split_once('@').is_some_and(|(user, _)| user.contains(':'))
@@ -164,13 +226,13 @@ pub(crate) fn contains_secret(text: &str) -> bool {
     text.contains("PRIVATE KEY-----")
         || text.split("://").skip(1).any(has_password)
         || text.split_once('=').is_some_and(|(name, value)| {
-            !value.is_empty() && !name.contains(char::is_whitespace) && is_secret_name(name)
+            !value.is_empty() && !name.contains(char::is_whitespace) && has_secret_word(name)
         })
 }
 
 /// Returns for each element of a list whether it is a secret: by its own text, or by the option before it, as in
 /// `["--password", "x"]`.
-pub(crate) fn are_secret(list: &[Value]) -> Vec<bool> {
+pub(crate) fn are_secret(search: Search, list: &[Value]) -> Vec<bool> {
     let mut follows_secret_option = false;
     let is_secret = |value: &Value| {
         let Some(text) = value.as_str() else {
@@ -178,8 +240,8 @@ pub(crate) fn are_secret(list: &[Value]) -> Vec<bool> {
             return false;
         };
         let is_option = text.starts_with('-');
-        let is_secret = contains_secret(text) || follows_secret_option && !is_option;
-        follows_secret_option = is_option && is_secret_name(text) && !text.contains('=');
+        let is_secret = search.contains_secret(text) || follows_secret_option && !is_option;
+        follows_secret_option = is_option && search.is_secret_name(text) && !text.contains('=');
         is_secret
     };
     list.iter().map(is_secret).collect()

@@ -6,6 +6,9 @@ use std::path::Path;
 use rqchart::check::{Finished, check_files};
 use rqchart::uploads::Destinations;
 use rqchart::{Input, Target, objects};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::plan::quoted;
+use rqchart_core::rules::elsewhere::UNREAD_VALUES;
 use rqchart_core::settings::ServiceName;
 
 use super::LintArgs;
@@ -67,6 +70,28 @@ pub(super) fn check(
         finished.extend(manifests.map(|manifests| (name, manifests)));
     }
     Ok((checked, notes(&finished)))
+}
+
+/// Returns a warning if the name of a release is also that of a folder or file with values.
+pub(super) fn unread_values(name: &str) -> Option<Finding> {
+    let hint = match Content::read(name).ok()? {
+        Content::Manifests(files, Some(_)) => {
+            let values = files.iter().filter(|(_, text)| !objects::is_manifests(text)).map(|(file, _)| Path::new(file));
+            let is_fleet = values.clone().any(|file| file.file_stem().is_some_and(|stem| stem == "values"));
+            let pattern =
+                |file: &Path| Some(format!("{}/*.{}", quoted(file.parent()?.to_str()?), file.extension()?.to_str()?));
+            let patterns: BTreeSet<_> = values.filter_map(pattern).collect();
+            let fleet = if is_fleet { format!(", or rqchart lint --fleet {name}") } else { String::new() };
+            patterns.first()?;
+            format!("run rqchart lint {}{fleet}", Vec::from_iter(patterns).join(" "))
+        }
+        Content::Values(files) if serde_yaml::from_slice::<serde_yaml::Mapping>(&files[0].1).is_ok() => {
+            format!("run rqchart lint ./{name}")
+        }
+        _ => return None,
+    };
+    let message = format!("{name} was taken for the name of a release, so its values weren't checked");
+    Some(Finding::from(Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint)).with_rule(&UNREAD_VALUES))
 }
 
 /// Reads all files, and reports all that can't be used.

@@ -34,8 +34,16 @@ pub(super) fn abridged(text: &str) -> String {
     }
 }
 
+/// Returns the old and the new text of a field, as far as they differ.
+pub(super) fn shortened(texts: [Option<String>; 2]) -> [Option<String>; 2] {
+    let [Some(from), Some(to)] = &texts else { return texts.map(|text| text.as_deref().map(abridged)) };
+    let has_lines = from.contains('\n') || to.contains('\n');
+    let (from, to) = if has_lines { changed_lines(from, to) } else { changed_part(from, to) };
+    [Some(from), Some(to)]
+}
+
 /// Returns two texts of one line. Long texts that begin with the same words are cut shortly before the first difference.
-pub(super) fn changed_part(from: &str, to: &str) -> (String, String) {
+fn changed_part(from: &str, to: &str) -> (String, String) {
     /// How many equal characters are shown before the difference.
     const CONTEXT: usize = 20;
     let equal = from.chars().zip(to.chars()).take_while(|(from, to)| from == to).count();
@@ -49,7 +57,7 @@ pub(super) fn changed_part(from: &str, to: &str) -> (String, String) {
 }
 
 /// Returns the lines that differ between two texts, or their number if they are long or contain secrets.
-pub(super) fn changed_lines(old: &str, new: &str) -> (String, String) {
+fn changed_lines(old: &str, new: &str) -> (String, String) {
     let (old, new): (Vec<_>, Vec<_>) = (old.lines().collect(), new.lines().collect());
     let changes = lines::changes(&old, &new);
     let removed: Vec<_> = changes.iter().flat_map(|change| &old[change.old.clone()]).copied().collect();

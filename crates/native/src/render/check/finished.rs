@@ -11,10 +11,11 @@ use super::checker::Checker;
 use super::issuers;
 use super::outside::{Outside, TargetCluster};
 use crate::compat::diagnostics;
-use crate::findings::sort_by_location;
+use crate::findings::{mark_in_manifest, sort_by_location};
 use crate::objects::rqlite_cluster::is_cluster;
 use crate::objects::{self, Manifest, release_namespace, text};
 use crate::uploads::Upload;
+use crate::values::free_text::Place;
 use crate::values::yaml_text::ManifestFile;
 
 /// The result of [`check_files`].
@@ -63,10 +64,18 @@ pub struct Finished {
 /// assert_eq!(checked.findings[0].message, "Deployment web: the container a mounts a volume \"data\" that doesn't exist");
 /// ```
 pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finished {
+    let all_lines: HashMap<_, Vec<_>> = files.iter().map(|(name, text)| (*name, text.lines().collect())).collect();
+    let mark = |finding: &mut Finding, object: &_| {
+        let lines = finding.location.as_ref().and_then(|at| all_lines.get(at.source.as_str()));
+        mark_in_manifest(finding, object, lines.map_or(&[], Vec::as_slice));
+    };
     let (mut manifests, lines) = match objects::read_files(files.iter().copied()) {
         Ok(found) => found,
         Err(findings) => {
-            let detailed = findings.iter().cloned().map(Finding::from).collect();
+            let mut detailed: Vec<_> = findings.iter().cloned().map(Finding::from).collect();
+            for finding in &mut detailed {
+                mark(finding, &BTreeMap::new());
+            }
             return Finished { findings, detailed, ..Finished::default() };
         }
     };
@@ -82,6 +91,7 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
             manifest.namespace = manifest.namespace.take().or_else(|| common.clone());
         }
     }
+    let free_texts: Vec<_> = manifests.iter().map(|manifest| Place::Other.find(&manifest.object)).collect();
     result.uploads = Upload::from_manifests(&manifests);
     result.detailed = issuers::check(&manifests);
     for manifest in manifests {
@@ -92,8 +102,10 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
     }
     let files: HashMap<_, _> = files.iter().map(|(name, text)| (*name, ManifestFile::new(name, text))).collect();
     for finding in result.detailed.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
-        let (file, line) = &places[finding.path.parse::<usize>().expect("it was written above")];
+        let index: usize = finding.path.parse().expect("it was written above");
+        let (file, line) = &places[index];
         finding.location = files.get(file.as_str()).map(|file| file.line(*line));
+        mark(finding, &free_texts[index]);
         finding.path.clear(); // it is for settings
     }
     result.detailed = sort_by_location(result.detailed);
@@ -101,14 +113,21 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
     result
 }
 
-/// Checks the finished objects of one namespace. Returns each finding with the index of its object.
+/// Checks the finished objects of one namespace. Returns each finding, without free text, with the index of its object.
 pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, Diagnostic)> {
     for (index, manifest) in manifests.iter_mut().enumerate() {
         manifest.path = index.to_string();
     }
     let mut result = Finished { detailed: issuers::check(&manifests), ..Finished::default() };
     result.add(&manifests, &ApiVersions::default());
-    result.detailed.into_iter().map(|it| (it.path.parse().expect("it was written above"), it.diagnostic)).collect()
+    let mut free_texts = BTreeMap::new();
+    let masked = |mut finding: Finding| {
+        let index: usize = finding.path.parse().expect("it was written above");
+        let object = free_texts.entry(index).or_insert_with(|| Place::Other.find(&manifests[index].object));
+        mark_in_manifest(&mut finding, object, &[]);
+        (index, finding.masked().diagnostic)
+    };
+    result.detailed.into_iter().map(masked).collect()
 }
 
 impl Finished {

@@ -9,8 +9,13 @@ use crate::objects::views::{ObjectExt as _, PodView};
 
 pub(super) fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
     let own: Vec<_> = manifests.iter().filter(|manifest| !manifest.is_extra()).collect();
-    let findings =
-        [uploader(&own, topology), issuer_group(&own, topology), pause(&own, topology), scripts(&own, topology)];
+    let findings = [
+        uploader(&own, topology),
+        issuer_group(&own, topology),
+        pause(&own, topology),
+        scripts(&own, topology),
+        empty_class(&own, topology),
+    ];
     findings.into_iter().flatten().map(|finding| Finding::from(finding).with_rule(&OLD_CHART)).collect()
 }
 
@@ -30,6 +35,37 @@ fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> 
     let message = "the chart's backup job has no container \"upload\", so no backup reaches the bucket";
     let hint = update("templates/cronjob-backup.yaml.tera and scripts/");
     Some(Diagnostic::warning(Code::InvalidManifest, format!("/backup/scheduled/{store}"), message).with_hint(hint))
+}
+
+/// Without the field, a claim gets the cluster's default class, and so a new volume instead of the prepared one.
+fn empty_class(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
+    let find = |kind: &str, name: &str| manifests.iter().find(|it| it.kind == kind && it.name == name);
+    let mut sets =
+        topology.sets().filter(|it| !it.storage.ephemeral && it.storage.storage_class_name.as_deref() == Some(""));
+    let of_set = sets.find_map(|set| {
+        let claim = find("StatefulSet", &set.name)?.as_set().claim_templates().next()?;
+        claim.storage_class().is_none().then(|| (set.setting("/storage/storageClassName"), "statefulset"))
+    });
+    let (path, template) = of_set.or_else(|| {
+        topology
+            .backup
+            .scheduled
+            .as_ref()?
+            .claim
+            .as_ref()?
+            .storage_class_name
+            .as_ref()
+            .filter(|name| name.is_empty())?;
+        let class = find("PersistentVolumeClaim", &topology.names.backup)?.as_claim().storage_class();
+        class
+            .is_none()
+            .then(|| ("/backup/scheduled/volume/storageClassName".to_owned(), "persistentvolumeclaim-backup"))
+    })?;
+    let message = "the chart drops an empty StorageClass, so the claims would get the cluster's default";
+    Some(
+        Diagnostic::error(Code::InvalidManifest, path, message)
+            .with_hint(update(&format!("templates/{template}.yaml.tera"))),
+    )
 }
 
 fn issuer_group(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
