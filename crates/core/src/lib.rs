@@ -6,11 +6,20 @@
 //! 2. [`topology::Topology::from_values`] derives the whole cluster from values and a [`release::Release`]: names, roles, addresses.
 //! 3. [`rules::findings`] finds problems that involve several settings.
 //!
+//! ```
+//! let values = rqchart_core::schema::read(&serde_json::json!({ "replicas": 5 })).unwrap();
+//! assert_eq!((values.replicas.get(), values.storage.size.as_str()), (5, "10Gi"));
+//! ```
+//!
 //! From the cluster, [`picture::Picture`] and [`summary::Summary`] make a drawing and a text, [`simulate`] plays failures, and
 //! [`plan`] compares two versions of its manifests. [`capacity`] says how large its database may grow.
 //!
 //! Most programs need the crate [`rqchart`](https://docs.rs/rqchart), which reads YAML, renders manifests, and re-exports this
 //! one. This crate does neither, and it uses no files, clock, environment or network.
+//!
+//! # Features
+//!
+//! Its only feature, `descriptions`, has no effect. It turns on `preserve_order` of `serde_json` for your whole program.
 
 #![deny(clippy::disallowed_methods)]
 #![warn(missing_debug_implementations)]

@@ -6,43 +6,14 @@
 //! The [`PlanVerdict`] assumes that the new manifests are applied unchanged, with `kubectl apply` or an equivalent tool. The
 //! steps are the safe way, if there is one.
 //!
-//! Each rule in `RULES` adds consequences and steps to a `Draft`, and may require a more careful method of applying the
-//! manifests. `remedies` adds what the caller has found, and `apply` the steps for that method. The rules see every release with
-//! its pods; `stopped` fits their draft to one that has none. A step consists of typed [`Action`]s, which `shell` prints as commands
-//! or as a [`script()`].
+//! `judge` writes a `draft`, and `order` makes its steps. A step consists of typed [`Action`]s, which `shell` prints as commands or as
+//! a [`script()`].
 
-mod access;
-mod action;
-mod actual;
-mod added_restarts;
-mod apply;
-mod backup;
-mod change;
-mod concern;
-mod consequence;
 mod draft;
-mod gitops;
-mod hazards;
-mod identity;
-mod joining;
-mod membership;
-mod objects;
-mod preflight;
-mod refused;
-mod remedies;
-mod restarts;
-mod sets;
+mod judge;
+mod model;
+mod order;
 mod shell;
-mod source;
-mod sqlite;
-mod state;
-mod step;
-mod stopped;
-mod target;
-mod unknown;
-mod upgrade;
-mod versions;
-mod volumes;
 
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -51,22 +22,22 @@ use serde::Serialize;
 pub use crate::capacity::volume::REPAIR_COPIES as COPIES_ON_DISK;
 #[doc(hidden)]
 pub use crate::compat::plan::*;
-pub use action::{Action, Condition, DryRun};
-pub use change::{Fate, FieldChange, Hazard, ObjectChange};
-pub use concern::{Concern, Context, GitOps, Remedy};
-pub use consequence::{Consequence, ConsequenceKind, PlanVerdict};
-pub use restarts::{Restart, Standing};
-pub use shell::{KubeContext, quoted, script, script_for};
-pub use source::{Source, Sources, Tool};
+pub use judge::restarts::{Restart, Standing};
 #[doc(hidden)] // for rqchart-live
-pub use sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
-pub use state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
-pub use step::Step;
-pub use target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
-pub use versions::LAST_OF_9;
+pub use judge::sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
+pub use judge::versions::LAST_OF_9;
+pub use model::action::{Action, Condition, DryRun};
+pub use model::change::{Fate, FieldChange, Hazard, ObjectChange};
+pub use model::concern::{Concern, Context, GitOps, Remedy};
+pub use model::consequence::{Consequence, ConsequenceKind, PlanVerdict};
+pub use model::source::{Source, Sources, Tool};
+pub use model::state::{Claim, Recovery, Set, SetRole, State, Strategy, Traffic, is_rqlite_image};
+pub use model::step::Step;
+pub use model::target::{Endpoint, HelmRelease, Manifests, ObjectRef, Pods};
+pub use shell::{KubeContext, quoted, script, script_for};
 
-use actual::Actual;
 use draft::Draft;
+use model::actual::Actual;
 
 /// The consequences of a change, and the steps that apply it.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
@@ -123,49 +94,8 @@ pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: 
     let actual = Actual { old, new };
     let (old, new) = actual.as_running(&context.old_members, &context.new_members);
     let mut draft = Draft::new((&old, &new), actual, &objects, sources, context);
-    for rule in RULES {
-        rule(&mut draft);
-    }
-    let restarts = restarts::restarts(&mut draft);
-    remedies::add(&mut draft);
-    if stopped::adapt(&mut draft) {
-        apply::add_steps(&mut draft);
-        gitops::add_steps(&mut draft);
-    }
-    let (consequences, mut steps) = draft.finish();
-    for step in &mut steps {
-        step.use_context(KubeContext::CURRENT);
-    }
+    let restarts = judge::run(&mut draft);
+    let (consequences, steps) = order::run(draft);
     let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);
     Plan { verdict, consequences, objects, restarts, steps }
 }
-
-/// All rules. Consequences with the same verdict are reported in this order. A rule may depend on the method that earlier ones
-/// have required.
-const RULES: &[fn(&mut Draft<'_>)] = &[
-    identity::first_install,
-    identity::unknown_cluster,
-    identity::removed_cluster,
-    identity::addresses,
-    unknown::unrendered,
-    unknown::foreign_clusters,
-    hazards::hazards,
-    versions::versions,
-    stopped::stop_or_return,
-    membership::scaling,
-    membership::votes,
-    volumes::refused_fields,
-    volumes::retention,
-    access::node_tls,
-    access::ca,
-    access::clients,
-    access::own_passwords,
-    volumes::ephemeral,
-    membership::recovery,
-    objects::refused,
-    objects::services,
-    objects::ports,
-    objects::autoscaler,
-    objects::scripts,
-    objects::removed,
-];

@@ -4,10 +4,12 @@
 //! setting does to a running cluster.
 //!
 //! No table says which setting changes which object. Each changed setting is reverted alone and everything is rendered again:
-//! the objects that differ then depend on it. [`origins`](crate::origins) finds the setting behind each line in the same way.
+//! the objects that differ then depend on it. [`origins`](crate::diff::origins) finds the setting behind each line in the same way.
 
 mod hunks;
 pub(crate) mod lines;
+#[doc(hidden)] // for the page's engine
+pub mod origins;
 mod pairs;
 
 use rqchart_core::diagnostic::{dotted, pointer};

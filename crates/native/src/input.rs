@@ -1,5 +1,8 @@
 //! The path from text to findings with their places: merged values → rendering → findings located in the text.
 
+mod global_values;
+mod unfinished_values;
+
 use rqchart_core::diagnostic::{Diagnostic, Finding};
 use rqchart_core::release::{ChartInfo, Release};
 use rqchart_core::simulate::{self, Scenario, Simulator};
@@ -8,7 +11,7 @@ use serde_json::Value;
 use crate::findings::{hide_secrets, limited, locate_all, mark_free_text, sort_by_location};
 use crate::target::Target;
 use crate::values::{self, Layer, Merged, secrets};
-use crate::{Error, Operation, Rendered, Renderer, global_values, unfinished_values};
+use crate::{Error, Operation, Rendered, Renderer};
 
 pub use crate::compat::input::*;
 pub use crate::findings::{has_error, is_readable, locate};

@@ -65,6 +65,12 @@
 //!
 //! Every function can be called from many threads at once. [`render`] prepares the built-in chart only once.
 //!
+//! # Features
+//!
+//! `package`, which is on by default, adds archives of charts and links. `descriptions` and `finished` have no effect.
+//!
+//! This crate turns on `preserve_order` of `serde_json` for your whole program: its maps keep their keys in the order of insertion.
+//!
 //! # Limits
 //!
 //! - It never applies manifests. It uses no files, clock, environment, network or random numbers, so the same input gives the
@@ -85,19 +91,15 @@ mod document;
 mod error;
 pub mod export;
 mod findings;
-mod global_values;
-mod image;
 pub mod import;
+mod install;
 #[cfg(feature = "package")]
 pub mod link;
 mod manifests;
 pub mod objects;
 pub mod plan;
 mod render;
-pub mod requirements;
 mod target;
-mod unfinished_values;
-pub mod users;
 pub mod values;
 mod yaml_writer;
 
@@ -113,6 +115,7 @@ pub use compat::rendering::Rendering;
 pub use document::Document;
 pub use error::Error;
 pub use input::Input;
+pub use install::{requirements, users};
 pub use manifests::{Manifests, render};
 #[doc(inline)]
 pub use objects::Manifest;
@@ -124,19 +127,13 @@ pub use yaml_writer::document as yaml_document;
 
 // For the other packages of this workspace, such as the program and the web page's engine.
 #[doc(hidden)]
-pub mod connect;
-#[doc(hidden)]
 pub mod input;
 #[doc(hidden)]
 pub mod internal;
 #[doc(hidden)]
-pub mod origins;
-#[doc(hidden)]
-pub mod schedule;
-#[doc(hidden)]
 pub mod uploads;
 #[doc(hidden)]
-pub use {render::context, yaml_writer::yaml_string};
+pub use {diff::origins, install::connect, objects::schedule, render::context, yaml_writer::yaml_string};
 
 #[doc(hidden)]
 pub use compat::modules::*;

@@ -5,9 +5,13 @@
 
 pub(crate) mod command_line;
 pub(crate) mod documents;
+pub(crate) mod image;
+pub(crate) mod pattern;
 mod read;
 mod references;
 pub(crate) mod rqlite_cluster;
+#[doc(hidden)] // for rqchart-live
+pub mod schedule;
 pub(crate) mod views;
 mod yaml;
 

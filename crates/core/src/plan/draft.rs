@@ -2,15 +2,15 @@
 
 use std::cmp::Reverse;
 
-use super::action::Action;
-use super::actual::Actual;
-use super::change::{Fate, ObjectChange};
-use super::concern::{Concern, Context, Remedy};
-use super::consequence::{Consequence, ConsequenceKind, PlanVerdict};
-use super::source::Sources;
-use super::state::{Set, State};
-use super::step::Step;
-use super::target::{HelmRelease, Manifests};
+use super::model::action::Action;
+use super::model::actual::Actual;
+use super::model::change::{Fate, ObjectChange};
+use super::model::concern::{Concern, Context, Remedy};
+use super::model::consequence::{Consequence, ConsequenceKind, PlanVerdict};
+use super::model::source::Sources;
+use super::model::state::{Set, State};
+use super::model::step::Step;
+use super::model::target::{HelmRelease, Manifests};
 
 /// When a step is done. No data is lost in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

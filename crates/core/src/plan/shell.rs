@@ -15,9 +15,9 @@ pub use script::{script, script_for};
 
 pub(super) use rqlite::LOGIN;
 
-use super::action::{Action, Condition};
-use super::step::Step;
-use super::target::Manifests;
+use super::model::action::{Action, Condition};
+use super::model::step::Step;
+use super::model::target::Manifests;
 
 impl Step {
     /// Writes the commands again, so that each of them names this cluster.

@@ -1,6 +1,6 @@
 //! The table of all that can't matter for a new release. An import carries over or lists everything else.
 
-use crate::plan::matches;
+use crate::objects::pattern::matches;
 
 /// The place of a field and all fields in it. Spaces separate the parts, `|` alternatives, and `*` stands for any text. An entry
 /// of a list is its name, or `-`.

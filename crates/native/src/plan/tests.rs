@@ -20,7 +20,7 @@ fn object(kind: &str, body: &str) -> Vec<Manifest> {
 }
 
 fn changed_objects(old: &[Manifest], new: &[Manifest]) -> Vec<ObjectChange> {
-    let changes = compare::changed_objects(old, new, KubeVersion::DEFAULT);
+    let changes = compare::fields::changed_objects(old, new, KubeVersion::DEFAULT);
     changes.into_iter().map(|changed| changed.change).collect()
 }
 
@@ -70,7 +70,7 @@ fn long_lists_are_compared_quickly() {
     let (mut old, new) = (container("a"), container("b"));
     assert_eq!(changed_objects(&old, &new)[0].fields.len(), 50_000);
     old[0].object["metadata"]["uid"] = json!("1");
-    assert_eq!(changed_objects(&live::normalize_old(&old, &new, None), &new)[0].fields.len(), 50_000);
+    assert_eq!(changed_objects(&normalize::normalize_old(&old, &new, None), &new)[0].fields.len(), 50_000);
 }
 
 #[test]
@@ -412,8 +412,8 @@ fn objects_that_controllers_created_are_ignored() {
     }
     live.extend(claim("data-db-1", ""));
     let kept = |objects: Vec<Manifest>| objects.into_iter().map(|object| object.name).collect::<Vec<_>>();
-    assert_eq!(kept(live::normalize_old(&live, &[], None)), ["db", "data-db-x", "backup", "data-db-1"]);
-    assert_eq!(kept(live::normalize_new(&live, None)), kept(live::normalize_old(&live, &[], None)));
+    assert_eq!(kept(normalize::normalize_old(&live, &[], None)), ["db", "data-db-x", "backup", "data-db-1"]);
+    assert_eq!(kept(normalize::normalize_new(&live, None)), kept(normalize::normalize_old(&live, &[], None)));
 }
 
 #[test]

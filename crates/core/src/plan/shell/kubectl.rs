@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{Shell, quoted};
-use crate::plan::target::{ObjectRef, Pods};
+use crate::plan::model::target::{ObjectRef, Pods};
 
 pub(super) const READY: &str = "--for=condition=Ready";
 pub(super) const NO_WAIT: &str = "--ignore-not-found --wait=false";

@@ -1,9 +1,9 @@
 //! Commands that render, try and apply manifests, with kubectl or Helm.
 
 use super::{Shell, quoted};
-use crate::plan::action::DryRun;
-use crate::plan::source::{Source, Tool};
-use crate::plan::target::{HelmRelease, Manifests};
+use crate::plan::model::action::DryRun;
+use crate::plan::model::source::{Source, Tool};
+use crate::plan::model::target::{HelmRelease, Manifests};
 
 /// Helm 4 needs this flag after a step has changed a field, and Helm 3 doesn't have it.
 const FORCE: &str = "$(helm upgrade --help | grep -o -m 1 -e --force-conflicts)";

@@ -4,8 +4,8 @@
 
 use super::kubectl::namespace_flag;
 use super::{Shell, quoted};
-use crate::plan::sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
-use crate::plan::target::{Endpoint, ObjectRef};
+use crate::plan::judge::sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
+use crate::plan::model::target::{Endpoint, ObjectRef};
 
 /// The variable with the name and password of a user.
 pub(in crate::plan) const LOGIN: &str = "RQLITE_LOGIN";

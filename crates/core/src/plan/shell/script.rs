@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use sha2::{Digest as _, Sha256};
 
 use super::{KubeContext, LOGIN, Shell, manifests, quoted};
-use crate::plan::action::{Action, Condition};
-use crate::plan::source::Source;
-use crate::plan::step::Step;
-use crate::plan::target::{Manifests, ObjectRef};
+use crate::plan::model::action::{Action, Condition};
+use crate::plan::model::source::Source;
+use crate::plan::model::step::Step;
+use crate::plan::model::target::{Manifests, ObjectRef};
 use crate::plan::{Plan, PlanVerdict};
 
 /// Returns a script for `sh` that runs the steps. It renders all manifests first, and stops at the first failure. A second run goes

@@ -4,7 +4,7 @@ use rqchart_core::diagnostic::{Diagnostic, Findings, pointer_keys};
 use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
 
-use crate::image::Image;
+use crate::objects::image::Image;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, entries};
 use crate::{Manifest, Manifests, Target};
 

@@ -15,10 +15,10 @@ use serde_json::{Value, json};
 
 use super::draft::{Draft, except};
 use super::{Imported, pods, shorten};
-use crate::image::Image;
 use crate::import::flags::{self, NewRelease};
 use crate::import::loss::{self, Harm, Loss};
 use crate::import::{irrelevant, versions};
+use crate::objects::image::Image;
 use crate::objects::used_objects;
 use crate::objects::views::ObjectExt as _;
 use crate::{Manifest, Target};

@@ -7,7 +7,7 @@ use crate::values::secrets;
 const MAX_SHOWN: usize = 100;
 
 /// Returns a path as people write it: `spec.template.spec.containers[rqlite].image`.
-pub(in crate::plan) fn field_path(path: &[String]) -> String {
+pub(crate) fn field_path(path: &[String]) -> String {
     let mut text = String::new();
     for part in path {
         if part.starts_with('[') {

@@ -4,8 +4,8 @@ use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::rules::check_command_line;
 
 use super::checker::Checker;
-use crate::image::Image;
 use crate::objects::Manifest;
+use crate::objects::image::Image;
 use crate::objects::views::ObjectExt as _;
 
 impl Checker<'_> {

@@ -6,11 +6,11 @@ use serde_json::Value;
 use super::cluster::{OldCluster, Pool, related};
 use super::meanings;
 use crate::Manifest;
-use crate::image::Image;
 use crate::import::loss::{Harm, Loss};
 use crate::import::manifests::draft::{except, without};
 use crate::import::remainder::Part;
 use crate::import::{flags, irrelevant, versions};
+use crate::objects::image::Image;
 use crate::objects::views::{ObjectExt as _, StatefulSetView, items, list};
 
 pub(super) fn losses(old: &OldCluster, rendered: &[Manifest]) -> Vec<Loss> {

@@ -1,0 +1,38 @@
+//! Rules about changes whose consequences the plan can't see. It must not call them safe.
+
+use crate::plan::draft::Draft;
+use crate::plan::model::change::{Fate, ObjectChange};
+use crate::plan::model::consequence::ConsequenceKind;
+use crate::plan::model::state::Set;
+
+/// Kinds from which rqchart, Flux, Argo CD, K3s or kustomize make manifests.
+const UNRENDERED: [&str; 6] =
+    ["RqliteCluster", "HelmRelease", "Kustomization", "Application", "ApplicationSet", "HelmChart"];
+
+/// Objects that stand for manifests.
+pub(super) fn unrendered(draft: &mut Draft<'_>) {
+    let changes = |object: &&ObjectChange| {
+        object.change == Fate::Removed || object.fields.iter().any(|field| !field.is_within("metadata"))
+    };
+    for object in draft.objects.iter().filter(|object| UNRENDERED.contains(&object.kind.as_str())).filter(changes) {
+        let message = "it stands for manifests that the plan can't see, so it is unknown whether a cluster loses data";
+        draft.add_for(ConsequenceKind::UnrenderedChange, object, message.to_owned());
+        draft.stop(&format!("replace {} by its rendered manifests", object.reference()));
+    }
+}
+
+/// StatefulSets that run rqlite, but aren't from this chart.
+pub(super) fn foreign_clusters(draft: &mut Draft<'_>) {
+    if draft.makes_new_cluster() {
+        return; // the steps copy the rows
+    }
+    let is_foreign = |set: &&Set| !set.is_rqlite() && (set.is_official() || set.image.contains("rqlite"));
+    for set in draft.old.sets.iter().filter(is_foreign) {
+        if draft.new.find(set).is_none() || draft.touches(set, "spec") {
+            let message =
+                "this rqlite cluster was not made by this chart, so it is unknown whether it keeps its quorum and data";
+            draft.add_for_set(ConsequenceKind::UnknownCluster, set, message.to_owned());
+            draft.stop(&format!("change StatefulSet/{} as its own chart describes", set.name));
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! The objects that differ between two states.
+
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::target::ObjectRef;
+
+/// What happens to an object.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(rename = "ObjectFate")]
+#[doc(alias = "ChangeType")]
+pub enum Fate {
+    /// The object is created.
+    Added,
+    /// Some of its fields change.
+    Changed,
+    /// Kubernetes refuses to change some of its fields, so the object must be deleted and created again.
+    Replaced,
+    /// The object is no longer rendered.
+    Removed,
+}
+
+/// An object that differs between the two states.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ObjectChange {
+    /// The object's kind.
+    pub kind: String,
+    /// The object's namespace, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
+    /// The object's name.
+    pub name: String,
+    /// What happens to the object.
+    pub change: Fate,
+    /// The fields that change. Empty for objects that are created or no longer rendered.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub fields: Vec<FieldChange>,
+    /// For a StatefulSet: the pod at which an earlier update has stopped.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stopped_at: Option<String>,
+    /// What the change breaks, as far as the whole objects are needed to see it.
+    #[serde(skip)]
+    pub hazards: Vec<Hazard>,
+}
+
+/// A way in which a change that Kubernetes accepts harms a running cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Hazard {
+    /// The object is removed, but pods still use it.
+    StillUsed,
+    /// rqlited runs as another user, and Kubernetes doesn't make the files writable for it.
+    OtherUser,
+    /// An update may restart several pods at once.
+    ParallelRestarts,
+    /// The pods get other names or host names.
+    PodNames,
+    /// Another volume or folder is mounted where the database is.
+    DataMount,
+    /// The start script doesn't run, or arguments override its own.
+    StartScript,
+    /// The headless Service doesn't publish all pods.
+    Addresses,
+    /// Pods are Ready before they have joined the cluster, so an update doesn't wait for that.
+    ReadyTooEarly,
+    /// SQLite starts or stops to enforce foreign keys.
+    ForeignKeys,
+    /// SQLite no longer loads an extension.
+    ExtensionRemoved,
+    /// SQLite loads another extension.
+    ExtensionAdded,
+    /// The cluster uploads to the same object as another one.
+    SharedBackup,
+    /// The cluster uploads, and replaces another one whose place for uploads isn't among the manifests.
+    UnknownBackup,
+    /// Change data capture begins to log in, as a user in a Secret that the chart doesn't render.
+    CdcPermission,
+}
+
+/// A field that changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FieldChange {
+    /// The path of the field: `spec.template.spec.containers[rqlite].image`.
+    pub path: String,
+    /// The old value; absent for new fields and for secrets.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The new value; absent for removed fields and for secrets.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Whether Kubernetes refuses the change.
+    pub refused: bool,
+    /// `from` and `to` with `***` in place of free text, which may hold a password. Text and Markdown show these, if they are set.
+    #[serde(skip)]
+    pub masked: Option<[Option<String>; 2]>,
+}
+
+impl ObjectChange {
+    /// Creates a change without fields.
+    pub fn new(kind: &str, namespace: Option<&str>, name: &str, change: Fate) -> Self {
+        Self {
+            kind: kind.to_owned(),
+            namespace: namespace.map(str::to_owned),
+            name: name.to_owned(),
+            change,
+            fields: Vec::new(),
+            stopped_at: None,
+            hazards: Vec::new(),
+        }
+    }
+
+    /// Adds a field.
+    #[must_use]
+    pub fn with(mut self, field: FieldChange) -> Self {
+        self.fields.push(field);
+        self
+    }
+
+    /// Returns the kind and the name: `Service/rqdb`.
+    pub fn reference(&self) -> String {
+        format!("{}/{}", self.kind, self.name)
+    }
+
+    pub(crate) fn object(&self) -> ObjectRef {
+        ObjectRef { kind: self.kind.clone(), namespace: self.namespace.clone(), name: self.name.clone() }
+    }
+
+    /// Whether this field changes, or one within it.
+    pub(crate) fn touches(&self, path: &str) -> bool {
+        self.fields.iter().any(|field| field.is_within(path))
+    }
+
+    /// The fields that Kubernetes refuses to change.
+    pub(crate) fn refused_fields(&self) -> impl Iterator<Item = &FieldChange> {
+        self.fields.iter().filter(|field| field.refused)
+    }
+
+    /// Whether the object must be replaced, because Kubernetes refuses to change it.
+    pub(crate) fn is_refused(&self) -> bool {
+        self.refused_fields().next().is_some()
+    }
+
+    /// Whether deleting the object deletes all objects in it, or of its kind.
+    pub(crate) fn holds_objects(&self) -> bool {
+        matches!(self.kind.as_str(), "Namespace" | "CustomResourceDefinition")
+    }
+
+    /// Whether the object is a PersistentVolume or a PVC, which may hold data.
+    pub(crate) fn holds_data(&self) -> bool {
+        matches!(self.kind.as_str(), "PersistentVolumeClaim" | "PersistentVolume")
+    }
+}
+
+impl FieldChange {
+    /// Creates a change that Kubernetes accepts.
+    pub fn new(path: &str, from: Option<&str>, to: Option<&str>) -> Self {
+        Self {
+            path: path.to_owned(),
+            from: from.map(str::to_owned),
+            to: to.map(str::to_owned),
+            refused: false,
+            masked: None,
+        }
+    }
+
+    /// Marks the change as refused by Kubernetes.
+    #[must_use]
+    pub fn refused(mut self) -> Self {
+        self.refused = true;
+        self
+    }
+
+    pub(crate) fn is_within(&self, path: &str) -> bool {
+        self.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    }
+}

@@ -1,0 +1,91 @@
+//! What actions act on: objects, pods, clusters and manifests.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::source::Source;
+
+/// An object in the cluster.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ObjectRef {
+    /// Its kind: `StatefulSet`.
+    pub kind: String,
+    /// Its namespace; absent for the namespace of kubectl's context, and for objects without one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
+    /// Its name.
+    pub name: String,
+}
+
+impl ObjectRef {
+    /// Another object in the same namespace.
+    pub(crate) fn neighbor(&self, kind: &str, name: String) -> Self {
+        Self { kind: kind.to_owned(), namespace: self.namespace.clone(), name }
+    }
+}
+
+/// The first pods of a StatefulSet.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "PlanPods")]
+#[non_exhaustive]
+pub struct Pods {
+    /// The StatefulSet.
+    pub set: ObjectRef,
+    /// How many; absent for all that it has when the action runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub count: Option<u32>,
+}
+
+/// How to reach an rqlite cluster.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(rename = "PlanEndpoint")]
+#[non_exhaustive]
+pub struct Endpoint {
+    /// The StatefulSet of the voters.
+    pub set: ObjectRef,
+    /// The name of a pod that is running.
+    pub pod: String,
+    /// The name of the container that runs rqlited.
+    pub container: String,
+    /// Whether the container has the scripts, certificates and users of this chart.
+    pub has_scripts: bool,
+    /// Whether clients use HTTPS.
+    pub tls: bool,
+    /// Whether clients must log in.
+    pub authenticates: bool,
+}
+
+/// The manifests of one state.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(rename = "PlanManifests")]
+#[non_exhaustive]
+pub struct Manifests {
+    /// Whether they are those of the old state, and not of the new one.
+    pub is_old: bool,
+    /// Settings that get other values, each as for `--set`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub settings: Vec<String>,
+    /// Where a shell gets them from.
+    #[serde(skip)]
+    pub source: Source,
+}
+
+/// A release that Helm has installed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct HelmRelease {
+    /// Its name.
+    pub name: String,
+    /// Its namespace.
+    pub namespace: String,
+}
+
+impl HelmRelease {
+    /// Creates a reference to a release.
+    pub fn new(name: &str, namespace: &str) -> Self {
+        Self { name: name.to_owned(), namespace: namespace.to_owned() }
+    }
+}

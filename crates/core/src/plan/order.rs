@@ -1,0 +1,24 @@
+//! Adds the steps for the method that the rules require, and puts all steps in order.
+
+mod added_restarts;
+mod apply;
+mod backup;
+mod gitops;
+mod preflight;
+
+use super::draft::Draft;
+use super::judge::stopped;
+use super::{Consequence, KubeContext, Step};
+
+pub(super) fn run(mut draft: Draft<'_>) -> (Vec<Consequence>, Vec<Step>) {
+    // The rules have seen the release with its pods.
+    if stopped::adapt(&mut draft) {
+        apply::add_steps(&mut draft);
+        gitops::add_steps(&mut draft);
+    }
+    let (consequences, mut steps) = draft.finish();
+    for step in &mut steps {
+        step.use_context(KubeContext::CURRENT);
+    }
+    (consequences, steps)
+}

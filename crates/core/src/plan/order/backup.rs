@@ -1,0 +1,58 @@
+//! The steps that back up the data, and load it again.
+
+use crate::plan::draft::{Backup, Draft, Phase};
+use crate::plan::model::action::{Action, Condition};
+use crate::plan::model::state::Set;
+use crate::plan::shell::LOGIN;
+
+/// The largest backup that is loaded through the Raft log. Each member holds it in memory, and rqlite advises against more.
+const MAX_LOADED_MB: u32 = 100;
+
+pub(super) fn add_steps(draft: &mut Draft<'_>) {
+    let Backup { source: Some(source), is_final, target } = draft.backup else { return };
+    if is_final {
+        draft.confirm(Phase::Check, "Stop all clients that write: rows that they write after the backup aren't copied");
+    }
+    let mut cluster = source.endpoint();
+    let mut pods = (0..source.voting()).map(|ordinal| source.pod(ordinal));
+    if let Some(pod) = pods.find(|pod| draft.broken_pods(source).is_none_or(|broken| !broken.contains(pod))) {
+        cluster.pod = pod;
+    }
+    let text = if draft.context.is_direct {
+        "Back up the data, and verify the backup".to_owned()
+    } else {
+        format!("Back up the data, and compare its tables and row counts with the cluster's{}", user(source, "backup"))
+    };
+    draft.step(Phase::Backup, text, vec![Action::BackUp { cluster, allows_writes: !is_final }]);
+    if let Some(target) = target {
+        load(draft, source, target);
+    }
+}
+
+fn load(draft: &mut Draft<'_>, source: &Set, target: &Set) {
+    let backup = source.object();
+    let is_single_node = target.replicas == Some(1) && draft.new.sets.iter().filter(|set| set.is_rqlite()).count() == 1;
+    if !is_single_node && !draft.context.is_direct {
+        let text = format!(
+            "Check that the backup has at most {MAX_LOADED_MB} MB. Only a release with one replica can load a larger one: \
+             set replicas to 1, and add the others afterwards"
+        );
+        let fits = Condition::BackupFits { backup: backup.clone(), bytes: MAX_LOADED_MB * 1_000_000 };
+        draft.step(Phase::Backup, text, vec![fits.check()]);
+    }
+    let clusters = [target].into_iter().chain((!source.is_same(target)).then_some(source));
+    let checks = clusters.map(|set| Condition::NoNewerRows { cluster: set.endpoint(), backup: backup.clone() }.check());
+    let mut actions: Vec<_> = checks.collect();
+    actions.push(Action::Load { cluster: target.endpoint(), backup, is_single_node });
+    let user = if draft.context.is_direct { String::new() } else { user(target, "load") };
+    let text = format!("Load the backup, unless rows were written since, and compare the row counts{user}");
+    draft.step(Phase::Load, text, actions);
+}
+
+/// The sentence about the user, if the cluster asks for one.
+fn user(set: &Set, permission: &str) -> String {
+    if !set.authenticates {
+        return String::new();
+    }
+    format!(". {LOGIN} must be NAME:PASSWORD of a user with the permissions {permission}, query, execute and status")
+}

@@ -1,0 +1,72 @@
+//! Stage 1: reads both sides, whether they are rendered, from files, or from a cluster.
+
+pub(super) mod defaults;
+pub(super) mod inventory;
+pub(super) mod last_applied;
+pub mod left_claims;
+pub(super) mod members;
+pub(super) mod missing;
+pub(super) mod normalize;
+pub(super) mod owners;
+pub(super) mod pods;
+pub(super) mod releases;
+pub(super) mod rollout;
+pub(super) mod sets;
+
+use std::collections::{HashMap, HashSet};
+
+use rqchart_core::plan::State;
+use rqchart_core::release::KubeVersion;
+
+use super::Options;
+use crate::Manifest;
+use crate::objects::{Identity, release_namespace};
+use owners::Owners;
+
+/// The releases before and after a change.
+pub(super) struct Sides<'a> {
+    pub(super) old: Side,
+    pub(super) new: Side,
+    /// The old objects as they were given, with their status, pods and claims.
+    pub(super) given: &'a [Manifest],
+    /// The namespace of those without one.
+    pub(super) namespace: Option<&'a str>,
+    pub(super) owners: Owners<'a>,
+    /// The old objects that have the label of a release, but don't belong to it.
+    pub(super) unowned: HashSet<Identity<'a>>,
+    /// The pod at which the update of a StatefulSet has stopped.
+    pub(super) stopped_updates: HashMap<Identity<'a>, String>,
+    pub(super) version: KubeVersion,
+    pub(super) options: Options,
+}
+
+pub(super) struct Side {
+    /// The objects with only the fields that their users wrote.
+    pub(super) objects: Vec<Manifest>,
+    pub(super) state: State,
+}
+
+pub(super) fn run<'a>(old: &'a [Manifest], new: &'a [Manifest], version: KubeVersion, options: Options) -> Sides<'a> {
+    let side = |objects: Vec<Manifest>| Side { state: sets::read(&objects), objects };
+    let namespace = release_namespace(old).or(release_namespace(new));
+    let new = normalize::normalize_new(new, release_namespace(new).or(namespace));
+    Sides {
+        // rqchart-live has read only what belongs to the release.
+        unowned: if options.is_direct { HashSet::new() } else { inventory::unowned_objects(old, &new, namespace) },
+        old: side(normalize::normalize_old(old, &new, namespace)),
+        new: side(new),
+        given: old,
+        namespace,
+        owners: Owners::new(old, namespace),
+        stopped_updates: rollout::stopped_updates(old, namespace),
+        version,
+        options,
+    }
+}
+
+impl Sides<'_> {
+    /// Returns the old and the new objects.
+    pub(super) fn objects(&self) -> [&[Manifest]; 2] {
+        [&self.old.objects, &self.new.objects]
+    }
+}

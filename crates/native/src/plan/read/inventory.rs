@@ -1,0 +1,151 @@
+//! Which objects of a cluster belong to a release, and which others its plan needs.
+//!
+//! These are pure queries. The CLI fetches the objects with kubectl, and `rqchart-live` through the API.
+
+use std::collections::{HashMap, HashSet};
+
+use rqchart_core::kinds;
+use rqchart_core::plan::GitOps;
+use rqchart_core::topology::OPTIONAL_APIS;
+
+use super::normalize::{claim_prefixes, split_ordinal};
+use super::owners::{gitops, has_helm_mark};
+use super::releases::{is_database, scripts_of};
+use crate::Manifest;
+use crate::objects::Identity;
+use crate::objects::views::ObjectExt as _;
+use crate::render::rendered_release::RenderedRelease;
+
+/// Returns the kinds to list, each with its API version: those that the chart can render, and those of `expected`.
+pub fn kinds(expected: &[Manifest]) -> Vec<(String, &str)> {
+    let built_in = kinds::all().filter(|kind| kind.in_chart).map(|kind| (api_version(kind), kind.name));
+    let optional = OPTIONAL_APIS.iter().map(|api| (api.api_version.to_owned(), api.kind));
+    let mut all: Vec<_> = built_in.chain(optional).collect();
+    for object in expected.iter().filter(|object| !kinds::find(&object.kind).is_some_and(|kind| kind.in_chart)) {
+        let kind = (object.text("/apiVersion").unwrap_or_default().to_owned(), object.kind.as_str());
+        if !all.contains(&kind) {
+            all.push(kind);
+        }
+    }
+    all
+}
+
+/// Returns the `apiVersion` of a built-in kind.
+pub fn api_version(kind: &kinds::ObjectKind) -> String {
+    match kind.group {
+        "" => "v1".to_owned(),
+        "autoscaling" => "autoscaling/v2".to_owned(),
+        group => format!("{group}/v1"),
+    }
+}
+
+/// Returns the label selector for the objects of a release. Other tools overwrite labels, so also look for the expected names.
+pub fn selector(release: &str) -> String {
+    format!("app.kubernetes.io/instance={release}")
+}
+
+/// Returns the label selector for the pods of a StatefulSet.
+pub fn pod_selector(set: &Manifest) -> String {
+    let labels = set.as_set().selector().match_labels().iter();
+    labels.filter_map(|(key, value)| Some(format!("{key}={}", value.as_str()?))).collect::<Vec<_>>().join(",")
+}
+
+/// Returns the kind and name of the objects that a ConfigMap with the scripts names: StatefulSets, and the Service for clients.
+pub fn named_by_scripts(config_map: &Manifest) -> Vec<(&'static str, String)> {
+    let Some(release) = RenderedRelease::find(config_map) else { return Vec::new() };
+    let sets = [release.voters()].into_iter().chain(release.readers()).map(|name| ("StatefulSet", name));
+    sets.chain(release.env.client.map(|name| ("Service", release.affixes.added_to(name)))).collect()
+}
+
+/// Returns whether a PVC has the name of one that a StatefulSet creates.
+pub fn is_claim_of(set: &Manifest, claim: &Manifest) -> bool {
+    split_ordinal(&claim.name).is_some_and(|(prefix, _)| claim_prefixes(set).iter().any(|known| known == prefix))
+}
+
+/// Returns a test for whether an object with the label of a release belongs to it. The user's application can have that label, and
+/// so can a release in another namespace. Their objects must not be deleted.
+pub fn ownership(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
+    // Helm and others overwrite the label that marks the chart's objects. Then the objects must look like their StatefulSet.
+    let mut relabelled = HashMap::<_, Vec<_>>::new();
+    for set in objects.iter().filter(|set| is_database(set) && !set.is_from_chart()) {
+        relabelled.entry(set.release()).or_default().push(marks(set));
+    }
+    let homes: HashSet<_> = objects.iter().filter_map(|it| it.release().zip(it.namespace.as_deref())).collect();
+    move |object| {
+        let claimed_from = object.release().zip(object.text("/spec/claimRef/namespace"));
+        let is_like_set = || {
+            let marks = marks(object);
+            let is_distinct = object.has_rqlite_label() || marks.1.is_some() || marks.2;
+            is_distinct && relabelled.get(&object.release()).is_some_and(|sets| sets.contains(&marks))
+        };
+        let is_disk = object.kind == "PersistentVolumeClaim"
+            && object.has_rqlite_label()
+            && split_ordinal(&object.name).is_some();
+        claimed_from.is_none_or(|place| homes.contains(&place))
+            && (object.is_from_chart() || is_database(object) || is_disk || is_like_set())
+    }
+}
+
+/// Returns an object's name label, its controller, and whether Helm has installed it.
+fn marks(object: &Manifest) -> (Option<&str>, Option<GitOps>, bool) {
+    (object.label("app.kubernetes.io/name"), gitops(object), has_helm_mark(object))
+}
+
+/// Returns the objects from a cluster that have the label of a release of this chart, but don't belong to it.
+pub(super) fn unowned_objects<'a>(
+    old: &'a [Manifest],
+    new: &[Manifest],
+    namespace: Option<&'a str>,
+) -> HashSet<Identity<'a>> {
+    let with_sets: HashSet<_> = old.iter().filter(|it| it.kind == "StatefulSet").map(Manifest::release).collect();
+    let installed = new.iter().filter(|set| !with_sets.contains(&set.release()));
+    let sets = old.iter().filter(|set| set.is_live()).chain(installed).filter(|set| scripts_of(set).is_some());
+    let releases: HashSet<_> = sets.filter_map(Manifest::release).collect();
+    let is_own = ownership(old);
+    let labelled = old.iter().filter(|it| it.is_live() && it.release().is_some_and(|name| releases.contains(name)));
+    labelled.filter(|object| !is_own(object)).map(|object| object.identity(namespace)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::objects::manifest;
+    use crate::plan::{Sources, plan};
+
+    fn object(kind: &str, (name, manager): (&str, &str), annotations: &Value) -> Manifest {
+        let labels = json!({ "app.kubernetes.io/instance": "rqlite", "app.kubernetes.io/name": name, "app.kubernetes.io/managed-by": manager });
+        let metadata =
+            json!({ "name": "a", "namespace": "default", "uid": "1", "labels": labels, "annotations": annotations });
+        manifest("live", json!({ "apiVersion": "v1", "kind": kind, "metadata": metadata })).unwrap()
+    }
+
+    #[test]
+    fn a_relabelled_object_needs_the_name_and_the_owner_of_the_database() {
+        let helm = json!({ "meta.helm.sh/release-name": "shop" });
+        let sets = [object("StatefulSet", ("rqlite", "Helm"), &helm)];
+        let is_own = |name, annotations: &Value| ownership(&sets)(&object("Secret", (name, "Helm"), annotations));
+        assert_eq!(
+            [is_own("rqlite", &helm), is_own("shop", &helm), is_own("rqlite", &json!({}))],
+            [true, false, false]
+        );
+    }
+
+    #[test]
+    fn a_volume_belongs_to_the_namespace_of_its_claim() {
+        let sets = [object("StatefulSet", ("rqlite", "rqchart"), &json!({}))];
+        let mut volume = object("PersistentVolume", ("rqlite", "rqchart"), &json!({}));
+        for namespace in ["default", "other"] {
+            volume.object["spec"]["claimRef"]["namespace"] = namespace.into();
+            assert_eq!(ownership(&sets)(&volume), namespace == "default");
+        }
+    }
+
+    #[test]
+    fn a_first_install_leaves_the_application_alone() {
+        let new = crate::render("", &crate::Target::default()).unwrap().objects();
+        let plan = plan(&[object("Service", ("shop", "kustomize"), &json!({}))], &new, &Sources::default());
+        assert!(plan.objects.iter().all(|object| object.name != "a"));
+    }
+}
