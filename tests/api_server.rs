@@ -60,6 +60,11 @@ impl ApiServer {
         if kubernetes::missing_cluster().is_none() {
             return Ok(Self { kubectl: "kubectl".into(), local: None });
         }
+        Self::start_local()
+    }
+
+    /// Starts an empty server, also if there is a cluster.
+    pub fn start_local() -> Result<Self, String> {
         let api_server = programs::find("KUBE_APISERVER", "kube-apiserver")?;
         let (etcd, kubectl) = (programs::find("ETCD", "etcd")?, programs::find("KUBECTL", "kubectl")?);
         let server = Self { kubectl, local: Some(Local::start(&api_server, &etcd)) };

@@ -4,7 +4,10 @@
 //! one request. `kubectl proxy` passes that on, through a socket that only this user can open.
 
 mod certificates;
+mod controller;
+mod mock;
 mod requests;
+mod sockets;
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
@@ -20,6 +23,7 @@ use tokio::sync::oneshot;
 
 use crate::rqlited::{Process, wait};
 use certificates::Authority;
+pub use mock::MockCluster;
 
 /// How a request fails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,12 +49,15 @@ pub struct Rules {
     pub is_down: bool,
     /// Whether forwarded ports lead nowhere, as with gVisor.
     pub is_sandboxed: bool,
+    /// Whether the StatefulSet in the namespace `default` gets the pods of [`Proxy::pods`].
+    pub has_mock_pods: bool,
 }
 
 /// It stops when it is dropped.
 #[derive(Debug)]
 pub struct Proxy {
     rules: Arc<Mutex<Rules>>,
+    pods: Arc<Mutex<MockCluster>>,
     _stop: oneshot::Sender<()>,
     _upstream: Process,
     folder: TempDir,
@@ -70,13 +77,18 @@ impl Proxy {
         fs::write(folder.path().join("kubeconfig"), authority.kubeconfig(listener.local_addr().unwrap(), namespace))
             .unwrap();
         let (rules, (stop, stopped)) = (Arc::default(), oneshot::channel());
-        let shared = Arc::clone(&rules);
+        let pods = Arc::default();
+        let (shared, mocks) = (Arc::clone(&rules), Arc::clone(&pods));
         std::thread::spawn(move || {
             runtime.block_on(async {
-                tokio::select! { () = serve(&listener, &authority, &socket, &shared) => {}, _ = stopped => {} }
+                tokio::select! {
+                    () = serve(&listener, &authority, &socket, &shared, &mocks) => {}
+                    () = control(&socket, &shared, &mocks) => {}
+                    _ = stopped => {}
+                }
             });
         });
-        Self { rules, _stop: stop, _upstream: upstream, folder }
+        Self { rules, pods, _stop: stop, _upstream: upstream, folder }
     }
 
     pub fn kubeconfig(&self) -> PathBuf {
@@ -87,13 +99,32 @@ impl Proxy {
         self.rules.lock().unwrap()
     }
 
+    pub fn pods(&self) -> MutexGuard<'_, MockCluster> {
+        self.pods.lock().unwrap()
+    }
+
     /// Lets each kind of request fail once from now on.
     pub fn fail(&self, fault: Fault) {
         *self.rules() = Rules { fault: Some(fault), ..Rules::default() };
     }
 }
 
-async fn serve(listener: &TcpListener, authority: &Authority, socket: &Path, rules: &Arc<Mutex<Rules>>) {
+async fn control(socket: &Path, rules: &Mutex<Rules>, pods: &Mutex<MockCluster>) {
+    loop {
+        let is_on = rules.lock().unwrap().has_mock_pods;
+        if !is_on || controller::reconcile(socket, pods).await.is_none() {
+            tokio::time::sleep(Duration::from_millis(250)).await;
+        }
+    }
+}
+
+async fn serve(
+    listener: &TcpListener,
+    authority: &Authority,
+    socket: &Path,
+    rules: &Arc<Mutex<Rules>>,
+    pods: &Arc<Mutex<MockCluster>>,
+) {
     let (acceptor, mut renewal) = (authority.acceptor(), tokio::time::interval(Duration::from_secs(10)));
     loop {
         tokio::select! {
@@ -101,7 +132,8 @@ async fn serve(listener: &TcpListener, authority: &Authority, socket: &Path, rul
             Ok((stream, _)) = listener.accept() => {
                 _ = stream.set_nodelay(true);
                 let (handshake, socket, rules) = (acceptor.accept(stream), socket.to_owned(), Arc::clone(rules));
-                tokio::spawn(async move { requests::handle(handshake.await?, &socket, &rules).await });
+                let pods = Arc::clone(pods);
+                tokio::spawn(async move { requests::handle(handshake.await?, &socket, &rules, &pods).await });
             }
         }
     }

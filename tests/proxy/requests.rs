@@ -9,13 +9,18 @@ use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncReadExt as _, AsyncWrite, 
 use tokio::net::UnixStream;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::{Fault, Rules};
+use super::{Fault, MockCluster, Rules, sockets};
 
 const IDLE: Duration = Duration::from_secs(15);
 const ERROR: &[u8] = b"HTTP/1.1 500 Internal Server Error\r\ncontent-length: 5\r\nconnection: close\r\n\r\nfault";
 
 /// Returning drops the connection without the end of TLS, as a reset does.
-pub(super) async fn handle(client: impl AsyncRead + AsyncWrite, socket: &Path, rules: &Mutex<Rules>) -> io::Result<()> {
+pub(super) async fn handle(
+    client: impl AsyncRead + AsyncWrite,
+    socket: &Path,
+    rules: &Mutex<Rules>,
+    pods: &Mutex<MockCluster>,
+) -> io::Result<()> {
     let (from_client, mut to_client) = tokio::io::split(client);
     let (mut from_client, mut head) = (BufReader::new(from_client), String::new());
     while from_client.read_line(&mut head).await? > 2 {}
@@ -33,6 +38,9 @@ pub(super) async fn handle(client: impl AsyncRead + AsyncWrite, socket: &Path, r
     }
     if !head.contains("upgrade: websocket") {
         head = head.replacen("\r\n", "\r\nconnection: close\r\n", 1);
+    } else if rules.lock().unwrap().has_mock_pods {
+        sockets::serve(&head, tokio::io::join(from_client, to_client), pods).await;
+        return Ok(());
     } else if rules.lock().unwrap().is_sandboxed {
         head = head.replacen("ports=4001", "ports=4999", 1);
     }

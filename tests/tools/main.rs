@@ -21,6 +21,7 @@ mod kustomize;
 mod live;
 #[path = "../observe.rs"]
 mod observe;
+mod operations;
 mod packages;
 mod pipelines;
 mod post_renderer;
