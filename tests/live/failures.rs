@@ -117,7 +117,7 @@ pub fn store(release: &Release, kind: &str, refusal: &str) -> Outcome {
     put(release, "secret generic", "key", "key=canarykey")?;
 
     // An earlier version has left a copy that is cut off.
-    release.ok("kubectl exec store -- sh -ec 'cd /store/copies/new; good=$(ls | head -n 1)
+    release.ok("kubectl exec store -- sh -ec 'cd /store/copies/new; good=$(ls *.bin | head -n 1)
         head -c 900 $good >${good%-*}-$(date -u +%Y%m%dT%H%M%SZ).sqlite.gz.bin; sleep 1'")?;
     check_no_mark(release, &release.expect(RESTORE, 0, &["Trying the older backup", "Restored"])?)?;
     release.expect_rows(&[1000])

@@ -181,7 +181,8 @@ fn main() -> ExitCode {
             format!("live::{access}::{name}"),
             When::Always,
             missing.clone().or_else(|| match name {
-                "others-fields" | "fail-small-volume" => others::growing_class().err(),
+                "others-fields" => others::growing_class().err().or_else(others::missing_policies),
+                "fail-small-volume" => others::growing_class().err(),
                 _ if name.starts_with("room-") => others::growing_class().err(),
                 "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),
                 "client-library" => habits::client().err(),

@@ -19,7 +19,12 @@ pub fn growing_class() -> Result<String, String> {
     names.split_whitespace().next().map(str::to_owned).ok_or_else(|| "no storage class can expand volumes".to_owned())
 }
 
-/// Needs Kubernetes 1.36 for its policy.
+/// Returns the reason for skipping a test with a `MutatingAdmissionPolicy`.
+pub fn missing_policies() -> Option<String> {
+    let list = ["kubectl", "get", "mutatingadmissionpolicies.v1.admissionregistration.k8s.io"];
+    program::run(&list, "", Duration::from_secs(60)).err().map(|_| "it needs Kubernetes 1.36".to_owned())
+}
+
 pub fn fields_of_others(release: &Release) -> Outcome {
     let (name, class) = (&release.namespace.name, growing_class().map_err(Failure::new)?);
     // The namespace takes the policy along.

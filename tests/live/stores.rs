@@ -9,6 +9,8 @@ use crate::data::scheduled_copies;
 use crate::release::{Release, documented};
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";
+/// Lists the backups without their markers.
+const LIST: &str = "ls | grep -v rqchart-";
 /// A row that must not be readable in the store of encrypted copies.
 const SECRET_ROW: &str = "a row that nobody may read";
 
@@ -42,9 +44,10 @@ pub fn copies_in_a_store(release: &Release, kind: Kind, is_encrypted: bool) -> O
 
     let in_store = |lines: &str| other.ok(&format!("kubectl exec store -- sh -ec 'cd /store/copies/new; {lines}'"));
     let search = format!("(gunzip -c <$file 2>/dev/null || cat $file) | grep -q \"{SECRET_ROW}\"");
-    let copies = in_store(&format!("for file in *.gz*; do if {search}; then echo plain; else echo hidden; fi; done"))?;
+    let copies =
+        in_store(&format!("for file in $({LIST}); do if {search}; then echo plain; else echo hidden; fi; done"))?;
     assert_eq!(copies, if is_encrypted { "hidden\nhidden\n" } else { "plain\nplain\n" });
-    let old_copies = in_store("ls *.gz*")?;
+    let old_copies = in_store(LIST)?;
     let (oldest, newest) = old_copies.trim().split_once('\n').expect("there are two copies");
     if is_encrypted {
         open_as_documented(&other, oldest)?;
