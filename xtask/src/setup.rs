@@ -5,6 +5,7 @@
 pub(crate) mod tools;
 
 use std::env;
+use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
 use crate::command::{command, exists, output, run};
@@ -60,14 +61,14 @@ fn install_python_yaml() -> Result<(), String> {
     if !exists("python3") || output(command("python3").args(["-c", "import yaml"])).is_ok() {
         return Ok(());
     }
-    run("python3 -m pip install --quiet pyyaml")
+    run_if_allowed("python3 -m pip install --quiet pyyaml")
 }
 
 /// Installs an S3 server for the tests of backups. Ubuntu's Python accepts programs only from pipx.
 fn install_s3_server() -> Result<(), String> {
     match (exists("moto_server"), exists("pipx"), exists("python3")) {
-        (false, true, _) => run("pipx install moto[server]"),
-        (false, false, true) => run("python3 -m pip install --quiet moto[server]"),
+        (false, true, _) => run_if_allowed("pipx install moto[server]"),
+        (false, false, true) => run_if_allowed("python3 -m pip install --quiet moto[server]"),
         _ => Ok(()),
     }
 }
@@ -102,8 +103,24 @@ pub(crate) fn apt_install(packages: &[&str]) -> Result<(), String> {
     if !exists("apt-get") {
         return Err(format!("install these with your package manager (names of Debian): {}", packages.join(" ")));
     }
+    ask(&format!("as root: apt-get install {}", packages.join(" ")))?;
     apt_get("update -qq")?;
     all(packages.iter().map(|package| apt_get(&format!("install -y -qq {package}"))))
+}
+
+fn run_if_allowed(line: &str) -> Result<(), String> {
+    ask(line).and_then(|()| run(line))
+}
+
+/// Says what will change this machine. In a terminal, the user must agree.
+fn ask(action: &str) -> Result<(), String> {
+    eprintln!("Something is missing, so this will run {action}");
+    if !io::stdin().is_terminal() {
+        return Ok(());
+    }
+    eprint!("Go on? [y/N] ");
+    let is_allowed = io::stdin().lines().next().is_some_and(|line| line.is_ok_and(|it| it.starts_with(['y', 'Y'])));
+    if is_allowed { Ok(()) } else { Err(format!("didn't run {action}")) }
 }
 
 /// Runs `apt-get` as root.

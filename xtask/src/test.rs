@@ -7,6 +7,7 @@ mod summary;
 pub(crate) mod systems;
 
 use std::env;
+use std::io::{self, IsTerminal as _};
 use std::thread;
 
 use crate::command::{Program, build, command, exists, run, run_command, target_dir};
@@ -94,10 +95,17 @@ fn quick_tier(session: &mut Session) {
 }
 
 fn default_tier(session: &mut Session) {
+    // A question would get lost in the compiler's output.
+    let may_ask = io::stdin().is_terminal();
+    if may_ask {
+        print_failure(setup::install());
+    }
     let (is_compiled, engine) = thread::scope(|scope| {
         // The engine has a build folder of its own, so it can use a core whenever the other work leaves one free.
         let engine = scope.spawn(|| {
-            print_failure(setup::install());
+            if !may_ask {
+                print_failure(setup::install());
+            }
             web::build_engine()
         });
         // `--all-targets` leaves out the tests of the third tier.

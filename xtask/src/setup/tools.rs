@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::{all, apt_get};
+use super::{all, apt_get, ask};
 use crate::command::{command, exists, output, run_command, target_dir};
 
 /// The version of the API server that the default tier starts.
@@ -74,6 +74,7 @@ fn install_promtool() -> Result<(), String> {
     if folder().join("bin/promtool").exists() || exists("promtool") || !exists("apt-get") {
         return Ok(());
     }
+    ask("as root: apt-get update, to find promtool")?;
     apt_get("update -qq")?;
     // Newer releases have moved it to a package of its own.
     let has_own_package = output(&mut command("apt-cache show promtool")).is_ok_and(|text| !text.is_empty());
