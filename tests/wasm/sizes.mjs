@@ -1,4 +1,4 @@
-// Prints the size of the page's engine with brotli, and fails if it has grown. Usage: node sizes.mjs
+// Prints the size of the page's engine with brotli, and fails if it is over its budget. Usage: node sizes.mjs
 // The engine must have been built: `cargo xtask web`.
 import { readFileSync } from "node:fs";
 import { brotliCompressSync } from "node:zlib";

@@ -17,6 +17,16 @@
 //! # }
 //! ```
 //!
+//! [`Cluster::apply`] needs a change to a [`Desired`] state, which you can make without a cluster:
+//!
+//! ```
+//! let values = serde_json::json!({ "replicas": 5 });
+//! let manifests = rqchart::render(values.clone(), &rqchart::Target::new("rqdb", "databases"))?;
+//! let desired = rqchart_live::Desired::new("rqdb", &manifests, values);
+//! assert!(desired.objects().iter().any(|object| object.kind == "StatefulSet"));
+//! # Ok::<(), rqchart::Findings>(())
+//! ```
+//!
 //! Each request is an event of [`tracing`](https://docs.rs/tracing) at the level `DEBUG`, with the target `rqchart_live::request_log`. It has no
 //! query, header or body.
 //!
@@ -26,6 +36,13 @@
 //! 2. `observe` reads the state of a release.
 //! 3. `judge` decides, without any request.
 //! 4. `act` has the operations.
+//!
+//! # Features
+//!
+//! - `latest` (default) chooses the version of Kubernetes for `k8s-openapi`. Turn it off if your program chooses another.
+//! - `unstable-kube` adds `Cluster::from_client`. Any release may move to another major version of kube.
+//!
+//! This crate turns on `preserve_order` of `serde_json` for your whole program.
 
 #![warn(missing_debug_implementations)]
 

@@ -1,7 +1,11 @@
 //! The JSON Schemas of rqchart, and the validators that jsonschema generates from them.
 //!
 //! This is a part of `rqchart-core`: use that crate. The generated code is large, so it has a crate of its own, which is
-//! compiled again only when a schema changes.
+//! compiled again only when a schema changes. It has no features.
+//!
+//! ```
+//! assert!(!(rqchart_schema::VALUES.is_valid)(&serde_json::json!({ "replicas": 0 })));
+//! ```
 
 use jsonschema::ErrorIterator;
 use serde_json::Value;

@@ -3,17 +3,14 @@
 use rqchart_core::metrics::METRICS;
 
 pub(super) fn table() -> String {
-    let mut table = String::from("| metric | labels | type | from | meaning |\n| --- | --- | --- | --- | --- |\n");
-    for metric in METRICS {
-        let labels: Vec<_> = metric.labels.iter().map(|(name, _)| format!("`{name}`")).collect();
-        table.push_str(&format!(
-            "| `{}` | {} | {} | `{}` | {} |\n",
-            metric.name,
-            labels.join(", "),
-            metric.kind.name(),
-            metric.source.path(),
-            metric.help,
-        ));
+    let mut table = String::new();
+    for group in METRICS.chunk_by(|one, next| one.source.path() == next.source.path()) {
+        table.push_str(&format!("\n| from `{}` | type | meaning |\n| --- | --- | --- |\n", group[0].source.path()));
+        for metric in group {
+            let labels: Vec<_> = metric.labels.iter().map(|(name, _)| *name).collect();
+            let labels = if labels.is_empty() { String::new() } else { format!("{{{}}}", labels.join(",")) };
+            table.push_str(&format!("| `{}{labels}` | {} | {} |\n", metric.name, metric.kind.name(), metric.help));
+        }
     }
     table
 }
