@@ -3,7 +3,8 @@
 use crate::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 
 pub use crate::capacity::volume::{
-    Operation, REPAIR_COPIES, RaftLog, largest_load, largest_transaction, size_with as volume_size_with,
+    GROWTH, Operation, REPAIR_COPIES, RaftLog, largest_load, largest_transaction, parts as volume_parts,
+    size_with as volume_size_with,
 };
 pub use crate::topology::alerts::CAPACITY_ALERT;
 pub use crate::topology::arguments::{flag_value, split_flag};

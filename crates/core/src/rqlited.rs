@@ -52,6 +52,15 @@ impl fmt::Display for Version {
     }
 }
 
+/// Returns the right tag, if an official image has a `v` before its version and no digest.
+///
+/// rqlite's workflow `build-docker-ghcr.yml` removes the `v` of a release, for both registries.
+pub(crate) fn tag_without_prefix(image: &str) -> Option<&str> {
+    let (registry, tag) = image.split_once("rqlite/rqlite:v")?;
+    let is_official = ["", "docker.io/", "ghcr.io/"].contains(&registry);
+    (is_official && !tag.contains('@') && Version::from_tag(tag).is_some()).then_some(tag)
+}
+
 /// A flag of rqlited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Flag {

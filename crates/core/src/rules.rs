@@ -77,9 +77,7 @@ pub fn all() -> impl Iterator<Item = &'static Rule> {
 pub fn findings(topology: &Topology) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (rule, check) in table::RULES {
-        let mut found = Vec::new();
-        check(topology, &mut found);
-        findings.extend(found.into_iter().map(|diagnostic| Finding::from(diagnostic).with_rule(rule)));
+        findings.extend(check(topology).into_iter().map(|finding| finding.with_rule(rule)));
     }
     // Both pod sets may have the same setting, which is reported once.
     let mut seen = BTreeSet::new();

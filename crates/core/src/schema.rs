@@ -10,6 +10,7 @@ mod generate;
 mod groups;
 mod kubernetes;
 mod kubernetes_versions;
+mod misplaced;
 mod mistakes;
 mod reference;
 mod setting;

@@ -160,6 +160,9 @@ pub(super) fn cases() -> Vec<Case> {
             json!({ "image": { "tag": format!("10.2.7@{}", digest('a')), "digest": digest('b') } }),
             vec!["error contradiction /image/digest"],
         ),
+        (json!({ "image": { "tag": "v10.2.7" } }), vec!["warning invalid-value /image/tag"]),
+        (json!({ "image": { "tag": "v10.2.7", "repository": "ours/rqlite" } }), vec![]),
+        (json!({ "image": { "tag": "v10.2.7", "digest": digest('a') } }), vec![]),
         // The user for change data capture
         (json!({ "image": { "tag": "10.3.7" }, "cdc": cdc }), vec![]),
         (json!({ "image": { "tag": "latest" }, "cdc": cdc }), vec!["warning unbounded-queue /image/tag"]),

@@ -13,6 +13,15 @@ const MIN_THRESHOLD: u64 = 256;
 /// The default of `-raft-snap`.
 const DEFAULT_THRESHOLD: u64 = 8192;
 
+/// Advice makes room for a database of this many times the size.
+pub const GROWTH: u64 = 2;
+
+/// Divides the copies of the database that a volume must hold among their uses.
+pub const fn parts(copies: u64) -> [(&'static str, u64); 5] {
+    let backups = copies.saturating_sub(PEAK_COPIES + 1);
+    [("Database", 1), ("Snapshot", 1), ("Log", 1), ("Room for repairs", PEAK_COPIES - 2), ("Backups", backups)]
+}
+
 /// Returns the room for files on a volume. ext4 keeps 5% for root, and about 2% for inodes.
 pub(crate) fn usable(size: u64) -> u64 {
     size - size / 14 - JOURNAL.min(size / 5)

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::{Code, Diagnostic};
+use super::{Code, Diagnostic, dotted};
 
 /// A finding about the user's input. It has the fields and methods of [`Diagnostic`], which is released and can't get new ones.
 ///
@@ -60,6 +60,8 @@ pub enum Correction {
     Key(String),
     /// Another value.
     Value(Value),
+    /// Another place for the key and its value, as a JSON pointer.
+    Move(String),
 }
 
 impl Finding {
@@ -88,6 +90,7 @@ impl Finding {
             Correction::Key(key) => format!("did you mean {key:?}?"),
             Correction::Value(text @ Value::String(_)) => format!("did you mean {text}?"),
             Correction::Value(other) => format!("write {other} without quotes"),
+            Correction::Move(place) => move_hint(place),
         });
         self.correction = Some(correction);
         self
@@ -97,6 +100,15 @@ impl Finding {
     #[must_use]
     pub fn with_hint(self, hint: impl Into<String>) -> Self {
         Self { diagnostic: self.diagnostic.with_hint(hint), correction: None, ..self }
+    }
+}
+
+/// A path with dots alone would be right for `--set`, but an unknown key in YAML.
+fn move_hint(place: &str) -> String {
+    let (group, key) = place.rsplit_once('/').unwrap_or(("", place));
+    match group.rsplit_once('/') {
+        Some((_, parent)) => format!("move it to {}: in YAML, indent `{key}:` below `{parent}:`", dotted(place)),
+        None => format!("write {key:?} at the top level"),
     }
 }
 

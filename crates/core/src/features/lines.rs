@@ -42,6 +42,7 @@ pub(super) fn disks(topology: &Topology) -> Statement {
 pub(super) fn readers(topology: &Topology) -> Statement {
     let count = topology.readers.as_ref().map_or(0, |set| set.members.len());
     fact(match (&topology.autoscaler, count) {
+        _ if topology.paused => "The readers are stopped, too.".to_owned(),
         (Some(scaler), _) => {
             format!("{} to {} more pods answer reads, depending on the load.", scaler.min_replicas, scaler.max_replicas)
         }

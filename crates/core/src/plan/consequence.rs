@@ -107,7 +107,7 @@ kinds! {
     MajorUpgrade "major-upgrade" NeedsSteps "The next major version of rqlite: back up first, and upgrade one pod before the others."
     NoWayBack "no-way-back" NeedsSteps "The old version can't read the data of the new one."
     Downgrade "downgrade" NeedsSteps "An older version of rqlite that can read the data."
-    UnknownVersion "unknown-version" NeedsSteps "The image changes, and its tag doesn't tell the version of rqlite."
+    UnknownVersion "unknown-version" NeedsSteps "The image changes, and its tag doesn't name a published version of rqlite."
     ScaleWithUpgrade "scale-with-upgrade" NeedsSteps "A pod with the new major version can't join a cluster of the old one."
     JoinWithChange "join-with-change" NeedsSteps "Pods with the new configuration can't join nodes that still have the old one."
     NodeTlsChange "node-tls-change" NeedsSteps "TLS between nodes changes. Nodes with the new setting can't talk to nodes with the old one."

@@ -4,7 +4,7 @@ use super::consequence::ConsequenceKind;
 use super::draft::{Draft, Method};
 use super::upgrade;
 use crate::manual::MANUAL;
-use crate::rqlited::Version;
+use crate::rqlited::{Version, tag_without_prefix};
 
 /// The last version 9. Version 10 can read its databases.
 pub const LAST_OF_9: Version = Version { major: 9, minor: 4, patch: 5 };
@@ -69,6 +69,11 @@ pub(super) fn versions(draft: &mut Draft<'_>) {
         draft.add_for_set(ConsequenceKind::UnknownVersion, old, message);
         return draft.back_up(old);
     };
+    if let Some(tag) = tag_without_prefix(&new.image) {
+        let message =
+            format!("rqlite publishes no image {}, so the first new pod can't start. Use the tag {tag}", new.image);
+        draft.add_for_set(ConsequenceKind::UnknownVersion, old, message);
+    }
     if from == to {
         return; // the same version from another registry or build
     }

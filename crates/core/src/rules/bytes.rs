@@ -1,6 +1,6 @@
 //! Rules about sizes in bytes.
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Correction, Diagnostic, Finding};
 use crate::settings::Quantity;
 use crate::topology::Topology;
 
@@ -8,7 +8,7 @@ use crate::topology::Topology;
 pub(super) const MIN_SIZE_MILLIS: u128 = 1024 * 1000;
 
 /// Finds sizes with a missing or wrong unit, such as `1500m`, which means 1.5 bytes, instead of `1500M`.
-pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn units(topology: &Topology, findings: &mut Vec<Finding>) {
     // The path is a function, because nearly every size is right.
     let mut check = |path: &dyn Fn() -> String, size: &Quantity| {
         let millis = size.millis();
@@ -24,7 +24,8 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         } else {
             return;
         };
-        findings.push(finding.with_hint("use a unit, such as 1500M or 1500Mi"));
+        let correction = Correction::Value(meant_size(&finding.path, size).into());
+        findings.push(Finding::from(finding).with_correction(correction));
     };
     let settings = &topology.settings;
     let mut resources = Vec::new();
@@ -47,5 +48,20 @@ pub(super) fn units(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     check(&|| "/metrics/alerts/thresholds/walSize".to_owned(), &settings.metrics.alerts.thresholds.wal_size);
     if let Some(size) = &settings.raft.snapshot_wal_size {
         check(&|| "/rqlite/raft/snapshotWalSize".to_owned(), size);
+    }
+}
+
+/// Returns a size with the unit that is usual for its setting, and with whole bytes.
+fn meant_size(path: &str, size: &Quantity) -> String {
+    let (text, millis) = (size.as_str(), size.millis());
+    let is_wal = path.ends_with("/walSize") || path.ends_with("/snapshotWalSize");
+    let is_small = text.ends_with('m') || is_wal || !path.ends_with("/size") && millis >= 64_000;
+    let number = text.trim_end_matches(char::is_alphabetic);
+    let with_unit = format!("{number}{}", if is_small { "Mi" } else { "Gi" }).parse::<Quantity>().ok();
+    let meant = with_unit.as_ref().filter(|_| text.ends_with('m') || millis < MIN_SIZE_MILLIS).unwrap_or(size);
+    if meant.millis() >= MIN_SIZE_MILLIS && meant.millis().is_multiple_of(1000) {
+        meant.to_string()
+    } else {
+        format!("{}Mi", meant.millis().div_ceil(1000 << 20))
     }
 }

@@ -1,6 +1,7 @@
 //! Rules about the names of images.
 
-use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::diagnostic::{Code, Correction, Diagnostic, Finding, Report};
+use crate::rqlited::tag_without_prefix;
 use crate::settings::{ExporterImage, UploaderImage};
 use crate::topology::Topology;
 
@@ -46,6 +47,15 @@ pub(super) fn digests(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             let message = "the tag has another digest";
             findings.error(Code::Contradiction, format!("/{group}/digest"), message).hint("keep one of them");
         }
+    }
+}
+
+/// Finds the name of a release of rqlite where the tag of its image belongs.
+pub(super) fn tag_prefix(topology: &Topology, findings: &mut Vec<Finding>) {
+    if let Some(tag) = tag_without_prefix(topology.voters.pod.image.as_str()) {
+        let message = "the tags of rqlite's images have no \"v\", so pods can't pull this one";
+        let finding = Finding::from(Diagnostic::warning(Code::InvalidValue, "/image/tag", message));
+        findings.push(finding.with_correction(Correction::Value(tag.into())));
     }
 }
 

@@ -1,15 +1,22 @@
 //! The table of all rules: function, id, codes, `advice` if it never fails a command, and what it finds. `explain` and docs/codes.md show it.
 
-use crate::diagnostic::{Code, Diagnostic, Rule};
+use crate::diagnostic::{Code, Finding, Rule};
 use crate::topology::Topology;
 
-type Check = fn(&Topology, &mut Vec<Diagnostic>);
+type Check = fn(&Topology) -> Vec<Finding>;
+
+/// Runs a rule's function. It reports diagnostics, or findings if it has corrections.
+fn run<F: Into<Finding>>(check: fn(&Topology, &mut Vec<F>), topology: &Topology) -> Vec<Finding> {
+    let mut found = Vec::new();
+    check(topology, &mut found);
+    found.into_iter().map(Into::into).collect()
+}
 
 macro_rules! rules {
     ($($module:ident::$function:ident $id:literal [$($code:ident),+] $($advice:ident)? $summary:literal)*) => {
         /// The rules about values, in the order in which their findings are shown.
         pub(super) static RULES: &[(Rule, Check)] = &[$(
-            (Rule { id: $id, codes: &[$(Code::$code),+], summary: $summary, is_advice: !stringify!($($advice)?).is_empty() }, super::$module::$function),
+            (Rule { id: $id, codes: &[$(Code::$code),+], summary: $summary, is_advice: !stringify!($($advice)?).is_empty() }, |topology| run(super::$module::$function, topology)),
         )*];
     };
 }
@@ -261,6 +268,8 @@ rules! {
         "A repository begins with a registry, which is a setting of its own."
     images::digests "image-digest" [Contradiction]
         "An image has two different digests."
+    images::tag_prefix "image-tag" [InvalidValue]
+        "The tag begins with `v`, but those of rqlite's images don't."
     images::mirrors "public-registry" [Contradiction]
         "rqlite comes from a private registry, but another image of the release from a public one."
     rqlited::version "rqlite-version" [UntriedVersion]

@@ -16,7 +16,7 @@ use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 /// Checks values against the schema and returns the findings, in the order of the values.
 pub(super) fn all(values: &Value) -> Vec<Finding> {
     let findings = mistakes::find(VALUES, values).into_iter().map(|mistake| finding(&mistake));
-    findings.map(|finding| with_split_registry(finding, values)).collect()
+    super::misplaced::correct(findings.map(|finding| with_split_registry(finding, values)).collect(), values)
 }
 
 fn error(code: Code, path: &str, message: String) -> Finding {
@@ -90,7 +90,7 @@ fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Finding {
     }
     // In other charts, nearly every group has a switch named `enabled`, so it says nothing about the group that was meant.
     match find_elsewhere(key).filter(|_| key != "enabled") {
-        Some(setting) => finding.with_hint(format!("did you mean {setting:?}?")),
+        Some(setting) => finding.with_correction(Correction::Move(format!("/{}", setting.replace('.', "/")))),
         None if group.is_empty() => finding.with_hint("`rqchart show values` lists all settings"),
         None => finding.with_hint(format!("the settings here are {}", known.join(", "))),
     }
@@ -308,7 +308,6 @@ mod tests {
             (size("50 G"), value(json!("50G"))),
             (size("50 bananas"), None),
             (size("GB"), None),
-            (json!({ "existingSecret": "people" }), None), // it belongs below auth
             (json!({ "replicas": 0 }), None),
         ] {
             let finding = all(&values).remove(0);

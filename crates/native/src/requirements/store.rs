@@ -42,11 +42,24 @@ impl StoreSecret {
             if container.json()["envFrom"].is_null() { (missing, vec![]) } else { (vec![], missing) };
         let files = options.iter().filter_map(|(_, value)| value.strip_prefix(SECRET_FOLDER)?.strip_prefix('/'));
         let examples = if secrets.is_empty() { String::new() } else { format!(", such as {}", secrets.join(", ")) };
-        Some(Self {
-            purpose: format!("the {kind} store of backups. Each key is a file or an option of rclone{examples}"),
-            required: certain.into_iter().chain(files).map(str::to_owned).collect(),
-            usual: likely.into_iter().chain(id).chain(login).collect(),
-        })
+        let required: Vec<_> = certain.into_iter().chain(files).map(str::to_owned).collect();
+        let usual: Vec<_> = likely.into_iter().chain(id).chain(login).collect();
+        let value = |option: &str| options.iter().find(|(name, _)| name == option).map(|(_, value)| quoted(value));
+        let content = |key: &str| match (kind, key) {
+            ("sftp", "known_hosts") => {
+                let port = value("port").map_or_else(String::new, |port| format!("-p {port} "));
+                let host = value("host").unwrap_or_else(|| "HOST".to_owned());
+                Some(format!("the server's public keys: `ssh-keyscan {port}{host} > known_hosts` writes it"))
+            }
+            ("sftp", "pass") => Some("the user's password. For a private key, use a file key_pem instead".to_owned()),
+            ("azureblob", "key") => Some("an access key of the storage account".to_owned()),
+            _ => None,
+        };
+        let keys = required.iter().map(String::as_str).chain(usual.iter().copied());
+        let mut sentences: Vec<_> =
+            keys.filter_map(|key| Some(format!("The file {key} has {}", content(key)?))).collect();
+        sentences.push(format!("Each key is a file or an option of rclone{examples}"));
+        Some(Self { purpose: format!("the {kind} store of backups. {}", sentences.join(". ")), required, usual })
     }
 }
 

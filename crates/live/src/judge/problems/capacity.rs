@@ -2,13 +2,11 @@
 
 use rqchart_core::capacity::{Resource, WARNING_PERCENT, gibibytes, size_text};
 use rqchart_core::diagnostic::dotted;
+use rqchart_core::internal::GROWTH;
 
 use super::{Problem, ProblemKind, kube_nodes};
 use crate::judge::room;
 use crate::observe::observation::{Backups, Observation, SeenPod};
-
-/// The advice makes room for a database of this many times the size.
-const GROWTH: u64 = 2;
 
 pub(super) fn find(seen: &Observation, backups: &Backups) -> impl Iterator<Item = Problem> {
     let log = seen.pods.iter().find_map(|pod| large_log(seen, pod));
