@@ -1,7 +1,7 @@
 //! `cargo xtask web`: builds the page into `web/dist`, a folder that any static host can serve.
 //!
 //! 1. Cargo compiles the engine to wasm.
-//! 2. `glue` writes the JavaScript around it, and `codegen` writes `about.json`, which the page shows before the engine runs.
+//! 2. `glue` writes the JavaScript around it, and the engine writes `about.json`, which the page shows before the engine runs.
 //! 3. Vite bundles the page.
 //! 4. The result is copied to `crates/cli/page`, where the next build of the program embeds it.
 //!
@@ -11,14 +11,11 @@
 use std::fs;
 use std::path::Path;
 
-use crate::codegen;
 use crate::command::{command, exists, root, run, run_command, target_dir};
 use crate::setup::{WASM, has_target, install_wasm_target};
 
 /// Where the page imports the engine from.
 const ENGINE: &str = "web/src/engine/wasm";
-/// What the page shows before the engine runs.
-const ABOUT: &str = "web/src/engine/about.json";
 /// What the program embeds.
 const EMBEDDED: &str = "crates/cli/page";
 
@@ -54,7 +51,7 @@ pub(crate) fn build_engine() -> Result<(), String> {
 /// Compiles the engine for [`develop`], as quickly as possible.
 pub(crate) fn build_engine_quickly() -> Result<(), String> {
     write_glue(&compile("quick")?)?;
-    codegen(&["about", ABOUT])
+    write_about()
 }
 
 /// Runs the program of `xtask/glue`.
@@ -63,9 +60,14 @@ fn write_glue(wasm: &str) -> Result<(), String> {
     run_command(line, command(line).args([wasm, ENGINE]))
 }
 
+/// Runs the engine in Node.js. A native program for this would compile the libraries a second time.
+fn write_about() -> Result<(), String> {
+    run("node web/about.mjs")
+}
+
 /// Bundles the page. The engine must have been built.
 pub(crate) fn build_page() -> Result<(), String> {
-    codegen(&["about", ABOUT])?;
+    write_about()?;
     install_packages()?;
     run("npm --prefix web run build")?;
     embed()

@@ -18,6 +18,7 @@ mod plans;
 mod preview;
 mod request;
 mod simulations;
+mod sizes;
 
 use std::sync::LazyLock;
 
@@ -56,6 +57,11 @@ pub fn preview(request: &str) -> String {
     answer(request, |request::Input { release, text }| {
         preview::Preview::of(&release, &values::file(preview::FILE, text.as_bytes()))
     })
+}
+
+/// Returns the sizes of volumes and local disks that a database needs.
+pub fn sizes(request: &str) -> String {
+    answer(request, |request| Ok(sizes::sizes(&request).unwrap_or_default()))
 }
 
 /// Returns the commands that install a release with rqchart, kubectl, Kustomize, Argo CD and Flux.

@@ -11,6 +11,12 @@ pub fn start() {
     std::panic::set_hook(Box::new(|panic| wasm_bindgen::throw_val(panic.to_string().into())));
 }
 
+/// See [`crate::api::about`].
+#[wasm_bindgen]
+pub fn about() -> String {
+    api::about()
+}
+
 macro_rules! text_functions {
     ($($name:ident)*) => {$(
         #[doc = concat!("See [`crate::api::", stringify!($name), "`].")]
@@ -23,6 +29,7 @@ macro_rules! text_functions {
 
 text_functions! {
     preview
+    sizes
     commands
     edit
     locate

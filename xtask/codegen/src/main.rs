@@ -1,9 +1,7 @@
-//! Writes the generated files of this repository; `cargo xtask codegen` and `cargo xtask web` run it.
+//! Writes the generated files of this repository; `cargo xtask codegen` runs it.
 //!
 //! From Rust types: the chart's schema, `values.yaml` and README table; tables in `docs/`; the page's TypeScript types.
-//! For the page's build: what the page shows before its engine runs.
 
-mod about;
 mod bugs;
 mod codes;
 mod metrics;
@@ -22,8 +20,7 @@ use rqchart_core::schema::{Dialect, Reference, generate};
 const HELP: &str = "\
 codegen                    write all files that are generated from Rust types
 codegen --check            fail if one of them is not up to date
-codegen rclone PROGRAM     write the table of the stores that this rclone has
-codegen about FILE         write what the page shows before its engine runs";
+codegen rclone PROGRAM     write the table of the stores that this rclone has";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
@@ -32,7 +29,6 @@ fn main() -> ExitCode {
         [] => write(),
         ["--check"] => check(),
         ["rclone", program] => rclone::write(program),
-        ["about", file] => about::write(file),
         _ => Err(HELP.to_owned()),
     };
     match result {

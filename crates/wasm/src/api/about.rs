@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use rqchart::chart::examples;
 use rqchart::values;
-use rqchart_core::capacity::Resource;
 use rqchart_core::diagnostic::Code;
 use rqchart_core::features::{FEATURES, Feature};
 use rqchart_core::internal::BACKUP_TOLERANCE;
@@ -36,12 +35,13 @@ pub(super) struct About {
     groups: Vec<Group>,
     /// All features that a release can have.
     features: &'static [Feature],
-    backup_sizes: BackupSizes,
+    /// The disks for backups may be too small for the volumes by this factor without a warning.
+    backup_tolerance: u64,
     /// The chart's examples.
     examples: Vec<Example>,
     /// The causes of findings, by code.
     because: BTreeMap<&'static str, &'static str>,
-    /// The preview of the first release that the page shows.
+    /// The preview of the new cluster that the page begins with.
     preview: Preview,
 }
 
@@ -49,27 +49,6 @@ pub(super) struct About {
 struct Group {
     id: &'static str,
     title: &'static str,
-}
-
-/// The room that scheduled backups need when the database has grown to its limit, in thousandths of `storage.size`.
-#[derive(Serialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-struct BackupSizes {
-    job: u64,
-    job_with_store: u64,
-    /// The volume for backups, without those that `keep` counts.
-    volume: u64,
-    kept_backup: u64,
-    /// A size may be too small by this factor without a warning.
-    tolerance: u64,
-}
-
-fn backup_sizes() -> BackupSizes {
-    let database = Resource::Volume { has_backup: false }.largest_database(1000 << 30);
-    let size = |resource: Resource| resource.size_for(database).div_ceil(1 << 30);
-    let [job, job_with_store] = [false, true].map(|uploads| size(Resource::JobDisk { uploads }));
-    let [volume, with_one] = [0, 1].map(|keep| size(Resource::BackupVolume { keep }));
-    BackupSizes { job, job_with_store, volume, kept_backup: with_one - volume, tolerance: BACKUP_TOLERANCE }
 }
 
 /// An example of a values file.
@@ -95,10 +74,10 @@ pub(super) fn about() -> About {
         defaults: Reference::built_in().defaults(),
         groups: GROUPS.iter().map(|(id, title)| Group { id, title }).collect(),
         features: FEATURES,
-        backup_sizes: backup_sizes(),
+        backup_tolerance: BACKUP_TOLERANCE,
         examples: examples().map(example).collect(),
         because: Code::ALL.iter().map(|code| (code.name(), code.cause())).collect(),
-        preview: Preview::of(&rqchart::Target::default().into(), &values::file(FILE, b""))
+        preview: Preview::of(&rqchart::Target::default().into(), &values::file(FILE, b"formation: parallel\n"))
             .expect("the built-in chart renders its defaults"),
     }
 }

@@ -11,7 +11,7 @@ use super::links::{AttachRequest, Link, OpenRequest, Opened, ShareRequest};
 use super::preview::{Finding, Preview};
 use super::request::Input;
 use super::simulations::{FaultsRequest, Offered, PlayRequest, Played, ScenariosRequest, ScoreRow, ScorecardRequest};
-use super::{about, archives, commands, conversions, install, manifests, plans};
+use super::{about, archives, commands, conversions, install, manifests, plans, sizes};
 
 /// A function that the page can call.
 pub struct Call {
@@ -64,6 +64,7 @@ impl Types {
 
     fn add_value_calls(&mut self) {
         self.json::<Input, Preview>("preview", "Renders values: findings, manifests, picture.");
+        self.json::<sizes::SizesRequest, Vec<sizes::NeededSize>>("sizes", "Returns the sizes that a database needs.");
         self.json::<Input, commands::Commands>("commands", "Returns the commands that install a release.");
         self.json::<EditRequest, Edited>("edit", "Changes one setting in a text, and renders the new text.");
         let about = "Returns the line of a setting in a text. Null if it is not there.";

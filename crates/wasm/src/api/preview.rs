@@ -12,6 +12,7 @@ use serde_json::Value;
 
 use super::RENDERER;
 use super::request::ReleaseTarget;
+use super::sizes::Capacity;
 
 /// Name of the text in findings.
 pub(super) const FILE: &str = "values.yaml";
@@ -31,6 +32,8 @@ pub(super) struct Preview {
     summary: Option<Summary>,
     /// What the release gets from each of its features. Empty if the values are invalid.
     features: Vec<Line>,
+    /// How large the database may grow. Null if the values are invalid.
+    capacity: Option<Capacity>,
 }
 
 /// One finding.
@@ -104,6 +107,7 @@ impl Preview {
             topology: rendered.topology.as_deref().map(Picture::of),
             summary: rendered.topology.as_deref().map(Summary::of),
             features: rendered.topology.as_deref().map(features::describe).unwrap_or_default(),
+            capacity: rendered.topology.as_deref().and_then(Capacity::of),
             files: rendered.documents.into_iter().map(File::from).collect(),
         })
     }
