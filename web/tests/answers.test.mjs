@@ -1,5 +1,6 @@
-// Properties of the quick start for a pasted cluster.
+// Properties of the quick start, for a pasted cluster and for a new one.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { describe, it } from "node:test";
 import { call, page, skip } from "./state.mjs";
 
@@ -41,7 +42,7 @@ const UNUSUAL = {
 
 /** Pastes a cluster into an empty page. Returns its objects and the values that the page has taken from them. */
 async function pasteCluster(values) {
-  page.setDraft(page.EMPTY);
+  page.replaceDraft(page.NEW_CLUSTER);
   const old = call("manifests", { release: RELEASE, text: JSON.stringify(values) }).stream;
   await page.openRunning(old);
   await page.whenChecked();
@@ -59,11 +60,100 @@ async function give(question, answer) {
   assert.equal(page.givenAnswer(question), answer, `${question.title} ${answer.title}`);
 }
 
-async function typeDiskSize(value) {
-  const change = { path: page.DISK_SIZE, value };
-  page.editTogether([change, ...page.followingSizes([change])]);
+async function type(path, value) {
+  page.followSetting(path, page.editTogether([{ path, value }]));
   await page.whenChecked();
 }
+const typeDiskSize = (value) => type(page.DISK_SIZE, value);
+
+async function typeData(amount, options) {
+  page.setData({ amount });
+  page.followData(options);
+  await page.whenChecked();
+}
+
+const at = (path) => page.valueAt(page.values.value, path);
+
+describe("a new cluster", { skip }, () => {
+  const begin = () => {
+    page.replaceDraft(page.NEW_CLUSTER);
+    return page.whenChecked();
+  };
+  const backups = () => page.QUESTIONS.find(({ paths }) => paths.includes("/backup"));
+  const backUp = (place) => give(backups(), backups().answers.find(({ title }) => title.endsWith(place)));
+
+  it("has the same preview before and after the engine is loaded", () => {
+    assert.deepEqual(page.about.value.preview, call("preview", page.NEW_CLUSTER));
+  });
+
+  it("has room for twice its data with each kind of backup, and loses the sizes with the answer", async () => {
+    await begin();
+    for (const megabytes of [300, 40_000, 1, 3000]) {
+      await typeData(String(megabytes));
+      for (const answer of backups().answers) {
+        await give(backups(), answer);
+        assert.ok(page.capacity.value.bytes >= 2e6 * megabytes, page.draft.value.text);
+        assert.deepEqual(page.findings.value, [], page.draft.value.text);
+      }
+    }
+    // `status` warns if the job requests less than its five copies.
+    assert.equal(at("/backup/scheduled/resources/requests/ephemeral-storage"), "18Gi");
+    await backUp("volume");
+    await type("/backup/scheduled/keep", 30);
+    assert.ok(page.capacity.value.bytes >= 6e9);
+    await backUp("No");
+    await typeData("");
+    assert.equal(page.draft.value.text, page.NEW_CLUSTER.text);
+  });
+
+  it("keeps a size of the user until they ask for more", async () => {
+    await begin();
+    await typeDiskSize("2Gi");
+    await typeData("300");
+    assert.deepEqual(page.tasks.value.map(({ text }) => text), ["300 MB needs more room: storage.size allows at most 272 MB"]);
+    await typeData("300", { isForced: true });
+    assert.deepEqual([at(page.DISK_SIZE), page.tasks.value], ["5Gi", []]);
+    await typeData("");
+  });
+
+  it("gets its input back after any two other answers", async () => {
+    for (const question of page.QUESTIONS) {
+      for (const own of question.answers) {
+        await begin();
+        await give(question, own);
+        for (const toggle of own.switches ?? []) page.turn(toggle, true);
+        for (const path of page.samples.value) await type(path, path.includes("Ranges") ? "10.0.0.0/8" : "mine");
+        const entered = page.values.value;
+        const others = question.answers.filter((answer) => answer !== own);
+        for (const detour of others.flatMap((one) => others.map((next) => new Set([one, next, own])))) {
+          for (const answer of detour) await give(question, answer);
+          assert.deepEqual(page.values.value, entered, [...detour].map(({ title }) => title).join());
+        }
+      }
+    }
+  });
+
+  it("renames the input that comes back, and forgets it with other values", async () => {
+    await begin();
+    await backUp("S3");
+    await type("/backup/scheduled/s3/bucket", "mine");
+    await backUp("No");
+    page.renameRelease("shop");
+    await backUp("S3");
+    assert.deepEqual(at("/backup/scheduled/s3"), { bucket: "mine", folder: "shop", credentialsSecret: { name: "shop-s3" } });
+    await backUp("No");
+    await begin();
+    await backUp("S3");
+    assert.equal(at("/backup/scheduled/s3/bucket"), "my-bucket");
+  });
+
+  it("loads a file with any name", () => {
+    for (const [name, meant = name] of [["it's $x; *.db"], ["~/my app.db", "/home/my app.db"], ["-a", "./-a"]]) {
+      const script = `HOME=/home; rqchart() { printf %s "$6"; }; ${page.loadCommand("file", name, RELEASE)}`;
+      assert.equal(String(execFileSync("sh", ["-c", script])), meant);
+    }
+  });
+});
 
 describe("a pasted cluster", { skip }, () => {
   for (const [name, values] of Object.entries({ ...USUAL, ...UNUSUAL })) {
@@ -82,7 +172,10 @@ describe("a pasted cluster", { skip }, () => {
         }
       }
       for (const size of ["200Gi", "2x", "1Gi", pasted.storage?.size]) await typeDiskSize(size);
+      // No disk shrinks for little data.
+      for (const amount of ["50000", "1"]) await typeData(amount);
       assert.deepEqual(page.values.value, pasted);
+      await typeData("");
       assert.deepEqual(planFrom(old).objects, first);
     });
   }

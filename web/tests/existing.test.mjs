@@ -119,8 +119,9 @@ test("Changes and Install have the same prerequisites, also after a reload and f
   await page.getByText("Nothing changes.").waitFor();
   await answer(page, "Yes");
   await answer(page, "Every night, to S3");
-  const prerequisites = ["Replace the samples with your own values", "Create what the cluster needs", "Create a user", "Download your values"];
+  const prerequisites = ["Create what the cluster needs", "Create a user", "Download your values"];
   await expectTitles(page.locator(".changes .checklist h2"), prerequisites);
+  await page.getByText("Replace the sample: Bucket").waitFor();
   await screenshot(page, "prerequisites");
   const values = (await contentOf(await downloadBy(page, "Download"))).toString();
   await expectTitles(page.locator(".install .checklist h2"), [...prerequisites, "Change the running cluster", "Connect", "Test the backup", "Connect your application"]);

@@ -1,5 +1,6 @@
 // The quick start and a paste, with each example and each pair of features.
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import { describe, it } from "node:test";
 import { call, page, skip } from "./state.mjs";
 
@@ -67,12 +68,12 @@ describe("each example and each pair of features", { skip }, () => {
     assert.ok(allCases().length > 300);
   });
 
-  it("gets no error from an answer, a switch or a disk size, and each answer does what it says", async () => {
+  it("gets no error from an answer or a switch, and each answer does what it says", async () => {
     const wrong = [];
     for (const { name, values } of allCases()) {
       await open(values);
       const check = (title, changes, holds) => {
-        const result = preview(applied(values, [...changes, ...page.followingSizes(changes)]));
+        const result = preview(applied(values, changes));
         const errors = errorsOf(result);
         if (errors.length > 0 || !holds(result)) wrong.push(`${name}, ${title}: ${errors.join("; ")}`);
       };
@@ -84,9 +85,15 @@ describe("each example and each pair of features", { skip }, () => {
         const wasOn = page.isOn(toggle);
         check(toggle.title, page.turning(toggle, !wasOn), (result) => toggle.features.some((feature) => isOn(result, feature)) !== wasOn);
       }
-      check("a disk of 200Gi", [{ path: page.DISK_SIZE, value: "200Gi" }], () => true);
     }
     assert.deepEqual(wrong, []);
+  });
+
+  it("has a purpose and real settings for each object", () => {
+    const templates = readdirSync(new URL("../../chart/templates", import.meta.url)).filter((file) => file.endsWith(".tera"));
+    assert.deepEqual(new Set(Object.keys(page.PURPOSES)), new Set(templates.map((file) => file.split(".")[0])));
+    const settings = new Set(allCases().flatMap(({ result }) => result.files.flatMap((file) => page.purposeOf(file).settings)));
+    assert.deepEqual([...settings, ...Object.keys(page.REQUIRED)].filter((path) => page.settingAt(path) === undefined), []);
   });
 
   it("is whole in the output of the page's command, or the page says what may be missing", () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe } from "node:test";
 import {
-  downloadBy, drawn, eventually, expectCount, expectFocus, expectText, expectValue, fieldOf, holdAnswers, importValues, ready, replicas,
+  downloadBy, drawn, eventually, expectCount, expectFocus, expectNoBarriers, expectText, expectValue, fieldOf, holdAnswers, importValues, ready, replicas,
   screenshot, searchField, show, test, useBrowser, workersOf,
 } from "./page.mjs";
 
@@ -138,19 +138,33 @@ describe("the search in the manifests", () => {
   });
 });
 
+test("scripts are folded until they are opened or searched", async (page) => {
+  await show(page, "Manifests");
+  await page.getByRole("tab", { name: "ConfigMap rqlite-scripts" }).click();
+  const script = (name, expanded) => page.getByRole("button", { name: `lines of ${name}`, expanded });
+  await script("alive.sh", false).waitFor();
+  assert.ok((await page.locator(".line:not(.folded > *)").count()) < 60);
+  await script("alive.sh", false).press("Enter");
+  await script("alive.sh", true).waitFor();
+  await expectNoBarriers(page);
+  await screenshot(page, "scripts");
+  await page.getByRole("searchbox", { name: "Search the manifests" }).fill("meta.json");
+  await script("snapshots.sh", true).waitFor();
+});
+
 test("all files are copied as they are downloaded", async (page) => {
   await importValues(page, "extraObjects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }]\n");
   await show(page, "Manifests");
   await page.getByRole("tab", { name: "All files" }).click();
-  // Text that the user selects and copies has the separators, too.
+  // Text that the user selects and copies has the separators and the folded scripts, too.
   const selected = await page.locator("#file-panel").evaluate((panel) => {
     getSelection()?.selectAllChildren(panel);
     return String(getSelection());
   });
-  assert.equal(selected.match(/^---$/gm)?.length, await page.locator("#file-panel pre").count());
   await page.getByRole("button", { name: "Copy" }).click();
   await page.getByText("Copied").waitFor();
   const copied = await page.evaluate(() => navigator.clipboard.readText());
+  assert.equal(selected.trim(), copied.replaceAll(/^# Source: .*\n/gm, "").trim());
   const download = await downloadBy(page, "Download");
   assert.equal(copied, readFileSync(await download.path(), "utf8"));
 });

@@ -80,11 +80,13 @@ function watch(tab, problems) {
 
 /**
  * Opens the page as a new user sees it. `hash` is the part of the address from the # on, `before` a script that runs before the page's
- * own, `isReady: false` doesn't wait for the page. `isNew: true` stays in the quick start; otherwise all settings are open. All other
- * options are Playwright's for a context.
+ * own, `isReady: false` doesn't wait for the page. `isNew: true` stays in the quick start; otherwise the values are empty, and all
+ * settings are open. All other options are Playwright's for a context.
  */
 export async function open({ hash = "", before: script, isReady = true, isNew = false, ...options } = {}) {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, acceptDownloads: true, ...options });
+  const empty = { name: "rqchart.document", value: JSON.stringify({ release: { name: "rqlite", namespace: "default" }, text: "" }) };
+  const storageState = isNew || !isReady ? undefined : { cookies: [], origins: [{ origin: new URL(server.url).origin, localStorage: [empty] }] };
+  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, acceptDownloads: true, storageState, ...options });
   context.setDefaultTimeout(LIMIT);
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   const problems = [];
@@ -274,7 +276,7 @@ export const workersOf = (page) => page.workers().filter((worker) => worker.url(
 export const slowWorker = (page) => workersOf(page)[1];
 
 /** The calls of the worker for typing. */
-export const TYPING_CALLS = ["preview", "edit", "locate", "share", "open", "commands", "convert"];
+export const TYPING_CALLS = ["preview", "edit", "sizes", "locate", "share", "open", "commands", "convert"];
 
 /**
  * Holds back the answers to all calls but those in `except`. Returns a function that lets them through.

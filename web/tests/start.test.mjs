@@ -129,6 +129,33 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await context.close();
     }, { ...device, isNew: true });
 
+    test("a SQLite file gets sizes for its data, and the command that brings it in", async (page) => {
+      const todo = page.getByRole("region", { name: "Not ready to apply" });
+      await answer(page, "A SQLite file");
+      await answer(page, "Every night, to a volume");
+      await showHalf(page, "Result");
+      await expectText(page.locator(".capacity"), /may grow to 1\.1 GB.*backup\.scheduled\.volume\.size.*Database.*Snapshot.*Log.*Room for repairs/);
+      await expectNoBarriers(page);
+      await screenshot(page, `unfinished-${place}`);
+      for (const [task, label, text] of [["Enter the size", "Size of the database", "300"], ["Fill in: Path", "Path of the SQLite file", "my app.db"]]) {
+        await showHalf(page, "Result");
+        await todo.getByRole("button", { name: task }).click();
+        await expectFocus(page.getByLabel(label));
+        await page.keyboard.type(text);
+      }
+      await expectText(page.locator(".proposed"), /Set for 300 MB:.*disk: 5Gi.*backups: 7Gi.*requests: 2Gi/);
+      await screenshot(page, `data-${place}`);
+      await page.getByRole("button", { name: "Next: install it" }).click();
+      await page.getByText("rqchart restore rqlite --namespace default --from 'my app.db'").waitFor();
+      await expectCount(todo, 0);
+      await show(page, "Manifests");
+      await page.getByRole("tab", { name: "Overview" }).click();
+      await expectText(page.locator(".objects li", { hasText: "StatefulSet rqlite" }), /Runs the pods.*replicas.*formation/);
+      await expectNoBarriers(page);
+      await expectFits(page, "Manifests");
+      await screenshot(page, `objects-${place}`);
+    }, { ...device, isNew: true });
+
     test("two replicas are shared as a link that shows the failing scenario", async (page) => {
       await replicas(page).fill("2");
       await page.locator('[data-path="/replicas"]').getByRole("button", { name: "Watch it happen" }).click();
@@ -171,9 +198,10 @@ test("answers that expose the database begin with HTTPS, and Install has their a
   await expectValues(page, /^formation: parallel\s+auth:\s+existingSecret: rqlite-users\s*$/);
 }, { isNew: true });
 
-test("a new cluster gets the parallel formation, also without an answer", async (page) => {
+test("a new cluster has the parallel formation from the first preview", async (page) => {
   await page.getByRole("radio", { name: "3, for production", checked: true }).waitFor();
-  await page.getByRole("button", { name: "Next: install it" }).click();
+  await show(page, "Manifests");
+  await page.getByText("podManagementPolicy: Parallel").waitFor();
   await expectValues(page, /^formation: parallel\s*$/);
 }, { isNew: true });
 
@@ -205,6 +233,23 @@ test("SQL for the first start is written with its lines, and its field stays whi
   await checked(page);
   await field.fill("CREATE TABLE a (b);\nINSERT INTO a VALUES (1);");
   await expectValues(page, /^initSql:\n {2}text: \|-?\n {4}CREATE TABLE a \(b\);\n {4}INSERT/m);
+}, { isNew: true });
+
+test("a required field stays while it is empty, and a switch gets its input back", async (page) => {
+  for (const name of ["Monitoring", "TLS for clients"]) await page.getByRole("switch", { name }).check();
+  await answer(page, "From my Secret");
+  for (const [name, label] of [["Monitoring", "Namespace of Prometheus"], ["TLS for clients", "Secret with the certificate for HTTPS"]]) {
+    const field = page.getByLabel(label, { exact: true });
+    await field.fill("");
+    await page.getByRole("button", { name: `Fill in: ${label}` }).click();
+    await expectFocus(field);
+    await screenshot(page, "required");
+    await field.fill("mine");
+    for (const isOn of [false, true]) await page.getByRole("switch", { name }).setChecked(isOn);
+    await expectValue(field, "mine");
+  }
+  await expectCount(page.locator(".unfinished"), 0);
+  await expectValues(page, /client:\s+secretName: mine\s*$/);
 }, { isNew: true });
 
 test("a link keeps its formation in the quick start", async (page) => {
@@ -239,7 +284,7 @@ test("Install says when a download is out of date, and why one is disabled", asy
   await page.getByText("Changed since the download").waitFor();
   await replicas(page).fill("x");
   await page.locator(".file-button", { has: page.locator("button:disabled"), hasText: "Fix the errors" }).waitFor();
-  await expectSteps(page, ["Fix 1 error in your values", "Download both files"]);
+  await expectSteps(page, ["Download both files"]);
 });
 
 test("the first view says what the user gets, and which risks remain", async (page) => {
@@ -257,7 +302,8 @@ test("the first view says what the user gets, and which risks remain", async (pa
 }, { isNew: true });
 
 test("a paused release promises neither a working database nor backups", async (page) => {
-  await importValues(page, `${PROTECTED}paused: true\n`);
+  await importValues(page, `${PROTECTED}paused: true\nreaders: { replicas: 2 }\n`);
+  await page.getByText("The readers are stopped, too.").waitFor();
   const risks = page.locator(".overview .risk");
   await expectCount(risks, 2);
   assert.match((await risks.allTextContents()).join("\n"), /^The release is paused.*\nBackups to .* are paused\.$/);

@@ -4,8 +4,8 @@ import { ask } from "../engine/client.ts";
 import type { Difference, DocumentDifference, Line, SettingEffect } from "../engine/types.ts";
 import { titleOf } from "../form/schema.ts";
 import { about } from "../state/about.ts";
-import { imported, pastedManifests, usedExample } from "../state/comparison.ts";
-import type { Draft } from "../state/draft.ts";
+import { imported, isFromNewCluster, pastedManifests, usedExample } from "../state/comparison.ts";
+import { type Draft, NEW_CLUSTER } from "../state/draft.ts";
 import { comparesWithCluster } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { errors } from "../state/results.ts";
@@ -24,12 +24,13 @@ interface Source {
   text: string;
 }
 const DEFAULTS: Source = { id: "defaults", title: TEXT.changes.defaults, text: "" };
+const NEW: Source = { id: "new", title: TEXT.changes.newCluster, text: NEW_CLUSTER.text };
 
 /** The ID of the source that the user has selected. */
 const selectedSource = signal<string | null>(null);
 
 function listSources(): Source[] {
-  const sources = [DEFAULTS];
+  const sources = [DEFAULTS, NEW];
   if (imported.value !== null) sources.push({ id: "imported", title: TEXT.changes.imported(imported.value.name), text: imported.value.text });
   for (const { name, text } of about.value?.examples ?? []) sources.push({ id: `example ${name}`, title: titleOf(name), text });
   return sources;
@@ -89,7 +90,7 @@ function ChangesOfValues() {
   const example = sources.find((source) => source.text === usedExample.value);
   // The values of a link are the result of somebody's changes, and no start for them.
   const file = sources.find(({ id }) => id === "imported" && imported.value?.name !== TEXT.share.link);
-  const source = sources.find(({ id }) => id === selectedSource.value) ?? example ?? file ?? DEFAULTS;
+  const source = sources.find(({ id }) => id === selectedSource.value) ?? example ?? file ?? (isFromNewCluster.value ? NEW : DEFAULTS);
   const hasErrors = errors.value.length > 0;
   const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
   // Null if the values to compare with have errors.

@@ -2,10 +2,10 @@
 import { batch, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Derived, Running } from "../engine/types.ts";
-import { imported, isFormationProposed, pastedManifests, usedExample } from "../state/comparison.ts";
-import { draft, release, setDraft, setRelease } from "../state/draft.ts";
+import { isFromNewCluster, pastedManifests } from "../state/comparison.ts";
+import { draft, isBlank, release, replaceDraft, setRelease } from "../state/draft.ts";
 import { edit } from "../state/edits.ts";
-import { comparesWithCluster, move, setRunning, setRunningValues, startMove } from "../state/existing.ts";
+import { comparesWithCluster, isRunning, move, setRunning, setRunningValues, startMove } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { showResult } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -21,7 +21,7 @@ let taken = "";
 export function take(derived: Derived): void {
   const { text, values, name, namespace, own, partial } = derived;
   batch(() => {
-    setDraft({ text, release: { ...release.peek(), name, namespace } });
+    replaceDraft({ text, release: { ...release.peek(), name, namespace } });
     if (own) {
       setRunning(true);
       setRunningValues(values, { isInDraft: true });
@@ -51,11 +51,10 @@ function offer({ name, namespace, derived }: Running, objects: string): void {
   notify(TEXT.running.found(name, namespace));
 }
 
-/** Removes the formation that the quick start has set for a new cluster, if the pasted cluster is ordered. */
+/** Removes the formation that the page has set for a new cluster, if the pasted cluster is ordered. */
 function withdrawFormation(objects: string): void {
-  const isProposed = isFormationProposed.peek() && imported.peek() === null && usedExample.peek() === null;
+  const isProposed = isFromNewCluster.peek() && !isRunning.peek();
   if (isProposed && /podManagementPolicy\W+OrderedReady/.test(objects)) edit({ path: "/formation", value: undefined });
-  isFormationProposed.value = false;
 }
 
 /** Shows where to paste a running cluster. */
@@ -73,7 +72,8 @@ export async function openRunning(old: string): Promise<void> {
     const running = await ask("running", { old, new: "", release: release.peek() });
     if (pastedManifests.peek() !== old) return;
     unseen.value = running.unseen ?? null;
-    if (running.derived && ["", taken.trim()].includes(draft.peek().text.trim())) take(running.derived);
+    const { text } = draft.peek();
+    if (running.derived && (isBlank(text) || text.trim() === taken.trim())) take(running.derived);
     else offer(running, old);
   } catch {
     // The tab shows why the text can't be read.

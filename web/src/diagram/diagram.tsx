@@ -1,8 +1,9 @@
 // The tab Diagram: the cluster's pods by zone and node, their volumes, and the services in front of them.
 import { useRef, useState } from "preact/hooks";
 import type { Picture } from "../engine/types.ts";
-import { isOutdated, picture } from "../state/results.ts";
+import { picture } from "../state/results.ts";
 import { TEXT } from "../text.ts";
+import { Capacity } from "./capacity.tsx";
 import { Cluster, useLayout } from "./cluster.tsx";
 import { DiagramTable, downloadDiagram } from "./export.tsx";
 import type { Layout } from "./layout.ts";
@@ -15,8 +16,8 @@ export function Diagram() {
   const data = picture.value;
   return (
     <div class="diagram">
-      {isOutdated.value && <p class="banner warning">{TEXT.outdated}</p>}
       <Overview />
+      <Capacity />
       {data === null ? <p class="empty">{TEXT.diagram.unavailable}</p> : <Drawing data={data} />}
     </div>
   );

@@ -7,7 +7,7 @@ import { crash, engineState, hasNoEngine } from "./status.ts";
 import { WorkerQueue } from "./worker-queue.ts";
 
 /** The calls of the first worker. The second one starts with the first call that isn't one of these. */
-const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "locate", "share", "open", "commands", "convert"]);
+const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "sizes", "locate", "share", "open", "commands", "convert"]);
 
 /** The engine that the first worker compiles. Null if it has failed, so that later workers try by themselves. */
 let compiled: Promise<WebAssembly.Module | null> | undefined;

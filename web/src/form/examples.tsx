@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { Example } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { usedExample } from "../state/comparison.ts";
-import { draft, setText, text } from "../state/draft.ts";
+import { draft, replaceDraft, text } from "../state/draft.ts";
 import { notify } from "../state/notice.ts";
 import { clearStorage } from "../state/store.ts";
 import { replacedDraft } from "../state/visits.ts";
@@ -40,7 +40,7 @@ export function Examples() {
 function ExampleItem({ example }: { example: Example }) {
   const title = titleOf(example.name);
   const use = (): void => {
-    setText(example.text);
+    replaceDraft({ text: example.text });
     usedExample.value = example.text;
     notify(TEXT.examples.used(title), draft.peek());
   };

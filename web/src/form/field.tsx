@@ -100,11 +100,13 @@ interface FieldProps {
   setting: Setting;
   /** A title that explains the setting by itself, so no help is shown. */
   title?: string;
-  /** Returns the edits of other settings that come with an edit of this one. They are undone with it. */
-  alsoChange?: ((edits: readonly Edit[]) => readonly Edit[]) | undefined;
+  /** Whether emptying it leaves an empty text in the values. */
+  isRequired?: boolean;
+  /** Called after each edit, to make others that are undone with it. */
+  onEdit?: (edit: Edit, undoStep: string) => void;
 }
 
-export function Field({ setting, title, alsoChange }: FieldProps) {
+export function Field({ setting, title, isRequired = false, onEdit }: FieldProps) {
   const { path } = setting;
   const name = title ?? setting.name;
   const element = useRef<HTMLDivElement>(null);
@@ -114,12 +116,12 @@ export function Field({ setting, title, alsoChange }: FieldProps) {
   const hasErrors = useComputed(() => findings.value.some((finding) => finding.severity === "error" && isWithin(finding.path, path)));
   const hasSample = useComputed(() => samples.value.some((sample) => isWithin(sample, path)));
   const change: Change = (below, to, from) => {
-    const own = { path: path + below, value: to, from };
-    const others = alsoChange?.([own]) ?? [];
+    const own = { path: path + below, value: isRequired ? (to ?? "") : to, from };
     edit(own);
-    for (const other of others) edit({ ...other, undoStep: `form:${own.path}` });
+    onEdit?.(own, `form:${own.path}`);
   };
   const isChanged = value.value !== undefined;
+  const isMissing = isRequired && value.value === "";
   const reset = (): void => {
     change("", undefined);
     // The reset button disappears, so the focus moves to the editor.
@@ -130,7 +132,7 @@ export function Field({ setting, title, alsoChange }: FieldProps) {
     <div class={isChanged ? "field changed" : "field"} ref={element} data-path={path} {...focusHandlers}>
       <div class="field-head">
         <span class="field-title">{title ?? setting.title}</span>
-        {isChanged && (
+        {isChanged && !isRequired && (
           <button type="button" class="quiet reset" aria-label={TEXT.form.reset(name)} onClick={reset}>
             <Icon name="reset" /> {TEXT.form.resetShort}
           </button>
@@ -142,12 +144,12 @@ export function Field({ setting, title, alsoChange }: FieldProps) {
         change={change}
         id={id}
         label={name}
-        describedBy={[title === undefined && `${id}.about`, hasFindings.value && `${id}.found`].filter(Boolean).join(" ")}
-        isInvalid={hasErrors.value}
+        describedBy={[title === undefined && `${id}.about`, (isMissing || hasFindings.value) && `${id}.found`].filter(Boolean).join(" ")}
+        isInvalid={isMissing || hasErrors.value}
         openText={(valueId) => void openText(valueId.slice("set".length))}
       />
       {hasSample.value && <p class="sample">{TEXT.form.sample}</p>}
-      <FindingsAt path={path} withChildren id={`${id}.found`} />
+      {isMissing ? <p class="problem" id={`${id}.found`}>{TEXT.form.required}</p> : <FindingsAt path={path} withChildren id={`${id}.found`} />}
       {title === undefined && <Help setting={setting} id={`${id}.about`} />}
     </div>
   );

@@ -1,10 +1,11 @@
 // The button beside a finding: it makes the proposed correction, or plays the scenario that the finding names.
 import type { Correction, Finding } from "../engine/types.ts";
-import { edit } from "../state/edits.ts";
-import { keysOf, parentOf, pointer, valueAt } from "../state/json.ts";
+import { editTogether } from "../state/edits.ts";
+import { dotted } from "../state/json.ts";
 import { values } from "../state/results.ts";
 import { showScenario } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { correcting } from "./corrections.ts";
 import { formatValue } from "./schema.ts";
 
 export function FindingAction({ finding: { path, correction, scenario } }: { finding: Finding }) {
@@ -18,12 +19,8 @@ export function FindingAction({ finding: { path, correction, scenario } }: { fin
 }
 
 function CorrectButton({ path, correction }: { path: string; correction: Correction }) {
-  const isKey = "key" in correction;
-  const change = isKey
-    ? { path: parentOf(path) + pointer([correction.key]), value: valueAt(values.value, path), from: keysOf(path).at(-1) }
-    : { path, value: correction.value };
-  // Renaming the key would overwrite another value.
-  if (isKey && valueAt(values.value, change.path) !== undefined) return null;
+  const edits = correcting(values.value, path, correction);
+  if (edits.length === 0) return null;
   return (
     <button
       type="button"
@@ -32,10 +29,10 @@ function CorrectButton({ path, correction }: { path: string; correction: Correct
         // This button disappears, so the focus moves to the field or to the list.
         const inField = event.currentTarget.closest(".field") === null ? null : document.getElementById(`set${path}`);
         (inField ?? event.currentTarget.closest<HTMLElement>(".findings"))?.focus();
-        edit({ ...change, undoStep: "" });
+        editTogether(edits);
       }}
     >
-      {TEXT.findings.correct(isKey ? correction.key : formatValue(correction.value))}
+      {"move" in correction ? TEXT.findings.move(dotted(correction.move)) : TEXT.findings.correct("key" in correction ? correction.key : formatValue(correction.value))}
     </button>
   );
 }

@@ -1,6 +1,7 @@
 // The editor of a text or a number: one line, or several lines for a text that has them.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Json } from "../engine/types.ts";
+import { about } from "../state/about.ts";
 import { fieldResets } from "../state/draft.ts";
 import { randomPassword } from "../state/password.ts";
 import { TEXT } from "../text.ts";
@@ -49,7 +50,9 @@ function nextNumber({ type, value }: ValueProps, by: 1 | -1): number | null {
   return next === now ? null : next;
 }
 
-function placeholderOf({ type, value }: ValueProps): string {
+function placeholderOf({ type, value, id }: ValueProps): string {
+  // The schema doesn't know the chart's version of rqlite.
+  if (id === "set/image/tag") return about.value?.rqlite ?? "";
   if (value === null) return TEXT.form.null;
   // The example of a password could look like one that is set.
   const example = type.isSecret ? TEXT.form.unset : (type.example ?? "");

@@ -4,10 +4,10 @@ import { PlanView, usePlan } from "../changes/plan.tsx";
 import type { Commands, Installation } from "../engine/types.ts";
 import { commandsOf } from "../state/answers.ts";
 import { hasPastedManifests, pastedManifests } from "../state/comparison.ts";
+import { source } from "../state/data.ts";
 import { type Draft, release } from "../state/draft.ts";
 import { move, needsPastedManifests, setRunning } from "../state/existing.ts";
 import { errors, featureLines, isPaused, picture } from "../state/results.ts";
-import { showFinding } from "../state/views.ts";
 import { ApplyCommand } from "../steps/apply-command.tsx";
 import { downloadManifests, obstacle, stateOf } from "../steps/downloads.ts";
 import { loadInstallation, Prerequisites, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
@@ -17,6 +17,7 @@ import { TEXT } from "../text.ts";
 import { Snippet } from "../ui/snippet.tsx";
 import { useAnswer } from "../ui/use-answer.ts";
 import { ApplicationStep, ConnectStep } from "./connect.tsx";
+import { loadCommand } from "./load-command.ts";
 import { OtherFiles, OtherTools } from "./other-ways.tsx";
 import "../ui/views.css";
 
@@ -43,7 +44,7 @@ export function Install() {
       {isNew && <NewClusterNote />}
       {pause !== undefined && <p class="banner warning">{pause.text}</p>}
       {needsPastedManifests.value ? <WithoutObjects guide={guide} /> : <Checklist guide={guide} />}
-      {isNew && answer !== undefined && <OtherTools commands={answer.commands.commands} />}
+      {isNew && guide !== undefined && <OtherTools commands={guide.commands.commands} />}
       <OtherFiles />
       <Links />
     </div>
@@ -83,32 +84,18 @@ function Checklist({ guide }: { guide: Guide | undefined }) {
   const isPasted = hasPastedManifests.value;
   return (
     <ol class="checklist">
-      <ErrorsStep />
       <Prerequisites installation={guide?.installation} />
       {isPasted ? <ValuesStep /> : <FilesStep />}
       {guide !== undefined && (isPasted ? <PlanStep /> : <ApplyStep {...guide} />)}
       {guide !== undefined && !isPaused.value && (
         <>
+          <LoadStep />
           <ConnectStep routes={guide.installation.routes} />
-          <BackupStep test={guide.installation.backupTest ?? null} isNew={!isPasted} />
+          <BackupStep test={guide.installation.backupTest ?? null} isEmpty={!isPasted && source.value === null} />
           <ApplicationStep application={guide.installation.application ?? null} isNew={!isPasted} />
         </>
       )}
     </ol>
-  );
-}
-
-function ErrorsStep() {
-  const [first] = errors.value;
-  if (first === undefined) return null;
-  return (
-    <Step title={TEXT.install.errors(errors.value.length)}>
-      <p>
-        <button type="button" onClick={() => showFinding(first)}>
-          {TEXT.install.showError}
-        </button>
-      </p>
-    </Step>
   );
 }
 
@@ -136,7 +123,24 @@ const PlanStep = () => (
   </li>
 );
 
-function BackupStep({ test, isNew }: { test: string | null; isNew: boolean }) {
+function LoadStep() {
+  if (source.value === null) return null;
+  const { kind, name } = source.value;
+  const { load, cli } = TEXT.install;
+  return (
+    <Step title={load.title}>
+      <p class="about">
+        {load[kind]} {load.about}{" "}
+        <a href={cli.url} rel="noreferrer" target="_blank">
+          {cli.get}
+        </a>
+      </p>
+      <Snippet label={load.title} text={loadCommand(kind, name || load.noName, release.value)} />
+    </Step>
+  );
+}
+
+function BackupStep({ test, isEmpty }: { test: string | null; isEmpty: boolean }) {
   const { name, namespace } = release.value;
   const { title, scheduled, automatic, restore } = TEXT.install.backup;
   if (test === null && (picture.value?.backups.length ?? 0) === 0) return null;
@@ -144,7 +148,7 @@ function BackupStep({ test, isNew }: { test: string | null; isNew: boolean }) {
     <Step title={title}>
       <p class="about">{test === null ? automatic : scheduled}</p>
       <Snippet label={title} text={test ?? `rqchart status ${name} --namespace ${namespace}\n`} />
-      {test !== null && isNew && (
+      {test !== null && isEmpty && (
         <>
           <p class="about">{restore}</p>
           <Snippet label={restore} text={`rqchart restore ${name} --namespace ${namespace} --from-copy latest\n`} />

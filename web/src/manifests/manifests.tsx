@@ -5,15 +5,16 @@ import type { File as Manifest } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { dotted } from "../state/json.ts";
 import { origins } from "../state/origins.ts";
-import { fileKey, files, isOutdated, touchedLines } from "../state/results.ts";
+import { fileKey, files, touchedLines } from "../state/results.ts";
 import { highlightedSetting, showSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { FileText } from "./file-text.tsx";
+import { Objects, Purpose } from "./objects.tsx";
 import { clearMatches, lowerCase, query, Search, search, showMatch } from "./search.tsx";
-import { ALL, highlightedLines, openFile, selectedFile, selectedLine, selectLine } from "./selection.ts";
+import { ALL, highlightedLines, openFile, OVERVIEW, selectedFile, selectedLine, selectLine } from "./selection.ts";
 import "../ui/lines.css";
 
 /** Joins all files as `rqchart template` prints them. */
@@ -35,12 +36,22 @@ export function Manifests() {
   useEffect(() => search(panel.current), [all, open]);
   useEffect(() => showMatch(0), [open]);
   if (all.length === 0) return <p class="empty">{TEXT.manifests.empty}</p>;
-  const tabs = [...all.map((file) => ({ id: fileKey(file), text: <FileTitle file={file} /> })), { id: ALL, text: <>{TEXT.manifests.all}</> }];
+  const tabs = [
+    { id: OVERVIEW, text: <>{TEXT.manifests.overview(all.length)}</> },
+    ...all.map((file) => ({ id: fileKey(file), text: <FileTitle file={file} /> })),
+    { id: ALL, text: <>{TEXT.manifests.all}</> },
+  ];
+  const single = all.find((file) => fileKey(file) === open);
+  const openByButton = (file: string): void => {
+    // The button disappears, so the focus moves to the text.
+    panel.current?.focus();
+    openByUser(file);
+  };
   const shown = open === ALL ? all : all.filter((file) => fileKey(file) === open);
   return (
     <div class="manifests">
-      {isOutdated.value && <p class="banner warning">{TEXT.outdated}</p>}
       <Tabs name="file" label={TEXT.manifests.files} tabs={tabs} selected={open} select={openByUser} class="files" />
+      {single !== undefined && <Purpose file={single} />}
       <div class="manifest-tools">
         <Search
           element={panel}
@@ -50,19 +61,11 @@ export function Manifests() {
           }}
         />
         {otherFilesWithMatch.value.length > 0 && (
-          <button
-            type="button"
-            class="quiet"
-            onClick={() => {
-              // This button disappears, so the focus moves to the text.
-              panel.current?.focus();
-              openByUser(ALL);
-            }}
-          >
+          <button type="button" class="quiet" onClick={() => openByButton(ALL)}>
             {TEXT.manifests.otherFiles(otherFilesWithMatch.value.length)}
           </button>
         )}
-        <button type="button" onClick={() => copy(open === ALL ? joinFiles(all) : shown.map(({ text }) => text).join(""))}>
+        <button type="button" onClick={() => copy(single?.text ?? joinFiles(all))}>
           <Icon name="copy" /> {TEXT.copy}
         </button>
       </div>
@@ -75,11 +78,12 @@ export function Manifests() {
         ref={panel}
         onKeyDown={selectByKey}
       >
+        {open === OVERVIEW && <Objects open={openByButton} />}
         {shown.map((file) => (
           <FileText key={fileKey(file)} file={file} isPart={open === ALL} />
         ))}
       </div>
-      <LineOrigins />
+      {open !== OVERVIEW && <LineOrigins />}
     </div>
   );
 }
@@ -119,7 +123,8 @@ function useHighlightedSetting(panel: { current: HTMLElement | null }): (file: s
 /** Enter selects the first visible line, arrow keys move the selection, and Escape ends it. */
 function selectByKey(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
   const panel = event.currentTarget;
-  const lines = [...panel.querySelectorAll<HTMLElement>(".line")];
+  if (event.target !== panel) return;
+  const lines = [...panel.querySelectorAll<HTMLElement>(".line:not(.folded > *)")];
   const selected = lines.findIndex((line) => line.classList.contains("selected"));
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
   if (event.key === "Escape" && selected >= 0) selectLine(null);

@@ -69,7 +69,8 @@ export function showMatch(offset: number): void {
   if (matches.length === 0) return;
   currentIndex.value = (currentIndex.peek() + offset + matches.length) % matches.length;
   highlight();
-  matches[currentIndex.peek()]?.startContainer.parentElement?.scrollIntoView({ block: "center" });
+  // A folded script with a match opens when it is drawn next.
+  requestAnimationFrame(() => matches[currentIndex.peek()]?.startContainer.parentElement?.scrollIntoView({ block: "center" }));
 }
 
 interface SearchProps {

@@ -7,6 +7,8 @@ import { highlightedSetting } from "../state/views.ts";
 
 /** Stands for all files in one view. */
 export const ALL = "all";
+/** Stands for the list of objects. */
+export const OVERVIEW = "overview";
 
 /** The key of the file that the user has selected. */
 export const selectedFile = signal<string>("");
@@ -14,7 +16,7 @@ export const selectedFile = signal<string>("");
 /** The key of the file to show: the selected one, or the StatefulSet. */
 export const openFile = computed<string>(() => {
   const selected = selectedFile.value;
-  if (selected === ALL) return ALL;
+  if (selected === ALL || selected === OVERVIEW) return selected;
   // The names of the objects change with the release, so the same template and kind will do.
   const templateAndKind = selected.slice(0, selected.lastIndexOf("\n") + 1);
   const file =

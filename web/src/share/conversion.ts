@@ -4,7 +4,7 @@ import { batch, computed, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Conversion, Converted, Finding } from "../engine/types.ts";
 import { imported } from "../state/comparison.ts";
-import { type Draft, draft, EMPTY, release, setDraft } from "../state/draft.ts";
+import { type Draft, draft, NEW_CLUSTER, release, replaceDraft } from "../state/draft.ts";
 import { isRunning, startMove } from "../state/existing.ts";
 import { podPasswords } from "../state/password.ts";
 import { dialog } from "../state/views.ts";
@@ -16,7 +16,7 @@ export const report = signal<{ converted: Converted } | { errors: readonly Findi
 function newReleaseName(): string {
   const { name } = release.peek();
   if (isRunning.peek()) return `${name}-new`;
-  return name === EMPTY.release.name || name === "" ? "rqdb" : name;
+  return name === NEW_CLUSTER.release.name || name === "" ? "rqdb" : name;
 }
 
 /** Finds out what a text contains. If the engine fails, the text counts as values for rqchart. */
@@ -30,7 +30,7 @@ export async function convert(text: string): Promise<{ conversion: Conversion; n
 export function useConverted(converted: Converted, source: string, name: string): void {
   const { text, namespace } = converted;
   batch(() => {
-    setDraft({ text, release: { ...release.peek(), name, namespace: namespace ?? release.peek().namespace } });
+    replaceDraft({ text, release: { ...release.peek(), name, namespace: namespace ?? release.peek().namespace } });
     startMove(converted);
     imported.value = { name: source, text };
     report.value = { converted };

@@ -3,7 +3,7 @@ import { batch } from "@preact/signals";
 import { openRunning } from "../changes/open.ts";
 import type { Json } from "../engine/types.ts";
 import { imported, usedExample } from "../state/comparison.ts";
-import { draft, release, setDraft, setText } from "../state/draft.ts";
+import { draft, release, replaceDraft } from "../state/draft.ts";
 import { openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { readRunningNote } from "../state/running-note.ts";
@@ -57,9 +57,9 @@ function useValues(text: string, values: Json, name: string): boolean {
   const running = readRunningNote(text);
   batch(() => {
     if (running === null) {
-      setText(text);
+      replaceDraft({ text });
     } else {
-      setDraft({ text: running.text, release: { ...release.peek(), name: running.name, namespace: running.namespace } });
+      replaceDraft({ text: running.text, release: { ...release.peek(), name: running.name, namespace: running.namespace } });
       openAsRunning(values);
     }
     imported.value = { name, text: draft.peek().text };

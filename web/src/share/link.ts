@@ -5,7 +5,7 @@ import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState } from "../engine/status.ts";
 import { imported } from "../state/comparison.ts";
-import { type Draft, draft, EMPTY, isOpeningLink, link as draftLink, setLink } from "../state/draft.ts";
+import { type Draft, draft, isBlank, isOpeningLink, link as draftLink, NEW_CLUSTER, setLink } from "../state/draft.ts";
 import { isRunning, openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { targetScenario } from "../state/scenario.ts";
@@ -96,7 +96,7 @@ async function openHash(hash: string): Promise<void> {
 }
 
 async function openLink(hash: string, values: string): Promise<void> {
-  const hadValues = draft.peek().text !== EMPTY.text;
+  const hadValues = !isBlank(draft.peek().text);
   if (!restoreVisit(values)) {
     const opened = await ask("open", { link: values });
     // The user has left the address meanwhile.
@@ -125,7 +125,7 @@ function updateAddress(of: Draft, scenario: string, running = isRunning.peek()):
       if (of === draftBesideLink || of !== draft.peek() || currentLink() !== knownHash) return;
       draftBesideLink = null;
       setLink(isTooLong ? "" : values, of);
-      const isDefault = of.text === EMPTY.text && of.release === EMPTY.release && scenario === "";
+      const isDefault = of.text === NEW_CLUSTER.text && of.release === NEW_CLUSTER.release && scenario === "";
       writeLink(isTooLong || isDefault ? "" : link);
       knownHash = currentLink();
     },

@@ -19,6 +19,7 @@ import { about, hasAboutFailed } from "../state/about.ts";
 import { isStored, startsEmpty } from "../state/draft.ts";
 import { notice } from "../state/notice.ts";
 import { checkedDraft, errors, failure, isOutdated, renderedDraft } from "../state/results.ts";
+import { isUnfinished } from "../state/unfinished.ts";
 import { dialog, isWide, RESULT_TABS, type ResultTab, resultTab, SETTINGS_TABS, settingsTab, showResult, showSettings, visibleHalf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
@@ -26,6 +27,7 @@ import { Tabs } from "../ui/tabs.tsx";
 import { DownloadButton } from "./download-button.tsx";
 import { Findings } from "./findings.tsx";
 import { Header } from "./header.tsx";
+import { Unfinished } from "./unfinished.tsx";
 
 export function Page() {
   // On a narrow screen the other half begins at its top. Elsewhere the page doesn't scroll.
@@ -117,6 +119,8 @@ const RENDERED: Partial<Record<ResultTab, () => ComponentChild>> = {
 
 function Result() {
   const tab = resultTab.value;
+  // No answer that can be missing matters to a simulation, and it has a note of its own about errors.
+  const isDraft = isUnfinished.value && tab !== "simulate";
   return (
     <section class="pane result-pane" aria-label={TEXT.views.result} id="result" tabIndex={-1}>
       <Tabs
@@ -126,7 +130,8 @@ function Result() {
         selected={tab}
         select={showResult}
       />
-      <div class="panel" role="tabpanel" id="result-panel" aria-labelledby={`result-tab-${RESULT_TABS.indexOf(tab)}`} tabIndex={0}>
+      {isDraft && <Unfinished />}
+      <div class={isDraft ? "panel unfinished" : "panel"} role="tabpanel" id="result-panel" aria-labelledby={`result-tab-${RESULT_TABS.indexOf(tab)}`} tabIndex={0}>
         {hasResult.value ? RENDERED[tab]?.() : tab in RENDERED && <p class="empty">{TEXT.noResult}</p>}
         {tab === "changes" && <Changes />}
         {tab === "install" && <Install />}

@@ -1,32 +1,28 @@
-// Gives answers. For a cluster that the user has brought, the answer that it has already restores its own settings.
-import type { FeatureLine } from "../engine/types.ts";
+// Gives answers. Taking one back restores what was there: the user's input, or the settings of the cluster that they have brought.
+import type { FeatureLine, Json } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
 import { existingValues } from "../state/existing.ts";
 import { has } from "../state/features.ts";
-import { isEqual, isWithin, valueAt } from "../state/json.ts";
+import { isWithin, valueAt } from "../state/json.ts";
 import { featureLines, values } from "../state/results.ts";
 import { TEXT } from "../text.ts";
-import { type Change, remove } from "./changes.ts";
-import { proposeFormation } from "./formation.ts";
-import type { Answer, Question } from "./questions.ts";
-import { followingSizes } from "./sizes.ts";
-import type { Switch } from "./switches.ts";
+import { applied, type Change, copying, difference, remove } from "./changes.ts";
+import { recall, remember } from "./memory.ts";
+import { followSetting } from "./sizes.ts";
+import type { Answer, Question, Switch } from "./types.ts";
 
 /** The answer for a cluster that has none of the usual ones, such as one with seven pods. */
 const KEEP: Answer = { ...TEXT.start.keep, isGiven: () => false, changes: () => [] };
 
-/** Returns the changes that bring back the existing cluster's settings at some paths. */
-function restoringAt(paths: readonly string[]): Change[] {
-  const changes = paths.map((path) => ({ path, value: valueAt(existingValues.value, path) }));
-  return changes.filter(({ path, value }) => !isEqual(value, valueAt(values.value, path)));
-}
-const restoring = ({ writtenPaths }: Question): Change[] => restoringAt(writtenPaths(values.value, release.value));
+/** Returns the changes that give some paths the values that they have in `source`. */
+const restoring = (source: Json, paths: readonly string[]): Change[] => difference(values.value, applied(values.value, copying(source, paths)));
+const restoringQuestion = ({ writtenPaths }: Question, source: Json): Change[] => restoring(source, writtenPaths?.(values.value, release.value) ?? []);
 
 /** Returns the answer that the existing cluster has. Undefined for a new cluster. */
-function existingAnswer({ answers }: Question): Answer | undefined {
+function existingAnswer({ answers, writtenPaths }: Question): Answer | undefined {
   const existing = existingValues.value;
-  return existing === null ? undefined : (answers.find((answer) => answer.isGiven(existing)) ?? KEEP);
+  return existing === null || writtenPaths === undefined ? undefined : (answers.find((answer) => answer.isGiven(existing)) ?? KEEP);
 }
 
 /** Returns the answers to choose from. */
@@ -35,14 +31,31 @@ export const offeredAnswers = (question: Question): readonly Answer[] =>
 
 /** Returns the answer that the values give. Values that were written by hand may give none. */
 export function givenAnswer(question: Question): Answer | undefined {
-  const isKept = existingAnswer(question) === KEEP && restoring(question).length === 0;
+  const isKept = existingAnswer(question) === KEEP && restoringQuestion(question, existingValues.value).length === 0;
   return isKept ? KEEP : question.answers.find((answer) => answer.isGiven(values.value));
 }
 
+/** Returns the values with all that earlier answers to a question have removed. The next answer removes again what it can't use. */
+function withRemoved(question: Question): Json {
+  const { values: earlier = null, removed = [] } = recall(question) ?? {};
+  return applied(values.peek(), copying(earlier, removed.filter((path) => valueAt(values.peek(), path) === undefined)));
+}
+
+/** Returns the values with an answer. `whole` also has the input for other answers. */
+function answered(question: Question, answer: Answer, whole: Json): Json {
+  const earlier = recall(answer)?.values;
+  if (answer === existingAnswer(question)) return applied(values.peek(), restoringQuestion(question, earlier ?? existingValues.peek()));
+  const start = earlier === undefined ? whole : applied(whole, copying(earlier, answer.ownPaths ?? []));
+  return applied(start, answer.changes(start, release.peek()));
+}
+
 export function give(question: Question, answer: Answer): void {
-  answer.remember?.();
-  const changes = answer === existingAnswer(question) ? restoring(question) : answer.changes(values.peek(), release.peek());
-  editTogether([...proposeFormation(), ...changes, ...followingSizes(changes)]);
+  const [before, whole, given] = [values.peek(), withRemoved(question), givenAnswer(question)];
+  if (given !== undefined && given !== KEEP) remember(given, before);
+  const after = answered(question, answer, whole);
+  remember(question, whole, difference(whole, after).flatMap(({ path, value }) => (value === undefined ? [path] : [])));
+  answer.onGiven?.();
+  followSetting(question.paths[0], editTogether(difference(before, after)));
 }
 
 /** Returns what the release gets from the settings of a question, unless its answer says that. */
@@ -54,10 +67,16 @@ export function unsaidLines(question: Question): FeatureLine[] {
 
 export const isOn = ({ features }: Switch): boolean => has(values.value, ...features);
 
-/** Returns the changes that turn a switch on or off. A cluster that had the feature gets its own settings back. */
-export function turning({ features, paths, changes }: Switch, isWanted: boolean): Change[] {
-  if (!isWanted) return remove(values.peek(), ...paths);
-  return has(existingValues.peek(), ...features) ? restoringAt(paths) : changes(values.peek(), release.peek());
+/** Returns the changes that turn a switch on or off. They restore the settings from the last time that it was so. */
+export function turning(toggle: Switch, isWanted: boolean): Change[] {
+  const { features, paths, changes } = toggle;
+  const earlier = [recall(toggle)?.values, existingValues.peek()].find((some) => some && has(some, ...features) === isWanted);
+  if (earlier !== undefined) return restoring(earlier, paths);
+  return isWanted ? changes(values.peek(), release.peek()) : remove(values.peek(), ...paths);
 }
 
-export const turn = (toggle: Switch, isWanted: boolean): void => editTogether([...proposeFormation(), ...turning(toggle, isWanted)]);
+export function turn(toggle: Switch, isWanted: boolean): void {
+  const changes = turning(toggle, isWanted);
+  remember(toggle, values.peek());
+  editTogether(changes);
+}

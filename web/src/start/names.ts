@@ -1,10 +1,12 @@
 // The settings that the quick start names after the release. They follow when the user types another release name.
+import type { Json } from "../engine/types.ts";
 import { hasPastedManifests, imported } from "../state/comparison.ts";
 import { release, setRelease } from "../state/draft.ts";
-import { edit } from "../state/edits.ts";
+import { editTogether } from "../state/edits.ts";
 import { existingValues } from "../state/existing.ts";
 import { keysOf, valueAt } from "../state/json.ts";
 import { values } from "../state/results.ts";
+import type { Change } from "./changes.ts";
 
 interface NamedSetting {
   path: string;
@@ -29,15 +31,17 @@ export function mayExist(path: string, name: string): boolean {
   return isOfCluster || imported.peek()?.text.includes(`${keysOf(path).at(-1)}: ${name}`) === true;
 }
 
+/** Returns the changes of values that follow from another release name. */
+export const renaming = (all: Json, from: string, to: string): Change[] =>
+  Object.values(NAMED)
+    .filter(({ path, nameFor }) => to !== "" && valueAt(all, path) === nameFor(from) && !mayExist(path, nameFor(from)))
+    .map(({ path, nameFor }) => ({ path, value: nameFor(to) }));
+
 /** The last release name that wasn't empty. */
 let lastName = "";
 
 export function renameRelease(name: string): void {
   lastName = release.peek().name || lastName;
   setRelease({ name }, "name");
-  if (name === "") return;
-  for (const { path, nameFor } of Object.values(NAMED)) {
-    const old = nameFor(lastName);
-    if (valueAt(values.peek(), path) === old && !mayExist(path, old)) edit({ path, value: nameFor(name), undoStep: "name" });
-  }
+  editTogether(renaming(values.peek(), lastName, name), "name");
 }

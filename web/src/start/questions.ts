@@ -9,36 +9,8 @@ import { SAMPLE_ACCOUNT, SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST, SAMPLE_SE
 import { TEXT } from "../text.ts";
 import { type Change, provide, remove } from "./changes.ts";
 import { mayExist, NAMED } from "./names.ts";
-import { ENCRYPTION, type Switch } from "./switches.ts";
-
-export interface Answer {
-  title: string;
-  about: string;
-  /** Whether the values give this answer. */
-  isGiven: (values: Json) => boolean;
-  /** Returns the changes that give this answer. */
-  changes: (values: Json, release: ReleaseTarget) => Change[];
-  /** Stores the part of the answer that is no setting. */
-  remember?: () => void;
-  /** The features that its text stands for. The question lists its other ones. */
-  features?: readonly string[];
-  /** The titles of settings that it needs, by path. */
-  settings?: Readonly<Record<string, string>>;
-  switches?: readonly Switch[];
-}
-
-export interface Question {
-  title: string;
-  /** The settings that it is about. */
-  paths: readonly string[];
-  answers: readonly Answer[];
-  /** Returns the settings that its answers have written. */
-  writtenPaths: (values: Json, release: ReleaseTarget) => readonly string[];
-  /** The titles of settings that belong to the question, whatever the answer is, by path. */
-  settings?: Readonly<Record<string, string>>;
-  /** More of them, for a release that runs. */
-  settingsIfRunning?: Readonly<Record<string, string>>;
-}
+import { ENCRYPTION } from "./switches.ts";
+import type { Answer, Question } from "./types.ts";
 
 const { size: sizeText, users, backup, clients } = TEXT.start;
 
@@ -75,6 +47,7 @@ const nightly = (values: Json, place: string): Change[] => [
 const remote = (text: { title: string; about: string }, type: string, store: Record<string, Json>, settings: Record<string, string>): Answer => ({
   ...text,
   features: ["scheduled-remote", "encryption"],
+  ownPaths: [REMOTE],
   isGiven: (values) => isNightly(values) && valueAt(values, `${REMOTE}/type`) === type && !has(values, "scheduled-s3"),
   changes: (values, { name }) => [
     ...nightly(values, "remote"),
@@ -112,7 +85,7 @@ const unexposed = (text: { title: string; about: string }, isLaptop: boolean): A
   ...text,
   isGiven: (values) => !has(values, "ingress", "gateway", "external-service") && isForLaptop.value === isLaptop,
   changes: (values, release) => [...withoutHost(values), ...remove(values, "/gateway"), ...withoutExternalServices(values, release)],
-  remember: () => {
+  onGiven: () => {
     isForLaptop.value = isLaptop;
   },
 });
@@ -120,10 +93,9 @@ const unexposed = (text: { title: string; about: string }, isLaptop: boolean): A
 export const QUESTIONS: readonly Question[] = [
   {
     title: sizeText.title,
-    paths: ["/replicas", "/maxVoters", "/storage"],
+    paths: ["/replicas", "/maxVoters"],
     writtenPaths: () => ["/replicas", "/maxVoters"],
     answers: [size(1, sizeText.one), size(DEFAULT_REPLICAS, sizeText.three), size(5, sizeText.five)],
-    settings: { "/storage/size": sizeText.storage },
     settingsIfRunning: { "/image/tag": sizeText.version, "/paused": sizeText.paused },
   },
   {
@@ -232,7 +204,7 @@ export const QUESTIONS: readonly Question[] = [
           ...provide(values, SOURCE_RANGES, [SAMPLE_ADDRESSES]),
           ...(has(values, "client-tls") ? [] : [{ path: NAMED.certificate.path, value: NAMED.certificate.nameFor(name) }]),
         ],
-        settings: { [SOURCE_RANGES]: clients.addresses, [NAMED.certificate.path]: clients.certificate },
+        settings: { [SOURCE_RANGES]: clients.addresses },
       },
     ],
   },

@@ -1,63 +1,93 @@
-// The sizes that follow the disk in the quick start, because a backup can be as large as the database.
-import type { BackupSizes, Json } from "../engine/types.ts";
+// The sizes that the quick start sets: the disk follows the data, and the other sizes follow both. The engine says what each needs.
+// A size that the user has chosen stays, and none of an existing cluster shrinks.
+import { computed, signal } from "@preact/signals";
+import { ask } from "../engine/client.ts";
+import type { Json, NeededSize } from "../engine/types.ts";
 import { about } from "../state/about.ts";
+import { dataBytes, isNewCluster } from "../state/data.ts";
+import { areTexts, replacements } from "../state/draft.ts";
+import { editLater } from "../state/edits.ts";
 import { existingValues } from "../state/existing.ts";
-import { has, isFilled } from "../state/features.ts";
-import { applyEdit, valueAt } from "../state/json.ts";
+import { has } from "../state/features.ts";
+import { isWithin, valueAt } from "../state/json.ts";
 import { values } from "../state/results.ts";
+import { load, onChange, save } from "../state/store.ts";
 import type { Change } from "./changes.ts";
 
 export const DISK_SIZE = "/storage/size";
-
-interface Follower {
-  path: string;
-  /** Returns its size in thousandths of the disk. */
-  share: (values: Json, sizes: BackupSizes) => number;
-}
-
-const hasStore = (all: Json): boolean => has(all, "scheduled-s3", "scheduled-remote");
-const hasSchedule = (all: Json): boolean => isFilled(all, "/backup/scheduled/schedule");
-const settingAt = (all: Json, path: string): Json | undefined => valueAt(all, path) ?? valueAt(about.peek()?.defaults, path);
-const hasVolume = (all: Json): boolean => !hasStore(all) && !isFilled(all, "/backup/scheduled/volume/existingClaim");
-const FOLLOWERS: readonly Follower[] = [
-  {
-    path: "/backup/scheduled/volume/size",
-    share: (all, { volume, keptBackup }) => (hasVolume(all) ? volume + keptBackup * Number(settingAt(all, "/backup/scheduled/keep")) : 0),
-  },
-  { path: "/backup/scheduled/resources/limits/ephemeral-storage", share: (all, { job, jobWithStore }) => (hasStore(all) ? jobWithStore : job) },
-];
-
+const BACKUP_VOLUME = "/backup/scheduled/volume/size";
 const GIBIBYTE = 2 ** 30;
+const MAX_PROPOSALS = 200;
+
+/** The sizes that the page has set, as `PATH=SIZE`. Earlier ones stay, because undo can bring them back. */
+const proposals = signal(load("sizes", areTexts) ?? []);
+onChange(proposals, (all) => save("sizes", all));
+onChange(replacements, () => {
+  proposals.value = [];
+});
+
+/** The sizes in the values that the page has set. */
+export const proposedSizes = computed(() => {
+  const all = proposals.value.toSorted().toReversed().map((one) => one.split("="));
+  return all.flatMap(([path = "", size]) => (valueAt(values.value, path) === size ? [{ path, size }] : []));
+});
 
 /** Returns the bytes of a size in the values, or of its default. NaN if it is no size. */
 function bytesAt(all: Json, path: string): number {
-  const size = settingAt(all, path);
+  const size = valueAt(all, path) === undefined ? valueAt(about.peek()?.defaults, path) : valueAt(all, path);
   const [, number, prefix = "", binary] = /^([\d.]+)(?:([kKMGTPE])(i)?)?$/.exec(String(size)) ?? [];
   return Number(number) * (binary ? 1024 : 1000) ** (prefix === "" ? 0 : "KMGTPE".indexOf(prefix.toUpperCase()) + 1);
 }
 
-/** Returns the size that goes with some values: the existing one or the default, unless the disk has outgrown it. */
-function fittingSize(follower: Follower, all: Json): Json | undefined {
+/** Returns the bytes that a setting should get, or 0 if the existing size or the default is right. */
+function fittingBytes({ setting, forDatabase, forVolume }: NeededSize, forExistingVolume: number): number {
   const existing = existingValues.peek();
-  const [usual, room] = [valueAt(existing, follower.path), bytesAt(existing, follower.path)];
-  const sizes = about.peek()?.backupSizes;
-  if (sizes === undefined || follower.share(all, sizes) === 0) return undefined;
-  const neededFor = (some: Json): number => (hasSchedule(some) ? (follower.share(some, sizes) * bytesAt(some, DISK_SIZE)) / 1000 : 0);
-  const [needed, neededBefore, enough] = [neededFor(all), neededFor(existing), room * sizes.tolerance];
+  const [room, forBoth] = [bytesAt(existing, setting), Math.max(forDatabase, forVolume)];
+  // Volumes cost money, so they may be smaller than their defaults.
+  if (isNewCluster.peek() && forDatabase > 0) return setting.endsWith("/size") || forBoth > room ? forBoth : 0;
+  const enough = room * (about.peek()?.backupTolerance ?? 1);
   // The owner of a cluster may know that the database stays much smaller than its disk.
-  const isSmallOnPurpose = usual !== undefined && enough < neededBefore;
-  return needed > Math.max(enough, neededBefore) && !isSmallOnPurpose ? `${Math.ceil(needed / GIBIBYTE)}Gi` : usual;
+  const isSmallOnPurpose = valueAt(existing, setting) !== undefined && enough < forExistingVolume;
+  if (forVolume > Math.max(enough, forExistingVolume) && !isSmallOnPurpose) return forBoth;
+  return forDatabase > room ? forDatabase : 0;
 }
 
-/** Returns the changes of sizes that follow from other changes. A size that the user has chosen stays. */
-export function followingSizes(changes: readonly Change[]): Change[] {
-  const before = values.peek();
-  const after = changes.reduce<Json>((all, change) => applyEdit(all, change) ?? {}, before);
-  if (!hasSchedule(after)) return [];
-  return FOLLOWERS.flatMap((follower) => {
-    const { path } = follower;
-    const [size, value] = [valueAt(after, path), fittingSize(follower, after)];
-    const isChosen = ![undefined, valueAt(existingValues.peek(), path), fittingSize(follower, before)].includes(size);
-    return isChosen || size === value ? [] : [{ path, value }];
+/** Returns the change that gives a setting its size. With `isForced` it also raises a size of the user. */
+function resizing(need: NeededSize, forExistingVolume: number, isForced: boolean): Change[] {
+  const { setting: path, forDatabase } = need;
+  const [size, usual] = [valueAt(values.peek(), path), valueAt(existingValues.peek(), path)];
+  const isChosen = size !== undefined && size !== usual && !proposals.peek().includes(`${path}=${String(size)}`);
+  if (isChosen && !(isForced && bytesAt(values.peek(), path) < forDatabase)) return [];
+  const bytes = fittingBytes(need, forExistingVolume) || (isChosen ? forDatabase : 0);
+  const value = bytes === 0 ? usual : `${Math.ceil(bytes / GIBIBYTE)}Gi`;
+  if (bytes > 0) proposals.value = [...new Set([`${path}=${String(value)}`, ...proposals.peek()])].slice(0, MAX_PROPOSALS);
+  return value === size ? [] : [{ path, value }];
+}
+
+function fit(isWanted: (path: string) => boolean, undoStep: string, isForced = false): void {
+  editLater(undoStep, async () => {
+    const existing = existingValues.peek();
+    const before = existing === null ? [] : await ask("sizes", { values: existing, database: 0 });
+    const needs = await ask("sizes", { values: values.peek(), database: dataBytes.peek() });
+    // The user may have chosen other backups meanwhile. And the engine doesn't see a store whose settings have a mistake.
+    const hasUse = (path: string): boolean =>
+      !isWithin(path, "/backup") || has(values.peek(), "scheduled-volume", ...(path === BACKUP_VOLUME ? [] : ["scheduled-s3", "scheduled-remote"]));
+    return needs
+      .filter(({ setting }) => isWanted(setting) && hasUse(setting))
+      .flatMap((need) => resizing(need, before.find(({ setting }) => setting === need.setting)?.forVolume ?? 0, isForced));
   });
+}
+
+/** Fits all sizes to the data. */
+export function followData({ isForced = false } = {}): void {
+  fit((path) => path === DISK_SIZE, "data", isForced);
+  fit((path) => path !== DISK_SIZE, "data", isForced);
+}
+
+/** Fits the sizes that depend on a setting that the user has changed, in the same undo step. */
+export function followSetting(changed: string, undoStep: string): void {
+  const others = proposals.peek().filter((one) => !one.startsWith(`${changed}=`));
+  if (others.length < proposals.peek().length) proposals.value = others;
+  if (changed === DISK_SIZE) fit((path) => path !== DISK_SIZE, undoStep);
+  else if (isWithin("/backup/scheduled/keep", changed)) fit((path) => isWithin(path, "/backup"), undoStep);
 }

@@ -2,28 +2,39 @@
 import { useComputed } from "@preact/signals";
 import { Field, FindingList } from "../form/field.tsx";
 import { focusedSettings, settingAt } from "../form/visible.ts";
+import { isNewCluster } from "../state/data.ts";
 import { fieldResets, release } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
 import { isRunning } from "../state/existing.ts";
 import { featureNamed } from "../state/features.ts";
 import { type Edit, isWithin } from "../state/json.ts";
 import { featureLines, findings, values } from "../state/results.ts";
+import { REQUIRED } from "../state/unfinished.ts";
 import { goToResult, showSetting, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { FeatureLines } from "../ui/feature-lines.tsx";
 import { give, givenAnswer, isOn, offeredAnswers, turn, unsaidLines } from "./answering.ts";
-import { isUnanswered, proposeFormation } from "./formation.ts";
-import { type Question, QUESTIONS } from "./questions.ts";
-import { DISK_SIZE, followingSizes } from "./sizes.ts";
-import { type Switch, SWITCHES } from "./switches.ts";
+import { Card } from "./card.tsx";
+import { SizeQuestion, SourceQuestion } from "./data.tsx";
+import { QUESTIONS } from "./questions.ts";
+import { DISK_SIZE, followSetting } from "./sizes.ts";
+import { SWITCHES } from "./switches.ts";
+import type { Question, Switch } from "./types.ts";
 import "./start.css";
+
+const DISK = { [DISK_SIZE]: TEXT.start.data.disk };
 
 export function Start() {
   return (
     <div class="start">
       <Introduction />
-      {QUESTIONS.map((question, index) => (
-        <QuestionFields key={question.title} question={question} name={`question-${index}`} />
+      <SizeQuestion>
+        <Fields titles={DISK} />
+        <OtherFindings paths={["/storage"]} shown={DISK} />
+      </SizeQuestion>
+      {isNewCluster.value && <SourceQuestion />}
+      {QUESTIONS.map((question) => (
+        <QuestionFields key={question.title} question={question} />
       ))}
       <fieldset class="question">
         <legend>{TEXT.start.switches.title}</legend>
@@ -32,7 +43,7 @@ export function Start() {
         ))}
       </fieldset>
       <p class="next">
-        <button type="button" class="main" onClick={finish}>
+        <button type="button" class="main" onClick={() => goToResult("install")}>
           {isRunning.value ? TEXT.start.nextIfRunning : TEXT.start.next}
         </button>
         <button type="button" onClick={() => showSettings("form")}>
@@ -62,33 +73,31 @@ function Introduction() {
   );
 }
 
-function QuestionFields({ question, name }: { question: Question; name: string }) {
-  const { title, paths, settings, settingsIfRunning } = question;
+function Answers({ question }: { question: Question }) {
+  const given = useComputed(() => givenAnswer(question)).value;
+  const name = `question${question.paths[0]}`;
+  return (
+    <div class="answers" id={name}>
+      {offeredAnswers(question).map((answer) => (
+        <Card key={answer.title} name={name} text={answer} isChosen={answer === given} choose={() => give(question, answer)} />
+      ))}
+    </div>
+  );
+}
+
+function QuestionFields({ question }: { question: Question }) {
+  const { title, paths, settingsIfRunning } = question;
   const given = useComputed(() => givenAnswer(question)).value;
   const lines = useComputed(() => unsaidLines(question)).value;
-  const shown = { ...settings, ...(isRunning.value && settingsIfRunning), ...given?.settings };
+  const shown = { ...(isRunning.value && settingsIfRunning), ...given?.settings };
   return (
     <fieldset class="question">
       <legend>{title}</legend>
-      <div class="answers">
-        {offeredAnswers(question).map((answer) => (
-          <label key={answer.title} class="answer">
-            <input
-              type="radio"
-              name={name}
-              checked={answer === given}
-              onChange={() => give(question, answer)}
-              // The default is an answer, too, but it is checked already, so nothing changes.
-              onClick={() => answer === given && isUnanswered.peek() && give(question, answer)}
-            />
-            <strong>{answer.title}</strong> <span class="about">{answer.about}</span>
-          </label>
-        ))}
-      </div>
+      <Answers question={question} />
       {given === undefined && (
         <p class="about">
           {TEXT.start.other}{" "}
-          <button type="button" class="quiet" onClick={() => showSetting(paths[0] ?? "")}>
+          <button type="button" class="quiet" onClick={() => showSetting(paths[0])}>
             {TEXT.start.showOther}
           </button>
         </p>
@@ -102,7 +111,7 @@ function QuestionFields({ question, name }: { question: Question; name: string }
 }
 
 function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: boolean }) {
-  const { title, about, features, paths, settings, twins } = toggle;
+  const { title, about, features, paths, settings, twins, question } = toggle;
   const isChecked = useComputed(() => isOn(toggle)).value;
   // A field that the user has just emptied turns the switch off, but must stay.
   const isEdited = useComputed(() => [...focusedSettings.value].some(({ path }) => paths.some((top) => isWithin(path, top)))).value;
@@ -118,6 +127,11 @@ function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: bo
           <strong>{title}</strong> <span class="about">{about} {needs !== "" && TEXT.start.needs(needs)}</span>
         </span>
       </label>
+      {isChecked && question !== undefined && (
+        <div role="radiogroup" aria-label={question.title}>
+          <Answers question={question} />
+        </div>
+      )}
       <Fields titles={shown} twins={twins} />
       {hasFindings && <OtherFindings paths={paths} shown={shown} />}
     </div>
@@ -129,8 +143,11 @@ type Titles = Readonly<Record<string, string>>;
 function Fields({ titles, twins }: { titles: Titles; twins?: Titles | undefined }) {
   return Object.entries(titles).map(([path, title]) => {
     const [setting, twin] = [settingAt(path), twins?.[path]];
-    const copy = twin === undefined ? undefined : (edits: readonly Edit[]) => edits.map(({ value }) => ({ path: twin, value }));
-    return setting && <Field key={path} setting={setting} title={title} alsoChange={path === DISK_SIZE ? followingSizes : copy} />;
+    const follow = ({ value }: Edit, undoStep: string): void => {
+      if (twin !== undefined) editTogether([{ path: twin, value }], undoStep);
+      followSetting(path, undoStep);
+    };
+    return setting && <Field key={path} setting={setting} title={title} isRequired={path in REQUIRED} onEdit={follow} />;
   });
 }
 
@@ -138,9 +155,4 @@ function Fields({ titles, twins }: { titles: Titles; twins?: Titles | undefined 
 function OtherFindings({ paths, shown }: { paths: readonly string[]; shown: Titles }) {
   const isOther = (path: string): boolean => paths.some((top) => isWithin(path, top)) && !Object.keys(shown).some((field) => isWithin(path, field));
   return <FindingList findings={findings.value.filter(({ path }) => isOther(path))} path="" />;
-}
-
-function finish(): void {
-  editTogether(proposeFormation());
-  goToResult("install");
 }

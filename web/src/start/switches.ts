@@ -1,28 +1,15 @@
 // The switches of the quick start. Each adds a feature to whatever the values have.
-import type { Json, ReleaseTarget } from "../engine/types.ts";
+import type { Json } from "../engine/types.ts";
 import { isFilled } from "../state/features.ts";
 import { valueAt } from "../state/json.ts";
-import { SAMPLE_ISSUER, SAMPLE_SQL } from "../state/samples.ts";
+import { SAMPLE_CERTIFICATE, SAMPLE_ISSUER, SAMPLE_SQL } from "../state/samples.ts";
+import { SCRAPER_NAMESPACE } from "../state/unfinished.ts";
 import { TEXT } from "../text.ts";
-import type { Change } from "./changes.ts";
+import { type Change, provide, remove } from "./changes.ts";
 import { NAMED } from "./names.ts";
+import type { Switch } from "./types.ts";
 
-export interface Switch {
-  title: string;
-  about: string;
-  /** It is on if the values have one of these features. */
-  features: readonly [string, ...string[]];
-  /** The settings that it writes, and removes again. */
-  paths: readonly string[];
-  /** Returns the changes that turn it on. */
-  changes: (values: Json, release: ReleaseTarget) => Change[];
-  /** Returns the titles of the settings that it needs, by path. */
-  settings?: (values: Json) => Readonly<Record<string, string>>;
-  /** Settings that get the same value as one of those, by its path. */
-  twins?: Readonly<Record<string, string>>;
-}
-
-const { sql, clientTls, nodeTls, monitoring, readers } = TEXT.start.switches;
+const { sql, clientTls, nodeTls, certificate, monitoring, readers } = TEXT.start.switches;
 
 export const ENCRYPTION: Switch = {
   ...TEXT.start.backup.encryption,
@@ -31,20 +18,39 @@ export const ENCRYPTION: Switch = {
   changes: (_, { name }) => [{ path: NAMED.backupKey.path, value: NAMED.backupKey.nameFor(name) }],
 };
 
-const tls = (side: "client" | "node", { issuer, ...text }: { title: string; about: string; issuer: string }): Switch => ({
-  ...text,
-  features: [`${side}-tls`],
-  paths: [`/tls/${side}`],
-  changes: (values) => {
+function tls(side: "client" | "node", text: { title: string; about: string; source: string; issuer: string; secret: string }): Switch {
+  const [issuer, secret] = [`/tls/${side}/issuer`, `/tls/${side}/secretName`];
+  const withIssuer = (values: Json): Change[] => {
     const other = valueAt(values, `/tls/${side === "client" ? "node" : "client"}/issuer`);
     const name = valueAt(other, "/kind") === "ClusterIssuer" ? valueAt(other, "/name") : undefined;
-    return [{ path: `/tls/${side}`, value: { issuer: { name: name ?? SAMPLE_ISSUER, kind: "ClusterIssuer" } } }];
-  },
-  settings: (values) => (valueAt(values, `/tls/${side}/issuer/kind`) === "ClusterIssuer" ? { [`/tls/${side}/issuer/name`]: issuer } : {}),
-});
+    return [...provide(values, issuer, { name: name ?? SAMPLE_ISSUER, kind: "ClusterIssuer" }), ...remove(values, secret)];
+  };
+  const withSecret = (values: Json): Change[] => [
+    { path: secret, value: valueAt(values, secret) ?? SAMPLE_CERTIFICATE },
+    ...remove(values, issuer),
+  ];
+  return {
+    title: text.title,
+    about: text.about,
+    features: [`${side}-tls`],
+    paths: [`/tls/${side}`],
+    changes: withIssuer,
+    question: {
+      title: text.source,
+      paths: [`/tls/${side}`],
+      answers: [
+        { ...certificate.issuer, isGiven: (values) => isFilled(values, issuer), changes: withIssuer },
+        { ...certificate.secret, isGiven: (values) => !isFilled(values, issuer), changes: withSecret },
+      ],
+    },
+    settings: (values) => {
+      if (valueAt(values, `${issuer}/kind`) === "ClusterIssuer") return { [`${issuer}/name`]: text.issuer };
+      return isFilled(values, `/tls/${side}`) && !isFilled(values, issuer) ? { [secret]: text.secret } : {};
+    },
+  };
+}
 
 const SCRAPERS = "/metrics/exporter/scrapers";
-const SCRAPER_NAMESPACE = `${SCRAPERS}/0/namespaceSelector/matchLabels/kubernetes.io~1metadata.name`;
 /** kube-prometheus-stack only finds objects with the name of its Helm release in this label. */
 const RELEASE_LABEL = "/metrics/podMonitor/labels/release";
 
@@ -74,7 +80,7 @@ export const SWITCHES: readonly Switch[] = [
       ];
     },
     settings: (values) => ({
-      ...(isFilled(values, `${SCRAPERS}/0/namespaceSelector`) && { [SCRAPER_NAMESPACE]: monitoring.namespace }),
+      ...(valueAt(values, SCRAPER_NAMESPACE) !== undefined && { [SCRAPER_NAMESPACE]: monitoring.namespace }),
       ...(isFilled(values, "/metrics/podMonitor/enabled") && isFilled(values, "/metrics/alerts/enabled") && { [RELEASE_LABEL]: monitoring.release }),
     }),
     twins: { [RELEASE_LABEL]: "/metrics/alerts/labels/release" },

@@ -1,6 +1,6 @@
 // Texts that the draft can be compared with, besides the defaults and the examples.
 import { computed, signal } from "@preact/signals";
-import { isText } from "./draft.ts";
+import { isText, NEW_CLUSTER, text } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { load, save, onChange } from "./store.ts";
 import { MAX_COPY } from "./visits.ts";
@@ -20,8 +20,8 @@ onChange(imported, (now) => {
 /** The text of the example that was used last. */
 export const usedExample = signal<string | null>(null);
 
-/** Whether the quick start has set the formation, because it took the cluster for a new one. */
-export const isFormationProposed = signal(false);
+/** Whether the values have grown from the page's new cluster, and still have its formation. */
+export const isFromNewCluster = computed(() => imported.value === null && usedExample.value === null && text.value.startsWith(NEW_CLUSTER.text));
 
 /** The objects of the running cluster, as the user has pasted them. They may contain Secrets, so they are never stored. */
 export const pastedManifests = signal("");

@@ -10,7 +10,13 @@ export interface Draft {
   readonly text: string;
 }
 
-export const EMPTY: Draft = { release: { name: "rqlite", namespace: "default" }, text: "" };
+/**
+ * The draft that the page begins with. With the parallel formation a dead node doesn't hold up the other pods. It can't be changed in
+ * place, so it isn't the chart's default. about.json has the preview of this draft.
+ */
+export const NEW_CLUSTER: Draft = { release: { name: "rqlite", namespace: "default" }, text: "formation: parallel\n" };
+/** Whether a text of values has no work of the user. */
+export const isBlank = (values: string): boolean => values.trim() === "" || values === NEW_CLUSTER.text;
 
 export const isText = (value: unknown): value is string => typeof value === "string";
 export const areTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
@@ -32,7 +38,7 @@ interface LinkState {
 }
 const isLinkState = (value: unknown): value is LinkState => isObject(value);
 
-const stored: Draft & LinkState = load("document", isDraft) ?? EMPTY;
+const stored: Draft & LinkState = load("document", isDraft) ?? NEW_CLUSTER;
 const history = signal<History<Draft>>(newHistory({ release: stored.release, text: stored.text }));
 export const draft = computed(() => history.value.present);
 export const text = computed(() => draft.value.text);
@@ -105,7 +111,15 @@ export function setDraft(to: Draft, { field = "", isFromLink = false, isOld = fa
   if (isOld) hasNewWork = false;
 }
 
-export const setText = (to: string, field = ""): void => setDraft({ ...draft.peek(), text: to }, { field });
+/** Increases when other values replace the draft: those of a file, a link, an example or a cluster. */
+export const replacements = signal(0);
+
+export function replaceDraft(to: Partial<Draft>, options: ChangeOptions = {}): void {
+  setDraft({ ...draft.peek(), ...to }, options);
+  replacements.value = replacements.peek() + 1;
+}
+
+const setText = (to: string, field: string): void => setDraft({ ...draft.peek(), text: to }, { field });
 
 /** Takes over what the user types in the text. Consecutive characters are one undo step, and so are consecutive deletions. */
 export function typeText(to: string): void {
@@ -120,7 +134,7 @@ export function setRelease(fields: { [K in keyof ReleaseTarget]?: ReleaseTarget[
 }
 
 /** Whether the page was opened without values and without a link. */
-export const startsEmpty = text.peek() === "" && location.hash === "";
+export const startsEmpty = isBlank(text.peek()) && location.hash === "";
 /** Whether the address has a link that isn't open yet. Until then the draft isn't what the user came for. */
 export const isOpeningLink = signal(location.hash !== "");
 

@@ -3,7 +3,7 @@ import { batch, computed, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { Crashed, messageOf } from "../engine/errors.ts";
 import type { Edited, Preview } from "../engine/types.ts";
-import { type Draft, draft, fieldResets, setDraft } from "./draft.ts";
+import { type Draft, draft, fieldResets, replacements, setDraft } from "./draft.ts";
 import type { Edit } from "./json.ts";
 
 /** Edits that the engine hasn't written into the text yet. */
@@ -42,10 +42,29 @@ function refuse(error: unknown): void {
 
 let lastStep = 0;
 
-/** Changes several settings in one undo step. */
-export function editTogether(changes: readonly Omit<Edit, "undoStep">[]): void {
-  lastStep += 1;
-  for (const change of changes) edit({ ...change, undoStep: `together:${lastStep}` });
+type Changes = readonly Omit<Edit, "undoStep">[];
+
+/** Changes several settings in one undo step, and returns its name. */
+export function editTogether(changes: Changes, undoStep = `together:${(lastStep += 1)}`): string {
+  for (const change of changes) edit({ ...change, undoStep });
+  return undoStep;
+}
+
+const preparations = signal(0);
+/** Whether edits of `editLater` are still to come. */
+export const isPreparingEdits = computed(() => preparations.value > 0);
+let lastPreparation: Promise<void> = Promise.resolve();
+
+/** Makes edits that depend on an answer of the engine, after the earlier ones of this kind. */
+export function editLater(undoStep: string, prepare: () => Promise<Changes>): void {
+  const replaced = replacements.peek();
+  const work = async (): Promise<void> => {
+    const changes = await prepare();
+    if (replacements.peek() === replaced) editTogether(changes, undoStep);
+    await lastEdit;
+  };
+  preparations.value += 1;
+  lastPreparation = lastPreparation.then(work).catch(refuse).finally(() => (preparations.value -= 1));
 }
 
 let lastEdit: Promise<void> = Promise.resolve();

@@ -3,10 +3,10 @@ import { batch, computed, effect, signal, untracked } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState, hasNoEngine } from "../engine/status.ts";
-import type { FeatureLine, File, Finding, Json, Picture, Preview, Summary } from "../engine/types.ts";
+import type { Capacity, FeatureLine, File, Finding, Json, Picture, Preview, Summary } from "../engine/types.ts";
 import { about } from "./about.ts";
-import { type Draft, draft, EMPTY, isOpeningLink } from "./draft.ts";
-import { pendingEdits, previewOfEdit } from "./edits.ts";
+import { type Draft, draft, NEW_CLUSTER, isOpeningLink } from "./draft.ts";
+import { isPreparingEdits, pendingEdits, previewOfEdit } from "./edits.ts";
 import { applyEdit, isWithin, reuse } from "./json.ts";
 
 const previewFindings = signal<readonly Finding[]>([]);
@@ -34,6 +34,7 @@ export const picture = signal<Picture | null>(null);
 export const summary = signal<Summary | null>(null);
 /** What the release gets from each of its features. */
 export const featureLines = signal<readonly FeatureLine[]>([]);
+export const capacity = signal<Capacity | null>(null);
 export const isPaused = computed(() => picture.value?.isPaused === true);
 
 /** The draft that the findings are about. */
@@ -46,7 +47,7 @@ export const isOutdated = signal(false);
 export const failure = signal<string | null>(null);
 /** Whether an answer is still to come. */
 export const isBusy = computed(
-  () => pendingEdits.value.length > 0 || (checkedDraft.value !== draft.value && failure.value === null && !hasNoEngine.value),
+  () => pendingEdits.value.length > 0 || isPreparingEdits.value || (checkedDraft.value !== draft.value && failure.value === null && !hasNoEngine.value),
 );
 
 /** Resolves when everything that the user has typed is in the draft and checked. */
@@ -113,12 +114,18 @@ function accept(of: Draft, answer: Preview): void {
     // Until the faults are simulated again, their findings stay, but their lines may have moved.
     faultFindings.value = isOutdated.value ? [] : reuse(faultFindings.value, faultFindings.value.map(withoutPosition));
     if (isOutdated.value) return;
-    renderedDraft.value = of;
-    setFiles(answer.files);
-    picture.value = reuse(picture.value, answer.topology);
-    summary.value = reuse(summary.value, answer.summary);
-    featureLines.value = reuse(featureLines.value, answer.features);
+    setResult(of, answer);
   });
+}
+
+function setResult(of: Draft, answer: Preview): void {
+  renderedDraft.value = of;
+  setFiles(answer.files);
+  picture.value = reuse(picture.value, answer.topology);
+  summary.value = reuse(summary.value, answer.summary);
+  capacity.value = reuse(capacity.value, answer.capacity);
+  // The capacity has a view of its own.
+  featureLines.value = reuse(featureLines.value, answer.features.filter(({ feature }) => feature !== "capacity"));
 }
 
 function setFiles(fresh: readonly File[]): void {
@@ -132,19 +139,14 @@ function setFiles(fresh: readonly File[]): void {
   files.value = next;
 }
 
-/** Keeps the results up to date. Until the engine is loaded, they are those of the default values, which the build has stored. */
+/** Keeps the results up to date. Until the engine is loaded, they are those of the new cluster, which the build has stored. */
 export function followDraft(): void {
   effect(() => {
     const stored = about.value?.preview;
-    const isDefault = JSON.stringify(draft.peek()) === JSON.stringify(EMPTY);
+    const isDefault = JSON.stringify(draft.peek()) === JSON.stringify(NEW_CLUSTER);
     if (stored === undefined || renderedDraft.peek() !== null || !isDefault || isOpeningLink.peek()) return;
-    batch(() => {
-      renderedDraft.value = EMPTY;
-      files.value = stored.files;
-      picture.value = stored.topology ?? null;
-      summary.value = stored.summary ?? null;
-      featureLines.value = stored.features;
-    });
+    parsedValues.value = stored.values;
+    untracked(() => setResult(NEW_CLUSTER, stored));
   });
   effect(() => {
     const now = draft.value;

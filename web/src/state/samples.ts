@@ -9,6 +9,7 @@ export const SAMPLE_HOST = "rqlite.example.com";
 export const SAMPLE_ACCOUNT = "examplestorage";
 export const SAMPLE_SERVER = "sftp.example.com";
 export const SAMPLE_ISSUER = "my-issuer";
+export const SAMPLE_CERTIFICATE = "my-certificate";
 export const SAMPLE_SQL = "CREATE TABLE example (\n  id INTEGER PRIMARY KEY,\n  name TEXT NOT NULL\n);\n";
 /** Addresses that nobody has (RFC 5737). A load balancer that allows only these is closed. */
 export const SAMPLE_ADDRESSES = "192.0.2.0/24";
@@ -16,7 +17,7 @@ export const SAMPLE_ADDRESSES = "192.0.2.0/24";
 /** Domains that nobody can own (RFC 2606). */
 const SAMPLE_DOMAIN = /(^|[./@])example\.(com|net|org)(?![\w.-])/;
 const isSample = (value: Json | undefined): boolean =>
-  typeof value === "string" && ([SAMPLE_BUCKET, SAMPLE_ACCOUNT, SAMPLE_ISSUER, SAMPLE_SQL, SAMPLE_ADDRESSES].includes(value) || SAMPLE_DOMAIN.test(value));
+  typeof value === "string" && ([SAMPLE_BUCKET, SAMPLE_ACCOUNT, SAMPLE_ISSUER, SAMPLE_CERTIFICATE, SAMPLE_SQL, SAMPLE_ADDRESSES].includes(value) || SAMPLE_DOMAIN.test(value));
 
 function find(value: Json, keys: readonly string[]): string[] {
   if (typeof value !== "object" || value === null) return isSample(value) ? [pointer(keys)] : [];

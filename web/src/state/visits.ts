@@ -1,7 +1,7 @@
 // Drafts that were open under earlier addresses. Going back to such an address restores the draft with its comments and secrets,
 // which links don't contain.
 import { signal } from "@preact/signals";
-import { type Draft, draft, EMPTY, isDraft, isLinked, isText, link, setDraft, setLink } from "./draft.ts";
+import { type Draft, draft, isBlank, isDraft, isLinked, isText, link, NEW_CLUSTER, replaceDraft, setLink } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { load, save, THIS_TAB } from "./store.ts";
 
@@ -31,12 +31,12 @@ function remember(before: Draft): void {
 function replace(to: Draft, address: string, options: { isFromLink: boolean; isOld?: boolean }): void {
   const before = draft.peek();
   remember(before);
-  if (before.text !== EMPTY.text && before.text !== to.text && !isLinked) {
+  if (!isBlank(before.text) && before.text !== to.text && !isLinked) {
     replacedDraft.value = before;
     save("earlier", before);
   }
   setLink(address, to);
-  setDraft(to, options);
+  replaceDraft(to, options);
 }
 
 /** Opens the draft of a link. */
@@ -55,6 +55,6 @@ export function restoreOwn(): boolean {
   if (!isLinked) return false;
   const own = visits.find((visit) => !visit.isLinked);
   // Another tab may have newer work.
-  replace(own?.document ?? replacedDraft.peek() ?? EMPTY, own?.link ?? "", { isFromLink: false, isOld: true });
+  replace(own?.document ?? replacedDraft.peek() ?? NEW_CLUSTER, own?.link ?? "", { isFromLink: false, isOld: true });
   return true;
 }

@@ -8,7 +8,7 @@ import { move } from "../state/existing.ts";
 import { TEXT } from "../text.ts";
 import { downloadAs, stateOf } from "./downloads.ts";
 import { MovedSecretsStep } from "./moved-secrets.tsx";
-import { RequirementsStep, SamplesStep } from "./requirements.tsx";
+import { RequirementsStep } from "./requirements.tsx";
 import { FileButton, Step } from "./step.tsx";
 import { hasUsers, username, UsersStep } from "./users.tsx";
 
@@ -27,7 +27,6 @@ export function Prerequisites({ installation }: { installation: Installation | u
   const users = others.find(hasUsers);
   return (
     <>
-      <SamplesStep />
       <RequirementsStep requirements={others.filter((one) => one !== users)} check={installation?.check ?? null} />
       {moved.length > 0 && <MovedSecretsStep names={moved} />}
       {users !== undefined && <UsersStep secret={users.name} address={installation?.application?.address ?? null} />}

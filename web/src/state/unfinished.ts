@@ -1,0 +1,71 @@
+// The answers that are missing or wrong. While there are any, the result is a draft.
+import { computed } from "@preact/signals";
+import type { Finding } from "../engine/types.ts";
+import { TEXT } from "../text.ts";
+import { data, dataBytes, dataText, source } from "./data.ts";
+import { isPreparingEdits } from "./edits.ts";
+import { has, isFilled } from "./features.ts";
+import { dotted, valueAt } from "./json.ts";
+import { capacity, errors, isOutdated, values } from "./results.ts";
+import { samples } from "./samples.ts";
+
+const { backup, clients, switches } = TEXT.start;
+const { unfinished: TEXTS } = TEXT;
+
+export const SCRAPER_NAMESPACE = "/metrics/exporter/scrapers/0/namespaceSelector/matchLabels/kubernetes.io~1metadata.name";
+
+/**
+ * The titles of the fields that answers of the quick start need, by path. Emptying one leaves an empty text in the values. Without the
+ * setting they would mean something else, such as no TLS.
+ */
+export const REQUIRED: Readonly<Record<string, string>> = {
+  "/backup/scheduled/s3/bucket": backup.settings.bucket,
+  "/backup/scheduled/remote/options/account": backup.settings.account,
+  "/backup/scheduled/remote/options/host": backup.settings.host,
+  "/ingress/hosts/0/host": clients.hostName,
+  "/ingress/tls/0/secretName": clients.certificate,
+  "/tls/client/issuer/name": switches.clientTls.issuer,
+  "/tls/client/secretName": switches.clientTls.secret,
+  "/tls/node/issuer/name": switches.nodeTls.issuer,
+  "/tls/node/secretName": switches.nodeTls.secret,
+  [SCRAPER_NAMESPACE]: switches.monitoring.namespace,
+};
+
+/** The IDs of the quick start's inputs that are no settings. */
+export const INPUTS = { amount: "data-amount", name: "data-name", backups: "question/backup" };
+
+/** Something to do, and where: at a setting, or at one of those inputs. */
+export type Task = { text: string } & ({ path: string; finding?: Finding } | { input: string });
+
+/** Says why the release is too small for the user's data. Null if it isn't. */
+export const shortage = computed(() => {
+  const limit = capacity.value;
+  if (limit === null || isOutdated.value || isPreparingEdits.value || dataBytes.value <= limit.warningBytes) return null;
+  return TEXTS.tooSmall(dataText.value, dotted(limit.setting), limit.text);
+});
+
+function dataTasks(): Task[] {
+  const from = source.value;
+  const hasStore = has(values.value, "scheduled-s3", "scheduled-remote") || isFilled(values.value, "/backup/scheduled/volume/existingClaim");
+  return [
+    dataBytes.value === 0 && (from !== null || data.value.amount.trim() !== "") && { text: TEXTS.amount, input: INPUTS.amount },
+    shortage.value !== null && { text: shortage.value, input: INPUTS.amount },
+    from?.name === "" && { text: TEXTS.empty(TEXT.start.source[from.kind].name), input: INPUTS.name },
+    from?.kind === "store" && !hasStore && { text: TEXTS.store, input: INPUTS.backups },
+  ].filter((task) => task !== false);
+}
+
+const titleOf = (path: string): string => REQUIRED[path] ?? dotted(path);
+
+export const tasks = computed<readonly Task[]>(() => {
+  const empty = Object.keys(REQUIRED).filter((path) => valueAt(values.value, path) === "");
+  const wrong = errors.value.filter(({ path }) => !empty.includes(path));
+  return [
+    ...empty.map((path) => ({ text: TEXTS.empty(titleOf(path)), path })),
+    ...wrong.map((finding) => ({ text: TEXTS.wrong(titleOf(finding.path), finding.line ?? null), path: finding.path, finding })),
+    ...dataTasks(),
+    ...samples.value.map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
+  ];
+});
+
+export const isUnfinished = computed(() => tasks.value.length > 0 || isOutdated.value);

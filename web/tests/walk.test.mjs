@@ -1,0 +1,98 @@
+// Seeded walks through the questions and tabs. What the user has reviewed must be what they install. WALK_SEEDS=3,4 makes other walks.
+import assert from "node:assert/strict";
+import { contentOf, fileWith, run } from "./clusters.mjs";
+import { checked, downloadBy, linked, skipWithoutProgram, stored, test, useBrowser } from "./page.mjs";
+
+useBrowser();
+
+const SEEDS = (process.env.WALK_SEEDS ?? "1,2").split(",").map(Number);
+const ROUNDS = 3;
+const STEPS = 4;
+
+/** Returns a function that picks one of some things. */
+function picker(seed) {
+  let state = seed * 7919;
+  return (all) => {
+    state = (state * 48_271) % 2_147_483_647;
+    return all[state % all.length];
+  };
+}
+
+/** Clicks without waiting for a pointer to get there, which would take most of the time. */
+async function press(locator) {
+  await locator.dispatchEvent("click");
+  await checked(locator.page());
+}
+const tab = (page, name) => page.locator("[role=tab]").getByText(name, { exact: true });
+const cards = (page) => page.locator(".answer input");
+const switches = (page) => page.locator(".extra > .switch input");
+
+const TEXTS = { "#data-amount": ["300", "20", "9000", ""], '[id="set/storage/size"]': ["30Gi", ""], "#release input": ["shop", "db"], "#data-name": ["a.db"] };
+
+const CHANGES = [
+  async (page, pick) => press(pick(await cards(page).all())),
+  async (page, pick) => press(pick(await page.locator('[name="question/backup"]').all())),
+  async (page, pick) => press(pick(await switches(page).all())),
+  async (page, pick) => {
+    const [selector, texts] = pick(Object.entries(TEXTS));
+    await pick(await page.locator(selector).all().then((all) => all.slice(0, 2)))?.fill(pick(texts));
+  },
+];
+
+/** Steps that must change nothing: moves, and choices that are taken back. */
+const MOVES = [
+  (page, pick) => press(tab(page, pick(["Diagram", "Manifests", "Changes", "Install"]))),
+  async (page, pick) => {
+    for (const name of [pick(["All settings", "values.yaml"]), "Quick start"]) await press(tab(page, name));
+  },
+  async (page, pick) => press(pick(await page.locator(".answer :checked").all())),
+  async (page, pick) => {
+    const given = pick(await page.locator(".answer :checked").all());
+    const group = page.locator(`[name="${await given.getAttribute("name")}"]`);
+    const own = group.nth(await group.evaluateAll((all) => all.findIndex((one) => one.checked)));
+    const all = await group.all();
+    for (const card of [pick(all), pick(all), own]) await press(card);
+  },
+  async (page, pick) => {
+    const toggle = pick(await switches(page).all());
+    await press(toggle);
+    await press(toggle);
+  },
+];
+
+/** Returns what the page shows, and checks that the values, the link and the command all give the shown manifests. */
+async function review(page) {
+  await press(tab(page, "Manifests"));
+  await press(tab(page, "All files"));
+  const manifests = await page.locator("#file-panel").textContent();
+  await press(page.getByText("Next: install it"));
+  const apply = await page.locator('.install[aria-busy="false"] .apply-command pre').textContent();
+  const commands = await page.locator(".install pre").allTextContents();
+  await linked(page);
+  const { text } = await stored(page, "document");
+  const flags = apply.trim().split(" ").slice(2).map((word) => (word === "values.yaml" ? fileWith(text) : word));
+  const rendered = String(run("template", ...flags));
+  assert.equal(manifests, rendered.replaceAll(/^# Source: .*\n/gm, ""));
+  assert.equal(String(run("template", "--from-link", page.url())), rendered);
+  assert.ok(commands.some((command) => command.startsWith(`kubectl apply -f ${flags[0]}.yaml\n`)));
+  // A setting that comes back may have another line.
+  return { lines: text.split("\n").toSorted(), rendered, commands };
+}
+
+for (const seed of SEEDS) {
+  test(`values, manifests, link and commands agree on walk ${seed}, and moves change none of them`, async (page) => {
+    const pick = picker(seed);
+    const walk = async (steps) => {
+      for (let count = 0; count < STEPS; count += 1) await pick(steps)(page, pick);
+    };
+    await page.getByLabel("Release name").fill("walk");
+    let reviewed;
+    for (let round = 0; round < ROUNDS; round += 1) {
+      await walk(CHANGES);
+      reviewed = await review(page);
+      await walk(MOVES);
+      assert.deepEqual(await review(page), reviewed);
+    }
+    assert.equal(String(await contentOf(await downloadBy(page, "Download"))), reviewed.rendered);
+  }, { isNew: true, skip: skipWithoutProgram });
+}
