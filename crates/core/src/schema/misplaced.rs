@@ -32,11 +32,7 @@ fn place(finding: &Finding, values: &Value) -> Option<String> {
     }
     let earlier = values.pointer(group)?.as_object()?.iter().take_while(|(name, _)| **name != key);
     let empty = earlier.filter(|(_, value)| value.is_null());
-    let indented = empty.filter_map(|(name, _)| below(&section, group, &[name, &key])).last();
-    indented.or_else(|| match &finding.correction {
-        Some(Correction::Key(similar)) => below(&section, group, &[similar, &key]),
-        _ => None,
-    })
+    empty.filter_map(|(name, _)| below(&section, group, &[name, &key])).last()
 }
 
 /// Returns the JSON pointer of the setting that some keys lead to, if they only pass through mappings.
@@ -70,7 +66,7 @@ mod tests {
     fn both_hints_for_a_missing_indent_agree() {
         let findings = read(&json!({ "storage": null, "size": "20Gi" })).unwrap_err();
         let hints: Vec<_> = findings.iter().filter_map(|finding| finding.hint.as_deref()).collect();
-        let moved = "move it to storage.size: in YAML, indent `size:` below `storage:`";
+        let moved = "did you mean \"storage.size\"? In YAML, indent `size:` below `storage:`";
         assert_eq!(hints, ["indent its settings below it", moved]);
     }
 }
