@@ -12,6 +12,7 @@ const PHONE = { ...DEVICES.phone, deviceScaleFactor: 2 };
 
 const PICTURES = {
   page: async (page) => {
+    await page.getByLabel("Size of the database").fill("300");
     await page.getByRole("radio", { name: "Yes" }).check();
     await page.getByRole("radio", { name: "Every night, to S3" }).check();
     await page.getByLabel("Bucket", { exact: true }).fill("company-backups");

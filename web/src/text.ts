@@ -302,6 +302,7 @@ export const TEXT = {
     correct: (text: string): string => `Change to ${text}`,
     move: (path: string): string => `Move to ${path}`,
     samples: (count: number): string => `${plural(count, "sample value", "sample values")} to replace`,
+    open: (count: number): string => `${plural(count, "answer", "answers")} to complete`,
     checking: "Checking…",
   },
   values: {

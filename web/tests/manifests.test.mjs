@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe } from "node:test";
 import {
-  downloadBy, drawn, eventually, expectCount, expectFocus, expectNoBarriers, expectText, expectValue, fieldOf, holdAnswers, importValues, ready, replicas,
+  downloadBy, drawn, eventually, expectCount, expectFocus, expectNoBarriers, expectText, expectValue, fieldOf, holdAnswers, importValues, linked, ready, replicas,
   screenshot, searchField, show, test, useBrowser, workersOf,
 } from "./page.mjs";
 
@@ -182,6 +182,7 @@ describe("changes", () => {
     await show(page, "Changes");
     await expectValue(source(page), "defaults");
     await importValues(page, "replicas: 5\n");
+    await linked(page); // otherwise the address can change during the reload
     await page.reload();
     await ready(page);
     await show(page, "Changes");

@@ -6,8 +6,8 @@ import { checked, downloadBy, linked, skipWithoutProgram, stored, test, useBrows
 useBrowser();
 
 const SEEDS = (process.env.WALK_SEEDS ?? "1,2").split(",").map(Number);
-const ROUNDS = 3;
-const STEPS = 4;
+const ROUNDS = 2;
+const STEPS = 5;
 
 /** Returns a function that picks one of some things. */
 function picker(seed) {

@@ -20,12 +20,13 @@ export interface About {
   groups: Group[];
   /** All features that a release can have. */
   features: Feature[];
-  backupSizes: BackupSizes;
+  /** The disks for backups may be too small for the volumes by this factor without a warning. */
+  backupTolerance: number;
   /** The chart's examples. */
   examples: Example[];
   /** The causes of findings, by code. */
   because: Record<string, string>;
-  /** The preview of the first release that the page shows. */
+  /** The preview of the new cluster that the page begins with. */
   preview: Preview;
 }
 
@@ -71,17 +72,6 @@ export interface Backup {
   isEncrypted: boolean;
 }
 
-/** The room that scheduled backups need when the database has grown to its limit, in thousandths of `storage.size`. */
-export interface BackupSizes {
-  job: number;
-  jobWithStore: number;
-  /** The volume for backups, without those that `keep` counts. */
-  volume: number;
-  keptBackup: number;
-  /** A size may be too small by this factor without a warning. */
-  tolerance: number;
-}
-
 /** A disruption budget, with Kubernetes' field names. */
 export interface Budget {
   /** How many pods may be unavailable. */
@@ -90,6 +80,24 @@ export interface Budget {
   minAvailable?: Amount | null;
   /** Whether pods that aren't Ready may be evicted in any case. */
   unhealthyPodEvictionPolicy: EvictionPolicy;
+}
+
+/** How large the database of a release may grow. */
+export interface Capacity {
+  /** The largest database, in bytes. */
+  bytes: number;
+  /** The same as a text, such as `1.4 GB`. */
+  text: string;
+  /** The size of a database above which `rqchart status` warns. */
+  warningBytes: number;
+  /** JSON pointer to the setting that limits it. */
+  setting: string;
+  /** The size of a voter's volume, such as `10Gi`. */
+  volume: string;
+  /** The largest database that this volume alone allows. */
+  volumeBytes: number;
+  /** What this volume holds. */
+  parts: VolumePart[];
 }
 
 /** Text to copy. */
@@ -155,6 +163,8 @@ export type Correction = {
   key: string;
 } | {
   value: Json;
+} | {
+  move: string;
 };
 
 /** Values that were derived from the objects of a cluster. */
@@ -456,6 +466,16 @@ export interface Manifests {
   stream: string;
   /** `values.yaml`, one file for each template, and a `Kustomization` that lists them, as `rqchart template --output-dir` writes them. */
   files: Entry[];
+}
+
+/** The bytes that one setting needs. 0 if it needs none. */
+export interface NeededSize {
+  /** JSON pointer to the setting. */
+  setting: string;
+  /** For the database of the request, with room to grow. */
+  forDatabase: number;
+  /** For the largest database that the voters' volumes allow. */
+  forVolume: number;
 }
 
 /** An object that differs between the two states. */
@@ -894,6 +914,8 @@ export interface Preview {
   summary: Summary | null;
   /** What the release gets from each of its features. Empty if the values are invalid. */
   features: FeatureLine[];
+  /** How large the database may grow. Null if the values are invalid. */
+  capacity: Capacity | null;
 }
 
 /** The release that the values are for, before it is checked: a `Target` as JSON. */
@@ -1097,6 +1119,14 @@ export interface Shared {
   omitted: string[];
 }
 
+/** Values, and the database that they are for. */
+export interface SizesRequest {
+  /** Settings with a mistake count as their defaults. */
+  values: Json;
+  /** The present size of the database in bytes, or 0 if it is unknown. */
+  database: number;
+}
+
 /** A text to copy: a command, or a few lines of a program. */
 export interface Snippet {
   /** What it does, or its programming language. */
@@ -1254,6 +1284,12 @@ export interface Volume {
   ephemeral: boolean;
 }
 
+export interface VolumePart {
+  name: string;
+  /** Its size, in copies of the database. */
+  copies: number;
+}
+
 /** The files for an archive. */
 export interface ZipRequest {
   files: Entry[];
@@ -1263,6 +1299,8 @@ export interface ZipRequest {
 export interface Calls {
   /** Renders values: findings, manifests, picture. */
   preview: [request: Input, answer: Preview];
+  /** Returns the sizes that a database needs. */
+  sizes: [request: SizesRequest, answer: NeededSize[]];
   /** Returns the commands that install a release. */
   commands: [request: Input, answer: Commands];
   /** Changes one setting in a text, and renders the new text. */

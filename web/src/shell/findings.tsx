@@ -6,6 +6,7 @@ import { about } from "../state/about.ts";
 import { dotted } from "../state/json.ts";
 import { checkedDraft, errors, findings, isBusy } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
+import { tasks } from "../state/unfinished.ts";
 import { settingsTab, showFinding } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
@@ -78,8 +79,10 @@ function Total() {
   const counts = [errorCount > 0 ? TEXT.findings.errors(errorCount) : "", warningCount > 0 ? TEXT.findings.warnings(warningCount) : ""];
   const sampleCount = samples.value.length;
   if (sampleCount > 0) counts.push(TEXT.findings.samples(sampleCount));
+  const openCount = tasks.value.length - errorCount - sampleCount;
+  if (openCount > 0) counts.push(TEXT.findings.open(openCount));
   const isChecked = checkedDraft.value !== null;
-  const look = errorCount > 0 ? "error" : warningCount + sampleCount > 0 ? "warning" : isChecked ? "fine" : "";
+  const look = errorCount > 0 ? "error" : warningCount + sampleCount + openCount > 0 ? "warning" : isChecked ? "fine" : "";
   return (
     <span class={`total ${look}`} role="status">
       {counts.filter(Boolean).join(", ") || (isChecked ? TEXT.findings.none : TEXT.findings.checking)}

@@ -53,7 +53,8 @@ export function give(question: Question, answer: Answer): void {
   const [before, whole, given] = [values.peek(), withRemoved(question), givenAnswer(question)];
   if (given !== undefined && given !== KEEP) remember(given, before);
   const after = answered(question, answer, whole);
-  remember(question, whole, difference(whole, after).flatMap(({ path, value }) => (value === undefined ? [path] : [])));
+  const removals = difference(whole, after).filter(({ path, value }) => value === undefined && question.paths.some((top) => isWithin(path, top)));
+  remember(question, whole, removals.map(({ path }) => path));
   answer.onGiven?.();
   followSetting(question.paths[0], editTogether(difference(before, after)));
 }

@@ -56,7 +56,9 @@ function fittingBytes({ setting, forDatabase, forVolume }: NeededSize, forExisti
 function resizing(need: NeededSize, forExistingVolume: number, isForced: boolean): Change[] {
   const { setting: path, forDatabase } = need;
   const [size, usual] = [valueAt(values.peek(), path), valueAt(existingValues.peek(), path)];
-  const isChosen = size !== undefined && size !== usual && !proposals.peek().includes(`${path}=${String(size)}`);
+  // A running cluster whose settings are unknown may have an earlier proposal.
+  const isProposed = proposals.peek().includes(`${path}=${String(size)}`) && (isNewCluster.peek() || existingValues.peek() !== null);
+  const isChosen = size !== undefined && size !== usual && !isProposed;
   if (isChosen && !(isForced && bytesAt(values.peek(), path) < forDatabase)) return [];
   const bytes = fittingBytes(need, forExistingVolume) || (isChosen ? forDatabase : 0);
   const value = bytes === 0 ? usual : `${Math.ceil(bytes / GIBIBYTE)}Gi`;
@@ -64,14 +66,15 @@ function resizing(need: NeededSize, forExistingVolume: number, isForced: boolean
   return value === size ? [] : [{ path, value }];
 }
 
+/** Whether the values still use a size. The user may have chosen other backups, and the engine doesn't see a store with a mistake. */
+const hasUse = (path: string): boolean =>
+  !isWithin(path, "/backup") || has(values.peek(), "scheduled-volume", ...(path === BACKUP_VOLUME ? [] : ["scheduled-s3", "scheduled-remote"]));
+
 function fit(isWanted: (path: string) => boolean, undoStep: string, isForced = false): void {
   editLater(undoStep, async () => {
     const existing = existingValues.peek();
     const before = existing === null ? [] : await ask("sizes", { values: existing, database: 0 });
     const needs = await ask("sizes", { values: values.peek(), database: dataBytes.peek() });
-    // The user may have chosen other backups meanwhile. And the engine doesn't see a store whose settings have a mistake.
-    const hasUse = (path: string): boolean =>
-      !isWithin(path, "/backup") || has(values.peek(), "scheduled-volume", ...(path === BACKUP_VOLUME ? [] : ["scheduled-s3", "scheduled-remote"]));
     return needs
       .filter(({ setting }) => isWanted(setting) && hasUse(setting))
       .flatMap((need) => resizing(need, before.find(({ setting }) => setting === need.setting)?.forVolume ?? 0, isForced));
