@@ -16,7 +16,7 @@ use crate::topology::{CDC_PERMISSION, MEMBER_USER};
 /// Checks values against the schema and returns the findings, in the order of the values.
 pub(super) fn all(values: &Value) -> Vec<Finding> {
     let findings = mistakes::find(VALUES, values).into_iter().map(|mistake| finding(&mistake));
-    findings.map(|finding| with_split_registry(finding, values)).collect()
+    super::misplaced::correct(findings.map(|finding| with_split_registry(finding, values)).collect(), values)
 }
 
 fn error(code: Code, path: &str, message: String) -> Finding {
@@ -96,17 +96,24 @@ fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Finding {
     let similar = closest(key, known.iter().copied());
     let is_below = |setting: &String| !value.is_object() && setting.starts_with(&format!("\"{}.", dotted(group)));
     if !nearby.is_empty() && (similar.is_none() || nearby.iter().any(is_below)) {
-        return finding.with_hint(format!("did you mean {}?", nearby.join(" or ")));
+        return match &nearby[..] {
+            [only] => finding.with_correction(move_to(only.trim_matches('"'))),
+            _ => finding.with_hint(format!("did you mean {}?", nearby.join(" or "))),
+        };
     }
     if let Some(similar) = similar {
         return finding.with_correction(Correction::Key(similar.to_owned()));
     }
     // In other charts, nearly every group has a switch named `enabled`, so it says nothing about the group that was meant.
     match find_elsewhere(key).filter(|setting| key != "enabled" && (group.is_empty() || setting == key)) {
-        Some(setting) => finding.with_hint(format!("did you mean {setting:?}?")),
+        Some(setting) => finding.with_correction(move_to(&setting)),
         None if group.is_empty() => finding.with_hint("`rqchart show values` lists all settings"),
         None => finding.with_hint(format!("the settings here are {}", known.join(", "))),
     }
+}
+
+fn move_to(setting: &str) -> Correction {
+    Correction::Move(format!("/{}", setting.replace('.', "/")))
 }
 
 /// Returns the nearest settings with a name in the section of a group, such as `backup`. Their paths are in quotes.
@@ -345,7 +352,6 @@ mod tests {
             (size("50 G"), value(json!("50G"))),
             (size("50 bananas"), None),
             (size("GB"), None),
-            (json!({ "existingSecret": "people" }), None), // it belongs below auth
             (json!({ "replicas": 0 }), None),
         ] {
             let finding = all(&values).remove(0);
