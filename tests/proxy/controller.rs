@@ -39,6 +39,7 @@ pub(super) async fn reconcile(socket: &Path, cluster: &Mutex<MockCluster>) -> Op
         let mut pod = set.template().json().clone();
         pod["metadata"]["name"] = name.as_str().into();
         pod["metadata"]["labels"]["controller-revision-hash"] = revision.as_str().into();
+        pod["metadata"]["labels"]["statefulset.kubernetes.io/pod-name"] = name.as_str().into();
         pod["spec"]["nodeName"] = "worker".into();
         let volume = json!({ "name": "data", "persistentVolumeClaim": { "claimName": format!("data-{name}") } });
         pod["spec"]["volumes"].as_array_mut()?.push(volume);

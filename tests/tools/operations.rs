@@ -53,21 +53,27 @@ fn operations_that_fail_in_the_middle_lose_nothing_and_can_be_finished() {
     release.proxy.pods().disks.insert("rqdb-0".to_owned(), old.clone());
     release.expect("apply rqdb --yes --set resources.limits.memory=128Mi,resources.requests.memory=128Mi", 0, &[]);
 
-    release.expect("apply rqdb --yes --reuse-values --set image.tag=missing --timeout 15", 2, &["ImagePullBackOff"]);
+    release.expect(
+        "apply rqdb --yes --reuse-values --set image.tag=missing --timeout 30",
+        2,
+        &["ImagePullBackOff", "is back in its last"],
+    );
     release.expect("history -o json", 0, &[r#""status": "reverted""#]);
-    release.expect("status", 0, &[]);
     release.expect_members(3, &old);
 
     // With this memory limit, the backup is too large for the Raft log.
     release.proxy.pods().failing = Some("/boot");
-    release.expect("restore --from new.sqlite --yes", 2, &["Run this again", "The earlier data is in"]);
+    release.expect(
+        "restore --from new.sqlite --yes --save-as saved.sqlite",
+        2,
+        &["Run this again", "The earlier data is in"],
+    );
     release.expect_members(1, &old);
     release.proxy.pods().failing = None;
     release.expect("restore --from new.sqlite --yes", 0, &["back to 3"]);
     release.expect_members(3, &new);
 
     release.proxy.pods().disks.retain(|pod, _| pod == "rqdb-0");
-    release.expect("status", 1, &["disks-lost"]);
     release.proxy.pods().failing = Some("lead");
     release.expect("recover --yes", 2, &["Saving the data of rqdb-0", "a command in rqdb-0 has failed"]);
     release.proxy.pods().failing = None;

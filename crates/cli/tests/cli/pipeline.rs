@@ -35,8 +35,11 @@ fn hints_name_what_works() {
             "backup.scheduled.s3.image.registry=a.example/b",
             "set registry to a.example and repository to b/rclone/rclone",
         ),
-        ("backup.size=1Gi", r#"did you mean "backup.scheduled.volume.size"?"#),
-        ("backup.schedule=@daily", r#"did you mean "backup.scheduled.schedule"?"#),
+        ("backup.size=1Gi", r#"did you mean "backup.scheduled.volume.size"? In YAML, indent `size:` below `volume:`"#),
+        (
+            "backup.schedule=@daily",
+            r#"did you mean "backup.scheduled.schedule"? In YAML, indent `schedule:` below `scheduled:`"#,
+        ),
         ("backup.retention=3", "the settings here are automatic, scheduled"),
         ("tls.secretName=a", r#"did you mean "tls.client.secretName" or "tls.node.secretName"?"#),
         (

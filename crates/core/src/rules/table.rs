@@ -164,10 +164,10 @@ rules! {
         "The health check of Azure's load balancer for a Service fails."
     health_checks::readiness_gates "readiness-gates" [Contradiction]
         "A load balancer's readiness gate keeps ordered pods from starting."
-    scheduling::own_nodes "node-for-each-pod" [HardAntiAffinity] advice
-        "Pods stay Pending if there are fewer nodes than pods. This doesn't fail `--strict`."
     scheduling::own_zones "required-anti-affinity" [HardAntiAffinity]
         "Pods stay Pending if there are fewer zones than pods."
+    scheduling::own_nodes "node-for-each-pod" [HardAntiAffinity] advice
+        "Pods stay Pending if there are fewer nodes than pods. This doesn't fail `--strict`."
     scheduling::tolerations "toleration-fields" [InvalidValue]
         "Kubernetes rejects a toleration."
     scheduling::all_taints "tolerates-all-taints" [InvalidValue]

@@ -86,6 +86,15 @@ fn secrets_are_left_out() {
 }
 
 #[test]
+fn free_text_stays_unless_it_is_recognized_as_a_secret() {
+    let variables =
+        [("SMTP_PASS", "a"), ("DSN", "host=a password=b"), ("URL", "https://a.example/?a=1&token=b"), ("A", "b")];
+    let variables = variables.map(|(name, value)| json!({ "name": name, "value": value }));
+    let values = json!({ "extraEnv": variables, "initSql": { "text": "UPDATE t SET token=NULL" } });
+    assert_eq!(shared(&values).omitted, [0, 1, 2].map(|index| format!("/extraEnv/{index}/value")));
+}
+
+#[test]
 fn the_schema_marks_secret_settings() {
     let reference = Reference::built_in();
     for path in ["auth.users[0].password", "auth.probePassword", "auth.memberPassword", "auth.backupPassword"] {

@@ -212,14 +212,14 @@ impl<'a> Comparison<'a> {
         pairs.extend(added.into_iter().map(|value| (None, Some(value))));
         for (from, to) in pairs {
             let is_hidden = from.is_some_and(is_secret) || to.is_some_and(is_secret);
-            self.push(path, "", [from, to].map(|value| value.filter(|_| !is_hidden).cloned()), refused);
+            self.push(path, "", &[from, to].map(|value| value.filter(|_| !is_hidden).cloned()), refused);
         }
     }
 
     fn add_order_change(&mut self, path: &[String], old: &[Value], new: &[Value]) {
         let refused = self.is_refused(path, None, None);
         let is_hidden = !secret_entries(old).is_empty();
-        self.push(path, ORDER, [old, new].map(|list| (!is_hidden).then(|| list.into())), refused);
+        self.push(path, ORDER, &[old, new].map(|list| (!is_hidden).then(|| list.into())), refused);
     }
 
     /// Adds a change of one field. Values that may be secrets are not shown.
@@ -231,11 +231,11 @@ impl<'a> Comparison<'a> {
         let (old, new) = (without_secrets(old), without_secrets(new));
         let is_hidden = [&old, &new].contains(&&Some(None))
             || self.new.kind == "Secret" && path.first().is_some_and(|part| part == "data" || part == "stringData");
-        self.push(path, "", [old, new].map(|value| value.flatten().filter(|_| !is_hidden)), refused);
+        self.push(path, "", &[old, new].map(|value| value.flatten().filter(|_| !is_hidden)), refused);
     }
 
     /// Adds a change with the values that may be shown. `suffix` is empty or [`ORDER`].
-    fn push(&mut self, path: &[String], suffix: &str, values: [Option<Value>; 2], refused: bool) {
+    fn push(&mut self, path: &[String], suffix: &str, values: &[Option<Value>; 2], refused: bool) {
         let text = |value: &Value| match value {
             Value::Array(list) if suffix == ORDER => {
                 list.iter().map(|it| abridged(&as_text(it))).collect::<Vec<_>>().join(", ")
@@ -243,13 +243,13 @@ impl<'a> Comparison<'a> {
             _ => as_text(value),
         };
         let shown = |values: &[Option<Value>; 2]| shortened(values.each_ref().map(|value| value.as_ref().map(text)));
-        let [from, to] = shown(&values);
+        let [from, to] = shown(values);
         let name = if suffix.is_empty() { field_path(path) } else { format!("{} {suffix}", field_path(path)) };
         let mut change = FieldChange::new(&name, from.as_deref(), to.as_deref());
         let place = Place::in_manifest(&self.new.kind, path);
         let masked = values.each_ref().map(|value| value.as_ref().map(|value| place.mask(value)));
         let has_only_names = suffix == ORDER && place == Place::Variables;
-        if masked != values && !has_only_names {
+        if masked != *values && !has_only_names {
             change.masked = Some(shown(&masked).map(|text| text.filter(|text| !text.is_empty())));
         }
         self.changes.push(if refused { change.refused() } else { change });
