@@ -133,7 +133,8 @@ fn components(parts: &[Part]) -> BTreeMap<&str, &[Part]> {
 
 /// Returns the paths in an expression, without filters, names of arguments and keywords.
 fn paths(tokens: &[Token]) -> impl Iterator<Item = &str> {
-    const WORDS: [&str; 11] = ["when", "if", "elif", "else", "endif", "not", "and", "or", "true", "false", "in"];
+    const WORDS: [&str; 11] =
+        ["when", "if", "elif", "else", "endif", "not", "is", "string", "and", "or", "true", "false", "in"];
     tokens.iter().enumerate().filter_map(move |(at, token)| {
         let is_filter = at > 0 && tokens[at - 1].is("|");
         let is_argument = tokens.get(at + 1).is_some_and(|next| next.is("="));

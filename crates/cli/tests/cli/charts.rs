@@ -111,6 +111,7 @@ fn a_package_has_one_folder_with_readable_files() {
     ]), @r"
     $ tar -tvzf rqlite-0.1.0.tgz --utc | awk '{print $1, $2, $4, $6}'
     -rw-r--r-- 0/0 1970-01-01 rqlite/Chart.yaml
+    -rw-r--r-- 0/0 1970-01-01 rqlite/LICENSE
     -rw-r--r-- 0/0 1970-01-01 rqlite/README.md
     -rw-r--r-- 0/0 1970-01-01 rqlite/dashboards/rqlite.json
     -rw-r--r-- 0/0 1970-01-01 rqlite/examples/azure-backup.yaml
@@ -200,6 +201,7 @@ fn create_refuses_folders_with_files() {
     used/mine
     $ mkdir empty && rqchart create empty && ls empty
     Chart.yaml
+    LICENSE
     README.md
     dashboards
     examples

@@ -87,3 +87,10 @@ fn recognized_secrets_are_hidden_also_on_request() {
     assert!(workdir.run(&format!("{plan} -o script")).stdout().contains("quince"));
     assert!(!workdir.run(&format!("{plan} -o markdown")).stdout().contains("quince"));
 }
+
+#[test]
+fn counts_times_and_paths_of_the_chart_are_shown() {
+    let values = "--preset users-and-tls --set replicas=5,membership.grace=10m";
+    let plan = Workdir::with_values("{}").run(&format!("rqchart plan values.yaml values.yaml {values}")).to_string();
+    assert!(plan.contains("VOTERS=5") && plan.contains("timeout=10m") && plan.contains("-auth=/etc/"), "{plan}");
+}

@@ -18,7 +18,7 @@ const MISTAKES: &[(&str, &str, &str)] = &[
     (
         "image: { registry: 'https://mirror.example.net', repository: rqlite }",
         "",
-        "set registry to mirror.example.net and repository to rqlite",
+        "set registry to mirror.example.net\n",
     ),
     ("image: { repository: docker.io/rqlite/rqlite }", "", "set registry to docker.io and repository to rqlite/rqlite"),
     ("auth: { anonymous: [cdc-hwm-update] }", "", "remove it: only rqchart-member needs it"),

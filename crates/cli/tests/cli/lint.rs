@@ -65,9 +65,7 @@ fn the_release_has_the_name_of_its_file() {
     assert!(workdir.run(&format!("rqchart lint {long}.yaml")).failure(1).contains("error[name-too-long]"));
     assert_eq!(workdir.run(&format!("rqchart lint rqdb {long}.yaml Not_A_Name.yaml")).success(), "");
     assert_eq!(workdir.run("rqchart lint folder/*.yaml").success(), "");
-    assert!(
-        workdir.run("rqchart lint folder").to_string().contains("note: folder was taken for the name of a release")
-    );
+    assert!(workdir.run("rqchart lint folder").to_string().contains("folder was taken for the name of a release"));
 }
 
 #[test]

@@ -97,12 +97,12 @@ fn words_are_searched() {
     readers.resources                                      CPU and memory of each reader's rqlite container.
     resources.limits                                       What the container may use at most.
     readers.resources.limits                               What the container may use at most.
-    restore                                                Loads a backup into a new cluster.
     metrics.exporter.resources                             CPU and memory of the exporter.
     backup.scheduled.resources                             CPU, memory and local disk of the job.
     metrics.exporter.resources.limits                      What the container may use at most.
     backup.scheduled.resources.limits                      What the container may use at most.
-    3 more: add a word to see fewer
+    yaml-limit                                             A values file is nested more than 100 levels deep, has more than a million values, or has more than 1,000 findings.
+    2 more: add a word to see fewer
     $ rqchart explain backup s3 bucket
     backup.automatic.s3.bucket          The bucket.
     backup.scheduled.s3.bucket          The bucket.
@@ -343,6 +343,7 @@ fn help_and_version_go_to_standard_output() {
       -o, --output <OUTPUT>       Output format [default: yaml] [possible values: yaml, json]
           --strict                Treat warnings as errors
           --allow <ID>            Leave out warnings with this code or rule, such as even-voters. Errors can't be left out
+          --show-values           Show the values of variables, arguments, options and URL queries, although they may contain passwords
       -h, --help                  Print help (see more with '--help')
       -V, --version               Print version
 

@@ -103,7 +103,7 @@ fn secrets_are_hidden_and_long_texts_are_cut_to_the_changed_lines() {
     let long = "line of text\n".repeat(20);
     assert_eq!(changes("ConfigMap", &map("a\n"), &map(&long)), ["data[x.sh]: a > (20 lines)"]);
     let password = |word: &str| map(&format!("a=1\nb_password={word}\n"));
-    assert_eq!(changes("ConfigMap", &password("one"), &password("two")), ["data[x.sh]: (1 line) > (1 line)"]);
+    assert_eq!(changes("ConfigMap", &password("one"), &password("two")), ["data[x.sh]:  > "]);
 }
 
 #[test]

@@ -10,8 +10,6 @@ use rqchart_core::settings::{Duration, Quantity};
 use rqchart_core::topology::MEMBER_USER;
 use serde_json::Value;
 
-use crate::objects::as_text;
-
 /// What a value is, as the keys above it say.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Place {
@@ -42,6 +40,7 @@ impl Place {
     pub(crate) fn in_manifest(kind: &str, path: &[String]) -> Self {
         match path {
             [.., list, name, _] if list == "env" && is_harmless_variable(name.trim_matches(['[', ']'])) => Self::Other,
+            [_, file] if file == "cluster.env" => Self::Other,
             // `envFrom` makes variables of such keys.
             [data, key] if kind == "ConfigMap" && data == "data" && !key.contains('.') => Self::Free,
             _ if path.iter().any(|key| is_structured(key)) => Self::Other,
@@ -114,7 +113,7 @@ impl Place {
                 }
             }
             Value::Number(_) | Value::String(_) => {
-                let text = as_text(value);
+                let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
                 let pieces = if self == Self::Other { text.lines().collect() } else { vec![text.as_str()] };
                 let mut parts: Vec<_> =
                     pieces.iter().filter_map(|it| self.private_part(it)).map(str::to_owned).collect();
