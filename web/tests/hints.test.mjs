@@ -48,7 +48,7 @@ describe("corrections", { skip }, () => {
       follow(yaml(keys, value, Math.max(0, keys.length - 2)));
       follow(yaml(keys.slice(-1), value));
       follow(yaml(keys.with(keys.length - 1, `${keys.at(-1)}s`), String(value).toUpperCase()));
-      if (/^\d+[MG]i$/.test(value)) for (const size of [20, "0.1", "500m"]) follow(yaml(keys, size));
+      if (/^\d+[MG]i$/.test(value)) for (const size of [20, "0.3", "500m"]) follow(yaml(keys, size));
     }
   });
 

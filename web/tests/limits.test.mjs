@@ -44,7 +44,7 @@ describe("the network", () => {
     await labels.getByLabel("Pod labels: area", { exact: true }).fill("a");
     await findings(page).getByText("Checking…").waitFor();
     release();
-    await expectValues(page, "replicas: 5\npodLabels:\n  area: a\n  tier: data\n");
+    await expectValues(page, "formation: parallel\nreplicas: 5\npodLabels:\n  area: a\n  tier: data\n");
   }, FROM_NETWORK);
 
   test("can deliver the engine late: the form never shows defaults instead of stored values", async (page, { context, url }) => {

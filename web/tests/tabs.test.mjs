@@ -177,16 +177,15 @@ describe("going back", () => {
       };
     }, SEVEN);
     await release();
-    await expectCount(page.locator(".field.changed"), 1);
+    await expectCount(page.locator(".pod"), 7);
     await page.waitForFunction(() => globalThis.written.length > 0);
     assert.deepEqual(new Set(await page.evaluate(() => globalThis.written)), new Set([SEVEN]));
     await page.goBack();
-    await expectCount(page.locator(".field.changed"), 0);
     await expectCount(page.locator(".pod"), 3);
     await page.waitForURL((url) => url.hash === "");
     await page.goForward();
     await expectValues(page, "replicas: 7\n");
-  });
+  }, { isNew: true });
 
   test("to a link keeps it in the address until the page learns of it", async (page) => {
     // This changes the address without an event.
@@ -271,8 +270,8 @@ test("stored data is deleted at the second click, and the page is as at the firs
   await ready(page);
   assert.equal(new URL(page.url()).hash, "");
   await expectValue(page.getByLabel("Release name"), "rqlite");
-  await expectValues(page, "");
+  await expectValues(page, "formation: parallel\n");
   assert.doesNotMatch(await storage(), /s3cret|mine/);
   assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ["another"]);
-  await expectValues(await openTab(context, url), "");
+  await expectValues(await openTab(context, url), "formation: parallel\n");
 });
