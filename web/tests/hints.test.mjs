@@ -62,3 +62,10 @@ it("a tag with a v isn't planned as safe", { skip }, () => {
   const verdict = (tag) => call("plan", { old: render(""), new: render(`image: { tag: ${tag} }`), command: "render" }).plan.verdict;
   assert.deepEqual(["10.3.0", "v10.3.0"].map(verdict), ["safe", "needs-steps"]);
 });
+
+it("the Secret for SFTP says what its files are", { skip }, () => {
+  const options = { host: "files.test", port: "2222", user: "a", known_hosts_file: "/etc/rqlite-remote/known_hosts" };
+  const text = JSON.stringify({ backup: { scheduled: { schedule: "@daily", remote: { type: "sftp", path: "a", secretName: "keys", options } } } });
+  const { requirements } = call("installation", { manifests: call("manifests", { release: RELEASE, text }).stream, file: "prod.yaml" });
+  assert.match(requirements.at(-1).purpose, /ssh-keyscan -p 2222 files\.test > known_hosts.*pass has the user's password/);
+});
