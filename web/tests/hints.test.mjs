@@ -48,7 +48,7 @@ describe("corrections", { skip }, () => {
       follow(yaml(keys, value, Math.max(0, keys.length - 2)));
       follow(yaml(keys.slice(-1), value));
       follow(yaml(keys.with(keys.length - 1, `${keys.at(-1)}s`), String(value).toUpperCase()));
-      if (/^\d+[MG]i$/.test(value)) for (const size of [20, "0.1", "500m"]) follow(yaml(keys, size));
+      if (/^\d+[MG]i$/.test(value)) for (const size of [20, "0.3", "500m"]) follow(yaml(keys, size));
     }
   });
 
@@ -61,4 +61,11 @@ it("a tag with a v isn't planned as safe", { skip }, () => {
   const render = (text) => call("manifests", { release: RELEASE, text }).stream;
   const verdict = (tag) => call("plan", { old: render(""), new: render(`image: { tag: ${tag} }`), command: "render" }).plan.verdict;
   assert.deepEqual(["10.3.0", "v10.3.0"].map(verdict), ["safe", "needs-steps"]);
+});
+
+it("the Secret for SFTP says what its files are", { skip }, () => {
+  const options = { host: "files.test", port: "2222", user: "a", known_hosts_file: "/etc/rqlite-remote/known_hosts" };
+  const text = JSON.stringify({ backup: { scheduled: { schedule: "@daily", remote: { type: "sftp", path: "a", secretName: "keys", options } } } });
+  const { requirements } = call("installation", { manifests: call("manifests", { release: RELEASE, text }).stream, file: "prod.yaml" });
+  assert.match(requirements.at(-1).purpose, /ssh-keyscan -p 2222 files\.test > known_hosts.*pass has the user's password/);
 });
