@@ -133,7 +133,7 @@ fn components(parts: &[Part]) -> BTreeMap<&str, &[Part]> {
 
 /// Returns the paths in an expression, without filters, names of arguments and keywords.
 fn paths(tokens: &[Token]) -> impl Iterator<Item = &str> {
-    const WORDS: [&str; 11] =
+    const WORDS: [&str; 13] =
         ["when", "if", "elif", "else", "endif", "not", "is", "string", "and", "or", "true", "false", "in"];
     tokens.iter().enumerate().filter_map(move |(at, token)| {
         let is_filter = at > 0 && tokens[at - 1].is("|");
