@@ -4,7 +4,7 @@
 //! setting does to a running cluster.
 //!
 //! No table says which setting changes which object. Each changed setting is reverted alone and everything is rendered again:
-//! the objects that differ then depend on it. [`origins`](crate::diff::origins) finds the setting behind each line in the same way.
+//! the objects that differ then depend on it. [`origins`] finds the setting behind each line in the same way.
 
 mod hunks;
 pub(crate) mod lines;

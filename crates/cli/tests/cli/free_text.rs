@@ -94,3 +94,9 @@ fn counts_times_and_paths_of_the_chart_are_shown() {
     let plan = Workdir::with_values("{}").run(&format!("rqchart plan values.yaml values.yaml {values}")).to_string();
     assert!(plan.contains("VOTERS=5") && plan.contains("timeout=10m") && plan.contains("-auth=/etc/"), "{plan}");
 }
+
+#[test]
+fn no_reading_of_an_ambiguous_number_is_shown() {
+    let run = Workdir::with_values("extraEnv: [{ name: PIN, value: 012345 }]").run("rqchart lint values.yaml");
+    assert!(!["12345", "5349"].iter().any(|number| run.failure(1).contains(number)), "{run}");
+}

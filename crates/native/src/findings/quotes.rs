@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Diagnostic, Finding, Location, is_within};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, is_within};
 use serde_json::Value;
 
 use crate::values::Merged;
@@ -32,6 +32,11 @@ pub fn mark_free_text(findings: &mut [Finding], merged: &Merged<'_>) {
                 let lines: &Vec<_> = lines.entry(at.source.clone()).or_insert_with(|| text().lines().collect());
                 shown.extend(in_line(at, lines));
             }
+        }
+        if finding.code == Code::AmbiguousScalar && !shown.is_empty() {
+            // The message has the numbers that readers make of it.
+            let words = finding.hint.iter().chain([&finding.message]).flat_map(|text| text.split([' ', ',']));
+            shown.extend(words.filter(|word| word.parse::<i128>().is_ok()).map(str::to_owned));
         }
         finding.free_text = shown;
     }

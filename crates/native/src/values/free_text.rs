@@ -153,8 +153,23 @@ fn is_amount(text: &str) -> bool {
 
 /// A number with four digits may be a PIN.
 fn is_harmless(text: &str) -> bool {
-    const WORDS: [&str; 14] =
-        ["", "true", "false", "yes", "no", "on", "off", "debug", "info", "warn", "error", "sh", "bash", MEMBER_USER];
+    const WORDS: [&str; 15] = [
+        "",
+        "-",
+        "true",
+        "false",
+        "yes",
+        "no",
+        "on",
+        "off",
+        "debug",
+        "info",
+        "warn",
+        "error",
+        "sh",
+        "bash",
+        MEMBER_USER,
+    ];
     let is_name = |text: &str| text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"/._-".contains(&byte));
     WORDS.iter().any(|word| word.eq_ignore_ascii_case(text))
         || text.bytes().filter(u8::is_ascii_digit).count() < 4 && is_amount(text)
