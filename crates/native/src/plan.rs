@@ -37,8 +37,8 @@ pub use read::releases::{RunningRelease, get_command, running_releases};
 pub use read::sets::read as state;
 #[doc(hidden)] // for rqchart-live and the CLI
 pub use {
-    judge::cluster::unready_reason,
     read::owners::{gitops, has_helm_mark, is_of_owner},
+    read::readiness::unready_reason,
     read::releases::{END_OF_OUTPUT, get_all_command, scripts_of, unseen_kinds},
     read::{defaults::TOOL_MARKS, last_applied::LAST_APPLIED, left_claims},
 };

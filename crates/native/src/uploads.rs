@@ -14,6 +14,24 @@ use crate::objects::views::{ContainerView, PodView};
 use crate::objects::{Identity, Manifest, by_identity, needed_objects};
 use crate::values::Merged;
 
+/// rqlited's file for automatic uploads.
+pub(crate) struct UploadConfig {
+    pub(crate) interval: String,
+    pub(crate) others: Value,
+}
+
+impl UploadConfig {
+    pub(crate) fn read(manifest: &Manifest, file: &str) -> Option<Self> {
+        let mut others: Value = serde_json::from_str(&file_text(manifest, file)?).ok()?;
+        let interval = others.as_object_mut()?.remove("interval")?.as_str()?.to_owned();
+        Some(Self { interval, others })
+    }
+
+    pub(crate) fn has_timestamps(&self) -> bool {
+        self.others["timestamp"] == true
+    }
+}
+
 /// A place in a bucket that only one cluster may write to.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) struct Destination {
@@ -148,7 +166,7 @@ impl Upload {
         let configs = automatic(manifests).into_iter().filter_map(|upload| upload.config);
         let scheduled = manifests.iter().filter(|manifest| manifest.kind == "CronJob").map(|job| {
             let container = PodView::template_of(job).containers().next();
-            let variable = |name: &str| container?.variable(name)["value"].as_str();
+            let variable = |name: &str| container?.variable(name).value();
             let namespace = job.namespace.as_deref().unwrap_or_default();
             (job, variable("NAME").and_then(|name| Destination::from_variables(variable, name, namespace)))
         });

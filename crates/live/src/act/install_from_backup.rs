@@ -115,7 +115,7 @@ impl Cluster {
                 return Err(Error::refused("a paused release can't load a backup: set paused to false"));
             }
         }
-        let volume = |job: &'d Manifest| PodView::template_of(job).volume("backups");
+        let volume = |job: &'d Manifest| PodView::template_of(job).volume("backups").json();
         let jobs = of_kind(&desired.objects, "CronJob");
         let job = jobs.into_iter().find(|job| !job.is_extra() && volume(job).is_object()).ok_or_else(|| {
             Error::refused(

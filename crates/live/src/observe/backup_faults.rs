@@ -32,7 +32,7 @@ impl Release {
     pub(crate) async fn scheduled_backups(&self) -> Result<Backups> {
         let Some(job) = self.cron_job().await? else { return Ok(Backups::default()) };
         let template = PodView::template_of(&job);
-        let claim = template.volume("backups")["persistentVolumeClaim"]["claimName"].as_str();
+        let claim = template.volume("backups").claim_name();
         let find_claim = async {
             let Some(name) = claim else { return Ok(None) };
             self.api.get::<PersistentVolumeClaim>(name).await
@@ -125,9 +125,8 @@ fn created(object: &Manifest) -> Option<Timestamp> {
 
 /// Whether a pod makes backups for a CronJob. Others mount the same scripts only to read backups.
 fn is_pod_of(cron_job: &Manifest, pod: &Manifest) -> bool {
-    let scripts = |pod: PodView<'_>| pod.volume("scripts")["configMap"]["name"].clone();
-    scripts(PodView::template_of(cron_job)) == scripts(pod.as_pod())
-        && pod.as_pod().containers().all(|container| container.command().next() != Some("sleep"))
+    let [own, its] = [PodView::template_of(cron_job), pod.as_pod()].map(|it| it.volume("scripts").config_map_name());
+    own == its && pod.as_pod().containers().all(|container| container.command().next() != Some("sleep"))
 }
 
 /// Whether `backup.sh` couldn't write the backup. Its later steps write to the pod's local disk.
@@ -139,7 +138,7 @@ fn is_lack_of_room(failure: &BackupFault) -> bool {
 /// Returns the backups that the last successful job has held. A test of the store doesn't look at them.
 fn held_backups(cron_job: &Manifest, pods: &[Manifest]) -> Vec<String> {
     let is_backup = |pod: &&Manifest| {
-        is_pod_of(cron_job, pod) && pod.as_pod().container("upload").variable(TEST_VARIABLE).is_null()
+        is_pod_of(cron_job, pod) && !pod.as_pod().container("upload").variable(TEST_VARIABLE).exists()
     };
     let succeeded = pods.iter().filter(is_backup).filter(|pod| pod.phase() == Some("Succeeded"));
     succeeded.max_by_key(|pod| created(pod)).map(held::reported_by).unwrap_or_default()

@@ -41,5 +41,5 @@ impl JobRoom {
 
 /// Returns `backup.scheduled.keep`.
 pub(super) fn keep(container: ContainerView<'_>) -> u64 {
-    container.variable("KEEP")["value"].as_str().and_then(|keep| keep.parse().ok()).unwrap_or(1)
+    container.variable("KEEP").value().and_then(|keep| keep.parse().ok()).unwrap_or(1)
 }

@@ -110,7 +110,8 @@ impl Release {
 
     /// Returns the CronJob that mounts the release's scripts.
     pub(crate) async fn cron_job(&self) -> Result<Option<Manifest>> {
-        let is_own = |job: &Manifest| PodView::template_of(job).volume("scripts")["configMap"]["name"] == self.scripts;
+        let is_own =
+            |job: &Manifest| PodView::template_of(job).volume("scripts").config_map_name() == Some(&self.scripts);
         Ok(self.api.list::<CronJob>("").await?.into_iter().find(is_own))
     }
 

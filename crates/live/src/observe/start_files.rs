@@ -65,7 +65,7 @@ impl Release {
 fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Manifest]) -> Vec<OutdatedFile> {
     let files = Mounted::new(pod.as_pod(), container);
     let find = |path: &str| {
-        let variable = &pod.as_pod().container(container).variable(path)["valueFrom"]["secretKeyRef"];
+        let variable = pod.as_pod().container(container).variable(path).secret_key_ref();
         let (kind, name, key) =
             files.origin(path).or_else(|| Some(("Secret", variable["name"].as_str()?, variable["key"].as_str()?)))?;
         Some((objects.iter().find(|it| it.kind == kind && it.name == name)?, key.to_owned()))

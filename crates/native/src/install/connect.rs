@@ -169,7 +169,7 @@ impl<'a> Client<'a> {
             service_type: service.text("/spec/type"),
             https: has_flag("-http-cert"),
             is_mutual: has_flag("-http-verify-client"),
-            has_users: !pod.volume("auth").is_null(),
+            has_users: pod.volume("auth").exists(),
         })
     }
 

@@ -123,7 +123,7 @@ fn find_script<'a>(
     let file = |mount: &Value| {
         let (path, sub_path) = (text(mount, "/mountPath")?.trim_end_matches('/'), text(mount, "/subPath"));
         let key = sub_path.filter(|_| words[at] == path).or_else(|| words[at].strip_prefix(path)?.strip_prefix('/'))?;
-        variables::config_map(objects, &pod.volume(text(mount, "/name")?)["configMap"])?[key].as_str()
+        variables::config_map(objects, &pod.volume(text(mount, "/name")?).json()["configMap"])?[key].as_str()
     };
     Some((container.mounts().find_map(file)?, &words[at..]))
 }

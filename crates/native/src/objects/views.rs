@@ -9,13 +9,21 @@ mod claim;
 mod container;
 mod json;
 mod object;
+mod other_kinds;
 mod pod;
+mod probe;
+mod resources;
 mod selector;
 mod stateful_set;
 #[cfg(test)]
 mod tests;
+mod volume;
 
-pub use container::{ContainerStatus, ContainerView};
+pub use container::{ContainerStatus, ContainerView, VariableView};
+pub(crate) use json::item_set;
 pub use json::{Labels, entries, items, list, map, millis, named, quantity, text};
 pub use object::{ClaimView, ObjectExt, ObjectView, PodView, StatefulSetView};
+pub use probe::ProbeView;
+pub use resources::ResourcesView;
 pub use selector::{NodeSelector, Selector, has_labels};
+pub use volume::VolumeView;

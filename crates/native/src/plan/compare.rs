@@ -1,35 +1,41 @@
 //! Stage 2: finds the objects and fields that differ.
 
+pub(super) mod amounts;
 mod display;
 pub(super) mod fields;
 mod immutable;
+pub(super) mod readers;
 
+use std::collections::HashMap;
 use std::slice::from_ref;
 
 use rqchart_core::plan::Fate;
 
+use super::read::scope::Scope;
 use super::read::{Sides, normalize, sets};
 use crate::objects::by_identity;
-use crate::objects::views::ObjectExt as _;
 use fields::{Changed, changed_objects};
 
 pub(super) struct Changes<'a> {
     pub(super) sides: &'a Sides<'a>,
     pub(super) objects: Vec<Changed<'a>>,
+    pub(super) scope: Scope<'a>,
 }
 
 pub(super) fn run<'a>(sides: &'a mut Sides<'_>) -> Changes<'a> {
     reveal_lost_fields(sides);
     let mut objects = changed_objects(&sides.old.objects, &sides.new.objects, sides.version);
     objects.retain(|it| it.change.change != Fate::Removed || !sides.unowned.contains(&it.manifest.identity(None)));
-    Changes { sides, objects }
+    let scope = if objects.is_empty() { Scope::default() } else { Scope::read(sides.objects()) };
+    Changes { sides, objects, scope }
 }
 
 /// An update keeps the fields of others. A replaced StatefulSet lacks them, so they are differences, and its pods restart.
 fn reveal_lost_fields(sides: &mut Sides<'_>) {
-    let (given, new, mut is_changed) = (by_identity(sides.given), by_identity(&sides.new.objects), false);
+    let live: HashMap<_, _> = sides.cluster.objects.iter().map(|object| (object.identity(None), *object)).collect();
+    let (new, mut is_changed) = (by_identity(&sides.new.objects), false);
     for set in sides.old.objects.iter_mut().filter(|it| it.kind == "StatefulSet") {
-        let live = given.get(&set.identity(None)).copied().filter(|live| live.is_live());
+        let live = live.get(&set.identity(None)).copied();
         let Some((live, new)) = live.zip(new.get(&set.identity(None)).copied()) else { continue };
         if changed_objects(from_ref(set), from_ref(new), sides.version)
             .iter()

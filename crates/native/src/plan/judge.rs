@@ -1,4 +1,6 @@
 //! Stage 3: finds what the changes do, as far as that needs whole objects. The rules of core judge members, disks and restarts.
+//!
+//! It looks up no field in JSON: it asks the facts of `read`, the differences of `compare`, or a view.
 
 pub(super) mod cluster;
 mod effects;
@@ -7,7 +9,6 @@ mod left_claims;
 mod lint;
 mod moves;
 pub(super) mod releases;
-mod scope;
 mod shared_backups;
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Fate, ObjectChange, Remedy};
@@ -29,11 +30,10 @@ pub(super) fn run(mut changes: Changes<'_>) -> Judgement<'_> {
         change.stopped_at = sides.stopped_updates.get(&manifest.identity(None)).cloned();
         change.hazards = hazards.into_iter().chain(shared_backups.get(&manifest.identity(None)).copied()).collect();
     }
-    let scope = scope::Scope::new(&changes);
     let mut concerns = cluster::concerns(sides);
     concerns.extend(moves::concerns(sides));
-    concerns.extend(lint::concerns(&changes, &scope));
-    concerns.extend(effects::concerns(&changes.objects, &scope));
+    concerns.extend(lint::concerns(&changes));
+    concerns.extend(effects::concerns(&changes));
     concerns.extend(changes.objects.iter().filter_map(|Changed { manifest, change, .. }| {
         let names = sides.owners.others(manifest, change.change != Fate::Removed)?;
         let message = format!("it is also managed by {names}. Make the same change there, or it may be undone");

@@ -1,17 +1,24 @@
 //! Stage 1: reads both sides, whether they are rendered, from files, or from a cluster.
 
+pub(super) mod cluster;
 pub(super) mod defaults;
+pub(super) mod exporter;
 pub(super) mod inventory;
 pub(super) mod last_applied;
 pub mod left_claims;
 pub(super) mod members;
 pub(super) mod missing;
+pub(super) mod network;
 pub(super) mod normalize;
 pub(super) mod owners;
 pub(super) mod pods;
+pub(super) mod readiness;
 pub(super) mod releases;
 pub(super) mod rollout;
+pub(super) mod scheduling;
+pub(super) mod scope;
 pub(super) mod sets;
+pub(super) mod users;
 
 use std::collections::{HashMap, HashSet};
 
@@ -21,14 +28,17 @@ use rqchart_core::release::KubeVersion;
 use super::Options;
 use crate::Manifest;
 use crate::objects::{Identity, release_namespace};
+use cluster::Observation;
+use left_claims::LeftClaims;
 use owners::Owners;
 
 /// The releases before and after a change.
 pub(super) struct Sides<'a> {
     pub(super) old: Side,
     pub(super) new: Side,
-    /// The old objects as they were given, with their status, pods and claims.
-    pub(super) given: &'a [Manifest],
+    pub(super) cluster: Observation<'a>,
+    /// The old objects as they were given. Later stages don't see them.
+    given: &'a [Manifest],
     /// The namespace of those without one.
     pub(super) namespace: Option<&'a str>,
     pub(super) owners: Owners<'a>,
@@ -55,6 +65,7 @@ pub(super) fn run<'a>(old: &'a [Manifest], new: &'a [Manifest], version: KubeVer
         unowned: if options.is_direct { HashSet::new() } else { inventory::unowned_objects(old, &new, namespace) },
         old: side(normalize::normalize_old(old, &new, namespace)),
         new: side(new),
+        cluster: Observation::read(old, namespace),
         given: old,
         namespace,
         owners: Owners::new(old, namespace),
@@ -68,5 +79,14 @@ impl Sides<'_> {
     /// Returns the old and the new objects.
     pub(super) fn objects(&self) -> [&[Manifest]; 2] {
         [&self.old.objects, &self.new.objects]
+    }
+
+    pub(super) fn left_claims(&self) -> LeftClaims<'_> {
+        LeftClaims::read(self.given, self.namespace, &self.new.objects)
+    }
+
+    /// Returns the old objects with the fields that others have set.
+    pub(super) fn whole_old_objects(&self) -> Vec<Manifest> {
+        normalize::normalize_new(self.given, self.namespace)
     }
 }

@@ -33,7 +33,7 @@ pub(super) fn complete(documents: &mut Vec<Document>) {
 
 /// Returns a pod that only mounts the volume, and exits.
 fn idle_pod(backup: PodView<'_>) -> Option<Value> {
-    let volume = Some(backup.volume(VOLUME)).filter(|it| it["persistentVolumeClaim"].is_object())?;
+    let volume = Some(backup.volume(VOLUME).json()).filter(|it| it["persistentVolumeClaim"].is_object())?;
     let original = backup.container("backup");
     let mount = original.mounts().find(|mount| mount["name"] == VOLUME)?;
     let mut container = json!({ "name": "backup", "command": ["sh", "-c", "exit"], "volumeMounts": [mount] });

@@ -44,7 +44,7 @@ impl Search {
     }
 
     fn is_secret_name(self, name: &str) -> bool {
-        has_secret_word(name) || self == Self::Wide && is_secret_name(name)
+        if self == Self::Wide { is_secret_name(name) } else { has_secret_word(name) }
     }
 
     fn contains_secret(self, text: &str) -> bool {

@@ -54,6 +54,28 @@ fn a_floor_of_live_imports_only_those_before_it() {
 }
 
 #[test]
+fn the_later_stages_of_the_planner_look_up_no_field_in_json() {
+    let plan = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates/native/src/plan");
+    let mut paths = ["judge", "judge.rs", "order.rs"].map(|name| plan.join(name)).to_vec();
+    let is_lookup = |line: &&str| {
+        let follows_value = |(at, _)| line[..at].ends_with(|it: char| it.is_alphanumeric() || ")]".contains(it));
+        line.match_indices("[\"").any(follows_value)
+            || [".spec()", ".status()", ".metadata()", ".pointer(", ".get(\"", "(\"/", ", \"/"]
+                .iter()
+                .any(|it| line.contains(it))
+    };
+    while let Some(path) = paths.pop() {
+        if let Ok(entries) = path.read_dir() {
+            paths.extend(entries.map(|entry| entry.unwrap().path()).filter(|path| !path.ends_with("tests.rs")));
+            continue;
+        }
+        let text = std::fs::read_to_string(&path).unwrap();
+        let found = text.lines().take_while(|line| *line != "#[cfg(test)]").find(is_lookup);
+        assert_eq!(found, None, "{}: read it in the first stage, or use a view", path.display());
+    }
+}
+
+#[test]
 fn circles_are_found_through_exports_but_not_in_tests_or_comments() {
     for (item, is_circle) in [
         ("use crate::{a::{self, A}, other};", true),

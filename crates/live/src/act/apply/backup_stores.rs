@@ -108,8 +108,8 @@ fn variables(container: ContainerView<'_>, is_wanted: impl Fn(&str) -> bool) -> 
 fn scheduled_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
     of_kind(objects, "CronJob").into_iter().filter(|job| !job.is_extra()).find_map(|job| {
         let pod = PodView::template_of(job);
-        let (upload, backups) = (pod.container("upload"), pod.volume("backups").as_object()?);
-        let remote = &pod.volume("remote")["secret"]["secretName"];
+        let (upload, backups) = (pod.container("upload"), pod.volume("backups").json().as_object()?);
+        let remote = &pod.volume("remote").json()["secret"]["secretName"];
         if let Some(claim) = backups.get("persistentVolumeClaim") {
             return Some((job, claim["claimName"].clone()));
         }
@@ -126,7 +126,7 @@ fn automatic_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
     let pod = voters.as_set().template();
     let keys: Vec<_> =
         pod.containers().flat_map(|it| variables(it, |name| name.starts_with("RQCHART_BACKUP_"))).collect();
-    let key_file = &pod.volume("backup-key")["secret"]["secretName"];
+    let key_file = pod.volume("backup-key").secret_name();
     Some((files, json!([config["type"], config["sub"], keys, key_file, pod.spec()["serviceAccountName"]])))
 }
 

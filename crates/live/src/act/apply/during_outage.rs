@@ -38,14 +38,14 @@ pub(super) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Va
     };
     // The formation restarts pods. So they must keep their data, and have no quorum that a restart could cost.
     let ends_order = |object: &ObjectChange| {
-        let keeps_data = |set: &&Manifest| set.as_set().template().volume("data").is_null();
+        let keeps_data = |set: &&Manifest| !set.as_set().template().volume("data").exists();
         has(ConsequenceKind::NoQuorum)
             && sets.iter().filter(|set| set.name == object.name).all(keeps_data)
             && object.fields.iter().any(is_parallel)
     };
     let lacks_memory = BROKEN.into_iter().any(has) && found.pods.iter().any(was_killed);
     let adds_memory = |object: &ObjectChange| {
-        let may_restart = |set: &&Manifest| is_readers(set) || set.as_set().template().volume("data").is_null();
+        let may_restart = |set: &&Manifest| is_readers(set) || !set.as_set().template().volume("data").exists();
         lacks_memory
             && sets.iter().filter(|set| set.name == object.name).all(may_restart)
             && object.fields.iter().any(raises_memory)

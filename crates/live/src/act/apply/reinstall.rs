@@ -28,7 +28,7 @@ const STARTING: Duration = Duration::from_secs(10);
 fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
     let fate = |object: &Manifest| super::fate(changes, object);
     let sets = of_kind(&found.objects, "StatefulSet");
-    let needs_claim = |set: &&Manifest| runs_rqlite(set) && set.as_set().template().volume("data").is_null();
+    let needs_claim = |set: &&Manifest| runs_rqlite(set) && !set.as_set().template().volume("data").exists();
     let has_never_run = last_success(history).is_none()
         && sets.iter().all(needs_claim)
         && found.claims.iter().all(is_unbound)

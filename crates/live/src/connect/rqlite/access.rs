@@ -42,7 +42,7 @@ impl<'a> Mounted<'a> {
         let below =
             |mount: &'a Value| Some((mount, path.strip_prefix(mount["mountPath"].as_str()?)?.strip_prefix('/')?));
         let (mount, file) = self.container.mounts().filter_map(below).min_by_key(|(_, file)| file.len())?;
-        let volume = self.pod.volume(mount["name"].as_str()?);
+        let volume = self.pod.volume(mount["name"].as_str()?).json();
         let secrets = items(&volume["projected"]["sources"]).chain([volume]).map(|it| ("Secret", &it["secret"]));
         secrets.chain([("ConfigMap", &volume["configMap"])]).find_map(|(kind, source)| {
             let name = source["secretName"].as_str().or(source["name"].as_str())?;

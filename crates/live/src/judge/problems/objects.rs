@@ -123,8 +123,7 @@ impl Judge<'_> {
     fn is_rendered(&self, object: &Manifest) -> bool {
         let has_it = |set: &Manifest| {
             let pod = set.as_set().template();
-            pod.annotation("rqchart/auth-checksum").is_some()
-                && pod.volume("auth")["secret"]["secretName"] == object.name
+            pod.annotation("rqchart/auth-checksum").is_some() && pod.volume("auth").secret_name() == Some(&object.name)
         };
         match self.parts.revision {
             Some(_) => self.in_revision(object).is_some(),

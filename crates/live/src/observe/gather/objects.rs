@@ -47,7 +47,7 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
         let others = view.claim_templates().filter(|other| other.name() != DATA);
         let size = match claim {
             Some((claim, _)) => &claim.status()["capacity"]["storage"],
-            None => &view.template().volume(DATA)["emptyDir"]["sizeLimit"],
+            None => view.template().volume(DATA).size_limit(),
         };
         let missing = || SeenPod { unready: Some("missing".to_owned()), is_updated: true, ..SeenPod::default() };
         seen.pods.push(SeenPod {

@@ -37,7 +37,7 @@ fn read_place(draft: &mut Draft, source: Source<'_>, group: &str, file: &Value, 
 
 fn read_keys(draft: &mut Draft, group: &str, container: ContainerView<'_>, prefix: &str) {
     let [id, key] = ["ACCESS_KEY_ID", "SECRET_ACCESS_KEY"]
-        .map(|name| &container.variable(&format!("{prefix}{name}"))["valueFrom"]["secretKeyRef"]);
+        .map(|name| container.variable(&format!("{prefix}{name}")).secret_key_ref());
     if id.is_object() {
         let secret = json!({ "name": id["name"], "accessKeyIdKey": id["key"], "secretAccessKeyKey": key["key"] });
         draft.set(&format!("{group}.credentialsSecret"), secret);
@@ -48,8 +48,7 @@ fn read_job(draft: &mut Draft, source: Source<'_>, job: &Manifest) {
     const GROUP: &str = "backup.scheduled";
     let pod = PodView::template_of(job);
     let copier = pod.init_containers().chain(pod.containers()).next().unwrap_or(ContainerView(&Value::Null));
-    let variable =
-        |container: ContainerView<'_>, name: &str| container.variable(name)["value"].as_str().map(str::to_owned);
+    let variable = |container: ContainerView<'_>, name: &str| container.variable(name).value().map(str::to_owned);
     draft.copy(GROUP, job.spec(), "schedule timeZone suspend startingDeadlineSeconds");
     draft.copy(GROUP, job.spec(), "successfulJobsHistoryLimit failedJobsHistoryLimit");
     draft.copy(GROUP, &job.spec()["jobTemplate"]["spec"], "activeDeadlineSeconds");
@@ -59,16 +58,16 @@ fn read_job(draft: &mut Draft, source: Source<'_>, job: &Manifest) {
         draft.copy("backup.scheduled.volume", claim, "storageClassName accessModes");
         draft.set("backup.scheduled.volume.size", claim["resources"]["requests"]["storage"].clone());
     } else {
-        let claim = &pod.volume("backups")["persistentVolumeClaim"]["claimName"];
+        let claim = &pod.volume("backups").json()["persistentVolumeClaim"]["claimName"];
         draft.set("backup.scheduled.volume.existingClaim", claim.clone());
     }
     let uploader = pod.container("upload");
     let Some(place) = variable(uploader, "FOLDER") else { return };
-    let key = &uploader.variable("ENCRYPTION_KEY")["valueFrom"]["secretKeyRef"];
+    let key = uploader.variable("ENCRYPTION_KEY").secret_key_ref();
     let encryption = json!({ "secretName": key["name"], "key": key["key"] });
     draft.copy("backup.scheduled.encryption", &encryption, "secretName key");
     if let Some(path) = place.strip_prefix("store:") {
-        return read_remote(draft, uploader, path, pod.volume("remote"));
+        return read_remote(draft, uploader, path, pod.volume("remote").json());
     }
     let place = place.trim_start_matches(":s3:");
     let (bucket, folder) = place.split_once('/').map_or((place, None), |(bucket, folder)| (bucket, Some(folder)));

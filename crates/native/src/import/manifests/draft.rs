@@ -179,7 +179,7 @@ impl<'a> Source<'a> {
     }
 
     pub(super) fn volume(&self, name: &str) -> &'a Value {
-        self.pod().volume(name)
+        self.pod().volume(name).json()
     }
 
     /// Returns a JSON file of a ConfigMap, or null.

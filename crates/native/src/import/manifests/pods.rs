@@ -94,7 +94,7 @@ fn read_set(draft: &mut Draft, source: Source<'_>, set: &Manifest, ending: &str)
 
 fn read_storage(draft: &mut Draft, set: StatefulSetView<'_>, claim: &Value) {
     let selector = &set.spec()["selector"]["matchLabels"];
-    draft.set("storage.size", set.template().volume("data")["emptyDir"]["sizeLimit"].clone());
+    draft.set("storage.size", set.template().volume("data").size_limit().clone());
     draft.set("storage.retention", set.spec()["persistentVolumeClaimRetentionPolicy"].clone());
     draft.copy("storage", &claim["spec"], "selector dataSourceRef");
     draft.set("storage.labels", without(&claim["metadata"]["labels"], selector));

@@ -31,7 +31,7 @@ pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
     let pod = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?.as_set().template();
     // The chart's own Secret has no keys for applications.
     let is_rendered = |name: &&str| manifests.iter().any(|it| it.kind == "Secret" && it.name == *name);
-    let users = text(pod.volume("auth"), "/secret/secretName").filter(|name| !is_rendered(name));
+    let users = pod.volume("auth").secret_name().filter(|name| !is_rendered(name));
     let (address, from_secret) = (client.address(), users.zip(client_keys(user)));
     let env: Vec<Value> = match &from_secret {
         Some((secret, [username, password])) => [
@@ -44,7 +44,7 @@ pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
         None => vec![json!({ "name": "RQLITE_URL", "value": address })],
     };
     let tls = pod.volume("client-tls");
-    let ca_secret = text(tls, "/secret/secretName").or(text(tls, "/projected/sources/1/secret/name"));
+    let ca_secret = tls.secret_name().or(text(tls.json(), "/projected/sources/1/secret/name"));
     let fetch_ca = ca_secret.map(|secret| {
         let template = r#"'{{index .data "ca.crt" | base64decode}}'"#;
         let (secret, namespace) = (quoted(secret), quoted(client.namespace));

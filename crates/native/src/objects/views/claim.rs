@@ -2,12 +2,16 @@
 
 use rqchart_core::settings::Quantity;
 
-use super::{ClaimView, ObjectExt as _, quantity};
+use super::{ClaimView, ObjectExt as _, items, quantity};
 
 impl<'a> ClaimView<'a> {
     /// Returns the StorageClass. Kubernetes prefers the deprecated annotation to the field.
     pub fn storage_class(self) -> Option<&'a str> {
         self.annotation("volume.beta.kubernetes.io/storage-class").or(self.spec()["storageClassName"].as_str())
+    }
+
+    pub fn access_modes(self) -> impl Iterator<Item = &'a str> {
+        items(&self.spec()["accessModes"]).filter_map(serde_json::Value::as_str)
     }
 
     pub fn requested_size(self) -> Option<Quantity> {

@@ -5,7 +5,7 @@ use std::slice::Iter;
 use rqchart_core::internal::flag_value;
 use serde_json::Value;
 
-use super::{items, millis};
+use super::{ResourcesView, items, millis};
 
 #[derive(Debug, Clone, Copy)]
 pub struct ContainerView<'a>(pub &'a Value);
@@ -40,6 +40,10 @@ impl<'a> ContainerView<'a> {
         items(&self.0["ports"])
     }
 
+    pub fn port_numbers(self) -> impl Iterator<Item = u64> {
+        self.ports().filter_map(|port| port["containerPort"].as_u64())
+    }
+
     pub fn mounts(self) -> Iter<'a, Value> {
         items(&self.0["volumeMounts"])
     }
@@ -48,9 +52,13 @@ impl<'a> ContainerView<'a> {
         items(&self.0["env"])
     }
 
-    /// Returns the entry of `env` with this name, or null. The last one wins.
-    pub fn variable(self, name: &str) -> &'a Value {
-        self.env().rfind(|variable| variable["name"] == name).unwrap_or(&Value::Null)
+    /// Returns the entry of `env` with this name. The last one wins.
+    pub fn variable(self, name: &str) -> VariableView<'a> {
+        VariableView(self.env().rfind(|variable| variable["name"] == name).unwrap_or(&Value::Null))
+    }
+
+    pub fn resources(self) -> ResourcesView<'a> {
+        ResourcesView(&self.0["resources"])
     }
 
     /// Returns the request for a resource in thousandths. It defaults to the limit.
@@ -62,9 +70,37 @@ impl<'a> ContainerView<'a> {
         millis(&self.0["resources"]["limits"][resource])
     }
 
+    /// Returns whether its command is one of the chart's scripts.
+    pub fn runs(self, script: &str) -> bool {
+        self.command().eq(["sh", &format!("/etc/rqlite/{script}")])
+    }
+
     /// Returns whether it runs the chart's start script, directly or through a shell.
     pub fn runs_start_script(self) -> bool {
         self.command().chain(self.args()).any(|word| word.contains("/etc/rqlite/start.sh"))
+    }
+}
+
+/// An entry of `env`.
+#[derive(Debug, Clone, Copy)]
+pub struct VariableView<'a>(pub &'a Value);
+
+impl<'a> VariableView<'a> {
+    pub fn exists(self) -> bool {
+        !self.0.is_null()
+    }
+
+    pub fn value(self) -> Option<&'a str> {
+        self.0["value"].as_str()
+    }
+
+    pub fn secret_key_ref(self) -> &'a Value {
+        &self.0["valueFrom"]["secretKeyRef"]
+    }
+
+    /// Returns the name of its Secret, and the key in it.
+    pub fn secret_key(self) -> Option<(&'a str, &'a str)> {
+        self.secret_key_ref()["name"].as_str().zip(self.secret_key_ref()["key"].as_str())
     }
 }
 

@@ -1,5 +1,6 @@
 //! Reads JSON for which there is no view. A missing list or mapping counts as empty.
 
+use std::collections::HashSet;
 use std::sync::LazyLock;
 
 use rqchart_core::settings::Quantity;
@@ -49,4 +50,9 @@ pub fn millis(value: &Value) -> Option<u128> {
 
 pub(super) fn count(value: &Value) -> Option<u32> {
     value.as_u64()?.try_into().ok()
+}
+
+/// Returns the entries of a list as texts, to look them up.
+pub(crate) fn item_set(list: &Value) -> HashSet<String> {
+    items(list).map(Value::to_string).collect()
 }

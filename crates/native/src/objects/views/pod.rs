@@ -4,7 +4,7 @@ use std::slice::Iter;
 
 use serde_json::Value;
 
-use super::{ContainerStatus, ContainerView, ObjectExt as _, PodView, items, named};
+use super::{ContainerStatus, ContainerView, ObjectExt as _, PodView, VolumeView, items, named};
 use crate::Manifest;
 
 impl<'a> PodView<'a> {
@@ -36,14 +36,14 @@ impl<'a> PodView<'a> {
         items(&self.spec()["volumes"])
     }
 
-    /// Returns the volume with this name, or null.
-    pub fn volume(self, name: &str) -> &'a Value {
-        named(&self.spec()["volumes"], name)
+    /// Returns the volume with this name. It is empty if there is none.
+    pub fn volume(self, name: &str) -> VolumeView<'a> {
+        VolumeView(named(&self.spec()["volumes"], name))
     }
 
     /// Returns the PersistentVolumeClaims of its volumes.
     pub fn claim_names(self) -> impl Iterator<Item = &'a str> {
-        self.volumes().filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str())
+        self.volumes().map(VolumeView).filter_map(VolumeView::claim_name)
     }
 
     /// Returns the ServiceAccount, unless it is `default`, which every namespace has.

@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{Labels, ObjectExt, entries, items};
 
 /// A label selector, with `matchLabels` and `matchExpressions`.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Selector<'a>(pub &'a Value);
 
 impl<'a> Selector<'a> {

@@ -17,6 +17,11 @@ impl<'a> StatefulSetView<'a> {
         count(&self.spec()["replicas"])
     }
 
+    /// Returns `status.replicas`, which an API server writes also if it is 0.
+    pub fn existing_replicas(self) -> Option<u32> {
+        count(&self.status()["replicas"])
+    }
+
     /// An API server omits this number if it is 0.
     pub fn ready_replicas(self) -> u32 {
         count(&self.status()["readyReplicas"]).unwrap_or(0)

@@ -61,6 +61,6 @@ fn the_annotation_of_a_storage_class_wins() {
 fn the_last_variable_wins_and_a_request_defaults_to_the_limit() {
     let env = json!([{ "name": "A", "value": "1" }, { "name": "A", "value": "2" }]);
     let container = json!({ "env": env, "resources": { "limits": { "cpu": 0.5 } } });
-    assert_eq!(ContainerView(&container).variable("A")["value"], "2");
+    assert_eq!(ContainerView(&container).variable("A").value(), Some("2"));
     assert_eq!(ContainerView(&container).request_millis("cpu"), Some(500));
 }

@@ -15,14 +15,18 @@ mod secrets;
 mod sets;
 mod table;
 
+use std::collections::HashSet;
+
 use rqchart_core::plan::{Concern, ConsequenceKind, Hazard, Remedy};
 use serde_json::Value;
 
-use super::scope::Scope;
 use crate::Manifest;
+use crate::objects::Identity;
 use crate::objects::pattern::matches;
 use crate::objects::views::{ObjectExt as _, PodView};
+use crate::plan::compare::Changes;
 use crate::plan::compare::fields::{Changed, Difference, field_path};
+use crate::plan::read::scope::Scope;
 use table::{Judge, Lookup};
 
 /// How many fields a message names.
@@ -99,6 +103,11 @@ impl<'a> Field<'a> {
         PodView::template_of(self.manifest)
     }
 
+    /// Returns the new StatefulSets whose pods its object selects.
+    fn selected_sets(&self) -> Vec<&'a Manifest> {
+        self.scope.new.selected(self.manifest, self.manifest.pod_selector())
+    }
+
     /// Returns the old version of its object.
     fn old_manifest(&self) -> Option<&'a Manifest> {
         self.old_object(&self.manifest.kind, &self.manifest.name)
@@ -116,11 +125,15 @@ impl<'a> Field<'a> {
 }
 
 /// Returns a concern for each difference that isn't harmless, with the object that it is about.
-pub(super) fn concerns<'a>(changes: &[Changed<'a>], scope: &Scope<'_>) -> Vec<(&'a Manifest, Concern)> {
+pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
+    let Changes { objects, scope, .. } = changes;
+    let has_template = |spec: &Difference<'_>| spec.key == "spec" && spec.parts.iter().any(|it| it.key == "template");
+    let restarting = objects.iter().filter(|changed| changed.difference.parts.iter().any(has_template));
+    let restarting = &restarting.map(|changed| changed.manifest.identity(None)).collect();
     let mut concerns = Vec::new();
-    for changed in changes.iter().filter(|changed| scope.includes(changed.manifest)) {
-        let mut effects =
-            ObjectEffects { changed, scope, path: Vec::new(), open: Vec::new(), losses: Vec::new(), late: Vec::new() };
+    for changed in objects.iter().filter(|changed| scope.includes(changed.manifest)) {
+        let (path, open, losses, late) = Default::default();
+        let mut effects = ObjectEffects { changed, scope, restarting, path, open, losses, late };
         effects.judge(&changed.difference, &[]);
         concerns.extend(effects.concerns().into_iter().map(|concern| (changed.manifest, concern)));
     }
@@ -131,6 +144,8 @@ pub(super) fn concerns<'a>(changes: &[Changed<'a>], scope: &Scope<'_>) -> Vec<(&
 struct ObjectEffects<'a> {
     changed: &'a Changed<'a>,
     scope: &'a Scope<'a>,
+    /// The workloads whose pod template changes.
+    restarting: &'a HashSet<Identity<'a>>,
     /// The path of the field that is being judged.
     path: Vec<String>,
     /// The fields with an unknown effect, by the consequences that would explain them.
@@ -154,7 +169,7 @@ impl ObjectEffects<'_> {
             }
             Lookup::Entry(Judge::By(judge)) => judge(&field),
             Lookup::Entry(Judge::AtStart(judge)) => {
-                if scope.keeps_pods_that_use(manifest) {
+                if scope.sets_that_used(manifest).any(|set| !self.restarting.contains(&set.identity(None))) {
                     self.late.push(self.path.clone());
                 }
                 judge(&field)

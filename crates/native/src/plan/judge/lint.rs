@@ -5,23 +5,20 @@ use std::collections::{BTreeMap, HashSet};
 use rqchart_core::diagnostic::{Code, Diagnostic, Severity};
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
 
-use super::scope::Scope;
 use crate::Manifest;
-use crate::objects::release_namespace;
 use crate::plan::compare::Changes;
-use crate::plan::read::normalize;
 use crate::render::check::check_objects;
 
 /// Returns the new findings about objects that can reach a cluster.
-pub(super) fn concerns<'a>(changes: &Changes<'a>, scope: &Scope<'_>) -> Vec<(&'a Manifest, Concern)> {
-    let (old, new, changes) = (changes.sides.given, &changes.sides.new.objects, &changes.objects);
-    let relevant = changes.iter().map(|changed| changed.manifest).filter(|it| scope.includes(it) || scope.installs(it));
+pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
+    let Changes { sides, objects, scope } = changes;
+    let relevant = objects.iter().map(|changed| changed.manifest).filter(|it| scope.includes(it) || scope.installs(it));
     let namespaces: HashSet<_> = relevant.map(|it| &it.namespace).collect();
-    let mut found = findings(new.iter().filter(|it| namespaces.contains(&it.namespace)));
+    let mut found = findings(sides.new.objects.iter().filter(|it| namespaces.contains(&it.namespace)));
     // Nothing runs before a first install, so only what keeps it from working counts.
     found.retain(|(it, finding)| scope.includes(it) || scope.installs(it) && stops(it, finding));
     if !found.is_empty() {
-        let old = normalize::normalize_new(old, release_namespace(old).or(release_namespace(new)));
+        let old = sides.whole_old_objects();
         let known: HashSet<_> =
             findings(&old).into_iter().map(|(it, finding)| (&it.namespace, finding.message)).collect();
         found.retain(|(manifest, finding)| !known.contains(&(&manifest.namespace, finding.message.clone())));

@@ -56,7 +56,7 @@ pub(super) fn split<'a>(changes: Changes<'a>, concerns: Vec<(&'a Manifest, Conce
     }
     let mut releases = releases.list;
     releases.retain(|it| all.is_none() || !it.changes.is_empty() || !it.context.concerns.is_empty());
-    let (members, left) = ([old, new].map(Members::read), LeftClaims::read(sides.given, sides.namespace, new));
+    let (members, left) = ([old, new].map(Members::read), sides.left_claims());
     for release in &mut releases {
         release.context.is_direct = sides.options.is_direct;
         release.context.old_members = members[0].without_pods(&release.old);

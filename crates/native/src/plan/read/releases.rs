@@ -5,7 +5,7 @@ use rqchart_core::topology::OPTIONAL_APIS;
 
 use crate::Manifest;
 use crate::objects::release_namespace;
-use crate::objects::views::{ObjectExt as _, text};
+use crate::objects::views::ObjectExt as _;
 
 /// A release that runs in a cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,7 +51,7 @@ pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
 /// labels are.
 pub fn scripts_of(set: &Manifest) -> Option<&str> {
     let set = set.as_set();
-    text(set.template().volume("scripts"), "/configMap/name").filter(|_| set.rqlite_container().runs_start_script())
+    set.template().volume("scripts").config_map_name().filter(|_| set.rqlite_container().runs_start_script())
 }
 
 /// Returns whether an object is a StatefulSet of this chart or of the official one, which has only the label.

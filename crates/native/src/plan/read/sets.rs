@@ -133,6 +133,6 @@ fn read_set(set: &Manifest, surroundings: &Surroundings<'_>) -> Set {
 fn pruned_set(deployment: &Manifest) -> Option<String> {
     let mut containers = PodView(&deployment.spec()["template"]).containers();
     let container = containers.find(|container| container.command().any(|word| word.ends_with("/prune.sh")))?;
-    let set = container.variable("NAME")["value"].as_str()?;
+    let set = container.variable("NAME").value()?;
     Some(Affixes::find(&deployment.name, &format!("{set}-prune")).added_to(set))
 }

@@ -55,8 +55,7 @@ impl<'a> Workloads<'a> {
 
     /// Returns the workloads whose pods a NetworkPolicy or a PodDisruptionBudget selects.
     pub(super) fn selected_by(&self, manifest: &Manifest) -> Vec<&'a Manifest> {
-        let field = if manifest.kind == "NetworkPolicy" { "podSelector" } else { "selector" };
-        match &manifest.spec()[field] {
+        match manifest.pod_selector().0 {
             Value::Null if !is_policy(manifest) => Vec::new(),
             selector => self.matching(selector).collect(),
         }

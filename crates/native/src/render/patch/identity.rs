@@ -160,7 +160,7 @@ fn check_scripts_volume(
 fn check_data_volume(before: StatefulSetView<'_>, after: StatefulSetView<'_>, name: &str) -> Option<Violation> {
     // The keys say where the volume comes from. Their values, such as a size limit, may change.
     let volume_type =
-        |set: StatefulSetView<'_>| entries(set.template().volume(name)).keys().cloned().collect::<BTreeSet<_>>();
+        |set: StatefulSetView<'_>| entries(set.template().volume(name).json()).keys().cloned().collect::<BTreeSet<_>>();
     match (before.claim_template(name).is_some(), after.claim_template(name).is_some()) {
         (true, false) => {
             let message = format!(

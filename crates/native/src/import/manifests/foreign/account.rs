@@ -81,7 +81,7 @@ fn pool(Pool { set, line, disk, replicas }: &Pool, new: &Value) -> Vec<Loss> {
     rest["volumeMounts"] = others(&container["volumeMounts"], &disk.mount);
     compare("container", "container.", &rest, new_rqlite.json());
     compare("mount", "mount.", &disk.mount, &Value::Null);
-    compare("volume", "volume.", &disk.volume, new_pod.volume("data"));
+    compare("volume", "volume.", &disk.volume, new_pod.volume("data").json());
     let mut claim = except(&disk.claim, |_| false);
     claim["metadata"] = metadata(&disk.claim);
     compare("claim", "claim.", &claim, &new["spec"]["volumeClaimTemplates"][0]);

@@ -33,7 +33,7 @@ impl Disk {
     pub(super) fn find(set: &Manifest, folder: Option<&str>, others: &[Manifest], claims: &[&Manifest]) -> Self {
         let view = set.as_set();
         let template = |mount: &Value| view.claim_template(text(mount, "/name").unwrap_or_default());
-        let volume = |mount: &Value| view.template().volume(text(mount, "/name").unwrap_or_default());
+        let volume = |mount: &Value| view.template().volume(text(mount, "/name").unwrap_or_default()).json();
         let is_disk = |mount: &&Value| {
             template(mount).is_some()
                 || ["persistentVolumeClaim", "hostPath"].iter().any(|kind| volume(mount)[kind].is_object())

@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
-use serde_json::Value;
 
 use super::{Observation, RunningSet, listed, reference, shortened};
 use crate::Manifest;
-use crate::objects::views::{ClaimView, ObjectExt as _, items};
+use crate::objects::views::{ClaimView, ObjectExt as _};
 
 pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> Vec<Concern> {
     let mut concerns = Vec::new();
@@ -76,7 +75,7 @@ fn unfinished_expansion(claim: ClaimView<'_>) -> Option<String> {
 /// Returns in which class or access modes a claim differs from its template. If the change sets them, a rule reports that.
 fn other_volume(claim: ClaimView<'_>, old: Option<ClaimView<'_>>, template: ClaimView<'_>) -> Option<String> {
     let modes = |claim: ClaimView<'_>| {
-        let modes: BTreeSet<_> = items(&claim.spec()["accessModes"]).filter_map(Value::as_str).collect();
+        let modes: BTreeSet<_> = claim.access_modes().collect();
         shortened(&Vec::from_iter(modes).join(" and "))
     };
     let named = |class: &str| if class.is_empty() { "none".to_owned() } else { shortened(class) };

@@ -152,7 +152,7 @@ impl<'a> Classes<'a> {
     fn without_expansion(&self, class: Option<&str>) -> Option<(String, &'static str)> {
         let name = class.or(self.default).unwrap_or_default();
         let why = match self.by_name.get(name) {
-            Some(class) if class.object["allowVolumeExpansion"] == true => return None,
+            Some(class) if class.allows_volume_expansion() => return None,
             Some(_) => format!("their StorageClass {} doesn't have allowVolumeExpansion: true", shortened(name)),
             None if name.is_empty() => "they have no StorageClass".to_owned(),
             None => format!("their StorageClass {} doesn't exist", shortened(name)),

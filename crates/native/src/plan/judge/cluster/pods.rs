@@ -2,13 +2,11 @@
 
 use rqchart_core::plan::{Concern, ConsequenceKind, Remedy, SetRole};
 use rqchart_core::quorum::majority;
-use serde_json::Value;
 
-use super::{Observation, RunningSet, Series, listed, reference, shortened};
-use crate::Manifest;
-use crate::objects::views::{ContainerStatus, ObjectExt as _, text};
+use super::{Observation, RunningSet, Series, listed, reference};
+use crate::objects::views::ObjectExt as _;
+use crate::plan::read::readiness::{has_ready_container, unready_reason};
 use crate::plan::read::rollout::stopped_at;
-use crate::values::secrets::contains_secret;
 
 /// A recovery is meant for a cluster whose pods aren't Ready.
 const RECOVERY: &[ConsequenceKind] = &[ConsequenceKind::Recovery, ConsequenceKind::RecoveryWhileStopped];
@@ -27,9 +25,7 @@ struct Unready {
 }
 
 pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> Vec<Concern> {
-    // A server always writes this number, also if it is 0.
-    let has_status = set.live.status()["replicas"].is_u64();
-    if !has_status || set.new_replicas() == 0 {
+    if set.live.as_set().existing_replicas().is_none() || set.new_replicas() == 0 {
         return Vec::new();
     }
     match observed.pods(set.new_object) {
@@ -79,13 +75,6 @@ fn from_pods(set: &RunningSet<'_>, pods: &Series<'_>) -> Vec<Concern> {
     [others, stopped].into_iter().filter(|pods| !pods.is_empty()).map(report).collect()
 }
 
-fn has_ready_container(pod: &Manifest, name: &str) -> bool {
-    // The statuses of containers stay as they were when a node stops answering. Then only the condition `Ready` changes.
-    !pod.is_terminating()
-        && pod.condition("ContainersReady")["status"] == "False"
-        && pod.as_pod().container_status(name).is_ready()
-}
-
 /// Judges by the StatefulSet's numbers, which don't say which pods are Ready.
 fn from_status(set: &RunningSet<'_>) -> Option<Concern> {
     let (pods, ready) = (set.live.as_set().replicas(), set.live.as_set().ready_replicas());
@@ -94,7 +83,7 @@ fn from_status(set: &RunningSet<'_>) -> Option<Concern> {
         Some(message) => (ConsequenceKind::NoQuorum, message),
         None => (ConsequenceKind::PodsNotReady, format!("only {ready} of {pods} pods are Ready")),
     };
-    let why = if set.live.status()["replicas"] == 0 {
+    let why = if set.live.as_set().existing_replicas() == Some(0) {
         "No pod exists; the events of the StatefulSet say why"
     } else {
         "The plan hasn't seen the pods, so it can't say why"
@@ -121,57 +110,4 @@ fn no_quorum(set: &RunningSet<'_>, ready: u32) -> Option<String> {
     });
     (voters > 0 && ready < needed)
         .then(|| format!("{ready} of {voters} voters are Ready, but a quorum needs {needed}{recovery}"))
-}
-
-/// Returns why a pod isn't Ready, or `None` if it is. `rqlite` is the name of the container that runs rqlited.
-pub fn unready_reason(pod: &Manifest, rqlite: &str) -> Option<String> {
-    if pod.is_terminating() {
-        return Some("being deleted".to_owned());
-    }
-    if pod.has_condition("Ready") {
-        return None;
-    }
-    let scheduling = Some(pod.condition("PodScheduled")).filter(|scheduled| scheduled["status"] == "False");
-    let reason = reason_with_message(pod.status())
-        .or_else(|| reason_with_message(scheduling?))
-        .or_else(|| pod.as_pod().container_statuses().find_map(|status| container_reason(status, rqlite)))
-        .or_else(|| reason_with_message(pod.condition("Ready")));
-    Some(reason.unwrap_or_else(|| shortened(pod.phase().unwrap_or("no reason given"))))
-}
-
-/// Returns why a container keeps its pod from being Ready, if it does.
-fn container_reason(status: ContainerStatus<'_>, rqlite: &str) -> Option<String> {
-    let (name, state) = (status.name(), &status.json()["state"]);
-    if status.is_ready() || status.waiting_reason() == Some("PodInitializing") {
-        return None;
-    }
-    let mut reason = match status.waiting_reason() {
-        // Its message only repeats the names.
-        Some(reason @ "CrashLoopBackOff") => reason.to_owned(),
-        Some(_) => reason_with_message(&state["waiting"])?,
-        None if status.is_terminated() => format!("terminated with {}", exit_reason(&state["terminated"])?),
-        None if name != rqlite => "runs, but isn't ready".to_owned(),
-        None if status.json()["started"] == false => "runs, but doesn't answer yet".to_owned(),
-        None => "runs, but knows no leader or hasn't caught up".to_owned(),
-    };
-    if let Some(last) = exit_reason(&status.json()["lastState"]["terminated"]).filter(|_| !status.is_terminated()) {
-        reason = format!("{reason}, last terminated with {last}");
-    }
-    Some(if name == rqlite { reason } else { format!("container {}: {reason}", shortened(name)) })
-}
-
-/// Returns why a container has terminated. Its message is left out: that can be the end of its log, with secrets.
-fn exit_reason(terminated: &Value) -> Option<String> {
-    match text(terminated, "/reason") {
-        None | Some("Error" | "Completed") => Some(format!("exit code {}", terminated["exitCode"].as_i64()?)),
-        Some(reason) => Some(shortened(reason)),
-    }
-}
-
-fn reason_with_message(status: &Value) -> Option<String> {
-    let reason = shortened(text(status, "/reason")?);
-    Some(match text(status, "/message").filter(|message| !contains_secret(message)) {
-        Some(message) => format!("{reason}: {}", shortened(message)),
-        None => reason,
-    })
 }

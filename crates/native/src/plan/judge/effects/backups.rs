@@ -3,14 +3,13 @@
 pub(super) mod store;
 
 use rqchart_core::plan::ConsequenceKind::FewerBackups;
-use serde_json::Value;
 
-use super::sets::{helper, runs, variable};
+use super::sets::helper;
 use super::{Effect, Field, flags, harmless_if};
 use crate::Manifest;
 use crate::objects::schedule::{DAY, longest_gap};
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
-use crate::uploads::file_text;
+use crate::uploads::UploadConfig;
 
 fn fewer(message: impl Into<String>) -> Effect {
     Effect::Loss(FewerBackups, message.into())
@@ -32,24 +31,23 @@ pub(super) fn no_longer_needed(field: &Field<'_>) -> Effect {
 /// Only a shorter interval is harmless in rqlited's file for uploads.
 pub(super) fn uploads(field: &Field<'_>) -> Effect {
     let read = |manifest: &Manifest| {
-        let mut config: Value = serde_json::from_str(&file_text(manifest, field.key)?).ok()?;
-        let interval = config.as_object_mut()?.remove("interval")?;
-        Some((flags::millis(interval.as_str()?)?, config))
+        let config = UploadConfig::read(manifest, field.key)?;
+        Some((flags::millis(&config.interval)?, config))
     };
     let Some(((from, old), (to, new))) = field.old_manifest().and_then(read).zip(read(field.manifest)) else {
         return Effect::Unknown;
     };
     if to > from {
         fewer("automatic backups are made less often")
-    } else if old["timestamp"] == true && new["timestamp"] != true {
+    } else if old.has_timestamps() && !new.has_timestamps() {
         fewer("each upload overwrites the one before, so only one backup is kept")
     } else {
-        harmless_if(old == new && to >= from.min(60_000))
+        harmless_if(old.others == new.others && to >= from.min(60_000))
     }
 }
 
 fn backup_container(job: &Manifest) -> Option<ContainerView<'_>> {
-    PodView::template_of(job).all_containers().find(|container| runs(*container, "backup.sh"))
+    PodView::template_of(job).all_containers().find(|container| container.runs("backup.sh"))
 }
 
 /// A job deletes the oldest backups that it finds, so it is harmless only with a new PVC.
@@ -72,7 +70,7 @@ pub(super) fn job_ends(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn suspended(field: &Field<'_>) -> Effect {
-    let voters = |container| field.new_object("StatefulSet", variable(container, "NAME")?);
+    let voters = |container: ContainerView<'_>| field.new_object("StatefulSet", container.variable("NAME").value()?);
     match backup_container(field.manifest) {
         Some(container) if voters(container).is_some_and(Manifest::is_paused) => Effect::Harmless,
         Some(_) if field.values()[1] == true => fewer("scheduled backups are suspended"),
@@ -83,8 +81,8 @@ pub(super) fn suspended(field: &Field<'_>) -> Effect {
 pub(super) fn schedule(field: &Field<'_>) -> Effect {
     // The longest time without a backup, and how far back the kept ones reach.
     let read = |job: &Manifest| {
-        let gap = longest_gap(job.text("/spec/schedule")?)?;
-        Some((gap, gap.saturating_mul(variable(backup_container(job)?, "KEEP")?.parse().ok()?)))
+        let gap = longest_gap(job.cron_schedule()?)?;
+        Some((gap, gap.saturating_mul(backup_container(job)?.variable("KEEP").value()?.parse().ok()?)))
     };
     match field.old_manifest().and_then(read).zip(read(field.manifest)) {
         Some(((old, _), (new, _))) if new > old => fewer("scheduled backups are made less often"),

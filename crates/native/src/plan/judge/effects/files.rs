@@ -1,18 +1,14 @@
 //! Judges ConfigMaps and Secrets, and the users in them.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use rqchart_core::internal::POD_USERS;
 use rqchart_core::plan::ConsequenceKind::{PasswordChange, StillUsed, WritePause};
 use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER, checksum};
-use serde_json::Value;
 
 use super::{Effect, Field, harmless_if, rule, unprotected};
-use crate::Manifest;
-use crate::objects::views::{ObjectExt as _, PodView, text};
+use crate::objects::views::{ObjectExt as _, PodView};
+use crate::plan::read::exporter;
+use crate::plan::read::users::{USERS, Users, has_password_of, read_users};
 use crate::uploads::file_text;
-
-const USERS: &str = "users.json";
 
 /// The name of the user whose permissions everybody has.
 const ANONYMOUS: &str = "*";
@@ -20,7 +16,7 @@ const ANONYMOUS: &str = "*";
 /// A new object is harmless if no pod has used one of that name. Otherwise it replaces something that the plan can't see.
 pub(super) fn added(field: &Field<'_>) -> Effect {
     let (manifest, scope) = (field.manifest, field.scope);
-    if manifest.object["data"]["config.yml"].is_string() {
+    if manifest.data().contains_key(exporter::CONFIG_FILE) {
         return exporter_config(field);
     }
     // A Secret that couldn't be read is the same as before if the checksum in the pods is.
@@ -50,8 +46,7 @@ pub(super) fn unused_config(field: &Field<'_>) -> Effect {
 
 /// The exporter's file is as it was rendered if the pods have its checksum.
 pub(super) fn exporter_config(field: &Field<'_>) -> Effect {
-    let config = file_text(field.manifest, "config.yml").and_then(|text| serde_yaml::from_str::<Value>(&text).ok());
-    let expected = config.map(|config| checksum([config["modules"].to_string().as_str()]));
+    let expected = exporter::config_checksum(field.manifest);
     let is_rendered =
         |pod: PodView<'_>| expected.is_some() && pod.annotation("rqchart/metrics-checksum") == expected.as_deref();
     harmless_if(field.scope.new.users(field.manifest).into_iter().map(PodView::template_of).all(is_rendered))
@@ -59,22 +54,9 @@ pub(super) fn exporter_config(field: &Field<'_>) -> Effect {
 
 /// Another checksum means other users. They are judged in their Secret, if both sides have it.
 pub(super) fn users_are_visible(field: &Field<'_>) -> Effect {
-    let secret = text(field.pod().volume("auth"), "/secret/secretName");
+    let secret = field.pod().volume("auth").secret_name();
     let is_visible = |name| field.old_object("Secret", name).and(field.new_object("Secret", name)).is_some();
     harmless_if(field.is_whole() || secret.is_some_and(is_visible))
-}
-
-/// The password and the permissions of each user.
-type Users = BTreeMap<String, (Value, BTreeSet<String>)>;
-
-fn read_users(secret: &Manifest) -> Option<Users> {
-    let entries: Vec<Value> = serde_json::from_str(&file_text(secret, USERS)?).ok()?;
-    let user = |entry: &Value| {
-        let permissions = entry["perms"].as_array()?.iter().map(|it| it.as_str().map(str::to_owned));
-        let password = Some(&entry["password"]).filter(|password| password.is_string() || password.is_null())?;
-        Some((text(entry, "/username")?.to_owned(), (password.clone(), permissions.collect::<Option<_>>()?)))
-    };
-    entries.iter().map(user).collect()
 }
 
 /// Users may come and get more permissions. Clients are locked out if one goes, or gets another password or fewer permissions.
@@ -100,15 +82,6 @@ pub(super) fn users(field: &Field<'_>) -> Effect {
         }
         None => has_own_key(name),
     }))
-}
-
-/// Returns whether the key with the password of one of the chart's users agrees with the list of users.
-fn has_password_of(secret: &Manifest, user: &str) -> bool {
-    let key = format!("{}-password", user.trim_start_matches("rqchart-"));
-    read_users(secret).is_some_and(|users| {
-        let password = users.get(user).and_then(|(password, _)| password.as_str());
-        password == file_text(secret, &key).as_deref() && (password.is_some() || user == BACKUP_USER)
-    })
 }
 
 /// Scripts and jobs read their password each time.

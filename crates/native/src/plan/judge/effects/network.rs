@@ -3,12 +3,11 @@
 use std::collections::HashSet;
 
 use rqchart_core::plan::ConsequenceKind::{AccessChange, Exposed};
-use serde_json::Value;
 
-use super::pods::item_set;
 use super::{Effect, Field, harmless_if, unprotected};
 use crate::Manifest;
-use crate::objects::views::{ObjectExt as _, items};
+use crate::objects::views::{ObjectExt as _, item_set};
+use crate::plan::read::network::ingress_hosts;
 
 fn exposed(message: impl Into<String>) -> Effect {
     Effect::Loss(Exposed, message.into())
@@ -19,14 +18,14 @@ fn restricted(message: &str) -> Effect {
 }
 
 fn exposed_by_type(service: &Manifest) -> Option<Effect> {
-    let kind = service.spec()["type"].as_str().filter(|kind| matches!(*kind, "NodePort" | "LoadBalancer"))?;
+    let kind = Some(service.service_type()).filter(|kind| matches!(*kind, "NodePort" | "LoadBalancer"))?;
     Some(exposed(format!("as a Service of the type {kind}, it makes the database reachable from outside the cluster")))
 }
 
 /// Annotations can publish any Service.
 pub(super) fn new_service(field: &Field<'_>) -> Effect {
     let service = field.manifest;
-    if items(&service.spec()["externalIPs"]).next().is_some() {
+    if service.has_external_ips() {
         return exposed("its external addresses make the database reachable from outside the cluster");
     }
     let is_plain = service.annotations().keys().all(|key| super::metadata::is_inert(key))
@@ -57,7 +56,7 @@ pub(super) fn external_addresses(field: &Field<'_>) -> Effect {
 
 pub(super) fn source_ranges(field: &Field<'_>) -> Effect {
     // A load balancer that comes or goes is reported for the type.
-    let is_balancer = |service: &Manifest| service.text("/spec/type") == Some("LoadBalancer");
+    let is_balancer = |service: &Manifest| service.service_type() == "LoadBalancer";
     if !is_balancer(field.manifest) || !field.old_manifest().is_some_and(is_balancer) {
         return Effect::Harmless;
     }
@@ -100,10 +99,7 @@ pub(super) fn route_ends(_: &Field<'_>) -> Effect {
 }
 
 pub(super) fn more_hosts(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values().map(|entries| {
-        let hosts = items(entries).map(|entry| if field.key == "rules" { &entry["host"] } else { entry });
-        hosts.map(Value::to_string).collect::<HashSet<_>>()
-    });
+    let [old, new] = field.values().map(if field.key == "rules" { ingress_hosts } else { item_set });
     if new.is_subset(&old) {
         Effect::Unknown
     } else {

@@ -1,7 +1,5 @@
 //! Judges fields of pods and their containers.
 
-use std::collections::HashSet;
-
 use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
 use rqchart_core::plan::ConsequenceKind::{
     AuthChange, ClientTlsChange, DigestUnchanged, Downgrade, ImmutableField, MajorUpgrade, UnknownVersion,
@@ -13,16 +11,12 @@ use serde_json::{Value, json};
 
 use super::{Effect, Field, harmless_if, rule};
 use crate::objects::image::Image;
-use crate::objects::pattern::matches;
-use crate::objects::views::{ContainerView, items, list, map, millis, text};
+use crate::objects::views::{ContainerView, ProbeView, ResourcesView, VolumeView, item_set, millis};
+use crate::plan::read::exporter;
+use crate::plan::read::scheduling::{hard_constraints, timed_tolerations};
 
 /// Requests up to these fit on the usual nodes. A higher one is harmless if it at most doubles.
 const MODEST_REQUESTS: [(&str, &str); 3] = [("cpu", "1"), ("memory", "1Gi"), ("ephemeral-storage", "1Gi")];
-
-/// Returns the entries of a list as texts, to look them up.
-pub(super) fn item_set(value: &Value) -> HashSet<String> {
-    items(value).map(Value::to_string).collect()
-}
 
 pub(super) fn only_adds(field: &Field<'_>) -> Effect {
     let [old, new] = field.values().map(item_set);
@@ -36,15 +30,12 @@ pub(super) fn grows(field: &Field<'_>) -> Effect {
 
 /// A toleration with a time limit evicts pods, also sooner than Kubernetes' default.
 pub(super) fn tolerates_more(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values();
-    let known = item_set(old);
-    let evicts = items(new).any(|it| !it["tolerationSeconds"].is_null() && !known.contains(&it.to_string()));
-    if evicts { Effect::Unknown } else { only_adds(field) }
+    let [old, new] = field.values().map(timed_tolerations);
+    if new.is_subset(&old) { only_adds(field) } else { Effect::Unknown }
 }
 
 pub(super) fn same_hard_constraints(field: &Field<'_>) -> Effect {
-    let is_hard = |constraint: &&Value| constraint["whenUnsatisfiable"] != "ScheduleAnyway";
-    let [old, new] = field.values().map(|constraints| items(constraints).filter(is_hard));
+    let [old, new] = field.values().map(hard_constraints);
     harmless_if(old.eq(new))
 }
 
@@ -55,10 +46,8 @@ pub(super) fn user(field: &Field<'_>) -> Effect {
 
 /// Users, TLS and the formation decide which of the chart's handlers a probe has, and how long it may take.
 pub(super) fn chart_probe(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values();
-    let words: Vec<_> = list(new, "/exec/command").filter_map(Value::as_str).collect();
-    let request = text(new, "/httpGet/path").filter(|_| new["httpGet"]["port"] == "http");
-    let needed = match (field.key, request.unwrap_or(&words.join(" "))) {
+    let [old, new] = field.values().map(ProbeView);
+    let needed = match (field.key, new.path_at("http").unwrap_or(&new.command().join(" "))) {
         ("startupProbe", "/readyz?noleader" | "sh /etc/rqlite/ready.sh answers")
         | ("readinessProbe", "/readyz?sync&timeout=3s" | "sh /etc/rqlite/ready.sh synced") => 5,
         ("livenessProbe", "sh /etc/rqlite/alive.sh") | ("readinessProbe", "sh /etc/rqlite/ready.sh") => {
@@ -66,12 +55,8 @@ pub(super) fn chart_probe(field: &Field<'_>) -> Effect {
         }
         _ => return Effect::Parts,
     };
-    let is_same = |key: &&str| old[key] == new[key];
-    let timeout = new["timeoutSeconds"].as_i64();
-    let only_waits_longer = ["exec", "httpGet"].iter().all(is_same) && timeout >= old["timeoutSeconds"].as_i64();
-    let has_same_pace =
-        ["periodSeconds", "initialDelaySeconds", "failureThreshold", "successThreshold"].iter().all(is_same);
-    if only_waits_longer || !has_same_pace || timeout < Some(needed) {
+    let only_waits_longer = old.handler() == new.handler() && new.timeout_seconds() >= old.timeout_seconds();
+    if only_waits_longer || old.pace() != new.pace() || new.timeout_seconds() < Some(needed) {
         return Effect::Parts;
     }
     rule![AuthChange, ClientTlsChange, ImmutableField]
@@ -88,23 +73,17 @@ pub(super) fn pulls_if_missing(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn more_resources(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values();
-    harmless_if(has_enough_resources(old, new))
+    harmless_if(has_enough_resources(field.values().map(ResourcesView)))
 }
 
 /// Returns whether no limit is added or lowered, and no request grows so much that it may fit on no node.
-pub(super) fn has_enough_resources(old: &Value, new: &Value) -> bool {
+pub(super) fn has_enough_resources([old, new]: [ResourcesView<'_>; 2]) -> bool {
     let is_enough = |name: &str| {
-        let limit = |resources: &Value| resources["limits"].get(name).map_or(Some(u128::MAX), millis);
-        // A missing request is the limit.
-        let request = |it: &Value| it["requests"].get(name).or(it["limits"].get(name)).map_or(Some(0), millis);
         let modest = MODEST_REQUESTS.iter().find(|(known, _)| *known == name).and_then(|(_, it)| millis(&json!(it)))?;
-        let highest = request(old)?.saturating_mul(2).max(modest).min(limit(new)?);
-        Some(limit(new)? >= limit(old)? && request(new)? <= highest)
+        let highest = old.request(name)?.saturating_mul(2).max(modest).min(new.limit(name)?);
+        Some(new.limit(name)? >= old.limit(name)? && new.request(name)? <= highest)
     };
-    let names = [old, new].into_iter().flat_map(|it| map(it, "/requests").keys().chain(map(it, "/limits").keys()));
-    let is_same = |name: &str| ["requests", "limits"].iter().all(|part| old[part][name] == new[part][name]);
-    old["claims"] == new["claims"] && names.filter(|name| !is_same(name)).all(|name| is_enough(name) == Some(true))
+    old.differences(new).all(|name| is_enough(name) == Some(true))
 }
 
 /// The rules compare the versions of the voters. They don't know whether another repository or build has the same rqlite.
@@ -147,58 +126,34 @@ pub(super) fn other_image(field: &Field<'_>) -> Effect {
 
 /// A volume does nothing without a mount, but a pod doesn't start if the source of a volume is missing.
 pub(super) fn volume(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values();
     if !field.is_whole() {
-        return harmless_if(is_larger_folder(old, new));
+        return larger_folder(field);
     }
-    let config = text(new, "/configMap/name").filter(|_| map(new, "/configMap").len() == 1);
+    let config = field.new.map(VolumeView).and_then(VolumeView::whole_config_map);
     harmless_if(field.new.is_none() || config.is_some_and(|name| field.new_object("ConfigMap", name).is_some()))
 }
 
-/// Returns whether an `emptyDir` only gets a higher size limit.
-pub(super) fn is_larger_folder(old: &Value, new: &Value) -> bool {
-    let [old, new] = [old, new].map(|volume| &volume["emptyDir"]);
-    let size = |folder: &Value| folder.get("sizeLimit").map_or(Some(u128::MAX), millis);
-    old.is_object()
-        && new.is_object()
-        && old["medium"] == new["medium"]
-        && size(old).is_some()
-        && size(new) >= size(old)
+/// An `emptyDir` may get a higher size limit.
+pub(super) fn larger_folder(field: &Field<'_>) -> Effect {
+    let [old, new] = field.values().map(VolumeView);
+    let [from, to] = [old, new].map(VolumeView::size_limit).map(|it| millis(it).or(it.is_null().then_some(u128::MAX)));
+    let has_same_kind = old.is_empty_dir() && new.is_empty_dir() && old.medium() == new.medium();
+    harmless_if(has_same_kind && from.is_some() && to >= from)
 }
 
 /// The exporter may go, or come as the chart's defaults have it. A sidecar that fails keeps its pod from being Ready.
 pub(super) fn exporter(field: &Field<'_>) -> Effect {
-    let Some(container) = field.new else {
-        return harmless_if(field.values()[0]["args"][0] == "--config.file=/etc/exporter/config.yml");
-    };
-    let port = container["ports"][0]["containerPort"].as_u64().unwrap_or(0);
-    let expected = json!({
-        "name": "metrics",
-        "image": "quay.io/prometheuscommunity/json-exporter:v0.7.0",
-        "imagePullPolicy": "IfNotPresent",
-        "args": ["--config.file=/etc/exporter/config.yml", format!("--web.listen-address=:{port}")],
-        "ports": [{ "name": "metrics", "containerPort": port }],
-        "livenessProbe": { "httpGet": { "path": "/", "port": "metrics" }, "periodSeconds": 30, "timeoutSeconds": 5 },
-        "securityContext": {
-            "allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true, "capabilities": { "drop": ["ALL"] },
-        },
-        "resources": container["resources"],
-        "volumeMounts": container["volumeMounts"],
-    });
-
+    let [old, new] = field.values().map(ContainerView);
+    if field.new.is_none() {
+        return harmless_if(exporter::is_exporter(old));
+    }
+    let Some(port) = exporter::port_if_default(new) else { return Effect::Unknown };
     let resources = json!({ "limits": { "cpu": "100m", "memory": "128Mi", "ephemeral-storage": "64Mi" }, "requests": { "cpu": "10m" } });
-    let is_read = |mount: &Value| {
-        mount["readOnly"] == true && text(mount, "/name").is_some_and(|name| matches("metrics|auth|client-tls", name))
-    };
-    let ports = field.pod().containers().flat_map(ContainerView::ports);
-    let is_free = ports.filter(|it| it["containerPort"] == port).count() == 1;
+    let ports = field.pod().containers().flat_map(ContainerView::port_numbers);
     harmless_if(
-        *container == expected
-            && is_free
+        ports.filter(|other| *other == port).count() == 1
             && port >= 1024
             && ![HTTP_PORT, RAFT_PORT].map(u64::from).contains(&port)
-            && has_enough_resources(&resources, &container["resources"])
-            && ContainerView(container).mounts().any(|mount| mount["mountPath"] == "/etc/exporter")
-            && ContainerView(container).mounts().all(is_read),
+            && has_enough_resources([ResourcesView(&resources), new.resources()]),
     )
 }

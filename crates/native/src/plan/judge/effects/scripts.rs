@@ -6,7 +6,7 @@ use rqchart_core::topology::checksum;
 
 use super::{Effect, Field, harmless_if, rule};
 use crate::chart::embedded_files;
-use crate::objects::views::{Labels, ObjectExt as _, map};
+use crate::objects::views::{Labels, ObjectExt as _};
 use crate::render::cluster_env::ClusterEnv;
 use crate::render::rendered_release::RenderedRelease;
 
@@ -85,7 +85,7 @@ const MAX_VOTERS: u32 = 31;
 
 /// A script is known if all new scripts together are those of one version. Scripts call each other, so a mixture isn't.
 pub(super) fn script(field: &Field<'_>) -> Effect {
-    let files = map(&field.manifest.object, "/data");
+    let files = field.manifest.data();
     let own = embedded_files().filter_map(|(path, text)| Some((path.strip_prefix("scripts/")?, text)));
     let is_known = are_scripts(files, &own.collect::<Vec<_>>(), |text, known| text == known)
         || RELEASED.iter().any(|version| are_scripts(files, version, |text, known| checksum([text]) == known));

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::{Effect, Field, rule, unprotected};
 use crate::Manifest;
 use crate::objects::used_objects;
-use crate::objects::views::ObjectExt as _;
+use crate::objects::views::{ObjectExt as _, VolumeView};
 
 pub(super) fn users(field: &Field<'_>) -> Effect {
     let Some((old, new)) = other_secrets(field) else { return rule![AuthChange] };
@@ -45,7 +45,7 @@ fn sources(volume: &Value) -> String {
 fn follows_voters(field: &Field<'_>) -> bool {
     let has = |set: Option<&Manifest>, volume: &Value| {
         let mut volumes = set.into_iter().flat_map(|set| set.as_set().template().volumes());
-        volumes.any(|other| other["name"] == volume["name"] && sources(other) == sources(volume))
+        volumes.any(|other| VolumeView(other).name() == VolumeView(volume).name() && sources(other) == sources(volume))
     };
     let [old, new] = field.values();
     field.manifest.name.rsplit_once('-').is_some_and(|(voters, _)| {

@@ -50,30 +50,24 @@ pub(super) fn first_ordinal(field: &Field<'_>) -> Effect {
 
 /// The volume of the database, if it is stored in the pods.
 pub(super) fn data_volume(field: &Field<'_>) -> Effect {
-    let [old, new] = field.values();
     if field.is_whole() {
         rule![BecomesEphemeral, DisksStartEmpty, DataLost, JoinWithChange]
     } else {
-        harmless_if(pods::is_larger_folder(old, new))
+        pods::larger_folder(field)
     }
 }
 
 pub(super) fn scales_readers(field: &Field<'_>) -> Effect {
-    let name = field.manifest.text("/spec/scaleTargetRef/name").unwrap_or_default();
+    let name = field.manifest.scale_target().unwrap_or_default();
     let set = field.new_object("StatefulSet", name).or_else(|| field.old_object("StatefulSet", name));
     if set.is_some_and(|set| is_readers(field, set)) { Effect::Harmless } else { rule![UnsupportedChange] }
 }
 
 /// A budget must let a drain evict a pod if the quorum can lose one, and never more than it can lose.
 pub(super) fn budget(field: &Field<'_>) -> Effect {
-    let spec = field.manifest.spec();
-    let [set] = field.scope.new.selected(field.manifest, &spec["selector"])[..] else { return Effect::Unknown };
+    let [set] = field.selected_sets()[..] else { return Effect::Unknown };
     let (voting, replicas) = (field.scope.new.voting(set), field.scope.new.members.count(set).map(u64::from));
-    let away = match (spec["maxUnavailable"].as_u64(), spec["minAvailable"].as_u64().zip(replicas)) {
-        (Some(away), None) => away,
-        (None, Some((needed, replicas))) => replicas.saturating_sub(needed),
-        _ => return Effect::Unknown,
-    };
+    let Some(away) = field.manifest.allowed_evictions(replicas) else { return Effect::Unknown };
     let tolerated = u64::from(tolerated_losses(voting));
     if voting > 1 && away > tolerated {
         return unprotected(format!(
@@ -84,28 +78,18 @@ pub(super) fn budget(field: &Field<'_>) -> Effect {
 }
 
 pub(super) fn no_budget(field: &Field<'_>) -> Effect {
-    let sets = field.scope.new.selected(field.manifest, &field.manifest.spec()["selector"]);
-    if sets.iter().any(|set| field.scope.new.voting(set) > 1) {
+    if field.selected_sets().iter().any(|set| field.scope.new.voting(set) > 1) {
         unprotected("without this disruption budget, a drain can evict all voters at once")
     } else {
         Effect::Harmless
     }
 }
 
-/// Returns whether a container runs one of the chart's scripts.
-pub(super) fn runs(container: ContainerView<'_>, script: &str) -> bool {
-    container.json()["command"] == serde_json::json!(["sh", format!("/etc/rqlite/{script}")])
-}
-
-pub(super) fn variable<'c>(container: ContainerView<'c>, name: &str) -> Option<&'c str> {
-    container.variable(name)["value"].as_str()
-}
-
 /// Returns the only container of a workload and the voters that it works for, if it runs a script with the voters' image.
 pub(super) fn helper<'a>(field: &Field<'a>, script: &str) -> Option<(ContainerView<'a>, &'a Manifest)> {
     let [container] = field.pod().all_containers().collect::<Vec<_>>()[..] else { return None };
-    let voters = field.new_object("StatefulSet", variable(container, "NAME")?)?;
-    let is_own = runs(container, script)
+    let voters = field.new_object("StatefulSet", container.variable("NAME").value()?)?;
+    let is_own = container.runs(script)
         && container.image() == voters.as_set().rqlite_container().image()
         && field.pod().volume("scripts") == PodView(voters.pod_template()?).volume("scripts");
     is_own.then_some((container, voters))
@@ -114,11 +98,11 @@ pub(super) fn helper<'a>(field: &Field<'a>, script: &str) -> Option<(ContainerVi
 /// The pruner removes members from an ordinal on, so it must know the number of pods.
 pub(super) fn pruner(field: &Field<'_>) -> Effect {
     if field.new_object("Deployment", &field.manifest.name).is_none() {
-        let only_prunes = field.pod().all_containers().all(|container| runs(container, "prune.sh"));
+        let only_prunes = field.pod().all_containers().all(|container| container.runs("prune.sh"));
         return harmless_if(field.manifest.pod_template().is_some() && only_prunes);
     }
     harmless_if(helper(field, "prune.sh").is_some_and(|(container, voters)| {
-        variable(container, "REPLICAS").and_then(|count| count.parse().ok())
+        container.variable("REPLICAS").value().and_then(|count| count.parse().ok())
             == field.scope.new.members.count(voters).or(Some(1))
     }))
 }
@@ -134,6 +118,6 @@ pub(super) fn paused_pruner(field: &Field<'_>) -> Effect {
 pub(super) fn new_volume(field: &Field<'_>) -> Effect {
     let manifest = field.manifest;
     let is_taken = field.scope.is_claim_of_nodes(manifest.namespace.as_deref(), &manifest.name)
-        || manifest.text("/spec/hostPath/path").is_some_and(|path| field.scope.host_paths.contains(path));
-    harmless_if(!is_taken && manifest.spec()["claimRef"].is_null() && field.scope.old.users(manifest).is_empty())
+        || manifest.host_path().is_some_and(|path| field.scope.host_paths.contains(path));
+    harmless_if(!is_taken && !manifest.has_claim_ref() && field.scope.old.users(manifest).is_empty())
 }

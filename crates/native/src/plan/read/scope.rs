@@ -4,12 +4,10 @@ use std::collections::{HashMap, HashSet};
 
 use serde_json::Value;
 
+use super::members::Members;
 use crate::Manifest;
 use crate::objects::used_objects;
 use crate::objects::views::{ClaimView, ObjectExt as _, PodView, Selector, entries, has_labels, list, text};
-use crate::plan::compare::Changes;
-use crate::plan::compare::fields::Difference;
-use crate::plan::read::members::Members;
 use crate::render::check::workloads::{ADDED_TO_PODS, Workloads};
 use crate::render::rendered_release::RenderedRelease;
 
@@ -50,9 +48,9 @@ fn release_labels(manifest: &Manifest) -> Option<ReleaseLabels<'_>> {
 
 /// The old or the new objects.
 #[derive(Default)]
-pub(super) struct Side<'a> {
+pub(crate) struct Side<'a> {
     objects: HashMap<Name<'a>, &'a Manifest>,
-    pub(super) members: Members<'a>,
+    pub(crate) members: Members<'a>,
     /// The StatefulSets of the clusters that run before and after, by namespace.
     nodes: HashMap<Option<&'a str>, Workloads<'a>>,
     /// The voters' StatefulSet for each of these, and how many of its own pods vote.
@@ -62,28 +60,28 @@ pub(super) struct Side<'a> {
 }
 
 impl<'a> Side<'a> {
-    pub(super) fn find(&self, namespace: Option<&str>, kind: &str, name: &str) -> Option<&'a Manifest> {
+    pub(crate) fn find(&self, namespace: Option<&str>, kind: &str, name: &str) -> Option<&'a Manifest> {
         self.objects.get(&(namespace, kind, name)).copied()
     }
 
     /// Returns the voters' StatefulSet of a cluster, given one of its StatefulSets.
-    pub(super) fn voters(&self, set: &Manifest) -> Option<&'a Manifest> {
+    pub(crate) fn voters(&self, set: &Manifest) -> Option<&'a Manifest> {
         self.roles.get(&name(set)).map(|(voters, _)| *voters)
     }
 
     /// Returns how many pods of a StatefulSet vote.
-    pub(super) fn voting(&self, set: &Manifest) -> u32 {
+    pub(crate) fn voting(&self, set: &Manifest) -> u32 {
         self.roles.get(&name(set)).map_or(0, |(_, voting)| *voting)
     }
 
     /// Returns the StatefulSets of clusters whose pods match a label selector of an object.
-    pub(super) fn selected(&self, manifest: &Manifest, selector: &Value) -> Vec<&'a Manifest> {
+    pub(crate) fn selected(&self, manifest: &Manifest, Selector(selector): Selector<'_>) -> Vec<&'a Manifest> {
         let nodes = self.nodes.get(&manifest.namespace.as_deref()).filter(|_| selector.is_object());
         nodes.into_iter().flat_map(|nodes| nodes.matching(selector)).collect()
     }
 
     /// Returns the workloads of releases that use an object.
-    pub(super) fn users(&self, manifest: &Manifest) -> Vec<&'a Manifest> {
+    pub(crate) fn users(&self, manifest: &Manifest) -> Vec<&'a Manifest> {
         self.users.get(&name(manifest)).cloned().unwrap_or_default()
     }
 
@@ -95,9 +93,9 @@ impl<'a> Side<'a> {
 
 /// The clusters that run before and after a change, with their surroundings.
 #[derive(Default)]
-pub(super) struct Scope<'a> {
-    pub(super) old: Side<'a>,
-    pub(super) new: Side<'a>,
+pub(crate) struct Scope<'a> {
+    pub(crate) old: Side<'a>,
+    pub(crate) new: Side<'a>,
     /// Their releases, by their labels. Argo CD and kustomize can give several of them the same ones.
     releases: HashMap<ReleaseLabels<'a>, Vec<RenderedRelease<'a>>>,
     /// The releases that are new or removed, in the same way.
@@ -112,21 +110,15 @@ pub(super) struct Scope<'a> {
     selectors: HashMap<(Option<&'a str>, Option<&'a str>), Vec<&'a Manifest>>,
     /// The old and the new image of the voters.
     images: HashSet<(Option<&'a str>, &'a str, &'a str)>,
-    /// The workloads whose pod template changes.
-    restarting: HashSet<Name<'a>>,
     /// The folders of the nodes that old volumes have.
-    pub(super) host_paths: HashSet<&'a str>,
+    pub(crate) host_paths: HashSet<&'a str>,
 }
 
 const INSTANCE: &str = "app.kubernetes.io/instance";
 
 impl<'a> Scope<'a> {
-    pub(super) fn new(changes: &Changes<'a>) -> Self {
-        let ([old, new], changes) = (changes.sides.objects(), &changes.objects);
+    pub(crate) fn read([old, new]: [&'a [Manifest]; 2]) -> Self {
         let mut scope = Self::default();
-        if changes.is_empty() {
-            return scope;
-        }
         scope.old.objects = old.iter().map(|manifest| (name(manifest), manifest)).collect();
         scope.new.objects = new.iter().map(|manifest| (name(manifest), manifest)).collect();
         (scope.old.members, scope.new.members) = (Members::read(old), Members::read(new));
@@ -140,11 +132,7 @@ impl<'a> Scope<'a> {
                 scope.add_object(manifest, is_new);
             }
         }
-        scope.host_paths = old.iter().filter_map(|volume| volume.text("/spec/hostPath/path")).collect();
-        let has_template =
-            |spec: &Difference<'_>| spec.key == "spec" && spec.parts.iter().any(|it| it.key == "template");
-        let restarting = changes.iter().filter(|changed| changed.difference.parts.iter().any(has_template));
-        scope.restarting = restarting.map(|changed| name(changed.manifest)).collect();
+        scope.host_paths = old.iter().filter_map(Manifest::host_path).collect();
         scope
     }
 
@@ -207,34 +195,30 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns whether an object belongs to the release of a running cluster or can reach its pods, before or after.
-    pub(super) fn includes(&self, manifest: &Manifest) -> bool {
+    pub(crate) fn includes(&self, manifest: &Manifest) -> bool {
         let mut versions = self.sides().into_iter().filter_map(|side| side.objects.get(&name(manifest)).copied());
         !self.images.is_empty() && versions.any(|it| self.is_of_release(it) || self.reaches_nodes(it))
     }
 
     /// Returns whether an object belongs to a release that is new.
-    pub(super) fn installs(&self, manifest: &Manifest) -> bool {
+    pub(crate) fn installs(&self, manifest: &Manifest) -> bool {
         release_labels(manifest).is_some_and(|labels| self.installed.contains(&labels))
     }
 
     /// Returns whether a selector in the namespace of a workload asks for a label.
-    pub(super) fn is_selected_label(&self, workload: &Manifest, key: &str, value: Option<&str>) -> bool {
+    pub(crate) fn is_selected_label(&self, workload: &Manifest, key: &str, value: Option<&str>) -> bool {
         [value, None].iter().any(|value| self.selected_labels.contains(&(workload.namespace.as_deref(), key, *value)))
     }
 
     /// Returns whether voters in the namespace of a workload change from one image to another.
-    pub(super) fn voters_change_image(&self, workload: &Manifest, old: &str, new: &str) -> bool {
+    pub(crate) fn voters_change_image(&self, workload: &Manifest, old: &str, new: &str) -> bool {
         self.images.contains(&(workload.namespace.as_deref(), old, new))
     }
 
-    /// Returns whether a StatefulSet uses an object, and keeps its running pods.
-    pub(super) fn keeps_pods_that_use(&self, manifest: &Manifest) -> bool {
-        let keeps_pods = |user: &&Manifest| {
-            user.kind == "StatefulSet"
-                && self.new.objects.contains_key(&name(user))
-                && !self.restarting.contains(&name(user))
-        };
-        self.old.users(manifest).iter().any(keeps_pods)
+    /// Returns the StatefulSets that have used an object, and stay.
+    pub(crate) fn sets_that_used(&self, manifest: &Manifest) -> impl Iterator<Item = &'a Manifest> {
+        let stays = |user: &&Manifest| user.kind == "StatefulSet" && self.new.objects.contains_key(&name(user));
+        self.old.users(manifest).into_iter().filter(stays)
     }
 
     fn is_of_release(&self, manifest: &Manifest) -> bool {
@@ -283,7 +267,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns whether a claim has a name such as `data-rqdb-0`.
-    pub(super) fn is_claim_of_nodes(&self, namespace: Option<&str>, claim: &str) -> bool {
+    pub(crate) fn is_claim_of_nodes(&self, namespace: Option<&str>, claim: &str) -> bool {
         let set = claim.strip_prefix("data-").and_then(|pod| pod.rsplit_once('-'));
         set.is_some_and(|(set, _)| {
             self.sides().iter().any(|it| it.roles.contains_key(&(namespace, "StatefulSet", set)))

@@ -1,0 +1,55 @@
+//! Kinds of which only a few fields are read.
+
+use super::{Labels, ObjectExt as _, Selector, entries, items};
+use crate::Manifest;
+
+impl Manifest {
+    /// Returns `data` of a ConfigMap or a Secret.
+    pub(crate) fn data(&self) -> &Labels {
+        entries(&self.object["data"])
+    }
+
+    pub(crate) fn service_type(&self) -> &str {
+        self.text("/spec/type").unwrap_or("ClusterIP")
+    }
+
+    pub(crate) fn has_external_ips(&self) -> bool {
+        items(&self.spec()["externalIPs"]).next().is_some()
+    }
+
+    /// Returns the selector of a NetworkPolicy, a PodDisruptionBudget or a workload.
+    pub(crate) fn pod_selector(&self) -> Selector<'_> {
+        Selector(&self.spec()[if self.kind == "NetworkPolicy" { "podSelector" } else { "selector" }])
+    }
+
+    /// Returns how many of some pods a PodDisruptionBudget lets a drain evict. `None` for a percentage.
+    pub(crate) fn allowed_evictions(&self, pods: Option<u64>) -> Option<u64> {
+        match (self.spec()["maxUnavailable"].as_u64(), self.spec()["minAvailable"].as_u64().zip(pods)) {
+            (Some(away), None) => Some(away),
+            (None, Some((needed, pods))) => Some(pods.saturating_sub(needed)),
+            _ => None,
+        }
+    }
+
+    /// Returns the name of the workload that an autoscaler scales.
+    pub(crate) fn scale_target(&self) -> Option<&str> {
+        self.text("/spec/scaleTargetRef/name")
+    }
+
+    pub(crate) fn cron_schedule(&self) -> Option<&str> {
+        self.text("/spec/schedule")
+    }
+
+    /// Returns the folder of a PersistentVolume on its node.
+    pub(crate) fn host_path(&self) -> Option<&str> {
+        self.text("/spec/hostPath/path")
+    }
+
+    pub(crate) fn has_claim_ref(&self) -> bool {
+        !self.spec()["claimRef"].is_null()
+    }
+
+    pub(crate) fn allows_volume_expansion(&self) -> bool {
+        self.object["allowVolumeExpansion"] == true
+    }
+}

@@ -1,0 +1,32 @@
+//! The probes of a container.
+
+use serde_json::Value;
+
+use super::list;
+
+#[derive(Debug, Clone, Copy)]
+pub struct ProbeView<'a>(pub &'a Value);
+
+impl<'a> ProbeView<'a> {
+    pub fn command(self) -> Vec<&'a str> {
+        list(self.0, "/exec/command").filter_map(Value::as_str).collect()
+    }
+
+    /// Returns the path that it requests from a named port.
+    pub fn path_at(self, port: &str) -> Option<&'a str> {
+        self.0["httpGet"]["path"].as_str().filter(|_| self.0["httpGet"]["port"] == port)
+    }
+
+    pub fn timeout_seconds(self) -> Option<i64> {
+        self.0["timeoutSeconds"].as_i64()
+    }
+
+    pub fn handler(self) -> impl PartialEq + 'a {
+        ["exec", "httpGet"].map(|key| &self.0[key])
+    }
+
+    /// Returns when it runs, and how many results count.
+    pub fn pace(self) -> impl PartialEq + 'a {
+        ["periodSeconds", "initialDelaySeconds", "failureThreshold", "successThreshold"].map(|key| &self.0[key])
+    }
+}

@@ -1,0 +1,34 @@
+//! Reads the users in a Secret.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rqchart_core::topology::BACKUP_USER;
+use serde_json::Value;
+
+use crate::Manifest;
+use crate::objects::views::text;
+use crate::uploads::file_text;
+
+pub(crate) const USERS: &str = "users.json";
+
+/// The password and the permissions of each user.
+pub(crate) type Users = BTreeMap<String, (Value, BTreeSet<String>)>;
+
+pub(crate) fn read_users(secret: &Manifest) -> Option<Users> {
+    let entries: Vec<Value> = serde_json::from_str(&file_text(secret, USERS)?).ok()?;
+    let user = |entry: &Value| {
+        let permissions = entry["perms"].as_array()?.iter().map(|it| it.as_str().map(str::to_owned));
+        let password = Some(&entry["password"]).filter(|password| password.is_string() || password.is_null())?;
+        Some((text(entry, "/username")?.to_owned(), (password.clone(), permissions.collect::<Option<_>>()?)))
+    };
+    entries.iter().map(user).collect()
+}
+
+/// Returns whether the key with the password of one of the chart's users agrees with the list of users.
+pub(crate) fn has_password_of(secret: &Manifest, user: &str) -> bool {
+    let key = format!("{}-password", user.trim_start_matches("rqchart-"));
+    read_users(secret).is_some_and(|users| {
+        let password = users.get(user).and_then(|(password, _)| password.as_str());
+        password == file_text(secret, &key).as_deref() && (password.is_some() || user == BACKUP_USER)
+    })
+}
