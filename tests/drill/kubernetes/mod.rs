@@ -33,7 +33,7 @@ use kubectl::Kubectl;
 use logs::Logs;
 use node::NodeShell;
 use pods::{PodWatch, Replica};
-use scheduling::SchedulingGates;
+use scheduling::HeldPods;
 
 /// Must be 1: consent to cause failures in the cluster of `$KUBECONFIG`.
 const CONSENT: &str = "RQCHART_CLUSTER_TESTS";
@@ -90,7 +90,7 @@ struct Shared {
     api: Api,
     watch: PodWatch,
     logs: Arc<Logs>,
-    gates: SchedulingGates,
+    held: HeldPods,
     node: Option<NodeShell>,
     /// The names of the StatefulSets, once they are applied.
     sets: [(SetRole, OnceLock<String>); 2],
@@ -117,7 +117,7 @@ impl Kubernetes {
         let object =
             json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": namespace, "labels": labels } });
         kubectl.run_with_input(&["create", "--filename=-"], &object.to_string())?;
-        let gates = SchedulingGates::install(&kubectl)?;
+        let held = HeldPods::install(&kubectl)?;
         let (proxy, api) = Proxy::start()?;
         let logs = Arc::new(Logs::new(api));
         let collector = Arc::clone(&logs);
@@ -127,7 +127,7 @@ impl Kubernetes {
             api,
             watch,
             logs,
-            gates,
+            held,
             node: NodeShell::find(),
             sets: [SetRole::Voters, SetRole::Readers].map(|role| (role, OnceLock::new())),
             dead_containers: Mutex::default(),
@@ -194,16 +194,16 @@ impl Kubernetes {
             .map(drop)
     }
 
-    /// Deletes the pod until its successor has a scheduling gate. The API server needs a moment to apply the gates to new pods.
-    fn delete_until_gated(&self, ordinal: u32) -> Outcome {
+    /// Deletes the pod until its successor is held. The API server needs a moment to see the annotation.
+    fn delete_until_held(&self, ordinal: u32) -> Outcome {
         self.delete_now(&self.replica(ordinal)?)?;
         let begin = Instant::now();
         while begin.elapsed() < Duration::from_secs(2) {
             match self.replica(ordinal) {
-                Ok(replica) if replica.gated => return Ok(()),
+                Ok(replica) if replica.is_held => return Ok(()),
+                Ok(replica) if replica.node.is_some() => self.delete_now(&replica)?,
                 // With `OrderedReady`, no pod is created while an earlier one is missing.
-                Err(_) => sleep(Duration::from_millis(50)),
-                Ok(replica) => self.delete_now(&replica)?,
+                _ => sleep(Duration::from_millis(50)),
             }
         }
         Ok(())
@@ -243,7 +243,7 @@ impl Cluster for Kubernetes {
     }
 
     fn pods(&self) -> Vec<Pod> {
-        let dead_containers = self.shared.dead_containers.lock().expect("no thread panics while it gates the lock");
+        let dead_containers = self.shared.dead_containers.lock().expect("no thread panics while it holds the lock");
         let mut pods = Vec::new();
         for Replica { mut pod, containers, .. } in self.replicas() {
             let alive = !containers.iter().any(|id| dead_containers.contains(id));
@@ -283,10 +283,11 @@ impl Cluster for Kubernetes {
 
     fn set_node_down(&self, ordinal: u32, down: bool) -> Outcome {
         let name = format!("{}-{ordinal}", self.set()?);
-        self.shared.gates.set(&name, down)?;
+        self.shared.held.set(&name, down)?;
         match (down, self.replica(ordinal)) {
-            (true, _) => self.delete_until_gated(ordinal),
-            (false, Ok(replica)) if replica.gated => self.shared.gates.remove(&name),
+            (true, _) => self.delete_until_held(ordinal),
+            // The scheduler would try again only after its backoff.
+            (false, Ok(replica)) if replica.is_held => self.delete_now(&replica),
             (false, _) => Ok(()),
         }
     }
@@ -307,7 +308,7 @@ impl Cluster for Kubernetes {
         let uids: Vec<_> = replicas.iter().map(|replica| replica.pod.uid.as_str()).collect();
         let result = node.power_off(&nodes, &uids);
         let containers = replicas.iter().flat_map(|replica| replica.containers.iter().cloned());
-        self.shared.dead_containers.lock().expect("no thread panics while it gates the lock").extend(containers);
+        self.shared.dead_containers.lock().expect("no thread panics while it holds the lock").extend(containers);
         result
     }
 

@@ -24,8 +24,8 @@ pub(super) struct Replica {
     pub(super) node: Option<String>,
     /// The ids of its containers, or of those that ran last.
     pub(super) containers: Vec<String>,
-    /// Whether it has a scheduling gate.
-    pub(super) gated: bool,
+    /// Whether a drill keeps it from being scheduled.
+    pub(super) is_held: bool,
 }
 
 type Table = Arc<Mutex<BTreeMap<String, Replica>>>;
@@ -147,7 +147,7 @@ fn read(object: &Value) -> Option<Replica> {
         },
         node: object["spec"]["nodeName"].as_str().map(str::to_owned),
         containers: containers().filter_map(|c| c["containerID"].as_str()).map(str::to_owned).collect(),
-        gated: object["spec"].get("schedulingGates").is_some(),
+        is_held: object["status"]["conditions"].to_string().contains(super::scheduling::HELD),
     })
 }
 
@@ -177,7 +177,7 @@ mod tests {
     fn a_replica_is_read() {
         let replica = read(&object()).unwrap();
         assert_eq!((replica.pod.ordinal, replica.pod.restarts, replica.pod.ready), (1, 2, true));
-        assert!(replica.pod.running && !replica.gated);
+        assert!(replica.pod.running && !replica.is_held);
     }
 
     #[test]
