@@ -36,7 +36,7 @@ fn fill(release: &Release, pod: &str, rows: u64) -> Outcome<String> {
             &format!("INSERT INTO t (content, parent) {numbers} SELECT i || hex(zeroblob(5000)), 1 FROM n"),
         )?;
     }
-    let backup = format!("kubectl exec {pod} -- wget -qO- http://{LOGIN}@127.0.0.1:4001/db/backup");
+    let backup = format!("kubectl exec {pod} -- sh -c 'wget -qO- http://{LOGIN}@127.0.0.1:4001/db/backup && sleep 3'");
     release.ok(&format!("{backup} >before.sqlite; sqlite3 before.sqlite .dump | cksum"))
 }
 

@@ -12,6 +12,9 @@ use tokio_tungstenite::tungstenite::{Message, handshake};
 
 use super::mock::MockCluster;
 
+/// Commands with a long output print this at their end.
+const END_MARKER: &str = "rqchart-end-of-output";
+
 pub(super) async fn serve(
     head: &str,
     mut client: impl AsyncRead + AsyncWrite + Unpin,
@@ -28,6 +31,9 @@ pub(super) async fn serve(
     let (pod, action) = head.split(' ').nth(1)?.split_once("/pods/")?.1.split_once('/')?;
     if let Some(argument) = action.rsplit('&').find_map(|field| field.strip_prefix("command=")) {
         let status = if cluster.lock().unwrap().run(pod, argument) { "Success" } else { "Failure" };
+        if action.contains(END_MARKER) {
+            sink.send(message(1, END_MARKER.as_bytes())).await.ok()?;
+        }
         sink.send(message(3, format!(r#"{{"status":"{status}"}}"#).as_bytes())).await.ok()?;
         return stream.next().await.map(drop);
     }

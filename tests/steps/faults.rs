@@ -16,6 +16,7 @@ const WITHOUT_PROXY: &str = "{services: {client: {labels: {service.kubernetes.io
 pub(crate) const FAULTS: &[((&str, &str, &str), Test)] = &[
     (("wrong-password", WITH_USERS, WITH_USERS), wrong_password),
     (("rows-after-the-backup", ALONE, ALONE), rows_after_the_backup),
+    (("backup-cut-off", ALONE, ALONE), backup_cut_off),
     (("claims-cannot-grow", "{}", "{storage: {size: 20Gi}}"), claims_cannot_grow),
     (("misspelt-class", "{}", "{storage: {storageClassName: standrad}}"), misspelt_class),
     (("values-break", "{}", "{formation: parallel}"), values_break),
@@ -45,13 +46,26 @@ fn wrong_password(release: &Release) -> Result<(), Failed> {
 /// The apply fails, a client writes, and the script is run again: it must not replace the data by the older backup.
 fn rows_after_the_backup(release: &Release) -> Result<(), Failed> {
     write_script(release, "--set revision=a")?;
-    let refuse = "#!/bin/sh\nPATH=${PATH#*:}\n[ \"$1 $2\" != 'apply -f' ] && exec kubectl \"$@\"\n";
-    release.write("kubectl", refuse)?;
-    release.shell("mkdir faulty && chmod +x kubectl && mv kubectl faulty")?;
-    expect(release, "PATH=$PWD/faulty:$PATH", 1, &["The checked backup is"])?;
+    let refuse = r#"[ "$1 $2" != 'apply -f' ] && exec kubectl "$@""#;
+    expect(release, faulty_kubectl(release, refuse)?, 1, &["The checked backup is"])?;
     release.write_rows("old.yaml")?;
     expect(release, "", 1, &["the cluster has rows that the backup lacks"])?;
     check_unchanged(release)
+}
+
+/// kubectl loses the last byte of the backup, and exits with 0.
+fn backup_cut_off(release: &Release) -> Result<(), Failed> {
+    write_script(release, "--set revision=a")?;
+    let cut = r#"case $* in */db/backup*) kubectl "$@" | head -c -1 ;; *) exec kubectl "$@" ;; esac"#;
+    expect(release, faulty_kubectl(release, cut)?, 1, &["the backup is cut off", "Nothing was changed"])?;
+    check_unchanged(release)
+}
+
+/// Returns the variable with which a script runs this line instead of kubectl.
+fn faulty_kubectl(release: &Release, line: &str) -> Result<&'static str, Failed> {
+    release.write("kubectl", &format!("#!/bin/sh\nPATH=${{PATH#*:}}\n{line}\n"))?;
+    release.shell("mkdir faulty && chmod +x kubectl && mv kubectl faulty")?;
+    Ok("PATH=$PWD/faulty:$PATH")
 }
 
 /// The default class of the cluster must not allow expansion.

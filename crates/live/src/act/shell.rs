@@ -99,7 +99,7 @@ impl Release {
     async fn keep_login(&self, at: (&str, &str), login: &Login) -> Result<String> {
         let (line, mut file) = (format!("{}:{}\n", login.name, login.password), Vec::new());
         let mut input = line.as_bytes();
-        let keep = self.api.pipe(at, KEEP_LOGIN, &[], Some(&mut input), &mut file);
+        let keep = self.api.pipe(at, KEEP_LOGIN, &[], &mut input, &mut file);
         tokio::time::timeout(Duration::from_secs(30), keep).await.map_err(|_| Error::no_answer(at.0))??;
         Ok(String::from_utf8_lossy(&file).into_owned())
     }

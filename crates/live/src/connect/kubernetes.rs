@@ -3,6 +3,7 @@
 mod calls;
 mod exec;
 mod objects;
+mod output;
 mod ports;
 mod socket;
 #[cfg(test)]

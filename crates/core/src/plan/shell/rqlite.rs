@@ -29,6 +29,13 @@ fn compare(is_good: &str, message: &str) -> String {
     )
 }
 
+/// Followed by the size of the file. SQLite fills a last page that is cut off with zeros, which can pass the integrity check.
+const FIND_CUT: &str =
+    "SELECT 'the backup is cut off' FROM pragma_page_count, pragma_page_size WHERE page_count * page_size >";
+
+/// Kubernetes can drop the output that is on its way when a command exits.
+const DRAIN: &str = "sleep 3";
+
 impl Shell<'_> {
     pub(super) fn remove_members(self, cluster: &Endpoint, members: &[String]) -> String {
         // The leader may have been among the deleted pods. Removing an unknown member succeeds, so it can be tried again.
@@ -69,10 +76,10 @@ impl Shell<'_> {
             self.in_pod(
                 cluster,
                 None,
-                &format!("{{ echo .backup /dev/fd/3 | {} | {check} >&2; }} 3>&1", shell(cluster)),
+                &format!("{{ echo .backup /dev/fd/3 | {} | {check} >&2; }} 3>&1 && {DRAIN}", shell(cluster)),
             )
         } else {
-            self.in_pod(cluster, None, r#"wget -Y off -q -O - "http://$host:4001/db/backup""#)
+            self.in_pod(cluster, None, &format!(r#"wget -Y off -q -O - "http://$host:4001/db/backup" && {DRAIN}"#))
         };
         let is_good = if allows_writes {
             "n[t] == 3 && (c[t,3] - c[t,1]) * (c[t,2] - c[t,3]) >= 0"
@@ -82,8 +89,10 @@ impl Shell<'_> {
         let compare =
             compare(is_good, "the backup has other tables or row counts than the cluster: are clients writing?");
         let count = self.count_rows(cluster);
-        let is_intact =
-            format!(r#"! sqlite3 {part} "{FIND_DAMAGE}" 2>&1 | grep -Ev '{}'"#, MISSING_EXTENSION.join("|"));
+        let is_intact = format!(
+            r#"! sqlite3 {part} "{FIND_CUT} $(wc -c <{part}); {FIND_DAMAGE}" 2>&1 | grep -Ev '{}'"#,
+            MISSING_EXTENSION.join("|")
+        );
         vec![
             format!("(if [ -e {file} ]; then echo {file} exists: move it away; exit 1; fi) && {count} >{rows}"),
             format!("{download} >{part}"),

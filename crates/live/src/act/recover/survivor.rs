@@ -55,8 +55,8 @@ impl Release {
         let arguments: Vec<_> = ["receive"].into_iter().chain(measured.split_whitespace()).collect();
         let (mut writer, mut reader) = tokio::io::duplex(1 << 20);
         let mut nothing = tokio::io::sink();
-        let send = self.api.pipe(from, SCRIPT, &["send"], None, &mut writer);
-        tokio::try_join!(send, self.api.pipe(to, SCRIPT, &arguments, Some(&mut reader), &mut nothing)).map(drop)
+        let send = self.api.receive(from, SCRIPT, &["send"], &mut writer);
+        tokio::try_join!(send, self.api.pipe(to, SCRIPT, &arguments, &mut reader, &mut nothing)).map(drop)
     }
 }
 

@@ -134,7 +134,12 @@ impl SqlEndpoint for PodEndpoint {
             PodTask::Append { file, text } => (r#"head -c "$2" >>"$1""#, file, text),
         };
         let (at, mut input, mut output) = (self.release.container_of(&self.node.pod), text.as_bytes(), Vec::new());
-        self.release.api.pipe(at, script, &[file, &text.len().to_string()], Some(&mut input), &mut output).await?;
+        let arguments = [file, &text.len().to_string()];
+        if input.is_empty() {
+            self.release.api.receive(at, script, &arguments, &mut output).await?;
+        } else {
+            self.release.api.pipe(at, script, &arguments, &mut input, &mut output).await?;
+        }
         String::from_utf8(output).map_err(|error| Error::cannot(&format!("read {file}"), error))
     }
 }

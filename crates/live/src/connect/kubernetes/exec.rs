@@ -1,6 +1,5 @@
 //! Runs shell commands in pods. `at` has the names of a pod and of its container.
 
-use std::path::Path;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Pod;
@@ -34,7 +33,7 @@ impl Api {
         })
     }
 
-    /// Runs a script without input, and returns its output.
+    /// Runs a script without input, and returns its short output. See [`receive`](Self::receive) for a long one.
     pub(crate) async fn run(
         &self,
         at: (&str, &str),
@@ -52,7 +51,7 @@ impl Api {
         Ok(String::from_utf8_lossy(&output).into_owned())
     }
 
-    /// Runs a script for as long as data flows. Fails unless it exits with 0.
+    /// Runs a script with input and a short output, for as long as data flows. Fails unless it exits with 0.
     ///
     /// Older API servers can't pass on the end of the input, so the script must know how much to read.
     pub(crate) async fn pipe(
@@ -60,22 +59,11 @@ impl Api {
         at: (&str, &str),
         script: &str,
         arguments: &[&str],
-        input: Option<&mut (dyn AsyncRead + Unpin + Send)>,
+        input: &mut (dyn AsyncRead + Unpin + Send),
         output: &mut (dyn AsyncWrite + Unpin + Send),
     ) -> Result<()> {
-        let socket = self.start(at, script, arguments, AttachParams::default().stdin(input.is_some())).await?;
-        let mut nothing = tokio::io::empty();
-        let input = input.map_or::<&mut (dyn AsyncRead + Unpin + Send), _>(&mut nothing, |input| input);
+        let socket = self.start(at, script, arguments, AttachParams::default().stdin(true)).await?;
         check(at.0, &Box::pin(socket.exchange(input, output, self.connection.timeout)).await?)
-    }
-
-    /// Writes the output of a script into a file that only its owner may read.
-    pub(crate) async fn download(&self, at: (&str, &str), script: &str, arguments: &[&str], path: &Path) -> Result<()> {
-        let mut options = tokio::fs::File::options();
-        #[cfg(unix)]
-        options.mode(0o600);
-        let file = options.write(true).create(true).truncate(true).open(path).await;
-        self.pipe(at, script, arguments, None, &mut file.map_err(|error| Error::file("write", path, error))?).await
     }
 
     /// Runs a script for a person, without a time limit. `terminal` has the columns and rows.

@@ -65,7 +65,12 @@ impl Jobs<'_> {
 impl Store<'_> {
     async fn run(&self, arguments: &[&str]) -> Result<String> {
         let Jobs { api, options, .. } = self.jobs;
-        options.reconnect(|| api.run((&self.pod, &self.container), COPIES, arguments, options.timeout)).await
+        let attempt = || async {
+            let mut output = Vec::new();
+            api.receive((&self.pod, &self.container), COPIES, arguments, &mut output).await?;
+            Ok(String::from_utf8_lossy(&output).into_owned())
+        };
+        options.reconnect(attempt).await
     }
 
     pub(crate) async fn list(&self) -> Result<Listing> {
