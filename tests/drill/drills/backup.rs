@@ -10,6 +10,7 @@ use rqchart::{objects, plan};
 use rqchart_core::plan::Sources;
 use serde_json::{Value, json};
 
+use crate::bulk;
 use crate::drill::checks;
 use crate::drill::cluster::{Cluster, Failure, Outcome};
 use crate::drill::credentials::Credentials;
@@ -31,6 +32,10 @@ pub(super) fn backup_and_restore(stage: &mut Stage) -> Outcome {
         wait_for_log(stage, run, ", and can be restored")?;
         let leader = stage.leader()?;
         stage.kill_and_wait(&leader, Duration::from_secs(60))?;
+    }
+    // Only `rqchart restore` loads a large backup, and the sequences run that.
+    if bulk::megabytes() > 0 {
+        return stage.finish(3);
     }
     stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
@@ -96,6 +101,8 @@ pub(super) fn begins_with_a_backup(stage: &mut Stage) -> Outcome {
 }
 
 /// Runs the commands with which `rqchart plan` moves the rows to a release with another name: it backs them up, and loads the backup.
+///
+/// The steps must refuse a backup that is too large for the Raft log.
 pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
     stage.load.pause(true);
     stage.write_for(Duration::from_secs(2));
@@ -108,15 +115,19 @@ pub(super) fn steps_of_a_plan(stage: &mut Stage) -> Outcome {
         found.ok_or_else(|| Failure::new(format!("no command has {marker} in {plan:#?}")))
     };
     let (count, back_up, load) = (command(" >rqdb.sqlite.rows")?, command(" >rqdb.sqlite.part")?, command(".restore")?);
+    let fits = command(r#"<rqdb.sqlite)" -le "#)?;
+    let limit: u64 = fits.rsplit(' ').next().unwrap_or_default().parse().map_err(Failure::new)?;
+    let expected = if u64::from(bulk::megabytes()) * 1_024_000 > limit { "too large" } else { "restored successfully" };
     // All of it runs in the pod, without the parts that need sqlite3.
     let kubectl = r#"kubectl() { while [ "$1" != -- ]; do shift; done; shift; "$@"; }"#;
     let script = format!(
-        "{kubectl}; cd /tmp; rm -f rqdb.sqlite; RQLITE_LOGIN={}; {count} && {back_up} && mv rqdb.sqlite.part rqdb.sqlite && {load}",
+        "{kubectl}; cd /tmp; rm -f rqdb.sqlite; RQLITE_LOGIN={}; {count} && {back_up} && mv rqdb.sqlite.part rqdb.sqlite && \
+         if {fits}; then {load}; else echo too large; fi && rm rqdb.sqlite",
         Credentials::user()
     );
     for pod in stage.cluster.pods() {
         let output = stage.cluster.exec(pod.ordinal, &["sh", "-c", &script])?;
-        if !output.contains("restored successfully") {
+        if !output.contains(expected) {
             return Err(Failure::new(format!("{script} prints {output}")));
         }
     }
