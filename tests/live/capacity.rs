@@ -3,10 +3,11 @@
 use rqchart_core::capacity::{Resource, gibibytes};
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::require;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::others::growing_class;
 use crate::release::{Release, setting};
+use crate::sql::serve_s3;
 
 const PATIENTLY: &str = "--yes --timeout 20m";
 const VOLUME: Resource = Resource::Volume { has_backup: false };
@@ -120,6 +121,28 @@ pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
     follow(release, &release.run("rqchart status").1, "disk-nearly-full")?;
     release.ok(&format!("rqchart recover {PATIENTLY}"))?;
     release.expect_rows(&[rows])
+}
+
+/// The release uploads to the object that it starts from, and pod 0 is killed twice during its start.
+pub fn starts_from_a_large_backup(release: &Release) -> Outcome {
+    let s3 = serve_s3(release)?;
+    let backup = json!({ "automatic": { "s3": s3, "interval": "5s", "compress": false } });
+    std::fs::write(release.path("start.yaml"), json!({ "restore": { "s3": s3 }, "backup": backup }).to_string())?;
+    let rows = make_backup(release, setting("RQCHART_MEGABYTES", 300) * 1_000_000)?;
+    release.ok("rqchart delete rqdb --yes --delete-volumes
+        kubectl exec -i store -- sh -c 'cat >/store/copies/db.sqlite && wc -c </store/copies/db.sqlite' <big.sqlite >size
+        wc -c <big.sqlite | cmp - size
+        rqchart template rqdb -n $NAMESPACE -f values.yaml -f start.yaml | kubectl apply -f -")?;
+    for step in ["downloading the backup", "restore: loading"] {
+        release.wait_for("kubectl logs rqdb-0", 0, &[step])?;
+        release.ok("kubectl delete pod rqdb-0 --now")?;
+    }
+    release.wait_until_healthy()?;
+    release.expect_rows(&[rows])?;
+    release.execute("INSERT INTO t DEFAULT VALUES")?;
+    let count = "kubectl exec store -- sh -c 'cat /store/copies/db.sqlite; sleep 2' >upload.sqlite
+        sqlite3 upload.sqlite 'SELECT (SELECT count(*) FROM big), count(*) FROM t'";
+    release.wait_for(count, 0, &[&format!("{rows}|{}", rows + 1)])
 }
 
 /// The same 10 MB are written again and again, in pieces of 100 kB.

@@ -3,6 +3,7 @@
 use std::fs;
 
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::store::serve_with_room;
 use serde_json::json;
 
@@ -20,6 +21,11 @@ const MARK: &str = "canary";
 fn put(release: &Release, kind: &str, name: &str, entries: &str) -> Outcome {
     let flags: String = entries.split(' ').flat_map(|entry| [" --from-literal ", entry]).collect();
     release.ok(&format!("kubectl create {kind} {name}{flags} --dry-run=client -o yaml | kubectl apply -f -")).map(drop)
+}
+
+/// Returns commands that print the status, and fail if it has some problem.
+fn without(id: &str) -> String {
+    format!("{STATUS} >out; cat out; ! grep {id} out")
 }
 
 fn check_no_mark(release: &Release, output: &str) -> Outcome {
@@ -89,7 +95,7 @@ pub fn store(release: &Release, kind: &str, refusal: &str) -> Outcome {
     )?;
     release.expect(APPLY, 0, &["A test backup has arrived"])?;
     release.ok(&format!("{APPLY} >out 2>&1; if grep -i 'test.*backup' out; then exit 1; fi; rqchart backup --job"))?;
-    release.wait_for(&format!("{STATUS} >out; cat out; ! grep backup-failed out"), 0, &["scheduled: ", " ago"])?;
+    release.wait_for(&without("backup-failed"), 0, &["scheduled: ", " ago"])?;
 
     password("canarywrong")?;
     job_fails(release, JOB, &[refusal])?;
@@ -160,6 +166,52 @@ pub fn small_volume(release: &Release) -> Outcome {
     Ok(())
 }
 
+/// The backups themselves fill their volume.
+pub fn full_volume(release: &Release) -> Outcome {
+    let class = crate::others::growing_class().map_err(Failure::new)?;
+    let scheduled = json!({ "schedule": "0 0 1 1 *", "volume": { "storageClassName": class, "size": "300Mi" } });
+    fs::write(release.path("backup.yaml"), json!({ "backup": { "scheduled": scheduled } }).to_string())?;
+    release.ok(APPLY)?;
+    release.execute("UPDATE t SET content = zeroblob(130000)")?;
+    release.ok("rqchart backup --job")?;
+    release.expect("rqchart backup --job", 2, &["o space left"])?;
+    release.wait_for(STATUS, 0, &["[backup-volume-full]"])?;
+    let advice = release.ok("rqchart status | grep -o 'rqchart apply .* --job$'")?;
+    release.answer_yes(&advice)?;
+    release.wait_for(&without("backup-volume-full"), 0, &[])?;
+    release.expect("rqchart backup --list | grep -c sqlite", 0, &["2"]).map(drop)
+}
+
+/// The only disk is lost, `initSql` makes a bare schema, and more than `keep` jobs back that up.
+pub fn lost_data(release: &Release, has_store: bool) -> Outcome {
+    let mut scheduled = json!({ "schedule": "0 0 1 1 *", "keep": 2 });
+    if has_store {
+        scheduled["s3"] = crate::sql::serve_s3(release)?;
+        scheduled["s3"].as_object_mut().expect("an object").remove("path");
+    }
+    let schema = json!({ "text": "CREATE TABLE t (id INTEGER PRIMARY KEY, content)" });
+    let values = json!({ "initSql": schema, "backup": { "scheduled": scheduled } });
+    fs::write(release.path("backup.yaml"), values.to_string())?;
+    release.ok(&format!("{APPLY}; rqchart backup --job"))?;
+    let list = "rqchart backup --list 2>/dev/null | grep -o 'rqdb[^ ]*sqlite[^ ]*'";
+    let good = release.ok(list)?.trim().to_owned();
+    release.lose_disks(&[0])?;
+    release.wait_until_healthy()?;
+    release.expect_rows(&[0])?;
+    release.ok("for _ in 1 2 3; do rqchart backup --job; done")?;
+    let let_go = format!("--let-go {good}");
+    release.expect("rqchart backup --list", 0, &["held beyond keep", &let_go])?;
+    release.expect(STATUS, 0, &["warning[backup-held]", &let_go, &format!("--from-copy {good}")])?;
+    release.expect(RESTORE, 0, &["may lack its rows", &good])?;
+    release.expect_rows(&[0])?;
+    release.ok(&format!("rqchart restore --from-copy {good} --yes"))?;
+    release.expect_rows(&[1000])?;
+    release.ok(&format!("rqchart backup {let_go} && rqchart backup --job"))?;
+    release.ok(&without("backup-held"))?;
+    let left = release.ok(list)?;
+    require(left.lines().count() == 2 && !left.contains(&good), || left.clone())
+}
+
 pub fn automatic_uploads(release: &Release) -> Outcome {
     serve(release, "s3 --auth-key canaryuser,canarypass")?;
     put(release, "secret generic", "store", "access-key-id=canaryuser secret-access-key=canarypass")?;
@@ -172,7 +224,7 @@ pub fn automatic_uploads(release: &Release) -> Outcome {
     release.wait_for(STATUS, 0, &["is healthy", "warning[upload-failed]", "NoSuchBucket"])?;
     check_no_mark(release, "")?;
     release.ok("kubectl exec store -- mkdir /store/missing")?;
-    release.wait_for(&format!("{STATUS} >out; cat out; ! grep upload-failed out"), 0, &["automatic: ", " ago"])?;
+    release.wait_for(&without("upload-failed"), 0, &["automatic: ", " ago"])?;
     release.ok("kubectl delete secret store")?;
     release.expect(STATUS, 0, &["[backup-secret-missing]: Secret/store"]).map(drop)
 }

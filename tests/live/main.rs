@@ -103,6 +103,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("room-twice", "{replicas: 1}", capacity::twice_the_size_needs_larger_volumes)),
     ("open", ("room-repair", "{replicas: 1}", capacity::volumes_grow_during_a_repair)),
     ("open", ("room-log", "{replicas: 1}", capacity::the_log_is_shortened_in_time)),
+    ("secured", ("start-large", "{readers: {replicas: 1}}", capacity::starts_from_a_large_backup)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
     (
@@ -135,6 +136,9 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("fail-webdav", "{replicas: 1}", |it| failures::store(it, "webdav", "401"))),
     ("open", ("fail-volume", ON_A_VOLUME, failures::volume)),
     ("open", ("fail-small-volume", "{replicas: 1}", failures::small_volume)),
+    ("open", ("fail-full-volume", "{replicas: 1}", failures::full_volume)),
+    ("open", ("fail-lost-data", "{replicas: 1}", |it| failures::lost_data(it, false))),
+    ("open", ("fail-lost-data-s3", "{replicas: 1}", |it| failures::lost_data(it, true))),
     ("open", ("fail-uploads", "{replicas: 1}", failures::automatic_uploads)),
     ("secured", ("fail-secrets", ON_A_VOLUME, failures::secrets_of_the_database)),
     ("open", ("pause", TO_PAUSE, pause::pause_and_resume)),
@@ -182,7 +186,7 @@ fn main() -> ExitCode {
             When::Always,
             missing.clone().or_else(|| match name {
                 "others-fields" => others::growing_class().err().or_else(others::missing_policies),
-                "fail-small-volume" => others::growing_class().err(),
+                "fail-small-volume" | "fail-full-volume" => others::growing_class().err(),
                 _ if name.starts_with("room-") => others::growing_class().err(),
                 "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),
                 "client-library" => habits::client().err(),

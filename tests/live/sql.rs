@@ -100,8 +100,9 @@ pub fn mistakes_can_be_corrected(release: &Release) -> Outcome {
 }
 
 /// Starts a store, and returns the settings of an object in it.
-fn serve_s3(release: &Release) -> Outcome<serde_json::Value> {
-    serve(release, "s3 --auth-key test-access,test-secret")?;
+pub fn serve_s3(release: &Release) -> Outcome<serde_json::Value> {
+    // With ETags, rclone would hash the whole object for each part of a download.
+    serve(release, "s3 --auth-key test-access,test-secret --etag-hash ''")?;
     release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
     Ok(json!({
         "bucket": "copies", "path": "db.sqlite", "endpoint": "http://store:9000", "forcePathStyle": true,
