@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::workload::store::S3;
 
 use crate::release::{Release, documented, setting};
 use crate::stores::serve;
@@ -101,7 +102,7 @@ pub fn scheduled_copies(release: &Release) -> Outcome {
 
 /// The same with a bucket, which rclone serves in a pod.
 pub fn copies_in_a_bucket(release: &Release) -> Outcome {
-    serve(release, "s3 --auth-key test-access,test-secret")?;
+    serve(release, S3)?;
     release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
     scheduled_copies(release)?;
     // The log of a job that fails shows while Kubernetes tries again.

@@ -4,6 +4,7 @@ use std::fs;
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::credentials::AUTH_SECRET;
+use rqchart_tests::workload::store::S3;
 
 use crate::release::{Release, documented};
 use crate::stores::serve;
@@ -66,7 +67,7 @@ pub fn recover_through_git(release: &Release) -> Outcome {
 
 /// rclone serves the bucket, so the values also get its address.
 pub fn start_from_a_bucket(release: &Release) -> Outcome {
-    serve(release, "s3 --auth-key test-access,test-secret")?;
+    serve(release, S3)?;
     release.ok("kubectl create secret generic rqdb-s3 --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret
          rqchart backup -o copy.sqlite; rqchart delete rqdb --delete-volumes --yes
          gzip <copy.sqlite | kubectl exec -i store -- sh -c 'mkdir -p /store/rqlite-backups/rqdb; cat >/store/rqlite-backups/rqdb/db.sqlite.gz'")?;

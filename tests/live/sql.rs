@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::programs;
+use rqchart_tests::workload::store::S3;
 use serde_json::json;
 
 use crate::release::{Release, setting};
@@ -101,8 +102,7 @@ pub fn mistakes_can_be_corrected(release: &Release) -> Outcome {
 
 /// Starts a store, and returns the settings of an object in it.
 pub fn serve_s3(release: &Release) -> Outcome<serde_json::Value> {
-    // With ETags, rclone would hash the whole object for each part of a download.
-    serve(release, "s3 --auth-key test-access,test-secret --etag-hash ''")?;
+    serve(release, S3)?;
     release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
     Ok(json!({
         "bucket": "copies", "path": "db.sqlite", "endpoint": "http://store:9000", "forcePathStyle": true,

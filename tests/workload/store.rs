@@ -6,6 +6,9 @@ use super::checks::{ROLLOUT, eventually, is_ready, require};
 use super::namespace::Namespace;
 use crate::drill::Outcome;
 
+/// The arguments for an S3 server. With an `ETag`, rclone would hash the whole object for each part of a download.
+pub const S3: &str = "s3 --auth-key test-access,test-secret --etag-hash ''";
+
 /// Starts a pod and a Service with this name, in which rclone serves the folder `/store` on port 9000. `serve` has rclone's
 /// arguments. The folder `copies` exists.
 pub fn serve(namespace: &Namespace, name: &str, serve: &str) -> Outcome {

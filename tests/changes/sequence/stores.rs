@@ -2,7 +2,7 @@
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::namespace::{Namespace, certificate};
-use rqchart_tests::workload::store::serve;
+use rqchart_tests::workload::store::{S3, serve};
 use serde_json::{Value, json};
 
 use super::session::Session;
@@ -26,7 +26,7 @@ pub fn start(session: &Session<'_>, sequence: &Sequence) -> Outcome {
         serve(session.namespace, "sftp", "sftp --user rqlite --pass test-password")?;
     }
     if uses("-s3") {
-        serve(session.namespace, "s3", "s3 --auth-key test-access,test-secret")?;
+        serve(session.namespace, "s3", S3)?;
     }
     if uses("restore-s3") {
         session.ok("sqlite3 first.sqlite 'CREATE TABLE restored AS SELECT 1'")?;

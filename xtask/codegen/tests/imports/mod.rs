@@ -53,24 +53,39 @@ fn a_floor_of_live_imports_only_those_before_it() {
     }
 }
 
+/// Whether a line reads a field of JSON: by an index, a method or a pointer. A path with a query is a URL, not a pointer.
+fn is_lookup(line: &str) -> bool {
+    let follows_value = |(at, _)| line[..at].ends_with(|it: char| it.is_alphanumeric() || ")]".contains(it));
+    let is_pointer = |rest: &str| rest.split('"').next().is_some_and(|path| !path.contains('?'));
+    line.match_indices("[\"").any(follows_value)
+        || [".spec()", ".status()", ".metadata()", ".pointer(", ".get(\""].iter().any(|it| line.contains(it))
+        || ["(\"/", ", \"/"].iter().any(|start| line.split(start).skip(1).any(is_pointer))
+}
+
+#[test]
+fn lookups_are_told_from_lists_and_urls() {
+    for (line, expected) in [
+        (r#"pod["spec"]"#, true),
+        (r#"text(pod, "/spec/nodeName")"#, true),
+        (r#"at("/readyz?sync", "/spec")"#, true),
+        (r#"for key in ["a", "b"]"#, false),
+        (r#"("startupProbe", "/readyz?noleader")"#, false),
+    ] {
+        assert_eq!(is_lookup(line), expected, "{line}");
+    }
+}
+
 #[test]
 fn the_later_stages_of_the_planner_look_up_no_field_in_json() {
     let plan = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates/native/src/plan");
     let mut paths = ["judge", "judge.rs", "order.rs"].map(|name| plan.join(name)).to_vec();
-    let is_lookup = |line: &&str| {
-        let follows_value = |(at, _)| line[..at].ends_with(|it: char| it.is_alphanumeric() || ")]".contains(it));
-        line.match_indices("[\"").any(follows_value)
-            || [".spec()", ".status()", ".metadata()", ".pointer(", ".get(\"", "(\"/", ", \"/"]
-                .iter()
-                .any(|it| line.contains(it))
-    };
     while let Some(path) = paths.pop() {
         if let Ok(entries) = path.read_dir() {
             paths.extend(entries.map(|entry| entry.unwrap().path()).filter(|path| !path.ends_with("tests.rs")));
             continue;
         }
         let text = std::fs::read_to_string(&path).unwrap();
-        let found = text.lines().take_while(|line| *line != "#[cfg(test)]").find(is_lookup);
+        let found = text.lines().take_while(|line| *line != "#[cfg(test)]").find(|line| is_lookup(line));
         assert_eq!(found, None, "{}: read it in the first stage, or use a view", path.display());
     }
 }
