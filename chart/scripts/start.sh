@@ -74,6 +74,19 @@ leave_cluster() {
   return 1
 }
 
+# outwait_old_replication: after a removal, the leader tries up to three more times to send entries to this address, with
+# pauses of up to 10.24 s. If they arrive during a snapshot, Raft sends that snapshot again forever (hashicorp/raft#205).
+# A database of less than 10 MB arrives too quickly to be worth the wait.
+outwait_old_replication() {
+  for host in $with_data; do
+    bytes=$(ask "$host" 'status?key=store.sqlite3.db_size' | grep -xE '[0-9]{8,}') || continue
+    echo "start.sh: joining in 31 s, so that nothing disturbs the transfer of $bytes bytes"
+    sleep 31 & # in the background, so that SIGTERM needn't wait for it
+    wait "$!"
+    return
+  done
+}
+
 # non_voter_has_data: if so, the voters lost their disks, and a new cluster would delete the last copy. A non-voter that
 # had data may just be restarting, so it counts until it says that it has none.
 non_voter_has_data() {
@@ -166,6 +179,7 @@ try_to_decide() {
     logged=$with_data/$empty
   fi
   if [ -n "$with_data" ]; then
+    [ -z "$listed" ] || was_member=yes
     leave_cluster || return 0
     # A node that still lists this one as a member belongs to the old cluster, before a manual recovery without it. With
     # this node's vote it could lead again, next to the new leader.
@@ -193,7 +207,7 @@ decide_without_data() {
   run_placeholder "$@" >"$waiting/log" 2>&1 &
   placeholder=$!
   trap 'kill -9 "$placeholder"; exit 0' TERM INT
-  decision='' logged='' last_copy='' listing='' silent_rounds=0
+  decision='' logged='' last_copy='' listing='' was_member='' silent_rounds=0
   while :; do
     # If the placeholder can't run, the real rqlited can't either.
     if ! kill -0 "$placeholder" 2>/dev/null; then
@@ -214,6 +228,7 @@ decide_without_data() {
     [ -z "$decision" ] || break
     sleep 1
   done
+  [ -z "$was_member" ] || outwait_old_replication
   echo "start.sh: $decision"
   kill -9 "$placeholder"
   wait "$placeholder" 2>/dev/null || :

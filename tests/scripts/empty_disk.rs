@@ -147,6 +147,7 @@ pub fn tests() -> Vec<Test> {
         it_joins_when_there_is_a_quorum_again,
         it_waits_while_another_cluster_has_it_as_a_member,
         it_waits_a_minute_for_such_a_node_that_falls_silent,
+        a_removed_member_waits_before_it_gets_a_large_database,
         non_voters_join_without_a_vote,
         an_empty_file_is_no_data,
         without_data_there_is_no_recovery,
@@ -266,6 +267,18 @@ fn it_joins_when_there_is_a_quorum_again() {
     let (run, started) = start(&pod);
     assert_eq!(started.arguments, expected(&pod, "rqdb-1", 3, &Way::Joins(&[0, 2]), &[]));
     assert_eq!(run.removals().len(), 3);
+}
+
+/// The leader's last entries for the old member must not arrive during the snapshot for the new one.
+fn a_removed_member_waits_before_it_gets_a_large_database() {
+    let (member, new): (Answers, Answers) = (&[("rqdb-0", &["rqdb-0", "rqdb-1"])], &[("rqdb-0", &["rqdb-0"])]);
+    for (others, bytes, pauses) in [(member, "10000000", 1), (member, "9999999", 0), (new, "10000000", 0)] {
+        let pod = second(others).rounds(1).answers(&fqdn("rqdb-0"), ".remove rqdb-1", CONNECTED);
+        let pod = pod.answers(&fqdn("rqdb-0"), "status?key=store.sqlite3.db_size", bytes);
+        let (run, started) = start(&pod);
+        assert_eq!(started.arguments, expected(&pod, "rqdb-1", 3, &Way::Joins(&[0, 2]), &[]));
+        assert_eq!(run.log.iter().filter(|line| *line == "sleep 31").count(), pauses, "{run:?}");
+    }
 }
 
 fn non_voters_join_without_a_vote() {
