@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::others::growing_class;
 use crate::release::{Release, setting};
-use crate::sql::serve_s3;
+use crate::stores::{serve_s3, upload};
 
 const PATIENTLY: &str = "--yes --timeout 20m";
 const VOLUME: Resource = Resource::Volume { has_backup: false };
@@ -129,10 +129,9 @@ pub fn starts_from_a_large_backup(release: &Release) -> Outcome {
     let backup = json!({ "automatic": { "s3": s3, "interval": "5s", "compress": false } });
     std::fs::write(release.path("start.yaml"), json!({ "restore": { "s3": s3 }, "backup": backup }).to_string())?;
     let rows = make_backup(release, setting("RQCHART_MEGABYTES", 300) * 1_000_000)?;
-    release.ok("rqchart delete rqdb --yes --delete-volumes
-        kubectl exec -i store -- sh -c 'cat >/store/copies/db.sqlite && wc -c </store/copies/db.sqlite' <big.sqlite >size
-        wc -c <big.sqlite | cmp - size
-        rqchart template rqdb -n $NAMESPACE -f values.yaml -f start.yaml | kubectl apply -f -")?;
+    release.ok("rqchart delete rqdb --yes --delete-volumes")?;
+    upload(release, "big.sqlite", "copies/db.sqlite")?;
+    release.ok("rqchart template rqdb -n $NAMESPACE -f values.yaml -f start.yaml | kubectl apply -f -")?;
     for step in ["downloading the backup", "restore: loading"] {
         release.wait_for("kubectl logs rqdb-0", 0, &[step])?;
         release.ok("kubectl delete pod rqdb-0 --now")?;

@@ -3,10 +3,9 @@
 use std::time::Instant;
 
 use rqchart_tests::drill::Outcome;
-use rqchart_tests::workload::store::S3;
 
 use crate::release::{Release, documented, setting};
-use crate::stores::serve;
+use crate::stores::serve_s3;
 
 pub fn back_up_and_restore(release: &Release) -> Outcome {
     release.execute("CREATE TABLE \"a\"\"; \u{1b}[2J\n--\" (a)")?;
@@ -102,8 +101,7 @@ pub fn scheduled_copies(release: &Release) -> Outcome {
 
 /// The same with a bucket, which rclone serves in a pod.
 pub fn copies_in_a_bucket(release: &Release) -> Outcome {
-    serve(release, S3)?;
-    release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
+    serve_s3(release)?;
     scheduled_copies(release)?;
     // The log of a job that fails shows while Kubernetes tries again.
     release.ok(r#"kubectl patch secret keys -p '{"stringData": {"secret-access-key": "other-secret"}}'"#)?;

@@ -8,7 +8,7 @@ use rqchart_tests::workload::store::serve_with_room;
 use serde_json::json;
 
 use crate::release::Release;
-use crate::stores::serve;
+use crate::stores::{serve, serve_s3};
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";
 const STATUS: &str = "rqchart status";
@@ -144,13 +144,18 @@ pub fn volume(release: &Release) -> Outcome {
     release.wait_for(STATUS, 0, &["rqdb-backup doesn't exist", "scheduled: none"])
 }
 
+fn back_up_to_a_small_volume(release: &Release, keep: u32) -> Outcome {
+    let class = crate::others::growing_class().map_err(Failure::new)?;
+    let volume = json!({ "storageClassName": class, "size": "300Mi" });
+    let scheduled = json!({ "schedule": "0 0 1 1 *", "keep": keep, "volume": volume });
+    fs::write(release.path("backup.yaml"), json!({ "backup": { "scheduled": scheduled } }).to_string())?;
+    release.ok(APPLY).map(drop)
+}
+
 /// The volume of the copies is full, and then the job is killed while it writes a copy.
 pub fn small_volume(release: &Release) -> Outcome {
-    let class = crate::others::growing_class().map_err(Failure::new)?;
-    let scheduled =
-        json!({ "schedule": "0 0 1 1 *", "keep": 1, "volume": { "storageClassName": class, "size": "300Mi" } });
-    fs::write(release.path("backup.yaml"), json!({ "backup": { "scheduled": scheduled } }).to_string())?;
-    release.ok(&format!("{APPLY}; rqchart backup --job"))?;
+    back_up_to_a_small_volume(release, 1)?;
+    release.ok("rqchart backup --job")?;
     release.execute("INSERT INTO t VALUES (0, randomblob(3000000))")?;
     let fill = "head -c 400000000 /dev/zero >/backups/filler; sh /etc/rqlite/backup.sh";
     let kill = "rm -f /backups/filler; sh /etc/rqlite/backup.sh & until [ -s /backups/.*.part ]; do sleep 0.01; done; kill -9 $!; wait $!";
@@ -168,10 +173,7 @@ pub fn small_volume(release: &Release) -> Outcome {
 
 /// The backups themselves fill their volume.
 pub fn full_volume(release: &Release) -> Outcome {
-    let class = crate::others::growing_class().map_err(Failure::new)?;
-    let scheduled = json!({ "schedule": "0 0 1 1 *", "volume": { "storageClassName": class, "size": "300Mi" } });
-    fs::write(release.path("backup.yaml"), json!({ "backup": { "scheduled": scheduled } }).to_string())?;
-    release.ok(APPLY)?;
+    back_up_to_a_small_volume(release, 7)?;
     release.execute("UPDATE t SET content = zeroblob(130000)")?;
     release.ok("rqchart backup --job")?;
     release.expect("rqchart backup --job", 2, &["o space left"])?;
@@ -186,7 +188,7 @@ pub fn full_volume(release: &Release) -> Outcome {
 pub fn lost_data(release: &Release, has_store: bool) -> Outcome {
     let mut scheduled = json!({ "schedule": "0 0 1 1 *", "keep": 2 });
     if has_store {
-        scheduled["s3"] = crate::sql::serve_s3(release)?;
+        scheduled["s3"] = serve_s3(release)?;
         scheduled["s3"].as_object_mut().expect("an object").remove("path");
     }
     let schema = json!({ "text": "CREATE TABLE t (id INTEGER PRIMARY KEY, content)" });

@@ -7,7 +7,7 @@ use rqchart_tests::drill::credentials::AUTH_SECRET;
 use rqchart_tests::workload::store::S3;
 
 use crate::release::{Release, documented};
-use crate::stores::serve;
+use crate::stores::{serve, upload};
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f page.yaml --yes";
 
@@ -69,8 +69,8 @@ pub fn recover_through_git(release: &Release) -> Outcome {
 pub fn start_from_a_bucket(release: &Release) -> Outcome {
     serve(release, S3)?;
     release.ok("kubectl create secret generic rqdb-s3 --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret
-         rqchart backup -o copy.sqlite; rqchart delete rqdb --delete-volumes --yes
-         gzip <copy.sqlite | kubectl exec -i store -- sh -c 'mkdir -p /store/rqlite-backups/rqdb; cat >/store/rqlite-backups/rqdb/db.sqlite.gz'")?;
+         rqchart backup -o copy.sqlite; gzip copy.sqlite; rqchart delete rqdb --delete-volumes --yes")?;
+    upload(release, "copy.sqlite.gz", "rqlite-backups/rqdb/db.sqlite.gz")?;
     write_values(release, &documented("backups.md", "## Start a new cluster from a bucket", "yaml")[0])?;
     // A restored cluster doesn't run initSql.
     let more = "--set restore.s3.endpoint=http://store:9000,restore.s3.forcePathStyle=true --set 'initSql.text=CREATE TABLE t (id)'";

@@ -7,11 +7,10 @@ use std::time::Duration;
 
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::programs;
-use rqchart_tests::workload::store::S3;
 use serde_json::json;
 
 use crate::release::{Release, setting};
-use crate::stores::serve;
+use crate::stores::serve_s3;
 
 /// A second run would add 1000 more rows, and a node that ran it itself would have other ones. The count takes some time.
 const SQL: &str =
@@ -98,16 +97,6 @@ pub fn mistakes_can_be_corrected(release: &Release) -> Outcome {
         release.expect_rows(&[1000])?;
     }
     Ok(())
-}
-
-/// Starts a store, and returns the settings of an object in it.
-pub fn serve_s3(release: &Release) -> Outcome<serde_json::Value> {
-    serve(release, S3)?;
-    release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
-    Ok(json!({
-        "bucket": "copies", "path": "db.sqlite", "endpoint": "http://store:9000", "forcePathStyle": true,
-        "credentialsSecret": { "name": "keys" },
-    }))
 }
 
 pub fn spares_an_upload(release: &Release) -> Outcome {

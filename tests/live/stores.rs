@@ -3,6 +3,7 @@
 use std::fs;
 
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::workload::store::S3;
 use serde_json::{Value, json};
 
 use crate::data::scheduled_copies;
@@ -23,6 +24,24 @@ pub enum Kind {
 /// Starts the store `store`. `serve` has rclone's arguments.
 pub fn serve(release: &Release, serve: &str) -> Outcome {
     rqchart_tests::workload::store::serve(&release.namespace, "store", serve)
+}
+
+/// Starts an S3 store with the Secret `keys`, and returns the settings of an object in it.
+pub fn serve_s3(release: &Release) -> Outcome<Value> {
+    serve(release, S3)?;
+    release.ok("kubectl create secret generic keys --from-literal access-key-id=test-access --from-literal secret-access-key=test-secret")?;
+    Ok(json!({
+        "bucket": "copies", "path": "db.sqlite", "endpoint": "http://store:9000", "forcePathStyle": true,
+        "credentialsSecret": { "name": "keys" },
+    }))
+}
+
+/// Copies a file into the store. kubectl can cut an upload off without an error, so the sizes are compared.
+pub fn upload(release: &Release, file: &str, path: &str) -> Outcome {
+    let receive = format!("cd /store; mkdir -p $(dirname {path}); cat >{path} && wc -c <{path}");
+    release
+        .ok(&format!("kubectl exec -i store -- sh -c '{receive}' <{file} >size; wc -c <{file} | cmp - size"))
+        .map(drop)
 }
 
 /// The store is in the namespace of `other`, which outlives that of the release.

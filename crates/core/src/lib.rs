@@ -19,7 +19,7 @@
 //!
 //! # Features
 //!
-//! Its only feature, `descriptions`, has no effect. It turns on `preserve_order` of `serde_json` for your whole program.
+//! Its only feature, `descriptions`, has no effect. The crate turns on `preserve_order` of `serde_json` for your whole program.
 
 #![deny(clippy::disallowed_methods)]
 #![warn(missing_debug_implementations)]
