@@ -144,6 +144,26 @@ pub fn starts_from_a_large_backup(release: &Release) -> Outcome {
     release.wait_for(count, 0, &[&format!("{rows}|{}", rows + 1)])
 }
 
+/// After a restart, rqlited copies the database for an upload again and again, and holds the lock that a load needs.
+pub fn restores_between_uploads(release: &Release) -> Outcome {
+    let automatic = json!({ "s3": serve_s3(release)?, "interval": "100ms" });
+    std::fs::write(release.path("backup.yaml"), json!({ "backup": { "automatic": automatic } }).to_string())?;
+    let rows = make_backup(release, 100_000_000)?;
+    release.ok(&format!("rqchart restore --from big.sqlite {PATIENTLY}"))?;
+    release.execute("INSERT INTO t DEFAULT VALUES")?;
+    release.ok(&format!("rqchart apply rqdb -f values.yaml -f backup.yaml {PATIENTLY}"))?;
+    release.wait_for("kubectl logs rqdb-0", 0, &["completed auto upload"])?;
+    release.ok("kubectl delete pod rqdb-0")?;
+    release.wait_until_healthy()?;
+    let loads = release.ok(&format!("rqchart restore --from big.sqlite {PATIENTLY}"))?.matches("Loading ").count();
+    eprintln!("the restore between uploads took {loads} loads");
+    // A load can get the lock between two copies. After one that didn't, an upload must end the copying.
+    if loads > 1 {
+        release.wait_for("kubectl logs rqdb-0", 0, &["completed auto upload"])?;
+    }
+    release.expect_rows(&[rows])
+}
+
 /// The same 10 MB are written again and again, in pieces of 100 kB.
 pub fn the_log_is_shortened_in_time(release: &Release) -> Outcome {
     reinstall(release, "400Mi", ",replicas=1")?;

@@ -104,6 +104,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("room-repair", "{replicas: 1}", capacity::volumes_grow_during_a_repair)),
     ("open", ("room-log", "{replicas: 1}", capacity::the_log_is_shortened_in_time)),
     ("secured", ("start-large", "{readers: {replicas: 1}}", capacity::starts_from_a_large_backup)),
+    ("secured", ("restore-uploads", "{replicas: 1}", capacity::restores_between_uploads)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
     (

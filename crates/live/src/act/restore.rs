@@ -148,7 +148,14 @@ impl Release {
             ));
         }
         let path = if is_alone { "/boot" } else { "/db/load?redirect" };
-        leader.connect().await?.load(path, restore.file.path(), &self.options).await
+        let result = leader.connect().await?.load(path, restore.file.path(), &self.options).await;
+        if is_alone && result.as_ref().is_err_and(Error::is_busy) {
+            // From a restart until the next write, `backup.automatic` copies the database at each interval. If a copy takes
+            // longer than that, the snapshot at the end of a boot never gets its lock. The node has the backup's rows by now,
+            // so the upload that follows this write has them, too.
+            leader.write_nothing().await?;
+        }
+        result
     }
 }
 

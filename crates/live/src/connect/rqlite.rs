@@ -98,6 +98,11 @@ impl Node {
         self.connect().await?.ask(Method::DELETE, "/remove", "remove", body).await.map(drop)
     }
 
+    /// Sends a statement that changes nothing, but counts as a write. It needs only the permission to load.
+    pub(crate) async fn write_nothing(&self) -> Result<()> {
+        self.connect().await?.ask(Method::POST, "/db/load", "load", "SELECT 1".to_owned()).await.map(drop)
+    }
+
     /// Transfers the leadership to another voter.
     pub(crate) async fn step_down(&self) -> Result<()> {
         self.connect().await?.ask(Method::POST, "/leader?wait", "leader-ops", String::new()).await.map(drop)
