@@ -277,6 +277,12 @@ impl Stage {
         self.readers_may_restart = true;
     }
 
+    /// Accepts one restart of a pod since it was read, even if its kubelet hasn't reported that yet.
+    pub fn allow_a_restart(&mut self, pod: &Pod) {
+        let allowed = self.allowed_restarts.entry(pod.uid.clone()).or_default();
+        *allowed = (*allowed).max(pod.restarts + 1);
+    }
+
     /// From now on, accepts a reader that leads alone, because an operator makes it so.
     pub fn allow_leading_reader(&mut self) {
         self.readers_may_lead = true;

@@ -39,7 +39,7 @@ pub(super) fn down_long(stage: &mut Stage) -> Outcome {
     wait_removed(stage, &leader)?;
     stage.check_outage(begin, ELECTION)?;
     stage.cluster.set_node_down(leader.ordinal, false)?;
-    finish_as_member(stage)
+    finish_as_member(stage, &leader)
 }
 
 /// A follower is frozen for longer than the grace, and then continues.
@@ -49,7 +49,7 @@ pub(super) fn frozen(stage: &mut Stage) -> Outcome {
     wait_removed(stage, &follower)?;
     stage.check_outage(begin, ELECTION)?;
     stage.cluster.freeze(follower.ordinal, false)?;
-    finish_as_member(stage)
+    finish_as_member(stage, &follower)
 }
 
 /// The leader loses its network for longer than the grace. Another pod leads, and the old leader follows when the network is back.
@@ -59,7 +59,7 @@ pub(super) fn cut_off(stage: &mut Stage) -> Outcome {
     wait_removed(stage, &leader)?;
     stage.check_outage(begin, ELECTION + Duration::from_secs(10))?;
     stage.cluster.cut_off(leader.ordinal, false)?;
-    finish_as_member(stage)
+    finish_as_member(stage, &leader)
 }
 
 /// Two of three pods are away. No write is acknowledged until they return, and no row is lost.
@@ -120,10 +120,11 @@ fn wait_removed(stage: &mut Stage, pod: &Pod) -> Outcome {
 }
 
 /// Waits until the pod is a member again, and finishes the drill. The kubelet may have restarted its container meanwhile.
-fn finish_as_member(stage: &mut Stage) -> Outcome {
+fn finish_as_member(stage: &mut Stage, pod: &Pod) -> Outcome {
     let begin = Instant::now();
     stage.wait_members("a member again after", 3, MEMBER_AGAIN)?;
     stage.wait_all_ready("and Ready after", 3, MEMBER_AGAIN.saturating_sub(begin.elapsed()))?;
     stage.allow_restarts();
+    stage.allow_a_restart(pod);
     stage.finish(3)
 }
