@@ -114,7 +114,7 @@ pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
     let peers = r#"[{"id":"rqdb-0","address":"rqdb-0.rqdb-headless.'$NAMESPACE'.svc.cluster.local:4002"}]"#;
     release.ok(&format!(
         "kubectl annotate statefulset rqdb rqchart/recovering=rqdb-0
-         echo '{peers}' | kubectl exec -i rqdb-0 -- sh -c 'cd /rqlite/file/data; mkdir -p raft; cat >raft/peers.json'
+         kubectl exec rqdb-0 -- sh -c 'cd /rqlite/file/data; mkdir -p raft; echo \"$0\" >raft/peers.json' '{peers}'
          kubectl delete pod rqdb-0"
     ))?;
     release.wait_for("rqchart status", 1, &["its disk is full"])?;
