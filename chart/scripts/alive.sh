@@ -1,16 +1,27 @@
 #!/bin/sh
-# Liveness probe: fails if the node doesn't answer, or if the cluster has a leader that doesn't list it as a member.
+# Liveness probe: fails if the node doesn't answer, is deadlocked, or is no member of a cluster that has a leader.
 # The leader removes members that are away too long, and rqlited joins only at start, so it must restart.
 . "${0%/*}/env.sh"
 
-ask "$here" 'readyz?noleader' >/dev/null || exit 1
-[ ! -d "$waiting" ] || exit 0 # start.sh is still deciding
-case $(ask "$here" 'status?key=store.leader') in
-*'"node_id":""'*) ;;
-*) # it knows a leader, so it has joined
+# succeed_as_member: for a node that knows a leader, and so has joined.
+succeed_as_member() {
   [ ! -e "$joining" ] || rm -f "$joining"
   exit 0
-  ;;
+}
+
+ask "$here" 'readyz?noleader' >/dev/null || exit 1
+[ ! -d "$waiting" ] || exit 0 # start.sh is still deciding
+! ask "$here" 'readyz?timeout=1s' >/dev/null || succeed_as_member
+stacks=$(goroutines)
+if is_deadlocked "$stacks"; then
+  echo 'rqlited is deadlocked: raise rqlite.database.maxReadOnlyConnections'
+  exit 1
+fi
+# A request for the status waits behind long statements, even after its client has left. A second one could deadlock.
+case $stacks in *'db.(*DB).Stats'*) exit 0 ;; esac
+case $(ask "$here" 'status?key=store.leader') in
+*'"node_id":""'*) ;;
+*) succeed_as_member ;;
 esac
 # $joining exists while rqlited may still be trying to join. A node that joined and was removed again between two
 # probes would keep it forever, so it counts for only a minute.

@@ -59,6 +59,20 @@ configuration() {
   ask "$1" 'status?key=store.raft.latest_configuration'
 }
 
+# goroutines: prints the stacks of this pod's rqlited.
+goroutines() {
+  ask "$here" 'debug/pprof/goroutine?debug=1' 1
+}
+
+# is_deadlocked STACKS: for /status, rqlited's txStatus takes a read and the write connection in random order, and keeps
+# both. So such requests can wait for each other forever. Long statements look the same from outside, but then some
+# goroutine in the database does something else than wait for a connection.
+is_deadlocked() {
+  echo "$1" | awk '/^[0-9]+ @/ { getline; waits = index($0, "sql.(*DB).conn+") }
+    index($0, "/db.(*DB).") { if (!waits) works = 1; else if (/txStatus/) stuck = 1 }
+    END { exit !stuck || works }'
+}
+
 # leader: prints the leader's host name, or fails if no possible voter knows it.
 leader() {
   i=0

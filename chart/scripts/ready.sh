@@ -18,11 +18,11 @@ synced() {
 }
 
 # is_busy: /readyz ends with a query, which waits while clients use all read-only connections. If the leader is reachable,
-# nothing else keeps it waiting. Without this node, the others would only get more of these clients.
+# only a deadlock does that, too. Without a busy node, the others would only get more of these clients.
 is_busy() {
   case $(ask "$here" 'nodes?ver=2&timeout=500ms' 1) in *'"leader":true'*) ;; *) return 1 ;; esac
   read_clock && asked=$centiseconds && ! ask "$here" 'readyz?timeout=5s' 1 >/dev/null &&
-    read_clock && [ "$((centiseconds - asked))" -ge 95 ]
+    read_clock && [ "$((centiseconds - asked))" -ge 95 ] && ! is_deadlocked "$(goroutines)"
 }
 
 # read_clock: sets now to the seconds since the machine has started, and centiseconds.

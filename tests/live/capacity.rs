@@ -164,6 +164,27 @@ pub fn restores_between_uploads(release: &Release) -> Outcome {
     release.expect_rows(&[rows])
 }
 
+/// Requests for the status pile up behind a long write, and then wait for each other's connections.
+pub fn deadlock(release: &Release) -> Outcome {
+    let in_pod = |lines: &str| format!("kubectl exec rqdb-0 -- sh -c '. /etc/rqlite/env.sh; {lines}' /etc/rqlite/sh");
+    let long_write = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 20000000) \
+                      UPDATE t SET content = (SELECT count(*) FROM n) WHERE id = 1";
+    for _ in 0..8 {
+        std::thread::scope(|scope| {
+            scope.spawn(|| release.run(&in_pod("for i in $(seq 40); do ask $here status 1 & sleep 0.1; done; wait")));
+            // The deadlock can begin before the write.
+            _ = release.execute(long_write);
+        });
+        if release.run(&in_pod("ask $here status 5")).0 != 0 {
+            break;
+        }
+    }
+    release.wait_for("kubectl get events", 0, &["rqlited is deadlocked", "Readiness probe failed"])?;
+    release.wait_for("rqchart status -o json", 0, &[r#""restarts": 1"#])?;
+    release.execute("INSERT INTO t DEFAULT VALUES")?;
+    release.expect_rows(&[1001])
+}
+
 /// The same 10 MB are written again and again, in pieces of 100 kB.
 pub fn the_log_is_shortened_in_time(release: &Release) -> Outcome {
     reinstall(release, "400Mi", ",replicas=1")?;

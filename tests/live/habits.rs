@@ -60,12 +60,9 @@ fn start_client(release: &Release, name: &str, user: &str) -> Outcome {
     let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": name }, "spec": spec });
     fs::write(release.path("client.json"), pod.to_string())?;
     release
-        .ok(&format!(
-            "kubectl create -f client.json; kubectl wait pod {name} --for=condition=Ready --timeout=3m
-         kubectl exec -i {name} -- sh -c 'cat >/client/run; chmod +x /client/run' <'{}'",
-            client().unwrap().display()
-        ))
-        .map(drop)
+        .ok(&format!("kubectl create -f client.json; kubectl wait pod {name} --for=condition=Ready --timeout=3m"))?;
+    release.copy_into(name, &client().unwrap().to_string_lossy(), "/client/run")?;
+    release.ok(&format!("kubectl exec {name} -- chmod +x /client/run")).map(drop)
 }
 
 /// Edits the users, and runs the command that this prints.

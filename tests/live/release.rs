@@ -110,6 +110,13 @@ impl Release {
         require(expected.contains(&rows), || format!("t has {rows} rows, not {expected:?}"))
     }
 
+    /// Copies a file into a pod. kubectl can cut an upload off without an error, so the sizes are compared.
+    pub fn copy_into(&self, pod: &str, file: &str, path: &str) -> Outcome {
+        let receive = format!("mkdir -p $(dirname {path}); cat >{path} && wc -c <{path}");
+        self.ok(&format!("kubectl exec -i {pod} -- sh -c '{receive}' <'{file}' >size; wc -c <'{file}' | cmp - size"))
+            .map(drop)
+    }
+
     /// Runs shell commands that must succeed, and returns their output.
     pub fn ok(&self, lines: &str) -> Outcome<String> {
         self.expect(lines, 0, &[])

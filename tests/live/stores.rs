@@ -36,12 +36,8 @@ pub fn serve_s3(release: &Release) -> Outcome<Value> {
     }))
 }
 
-/// Copies a file into the store. kubectl can cut an upload off without an error, so the sizes are compared.
 pub fn upload(release: &Release, file: &str, path: &str) -> Outcome {
-    let receive = format!("cd /store; mkdir -p $(dirname {path}); cat >{path} && wc -c <{path}");
-    release
-        .ok(&format!("kubectl exec -i store -- sh -c '{receive}' <{file} >size; wc -c <{file} | cmp - size"))
-        .map(drop)
+    release.copy_into("store", file, &format!("/store/{path}"))
 }
 
 /// The store is in the namespace of `other`, which outlives that of the release.

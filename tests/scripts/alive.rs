@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::time::{Duration, SystemTime};
 
-use crate::pod::{LEADER, Pod, fqdn, nodes};
+use crate::pod::{GOROUTINES, HALFWAY, LEADER, Pod, fqdn, goroutines, nodes};
 use crate::{Test, test, tests};
 
 const NODES: &str = "nodes?nonvoters&ver=2&timeout=1s";
@@ -58,6 +58,8 @@ pub fn tests() -> Vec<Test> {
         a_node_that_tries_to_join_is_alive,
         a_node_that_tries_to_join_for_a_minute_is_not_alive,
         a_node_that_knows_a_leader_has_joined,
+        a_ready_node_is_not_asked_for_its_status,
+        only_a_deadlock_among_waiting_requests_fails,
         each_request_has_a_time_limit,
     ];
     cases.chain(others).collect()
@@ -127,12 +129,40 @@ fn a_node_that_knows_a_leader_has_joined() {
     assert!(alive(&knows(removed())));
 }
 
+fn a_ready_node_is_not_asked_for_its_status() {
+    let pod = removed().with_file("tmp/joining").answers("127.0.0.1", "readyz?timeout=1s", "[+]db ok");
+    assert!(alive(&pod));
+    assert!(!pod.has("tmp/joining") && !pod.read("log").contains("status"));
+}
+
+fn only_a_deadlock_among_waiting_requests_fails() {
+    let idle: &[&str] = &["database/sql.(*DB).connectionOpener"];
+    let waiting: &[&str] = &["database/sql.(*DB).conn", "v10/db.(*DB).pragmas", "v10/db.(*DB).Stats"];
+    let statement: &[&str] = &["go-sqlite3._Cfunc__sqlite3_step_internal", "v10/db.(*DB).queryWithConn"];
+    let opening: &[&str] = &["go-sqlite3.(*SQLiteDriver).Open", "database/sql.(*DB).conn", "v10/db.(*DB).txStatus"];
+    for (stacks, code) in [
+        (vec![waiting, HALFWAY, idle], 1),
+        (vec![waiting, HALFWAY, statement], 0),
+        (vec![statement, HALFWAY], 0),
+        (vec![HALFWAY, opening], 0),
+        (vec![waiting, idle], 0),
+    ] {
+        let pod = leaderless("rqdb-1").answers("127.0.0.1", GOROUTINES, &goroutines(&stacks));
+        let run = pod.run("alive.sh", &[]);
+        assert_eq!(run.status.code(), Some(code), "{stacks:?}");
+        assert_eq!(run.out.concat().contains("deadlocked"), code == 1);
+        assert!(!pod.read("log").contains("status"), "another request for the status would wait, too");
+    }
+}
+
 fn each_request_has_a_time_limit() {
     let run = leaderless("rqdb-1").cluster(1, 3).run("alive.sh", &[]);
     assert_eq!(
         run.log,
         [
             "2 wget -q -O - http://127.0.0.1:4001/readyz?noleader".to_owned(),
+            "2 wget -q -O - http://127.0.0.1:4001/readyz?timeout=1s".to_owned(),
+            format!("1 wget -q -O - http://127.0.0.1:4001/{GOROUTINES}"),
             format!("2 wget -q -O - http://127.0.0.1:4001/{LEADER}"),
             format!("2 wget -q -O - http://{}:4001/{NODES}", fqdn("rqdb-0")),
             format!("2 wget -q -O - http://{}:4001/{NODES}", fqdn("rqdb-2")),

@@ -28,6 +28,11 @@ pub const CONFIGURATION: &str = "status?key=store.raft.latest_configuration";
 /// The request for the leader that a node knows.
 pub const LEADER: &str = "status?key=store.leader";
 
+/// The request for the stacks of a node's goroutines.
+pub const GOROUTINES: &str = "debug/pprof/goroutine?debug=1";
+/// A request for the status that has one connection, and waits for the other.
+pub const HALFWAY: &[&str] = &["database/sql.(*DB).conn", "v10/db.(*DB).txStatus", "v10/db.(*DB).Stats"];
+
 const STUBS: [(&str, &str); 7] = [
     ("hostname", include_str!("stubs/hostname.sh")),
     ("rqlite", include_str!("stubs/rqlite.sh")),
@@ -39,9 +44,9 @@ const STUBS: [(&str, &str); 7] = [
 ];
 
 /// The other programs that the scripts may use, besides the shell's built-in commands.
-const APPLETS: [&str; 17] = [
-    "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "mkfifo", "rm", "sed", "sh", "sort", "sync", "tail",
-    "tr", "wc",
+const APPLETS: [&str; 18] = [
+    "awk", "busybox", "cat", "date", "du", "find", "grep", "ln", "mkdir", "mkfifo", "rm", "sed", "sh", "sort", "sync",
+    "tail", "tr", "wc",
 ];
 
 /// The limit for a script. A run takes much less, even on a busy machine.
@@ -120,6 +125,13 @@ pub fn nodes(members: &[(&str, bool)], leader: &str) -> String {
         )
     };
     format!(r#"{{"nodes":[{}]}}"#, members.iter().map(node).collect::<Vec<_>>().join(","))
+}
+
+/// Returns a node's answer to [`GOROUTINES`]. Each stack starts with the innermost function.
+pub fn goroutines(stacks: &[&[&str]]) -> String {
+    let frame = |function: &&str| format!("#\t0x1071874\t{function}+0x414\t/src/a.go:1\n");
+    let stack = |stack: &&[&str]| format!("2 @ 0x490b8e 0x46d085\n{}\n", stack.iter().map(frame).collect::<String>());
+    format!("goroutine profile: total 32\n{}", stacks.iter().map(stack).collect::<String>())
 }
 
 /// Returns how many pods bootstrap the cluster together.

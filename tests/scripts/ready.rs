@@ -1,6 +1,6 @@
 //! Tests `ready.sh`, the readiness probe.
 
-use crate::pod::{CONFIGURATION, Pod, fqdn, nodes};
+use crate::pod::{CONFIGURATION, GOROUTINES, HALFWAY, Pod, fqdn, goroutines, nodes};
 use crate::{Test, test, tests};
 
 /// A pod without a leader; the numbers of voters now and at most; the members that each answering pod reports; and whether the pod is
@@ -177,13 +177,15 @@ fn with_synced_only_a_synced_node_is_ready() {
 }
 
 fn a_node_without_a_free_connection_stays_ready() {
-    for (was_in_sync, leader, end_of_query, code) in [
-        ("yes", "rqdb-0", "101.25 7\n", 0),
-        ("", "rqdb-0", "101.25 7\n", 1),
-        ("yes", "", "101.25 7\n", 1),
-        ("yes", "rqdb-0", "100.30 7\n", 1),
+    for (was_in_sync, leader, end_of_query, stacks, code) in [
+        ("yes", "rqdb-0", "101.25 7\n", vec![], 0),
+        ("", "rqdb-0", "101.25 7\n", vec![], 1),
+        ("yes", "", "101.25 7\n", vec![], 1),
+        ("yes", "rqdb-0", "100.30 7\n", vec![], 1),
+        ("yes", "rqdb-0", "101.25 7\n", vec![HALFWAY], 1),
     ] {
         let pod = answering("rqdb-2").with_text("tmp/in-sync", was_in_sync);
+        let pod = pod.answers("127.0.0.1", GOROUTINES, &goroutines(&stacks));
         let pod = pod.answers("127.0.0.1", "nodes?ver=2&timeout=500ms", &nodes(&[("rqdb-0", true)], leader));
         let pod = pod.answers("127.0.0.1", "readyz?timeout=5s.uptime", end_of_query);
         assert_eq!((exit_code(&pod, "synced"), pod.read("tmp/in-sync").is_empty()), (Some(code), code == 1));

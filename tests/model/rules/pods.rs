@@ -171,10 +171,11 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["warning ephemeral-storage /storage/ephemeral", "warning ephemeral-storage /readinessProbe"],
         ),
         (
-            json!({ "auth": {}, "formation": "parallel", "rqlite": { "database": { "maxReadOnlyConnections": 2 } } }),
+            json!({ "rqlite": { "database": { "maxReadOnlyConnections": 31 } } }),
             vec!["warning probe-fails /rqlite/database/maxReadOnlyConnections"],
         ),
-        (json!({ "auth": {}, "rqlite": { "database": { "maxReadOnlyConnections": 2 } } }), vec![]),
+        (json!({ "rqlite": { "database": { "maxReadOnlyConnections": 32 } } }), vec![]),
+        (json!({ "rqlite": { "database": { "maxReadOnlyConnections": 0 } } }), vec![]),
         // The kubelet has no password and no certificate.
         (json!({ "startupProbe": http_probe("/readyz?noleader") }), vec!["warning probe-fails /startupProbe/handler"]),
         (json!({ "auth": users(&json!({})), "startupProbe": http_probe("/readyz?noleader") }), vec![]),

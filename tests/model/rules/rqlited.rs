@@ -63,7 +63,7 @@ pub(super) fn cases() -> Vec<Case> {
             vec!["error unknown-flag /backup/automatic/file", "warning untried-version /image/tag"],
         ),
         (
-            json!({ "image": { "tag": "9.4.1" }, "rqlite": { "database": { "maxReadOnlyConnections": 9 } }, "extraArgs": ["-raft-timeout=1s"] }),
+            json!({ "image": { "tag": "9.4.1" }, "rqlite": { "database": { "maxReadOnlyConnections": 99 } }, "extraArgs": ["-raft-timeout=1s"] }),
             vec!["warning untried-version /image/tag", "error unknown-flag /rqlite/database/maxReadOnlyConnections"],
         ),
         (json!({ "image": { "tag": "7.21.4" } }), vec!["warning untried-version /image/tag"]),

@@ -37,16 +37,13 @@ pub(super) fn early_readiness(topology: &Topology, findings: &mut Vec<Diagnostic
     }
 }
 
-/// `/readyz` ends with a query. `ready.sh` notices when that only waits for a connection, but the kubelet can't.
+/// `/readyz` and `/status` need read-only connections. `is_deadlocked` in `env.sh` explains the deadlock.
 pub(super) fn read_connections(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     /// The pools of a few clients can use up fewer connections.
     const ENOUGH: i64 = 32;
-    let limit = topology.settings.read_connections.unwrap_or_default();
-    let queries = |probe: &Probe| probe.handler.contains_key("httpGet") && Probe::waits_for_cluster(&probe.handler);
-    if (1..ENOUGH).contains(&limit) && topology.voters.pod.probes.readiness.as_ref().is_some_and(queries) {
-        let message =
-            "the readiness probe needs one of these connections, so a pod isn't Ready while slow reads use them all";
-        let hint = "remove it, or set readinessProbe to {timeoutSeconds: 10, handler: {exec: {command: [sh, /etc/rqlite/ready.sh, synced]}}}";
+    if (1..ENOUGH).contains(&topology.settings.read_connections.unwrap_or_default()) {
+        let message = "with so few, slow reads can fail an HTTP probe, and rqlited can deadlock until it is restarted";
+        let hint = format!("remove it, or set at least {ENOUGH}");
         findings.warning(Code::ProbeFails, "/rqlite/database/maxReadOnlyConnections", message).hint(hint);
     }
 }

@@ -155,7 +155,7 @@ rules! {
     probes::http_requests "probe-requests" [ProbeFails]
         "rqlited answers the HTTP request of a probe with an error."
     probes::read_connections "probe-connections" [ProbeFails]
-        "Slow reads can leave no connection for the readiness probe."
+        "Few read-only connections can fail probes and deadlock rqlited."
     probes::early_readiness "early-readiness" [EphemeralStorage]
         "Pods are Ready before they have the data, so an update can delete its last copies."
     health_checks::ingress "ingress-health-check" [ProbeFails]

@@ -128,7 +128,7 @@ impl Probes {
             // scripts, pod 0 opens it only after it has downloaded the backup to start from.
             failures: 300 + values.restore.download_seconds().unwrap_or(0),
         };
-        // The scripts ask their own pod up to three times and each pod that may vote once; ask.sh waits this long for an answer.
+        // The scripts ask their own pod three times, and once more briefly, and each pod that may vote once. ask.sh waits this long.
         // They must end before the kubelet kills them, because a killed script leaves dead processes behind.
         let patience = if access.authenticates || access.https { 4 } else { 2 };
         let timeout = ((3 + values.max_voters.get()) * patience + 2).max(MIN_SCRIPT_TIMEOUT);

@@ -152,8 +152,8 @@ impl Release {
         if is_alone && result.as_ref().is_err_and(Error::is_busy) {
             // From a restart until the next write, `backup.automatic` copies the database at each interval. If a copy takes
             // longer than that, the snapshot at the end of a boot never gets its lock. The node has the backup's rows by now,
-            // so the upload that follows this write has them, too.
-            leader.write_nothing().await?;
+            // so the upload that follows this write has them, too. If the write fails, the next load repeats it.
+            _ = leader.write_nothing().await;
         }
         result
     }
