@@ -75,7 +75,8 @@ pub fn member_without_pod(release: &Release) -> Outcome {
 pub fn full_disk(release: &Release) -> Outcome {
     let fill = |megabytes: u32| {
         let write = format!("head -c {megabytes}000000 /dev/zero >>/rqlite/file/filler || :");
-        release.ok(&format!("kubectl exec rqdb-1 -c rqlite -- sh -c '{write}'"))
+        // The command is killed if the container ends first.
+        release.ok(&format!("kubectl exec rqdb-1 -c rqlite -- sh -c '{write}' || [ $? = 137 ]"))
     };
     fill(95)?;
     let screen = release.expect(STATUS, 1, &["[disk-nearly-full]: the disk of rqdb-1", "--set storage.size="])?;

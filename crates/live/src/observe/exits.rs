@@ -38,7 +38,13 @@ pub(super) fn has_no_data(log: &str) -> bool {
 
 /// Returns the lines that say why a program has exited.
 pub(super) fn last_lines(log: &str) -> Vec<String> {
-    let lines: Vec<_> = log.lines().filter(|line| !line.trim().is_empty()).collect();
+    let mut lines: Vec<_> = log.lines().filter(|line| !line.trim().is_empty()).collect();
+    // A runtime copies stdout and stderr separately. So rqlited's logo, and what start.sh has printed before it, can follow
+    // rqlited's error.
+    let is_logo = |line: &str| line.starts_with(' ') && line.trim_start().starts_with(['|', '_']);
+    if lines.last().is_some_and(|line| is_logo(line)) {
+        while lines.pop_if(|line| is_logo(line) || line.starts_with("start.sh: ")).is_some() {}
+    }
     let last = lines.iter().position(|line| LAST_WORDS.iter().any(|start| line.starts_with(start)));
     let end = last.map_or(lines.len(), |last| last + 1);
     lines[end.saturating_sub(QUOTED_LINES)..end].iter().map(|line| quote(line)).collect()
@@ -83,6 +89,13 @@ mod tests {
         }
         let harmless = "failed to get credential store: open /etc/rqlite-auth/users.json: secret \"a\" not found";
         assert_eq!(quote(harmless), harmless);
+    }
+
+    #[test]
+    fn an_error_counts_even_if_earlier_output_follows_it() {
+        let log = "[rqlited] 2026/01/01 00:00:00 permission denied\nstart.sh: bootstrap\n";
+        assert_eq!(last_lines(&format!("{log}\n   _ _\n | |  www.rqlite.io\n  |_|\n\n")), ["permission denied"]);
+        assert_eq!(last_lines(log), ["permission denied", "start.sh: bootstrap"]);
     }
 
     #[test]
