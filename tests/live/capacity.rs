@@ -164,6 +164,10 @@ pub fn restores_between_uploads(release: &Release) -> Outcome {
     release.expect_rows(&[rows])
 }
 
+/// By default, the liveness probe stops rqlited about when the pod would leave the Service. Here it waits longer.
+pub const DEADLOCK: &str =
+    "{replicas: 1, livenessProbe: {failureThreshold: 7}, rqlite: {database: {maxReadOnlyConnections: 1}}}";
+
 /// Requests for the status pile up behind a long write, and then wait for each other's connections.
 pub fn deadlock(release: &Release) -> Outcome {
     let in_pod = |lines: &str| format!("kubectl exec rqdb-0 -- sh -c '. /etc/rqlite/env.sh; {lines}' /etc/rqlite/sh");
@@ -179,7 +183,11 @@ pub fn deadlock(release: &Release) -> Outcome {
             break;
         }
     }
-    release.wait_for("kubectl get events", 0, &["rqlited is deadlocked", "Readiness probe failed"])?;
+    // The pod leaves the Service while the deadlocked rqlited still answers, and not only because it is stopped.
+    let state = "kubectl get pod rqdb-0 -o jsonpath='ready={.status.containerStatuses[0].ready}'";
+    let is_deadlocked = in_pod(r#"is_deadlocked "$(goroutines)""#);
+    release.wait_for(&format!("{state}; {is_deadlocked}"), 0, &["ready=false"])?;
+    release.wait_for("kubectl get events", 0, &["rqlited is deadlocked"])?;
     release.wait_for("rqchart status -o json", 0, &[r#""restarts": 1"#])?;
     release.execute("INSERT INTO t DEFAULT VALUES")?;
     release.expect_rows(&[1001])

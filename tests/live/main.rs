@@ -105,7 +105,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("room-log", "{replicas: 1}", capacity::the_log_is_shortened_in_time)),
     ("secured", ("start-large", "{readers: {replicas: 1}}", capacity::starts_from_a_large_backup)),
     ("secured", ("restore-uploads", "{replicas: 1}", capacity::restores_between_uploads)),
-    ("secured", ("deadlock", "{replicas: 1, rqlite: {database: {maxReadOnlyConnections: 1}}}", capacity::deadlock)),
+    ("secured", ("deadlock", capacity::DEADLOCK, capacity::deadlock)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
     (

@@ -74,15 +74,15 @@ pub fn member_without_pod(release: &Release) -> Outcome {
 /// The values give each pod a disk of 100 MiB in memory.
 pub fn full_disk(release: &Release) -> Outcome {
     let fill = |megabytes: u32| {
-        let write = format!("head -c {megabytes}000000 /dev/zero >>/rqlite/file/filler || :");
-        // The command is killed if the container ends first.
-        release.ok(&format!("kubectl exec rqdb-1 -c rqlite -- sh -c '{write}' || [ $? = 137 ]"))
+        format!(
+            "kubectl exec rqdb-1 -c rqlite -- sh -c 'head -c {megabytes}000000 /dev/zero >>/rqlite/file/filler || :'"
+        )
     };
-    fill(95)?;
+    release.ok(&fill(95))?;
     let screen = release.expect(STATUS, 1, &["[disk-nearly-full]: the disk of rqdb-1", "--set storage.size="])?;
     assert_eq!(screen.matches("[disk-nearly-full]").count(), 1, "{screen}");
-    // The node ends, and waits for room.
-    fill(10)?;
+    // The node ends, and waits for room. The command is killed if the container ends first.
+    release.ok(&format!("{} || [ $? = 137 ]", fill(10)))?;
     release.execute("UPDATE t SET content = zeroblob(1000)")?;
     release.wait_for(STATUS, 1, &["rqdb-1 has stopped because its disk is full", "[pod-not-ready]: rqdb-1"])?;
     let screen = release.expect(STATUS, 1, &[])?;
