@@ -117,8 +117,7 @@ pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
          kubectl exec rqdb-0 -- sh -c 'cd /rqlite/file/data; mkdir -p raft; echo \"$0\" >raft/peers.json' '{peers}'
          kubectl delete pod rqdb-0"
     ))?;
-    release.wait_for("rqchart status", 1, &["its disk is full"])?;
-    follow(release, &release.run("rqchart status").1, "disk-nearly-full")?;
+    follow(release, &release.wait_for_output("rqchart status", 1, &["its disk is full"])?, "disk-nearly-full")?;
     release.ok(&format!("rqchart recover {PATIENTLY}"))?;
     release.expect_rows(&[rows])
 }

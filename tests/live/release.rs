@@ -139,7 +139,12 @@ impl Release {
     }
 
     pub fn wait_for(&self, lines: &str, code: i32, texts: &[&str]) -> Outcome {
-        eventually(LIMIT, || self.expect(lines, code, texts).map(drop))
+        self.wait_for_output(lines, code, texts).map(drop)
+    }
+
+    /// For a state that comes and goes, such as the exit of a crash-looping container: the next output may not show it.
+    pub fn wait_for_output(&self, lines: &str, code: i32, texts: &[&str]) -> Outcome<String> {
+        eventually(LIMIT, || self.expect(lines, code, texts))
     }
 
     /// Returns the exit code and both outputs.

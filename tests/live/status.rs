@@ -84,8 +84,8 @@ pub fn full_disk(release: &Release) -> Outcome {
     // The node ends, and waits for room. The command is killed if the container ends first.
     release.ok(&format!("{} || [ $? = 137 ]", fill(10)))?;
     release.execute("UPDATE t SET content = zeroblob(1000)")?;
-    release.wait_for(STATUS, 1, &["rqdb-1 has stopped because its disk is full", "[pod-not-ready]: rqdb-1"])?;
-    let screen = release.expect(STATUS, 1, &[])?;
+    let problems = ["rqdb-1 has stopped because its disk is full", "[pod-not-ready]: rqdb-1"];
+    let screen = release.wait_for_output(STATUS, 1, &problems)?;
     assert_eq!(screen.find("error["), screen.find("error[disk-nearly-full]"), "{screen}");
     // Its container may be between two starts.
     release.wait_for("kubectl exec rqdb-1 -c rqlite -- rm -f /rqlite/file/filler", 0, &[])?;
