@@ -5,6 +5,7 @@ use std::time::Duration;
 use std::{fs, thread};
 
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::workload::checks::{SETTLING, eventually};
 use serde_json::{Value, json};
 
 use crate::release::{Release, documented, setting};
@@ -83,7 +84,8 @@ pub fn full_disk(release: &Release) -> Outcome {
     assert_eq!(screen.matches("[disk-nearly-full]").count(), 1, "{screen}");
     // The node ends, and waits for room. The command is killed if the container ends first.
     release.ok(&format!("{} || [ $? = 137 ]", fill(10)))?;
-    release.execute("UPDATE t SET content = zeroblob(1000)")?;
+    // The Service can still lead to the node that is ending.
+    eventually(SETTLING, || release.execute("UPDATE t SET content = zeroblob(1000)"))?;
     let problems = ["rqdb-1 has stopped because its disk is full", "[pod-not-ready]: rqdb-1"];
     let screen = release.wait_for_output(STATUS, 1, &problems)?;
     assert_eq!(screen.find("error["), screen.find("error[disk-nearly-full]"), "{screen}");
