@@ -25,6 +25,9 @@ pub(crate) struct NodeState {
     pub(crate) database_index: u64,
     /// The last entry that has changed the database.
     pub(crate) write_index: u64,
+    /// Whether a client has sent `BEGIN`, and nobody has ended that transaction yet. A request that is still running doesn't count,
+    /// because `/status` waits for it.
+    pub(crate) open_transaction: bool,
     pub(crate) snapshot_index: u64,
     pub(crate) snapshot_term: u64,
     pub(crate) database_bytes: u64,
@@ -97,6 +100,7 @@ impl NodeState {
             applied_index: number(&raft["applied_index"]),
             database_index: number(&store["fsm_index"]),
             write_index: number(&store["db_applied_index"]),
+            open_transaction: store["sqlite3"]["transaction"]["rw"] == true,
             snapshot_index: entry("snapshot").1,
             snapshot_term: entry("snapshot").0,
             database_bytes: number(&store["sqlite3"]["db_size"]),
