@@ -211,6 +211,7 @@ fn values_with_all_alerts() -> Value {
     json!({
         "metrics": { "exporter": { "enabled": true }, "alerts": { "enabled": true } },
         "cdc": { "endpoint": "http://example.com/" },
+        "tls": { "node": { "issuer": { "name": "ca" } } },
         "extraArgs": ["-auto-backup=/etc/backup.json"],
         "backup": { "scheduled": { "schedule": "@daily", "volume": { "size": "100Gi" } } },
     })
@@ -239,7 +240,7 @@ fn prometheus_accepts_the_rules() {
     else {
         return;
     };
-    assert!(passed && text.contains(&format!("{} rules found", ALERTS.len() + 1)), "{text}");
+    assert!(passed && text.contains(&format!("{} rules found", ALERTS.len() + 2)), "{text}");
 }
 
 #[test]

@@ -4,6 +4,7 @@
 # A copy gets its final name only after the check. If anything fails, earlier copies stay.
 # shellcheck disable=SC2153 # NAME is not a misspelling of name
 set -eu
+umask 027 # a backup has all rows, so only its user and its group may read it
 . "${0%/*}/env.sh"
 . "${0%/*}/rotate.sh"
 folder=/backups
@@ -72,6 +73,7 @@ remove() { rm -f "$folder/$1"; }
 sizes() { for file in $(copies); do echo "$(stat -c %s "$folder/$file");$file"; done; }
 
 rm -f "$folder/.$NAME".*.part # left by a stopped job
+for file in $(copies); do chmod o= "$folder/$file" 2>/dev/null || :; done # some volumes have no modes
 name=$NAME-$(date -u +%Y%m%dT%H%M%SZ).sqlite
 part=$folder/.$NAME.$$.part
 tries=1

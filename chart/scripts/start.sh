@@ -304,11 +304,14 @@ limit_memory() {
 }
 
 # note_start: leaves what `rqchart status` can't ask rqlited for. That is the size of the database, in case it runs out of
-# memory, and the checksums of the files and keys that it reads only now.
+# memory, the CAs that it trusts, and the checksums of the files and keys that it reads only now.
 note_start() {
   if [ -s "$data/db.sqlite" ]; then
     echo "start.sh: the database has $(du -ck "$data"/db.sqlite* | tail -n 1 | tr -dc 0-9) KiB"
   fi
+  for side in client node; do
+    cat "/etc/rqlite-tls/$side/ca.crt" >"/tmp/started-with-$side-ca.crt" || :
+  done
   {
     sha256sum "$auth/users.json" /etc/rqlite-tls/*/ca.crt /etc/rqlite-backup/backup.json /etc/rqlite-backup-key/* \
       /etc/rqlite-cdc*/* /etc/rqlite-otlp-*/* /etc/rqlite-extensions/*/*

@@ -167,6 +167,8 @@ fn a_copy_that_can_be_restored_replaces_the_oldest() {
     let mut left: Vec<_> = OTHERS.into_iter().chain([OLD[2]]).collect();
     left.sort_unstable();
     assert_eq!(copies, left, "{}", text(&output));
+    let mode = |name: &str| fs::metadata(job.path("backups").join(name)).unwrap().permissions().mode() & 0o047;
+    assert_eq!([&*new, OLD[2]].map(mode), [0o040; 2], "the group may read them, and nobody else");
 
     // An operator restores it in a running cluster with the shell's `.restore`.
     let restored = start_leader();

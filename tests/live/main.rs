@@ -4,6 +4,7 @@
 
 mod apply;
 mod capacity;
+mod certificates;
 mod connection;
 mod copied_disks;
 mod data;
@@ -186,7 +187,16 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("manual-bucket", "{}", manual::start_from_a_bucket)),
     ("open", ("manual-disaster", "{}", disaster::from_a_deleted_namespace)),
     ("open", ("manual-ca", "{}", manual::replace_a_ca)),
-    ("secured", ("manual-passwords", "{}", manual::rotate_passwords)),
+    ("secured", ("manual-passwords", manual::ALL_POD_USERS, manual::rotate_passwords)),
+    (
+        "secured",
+        ("manual-passwords-ephemeral", "{storage: {ephemeral: true}}", manual::rotate_passwords_without_claims),
+    ),
+    ("secured", ("tls-name-and-expiry", "{}", certificates::wrong_name_and_expiry)),
+    ("secured", ("tls-lesser-flaws", "{}", certificates::lesser_flaws)),
+    ("secured", ("tls-new-ca", "{}", certificates::replaced_ca)),
+    ("open", ("tls-new-ca", "{}", certificates::replaced_ca)),
+    ("open", ("tls-new-ca-ephemeral", "{storage: {ephemeral: true}}", certificates::replaced_ca)),
     ("secured", ("health-objects", health::EVERYTHING, health::each_object_is_taken_away)),
     ("open", ("health-kubectl", "{replicas: 1}", health::without_a_revision)),
     ("secured", ("health-users", "{}", health::removed_user)),

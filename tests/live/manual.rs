@@ -4,8 +4,10 @@ use std::fs;
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::credentials::AUTH_SECRET;
+use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::store::S3;
 
+use crate::certificates::while_writing;
 use crate::release::{Release, documented};
 use crate::stores::{serve, upload};
 
@@ -37,6 +39,10 @@ pub fn tutorial(release: &Release) -> Outcome {
     );
     release.ok("kubectl delete namespace tutorial --ignore-not-found")?;
     let output = output?;
+    assert!(
+        output.contains("Before it gets production data:\n  ! No HTTPS") && !output.contains("exit code 0"),
+        "{output}"
+    );
     assert_eq!(output.matches(r#"[[1,"fiona"]]"#).count(), 2, "{output}");
     Ok(())
 }
@@ -88,39 +94,72 @@ pub fn replace_a_ca(release: &Release) -> Outcome {
     write_values(release, &section("yaml"))?;
     release.ok(APPLY)?;
 
-    let trust = |files: &str| {
-        format!(
-            "cat {files} >trusted.crt; kubectl create secret generic rqdb-tls --from-file=tls.crt --from-file=tls.key \
-             --from-file=ca.crt=trusted.crt --dry-run=client -o yaml | kubectl replace -f -"
-        )
-    };
-    release.ok(&format!("mv ca.crt old.crt; {new_ca}; {}; {APPLY} --set revision=both", trust("old.crt ca.crt")))?;
+    let steps = documented("certificates.md", "## Replace the CA", "sh");
+    let step = |index: usize| release.answer_yes(&steps[index].replace("-n db", "-n $NAMESPACE"));
+    release.ok(&new_ca.replace("ca.", "new-ca."))?;
+    require(!step(0)?.contains("[ca-replaced]"), || "both CAs are no mistake".to_owned())?;
     let sign = issue.split("kubectl").next().unwrap_or_default();
-    release.ok(&format!("{sign}{}", trust("old.crt ca.crt")))?;
+    release.ok(&sign.replace(" ca.", " new-ca."))?;
+    step(1)?;
     let address = "$(kubectl get pod rqdb-$i -o jsonpath={.status.podIP}):4001";
-    let verify =
-        format!("for i in 0 1 2; do openssl s_client -CAfile ca.crt -verify_return_error -connect {address}; done");
-    release.wait_for(&verify, 0, &[])?;
-    release.ok(&format!("{}; {APPLY} --set revision=new", trust("ca.crt")))?;
+    release.ok(&format!(
+        "for i in 0 1 2; do openssl s_client -CAfile new-ca.crt -verify_return_error -connect {address}; done"
+    ))?;
+    step(2)?;
     release.expect("rqchart status --rows", 0, &["1 of 3 voters may fail"])?;
     release.expect("rqchart shell -c 'SELECT count(*) FROM t'", 0, &["1000"]).map(drop)
 }
 
-/// `rqchart users` makes new passwords for the pods' own users.
+/// With these values, each of the pods' users has work to do.
+pub const ALL_POD_USERS: &str = "{membership: {prune: true}, backup: {scheduled: {schedule: '0 0 1 1 *'}}}";
+
+/// Returns the checksums of the passwords of the pods' users.
+fn pod_passwords(release: &Release) -> Outcome<Vec<String>> {
+    let read =
+        |key| release.ok(&format!("kubectl get secret {AUTH_SECRET} -o jsonpath={{.data.{key}-password}} | cksum"));
+    ["probe", "member", "backup"].into_iter().map(read).collect()
+}
+
+/// The client keeps its password all the time.
 pub fn rotate_passwords(release: &Release) -> Outcome {
     release.ok("rqchart apply rqdb -f values.yaml --yes")?;
-    let [pause, resume] = documented("changes.md", "## Pause", "sh")[0]
-        .lines()
-        .map(str::to_owned)
-        .collect::<Vec<_>>()
-        .try_into()
-        .unwrap();
-    release.answer_yes(&pause)?;
-    release.ok(&format!(
-        r#"echo "$RQLITE_LOGIN" | rqchart users "${{RQLITE_LOGIN%%:*}}=all" --passwords - --secret {AUTH_SECRET} -o - | kubectl replace -f -"#
-    ))?;
-    release.answer_yes(&resume)?;
-    release.lose_disks(&[1])?;
-    release.wait_for("rqchart status --rows", 0, &["1 of 3 voters may fail"])?;
+    release.expect(
+        "rqchart users edit --new-password rqchart-probe --yes",
+        2,
+        &["--set paused=true", "--set paused=false"],
+    )?;
+    let recipes = documented("users.md", "## Change the passwords of the pods", "sh");
+    while_writing(release, || {
+        for (recipe, expected) in recipes.iter().zip([[false, true, true], [true; 3]]) {
+            let before = pod_passwords(release)?;
+            release.answer_yes(recipe)?;
+            let changed: Vec<_> = before.iter().zip(pod_passwords(release)?).map(|(old, new)| *old != new).collect();
+            require(changed == expected && recipe.lines().count() <= 3, || {
+                format!("{recipe} has changed {changed:?}")
+            })?;
+            release.lose_disks(&[1])?;
+            release.wait_for("rqchart status", 0, &["1 of 3 voters may fail"])?;
+            release.expect("rqchart backup --job", 0, &["can be restored"])?;
+        }
+        Ok(())
+    })?;
+    release.expect(
+        "kubectl exec deployment/rqdb-prune -- ls /etc/rqlite-auth | xargs echo has",
+        0,
+        &["has member-password probe-password\n"],
+    )?;
+    release.expect_rows(&[1000])
+}
+
+/// Follows the commands of the refusal.
+pub fn rotate_passwords_without_claims(release: &Release) -> Outcome {
+    release.ok("rqchart apply rqdb -f values.yaml --yes")?;
+    let refusal = release.expect("rqchart users edit --new-password rqchart-member --yes", 2, &["keep a backup"])?;
+    let commands: Vec<_> = refusal.lines().map(str::trim).filter(|line| line.starts_with("rqchart ")).collect();
+    let before = pod_passwords(release)?;
+    release.answer_yes(&commands.join("\n"))?;
+    require(pod_passwords(release)?[1] != before[1], || "the password is the same".to_owned())?;
+    release.ok("kubectl delete pod rqdb-1")?;
+    release.wait_for("rqchart status", 0, &["1 of 3 voters may fail"])?;
     release.expect_rows(&[1000])
 }

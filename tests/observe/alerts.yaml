@@ -395,6 +395,44 @@ tests:
       - { series: 'rqlite_data_bytes{namespace="default",pod="rqdb-1"}', values: '5020000000x30' }
     alert_rule_test:
       - { alertname: RqliteCapacityLow, eval_time: 20m, exp_alerts: *low }
+  - name: a certificate that is due after 40 minutes isn't renewed
+    interval: 1m
+    input_series:
+      - { series: 'certmanager_certificate_expiration_timestamp_seconds{namespace="default",name="rqdb-node-tls"}', values: '3600x60' }
+      - { series: 'certmanager_certificate_renewal_timestamp_seconds{namespace="default",name="rqdb-node-tls"}', values: '2400x60' }
+    alert_rule_test:
+      - { alertname: RqliteCertificateExpiring, eval_time: 49m, exp_alerts: [] }
+      - alertname: RqliteCertificateExpiring
+        eval_time: 55m
+        exp_alerts: &overdue
+          - exp_labels: { severity: warning, namespace: default, rqlite_cluster: rqdb, name: rqdb-node-tls }
+            exp_annotations:
+              summary: A certificate of rqlite is not renewed
+              description: >-
+                cert-manager should have renewed rqdb-node-tls in default. It expires in 5m 0s, and then the pods of rqdb stop working.
+              runbook_url: https://github.com/rqchart/rqchart/blob/main/docs/operations.md#rqlitecertificateexpiring
+  - name: the same, and Prometheus has renamed its namespace
+    interval: 1m
+    input_series:
+      - { series: 'certmanager_certificate_expiration_timestamp_seconds{namespace="cert-manager",exported_namespace="default",name="rqdb-node-tls"}', values: '3600x60' }
+      - { series: 'certmanager_certificate_renewal_timestamp_seconds{namespace="cert-manager",exported_namespace="default",name="rqdb-node-tls"}', values: '2400x60' }
+    alert_rule_test:
+      - { alertname: RqliteCertificateExpiring, eval_time: 55m, exp_alerts: *overdue }
+  - name: the same in another namespace
+    interval: 1m
+    input_series:
+      - { series: 'certmanager_certificate_expiration_timestamp_seconds{namespace="default",exported_namespace="other",name="rqdb-node-tls"}', values: '3600x60' }
+      - { series: 'certmanager_certificate_renewal_timestamp_seconds{namespace="default",exported_namespace="other",name="rqdb-node-tls"}', values: '2400x60' }
+    alert_rule_test:
+      - { alertname: RqliteCertificateExpiring, eval_time: 55m, exp_alerts: [] }
+  - name: a certificate is issued late, and renewed in time
+    interval: 1m
+    input_series:
+      - { series: 'certmanager_certificate_expiration_timestamp_seconds{namespace="default",name="rqdb-node-tls"}', values: '0x9 3600x30 6000x20' }
+      - { series: 'certmanager_certificate_renewal_timestamp_seconds{namespace="default",name="rqdb-node-tls"}', values: '0x9 2400x30 4800x20' }
+    alert_rule_test:
+      - { alertname: RqliteCertificateExpiring, eval_time: 8m, exp_alerts: [] }
+      - { alertname: RqliteCertificateExpiring, eval_time: 55m, exp_alerts: [] }
   - name: snapshots fail every ten minutes
     interval: 1m
     input_series:

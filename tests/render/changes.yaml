@@ -40,7 +40,11 @@ changes:
   - {is: unknown-effect, says: nodeSelector, new: {nodeSelector: {zone: a}}}
   - {is: unknown-effect, old: {tolerations: [{key: a, operator: Exists}]}}
   - {is: unknown-effect, new: {tolerations: [{key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 0}]}}
-  - {is: unknown-effect, new: {antiAffinity: {host: hard}}}
+  - {is: stricter-placement, says: a node of its own, new: {antiAffinity: {host: hard}}}
+  - {is: stricter-placement, says: a zone of its own, old: {antiAffinity: {host: hard}}, new: {antiAffinity: {host: hard, zone: hard}}}
+  - {is: immutable-field stricter-placement, both: *nightly, new: {formation: parallel, antiAffinity: {host: hard}, nodeSelector: {kubernetes.io/os: linux}}}
+  - {is: unknown-effect, new: {affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {}}]}}}}
+  - {is: unknown-effect, new: {nodeSelector: {kubernetes.io/os: windows}}}
   - {is: safe, new: {antiAffinity: {host: none}, topologySpreadConstraints: []}}
   - {is: unknown-effect, new: {topologySpreadConstraints: [{topologyKey: rack, maxSkew: 1, whenUnsatisfiable: DoNotSchedule}]}}
   - {is: unknown-effect, new: {startupProbe: {failureThreshold: 1}}}

@@ -27,6 +27,7 @@ fn rules() -> Vec<Value> {
         "metrics": { "exporter": { "enabled": true }, "alerts": { "enabled": true } },
         "cdc": { "endpoint": "http://example.com/" },
         "extraArgs": ["-auto-backup=/etc/backup.json"],
+        "tls": { "node": { "issuer": { "name": "ca" } } },
     });
     let documents = render(&values, &release("rqdb", "default")).documents;
     let manifests = rqchart::objects::parse(&documents).unwrap();
@@ -37,7 +38,7 @@ fn rules() -> Vec<Value> {
 #[test]
 fn alerts_use_metrics_of_the_exporter() {
     let rules = rules();
-    assert_eq!(rules.len(), ALERTS.len() + 1, "with the alert on capacity");
+    assert_eq!(rules.len(), ALERTS.len() + 2, "with the alerts on capacity and certificates");
     for rule in &rules {
         let expr = rule["expr"].as_str().unwrap();
         assert_eq!(unknown(expr), [""; 0], "{}", rule["alert"]);

@@ -10,6 +10,7 @@ import {
 
 useBrowser();
 
+const HTTPS = "tls: { client: { secretName: tls } }\n";
 const PROTECTED = "auth: { existingSecret: users }\nbackup: { scheduled: { schedule: 0 2 * * *, volume: { size: 1Gi } } }\n";
 const expectSteps = (page, titles) =>
   eventually(async () => assert.deepEqual(await page.locator(".checklist h2").allTextContents(), titles));
@@ -293,8 +294,10 @@ test("the first view says what the user gets, and which risks remain", async (pa
   assert.deepEqual((await risks.allTextContents()).map((text) => text.split(":")[0]), ["No password", "No backups"]);
   assert.ok(!(await page.getByText("Tolerated failures").isVisible()));
   await importValues(page, PROTECTED);
+  await risks.getByText("No HTTPS").waitFor();
+  await importValues(page, PROTECTED + HTTPS);
   await expectCount(risks, 0);
-  await importValues(page, `${PROTECTED}replicas: 2\nstorage: { ephemeral: true }\n`);
+  await importValues(page, `${PROTECTED}${HTTPS}replicas: 2\nstorage: { ephemeral: true }\n`);
   await expectCount(risks, 2);
   await importValues(page, PROTECTED.replace("existingSecret: users", "anonymous: [all], probePassword: probe-4f7c2a91d0, memberPassword: member-b83e5d17c6, backupPassword: backup-09ac61fe72").replace("volume:", "suspend: true, volume:"));
   await risks.getByText("without a password").waitFor();
@@ -305,8 +308,8 @@ test("a paused release promises neither a working database nor backups", async (
   await importValues(page, `${PROTECTED}paused: true\nreaders: { replicas: 2 }\n`);
   await page.getByText("The readers are stopped, too.").waitFor();
   const risks = page.locator(".overview .risk");
-  await expectCount(risks, 2);
-  assert.match((await risks.allTextContents()).join("\n"), /^The release is paused.*\nBackups to .* are paused\.$/);
+  await expectCount(risks, 3);
+  assert.match((await risks.allTextContents()).join("\n"), /^The release is paused.*\nNo HTTPS.*\nBackups to .* are paused\.$/);
   await show(page, "Install");
   await page.locator(".install .banner", { hasText: "no pod runs" }).waitFor();
   await expectSteps(page, ["Create a user", "Download both files", "Apply the manifests, and wait for the pods"]);

@@ -7,7 +7,7 @@
 //! The modules depend on each other in this order: names and metadata, then single subjects such as `access` or `backup`,
 //! then `shared` and the pod templates, then `sets`.
 
-mod access;
+pub(crate) mod access;
 pub(crate) mod alerts;
 mod apis;
 pub(crate) mod arguments;
@@ -190,6 +190,13 @@ pub struct Settings {
 }
 
 impl Topology {
+    /// Returns the setting of an upload that leaves the database's volume unencrypted, although scheduled backups are encrypted.
+    pub(crate) fn plain_upload(&self) -> Option<&'static str> {
+        let (setting, place) = self.backup.uploads.first()?;
+        let stays = matches!(place, Place::File(file) if lies_in(file.dir.as_str(), self.voters.pod.data_path));
+        (self.settings.backup_values.scheduled.encryption.is_some() && !stays).then_some(*setting)
+    }
+
     /// Resolves values into a cluster.
     ///
     /// This cannot fail. [`rules::findings`](crate::rules::findings) reports what is wrong with the result.

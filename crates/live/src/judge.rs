@@ -1,5 +1,6 @@
 //! Decisions, as pure functions of an observation. They send no request, so their tests need no cluster.
 
+pub(crate) mod certificates;
 pub(crate) mod damage;
 pub(crate) mod outage;
 pub(crate) mod placement;

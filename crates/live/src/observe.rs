@@ -3,7 +3,7 @@
 //! `gather` asks Kubernetes and all pods, and returns an `observation`, which is plain data.
 
 mod backup_faults;
-mod certificates;
+pub(crate) mod certificates;
 pub(crate) mod content;
 pub(crate) mod exits;
 pub(crate) mod gather;

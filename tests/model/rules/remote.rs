@@ -31,6 +31,13 @@ pub(crate) fn cases() -> Vec<Case> {
     };
     vec![
         (scheduled(json!({ "remote": remote(json!({ "host": "a", "key_file": "b" })), "encryption": key })), vec![]),
+        (
+            json!({ "backup": {
+                "scheduled": { "schedule": "@daily", "s3": { "bucket": "copies" }, "encryption": key },
+                "automatic": { "s3": { "bucket": "uploads", "path": "db" } },
+            } }),
+            vec!["warning open-access /backup/automatic/s3"],
+        ),
         (scheduled(json!({ "encryption": key })), vec!["error unused-value /backup/scheduled/encryption"]),
         (
             scheduled(json!({ "remote": remote(json!({ "pass": "a", "key-file": "b", "type": "c" })) })),

@@ -10,7 +10,7 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use clap::Args;
-use rqchart_core::internal::POD_USERS;
+use rqchart_core::internal::{POD_USERS, is_harmful_without_password};
 use rqchart_core::schema::Reference;
 use rqchart_core::settings::{Auth, DnsLabel, DnsName, Password, Permission, User, Username};
 use rqchart_core::topology::{BACKUP_USER, CDC_PERMISSION, MEMBER_USER, PROBE_USER};
@@ -81,6 +81,7 @@ pub(crate) fn run(args: &UsersArgs) -> Result<Verdict, Failure> {
     if !problems.is_empty() {
         return Err(Failure::list(&problems));
     }
+    warn_of_open_access(&permissions);
     let has_random = permissions.keys().any(|name| name != "*" && !passwords.contains_key(name));
     let renews_any = names.iter().any(|name| !passwords.contains_key(*name));
     let mut password = |name: &str| passwords.remove(name).map_or_else(random::password, Ok);
@@ -133,6 +134,22 @@ fn read_users(arguments: &[String], problems: &mut Vec<String>) -> BTreeMap<Stri
         }
     }
     permissions
+}
+
+fn warn_of_open_access(permissions: &BTreeMap<String, Vec<Permission>>) {
+    let harmful = permissions.get("*").into_iter().flatten().filter(|it| is_harmful_without_password(it));
+    let names: Vec<_> = harmful.filter_map(|it| Some(serde_json::json!(it).as_str()?.to_owned())).collect();
+    if !names.is_empty() {
+        report::warning(&format!(
+            "whoever can connect gets {} without a password, because the user * stands for everybody. Give that to a named user \
+             instead",
+            if names.len() == 1 {
+                format!("the permission {}", names[0])
+            } else {
+                format!("the permissions {}", names.join(", "))
+            }
+        ));
+    }
 }
 
 /// Reads `app=execute,query`.

@@ -155,6 +155,11 @@ fn show(cluster: &Cluster, desired: &Desired, change: &Change) -> Result<Option<
         return Ok(Some(Verdict::NeedsSteps));
     }
     print(&format!("Plan for {release}\n{}", text::direct(&change.plan)))?;
+    let risks: String =
+        desired.features().iter().filter(|it| it.is_risk).map(|it| format!("  ! {}\n", it.text)).collect();
+    if change.is_install() && !risks.is_empty() {
+        print(&format!("\nBefore it gets production data:\n{risks}"))?;
+    }
     change.warnings.iter().for_each(|warning| report::warning(warning));
     if change.obstacles.is_empty() {
         return Ok(None);

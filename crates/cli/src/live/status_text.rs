@@ -49,7 +49,8 @@ pub(super) fn list(problems: &[&Problem]) -> String {
 
 fn database(status: &Status) -> Option<String> {
     let fits = status.max_database_bytes.map(|bytes| format!(", and may grow to {}", size(bytes))).unwrap_or_default();
-    Some(format!("{}{fits}. Its Raft log has {}", size(status.database_bytes?), size(status.raft_log_bytes?)))
+    let reason = if status.shares_disk { ", because its StorageClass doesn't enforce storage.size" } else { "" };
+    Some(format!("{}{fits}{reason}. Its Raft log has {}", size(status.database_bytes?), size(status.raft_log_bytes?)))
 }
 
 fn headline(status: &Status) -> String {
@@ -70,9 +71,21 @@ fn headline(status: &Status) -> String {
         _ if status.problems.iter().any(|problem| problem.id == ProblemKind::LeaderSilent) => {
             "the leader doesn't answer".to_owned()
         }
+        _ if status.problems.iter().all(|it| it.id != ProblemKind::QuorumLost) && is_locked_out(status) => {
+            "some pods can't be asked, so the leader is unknown".to_owned()
+        }
         _ => "there is no leader, so writes fail".to_owned(),
     };
     format!("{release} in {namespace} is {health}: {leader}.")
+}
+
+/// Whether certificates keep some pods from answering.
+fn is_locked_out(status: &Status) -> bool {
+    use ProblemKind::{CaReplaced, CertificateExpired, CertificateInvalid, CertificatePending};
+    let is_cause = |it: &Problem| {
+        it.is_error && matches!(it.id, CaReplaced | CertificateExpired | CertificateInvalid | CertificatePending)
+    };
+    status.problems.iter().any(is_cause) && status.pods.iter().any(|pod| pod.role == Role::Down)
 }
 
 /// Says whether a whole node or zone may fail, too.

@@ -114,3 +114,47 @@ fn mistakes_in_an_edit_are_reported_before_it_connects() {
            --passwords is empty; for random passwords, leave it out
     ");
 }
+
+#[test]
+fn access_to_the_data_without_a_password_gets_a_warning() {
+    for (permissions, is_open) in [("all", true), ("status,query", true), ("ready,status,ui", false)] {
+        let run = Workdir::new().run(&format!("rqchart users '*={permissions}' -o secret.yaml"));
+        assert_eq!(run.failure(0).contains("warning: whoever can connect"), is_open, "{run}");
+    }
+}
+
+#[test]
+fn an_upload_beside_encrypted_backups_gets_a_warning() {
+    let workdir = Workdir::with_values(
+        "backup:
+  scheduled: {schedule: '@daily', s3: {bucket: copies}, encryption: {secretName: key}}
+  automatic: {s3: {bucket: uploads, path: db}}
+",
+    );
+    let warns = |flags: &str| {
+        workdir.run(&format!("rqchart lint -f values.yaml {flags}")).to_string().contains("backup-plain-upload")
+    };
+    assert_eq!(
+        ["", "--set backup.suspendAutomatic=true", "--set backup.scheduled.encryption=null"].map(warns),
+        [true, false, false]
+    );
+}
+
+/// Earlier versions gave all passwords to the backup job and to the pruner.
+#[test]
+fn fewer_passwords_for_helpers_are_safe_unless_one_is_needed() {
+    let workdir = Workdir::with_values(
+        "{auth: {existingSecret: users}, membership: {prune: true}, backup: {scheduled: {schedule: '@daily'}}}",
+    );
+    let new = workdir.run("rqchart template -f values.yaml").stdout().to_owned();
+    let is_kept = |line: &&str| line.trim() != "items:" && !line.trim_end_matches('"').ends_with("-password");
+    workdir.write("old.yaml", new.lines().filter(is_kept).collect::<Vec<_>>().join("\n"));
+    workdir.write("wrong.yaml", new.replace("backup-password", "member-password"));
+    workdir.write("new.yaml", new);
+    for (arguments, is_safe) in
+        [("old.yaml new.yaml", true), ("new.yaml old.yaml", true), ("old.yaml wrong.yaml", false)]
+    {
+        let run = workdir.run(&format!("rqchart plan {arguments}"));
+        assert!(run.stdout().contains("volumes[auth]") && (run.code == 0) == is_safe, "{run}");
+    }
+}

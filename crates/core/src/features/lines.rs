@@ -63,6 +63,10 @@ pub(super) fn client_tls(topology: &Topology) -> Statement {
     fact(if topology.access.is_mutual { "Clients use HTTPS, and show a certificate." } else { "Clients use HTTPS." })
 }
 
+pub(super) fn plain_passwords(topology: &Topology) -> Option<Statement> {
+    topology.access.has_passwords().then(|| risk("No HTTPS: passwords and rows reach the pods as plain text."))
+}
+
 pub(super) fn ingress(topology: &Topology) -> Statement {
     let ingress = topology.ingress.iter();
     let hosts: Vec<_> = ingress.clone().flat_map(|it| &it.hosts).map(|host| host.host.as_str()).collect();
@@ -111,6 +115,15 @@ fn backup(topology: &Topology, is_scheduled: bool) -> Statement {
         Some(Backup { place, is_paused: true, .. }) => risk(format!("Backups to {place} are paused.")),
         Some(Backup { place, when, .. }) => fact(format!("{when}, to {place}.")),
         None => risk("Backups have a store, but no schedule."),
+    }
+}
+
+pub(super) fn encryption(topology: &Topology) -> Statement {
+    match topology.plain_upload() {
+        Some(_) => risk(
+            "Scheduled backups are encrypted, but the uploads of backup.automatic aren’t: their store has all rows.",
+        ),
+        None => fact("Scheduled backups are encrypted. Without their key, nobody can read them."),
     }
 }
 

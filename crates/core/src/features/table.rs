@@ -120,6 +120,7 @@ pub static FEATURES: &[Feature] = &[
         sample: &[("/tls/client", r#"{"secretName": "rqlite-tls"}"#)],
         is_on: |it| it.access.https,
         describe: lines::client_tls,
+        describe_absence: lines::plain_passwords,
         ..USUAL
     },
     Feature {
@@ -262,7 +263,7 @@ pub static FEATURES: &[Feature] = &[
         builds_on: Some("scheduled-remote"),
         sample: &[("/backup/scheduled/encryption", r#"{"secretName": "backup-key"}"#)],
         is_on: |it| it.settings.backup_values.scheduled.encryption.is_some(),
-        describe: |_| lines::fact("Scheduled backups are encrypted. Without their key, nobody can read them."),
+        describe: lines::encryption,
         ..USUAL
     },
     Feature {

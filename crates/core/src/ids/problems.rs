@@ -147,6 +147,21 @@ pub(super) const ERRORS: &[Row] = &[
         "Renew it: docs/certificates.md.",
     ),
     (
+        "certificate-invalid",
+        "A certificate lacks the pods' name or a usage, isn't valid yet, or doesn't fit its CA or its key. It is a warning if the pods have started with it and work.",
+        "Replace it with the command that `status` prints: docs/certificates.md.",
+    ),
+    (
+        "ca-replaced",
+        "Pods have started without the CA of the certificate that is in their Secret now. Open connections still work, but they refuse new ones, so a pod that restarts alone can't return. It is a warning if the pods don't tell which CA they have started with.",
+        "Restart the pods together, with the command that `status` prints. To change a CA without an outage: docs/certificates.md#replace-the-ca.",
+    ),
+    (
+        "certificate-pending",
+        "A Secret with certificates has changed, and some pods don't have the new files yet. It is a warning while these pods work. If they don't answer, nothing is known about the quorum.",
+        "Wait. A kubelet updates the files within about two minutes, and rqlited reloads a certificate by itself.",
+    ),
+    (
         "unfinished-restore",
         "`rqchart restore` is running, or was interrupted. It notes that in annotations of the StatefulSet.",
         "If it was interrupted, run it again.",

@@ -155,3 +155,14 @@ pub(super) fn encryption(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         findings.error(Code::UnusedValue, "/backup/scheduled/encryption", message).hint(hint);
     }
 }
+
+/// rqlited can't encrypt its own uploads.
+pub(super) fn plain_uploads(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    if let Some(setting) = topology.plain_upload() {
+        let message =
+            "backup.scheduled.encryption doesn't cover these uploads, so whoever can read their store has all rows";
+        let hint =
+            "remove backup.automatic and delete its upload, or let the store encrypt it and limit who can read it";
+        findings.warning(Code::OpenAccess, setting, message).hint(hint);
+    }
+}

@@ -242,6 +242,8 @@ rules! {
         "The store replaces its OAuth token, and the backup job can't save the new one."
     remote::encryption "backup-encryption" [UnusedValue]
         "There is a key for encryption, but backups stay on a volume, where they aren't encrypted."
+    remote::plain_uploads "backup-plain-upload" [OpenAccess]
+        "Scheduled backups are encrypted, but the uploads of backup.automatic aren't."
     backup::extensions "backup-extensions" [DanglingReference]
         "The backup job can't reach an extension that it needs to check a backup."
     schedule::fields "schedule-fields" [InvalidValue]

@@ -125,7 +125,7 @@ impl Tls {
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ClientTls {
-    /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names, such as `*.rqdb-headless.default.svc.cluster.local`, and for the names that clients use, such as `rqdb-client` and `localhost`: see docs/certificates.md. null uses the certificate of `issuer`. rqlited picks up a renewed certificate by itself; after a change of the CA, restart the pods (`revision`).
+    /// A Secret with `tls.crt`, `tls.key` and, unless caSecretName is set, `ca.crt`. The certificate must be valid for the pods' names, such as `*.rqdb-headless.default.svc.cluster.local`, and for the names that clients use, such as `rqdb-client` and `localhost`: see docs/certificates.md. null uses the certificate of `issuer`. rqlited picks up a renewed certificate by itself; a new CA needs the steps on that page.
     #[schemars(extend("x-rqchart" = { "level": "essential", "group": "access", "effect": "roll", "flag": "-http-cert" }))]
     pub secret_name: Option<DnsName>,
     /// Another Secret with the CA certificate as `ca.crt`.

@@ -123,8 +123,29 @@ impl Access {
 
     /// Returns a permission with which clients without a password can read or change the cluster.
     pub(crate) fn harmful_anonymous_permission(&self) -> Option<&Permission> {
-        self.auth.anonymous.iter().find(|it| !matches!(it, Permission::Ready | Permission::Status | Permission::Ui))
+        self.auth.anonymous.iter().find(|it| is_harmful_without_password(it))
     }
+}
+
+/// Returns a mount of the database's pods for a helper that logs in as `user`. Of all passwords, it gets only that one, and the one
+/// with which the scripts find the leader.
+pub fn helper_mount(mount: &Mount, user: &str) -> Mount {
+    let mut mount = mount.clone();
+    if mount.path == USERS_PATH {
+        let item = |user| json!({ "key": password_key(user), "path": password_key(user) });
+        mount.source["secret"]["items"] = json!([item(PROBE_USER), item(user)]);
+    }
+    mount
+}
+
+/// Returns the key of the Secret from which the scripts read the password of one of the pods' users.
+pub fn password_key(user: &str) -> String {
+    format!("{}-password", user.trim_start_matches("rqchart-"))
+}
+
+/// Whether clients with this permission can read or change the cluster.
+pub const fn is_harmful_without_password(permission: &Permission) -> bool {
+    !matches!(permission, Permission::Ready | Permission::Status | Permission::Ui)
 }
 
 fn mounts(users_secret: Option<&str>, tls: &Tls, names: &Names) -> Vec<Mount> {

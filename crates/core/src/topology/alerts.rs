@@ -4,6 +4,7 @@
 
 use serde_json::{Map, Value, json};
 
+use super::certificates::issued_secret;
 use super::{Argument, Names};
 use crate::capacity::{Capacity, WARNING_PERCENT, volume};
 use crate::quorum::tolerated_losses;
@@ -12,6 +13,8 @@ use crate::settings::{AlertName, Duration};
 
 /// [`AlertName`] is released, and can't get this name. The alert is disabled together with `RqliteDiskFilling`.
 pub const CAPACITY_ALERT: &str = "RqliteCapacityLow";
+/// The same holds for this alert. It is rendered whenever cert-manager issues a certificate.
+pub const CERTIFICATE_ALERT: &str = "RqliteCertificateExpiring";
 
 /// The parts of an alerting rule that depend on the alert.
 struct Alert {
@@ -42,7 +45,10 @@ pub(super) fn rules(
     let alerts = ALERTS.iter().filter(|name| !settings.disabled.contains(name) && applies(**name, values, uploads));
     let early_warning = (!settings.disabled.contains(&AlertName::RqliteDiskFilling))
         .then(|| (CAPACITY_ALERT.to_owned(), series.low_capacity(capacity)));
-    let alerts = alerts.map(|name| (format!("{name:?}"), series.alert(*name))).chain(early_warning);
+    let issued: Vec<_> =
+        values.tls.sides().filter(|side| side.issuer.is_some()).map(|side| issued_secret(&side, names)).collect();
+    let expiry = (!issued.is_empty()).then(|| (CERTIFICATE_ALERT.to_owned(), series.overdue_renewal(&issued)));
+    let alerts = alerts.map(|name| (format!("{name:?}"), series.alert(*name))).chain(early_warning).chain(expiry);
     let rule = |(name, Alert { is_critical, expr, pending_for, summary, description }): (String, Alert)| {
         let mut labels: Map<_, _> =
             settings.alert_labels.iter().map(|(key, value)| (key.to_string(), value.clone().into())).collect();
@@ -165,6 +171,29 @@ impl Series<'_> {
             description: format!(
                 "The database of {} in {} has {WARNING_PERCENT} % of the size that fits, or its Raft log takes half of a volume. rqchart status prints the command that makes room.",
                 self.set, self.namespace
+            ),
+        }
+    }
+
+    /// Half of the time between the planned renewal of a Certificate and its end has passed. The metrics are those of cert-manager.
+    fn overdue_renewal(&self, certificates: &[String]) -> Alert {
+        let (namespace, names) = (self.namespace, certificates.join("|"));
+        // Unless Prometheus honors the labels of a target, `namespace` is cert-manager's own, and the Certificate's is renamed.
+        let [end, renewal] = ["expiration", "renewal"].map(|time| {
+            let metric = format!(r#"certmanager_certificate_{time}_timestamp_seconds{{name=~"{names}""#);
+            format!(
+                r#"max by (name) ({metric},exported_namespace="{namespace}"}} or {metric},namespace="{namespace}",exported_namespace=""}})"#
+            )
+        });
+        Alert {
+            is_critical: false,
+            // Both times are 0 until the first certificate is issued.
+            expr: format!("{end} - time() < ({end} - ({renewal} > 0)) / 2"),
+            pending_for: "1m",
+            summary: "A certificate of rqlite is not renewed",
+            description: format!(
+                "cert-manager should have renewed {{{{ $labels.name }}}} in {namespace}. It expires in {{{{ $value | humanizeDuration }}}}, and then the pods of {} stop working.",
+                self.set
             ),
         }
     }

@@ -2,6 +2,7 @@
 
 use serde_json::json;
 
+use super::access::{BACKUP_USER, helper_mount};
 use super::backup::{BackupClaim, ScheduleSpec, Scheduled};
 use super::container::cpu_limit;
 use super::uploader::connection_variables;
@@ -88,7 +89,7 @@ fn mounts(settings: &ScheduledBackup, names: &Names, pod_mounts: &[Mount]) -> Ve
     };
     let shared = pod_mounts.iter().filter(|mount| !mount.only_nodes).map(|mount| match &*mount.name {
         "tmp" => Mount { source: tmp_source.clone(), ..mount.clone() },
-        _ => mount.clone(),
+        _ => helper_mount(mount, BACKUP_USER),
     });
     let claim = settings.volume.existing_claim.as_ref().map_or_else(|| names.backup.clone(), ToString::to_string);
     let backups = match settings.store() {
@@ -138,6 +139,20 @@ mod tests {
         let names = |mounts: &[Mount]| mounts.iter().map(|mount| mount.name.to_string()).collect::<Vec<_>>();
         assert_eq!(names(&topology.voters.pod.mounts), ["scripts", "tmp", "backup", "backup-key", "restore-key"]);
         assert_eq!(names(&topology.backup.scheduled.unwrap().mounts), ["scripts", "tmp", "backups"]);
+    }
+
+    #[test]
+    fn the_job_gets_only_the_two_passwords_that_it_uses() {
+        let topology = resolved(
+            &json!({ "auth": { "existingSecret": "users" }, "backup": { "scheduled": { "schedule": "@daily" } } }),
+        );
+        let source = |mounts: &[Mount]| mounts.iter().find(|it| it.name == "auth").unwrap().source["secret"].clone();
+        let items = ["probe-password", "backup-password"].map(|key| json!({ "key": key, "path": key }));
+        assert_eq!(
+            source(&topology.backup.scheduled.unwrap().mounts),
+            json!({ "secretName": "users", "items": items })
+        );
+        assert_eq!(source(&topology.voters.pod.mounts), json!({ "secretName": "users" }));
     }
 
     #[test]

@@ -267,9 +267,14 @@ impl Cluster {
 }
 
 impl Change {
+    /// Returns whether the release has no StatefulSet yet.
+    pub fn is_install(&self) -> bool {
+        of_kind(&self.found.objects, "StatefulSet").is_empty()
+    }
+
     /// Returns the new revision, before its first step.
     fn revision(&self) -> Revision {
-        let is_new = of_kind(&self.found.objects, "StatefulSet").is_empty();
+        let is_new = self.is_install();
         let previous = if self.repairs && !self.works_during_outage || is_new {
             let last = last_success(&self.history).filter(|revision| revision.copied_from.is_none());
             last.map(|revision| revision.objects.clone()).unwrap_or_default()

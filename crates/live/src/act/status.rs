@@ -10,14 +10,14 @@ use rqchart_core::sql::{Volatile, summarize};
 use serde::Serialize;
 
 use crate::connect::release::Release;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::judge::problems::{self, Problem, ProblemKind};
 use crate::judge::{placement, room};
 use crate::observe::gather::{Depth, LiveObservation};
 use crate::observe::observation::{BackupFault, Backups, Certificate, Disk, Observation, SeenPod};
 use crate::observe::parts::{Parts, stub};
 use crate::observe::revision::{LABEL, RevisionStatus, newest, settled};
-use crate::observe::schema;
+use crate::observe::{certificates, schema};
 
 /// The state of a release.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -48,6 +48,8 @@ pub struct Status {
     pub database_bytes: Option<u64>,
     /// The size up to which the release can recover, vacuum, back up and restore its database. `None` without a leader.
     pub max_database_bytes: Option<u64>,
+    /// Whether volumes are folders on a larger disk. Then its free space limits the database, and not `storage.size`.
+    pub shares_disk: bool,
     /// The size of the leader's Raft log.
     pub raft_log_bytes: Option<u64>,
     /// The pods that should exist, and those that still do.
@@ -122,8 +124,8 @@ impl Release {
         pods.retain(|pod| current.seen.pod(&pod.name).is_some_and(|it| it.has_lost_its_kubelet || !it.is_unreachable));
         let is_uploading = |set| PodView::template_of(set).containers().any(|it| it.flag("auto-backup").is_some());
         let uploads = current.sets.iter().any(is_uploading);
-        let (certificates, upload_faults, outdated, old_uploads) = tokio::join!(
-            self.certificates(&current.pods),
+        let (tls, upload_faults, mut outdated, old_uploads) = tokio::join!(
+            Box::pin(self.certificates(&current.pods, Some(&current.seen))),
             Box::pin(self.upload_faults(&current)),
             Box::pin(self.outdated_files(&pods, &parts.live)),
             Box::pin(async { if uploads { self.old_uploads(&current.seen).await } else { Vec::new() } })
@@ -133,14 +135,19 @@ impl Release {
             current.blame_secret();
         }
         let hazards = schema::hazards(&current).await;
-        // With mutual TLS, pods refuse an expired certificate. That is the cluster's problem, not rqchart's.
-        if !certificates.iter().flatten().any(|certificate| certificate.is_expired(current.seen.time)) {
-            current = current.reached()?;
+        let of_tls = problems::certificates::find(&current.seen, tls.as_deref().unwrap_or_default());
+        if of_tls.explain_silence {
+            current.blame_certificates();
         }
+        outdated.retain(|file| !(file.is_ca && of_tls.forbid_rolling_restart));
+        problems.extend(of_tls.problems);
+        let current = current.reached()?;
         let mut unknown = current.unread;
         unknown.extend(parts.unread.into_iter().map(|error| ("some objects", error)));
         let mut backups = backups.map_err(|error| unknown.push(("the scheduled backups", error))).ok();
-        let certificates = certificates.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
+        let tls = tls.map_err(|error| unknown.push(("the certificates", error))).unwrap_or_default();
+        let unread = tls.iter().filter_map(|it| it.in_pod.failure.clone()).min_by_key(Error::is_retryable);
+        unknown.extend(unread.map(|error| ("the certificates in the pods", error)));
         let seen = current.seen;
         if let Some(backups) = &mut backups {
             backups.uploads = uploads || seen.states().any(|(_, state)| state.uploads);
@@ -152,12 +159,13 @@ impl Release {
         problems.extend(problems::restarts::find(&seen, &outdated, parts.owner.is_some()));
         let container = &self.voters().container;
         problems.extend(old_uploads.iter().map(|it| problems::old_upload::describe(&seen.commands, container, it)));
-        problems.extend(problems::find(&seen, &known, &certificates));
+        problems.extend(problems::find(&seen, &known));
         problems.sort_by_key(|problem| !problem.is_error);
         problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
         problems.extend(unfinished);
         problems.extend(Problem::random_in_schema(&hazards));
         let leader = seen.leader();
+        let margin = seen.margin().map(|margin| if of_tls.leave_no_margin { 0 } else { margin });
         Ok(Status {
             release: self.name().to_owned(),
             namespace: self.namespace().to_owned(),
@@ -168,15 +176,16 @@ impl Release {
                 .map(|(pod, _)| pod.name.clone())
                 .or_else(|| seen.pods.iter().find_map(|pod| pod.leader_while_busy.clone())),
             voters: leader.map(|(_, state)| state.voters().count()),
-            may_fail: seen.margin(),
-            critical_nodes: critical(&seen, SeenPod::home),
-            critical_zones: critical(&seen, |pod| pod.zone.as_deref()),
+            may_fail: margin,
+            critical_nodes: critical(&seen, margin, SeenPod::home),
+            critical_zones: critical(&seen, margin, |pod| pod.zone.as_deref()),
             database_bytes: leader.map(|(_, state)| state.database_bytes),
             max_database_bytes: leader.and(room::capacity(&seen, &known).lowest()).map(|limit| limit.database_bytes),
+            shares_disk: seen.states().any(|(pod, _)| seen.set_of(pod).has_claims && room::shares_disk(&seen, pod)),
             raft_log_bytes: leader.map(|(_, state)| state.log.bytes),
             pods: seen.pods.iter().map(|pod| pod_status(&seen, pod)).collect(),
             backups,
-            certificates,
+            certificates: certificates::list(&tls),
             time_in_schema: summarize(&hazards, Volatile::Time),
             problems,
         })
@@ -218,9 +227,9 @@ fn object_problems(current: &LiveObservation, parts: &Parts, upload_faults: &[Ba
     problems
 }
 
-fn critical(seen: &Observation, place: fn(&SeenPod) -> Option<&str>) -> Option<Vec<String>> {
+fn critical(seen: &Observation, margin: Option<usize>, place: fn(&SeenPod) -> Option<&str>) -> Option<Vec<String>> {
     let voters = seen.leader()?.1.voters().filter(|voter| seen.is_in_contact(&voter.id));
-    placement::crowded(&voters.filter_map(|voter| seen.pod(&voter.id)).collect::<Vec<_>>(), seen.margin()?, place)
+    placement::crowded(&voters.filter_map(|voter| seen.pod(&voter.id)).collect::<Vec<_>>(), margin?, place)
 }
 
 fn pod_status(seen: &Observation, pod: &SeenPod) -> PodStatus {

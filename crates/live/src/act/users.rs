@@ -9,10 +9,12 @@ use k8s_openapi::api::core::v1::{Secret, Service};
 use rqchart::Manifest;
 use rqchart::internal::views::{ObjectExt as _, entries, has_labels, items};
 use rqchart::users::{ADDRESS_KEY, client_keys};
-use rqchart_core::internal::POD_USERS;
+use rqchart_core::internal::{POD_USERS, password_key};
 use rqchart_core::settings::{Password, Permission, Username};
+use rqchart_core::topology::{MEMBER_USER, PROBE_USER};
 use serde_json::{Map, Value, json};
 
+use crate::connect::commands::Commands;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Mounted, parse_users};
 use crate::error::{Error, Result};
@@ -52,6 +54,8 @@ pub struct UsersChange {
     pub client_keys: Vec<String>,
     /// The command that restarts the pods, because rqlited reads its users only at start. `None` if another tool manages the release.
     pub restart: Option<String>,
+    /// Whether the release is paused. Then `restart` resumes it.
+    pub is_paused: bool,
     patch: Value,
 }
 
@@ -78,7 +82,13 @@ impl Release {
         check_writer(&secret)?;
         let file = files.read("auth", &BTreeMap::from([(name.to_owned(), secret.clone())]))?.unwrap_or_default();
         let before = read_accounts(&file)?;
-        let after = edit(&before, edits)?;
+        let pods = Pods {
+            are_stopped: set.as_set().replicas() == 0 && set.as_set().existing_replicas().unwrap_or(0) == 0,
+            has_claims: self.voters().has_claims(),
+            has_owner: Owner::of(&set).is_some(),
+            commands: self.commands(),
+        };
+        let after = edit(&before, edits, &pods)?;
         let address = self.address(&set).await?;
         let old_address = secret.object["data"][ADDRESS_KEY].as_str();
         let mut changes = describe(&before, &after);
@@ -90,9 +100,10 @@ impl Release {
         // The scripts read the passwords of the pods' users from keys of their own.
         for (Login { name, password }, _) in after.iter().filter(|(login, _)| POD_USERS.contains(&login.name.as_str()))
         {
-            let key = format!("{}-password", name.trim_start_matches("rqchart-"));
-            if secret.object["data"][&key].is_null() {
-                changes.push(format!("the key {key} is put back"));
+            let key = password_key(name);
+            if secret.object["data"][&key] != encoded(password) {
+                let is_unchanged = before.iter().any(|(login, _)| (&login.name, &login.password) == (name, password));
+                changes.extend(is_unchanged.then(|| format!("the key {key} is put back")));
                 data.insert(key, encoded(password));
             }
         }
@@ -100,12 +111,19 @@ impl Release {
             data.insert(key.to_owned(), encoded(&write_accounts(&after)));
         }
         let version = secret.resource_version().unwrap_or_default();
-        let restart = self.commands().rqchart("apply", &format!("--reuse-values --set revision=users-{version}"));
+        // `apply` restarts pods with older users by itself, unless that could cost their data.
+        let flags = match (set.is_paused(), pods.has_claims) {
+            (true, _) => " --set paused=false".to_owned(),
+            (false, true) => String::new(),
+            (false, false) => format!(" --set revision=users-{version}"),
+        };
+        let restart = self.commands().rqchart("apply", &format!("--reuse-values{flags}"));
         Ok(UsersChange {
             secret: name.to_owned(),
             changes,
             client_keys,
-            restart: Owner::of(&set).is_none().then_some(restart),
+            restart: (!pods.has_owner).then_some(restart),
+            is_paused: set.is_paused(),
             patch: json!({ "metadata": { "resourceVersion": version }, "data": data }),
         })
     }
@@ -126,6 +144,54 @@ impl Release {
         objects.sort_by_key(|service| !service.name.ends_with("-client"));
         objects.push(set.clone());
         Ok(rqchart::connect::address(&objects))
+    }
+}
+
+/// The facts that decide whether the pods' own passwords can change now.
+#[derive(Default)]
+struct Pods {
+    are_stopped: bool,
+    has_claims: bool,
+    has_owner: bool,
+    commands: Commands,
+}
+
+impl Pods {
+    /// Returns why the password of a user can't change while the pods run, and the way to change it.
+    fn refusal(&self, user: &str) -> Option<String> {
+        let reason = match user {
+            _ if self.are_stopped => return None,
+            PROBE_USER => {
+                "probes would send the new one before rqlited knows it, and Kubernetes would restart the pods in any order"
+            }
+            MEMBER_USER if !self.has_claims => {
+                "a restarted pod has no data, and couldn't join the others with the new one"
+            }
+            _ => return None,
+        };
+        let Commands { release, flags } = &self.commands;
+        let set_paused = |value| {
+            if self.has_owner {
+                format!("set paused to {value}, and deploy that with your tool")
+            } else {
+                self.commands.rqchart("apply", &format!("--reuse-values --set paused={value}"))
+            }
+        };
+        let edit = format!("rqchart users edit --new-password {user} -r {release} {flags}");
+        let mut steps = vec![set_paused(true), edit, set_paused(false)];
+        let mut advice = "Pause the release for that";
+        if !self.has_claims {
+            advice = "A pause deletes the data of storage.ephemeral, so stop the clients, and keep a backup";
+            if !self.has_owner {
+                steps[0].push_str(" --allow data-lost");
+            }
+            steps.insert(0, self.commands.rqchart("backup", "-o before-pause.sqlite"));
+            steps.push(self.commands.rqchart("restore", "--from before-pause.sqlite"));
+        }
+        Some(format!(
+            "the password of {user} can't change while pods run: {reason}. {advice}:\n  {}",
+            steps.join("\n  ")
+        ))
     }
 }
 
@@ -162,15 +228,18 @@ fn write_accounts(accounts: &[Account]) -> String {
 }
 
 /// Returns the accounts after the edits, or all mistakes.
-fn edit(before: &[Account], edits: &[UserEdit]) -> Result<Vec<Account>> {
+fn edit(before: &[Account], edits: &[UserEdit], pods: &Pods) -> Result<Vec<Account>> {
     let (mut accounts, mut mistakes) = (before.to_vec(), Vec::new());
     for edit in edits {
         let (UserEdit::Grant(name, ..) | UserEdit::SetPassword(name, _) | UserEdit::Remove(name)) = edit;
         let name = name.as_str();
         // As in rqlited, the last entry with a name counts.
         match (edit, accounts.iter_mut().rfind(|(login, _)| login.name == name)) {
-            _ if POD_USERS.contains(&name) => {
-                mistakes.push(format!("{name} belongs to the pods, which would fail until all have restarted"));
+            (UserEdit::Grant(..) | UserEdit::Remove(_), _) if POD_USERS.contains(&name) => {
+                mistakes.push(format!("{name} belongs to the pods, so only its password can change"));
+            }
+            (UserEdit::SetPassword(..), _) if pods.refusal(name).is_some() => {
+                mistakes.extend(pods.refusal(name).filter(|it| !mistakes.contains(it)));
             }
             (UserEdit::SetPassword(..), _) if name == "*" => mistakes.push("the user * has no password".to_owned()),
             (UserEdit::Grant(_, permissions, password), account) => {
@@ -248,7 +317,7 @@ mod tests {
     fn other_users_keep_their_passwords_and_permissions() {
         let before = read_accounts(FILE).unwrap();
         let edits = [UserEdit::Remove(name("app")), UserEdit::Grant(name("backup"), vec![Permission::All], password())];
-        let after = edit(&before, &edits).unwrap();
+        let after = edit(&before, &edits, &Pods::default()).unwrap();
         assert_eq!(describe(&before, &after), ["backup is added, with the permissions all", "app is removed"]);
         assert!(write_accounts(&after).contains(r#"{"username":"web","password":"a","perms":["query"]}"#));
         let secret = manifest(json!({ "data": { "backup-password": "", "user.app.password": "" } }));
@@ -259,14 +328,27 @@ mod tests {
             "user.web.password": encoded("a"), "user.web.username": encoded("web"),
         });
         assert_eq!(data, expected);
-        let after = edit(&before, &[UserEdit::Grant(name("app"), vec![Permission::Load], password())]).unwrap();
+        let after =
+            edit(&before, &[UserEdit::Grant(name("app"), vec![Permission::Load], password())], &Pods::default())
+                .unwrap();
         assert_eq!(describe(&before, &after), ["app gets the permissions load instead of query"]);
+    }
+
+    #[test]
+    fn passwords_of_the_pods_change_only_when_the_pods_survive_it() {
+        let refused = |are_stopped, has_claims| {
+            let pods = Pods { are_stopped, has_claims, ..Pods::default() };
+            POD_USERS.map(|user| pods.refusal(user).map(|text| text.lines().count() - 1))
+        };
+        assert_eq!(refused(false, true), [Some(3), None, None]);
+        assert_eq!(refused(false, false), [Some(5), Some(5), None]);
+        assert_eq!(refused(true, false), [None; 3]);
     }
 
     #[test]
     fn edits_that_would_lose_something_are_refused() {
         let edits = [UserEdit::Remove(name("rqchart-probe")), UserEdit::SetPassword(name("ap"), password())];
-        let error = edit(&read_accounts(FILE).unwrap(), &edits).unwrap_err().to_string();
+        let error = edit(&read_accounts(FILE).unwrap(), &edits, &Pods::default()).unwrap_err().to_string();
         assert!(error.contains("belongs to the pods") && error.contains("there is no user ap"), "{error}");
         assert!(read_accounts(br#"[{"Username": "app", "Password": "a"}]"#).is_err());
         let sealed = manifest(json!({ "metadata": { "ownerReferences": [{ "kind": "SealedSecret" }] } }));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::plan::KubeContext;
+use rqchart_core::plan::{KubeContext, quoted};
 
 use crate::options::Options;
 
@@ -22,6 +22,12 @@ impl Commands {
         format!("kubectl {arguments} {}", self.flags)
     }
 
+    /// Returns the command that fills some keys of a Secret or ConfigMap from files with their names, and keeps the others.
+    pub(crate) fn set_keys(&self, kind: &str, name: &str, keys: &[impl AsRef<str>]) -> String {
+        let patch = self.kubectl(&format!("patch {} {} --patch-file /dev/stdin", kind.to_lowercase(), quoted(name)));
+        format!("kubectl {} --dry-run=client -o json | {patch}", create_from_files(kind, name, keys))
+    }
+
     /// Returns the command that gives up some nodes.
     pub(crate) fn give_up<'a>(&self, nodes: impl Iterator<Item = &'a str>) -> String {
         let flags: BTreeSet<_> = nodes.map(|node| format!("--lost-node {node} ")).collect();
@@ -35,4 +41,11 @@ impl Commands {
     pub(crate) fn rqchart(&self, command: &str, arguments: &str) -> String {
         format!("rqchart {command} {} {} {arguments}", self.release, self.flags).trim_end().to_owned()
     }
+}
+
+/// Returns kubectl's arguments that create a Secret or ConfigMap from files with the names of its keys.
+pub(crate) fn create_from_files(kind: &str, name: &str, keys: &[impl AsRef<str>]) -> String {
+    let kind = if kind == "Secret" { "secret generic".to_owned() } else { kind.to_lowercase() };
+    let files: String = keys.iter().map(|key| format!(" --from-file={}", quoted(key.as_ref()))).collect();
+    format!("create {kind} {}{files}", quoted(name))
 }

@@ -2,6 +2,7 @@
 
 mod backups;
 mod capacity;
+pub(crate) mod certificates;
 mod disks;
 mod kube_nodes;
 mod memory;
@@ -14,18 +15,16 @@ mod start;
 
 use std::collections::BTreeSet;
 
-use k8s_openapi::jiff::SignedDuration;
 use rqchart_core::rqlited::{BUGS, Remedy, Version};
 use serde::Serialize;
 
 use crate::connect::commands::Commands;
 use crate::error::Error;
 use crate::judge::outage::{self, Outage};
-use crate::observe::observation::{Backups, Certificate, Observation, Phase, SeenPod};
+use crate::observe::observation::{Backups, Observation, Phase, SeenPod};
 
 /// Pods are asked at slightly different times, so a small lag is normal while clients write.
 const MAX_LAG: u64 = 1000;
-const CERTIFICATE_NOTICE: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 /// Something that is wrong with a release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -114,6 +113,9 @@ pub enum ProblemKind {
     RestartNeeded,
     UploadKept,
     UploadNotKept,
+    CertificateInvalid,
+    CaReplaced,
+    CertificatePending,
 }
 
 impl Problem {
@@ -145,19 +147,16 @@ impl Problem {
 }
 
 /// Returns all problems. Errors come first, and causes before their effects.
-pub(crate) fn find(seen: &Observation, backups: &Backups, certificates: &[Certificate]) -> Vec<Problem> {
+pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
     if seen.is_paused() {
         return Vec::new();
     }
     let causes = pods::causes(seen);
     // Unfinished work needs the nodes and room on the disks.
     let mut problems = [causes.clone(), unfinished_work(seen)].concat();
-    problems.extend(certificates.iter().filter_map(|certificate| expiring(seen, certificate)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::no_room_for_snapshot(seen, pod)));
-    // Pods refuse an expired certificate, so their silence says nothing about the quorum.
-    let is_locked_out = seen.lacks_credentials
-        || seen.states().next().is_none() && problems.iter().any(|it| it.id == ProblemKind::CertificateExpired);
-    if !is_locked_out {
+    // The silence of pods that can't be asked says nothing about the quorum.
+    if !seen.lacks_credentials {
         problems.extend(leadership(seen, causes.first()));
         problems.extend(busy_pods(seen));
         problems.extend(updates(seen));
@@ -338,18 +337,6 @@ fn known_bugs(seen: &Observation) -> Option<Problem> {
         format!("rqlite {version} has known bugs that can affect data; the chart can't prevent {count} of them");
     let next = "rqchart explain known-bugs".to_owned();
     (count > 0).then(|| Problem::warning(ProblemKind::KnownBugs, message, next))
-}
-
-fn expiring(seen: &Observation, certificate: &Certificate) -> Option<Problem> {
-    let Certificate { expires, secret, key } = certificate;
-    let (left, day) = (expires.duration_since(seen.time), expires.strftime("%F %R UTC"));
-    let next = "renew it: rqchart explain certificate-expires".to_owned();
-    if certificate.is_expired(seen.time) {
-        let message = format!("{key} of Secret/{secret} expired on {day}");
-        return Some(Problem::error(ProblemKind::CertificateExpired, message, next));
-    }
-    let message = format!("{key} of Secret/{secret} expires on {day}");
-    (left < CERTIFICATE_NOTICE).then(|| Problem::warning(ProblemKind::CertificateExpires, message, next))
 }
 
 #[cfg(test)]

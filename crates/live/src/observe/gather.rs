@@ -82,6 +82,11 @@ impl LiveObservation {
         self.seen.lacks_credentials = self.refusal.take().is_some();
     }
 
+    /// Notes that certificates are the reason why pods don't answer.
+    pub(crate) fn blame_certificates(&mut self) {
+        (self.refusal, self.seen.lacks_credentials) = (None, true);
+    }
+
     /// Fails unless the Kubernetes nodes and the volumes were read.
     pub(crate) fn with_places(self) -> Result<Self> {
         let failure = self.unread.iter().find(|(subject, _)| *subject != DISKS).map(|(_, error)| error.clone());

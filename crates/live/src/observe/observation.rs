@@ -38,7 +38,7 @@ pub(crate) struct Observation {
     /// Whether `kube_nodes` has all nodes of Kubernetes. Only a detailed observation reads them, if RBAC allows it.
     pub(crate) knows_kube_nodes: bool,
     pub(crate) kube_nodes: Vec<KubeNode>,
-    /// Whether no pod could be asked, because a Secret with users or certificates is missing or damaged.
+    /// Whether no pod could be asked, because a Secret with users or certificates is missing, damaged or not yet in the pods.
     pub(crate) lacks_credentials: bool,
     pub(crate) commands: Commands,
     pub(crate) time: Timestamp,
@@ -273,12 +273,6 @@ pub struct Certificate {
     pub secret: String,
     /// Its key in the Secret.
     pub key: String,
-}
-
-impl Certificate {
-    pub(crate) fn is_expired(&self, now: Timestamp) -> bool {
-        self.expires < now
-    }
 }
 
 impl Observation {

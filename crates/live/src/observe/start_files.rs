@@ -27,6 +27,7 @@ pub(crate) struct OutdatedFile {
     /// Such as `users.json of Secret/users`.
     pub(crate) source: String,
     pub(crate) has_users: bool,
+    pub(crate) is_ca: bool,
     /// Whether checksums show the change, and not only times.
     pub(crate) is_certain: bool,
     /// Whether pods with the old and the new version may not work together, as with a CA or an extension.
@@ -73,7 +74,7 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
     let has_changed = |(sum, path): &(&str, &str)| {
         find(path).and_then(|(source, key)| content(source, &key)).is_some_and(|mut bytes| {
             bytes.retain(|byte| path.starts_with('/') || !b"\r\n".contains(byte)); // as in start.sh
-            Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect::<String>() != *sum
+            checksum(&bytes) != *sum
         })
     };
     let paths: BTreeSet<_> = if let Some(record) = record {
@@ -96,12 +97,18 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
             pod: pod.name.clone(),
             source: format!("{key} of {}", reference(source)),
             has_users: files.flag("auth") == Some(path),
+            is_ca: path.starts_with("/etc/rqlite-tls/"),
             is_certain: record.is_some(),
             needs_care: ["/etc/rqlite-tls/", "/etc/rqlite-extensions/"].iter().any(|folder| path.starts_with(folder)),
             is_held: has_lost_its_kubelet(pod) || objects.iter().any(holds),
         })
     };
     paths.into_iter().filter_map(describe).collect()
+}
+
+/// Returns what `sha256sum` prints.
+pub(super) fn checksum(bytes: &[u8]) -> String {
+    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 fn content(source: &Manifest, key: &str) -> Option<Vec<u8>> {
@@ -111,7 +118,7 @@ fn content(source: &Manifest, key: &str) -> Option<Vec<u8>> {
 }
 
 /// Returns the last change of an object by any tool, or by one that has written a key.
-fn last_write(source: &Manifest, key: Option<&str>) -> Option<Timestamp> {
+pub(super) fn last_write(source: &Manifest, key: Option<&str>) -> Option<Timestamp> {
     let managers = source.managed_fields().filter(|manager| {
         key.is_none_or(|key| entries(&manager["fieldsV1"]).values().any(|map| map[format!("f:{key}")].is_object()))
     });

@@ -6,7 +6,7 @@ use clap::Args;
 use rqchart_core::settings::Username;
 use rqchart_live::{UserEdit, UsersChange};
 
-use super::{read_passwords, read_users};
+use super::{read_passwords, read_users, warn_of_open_access};
 use crate::failure::Failure;
 use crate::input::{files, random};
 use crate::live::{self, ConnectionArgs, print};
@@ -21,7 +21,7 @@ pub(crate) struct EditArgs {
     /// Users to add, or to give other permissions. A user who exists keeps the password
     #[arg(value_name = "USER=PERMISSION,...")]
     users: Vec<String>,
-    /// Give this user a new random password
+    /// Give this user a new random password. For rqchart-probe, pause the release first
     #[arg(long, value_name = "USER")]
     new_password: Vec<String>,
     /// Remove this user
@@ -73,6 +73,7 @@ fn read_edits(args: &EditArgs) -> Result<Vec<UserEdit>, Failure> {
     if !problems.is_empty() {
         return Err(Failure::list(&problems));
     }
+    warn_of_open_access(&granted);
     let name = |name: String| Username::new(name).expect("it was checked");
     let mut edits = Vec::new();
     for (user, permissions) in granted {
@@ -100,12 +101,14 @@ fn parse_names(names: &[String], flag: &str, problems: &mut Vec<String>) -> Vec<
 
 fn next_steps(change: &UsersChange) -> String {
     let mut text = format!("Done. Applications read these keys with secretKeyRef: {}\n", change.client_keys.join(", "));
-    text.push_str(if change.changes.is_empty() {
+    text.push_str(if change.is_paused {
+        "\nThe release is paused. Resume it:\n"
+    } else if change.changes.is_empty() {
         "\nIf the pods haven't restarted since the last change of the users, restart them:\n"
     } else {
         "\nThe change has no effect yet, because rqlited reads its users only at start. Restart the pods:\n"
     });
-    let restart =
-        change.restart.as_deref().unwrap_or("give the setting revision a new value, and deploy that with your tool");
+    let setting = if change.is_paused { "set paused to false" } else { "give the setting revision a new value" };
+    let restart = change.restart.clone().unwrap_or_else(|| format!("{setting}, and deploy that with your tool"));
     text + &format!("  {restart}\nThen restart the applications whose password has changed.")
 }

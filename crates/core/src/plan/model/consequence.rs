@@ -165,6 +165,7 @@ kinds! {
     NoBackup "no-backup" Dangerous "The change calls for a backup, but no pod runs that could give one. Resume first."
     ClaimsReused "claims-reused" Safe "The release starts on the PVCs that rqchart delete has left. The plan compares it with the note on them."
     UnknownClaims "unknown-claims" NeedsSteps "A new release starts on PVCs that exist, and nothing says which cluster their data belongs to."
+    StricterPlacement "stricter-placement" NeedsSteps "Each pod needs a node or a zone of its own. If there are too few, or volumes bind pods to the same one, the update stops at a Pending pod."
 }
 
 impl ConsequenceKind {

@@ -85,6 +85,7 @@ fn is_parallel(field: &FieldChange) -> bool {
 /// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.
 pub(super) fn is_harmless_drift(object: &ObjectChange, field: &FieldChange) -> bool {
     object.kind == "ConfigMap" && (field.path.ends_with(".sh]") || field.path == "data[cluster.env]")
+        || object.kind != "StatefulSet" && field.from.is_none() && field.path.ends_with("volumes[auth].secret.items")
         || field.path.starts_with("metadata.labels") && field.path.contains("helm.sh/chart")
 }
 

@@ -1,6 +1,7 @@
 //! The preflight checks: they find every reason to refuse a change, before anything is changed.
 
 mod admission;
+mod certificates;
 mod dry_run;
 mod health;
 mod names;
@@ -17,8 +18,8 @@ use std::fmt;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::ids::obstacles::{
-    self, BACKUP_NOT_LOADED, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_ROOM, NO_SAFE_STEPS,
-    QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY,
+    self, BACKUP_NOT_LOADED, CERTIFICATE_INVALID, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE,
+    NO_ROOM, NO_SAFE_STEPS, QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY,
 };
 use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate};
@@ -65,6 +66,7 @@ impl Obstacle {
             REJECTED,
             BACKUP_NOT_LOADED,
             SHARED_UPLOAD,
+            CERTIFICATE_INVALID,
         ])
     }
 
@@ -110,13 +112,14 @@ impl Cluster {
             self.check_dry_run(change),
             self.check_admission(change),
             self.check_requirements(change),
+            Box::pin(self.check_certificates(change)),
             self.check_nodes(change),
             self.check_health(change),
             self.check_room(change),
             self.check_unloaded_backup(change),
             self.check_uploads(change),
         )?;
-        for Report { obstacles, warnings, .. } in [check_plan(change)].into_iter().chain(<[_; 10]>::from(found)) {
+        for Report { obstacles, warnings, .. } in [check_plan(change)].into_iter().chain(<[_; 11]>::from(found)) {
             change.repairs |= obstacles.iter().any(|obstacle| obstacle.id == UNHEALTHY);
             for obstacle in obstacles {
                 let is_allowed = obstacle.can_be_allowed && change.options.allow.iter().any(|id| id == obstacle.id);

@@ -47,7 +47,7 @@ impl Release {
             jobs.show_new_lines(&name, &shown, &show).await?;
             match ending {
                 Some(ending) => Ok(ending),
-                None => Err(Error::failed(format!("Job/{name} goes on: {}", jobs.explain(&name).await?))),
+                None => Err(Error::failed(format!("Job/{name} hasn't ended yet: {}", jobs.explain(&name).await?))),
             }
         });
         if has_succeeded.await? { Ok(()) } else { Err(Error::failed(format!("Job/{name} has failed"))) }

@@ -36,7 +36,9 @@ impl Jobs<'_> {
                 (Some(true), _) => Ok(None),
                 (Some(false), None) => Ok(Some(self.explain(&name).await?)),
                 (_, Some(cause)) => Ok(Some(cause)),
-                (None, None) => Err(Error::failed(format!("Job/{name} goes on: {}", self.explain(&name).await?))),
+                (None, None) => {
+                    Err(Error::failed(format!("Job/{name} hasn't ended yet: {}", self.explain(&name).await?)))
+                }
             }
         });
         let result = wait.await;

@@ -7,7 +7,7 @@ use rqchart_core::plan::quoted;
 use serde_json::{Map, Value, json};
 
 use super::{Problem, ProblemKind};
-use crate::connect::commands::Commands;
+use crate::connect::commands::{Commands, create_from_files};
 use crate::connect::kubernetes::reference;
 use crate::judge::damage::{closes_port, dead_end, is_vital, lost_keys, needed_keys, stray_labels};
 use crate::observe::inventory::is_same;
@@ -166,7 +166,7 @@ impl Judge<'_> {
                 "make your users again, with new passwords: rqchart users app=execute,query,status --secret {name} -o - | {create}"
             );
         }
-        let command = commands.kubectl(&create_from_files(object, &keys));
+        let command = commands.kubectl(&create_from_files(&object.kind, &object.name, &keys));
         if keys.is_empty() {
             format!("create it as it was: {command}")
         } else {
@@ -179,16 +179,8 @@ impl Judge<'_> {
         if object.object["data"]["users.json"].is_string() && keys.iter().all(|key| key.ends_with("-password")) {
             return format!("rqchart users edit -r {release} {flags}");
         }
-        let (create, kind) = (create_from_files(object, keys), object.kind.to_lowercase());
-        let patch = self.commands.kubectl(&format!("patch {kind} {} --patch-file /dev/stdin", object.name));
-        format!("put each value into a file, and run: kubectl {create} --dry-run=client -o json | {patch}")
+        format!("put each value into a file, and run: {}", self.commands.set_keys(&object.kind, &object.name, keys))
     }
-}
-
-fn create_from_files(object: &Manifest, keys: &[String]) -> String {
-    let kind = if object.kind == "Secret" { "secret generic".to_owned() } else { object.kind.to_lowercase() };
-    let files: String = keys.iter().map(|key| format!(" --from-file={}", quoted(key))).collect();
-    format!("create {kind} {}{files}", quoted(&object.name))
 }
 
 /// Returns the pod, a running container and its folder with all keys of a Secret.

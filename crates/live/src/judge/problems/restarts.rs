@@ -6,7 +6,7 @@ use super::{Problem, ProblemKind};
 use crate::observe::observation::Observation;
 use crate::observe::start_files::OutdatedFile;
 
-/// `has_owner` says whether another tool manages the release.
+/// `has_owner` says whether another tool manages the release. The caller leaves out a CA that forbids a rolling restart.
 pub(crate) fn find(seen: &Observation, files: &[OutdatedFile], has_owner: bool) -> Vec<Problem> {
     let mut groups = BTreeMap::new();
     for file in files {
@@ -28,6 +28,7 @@ pub(crate) fn find(seen: &Observation, files: &[OutdatedFile], has_owner: bool) 
                 "a partition, OnDelete or a dead node holds these pods: delete them one after the other".to_owned()
             }
             _ if has_owner => "change revision in the values, which restarts the pods".to_owned(),
+            OutdatedFile { is_ca: true, .. } => restart,
             OutdatedFile { needs_care: true, .. } => format!("if old and new pods can work together: {restart}"),
             _ if !seen.sets[0].has_claims => restart,
             _ => seen.commands.rqchart("apply", "--reuse-values"),

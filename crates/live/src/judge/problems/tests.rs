@@ -1,5 +1,4 @@
 use ProblemKind::*;
-use k8s_openapi::jiff::Timestamp;
 
 use super::*;
 use crate::connect::rqlite::NodeState;
@@ -7,7 +6,7 @@ use crate::observe::observation::examples::{healthy, spread};
 use crate::observe::observation::{Disk, Fault};
 
 fn kinds(seen: &Observation) -> Vec<ProblemKind> {
-    find(seen, &Backups::default(), &[]).into_iter().map(|problem| problem.id).collect()
+    find(seen, &Backups::default()).into_iter().map(|problem| problem.id).collect()
 }
 
 fn from_elsewhere(state: &mut NodeState) {
@@ -76,39 +75,13 @@ fn the_margin_counts_voters_that_follow_the_leader() {
 
 #[test]
 fn a_scale_in_that_lost_the_quorum_is_undone() {
-    let problems = find(&healthy(3, 0).without_leader().scaled_to_one(), &Backups::default(), &[]);
+    let problems = find(&healthy(3, 0).without_leader().scaled_to_one(), &Backups::default());
     assert_eq!(problems[0].next, "kubectl scale statefulset/a --replicas=3 -n db");
-}
-
-#[test]
-fn certificates_are_reported_a_week_before_they_expire() {
-    let found = |days: i64| {
-        let expires = Timestamp::from_second(days * 86400).unwrap();
-        let certificate = Certificate { expires, secret: "tls".to_owned(), key: "tls.crt".to_owned() };
-        expiring(&healthy(1, 0), &certificate).map(|problem| (problem.id, problem.is_error))
-    };
-    assert_eq!([8, 6, -1].map(found), [None, Some((CertificateExpires, false)), Some((CertificateExpired, true))]);
-}
-
-#[test]
-fn pods_that_refuse_an_expired_certificate_are_no_lost_quorum() {
-    let expires = Timestamp::from_second(-1).unwrap();
-    let expired = [Certificate { expires, secret: "tls".to_owned(), key: "tls.crt".to_owned() }];
-    let kinds = |down: &[usize]| {
-        let seen = healthy(3, 0).without_leader().with_down(down, Phase::Running, "not Ready");
-        find(&seen, &Backups::default(), &expired)
-            .into_iter()
-            .filter(|it| it.is_error)
-            .map(|it| it.id)
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(kinds(&[0, 1, 2]), [CertificateExpired]);
-    assert_eq!(kinds(&[1, 2]), [CertificateExpired, QuorumLost, PodNotReady, PodNotReady]);
 }
 
 /// Returns the first problem and its advice, without the name and the namespace of the release.
 fn advice(seen: &Observation) -> String {
-    let first = find(seen, &Backups::default(), &[]).into_iter().find(|problem| problem.id != KnownBugs);
+    let first = find(seen, &Backups::default()).into_iter().find(|problem| problem.id != KnownBugs);
     let text = first.map(|it| format!("{:?}: {} | {}", it.id, it.next, it.if_lost.unwrap_or_default()));
     text.unwrap_or_default().replace(" a -n db", "").replace(" -n db", "").trim_end_matches(" | ").to_owned()
 }
@@ -162,7 +135,7 @@ fn trouble_with_nodes_has_a_way_out() {
 fn no_advice_needs_a_dead_node() {
     let seen =
         spread().without_leader().with_dead_node(0).with_deleted(&[1]).with(&[0], |pod| pod.is_terminating = true);
-    let problems = find(&seen, &Backups::default(), &[]);
+    let problems = find(&seen, &Backups::default());
     assert!(problems.iter().all(|problem| !problem.next.starts_with("kubectl")), "{problems:#?}");
     for message in [
         "a-0 is stuck in Terminating on n0, and its volume binds it",
@@ -223,7 +196,7 @@ fn a_lack_of_memory_comes_before_the_lost_quorum() {
     }
     let with_reader = killed(down(1), None).with(&[3], |pod| pod.memory_limit = Some(1 << 29));
     assert!(advice(&with_reader).ends_with("memory=4Gi --set readers.resources.limits.memory=4Gi"));
-    let recovered = &find(&killed(healthy(3, 0), None), &Backups::default(), &[])[0];
+    let recovered = &find(&killed(healthy(3, 0), None), &Backups::default())[0];
     assert_eq!((recovered.id, recovered.is_error), (OutOfMemory, false));
 }
 
@@ -240,7 +213,7 @@ fn a_failed_start_names_its_setting_or_quotes_the_log() {
         (Fault::Restore("not a database".to_owned()), "the setting restore"),
     ] {
         let seen = healthy(1, 0).with_down(&[0], Phase::Failing, "").with(&[0], |pod| pod.fault = Some(fault.clone()));
-        let problems = find(&seen, &Backups::default(), &[]);
+        let problems = find(&seen, &Backups::default());
         assert!(format!("{} {}", problems[0].message, problems[0].next).contains(expected), "{problems:#?}");
         assert_eq!((problems[1].id, &problems[1].next), (QuorumLost, &problems[0].next));
     }

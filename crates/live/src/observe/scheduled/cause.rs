@@ -23,5 +23,11 @@ pub(crate) fn explain(pod: &Manifest) -> String {
         let message = message.strip_prefix("backup.sh: ").or(message.strip_prefix("upload.sh: "))?;
         Some(message.split_whitespace().collect::<Vec<_>>().join(" "))
     });
+    // The Job's condition follows its pod by a moment.
+    let statuses = || pod.as_pod().container_statuses();
+    let has_succeeded = |status: ContainerStatus<'_>| status.json()["state"]["terminated"]["exitCode"] == 0;
+    if statuses().next().is_some() && statuses().all(has_succeeded) {
+        return format!("{} has succeeded", pod.name);
+    }
     own.or_else(|| unready_reason(pod, "")).unwrap_or_else(|| format!("{} runs", pod.name))
 }

@@ -162,8 +162,8 @@ fn helper_job(cron_job: &Manifest, seconds: u64) -> (Value, String) {
     let pod = &mut spec["template"]["spec"];
     let mut container = pod["containers"][0].take();
     (container["command"], container["args"]) = (json!(["sleep", seconds.to_string()]), Value::Null);
-    // A release that isn't installed yet has no certificates.
-    let is_needed = |entry: &&Value| !["client-tls", "node-tls"].iter().any(|name| entry["name"] == *name);
+    // A release that isn't installed yet has no certificates, and this pod needs no password.
+    let is_needed = |entry: &&Value| !["auth", "client-tls", "node-tls"].iter().any(|name| entry["name"] == *name);
     container["volumeMounts"] = items(&container["volumeMounts"]).filter(is_needed).cloned().collect();
     pod["volumes"] = items(&pod["volumes"]).filter(is_needed).cloned().collect();
     let name = container["name"].as_str().unwrap_or_default().to_owned();

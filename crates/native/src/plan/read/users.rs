@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use rqchart_core::internal::password_key;
 use rqchart_core::topology::BACKUP_USER;
 use serde_json::Value;
 
@@ -26,7 +27,7 @@ pub(crate) fn read_users(secret: &Manifest) -> Option<Users> {
 
 /// Returns whether the key with the password of one of the chart's users agrees with the list of users.
 pub(crate) fn has_password_of(secret: &Manifest, user: &str) -> bool {
-    let key = format!("{}-password", user.trim_start_matches("rqchart-"));
+    let key = password_key(user);
     read_users(secret).is_some_and(|users| {
         let password = users.get(user).and_then(|(password, _)| password.as_str());
         password == file_text(secret, &key).as_deref() && (password.is_some() || user == BACKUP_USER)

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use rqchart_core::internal::helper_mount;
 use rqchart_core::settings::{
     self, ContainerSecurity, JobResources, Labels, NamedObject, PodSecurity, PullPolicy, Toleration,
 };
-use rqchart_core::topology::{self, Mount, PodVolume, Surroundings, Topology, VolumeMount};
+use rqchart_core::topology::{self, MEMBER_USER, Mount, Surroundings, Topology, VolumeMount};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -24,7 +25,7 @@ pub(super) struct HelperPod<'a> {
     surroundings: &'a Surroundings,
     spec: HelperPodSpec<'a>,
     security: &'a ContainerSecurity,
-    volumes: Vec<ChartOrUser<PodVolume<'a>, &'a NamedObject>>,
+    volumes: Vec<ChartOrUser<Value, &'a NamedObject>>,
     volume_mounts: Vec<ChartOrUser<VolumeMount<'a>, &'a settings::VolumeMount>>,
 }
 
@@ -59,14 +60,17 @@ impl<'a> HelperPod<'a> {
         };
         let requests = json!({ "cpu": "10m", "memory": "16Mi", "ephemeral-storage": "1Mi" });
         let resources = ChartOrUser::Chart(json!({ "requests": requests, "limits": limits }));
-        Self::new(topology, "prune", resources, mounts)
+        let mut pod = Self::new(topology, "prune", resources, mounts.clone());
+        pod.volumes =
+            mounts.map(|mount| ChartOrUser::Chart(json!(helper_mount(mount, MEMBER_USER).volume()))).collect();
+        pod
     }
 
     /// Returns the pod that takes scheduled backups, with the volumes that users add to it.
     pub(super) fn copier(topology: &'a Topology, job: &'a topology::Scheduled) -> Self {
         let mut pod = Self::new(topology, "backup", ChartOrUser::User(&job.resources), job.mounts.iter());
         let secret = job.uploader.iter().flat_map(|uploader| &uploader.secret);
-        pod.volumes.extend(secret.map(|mount| ChartOrUser::Chart(mount.volume())));
+        pod.volumes.extend(secret.map(|mount| ChartOrUser::Chart(json!(mount.volume()))));
         // Azure's webhook gives the ServiceAccount's identity only to pods with this label.
         let has_azure_identity =
             topology.voters.pod.service_account_annotations.contains_key("azure.workload.identity/client-id");
@@ -115,7 +119,7 @@ impl<'a> HelperPod<'a> {
                 tolerations: &scheduling.tolerations,
             },
             security: &security.container,
-            volumes: mounts.clone().map(|mount| ChartOrUser::Chart(mount.volume())).collect(),
+            volumes: mounts.clone().map(|mount| ChartOrUser::Chart(json!(mount.volume()))).collect(),
             volume_mounts: mounts.map(|mount| ChartOrUser::Chart(mount.volume_mount())).collect(),
         }
     }

@@ -13,7 +13,7 @@ use crate::act::apply::run::Run;
 use crate::connect::kubernetes::{has_init_sql, ordinal};
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::outage::dead_end;
-use crate::judge::problems::{ProblemKind, first_cause};
+use crate::judge::problems::{Problem, ProblemKind, certificates, first_cause};
 use crate::judge::quorum::check_pods;
 use crate::observe::gather::Depth;
 use crate::observe::init_sql::InitLog;
@@ -151,6 +151,14 @@ impl Run<'_> {
             && self.observe_at(set, Depth::Causes).await.is_some_and(|seen| seen.pods.iter().any(keeps_failing))
     }
 
+    async fn certificate_error(&self, set: &str, seen: &Observation, pods: &[Manifest]) -> Option<Problem> {
+        let tls = Box::pin(self.release_of(set).await.ok()?.certificates(pods, Some(seen))).await.ok()?;
+        certificates::find(seen, &tls)
+            .problems
+            .into_iter()
+            .find(|it| it.is_error && it.id != ProblemKind::CertificatePending)
+    }
+
     /// Adds the first cause that `status` would report.
     pub(in crate::act::apply) async fn with_causes(&self, name: &str, mut error: Error) -> Error {
         let Ok((_, pods)) = self.set_with_pods(name).await else { return error };
@@ -164,6 +172,9 @@ impl Run<'_> {
         let is_install = self.journal.previous.is_empty();
         if let Some(advice) = dead_end(&seen).filter(|_| is_install) {
             return error.and(&advice);
+        }
+        if let Some(Problem { message, next, .. }) = self.certificate_error(name, &seen, &pods).await {
+            return error.and(&format!("Cause: {message}\nNext: {next}"));
         }
         if let Some(cause) = first_cause(&seen) {
             let error = error.and(&format!("Cause: {}", cause.message));

@@ -2,8 +2,8 @@
 
 use rqchart_core::internal::MIN_SCRIPT_TIMEOUT;
 use rqchart_core::plan::ConsequenceKind::{
-    AuthChange, ClientTlsChange, DigestUnchanged, Downgrade, ImmutableField, MajorUpgrade, UnknownVersion,
-    UpgradeSkips, UserChange, VersionChange,
+    AuthChange, ClientTlsChange, DigestUnchanged, Downgrade, ImmutableField, MajorUpgrade, StricterPlacement,
+    UnknownVersion, UpgradeSkips, UserChange, VersionChange,
 };
 use rqchart_core::plan::Hazard;
 use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::{Effect, Field, harmless_if, rule};
 use crate::objects::image::Image;
-use crate::objects::views::{ContainerView, ProbeView, ResourcesView, VolumeView, item_set, millis};
+use crate::objects::views::{ContainerView, ProbeView, ResourcesView, VolumeView, item_set, items, millis};
 use crate::plan::read::exporter;
 use crate::plan::read::scheduling::{hard_constraints, timed_tolerations};
 
@@ -32,6 +32,33 @@ pub(super) fn grows(field: &Field<'_>) -> Effect {
 pub(super) fn tolerates_more(field: &Field<'_>) -> Effect {
     let [old, new] = field.values().map(timed_tolerations);
     if new.is_subset(&old) { only_adds(field) } else { Effect::Unknown }
+}
+
+/// The pods run on Linux already, because their images are made for it.
+pub(super) fn needs_linux(field: &Field<'_>) -> Effect {
+    harmless_if(field.new_text() == Some("linux"))
+}
+
+/// A hard `antiAffinity`: the new terms keep the pods of a StatefulSet away from each other, and from no other pod.
+pub(super) fn kept_apart(field: &Field<'_>) -> Effect {
+    let ([old, new], selector) = (field.values(), &field.manifest.object["spec"]["selector"]);
+    let unit = |term: &Value| {
+        let is_for = |key| *term == json!({ "topologyKey": key, "labelSelector": selector });
+        [("kubernetes.io/hostname", "node"), ("topology.kubernetes.io/zone", "zone")]
+            .into_iter()
+            .find(|(key, _)| is_for(*key))
+    };
+    let added: Option<Vec<_>> = items(new).filter(|term| items(old).all(|it| it != *term)).map(unit).collect();
+    match added.filter(|_| item_set(old).is_subset(&item_set(new))).as_deref() {
+        Some([.., (_, unit)]) => Effect::Loss(
+            StricterPlacement,
+            format!(
+                "each pod needs a {unit} of its own. If there are too few, or volumes bind pods to the same {unit}, the update stops \
+                 at a Pending pod"
+            ),
+        ),
+        _ => Effect::Unknown,
+    }
 }
 
 pub(super) fn same_hard_constraints(field: &Field<'_>) -> Effect {

@@ -1,6 +1,8 @@
 //! Judges the volumes with users and certificates. The plan can't see what another Secret contains.
 
+use rqchart_core::internal::password_key;
 use rqchart_core::plan::ConsequenceKind::{AuthChange, CaChange, ClientTlsChange, NodeTlsChange, ProtectionRemoved};
+use rqchart_core::topology::{BACKUP_USER, MEMBER_USER, PROBE_USER};
 use serde_json::{Value, json};
 
 use super::{Effect, Field, rule, unprotected};
@@ -9,12 +11,30 @@ use crate::objects::used_objects;
 use crate::objects::views::{ObjectExt as _, VolumeView};
 
 pub(super) fn users(field: &Field<'_>) -> Effect {
-    let Some((old, new)) = other_secrets(field) else { return rule![AuthChange] };
+    let Some((old, new)) = other_secrets(field) else {
+        return if keeps_passwords_of_helper(field) { Effect::Harmless } else { rule![AuthChange] };
+    };
     let message = format!(
         "the users come from {new} instead of {old}. Clients can't log in any more, unless it has the same users and passwords"
     );
     // The pods' own users are in it, too.
     if follows_voters(field) { Effect::Harmless } else { Effect::Canary(ProtectionRemoved, message) }
+}
+
+/// Whether only the list of keys differs, and the backup job or the pruner still gets the passwords that it uses.
+fn keeps_passwords_of_helper(field: &Field<'_>) -> bool {
+    let runs = |script| field.pod().all_containers().any(|container| container.runs(script));
+    let Some((_, user)) = [("backup.sh", BACKUP_USER), ("prune.sh", MEMBER_USER)].into_iter().find(|(it, _)| runs(it))
+    else {
+        return false;
+    };
+    let needed = json!([PROBE_USER, user].map(password_key).map(|key| json!({ "key": key, "path": key })));
+    let [old, new] = field.values().map(|volume| {
+        let mut volume = volume.clone();
+        let keys = volume.get_mut("secret").and_then(Value::as_object_mut).and_then(|secret| secret.remove("items"));
+        (volume, keys)
+    });
+    old.0 == new.0 && new.1.is_none_or(|keys| keys == needed)
 }
 
 pub(super) fn certificates(field: &Field<'_>) -> Effect {

@@ -87,6 +87,8 @@ const TABLE: &[(&str, &str, Judge)] = &[
     // Pods
     ("*", "pod spec tolerations", By(pods::tolerates_more)),
     ("*", "pod spec affinity * preferredDuringSchedulingIgnoredDuringExecution", HARMLESS),
+    ("StatefulSet", "pod spec affinity podAntiAffinity requiredDuringSchedulingIgnoredDuringExecution", By(pods::kept_apart)),
+    ("*", "pod spec nodeSelector kubernetes.io/os", By(pods::needs_linux)),
     ("*", "pod spec topologySpreadConstraints", By(pods::same_hard_constraints)),
     ("*", "pod spec imagePullSecrets", By(pods::only_adds)),
     ("*", "pod spec terminationGracePeriodSeconds", By(pods::grows)),
