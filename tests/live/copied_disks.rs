@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::release::Release;
 
-const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/cli/tests/cli/released_charts/f7bfeea.tgz");
+const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/cli/released_charts/f7bfeea.tgz");
 const ALLOW_ALL: &str = "kubectl delete networkpolicy rqdb";
 
 /// Returns a namespace whose claims have the files of the first pods. No client may write meanwhile.

@@ -19,6 +19,7 @@ mod neighbours;
 mod old_upload;
 mod operator;
 mod others;
+mod own_chart;
 mod pause;
 mod planned;
 mod recovery;
@@ -139,6 +140,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("upload-other-start", "{replicas: 1}", old_upload::with_another_backup)),
     ("open", ("apply-smaller", "{storage: {size: 1Gi}}", apply::smaller_disks)),
     ("open", ("operator", "{replicas: 5, storage: {size: 1Gi}}", operator::five_to_one)),
+    ("open", ("shop-chart", "{replicas: 1}", own_chart::from_package_to_deletion)),
     ("open", ("planned-disks", "{replicas: 1}", planned::disks_that_fit_stay)),
     ("open", ("planned-script", "{replicas: 1}", planned::script_of_another_state)),
     ("open", ("upload-clones", "{replicas: 1}", shared_uploads::clones)),

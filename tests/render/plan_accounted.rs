@@ -189,8 +189,7 @@ fn a_finding_counts_only_if_it_is_new() {
 
 /// Returns the default manifests with the scripts of a released chart.
 fn with_scripts_of(commit: &str) -> Vec<Manifest> {
-    let path =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../crates/cli/tests/cli/released_charts/{commit}.tgz"));
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../crates/cli/released_charts/{commit}.tgz"));
     let chart = rqchart::archive::unpack(&std::fs::read(path).unwrap()).unwrap();
     let mut objects = manifests([&None, &None]);
     let files = &mut objects.iter_mut().find(|it| it.name == "a-scripts").unwrap().object["data"];
@@ -213,7 +212,14 @@ fn the_scripts_of_one_version_are_known_and_a_mixture_is_not() {
         let other = with_scripts_of(other);
         let start = other.iter().find_map(|it| it.object["data"].get("start.sh")).unwrap();
         let mut released = with_scripts_of(commit);
-        assert_eq!(warnings([&between(&released, &own), &between(&own, &released)]), "safe", "{commit}");
+        assert_eq!(warnings([&between(&released, &own)]), "safe", "{commit}");
+        assert_eq!(warnings([&between(&own, &released)]), "older-scripts", "{commit}");
+        let is_older = ["c343ead", "2432175", "1810a04", "f7bfeea"].contains(&commit);
+        assert_eq!(
+            warnings([&between(&released, &other)]),
+            if is_older { "older-scripts" } else { "safe" },
+            "{commit}"
+        );
         // The first two versions had no hook yet.
         let mut without_hook = released.clone();
         edit(&mut without_hook, &("StatefulSet/a".to_owned(), "RQLITED/lifecycle".to_owned(), Value::Null));

@@ -53,7 +53,7 @@ enum Command {
     Schema(schema::SchemaArgs),
     /// Print a part of the chart
     Show(show::ShowArgs),
-    /// Write the chart's files into a folder, to edit them and render them with --chart
+    /// Write a chart of your own for --chart: a copy, or with --extend one that has only your changes
     Create(create::CreateArgs),
     /// Write the chart as a reproducible archive
     Package(package::PackageArgs),

@@ -14,6 +14,7 @@ mod judge;
 mod model;
 mod order;
 pub(crate) mod shell;
+pub mod text;
 
 use schemars::JsonSchema;
 use serde::Serialize;

@@ -87,7 +87,7 @@ pub use forms::{
 };
 pub use image::{ExporterImage, Image, PullPolicy, UploaderImage};
 pub use init_sql::InitSql;
-pub use int::{Id, Int, Port, Seconds};
+pub use int::{Id, Int, Port, RangeError, Seconds};
 pub use membership::{Formation, Membership, Recovery};
 pub use metrics::{AlertName, Alerts, Dashboard, Exporter, Metrics, Otlp, PodMonitor, Thresholds};
 pub use objects::{ExtraMetadata, ExtraObject, JsonOp, JsonOperation, Patch};

@@ -1,9 +1,12 @@
 //! The chart: its description, templates and scripts, in memory.
 //!
-//! A [`Chart`] is made of the files that are built into the program, or of those that the caller has read from a folder.
+//! A [`Chart`] is made of the files that are built into the program, or of those that the caller has read from a folder. Those are a whole
+//! copy, or only the changes of a chart that [extends](Chart::extends_built_in) the built-in one.
 
 #[cfg(feature = "package")]
 pub mod archive;
+mod custom;
+pub(crate) mod released;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -102,12 +105,33 @@ files! {
 /// A file that tells users of Helm what the chart is for. It isn't a template.
 const FOR_HELM: &str = "templates/zz-for-helm.txt";
 
+/// The file with the JSON Schema of a chart's own values, which are below the key `custom`.
+pub const CUSTOM_SCHEMA: &str = "custom.schema.json";
+
+/// The folder in which Helm keeps the charts that a chart depends on.
+#[doc(hidden)] // for the program
+pub const SUBCHARTS: &str = "charts/";
+
+/// What `extends` in a `Chart.yaml` calls the built-in chart.
+const BUILT_IN_NAME: &str = "rqlite";
+
 /// A chart: its description, templates and scripts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Chart {
     info: ChartInfo,
     files: BTreeMap<Text, Text>,
     is_built_in: bool,
+    /// Set if it extends the built-in chart.
+    base: Option<Base>,
+    has_subcharts: bool,
+}
+
+/// What an extending chart gets from the built-in one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Base {
+    info: ChartInfo,
+    /// The built-in files with those of the chart on top.
+    files: BTreeMap<Text, Text>,
 }
 
 type Text = Cow<'static, str>;
@@ -118,7 +142,8 @@ type Text = Cow<'static, str>;
 struct Description {
     name: String,
     version: String,
-    app_version: String,
+    app_version: Option<String>,
+    extends: Option<String>,
 }
 
 impl Chart {
@@ -133,8 +158,7 @@ impl Chart {
 
     pub(crate) fn built_in(files: impl Iterator<Item = (&'static str, &'static str)>) -> Self {
         let files: BTreeMap<Text, Text> = files.map(|(path, text)| (path.into(), text.into())).collect();
-        let info = read_info(&files["Chart.yaml"]).expect("tests read the built-in Chart.yaml");
-        Self { info, files, is_built_in: true }
+        Self { info: built_in_info(), files, is_built_in: true, base: None, has_subcharts: false }
     }
 
     /// Makes a chart of files, given as their paths in the chart's folder (with `/`) and their text.
@@ -145,12 +169,48 @@ impl Chart {
     /// # Errors
     ///
     /// If there are no templates, or `Chart.yaml` is missing or invalid.
+    ///
+    /// # Example
+    ///
+    /// ```
+    /// use rqchart::values::Layer;
+    /// use rqchart::{Chart, Input, Operation, Renderer, Target};
+    ///
+    /// let template = "
+    /// apiVersion: v1
+    /// kind: ConfigMap
+    /// metadata: { name: shop, namespace: {{ namespace | yaml }} }
+    /// data: { url: {{ database.url | yaml }}, theme: {{ custom.theme | yaml }} }
+    /// ";
+    /// let files = [
+    ///     ("Chart.yaml", "{name: shop, version: 1.0.0, extends: rqlite}"),
+    ///     ("custom.schema.json", r#"{"properties": {"theme": {"enum": ["dark", "light"]}}}"#),
+    ///     ("templates/shop.yaml.tera", template),
+    /// ];
+    /// let renderer = Renderer::new(Chart::from_files(files.map(|(path, text)| (path.into(), text.into())))?)?;
+    /// let values = renderer.merge(&[Layer::Set("custom.theme=dark")]);
+    /// let input = Input { renderer: &renderer, target: &Target::default(), values: &values };
+    /// let manifests = input.run(Operation::Render)?.into_manifests()?.to_string();
+    /// assert!(manifests.contains("theme: dark") && manifests.contains("kind: StatefulSet"));
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
     pub fn from_files(files: impl IntoIterator<Item = (String, String)>) -> Result<Self, Error> {
-        let files = files.into_iter().filter(|(path, _)| Self::has_file(path));
+        let mut has_subcharts = false;
+        let files = files.into_iter().filter(|(path, _)| {
+            has_subcharts |= path.starts_with(SUBCHARTS);
+            Self::has_file(path)
+        });
         let files: BTreeMap<Text, Text> = files.map(|(path, text)| (path.into(), normalized(text).into())).collect();
         let error = |file: &str, reason: &str| Error::Chart { file: file.to_owned(), reason: reason.to_owned() };
         let description = files.get("Chart.yaml").ok_or_else(|| error("Chart.yaml", "the file is missing"))?;
-        let chart = Self { info: read_info(description)?, files, is_built_in: false };
+        let (info, extends) = read_description(description)?;
+        let base = extends.then(|| {
+            let built_in = SOURCES.iter().map(|(path, text)| (Text::from(*path), Text::from(*text)));
+            let mut all: BTreeMap<_, _> = built_in.collect();
+            all.extend(files.clone());
+            Base { info: built_in_info(), files: all }
+        });
+        let chart = Self { info, files, is_built_in: false, base, has_subcharts };
         if chart.templates().next().is_none() {
             return Err(error("templates", "the folder has no templates"));
         }
@@ -196,7 +256,7 @@ impl Chart {
                 })?;
             }
         }
-        self.info = read_info(&text)?;
+        self.info = read_description(&text)?.0;
         self.files.insert("Chart.yaml".into(), text.into());
         Ok(self)
     }
@@ -206,10 +266,36 @@ impl Chart {
         self.is_built_in
     }
 
+    /// Whether its `Chart.yaml` says `extends: rqlite`. Such a chart gets the templates and scripts that it lacks from the built-in one.
+    pub fn extends_built_in(&self) -> bool {
+        self.base.is_some()
+    }
+
+    /// Returns the name and versions of the chart that it extends.
+    pub(crate) fn base_info(&self) -> Option<&ChartInfo> {
+        self.base.as_ref().map(|base| &base.info)
+    }
+
+    /// Whether it was made of files among which are those of other charts.
+    pub(crate) fn has_subcharts(&self) -> bool {
+        self.has_subcharts
+    }
+
+    /// Returns the text of one of its [files](Self::files).
+    pub fn file(&self, path: &str) -> Option<&str> {
+        self.files.get(path).map(|text| &**text)
+    }
+
+    /// Whether a file with this path is only documentation, so that rendering doesn't read it.
+    #[doc(hidden)] // for the other crates
+    pub fn is_documentation(path: &str) -> bool {
+        matches!(path, "LICENSE" | "README.md" | "values.schema.json" | FOR_HELM) || path.starts_with("examples/")
+    }
+
     /// Whether a file with this path belongs to a chart.
     pub fn has_file(path: &str) -> bool {
         match path.split_once('/') {
-            _ if path == FOR_HELM => true,
+            _ if path == FOR_HELM || path == CUSTOM_SCHEMA => true,
             None => matches!(path, "Chart.yaml" | "LICENSE" | "README.md" | "values.yaml" | "values.schema.json"),
             Some(("templates", name)) => {
                 !name.contains('/') && [".tera", ".yaml", ".yml"].iter().any(|end| name.ends_with(end))
@@ -231,20 +317,25 @@ impl Chart {
         &self.info
     }
 
-    /// Returns the paths and texts of all files, ordered by path.
+    /// Returns the paths and texts of all files, ordered by path. An extending chart has only its own.
     pub fn files(&self) -> impl Iterator<Item = (&str, &str)> {
         self.files.iter().map(|(path, text)| (&**path, &**text))
     }
 
+    /// Returns its files, with those of the chart that it extends.
+    fn all_files(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.base.as_ref().map_or(&self.files, |base| &base.files).iter().map(|(path, text)| (&**path, &**text))
+    }
+
     /// Returns the names and texts of the templates. Those whose name begins with `_` are only included by others.
     pub fn templates(&self) -> impl Iterator<Item = (&str, &str)> {
-        let templates = self.files().filter(|(path, _)| *path != FOR_HELM);
+        let templates = self.all_files().filter(|(path, _)| *path != FOR_HELM);
         templates.filter_map(|(path, text)| Some((path.strip_prefix("templates/")?, text)))
     }
 
     /// Returns the Grafana dashboard, or an empty text if the chart has none.
     pub(crate) fn dashboard(&self) -> &str {
-        self.files.get("dashboards/rqlite.json").map_or("", |text| text)
+        self.all_files().find(|(path, _)| *path == "dashboards/rqlite.json").map_or("", |(_, text)| text)
     }
 
     /// Returns the condition in a template's first line, such as `budget` in `{#- when: budget -#}`.
@@ -256,7 +347,7 @@ impl Chart {
 
     /// Returns the names and texts of the scripts that run in the pods.
     pub fn scripts(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.files().filter_map(|(path, text)| Some((path.strip_prefix("scripts/")?, text)))
+        self.all_files().filter_map(|(path, text)| Some((path.strip_prefix("scripts/")?, text)))
     }
 }
 
@@ -284,13 +375,25 @@ fn normalized(mut text: String) -> String {
     if text.contains("\r\n") { text.replace("\r\n", "\n") } else { text }
 }
 
-/// Reads `Chart.yaml`.
-fn read_info(text: &str) -> Result<ChartInfo, Error> {
+fn built_in_info() -> ChartInfo {
+    let description = embedded_file("Chart.yaml").and_then(|text| read_description(text).ok());
+    description.expect("tests read the built-in Chart.yaml").0
+}
+
+/// Reads `Chart.yaml`. Also returns whether the chart extends the built-in one.
+fn read_description(text: &str) -> Result<(ChartInfo, bool), Error> {
     let error = |reason: String| Error::Chart { file: "Chart.yaml".to_owned(), reason };
     let description: Description = serde_yaml::from_str(text).map_err(|problem| error(problem.to_string()))?;
-    let Description { name, version, app_version } = description;
+    let Description { name, version, app_version, extends } = description;
     let invalid =
         |field: &str, text: &str, rule: &str| Err(error(format!("the {field} {text:?} is invalid: use {rule}")));
+    if let Some(other) = extends.as_ref().filter(|name| *name != BUILT_IN_NAME) {
+        return Err(error(format!(
+            "it can't extend {other:?}, only the built-in chart: write `extends: {BUILT_IN_NAME}`"
+        )));
+    }
+    let app_version = app_version.or_else(|| extends.is_some().then(|| built_in_info().app_version));
+    let app_version = app_version.ok_or_else(|| error("missing field `appVersion`".to_owned()))?;
     // The name becomes a label, the appVersion the tag of an image. Files are named after the name and the version, so
     // neither may lead to another folder.
     if name.is_empty() || LabelValue::new(name.as_str()).is_none() {
@@ -307,5 +410,5 @@ fn read_info(text: &str) -> Result<ChartInfo, Error> {
     if Tag::new(app_version.as_str()).is_none() {
         return invalid("appVersion", &app_version, "the tag of an image, such as \"10.2.7\"");
     }
-    Ok(ChartInfo { name, version, app_version })
+    Ok((ChartInfo { name, version, app_version }, extends.is_some()))
 }

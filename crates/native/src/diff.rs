@@ -14,9 +14,7 @@ mod pairs;
 
 use rqchart_core::diagnostic::{dotted, pointer};
 use rqchart_core::release::Release;
-use rqchart_core::schema::{self, Effect, Reference};
-use rqchart_core::settings::latest::Values;
-use rqchart_core::topology::Topology;
+use rqchart_core::schema::{Effect, Reference};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -117,9 +115,8 @@ pub use crate::compat::diff::*;
 /// # Ok::<(), rqchart::Error>(())
 /// ```
 pub fn diff(renderer: &Renderer, from: &Value, to: &Value, release: &Release) -> Result<Option<Difference>, Error> {
-    let (Some(old), Some(new)) = (schema::read_if_valid(from), schema::read_if_valid(to)) else { return Ok(None) };
-    let render = |values: Values| renderer.render_topology(&Topology::from_values(values, release));
-    let (old, new) = (render(old)?, render(new)?);
+    let render = |values: &Value| renderer.render_if_valid(values, release);
+    let (Some(old), Some(new)) = (render(from)?, render(to)?) else { return Ok(None) };
     let mut documents = compare_documents(&old, &new);
 
     let reference = Reference::built_in();
@@ -129,7 +126,7 @@ pub fn diff(renderer: &Renderer, from: &Value, to: &Value, release: &Release) ->
     if settings.len() <= MAX_SETTINGS {
         for setting in &settings {
             let reverted = with_setting(&to, setting, from.pointer(setting));
-            if let Some(Ok(others)) = schema::read_if_valid(&reverted).map(render) {
+            if let Ok(Some(others)) = render(&reverted) {
                 add_setting(&mut documents, setting, &new, &others);
             }
         }

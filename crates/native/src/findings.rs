@@ -21,7 +21,7 @@ pub fn is_readable(merged: &Merged<'_>) -> bool {
 pub fn locate<F: AsMut<Diagnostic>>(mut whole: F, merged: &Merged<'_>) -> F {
     let finding = whole.as_mut();
     let location = match finding.code {
-        _ if finding.path.is_empty() => None,
+        _ if finding.path.is_empty() => return whole, // it may have a place in a file of the chart
         Code::UnknownKey | Code::InvalidName => merged.locate_key(&finding.path),
         Code::InvalidQuantity if is_outgrown_default(&finding.path, merged) => merged.locate(DISK_SIZE),
         _ => merged.locate(&finding.path),

@@ -57,7 +57,7 @@
 //! | render the `spec` of a custom resource | [`render`]; [`cluster`] for functions of kustomize and similar tools |
 //! | change a setting in a file and keep its comments | [`values::edit()`] |
 //! | check manifests that another tool has changed | [`check::check_files`] |
-//! | render your own chart | [`Renderer`], [`Rendered::into_manifests`] |
+//! | render your own chart | [`Chart::from_files`], [`Renderer`], [`Rendered::into_manifests`] |
 //! | run all checks of `rqchart lint` | [`Input::run`] |
 //! | simulate failures, or set values as Rust structs | [`rqchart_core`] |
 //!

@@ -8,7 +8,7 @@ use rqchart_core::topology::Topology;
 
 use crate::findings::has_error;
 use crate::values::Merged;
-use crate::{Chart, Document, Input, Manifest, Operation, Rendered, Renderer, Target, bundle, objects};
+use crate::{Document, Input, Manifest, Operation, Rendered, Renderer, Target, bundle, objects};
 
 /// Renders the manifests of a cluster with the built-in chart, as `rqchart template` does.
 ///
@@ -41,8 +41,7 @@ use crate::{Chart, Document, Input, Manifest, Operation, Rendered, Renderer, Tar
 /// );
 /// ```
 pub fn render<'a>(values: impl Into<Merged<'a>>, target: &Target) -> Result<Manifests, Findings> {
-    static RENDERER: LazyLock<Renderer> =
-        LazyLock::new(|| Renderer::new(Chart::embedded()).expect("tests render the built-in chart"));
+    static RENDERER: LazyLock<Renderer> = LazyLock::new(Renderer::built_in);
     let input = Input { renderer: &RENDERER, target, values: &values.into() };
     input.run(Operation::Render).expect("tests render the built-in chart").into_manifests()
 }

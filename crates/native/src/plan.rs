@@ -8,7 +8,16 @@ mod compare;
 mod judge;
 mod order;
 pub(crate) mod read;
-pub mod text;
+
+/// Writes a plan as text: for a terminal, as Markdown for a pull request, and as a script.
+pub mod text {
+    #[doc(no_inline)]
+    pub use rqchart_core::plan::script;
+    #[doc(hidden)] // for the CLI
+    pub use rqchart_core::plan::text::direct;
+    #[doc(inline)]
+    pub use rqchart_core::plan::text::{markdown, plain};
+}
 
 #[doc(hidden)] // for rqchart-live and the CLI
 pub mod inventory {
@@ -56,6 +65,7 @@ pub use {
 /// let plan = plan::plan(&old, &new, &Sources::default());
 /// assert_eq!((plan.verdict, plan.consequences[0].id), (PlanVerdict::NeedsSteps, ConsequenceKind::VolumeExpansion));
 /// assert!(plan.restarts.is_empty());
+/// assert!(plan.to_string().starts_with(&format!("Verdict: {}", plan.verdict)));
 ///
 /// let new = render("resources: {limits: {memory: 2Gi}}", &Target::default())?.objects();
 /// let plan = plan::plan(&old, &new, &Sources::default());

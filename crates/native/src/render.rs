@@ -7,15 +7,19 @@ pub mod check;
 pub(crate) mod cluster_env;
 pub mod context;
 mod filter;
+mod own_chart;
 mod patch;
 pub(crate) mod rendered_release;
 mod templates;
 
+use std::borrow::Cow;
 use std::fmt;
 use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::sync::Arc;
 
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::release::Release;
+use rqchart_core::release::{ChartInfo, Release};
+use rqchart_core::settings::latest::Values;
 use rqchart_core::simulate::{self, Simulator};
 use rqchart_core::topology::Topology;
 use rqchart_core::{rules, schema};
@@ -27,6 +31,9 @@ use crate::findings::has_error;
 use crate::{Error, objects, yaml_writer};
 
 pub use templates::TemplateJob;
+
+/// How the name of a chart's file begins in the location of a finding.
+pub const CHART_FILE: &str = "the chart's ";
 
 /// What to do with values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,16 +65,64 @@ impl Rendered {
     pub fn failed(findings: Vec<Finding>) -> Self {
         Self { topology: None, documents: Vec::new(), findings }
     }
+}
 
-    /// Parses the documents and checks the objects against each other. An error removes all documents.
-    fn check(&mut self) {
-        let Some(topology) = self.topology.as_deref().filter(|_| !self.documents.is_empty()) else { return };
-        match objects::parse(&self.documents) {
-            Ok(manifests) => self.findings.extend(check::findings(&manifests, topology)),
-            Err(findings) => self.findings.extend(findings.into_iter().map(Finding::from)),
+/// The stages that differ between the built-in chart and one that was made of files.
+///
+/// They are behind a trait so that a program that never calls [`Renderer::new`], such as the web page's engine, doesn't contain the code
+/// for other charts.
+trait Stages: Send + Sync {
+    /// Separates the chart's own values from the settings, and validates them.
+    fn split<'v>(&self, renderer: &Renderer, values: &'v Value) -> Result<SplitValues<'v>, Error>;
+
+    /// Renders the templates, in the order in which Helm installs kinds.
+    fn render(&self, job: Job<'_>) -> Result<Vec<Document>, Error>;
+
+    /// Checks the documents and the chart's files. `earlier` are the findings of the stages before.
+    fn check(&self, job: Job<'_>, operation: Operation, documents: &[Document], earlier: &[Finding]) -> Vec<Finding>;
+}
+
+/// Values in their two parts.
+struct SplitValues<'v> {
+    settings: Cow<'v, Value>,
+    /// The chart's own values, with their defaults. Null if it can't have any.
+    custom: Value,
+    /// The findings about them.
+    findings: Vec<Finding>,
+}
+
+impl<'v> SplitValues<'v> {
+    fn only_settings(values: &'v Value) -> Self {
+        Self { settings: Cow::Borrowed(values), custom: Value::Null, findings: Vec::new() }
+    }
+}
+
+/// All that the templates need for one release.
+#[derive(Clone, Copy)]
+struct Job<'a> {
+    renderer: &'a Renderer,
+    topology: &'a Topology,
+    custom: &'a Value,
+}
+
+struct BuiltIn;
+
+impl Stages for BuiltIn {
+    fn split<'v>(&self, _: &Renderer, values: &'v Value) -> Result<SplitValues<'v>, Error> {
+        Ok(SplitValues::only_settings(values))
+    }
+
+    fn render(&self, Job { renderer, topology, .. }: Job<'_>) -> Result<Vec<Document>, Error> {
+        renderer.templates.render(&renderer.chart, templates::variables(&context::build(topology, &renderer.chart))?)
+    }
+
+    fn check(&self, job: Job<'_>, operation: Operation, documents: &[Document], _: &[Finding]) -> Vec<Finding> {
+        if operation != Operation::Lint && !job.topology.has_foreign_parts() {
+            return Vec::new();
         }
-        if has_error(&self.findings) {
-            self.documents.clear();
+        match objects::parse(documents) {
+            Ok(manifests) => check::findings(&manifests, job.topology),
+            Err(findings) => findings.into_iter().map(Finding::from).collect(),
         }
     }
 }
@@ -104,6 +159,7 @@ impl Rendered {
 pub struct Renderer {
     chart: Chart,
     templates: templates::Templates,
+    stages: Arc<dyn Stages>,
 }
 
 // Rendering changes nothing in a renderer, so a panic elsewhere leaves it intact.
@@ -123,9 +179,18 @@ impl Renderer {
     /// # Errors
     ///
     /// When a template of an edited chart has a syntax error, or uses a filter, component or template that does not
-    /// exist.
+    /// exist. When the schema of its own values can't be read.
     pub fn new(chart: Chart) -> Result<Self, Error> {
-        Ok(Self { templates: templates::Templates::parse(&chart)?, chart })
+        if chart.is_built_in() {
+            return Ok(Self { chart, templates: templates::Templates::new(), stages: Arc::new(BuiltIn) });
+        }
+        let (stages, templates) = own_chart::OwnChart::prepare(&chart)?;
+        Ok(Self { chart, templates, stages: Arc::new(stages) })
+    }
+
+    /// Prepares the built-in chart. A program that never calls [`new`](Self::new) is smaller, because it lacks the code for other charts.
+    pub fn built_in() -> Self {
+        Self { chart: Chart::embedded(), templates: templates::Templates::new(), stages: Arc::new(BuiltIn) }
     }
 
     /// Lets a function run the templates of an edited chart, to limit their time and memory. The built-in ones need no limits.
@@ -150,43 +215,67 @@ impl Renderer {
     /// When a template uses a field that the context doesn't have, or writes a value without the filter `yaml`. Mistakes
     /// in values are not errors here but findings of the result.
     pub fn run(&self, operation: Operation, values: &Value, release: &Release) -> Result<Rendered, Error> {
-        let mut rendered = self.render_unchecked(values, release)?;
-        let has_foreign_parts = rendered.topology.as_deref().is_some_and(Topology::has_foreign_parts);
-        if operation == Operation::Lint || has_foreign_parts || !self.chart.is_built_in() {
-            rendered.check();
-        }
-        let is_simulated = operation == Operation::Lint && !rendered.documents.is_empty();
-        if let Some(topology) = rendered.topology.as_deref().filter(|_| is_simulated) {
-            rendered.findings.extend(simulate::single_faults(&Simulator::of(topology)));
-        }
-        Ok(rendered)
-    }
-
-    fn render_unchecked(&self, values: &Value, release: &Release) -> Result<Rendered, Error> {
-        let typed = match schema::read(values) {
-            Ok(typed) => typed,
-            Err(findings) => return Ok(Rendered::failed(with_other_findings(findings, values, release))),
+        let SplitValues { settings, custom, mut findings } = self.stages.split(self, values)?;
+        let topology = match schema::read(&settings) {
+            Ok(typed) => Box::new(self.resolve(typed, release)),
+            Err(mistakes) => {
+                findings.extend(self.with_other_findings(mistakes, &settings, release));
+                return Ok(Rendered::failed(findings));
+            }
         };
-        let topology = Box::new(Topology::from_values(typed, release));
-        let mut findings = rules::findings(&topology);
-        findings.extend(schema::check_parts(values));
-        findings.extend(schema::lint_version(values, release.kube_version).into_iter().map(Finding::from));
-        let mut documents = if has_error(&findings) { Vec::new() } else { self.render_templates(&topology)? };
+        findings.extend(rules::findings(&topology));
+        findings.extend(schema::check_parts(&settings));
+        findings.extend(schema::lint_version(&settings, release.kube_version).into_iter().map(Finding::from));
+        let job = Job { renderer: self, topology: &topology, custom: &custom };
+        let mut documents = if has_error(&findings) { Vec::new() } else { self.stages.render(job)? };
         if !(documents.is_empty() || topology.patches.is_empty()) {
             findings.extend(patch::apply(&mut documents, &topology));
         }
-        if has_error(&findings) {
-            documents.clear();
-        } else {
+        if !has_error(&findings) {
             binder::complete(&mut documents);
             add_extra_objects(&mut documents, &topology);
+            if !documents.is_empty() {
+                findings.extend(self.stages.check(job, operation, &documents, &findings));
+            }
+        }
+        if has_error(&findings) {
+            documents.clear();
+        }
+        if operation == Operation::Lint && !documents.is_empty() {
+            findings.extend(simulate::single_faults(&Simulator::of(&topology)));
         }
         Ok(Rendered { topology: Some(topology), documents, findings })
     }
 
+    /// Returns what the schemas alone find in values: that of the settings, and that of the chart's own values.
+    #[doc(hidden)] // for the program
+    pub fn validate(&self, values: &Value) -> Result<Vec<Finding>, Error> {
+        let SplitValues { settings, mut findings, .. } = self.stages.split(self, values)?;
+        findings.extend(schema::read(&settings).err().unwrap_or_default());
+        Ok(findings)
+    }
+
+    /// Resolves the settings. A chart that extends the built-in one gives the database the labels of that one. They are in its
+    /// selectors, so another name would stop all pods.
+    fn resolve(&self, values: Values, release: &Release) -> Topology {
+        let Some(base) = self.chart.base_info() else { return Topology::from_values(values, release) };
+        let mut of_base = release.clone();
+        of_base.chart = ChartInfo { app_version: release.chart.app_version.clone(), ..base.clone() };
+        let mut topology = Topology::from_values(values, &of_base);
+        topology.chart.clone_from(&release.chart.name);
+        topology
+    }
+
+    /// Renders values as [`render_topology`](Self::render_topology) does. Returns `None` if a schema refuses them.
+    pub(crate) fn render_if_valid(&self, values: &Value, release: &Release) -> Result<Option<Vec<Document>>, Error> {
+        let SplitValues { settings, custom, findings } = self.stages.split(self, values)?;
+        let typed = schema::read_if_valid(&settings).filter(|_| findings.is_empty());
+        typed.map(|typed| self.render_topology(&self.resolve(typed, release), &custom)).transpose()
+    }
+
     /// Renders a topology without judging it: rules are skipped, and findings of patches are ignored.
-    pub(crate) fn render_topology(&self, topology: &Topology) -> Result<Vec<Document>, Error> {
-        let mut documents = self.render_templates(topology)?;
+    pub(crate) fn render_topology(&self, topology: &Topology, custom: &Value) -> Result<Vec<Document>, Error> {
+        let mut documents = self.stages.render(Job { renderer: self, topology, custom })?;
         if !topology.patches.is_empty() {
             patch::apply(&mut documents, topology);
         }
@@ -195,21 +284,16 @@ impl Renderer {
         Ok(documents)
     }
 
-    /// Renders the chart's templates, in the order in which Helm installs kinds.
-    fn render_templates(&self, topology: &Topology) -> Result<Vec<Document>, Error> {
-        self.templates.render(&self.chart, &context::build(topology, &self.chart))
+    /// Adds the findings about settings that have no mistake themselves, so that users can correct everything at once.
+    fn with_other_findings(&self, mut findings: Vec<Finding>, values: &Value, release: &Release) -> Vec<Finding> {
+        if findings.len() <= rqchart_core::diagnostic::MAX_FINDINGS
+            && let Some(mut part) = schema::PartlyValid::new(values)
+        {
+            let topology = self.resolve(std::mem::take(&mut part.values), release);
+            findings.extend(rules::findings(&topology).into_iter().filter(|finding| part.supports(finding)));
+        }
+        findings
     }
-}
-
-/// Adds the findings about settings that have no mistake themselves, so that users can correct everything at once.
-fn with_other_findings(mut findings: Vec<Finding>, values: &Value, release: &Release) -> Vec<Finding> {
-    if findings.len() <= rqchart_core::diagnostic::MAX_FINDINGS
-        && let Some(mut part) = schema::PartlyValid::new(values)
-    {
-        let topology = Topology::from_values(std::mem::take(&mut part.values), release);
-        findings.extend(rules::findings(&topology).into_iter().filter(|finding| part.supports(finding)));
-    }
-    findings
 }
 
 /// Adds the objects of `extraObjects` where Helm installs their kinds.

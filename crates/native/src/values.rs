@@ -38,7 +38,9 @@ mod text;
 mod yaml;
 pub(crate) mod yaml_text;
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use std::ops::Range;
+
+use rqchart_core::diagnostic::{Code, Diagnostic, Location};
 
 #[doc(hidden)]
 pub use crate::compat::open_file::OpenFile;
@@ -53,7 +55,7 @@ use cursor::Cursor;
 use findings::{Findings, ParseError};
 use merge::Merger;
 use set::{Assignments, ValueSyntax};
-use source::{Source, saturating_u32};
+use source::{Source, SourceSpan, saturating_u32};
 
 /// Merges layers. Their order matters only among layers of one kind.
 ///
@@ -180,4 +182,16 @@ fn assign(
         }
     }
     Ok(())
+}
+
+/// Returns the location of some bytes in a text that has no values, such as a template.
+pub(crate) fn locate_bytes(name: &str, text: &str, bytes: Range<usize>) -> Location {
+    let before = &text[..bytes.start];
+    let span = SourceSpan {
+        source: 0,
+        line: saturating_u32(before.matches('\n').count() + 1),
+        column: saturating_u32(before.rsplit('\n').next().unwrap_or_default().chars().count() + 1),
+        length: saturating_u32(text[bytes].chars().count()),
+    };
+    Source::new(name.to_owned(), text).location(span)
 }

@@ -22,7 +22,7 @@ mod sizes;
 
 use std::sync::LazyLock;
 
-use rqchart::{Chart, Renderer, values};
+use rqchart::{Renderer, values};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -30,8 +30,7 @@ use serde::de::DeserializeOwned;
 pub use contract::{Call, contract};
 
 /// Keeps parsed templates: parsing takes longer than rendering.
-static RENDERER: LazyLock<Renderer> =
-    LazyLock::new(|| Renderer::new(Chart::embedded()).expect("the built-in chart has no syntax errors"));
+static RENDERER: LazyLock<Renderer> = LazyLock::new(Renderer::built_in); // `Renderer::new` would add the code for other charts
 
 /// Returns data that never changes: version, schema, defaults, examples, causes of findings.
 ///

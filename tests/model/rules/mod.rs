@@ -229,6 +229,9 @@ fn every_rule_has_a_test_case() {
         "secret-placeholder",
         "unusable-issuer",
         "old-chart",
+        "outdated-scripts",
+        "include-indent",
+        "chart-dependencies",
         "shared-backups",
     ];
     assert_eq!(untested, elsewhere);

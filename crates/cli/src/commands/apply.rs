@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use rqchart::Renderer;
 use rqchart::internal::SecretSearch;
+use rqchart::{Chart, Renderer};
+use rqchart_core::plan::Source;
 use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 use serde_json::Value;
 
@@ -28,7 +29,7 @@ pub(crate) struct ApplyArgs {
     release: Option<String>,
     #[command(flatten)]
     change: ChangeArgs,
-    /// Start with the values that the release has now, and change only those that are given
+    /// Start with the values and the chart that the release has now, and change only what is given
     #[arg(long, alias = "reset-then-reuse-values", conflicts_with = "reset_values")]
     reuse_values: bool,
     /// Start with the defaults, and don't warn about stored values that are left out
@@ -84,7 +85,7 @@ pub(crate) fn upgrade(args: &UpgradeArgs) -> Result<Verdict, Failure> {
 }
 
 fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
-    let renderer = watchdog::renderer(chart::load(args.chart.as_deref())?)?;
+    let mut renderer = watchdog::renderer(chart::load(args.chart.as_deref())?)?;
     let mut sources = Sources::read(&args.values, &mut files::read)?;
     let mut connection = if verb == Verb::Apply { args.connection.clone() } else { args.connection.strict() };
     let link = sources.target();
@@ -99,7 +100,13 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
                 if reuses_values {
                     let current = Box::pin(cluster.current_values(&name)).await?;
                     report::note(&format!("reusing the values of {}", current.origin));
-                    sources.reuse(&current.values);
+                    if args.chart.is_none()
+                        && let Some(chart) = current.chart()?
+                    {
+                        report::note(&format!("reusing the chart {} {}", chart.info().name, chart.info().version));
+                        renderer = watchdog::renderer(chart)?;
+                    }
+                    sources.reuse(&current.values_for(renderer.chart()));
                 } else if !args.reset_values && !sources.has_file_with_content() {
                     drops_values = warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
                 }
@@ -169,7 +176,11 @@ impl ApplyArgs {
         // The steps for another tool must keep the reused values, too.
         let all = sources.reuses().then(|| ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() });
         let source = template_command(&release, all.as_ref().unwrap_or(&self.values), SecretSearch::Wide);
-        Ok(Some(Desired::new(name, &manifests, values).with_source(source)))
+        // No command can name the chart of a revision.
+        let source =
+            if self.chart.is_none() && *renderer.chart() != Chart::embedded() { Source::Unknown } else { source };
+        let given = rqchart::values::merge(&sources.layers()).into_values();
+        Ok(Some(Desired::new(name, &manifests, values).with_source(source).with_chart(renderer.chart(), &given)))
     }
 }
 

@@ -1,27 +1,78 @@
-//! `rqchart create`: writes the chart's files into a folder, to edit them.
+//! `rqchart create`: writes a chart of your own into a folder.
+
+mod from_copy;
+mod merge;
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{self, Path, PathBuf};
 
 use clap::Args;
 use rqchart::chart;
+use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
-use crate::output;
 use crate::verdict::Verdict;
+use crate::{input, output, report};
 
 #[derive(Debug, Args)]
 pub(crate) struct CreateArgs {
     /// Folder to write to; it must be new or empty
     pub(crate) dir: PathBuf,
+    /// Write a chart that extends the built-in one, instead of a copy. It has only your files, and gets all later corrections
+    #[arg(long)]
+    pub(crate) extend: bool,
+    /// Start with your changes in this copy of the chart, and list them
+    #[arg(long, value_name = "COPY", requires = "extend")]
+    pub(crate) from: Option<PathBuf>,
 }
+
+/// The files of a new extending chart. `NAME` in `Chart.yaml` stands for its name.
+const STARTER: [(&str, &str); 4] = [
+    ("Chart.yaml", include_str!("create/starter/Chart.yaml")),
+    ("custom.schema.json", include_str!("create/starter/custom.schema.json")),
+    ("templates/app-config.yaml.tera", include_str!("create/starter/app-config.yaml.tera")),
+    ("values.yaml", include_str!("create/starter/values.yaml")),
+];
 
 pub(crate) fn run(args: &CreateArgs) -> Result<Verdict, Failure> {
     let in_use = fs::read_dir(&args.dir).is_ok_and(|mut entries| entries.next().is_some());
     if in_use {
         return Err(Failure::new(format!("{} is not empty", args.dir.display())));
     }
-    let files: Vec<_> = chart::embedded_files().map(|(path, text)| (path.to_owned(), text)).collect();
+    if let Some(copy) = &args.from {
+        return convert(copy, &args.dir);
+    }
+    let files: Vec<_> = if args.extend {
+        let name = rqchart::yaml_string(&name_for(&args.dir));
+        STARTER.map(|(path, text)| (path.to_owned(), text.replace("NAME", &name))).into()
+    } else {
+        chart::embedded_files().map(|(path, text)| (path.to_owned(), text.to_owned())).collect()
+    };
     output::write_files(&args.dir, files)?;
     Ok(Verdict::Fine)
+}
+
+/// Returns the name of a folder, if a chart can have it.
+fn name_for(dir: &Path) -> String {
+    let dir = path::absolute(dir).unwrap_or_default();
+    let name = dir.file_name().and_then(|name| DnsLabel::new(name.to_str()?));
+    name.map_or_else(|| "app".to_owned(), |name| name.to_string())
+}
+
+fn convert(path: &Path, dir: &Path) -> Result<Verdict, Failure> {
+    let copy = input::chart::load(Some(path))?;
+    if copy.extends_built_in() {
+        return Err(Failure::new(format!("{} extends the built-in chart already", path.display())));
+    }
+    let from_copy::Extension { files, report: text, conflicts } = from_copy::convert(&copy)?;
+    output::write_files(dir, files)?;
+    output::print(&report::printable_lines(&text))?;
+    for file in &conflicts {
+        report::warning(&format!(
+            "the new chart lacks your edit of {file}, because rqchart has changed the same lines since. {} shows the edit. If you \
+             still need it, take {file} from `rqchart create FOLDER`, and edit it again",
+            dir.join(format!("{file}.diff")).display()
+        ));
+    }
+    Ok(if conflicts.is_empty() { Verdict::Fine } else { Verdict::Findings })
 }

@@ -1,14 +1,19 @@
 //! `rqchart explain`: describes settings and ids, or searches for them.
 
+use std::path::{Path, PathBuf};
+
 use clap::Args;
+use rqchart::chart::CUSTOM_SCHEMA;
 use rqchart_core::diagnostic::{self, Example, Input};
 use rqchart_core::ids::{self, Id, IdKind};
+use rqchart_core::internal::CUSTOM;
 use rqchart_core::manual;
 use rqchart_core::schema::{Reference, Setting};
 use rqchart_core::search::{Topic, search};
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::input::chart;
 use crate::output;
 use crate::verdict::Verdict;
 
@@ -17,6 +22,9 @@ pub(crate) struct ExplainArgs {
     /// Path of a setting, id from a message, or words to search for
     #[arg(value_name = "PATH|ID|WORDS", required = true)]
     pub(crate) query: Vec<String>,
+    /// Folder or archive of a chart whose own values, below custom, are explained too
+    #[arg(long, value_name = "PATH")]
+    pub(crate) chart: Option<PathBuf>,
 }
 
 /// The most search results to print.
@@ -24,9 +32,13 @@ const MAX_RESULTS: usize = 20;
 
 pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
     let query = args.query.join(" ");
-    let mut topics = exact(&query);
+    let own = own_reference(args.chart.as_deref())?;
+    let reference = own.as_ref().unwrap_or_else(|| Reference::built_in());
+    let mut topics = exact(reference, &query);
     if topics.is_empty() {
-        let found = search(&query);
+        let mut found = Vec::new();
+        search_custom(reference, CUSTOM, &query.to_lowercase(), &mut found);
+        found.extend(search(&query));
         if found.len() > 1 {
             output::print(&list(&found))?;
             return Ok(Verdict::Fine);
@@ -34,15 +46,35 @@ pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
         topics.extend(found.into_iter().map(|(topic, _)| topic));
     }
     if topics.is_empty() {
-        return Err(unknown(&query));
+        return Err(unknown(reference, &query));
     }
-    output::print(&topics.iter().map(describe).collect::<Vec<_>>().join("\n"))?;
+    output::print(&topics.iter().map(|topic| describe(reference, topic)).collect::<Vec<_>>().join("\n"))?;
     Ok(Verdict::Fine)
 }
 
+/// Returns the settings together with a chart's own values, if it has any.
+fn own_reference(path: Option<&Path>) -> Result<Option<Reference>, Failure> {
+    let chart = chart::load(path)?;
+    Ok(chart.file(CUSTOM_SCHEMA).map(|_| chart.values_schema()).transpose()?.map(Reference::new))
+}
+
+/// Collects the chart's own values below a path that have all words in their path or their first sentence.
+fn search_custom<'r>(reference: &'r Reference, path: &str, words: &str, found: &mut Vec<(Topic, &'r str)>) {
+    for (name, about) in reference.find(path).into_iter().flat_map(|setting| setting.properties()) {
+        let path = format!("{path}.{name}");
+        // Other names would need quotes in a path.
+        if !name.is_empty() && !name.contains(['.', '[', ']', '"']) && reference.find(&path).is_ok() {
+            let text = format!("{path} {about}").to_lowercase();
+            found.extend(
+                words.split(' ').all(|word| text.contains(word)).then(|| (Topic::Setting(path.clone()), about)),
+            );
+            search_custom(reference, &path, words, found);
+        }
+    }
+}
+
 /// Returns the topics with exactly this name.
-fn exact(name: &str) -> Vec<Topic> {
-    let reference = Reference::built_in();
+fn exact(reference: &Reference, name: &str) -> Vec<Topic> {
     let ids = ids::find(name);
     let settings = if ids.iter().any(|id| id.kind == IdKind::Finding) {
         Vec::new()
@@ -64,10 +96,10 @@ fn list(found: &[(Topic, &str)]) -> String {
     text
 }
 
-fn describe(topic: &Topic) -> String {
+fn describe(reference: &Reference, topic: &Topic) -> String {
     match topic {
         Topic::Setting(path) => {
-            let setting = Reference::built_in().find(path).expect("its path was found there");
+            let setting = reference.find(path).expect("its path was found there");
             describe_setting(path, &setting)
         }
         Topic::Id(id) => describe_id(id),
@@ -95,8 +127,13 @@ fn with_addresses(text: &str) -> String {
     manual::with_links(text, |page| format!("{}/{page}", manual::MANUAL))
 }
 
-fn unknown(query: &str) -> Failure {
-    let siblings = Reference::built_in().find(query).err().unwrap_or_default();
+fn unknown(reference: &Reference, query: &str) -> Failure {
+    if query.split('.').next() == Some(CUSTOM) && reference.find(CUSTOM).is_err() {
+        return Failure::new(format!(
+            "only a chart with a {CUSTOM_SCHEMA} has values below {CUSTOM}: name it with --chart"
+        ));
+    }
+    let siblings = reference.find(query).err().unwrap_or_default();
     if query.contains('.') && !siblings.is_empty() {
         return Failure::new(format!("there is no setting {query:?}; there are {}", siblings.join(", ")));
     }
@@ -130,7 +167,7 @@ fn describe_setting(path: &str, setting: &Setting<'_>) -> String {
     if options.peek().is_some() {
         text.push_str("\nOne of\n");
         for (option, meaning) in options {
-            text.push_str(&format!("  {option:<18} {meaning}\n"));
+            text.push_str(&format!("{}\n", format!("  {option:<18} {meaning}").trim_end()));
         }
     }
     let mut inner = setting.properties().peekable();

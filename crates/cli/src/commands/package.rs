@@ -1,13 +1,12 @@
 //! `rqchart package`: the chart as an archive.
 
+mod check;
 mod helmignore;
 
 use std::path::PathBuf;
 
 use clap::{ArgAction, Args};
-use rqchart::{Rendered, archive, input, values};
-use rqchart_core::release::{KubeVersion, Release};
-use rqchart_core::schema;
+use rqchart::archive;
 
 use crate::failure::Failure;
 use crate::input::{chart, files};
@@ -44,13 +43,7 @@ pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
     }
     if let Some(name) = &args.values {
         let text = files::read_text(name)?;
-        // The schema alone judges them: a release may add the settings that the rules would miss.
-        let merged = values::file(files::display_name(name), text.as_bytes());
-        let release = Release::new("rqlite", "default", chart.info().clone(), KubeVersion::DEFAULT);
-        let findings = input::run(&merged, release, chart.info(), |values, _| {
-            Ok(Rendered::failed(schema::read(values).err().unwrap_or_default()))
-        })?
-        .findings;
+        let findings = check::values(&chart, files::display_name(name), &text)?;
         report::findings(&findings);
         if Verdict::from_findings(&findings, false) == Verdict::Findings {
             return Ok(Verdict::Findings);
@@ -60,6 +53,9 @@ pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
     if args.version.is_some() || args.app_version.is_some() {
         let changed = chart.with_versions(args.version.as_deref(), args.app_version.as_deref());
         chart = changed.map_err(|error| Failure::new(error.to_string()))?;
+    }
+    if args.chart.is_some() {
+        check::warn(&chart);
     }
     let name = archive::file_name(&chart);
     output::write_files(&args.destination, vec![(name.clone(), archive::pack(&chart))])?;

@@ -7,6 +7,7 @@ use rqchart::plan::{self, text};
 use rqchart_core::internal::{PlannedSet, script_for_sets};
 use rqchart_core::plan::{KubeContext, Plan, Source, Sources, Verdict as PlanVerdict};
 use rqchart_core::release::KubeVersion;
+use rqchart_core::rules::elsewhere::OUTDATED_SCRIPTS;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs, helm_variables};
@@ -172,6 +173,8 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
     let old = old.map(|old| old.objects(&release, &no_flags)).transpose()?;
     let new = new.objects(&release, &args.values)?;
     let mut findings = old.as_ref().map_or_else(Vec::new, |old| old.findings.clone());
+    // The change may be the very update of these scripts.
+    findings.retain(|finding| !finding.has_id(OUTDATED_SCRIPTS.id));
     // A file that is part of both sides has the same findings twice.
     let more: Vec<_> = new.findings.iter().filter(|finding| !findings.contains(finding)).cloned().collect();
     findings.extend(more);

@@ -1,21 +1,31 @@
 //! `rqchart schema`: the JSON Schema of values.
 
+use std::path::PathBuf;
+
 use clap::Args;
-use rqchart::chart;
+use rqchart::chart::{self, CUSTOM_SCHEMA};
 use rqchart_core::schema;
 
 use crate::failure::Failure;
-use crate::output;
 use crate::verdict::Verdict;
+use crate::{input, output, report};
 
 #[derive(Debug, Args)]
 pub(crate) struct SchemaArgs {
     /// Use draft 7, for editors. It accepts a file that leaves required keys to another one
     #[arg(long)]
     pub(crate) draft07: bool,
+    /// Folder or archive of a chart whose own values are included
+    #[arg(long, value_name = "PATH")]
+    pub(crate) chart: Option<PathBuf>,
 }
 
 pub(crate) fn run(args: &SchemaArgs) -> Result<Verdict, Failure> {
+    let own = input::chart::load(args.chart.as_deref())?;
+    if own.file(CUSTOM_SCHEMA).is_some() {
+        let schema = if args.draft07 { own.editor_schema() } else { own.values_schema() };
+        return output::print(&report::json::indented(&schema?)).map(|()| Verdict::Fine);
+    }
     let draft07 = || chart::embedded_file("values.schema.json").expect("the built-in chart has a schema");
     output::print(if args.draft07 { draft07() } else { schema::TEXT })?;
     Ok(Verdict::Fine)

@@ -5,6 +5,7 @@ use std::io;
 use std::path::Path;
 
 use rqchart::Chart;
+use rqchart::chart::SUBCHARTS;
 
 use super::files;
 use crate::failure::Failure;
@@ -25,6 +26,9 @@ pub(crate) fn load(path: Option<&Path>) -> Result<Chart, Failure> {
     let mut files = Vec::new();
     let root = fs::canonicalize(path).map_err(|error| Failure::io("read", path, &error))?;
     collect(&root, path, "", &mut files)?;
+    if fs::read_dir(path.join(SUBCHARTS)).is_ok_and(|mut entries| entries.next().is_some()) {
+        files.push((SUBCHARTS.to_owned(), String::new())); // only for a warning
+    }
     Chart::from_files(files).map_err(|error| Failure::chart(path, &error))
 }
 

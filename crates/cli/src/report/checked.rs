@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::path::{Component, Path, PathBuf};
 
-use rqchart::input::CHART_VALUES;
+use rqchart::internal::CHART_FILE;
 use rqchart_core::diagnostic::{Finding, Location, printable};
 use sha2::{Digest, Sha256};
 
@@ -155,7 +155,7 @@ fn is_in(location: &Location, file: &str) -> bool {
 
 /// Returns whether the source of a location is a file, and not a flag, standard input, or a part of the chart.
 fn is_file(source: &str) -> bool {
-    !source.starts_with("--") && source != "<stdin>" && source != CHART_VALUES
+    !source.starts_with("--") && source != "<stdin>" && !source.starts_with(CHART_FILE)
 }
 
 #[cfg(test)]

@@ -70,6 +70,10 @@ fn describe(unique: &Unique<'_>, style: &Style) -> String {
         let bar = style.paint(BLUE, "|");
         text.push_str(&format!(" {number} {bar} {line}\n {gutter} {bar} {indent}{caret}\n"));
     }
+    if !finding.rendered_lines.is_empty() {
+        text.push_str(&format!("  {}: it renders these lines, with *** for values\n", style.paint(BLUE, "note")));
+        text.extend(finding.rendered_lines.iter().map(|line| format!("  {}\n", printable(line))));
+    }
     for overridden in &finding.overrides {
         text.push_str(&format!("  {}: replaces {}\n", style.paint(BLUE, "note"), printable(&overridden.to_string())));
     }

@@ -8,7 +8,9 @@
 mod broken_charts;
 mod charts;
 mod codes;
+mod custom_values;
 mod export;
+mod extending_charts;
 mod findings;
 mod flags;
 mod fleet;
@@ -32,6 +34,7 @@ mod shared_backups;
 mod simulate;
 mod streams;
 mod template;
+mod template_mistakes;
 mod users;
 mod values_files;
 mod words;

@@ -1,10 +1,10 @@
 //! Copies of the released charts: people keep them, so they must still render.
 //!
-//! Each archive in `released_charts/` has the chart of one released commit, without its documentation, and that commit's values
+//! Each archive in `crates/cli/released_charts/` has the chart of one released commit, without its documentation, and that commit's values
 //! for most branches of the templates. This command makes one:
 //!
 //! ```sh
-//! git archive --format=tgz -o crates/cli/tests/cli/released_charts/$COMMIT.tgz $COMMIT \
+//! git archive --format=tgz -o crates/cli/released_charts/$COMMIT.tgz $COMMIT \
 //!     chart ':!chart/README.md' ':!chart/values.schema.json' tests/golden/everything_is_set/values.yaml
 //! ```
 
@@ -17,12 +17,12 @@ use serde_json::Value;
 use crate::workdir::Workdir;
 
 const RELEASES: [(&str, &[u8]); 6] = [
-    ("1b64549", include_bytes!("released_charts/1b64549.tgz")),
-    ("06189c1", include_bytes!("released_charts/06189c1.tgz")),
-    ("c343ead", include_bytes!("released_charts/c343ead.tgz")),
-    ("2432175", include_bytes!("released_charts/2432175.tgz")),
-    ("1810a04", include_bytes!("released_charts/1810a04.tgz")),
-    ("f7bfeea", include_bytes!("released_charts/f7bfeea.tgz")),
+    ("1b64549", include_bytes!("../../released_charts/1b64549.tgz")),
+    ("06189c1", include_bytes!("../../released_charts/06189c1.tgz")),
+    ("c343ead", include_bytes!("../../released_charts/c343ead.tgz")),
+    ("2432175", include_bytes!("../../released_charts/2432175.tgz")),
+    ("1810a04", include_bytes!("../../released_charts/1810a04.tgz")),
+    ("f7bfeea", include_bytes!("../../released_charts/f7bfeea.tgz")),
 ];
 
 fn is_since_2432175(commit: &str) -> bool {
@@ -86,6 +86,82 @@ fn released_charts_refuse_the_settings_that_they_would_ignore() {
             let is_refused = run.code == 1 && run.to_string().contains("from a new copy of the chart");
             assert!(if is_since_2432175(commit) { run.code == 0 } else { is_refused }, "{commit}: {run}");
         }
+    }
+}
+
+#[test]
+fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
+    for (commit, archive) in RELEASES {
+        let workdir = unpack(archive);
+        let lint = workdir.run("rqchart lint --strict --chart chart");
+        assert!(
+            lint.failure(1).contains("start.sh") && lint.failure(1).contains("rule: outdated-scripts"),
+            "{commit}: {lint}"
+        );
+        workdir.run("rqchart template --strict --chart chart").success();
+        let create = workdir.run("rqchart create new --extend --from chart");
+        assert!(create.success().contains(commit) && !create.success().contains("edited"), "{create}");
+        assert_eq!(workdir.listing("new"), "Chart.yaml\n");
+        workdir.run("rqchart lint --strict --chart new").success();
+        assert!(workdir.run("rqchart template --chart new").success() == workdir.run("rqchart template").success());
+        let plan = |sides: &str| workdir.run(&format!("rqchart plan {sides}")).to_string();
+        let (forward, back) = (plan("chart new"), plan("new chart"));
+        assert!(!forward.contains("outdated-scripts") && !forward.contains("older-scripts"), "{commit}: {forward}");
+        assert!(back.contains("outdated-scripts") && back.contains("needs steps [older-scripts]"), "{commit}: {back}");
+    }
+}
+
+#[test]
+fn the_edits_of_an_old_copy_are_listed_and_carried_over() {
+    let workdir = unpack(RELEASES[1].1);
+    workdir.write(
+        "chart/templates/mine.tera",
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: mine, namespace: default}\n",
+    );
+    let edits = "rm chart/templates/networkpolicy.yaml.tera
+        sed -i 's/^name: .*/name: orders/' chart/Chart.yaml
+        sed -i 's/^replicas: 3/replicas: 5/; s/^  size: .*/  size: 20Gi/' chart/values.yaml
+        sed -i 's/^kind: StatefulSet/& # mine/' chart/templates/statefulset.yaml.tera
+        sed -i 's/$/ # mine/' chart/scripts/start.sh";
+    workdir.run(edits).success();
+    let run = workdir.run("rqchart create new --extend --from chart");
+    let text = run.to_string();
+    for expected in [
+        "the chart of commit 06189c1",
+        "added    templates/mine.tera",
+        "removed  templates/networkpolicy.yaml.tera",
+        "edited   templates/statefulset.yaml.tera: your edit is merged",
+        "edited   values.yaml: replicas, storage.size\n",
+        "default  resources.limits.ephemeral-storage was",
+        "conflict scripts/start.sh",
+        "exit 1",
+    ] {
+        assert!(text.contains(expected), "{expected}: {text}");
+    }
+    let built_in = rqchart::chart::embedded_file("templates/statefulset.yaml.tera").unwrap();
+    assert_eq!(
+        workdir.read("new/templates/statefulset.yaml.tera"),
+        built_in.replace("\nkind: StatefulSet", "\nkind: StatefulSet # mine")
+    );
+    assert_eq!(workdir.listing("new/scripts"), "start.sh.diff\n");
+    let plan = workdir.run("rqchart plan chart new").to_string();
+    assert!(
+        plan.contains("[scripts-change]") && !plan.contains("selector") && !plan.contains("- ConfigMap/mine"),
+        "{plan}"
+    );
+}
+
+#[test]
+fn a_converted_copy_has_the_same_values() {
+    for (name, text) in rqchart::chart::examples() {
+        let workdir = Workdir::new();
+        workdir.run("rqchart create copy").success();
+        let defaults = workdir.read("copy/values.yaml");
+        let layers = [defaults.as_str(), text].map(|text| rqchart::values::Layer::File { name, text: text.as_bytes() });
+        workdir.write("copy/values.yaml", rqchart::yaml_document(rqchart::values::merge(&layers).values()));
+        workdir.run("rqchart create new --extend --from copy").success();
+        let [old, new] = ["copy", "new"].map(|chart| workdir.run(&format!("rqchart template --chart {chart}")));
+        assert!(old.code == 0 && old.stdout == new.stdout, "{name}: {new}");
     }
 }
 

@@ -35,6 +35,9 @@ pub struct Finding {
     /// The name of a built-in scenario of the simulator that shows the problem.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scenario: Option<&'static str>,
+    /// If a template has rendered text that isn't YAML: the lines around the fault, with their numbers and without values.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub rendered_lines: Vec<String>,
     #[doc(hidden)] // what `masked` hides
     #[serde(skip)]
     pub free_text: Vec<String>,
@@ -147,7 +150,14 @@ impl Diagnostic {
 
 impl From<Diagnostic> for Finding {
     fn from(diagnostic: Diagnostic) -> Self {
-        Self { diagnostic, rule: None, correction: None, scenario: None, free_text: Vec::new() }
+        Self {
+            diagnostic,
+            rule: None,
+            correction: None,
+            scenario: None,
+            rendered_lines: Vec::new(),
+            free_text: Vec::new(),
+        }
     }
 }
 

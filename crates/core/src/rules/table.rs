@@ -373,6 +373,12 @@ pub mod elsewhere {
             "A self-signed or ACME issuer signs the certificates of the pods."
         OLD_CHART "old-chart" [InvalidManifest]
             "A copy of the chart is older than a setting, and ignores it."
+        OUTDATED_SCRIPTS "outdated-scripts" [InvalidManifest]
+            "A chart of your own has scripts of an older rqchart, which have been corrected since."
+        INCLUDE_INDENT "include-indent" [InvalidManifest]
+            "A template includes another one whose lines don't get the indentation of that place."
+        CHART_DEPENDENCIES "chart-dependencies" [UnusedValue]
+            "A chart of your own has `dependencies` or a folder `charts`, which only Helm installs."
         SHARED_BACKUPS "shared-backups" [NameClash]
             "Two releases upload to the same place, so each overwrites or deletes the other's backups."
     }

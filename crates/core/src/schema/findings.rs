@@ -78,6 +78,9 @@ fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Finding {
             None => finding,
         };
     }
+    if path == "/custom" {
+        return finding.with_hint("only a chart with a custom.schema.json has such values: name it with --chart");
+    }
     let renamed = Reference::built_in().known_as(&dotted(path));
     if !renamed.is_empty() {
         return finding.with_hint(format!("use {} instead", renamed.join(", ")));
@@ -301,7 +304,7 @@ fn shortened(value: &Value) -> String {
     if text.chars().count() <= MAX { text } else { text.chars().take(MAX).chain("…".chars()).collect() }
 }
 
-fn type_in_words(name: &str) -> &str {
+pub(super) fn type_in_words(name: &str) -> &str {
     match name {
         "integer" => "a whole number",
         "number" => "a number",

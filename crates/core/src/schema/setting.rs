@@ -254,8 +254,10 @@ impl<'a> Setting<'a> {
     pub fn options(&self) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
         let text = |value: &'a Value, key: &str| value.get(key).and_then(Value::as_str);
         let branches = self.target.get("oneOf").and_then(Value::as_array).into_iter().flatten();
+        let words = self.target.get("enum").and_then(Value::as_array).into_iter().flatten();
         branches
             .filter_map(move |branch| Some((text(branch, "const")?, text(branch, "description").unwrap_or_default())))
+            .chain(words.filter_map(|word| Some((word.as_str()?, ""))))
     }
 
     /// Returns the settings inside this one, or inside each of its entries, with the first sentence about each.

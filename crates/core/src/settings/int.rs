@@ -19,6 +19,17 @@ pub(super) fn to_integer(number: f64) -> Option<i64> {
 /// A whole number from `MIN` to `MAX`.
 ///
 /// `3.0` is accepted as 3, as in JSON Schema.
+///
+/// # Example
+///
+/// ```
+/// use rqchart_core::settings::{Port, latest::Values};
+///
+/// let mut values = Values::default();
+/// values.replicas = 5.try_into()?;
+/// assert_eq!(Port::try_from(0_u16).unwrap_err().to_string(), "0 is out of range: use a number from 1 to 65535");
+/// # Ok::<(), rqchart_core::settings::RangeError>(())
+/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Int<const MIN: i64, const MAX: i64>(i64);
 
@@ -55,6 +66,39 @@ impl<const MIN: i64, const MAX: i64> Int<MIN, MAX> {
         }
     }
 }
+
+/// The error of converting a number to an [`Int`] whose range doesn't contain it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RangeError {
+    /// The number.
+    pub number: i128,
+    /// The numbers that are allowed.
+    pub range: RangeInclusive<i64>,
+}
+
+impl fmt::Display for RangeError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} is out of range: use a number from {} to {}", self.number, self.range.start(), self.range.end())
+    }
+}
+
+impl std::error::Error for RangeError {}
+
+macro_rules! try_from {
+    ($($integer:ty)*) => {$(
+        impl<const MIN: i64, const MAX: i64> TryFrom<$integer> for Int<MIN, MAX> {
+            type Error = RangeError;
+
+            fn try_from(number: $integer) -> Result<Self, RangeError> {
+                let number = i128::try_from(number).unwrap_or(i128::MAX); // all of these types fit
+                i64::try_from(number).ok().and_then(Self::new).ok_or(RangeError { number, range: MIN..=MAX })
+            }
+        }
+    )*};
+}
+
+try_from!(i8 i16 i32 i64 isize u8 u16 u32 u64 usize);
 
 impl<const MAX: i64> Default for Int<0, MAX> {
     fn default() -> Self {

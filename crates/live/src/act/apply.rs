@@ -5,6 +5,7 @@ mod backup_stores;
 mod conditions;
 mod current_values;
 mod desired;
+mod dropped_chart;
 mod during_outage;
 mod during_repair;
 mod final_wait;
@@ -101,6 +102,8 @@ impl Cluster {
         self.lock(&desired.release).check().await?;
         let mut change = self.plan_change(desired, options).await?;
         if change.owner.is_none() {
+            let target = rqchart::Target::new(&desired.release, self.namespace());
+            change.warnings.extend(dropped_chart::warning(&change.history, desired, &target));
             Box::pin(self.run_preflight_checks(&mut change)).await?; // a large future
         }
         Ok(change)
@@ -161,7 +164,7 @@ impl Cluster {
             last.status == RevisionStatus::Succeeded
                 && last.stranded_pods.is_empty()
                 && last.copied_from.is_none()
-                && (&last.values, &last.objects) == (&revision.values, &revision.objects)
+                && (&last.values, &last.objects, &last.chart) == (&revision.values, &revision.objects, &revision.chart)
         };
         if let Some(last) = history.last().filter(is_same).filter(|_| change.plan.steps.is_empty()) {
             return Ok(last.clone());
@@ -297,6 +300,7 @@ impl Change {
             stranded_pods: Vec::new(),
             values: self.desired.values.clone(),
             objects: self.desired.objects.iter().map(|manifest| manifest.object.clone()).collect(),
+            chart: self.desired.chart.clone(),
             journal: Some(Journal {
                 steps,
                 repairs: self.repairs,

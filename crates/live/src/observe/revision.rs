@@ -1,5 +1,6 @@
 //! The revisions of a release, each in a Secret. docs/apply.md has the format.
 
+pub(crate) mod chart;
 mod copied;
 mod format;
 
@@ -16,6 +17,7 @@ use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{MANAGER, manifest};
 use crate::error::{Error, Result};
 
+pub(crate) use chart::StoredChart;
 pub(crate) use copied::original;
 pub(crate) use format::{Journal, Task, secret_name};
 pub(crate) use rqchart::internal::ownership::REVISION_OF as LABEL;
@@ -45,6 +47,9 @@ pub struct Revision {
     /// The values that the user has given, with any passwords among them.
     pub values: Value,
     pub(crate) objects: Vec<Value>,
+    /// `None` for the built-in chart, and in the revisions of commits up to f7bfeea.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) chart: Option<StoredChart>,
     /// The work that is left, unless it has succeeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) journal: Option<Journal>,
@@ -196,6 +201,7 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         stranded_pods: Vec::new(),
         values: Value::Null,
         objects: Vec::new(),
+        chart: None,
         journal: None,
         copied_from: None,
     };

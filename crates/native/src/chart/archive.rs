@@ -9,6 +9,7 @@ use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
 use tar::{Archive, Builder, EntryType, Header};
 
+use super::SUBCHARTS;
 use crate::{Chart, Error};
 
 /// The most bytes that an archive may unpack to.
@@ -78,7 +79,9 @@ fn read_files(mut reader: impl Read) -> Result<Vec<(String, String)>, Error> {
         let Some((_, path)) = full_path.split_once('/') else { continue };
         let path = path.trim_end_matches('/');
         let entry_type = entry.header().entry_type();
-        if path == "LICENSE" {
+        if path.starts_with(SUBCHARTS) {
+            files.push((path.to_owned(), String::new())); // only for a warning
+        } else if path == "LICENSE" {
             // Rendering doesn't need it, so it may be a link or have any encoding.
             let mut bytes = Vec::new();
             entry.read_to_end(&mut bytes).map_err(invalid)?;

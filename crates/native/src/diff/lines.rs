@@ -6,12 +6,15 @@ use similar::{Algorithm, DiffOp, DiffTag};
 
 /// Lines of the old text that lines of the new one replace. At most one of the two ranges is empty.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Change {
+pub struct Change {
+    /// Indices of old lines.
     pub old: Range<usize>,
+    /// Indices of new lines.
     pub new: Range<usize>,
 }
 
-pub(crate) fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
+/// Returns the changes in their order.
+pub fn changes(old: &[&str], new: &[&str]) -> Vec<Change> {
     let changed = operations(old, new).into_iter().filter(|operation| operation.tag() != DiffTag::Equal);
     changed.map(|operation| Change { old: operation.old_range(), new: operation.new_range() }).collect()
 }

@@ -90,14 +90,14 @@ pub fn origins(renderer: &Renderer, values: &Value, release: &Release) -> Result
     let reference = Reference::built_in();
     let values = reference.filled(values);
     let topology = Topology::from_values(typed, release);
-    let documents = renderer.render_topology(&topology)?;
+    let documents = renderer.render_topology(&topology, &Value::Null)?;
 
     let mut found: Vec<(String, LineSet)> = extra_objects(&documents);
     for Variations { path, alternatives } in settings(reference, &values) {
         let renderings = alternatives.iter().filter_map(|alternative| {
             let values = with_setting(&values, &path, alternative.as_ref());
             let other = Topology::from_values(schema::read_if_valid(&values)?, release);
-            Some(if other == topology { None } else { renderer.render_topology(&other).ok() })
+            Some(if other == topology { None } else { renderer.render_topology(&other, &Value::Null).ok() })
         });
         let changed: LineSet =
             renderings.take(MAX_TRIES).flatten().flat_map(|others| changed_lines(&documents, &others)).collect();

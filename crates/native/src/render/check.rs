@@ -20,6 +20,7 @@ pub(crate) mod workloads;
 
 use rqchart_core::diagnostic::Finding;
 use rqchart_core::topology::Topology;
+use serde_json::Value;
 
 use crate::objects::Manifest;
 use checker::Checker;
@@ -31,7 +32,12 @@ pub use finished::{Finished, check_files};
 
 /// Checks the objects of a release. `topology` is what they were rendered from.
 pub fn findings(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
-    let outside = Outside::Release { topology, names: ExternalNames::new(topology) };
+    findings_with(manifests, topology, &Value::Null)
+}
+
+/// The same for a chart with its own values. Each text among them may name an object that exists.
+pub(super) fn findings_with(manifests: &[Manifest], topology: &Topology, custom: &Value) -> Vec<Finding> {
+    let outside = Outside::Release { topology, names: ExternalNames::new(topology).with_texts(custom) };
     let mut checker = Checker::new(manifests, outside);
     checker.check_duplicates(manifests);
     for manifest in manifests {

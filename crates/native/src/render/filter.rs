@@ -12,6 +12,9 @@ use crate::yaml_writer::{has_children, write_block, write_scalar, write_text};
 /// The largest `indent=` that a template can use, in columns.
 const MAX_INDENT: u64 = 1000;
 
+/// The error for a forgotten `| yaml`.
+pub(super) const UNFILTERED: &str = "a value is written without the filter `yaml`";
+
 /// Returns an engine that writes values only through the filter `yaml`.
 pub(super) fn engine() -> Tera {
     let mut engine = Tera::new();
@@ -25,7 +28,7 @@ pub(super) fn engine() -> Tera {
 /// The engine's escape function: always fails, because the text did not go through the filter `yaml`.
 fn refuse_unfiltered(_: &str, _: &mut dyn io::Write) -> io::Result<()> {
     // Without the text, which may be a password.
-    Err(io::Error::other("a value is written without the filter `yaml`"))
+    Err(io::Error::other(UNFILTERED))
 }
 
 /// Replaces Tera's filter `safe`, which would write text unescaped.

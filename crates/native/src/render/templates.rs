@@ -1,9 +1,10 @@
 //! Renders a chart's templates with Tera.
 
 use std::io;
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, mpsc};
 
 use memchr::{memchr, memchr_iter};
+use rqchart_core::internal::CUSTOM;
 use tera::Tera;
 
 use super::context::Context;
@@ -12,11 +13,8 @@ use crate::chart::Chart;
 use crate::document::{self, Document};
 use crate::error::Error;
 
-const FOR_HELM: &str =
-    "this is a Helm chart; rqchart only renders charts that begin as a copy of its own (rqchart create)";
-
 /// The most text that the templates of a chart may write for one release: 64 MiB.
-const MAX_OUTPUT: usize = 64 << 20;
+pub(super) const MAX_OUTPUT: usize = 64 << 20;
 
 /// The output of all templates. It refuses more than [`MAX_OUTPUT`].
 struct Output(Vec<u8>);
@@ -51,15 +49,25 @@ pub(super) struct Templates {
 }
 
 impl Templates {
+    /// Returns no templates yet. That is enough for the built-in chart.
+    pub(super) fn new() -> Self {
+        Self { engine: Arc::new(RwLock::new(filter::engine())), runner: |job| job() }
+    }
+
+    /// Parses all templates of a chart.
     pub(super) fn parse(chart: &Chart) -> Result<Self, Error> {
-        let mut engine = filter::engine();
-        if !chart.is_built_in() {
-            engine.add_raw_templates(chart.templates()).map_err(|error| {
-                let for_helm = is_for_helm(chart).then(|| Error::Template { reason: FOR_HELM.to_owned() });
-                for_helm.unwrap_or_else(|| template_error(&error))
-            })?;
-        }
-        Ok(Self { engine: Arc::new(RwLock::new(engine)), runner: |job| job() })
+        let templates = Self::new();
+        templates.parse_missing(&chart.templates().collect::<Vec<_>>()).map(|()| templates)
+    }
+
+    /// Runs other work on a chart's files with the same limits as its templates.
+    pub(super) fn limited<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
+        let (sender, result) = mpsc::channel();
+        (self.runner)(Box::new(move || {
+            let _ = sender.send(work()); // nobody waits any more after a limit
+            Ok(Vec::new())
+        }))?;
+        result.try_recv().map_err(|_| Error::Template { reason: "the runner has skipped its job".to_owned() })
     }
 
     fn engine(&self) -> RwLockReadGuard<'_, Tera> {
@@ -77,13 +85,9 @@ impl Templates {
     }
 
     /// Renders the templates whose condition is true, in the order in which Helm installs kinds.
-    pub(super) fn render(&self, chart: &Chart, context: &Context<'_>) -> Result<Vec<Document>, Error> {
-        let context = tera::Context::from_serialize(context).map_err(|error| template_error(&error))?;
+    pub(super) fn render(&self, chart: &Chart, context: tera::Context) -> Result<Vec<Document>, Error> {
         check_conditions(chart, &context)?;
-        let is_rendered = |(name, text): &(&str, &str)| {
-            !name.starts_with('_') && Chart::condition(text).is_none_or(|path| is_truthy(&context, path))
-        };
-        let rendered: Vec<_> = chart.templates().filter(is_rendered).collect();
+        let rendered = selected(chart, &context);
         self.parse_missing(&rendered)?;
         let names: Vec<_> = rendered.into_iter().map(|(name, _)| name.to_owned()).collect();
         let templates = self.clone();
@@ -102,7 +106,7 @@ impl Templates {
                 error => error,
             })?;
             let text = str::from_utf8(&output.0[start..]).expect("the engine writes nothing but text");
-            let template = format!("templates/{}", name.strip_suffix(".tera").unwrap_or(name));
+            let template = source_name(name);
             documents.extend(split(text).into_iter().map(|text| Document::from_template(&template, text)));
         }
         document::sort(&mut documents);
@@ -110,27 +114,44 @@ impl Templates {
     }
 }
 
-/// Whether a template uses one of the objects that Helm gives to each template, such as `.Release.Name`.
-fn is_for_helm(chart: &Chart) -> bool {
-    let uses_helm = |text: &str| [".Values", ".Release.", ".Files."].iter().any(|name| text.contains(name));
-    chart.templates().any(|(_, text)| uses_helm(text))
+/// Returns the variables that the templates of every chart have.
+pub(super) fn variables(context: &Context<'_>) -> Result<tera::Context, Error> {
+    tera::Context::from_serialize(context).map_err(|error| template_error(&error))
+}
+
+/// Returns the names and texts of the templates that are rendered with these variables.
+pub(super) fn selected<'c>(chart: &'c Chart, context: &tera::Context) -> Vec<(&'c str, &'c str)> {
+    let is_rendered = |(name, text): &(&str, &str)| {
+        !name.starts_with('_') && Chart::condition(text).is_none_or(|path| is_truthy(context, path))
+    };
+    chart.templates().filter(is_rendered).collect()
+}
+
+/// Returns [`Document::template`] for the name of a template.
+pub(super) fn source_name(name: &str) -> String {
+    format!("templates/{}", name.strip_suffix(".tera").unwrap_or(name))
+}
+
+/// Returns the error for a `when:` that names no field.
+pub(super) fn unknown_condition(name: &str, path: &str) -> Error {
+    Error::Template { reason: format!("templates/{name}: `when: {path}` names a field that templates don't have") }
 }
 
 /// Checks that each `when:` names a field of the context. Otherwise a misspelt one would silently never be rendered.
 fn check_conditions(chart: &Chart, context: &tera::Context) -> Result<(), Error> {
     let mut conditions = chart.templates().filter_map(|(name, text)| Some((name, Chart::condition(text)?)));
     match conditions.find(|(_, path)| !is_known(context, path)) {
-        Some((name, path)) => {
-            let reason = format!("templates/{name}: `when: {path}` names a field that templates don't have");
-            Err(Error::Template { reason })
-        }
+        Some((name, path)) => Err(unknown_condition(name, path)),
         None => Ok(()),
     }
 }
 
 /// Returns whether a path such as `backup.scheduled.claim` names a field of the context. Below a part that is null in this
-/// release every path counts as known.
+/// release every path counts as known. So it does below `custom`, whose schema says which keys there can be.
 fn is_known(context: &tera::Context, path: &str) -> bool {
+    if path.split('.').next() == Some(CUSTOM) {
+        return context.contains_key(CUSTOM);
+    }
     let mut keys = path.split('.');
     let mut value = keys.next().and_then(|root| context.get(root));
     for key in keys {

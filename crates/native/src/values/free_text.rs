@@ -1,10 +1,11 @@
-//! Finds free text in values and manifests: variables, arguments, options of stores, and queries of URLs.
+//! Finds free text in values and manifests: variables, arguments, options of stores, queries of URLs, and a chart's own values.
 //!
 //! It can hold a password under any name. So reports for people show it only if it is known to be harmless.
 
 use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::pointer;
+use rqchart_core::internal::CUSTOM;
 use rqchart_core::rqlited::Flag;
 use rqchart_core::settings::{Duration, Quantity};
 use rqchart_core::topology::MEMBER_USER;
@@ -31,7 +32,7 @@ impl Place {
             Self::Variables if key == "name" || key == "valuefrom" => Self::Other,
             Self::Other if ends(&["env", "envs", "envvars", "environment", "headers"]) => Self::Variables,
             Self::Other if ends(&["args", "arguments", "flags", "command"]) => Self::Arguments,
-            Self::Other if key == "options" => Self::Free,
+            Self::Other if key == "options" || key == CUSTOM => Self::Free,
             place => place,
         }
     }

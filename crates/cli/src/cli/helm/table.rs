@@ -184,7 +184,11 @@ const OF_COMMANDS: &[(&str, &str, Treatment)] = &[
     ("version", "--short", Always(&[], "the version always has one line. Leave it out")),
     ("version", "--template=", Refuse("the version is the second word of the output. Leave it out")),
     ("lint", "--quiet", Always(&[], "lint prints only errors and warnings. Leave it out")),
-    ("create", "--starter= -p=", Refuse("create always writes the built-in chart. Copy the folder of another one")),
+    (
+        "create",
+        "--starter= -p=",
+        Refuse("create starts from the built-in chart, with or without --extend. Copy the folder of another one"),
+    ),
     (
         "test",
         "--filter= --logs --hide-notes",

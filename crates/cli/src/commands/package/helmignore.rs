@@ -33,7 +33,7 @@ pub(super) fn apply(chart: Chart, folder: &Path) -> Result<Chart, Failure> {
 /// A list that was written for another chart can have `*.sh`. Pods without their scripts wouldn't start.
 fn is_needed(path: &str) -> bool {
     let is_rendered = path == "Chart.yaml" || path.contains('/') && !path.starts_with("examples/");
-    is_rendered && chart::embedded_file(path).is_some()
+    is_rendered && chart::embedded_file(path).is_some() || path == chart::CUSTOM_SCHEMA
 }
 
 struct Rule {

@@ -28,6 +28,13 @@ impl PlanVerdict {
     }
 }
 
+/// Writes the verdict [in words](PlanVerdict::in_words).
+impl fmt::Display for PlanVerdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.in_words())
+    }
+}
+
 /// One consequence of a change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -166,6 +173,7 @@ kinds! {
     ClaimsReused "claims-reused" Safe "The release starts on the PVCs that rqchart delete has left. The plan compares it with the note on them."
     UnknownClaims "unknown-claims" NeedsSteps "A new release starts on PVCs that exist, and nothing says which cluster their data belongs to."
     StricterPlacement "stricter-placement" NeedsSteps "Each pod needs a node or a zone of its own. If there are too few, or volumes bind pods to the same one, the update stops at a Pending pod."
+    OlderScripts "older-scripts" NeedsSteps "The pods get the scripts of an older rqchart, without the corrections that were made since."
 }
 
 impl ConsequenceKind {

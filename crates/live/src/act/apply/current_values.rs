@@ -3,7 +3,8 @@
 use rqchart::import::manifests::convert;
 use rqchart::internal::ownership::Standing;
 use rqchart::plan::{plan_direct, state};
-use rqchart::{Manifest, Target, render, yaml_document};
+use rqchart::{Chart, Manifest, Target, render, yaml_document};
+use rqchart_core::diagnostic::{is_within, pointer_keys};
 use rqchart_core::plan::{Fate, ObjectChange, SetRole};
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
@@ -16,7 +17,7 @@ use crate::judge::damage::{is_vital, lost_keys};
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::observation::replicas_before_restore;
 use crate::observe::parts::was_applied_as;
-use crate::observe::revision::{Revision, RevisionStatus, applied_by, applied_revisions, last_success};
+use crate::observe::revision::{Revision, RevisionStatus, StoredChart, applied_by, applied_revisions, last_success};
 
 /// The values that a release has now. `Debug` doesn't show them.
 #[derive(Clone)]
@@ -26,6 +27,42 @@ pub struct CurrentValues {
     pub values: Value,
     /// Where they come from, in words: `revision 3`.
     pub origin: String,
+    stored_chart: Option<StoredChart>,
+}
+
+impl CurrentValues {
+    /// Returns the chart that has rendered the release, if [`Desired::with_chart`](crate::Desired::with_chart) has stored it. `None`
+    /// for the built-in chart.
+    ///
+    /// # Errors
+    /// If the stored files aren't a chart for this version of rqchart.
+    pub fn chart(&self) -> Result<Option<Chart>> {
+        self.stored_chart.as_ref().map(StoredChart::load).transpose()
+    }
+
+    /// Returns the values to render a chart with, which may be a newer version of the release's chart.
+    ///
+    /// They lack those that only the earlier chart has set, where this one has a say: so its `values.yaml` can change an image.
+    pub fn values_for(&self, chart: &Chart) -> Value {
+        let (mut values, new) =
+            (self.values.clone(), rqchart::values::file("", chart.own_values().unwrap_or_default().as_bytes()));
+        for path in self.stored_chart.iter().flat_map(|chart| &chart.defaults) {
+            if is_within(path, "/custom") || new.values().pointer(path).is_some() {
+                remove(&mut values, &pointer_keys(path).collect::<Vec<_>>());
+            }
+        }
+        values
+    }
+}
+
+/// Removes a value, and the mappings that are empty without it.
+fn remove(values: &mut Value, keys: &[String]) {
+    let (Some(map), [key, rest @ ..]) = (values.as_object_mut(), keys) else { return };
+    let Some(child) = map.get_mut(key) else { return };
+    remove(child, rest);
+    if rest.is_empty() || child.as_object().is_some_and(serde_json::Map::is_empty) {
+        map.shift_remove(key);
+    }
 }
 
 impl std::fmt::Debug for CurrentValues {
@@ -65,8 +102,11 @@ impl Cluster {
                     format!("rqchart import manifests --from-cluster -r {release} {}", commands.flags),
                 ),
             };
+            let chart = if last_chart(&history).is_some() { ", add --chart" } else { "" };
             Error::refused(format!("{release} {state}, and its values can't be derived exactly: {reason}"))
-                .and("Run this command with -f and the release's values file instead of --reuse-values, and read its plan")
+                .and(&format!(
+                    "Run this command with -f and the release's values file instead of --reuse-values{chart}, and read its plan"
+                ))
                 .and(&format!("If you have no such file, this prints one to start from: {print}"))
         })
     }
@@ -88,6 +128,12 @@ fn choose(
             return Ok(current);
         }
     }
+    // Derived values would be for the built-in chart.
+    if let Some((revision, chart)) = last_chart(history) {
+        let changes = changes(&revision.objects());
+        let change = changes.iter().filter(|it| it.change != Fate::Added).find_map(difference);
+        return Err(format!("it has the chart {chart}{}", change.map_or_else(String::new, |it| format!(", and {it}"))));
+    }
     let imported = convert(live, Some(&target.name)).ok().filter(|imported| imported.is_own);
     let imported = imported.ok_or("its objects aren't a complete release of this chart")?;
     let rendered = render(&yaml_document(&imported.values), target).map_err(|_| "they aren't valid")?;
@@ -95,7 +141,7 @@ fn choose(
         .notes
         .iter()
         .fold("the objects in the cluster".to_owned(), |text, note| format!("{}. {note}", text.trim_end_matches('.')));
-    let current = CurrentValues { values: imported.values, origin };
+    let current = CurrentValues { values: imported.values, origin, stored_chart: None };
     changes(&without_new_alert(rendered.objects(), live)).iter().find_map(difference).map_or(Ok(current), Err)
 }
 
@@ -110,6 +156,12 @@ fn without_new_alert(mut objects: Vec<Manifest>, live: &[Manifest]) -> Vec<Manif
         lists.for_each(|rules| rules.retain(|rule| !is_new(rule)));
     }
     objects
+}
+
+/// Returns the newest revision that was applied, if it has a chart of its own.
+fn last_chart(history: &[Revision]) -> Option<(&Revision, &StoredChart)> {
+    let revision = applied_revisions(history).next_back()?;
+    Some((revision, revision.chart.as_ref()?))
 }
 
 /// Returns the values of a revision, if the cluster differs from it only by `kubectl scale` and by missing or broken objects.
@@ -146,7 +198,12 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
         settings.as_object_mut()?.insert("replicas".to_owned(), replicas.into());
         origin = format!("{origin}, with the {replicas} replicas that {} has now", set.name);
     }
-    Some(CurrentValues { values, origin })
+    let mut stored_chart = revision.chart.clone();
+    if let Some(chart) = &mut stored_chart {
+        // What somebody has scaled is no longer the chart's choice.
+        chart.defaults.retain(|path| values.pointer(path) == revision.values.pointer(path));
+    }
+    Some(CurrentValues { values, origin, stored_chart })
 }
 
 /// Describes a change that would undo something.
@@ -168,6 +225,7 @@ mod tests {
 
     use super::RevisionStatus::{Failed, Reverted, Succeeded, Unfinished};
     use super::*;
+    use crate::observe::revision::chart::example;
     use crate::observe::revision::examples;
 
     fn objects(values: &Value) -> Vec<Manifest> {
@@ -202,6 +260,25 @@ mod tests {
         let mut live = objects(&new);
         live.iter_mut().find(|it| it.kind == "StatefulSet").unwrap().object["spec"]["replicas"] = 5.into();
         assert_eq!(chosen(&[(Succeeded, &new)], &live).unwrap().values, scaled);
+    }
+
+    #[test]
+    fn a_newer_chart_changes_only_the_values_that_nobody_has_given() {
+        let values = json!({ "replicas": 3, "storage": { "size": "2Gi" }, "custom": { "image": "a", "theme": "dark", "gone": 1 } });
+        let mut history = examples(&[Succeeded]);
+        history[0].chart = StoredChart::new(&example("shop", ""), &values, &json!({ "custom": { "theme": "dark" } }));
+        let mut live = objects(&json!({}));
+        (history[0].values, history[0].objects) = (values, live.iter().map(|it| it.object.clone()).collect());
+        let newer = example("shop", "{replicas: 1, custom: {image: b, theme: light}}");
+        let reused = |live: &[Manifest]| {
+            choose(&history, live, &Target::default(), KubeVersion::DEFAULT).map(|current| current.values_for(&newer))
+        };
+        assert_eq!(reused(&live), Ok(json!({ "storage": { "size": "2Gi" }, "custom": { "theme": "dark" } })));
+        let set = live.iter().position(|it| it.kind == "StatefulSet").unwrap();
+        live[set].object["spec"]["replicas"] = 5.into();
+        assert_eq!(reused(&live).unwrap()["replicas"], 5);
+        live[set].object["spec"]["minReadySeconds"] = 77.into();
+        assert!(reused(&live).unwrap_err().starts_with("it has the chart shop 1.0.0, and they would change spec."));
     }
 
     #[test]

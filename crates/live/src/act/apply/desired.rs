@@ -1,13 +1,13 @@
 //! The desired state of a release: rendered manifests, or those of an earlier revision.
 
-use rqchart::{Manifest, Manifests};
+use rqchart::{Chart, Manifest, Manifests};
 use rqchart_core::features::{self, Line};
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::observe::revision::{Revision, RevisionStatus, last_success};
+use crate::observe::revision::{Revision, RevisionStatus, StoredChart, last_success};
 
 /// The desired state of a release. `Debug` doesn't show its values.
 #[derive(Clone)]
@@ -15,6 +15,7 @@ pub struct Desired {
     pub(crate) release: String,
     pub(crate) values: Value,
     pub(crate) objects: Vec<Manifest>,
+    pub(super) chart: Option<StoredChart>,
     pub(super) source: Source,
     pub(super) rollback_to: Option<u32>,
     features: Vec<Line>,
@@ -41,6 +42,7 @@ impl Desired {
             release: release.to_owned(),
             values,
             objects,
+            chart: None,
             source: Source::Unknown,
             rollback_to: None,
             features: Vec::new(),
@@ -51,6 +53,14 @@ impl Desired {
     #[must_use]
     pub fn with_source(self, source: Source) -> Self {
         Self { source, ..self }
+    }
+
+    /// Says which chart has rendered the manifests, so that [`Cluster::current_values`] returns it later.
+    ///
+    /// `given` are the values without those of the chart's `values.yaml`: the result of [`rqchart::values::merge()`] for the same layers.
+    #[must_use]
+    pub fn with_chart(self, chart: &Chart, given: &Value) -> Self {
+        Self { chart: StoredChart::new(chart, &self.values, given), ..self }
     }
 
     /// Returns the name of the release.
@@ -86,7 +96,10 @@ impl Cluster {
             let (number, commands) = (revision.number, self.commands(release));
             let (get, apply) = (
                 commands.rqchart("get values", &format!("--revision {number}")),
-                commands.rqchart("apply", "-f old.yaml"),
+                commands.rqchart(
+                    "apply",
+                    if revision.chart.is_some() { "-f old.yaml --chart CHART" } else { "-f old.yaml" },
+                ),
             );
             return Err(Error::refused(format!(
                 "revision {number} was copied from the namespace {origin}, and its manifests are for that one. \
@@ -94,7 +107,7 @@ impl Cluster {
             )));
         }
         let desired = Desired::from_objects(release, revision.objects(), revision.values.clone());
-        Ok(Desired { rollback_to: Some(revision.number), ..desired })
+        Ok(Desired { rollback_to: Some(revision.number), chart: revision.chart.clone(), ..desired })
     }
 }
 

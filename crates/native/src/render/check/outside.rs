@@ -59,6 +59,18 @@ impl<'a> ExternalNames<'a> {
         names
     }
 
+    /// Adds all texts in a value.
+    pub(super) fn with_texts(mut self, value: &'a Value) -> Self {
+        match value {
+            Value::Array(list) => list.iter().fold(self, Self::with_texts),
+            Value::Object(map) => map.values().fold(self, Self::with_texts),
+            other => {
+                self.0.extend(other.as_str());
+                self
+            }
+        }
+    }
+
     /// Collects the strings of all fields that are called `name` or end with `Name`.
     fn collect(&mut self, key: &str, value: &'a Value) {
         match value {

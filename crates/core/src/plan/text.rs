@@ -1,12 +1,18 @@
-//! Writes a plan as text: for a terminal, as Markdown for a pull request, and as a script.
+//! Writes a plan as text: for a terminal, and as Markdown for a pull request.
 
-use rqchart_core::plan::{Consequence, Fate, FieldChange, ObjectChange, Plan, PlanVerdict, Restart};
+use std::fmt;
 
-#[doc(no_inline)]
-pub use rqchart_core::plan::script;
+use super::{Consequence, Fate, FieldChange, ObjectChange, Plan, PlanVerdict, Restart};
 
 const NO_DIFFERENCES: &str = "\nNothing is different.\n";
 const NO_OBJECTS: &str = "\nThe cluster has the new manifests already.\n";
+
+/// Writes the text of [`plain`], as `rqchart plan` prints it.
+impl fmt::Display for Plan {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&plain(self))
+    }
+}
 
 /// Returns the plan as plain text.
 pub fn plain(plan: &Plan) -> String {

@@ -1,0 +1,136 @@
+//! The schema of a chart's own values, which are below the key `custom`.
+//!
+//! This is the only schema that jsonschema compiles at run time. The web page's engine must not call it, because the compiler is large.
+
+mod findings;
+mod references;
+
+use std::sync::OnceLock;
+
+use jsonschema::{PatternOptions, Validator};
+use serde_json::{Map, Value};
+
+use crate::diagnostic::{Finding, MAX_FINDINGS};
+
+/// The key of a chart's own values.
+pub const CUSTOM: &str = "custom";
+
+/// The longest text of a schema.
+const MAX_BYTES: usize = 256 << 10;
+
+/// A JSON Schema for the values below [`CUSTOM`].
+#[derive(Debug)]
+pub struct CustomSchema {
+    /// The schema without references.
+    schema: Value,
+    /// It is compiled with the first values, because that can take long and the caller limits their time.
+    validator: OnceLock<Result<Validator, String>>,
+}
+
+impl CustomSchema {
+    /// Reads a schema. This is quick for any text.
+    ///
+    /// # Errors
+    ///
+    /// The reason, if it is too large, isn't a JSON object, or refers to anything but its own parts.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        if text.len() > MAX_BYTES {
+            return Err(format!("it is larger than {} KiB", MAX_BYTES >> 10));
+        }
+        let root: Value = serde_json::from_str(text).map_err(|error| format!("it is not JSON: {error}"))?;
+        if !root.is_object() {
+            return Err(r#"it must be an object, such as {"type": "object", "properties": {}}"#.to_owned());
+        }
+        Ok(Self { schema: references::resolve(&root)?, validator: OnceLock::new() })
+    }
+
+    /// Returns the values with the schema's defaults, and a finding for each mistake. No finding quotes a value.
+    ///
+    /// # Errors
+    ///
+    /// The reason, if the schema is invalid.
+    pub fn read(&self, mut values: Value) -> Result<(Value, Vec<Finding>), String> {
+        let compile = || {
+            // This engine needs linear time for any pattern.
+            let options = jsonschema::options().offline().with_pattern_options(PatternOptions::regex());
+            options.build(&self.schema).map_err(|error| match error.instance_path().as_str() {
+                "" => format!("it is not a valid schema: {error}"),
+                place => format!("it is not a valid schema at {place}: {error}"),
+            })
+        };
+        let validator = self.validator.get_or_init(compile).as_ref().map_err(Clone::clone)?;
+        if values.is_null() {
+            values = Map::new().into();
+        }
+        complete(&mut values, &self.schema);
+        let errors = validator.iter_errors(&values).flat_map(|error| findings::explain(&error, &self.schema));
+        let findings = errors.take(MAX_FINDINGS + 1).collect();
+        Ok((values, findings))
+    }
+
+    /// Whether the values can have a field, given as the keys below [`CUSTOM`].
+    pub fn allows<'k>(&self, keys: impl IntoIterator<Item = &'k str>) -> bool {
+        let mut schema = &self.schema;
+        for key in keys {
+            match schema["properties"].get(key) {
+                Some(field) => schema = field,
+                None => return schema["additionalProperties"] != false || schema.get("patternProperties").is_some(),
+            }
+        }
+        true
+    }
+
+    /// Returns it as a part of the schema of all values. `defaults` are the chart's values below [`CUSTOM`].
+    ///
+    /// A key with a default isn't required. With `is_partial` none is, because another file may have it.
+    pub fn with_defaults(&self, defaults: &Value, is_partial: bool) -> Value {
+        let mut schema = self.schema.clone();
+        if let Some(keywords) = schema.as_object_mut() {
+            keywords.shift_remove("$schema");
+        }
+        add_defaults(&mut schema, Some(defaults).filter(|it| !it.is_null()), is_partial);
+        schema
+    }
+}
+
+/// Adds the defaults of missing keys. A null removes its key as in Helm, unless the schema allows null there.
+fn complete(value: &mut Value, schema: &Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(|item| complete(item, &schema["items"])),
+        Value::Object(map) => {
+            let fields = schema["properties"].as_object().into_iter().flatten();
+            for (key, default) in fields.filter_map(|(key, field)| Some((key, field.get("default")?))) {
+                map.entry(key).or_insert_with(|| default.clone());
+            }
+            map.retain(|key, value| {
+                let field = schema["properties"].get(key).unwrap_or(&schema["additionalProperties"]);
+                complete(value, field);
+                !value.is_null() || allows_null(field)
+            });
+        }
+        _ => {}
+    }
+}
+
+fn allows_null(schema: &Value) -> bool {
+    let list = |keyword: &str| schema[keyword].as_array().into_iter().flatten();
+    schema["type"] == "null"
+        || list("type").any(|name| name == "null")
+        || list("enum").any(Value::is_null)
+        || list("anyOf").chain(list("oneOf")).any(allows_null)
+}
+
+fn add_defaults(schema: &mut Value, default: Option<&Value>, is_partial: bool) {
+    let Some(keywords) = schema.as_object_mut() else { return };
+    let mut optional = Vec::new();
+    for (key, field) in keywords.get_mut("properties").and_then(Value::as_object_mut).into_iter().flatten() {
+        add_defaults(field, default.and_then(|it| it.get(key)), is_partial);
+        optional.extend(field.get("default").map(|_| Value::from(key.as_str())));
+    }
+    if let Some(Value::Array(required)) = keywords.get_mut("required") {
+        required.retain(|key| !is_partial && !optional.contains(key));
+    }
+    if let Some(default) = default {
+        keywords.insert("default".to_owned(), default.clone());
+    }
+}

@@ -1,0 +1,107 @@
+//! The chart that a revision was rendered with, unless that was the built-in one.
+
+use std::collections::BTreeMap;
+
+use rqchart::Chart;
+use rqchart::chart::embedded_files;
+use rqchart_core::diagnostic::pointer;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::error::{Error, Result};
+
+/// A chart in a revision.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct StoredChart {
+    pub(crate) name: String,
+    pub(crate) version: String,
+    /// The files that rendering reads, by their path. An extending chart has only those that differ from the built-in chart. A copy
+    /// has all, because its scripts only work with each other, and the next rqchart may have other ones.
+    files: BTreeMap<String, String>,
+    /// The JSON pointers of the revision's values that come from the chart's `values.yaml`, and not from the user.
+    pub(crate) defaults: Vec<String>,
+}
+
+impl StoredChart {
+    /// Returns `None` if the built-in chart renders the same. `given` are the values without those of the chart.
+    pub(crate) fn new(chart: &Chart, values: &Value, given: &Value) -> Option<Self> {
+        let is_needed = |(path, _): &(&str, &str)| !Chart::is_documentation(path);
+        // The revision has the values anyway.
+        let is_compared = |file: &(&str, &str)| is_needed(file) && file.0 != "values.yaml";
+        let built_in: BTreeMap<_, _> = embedded_files().filter(is_compared).collect();
+        if chart.files().filter(is_compared).eq(built_in) {
+            return None;
+        }
+        let files = chart.files().filter(is_compared).chain(chart.own_values().map(|text| ("values.yaml", text)));
+        let mut defaults = Vec::new();
+        collect_missing(values, Some(given), "", &mut defaults);
+        Some(Self {
+            name: chart.info().name.clone(),
+            version: chart.info().version.clone(),
+            files: files.map(|(path, text)| (path.to_owned(), text.to_owned())).collect(),
+            defaults,
+        })
+    }
+
+    pub(crate) fn load(&self) -> Result<Chart> {
+        Chart::from_files(self.files.clone()).map_err(|error| Error::cannot("read the chart of the revision", error))
+    }
+}
+
+/// Writes `shop 1.0.0`.
+impl std::fmt::Display for StoredChart {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} {}", self.name, self.version)
+    }
+}
+
+/// Collects the JSON pointers of the values that `given` doesn't set. A list counts as one value, as in a merge.
+fn collect_missing(value: &Value, given: Option<&Value>, path: &str, found: &mut Vec<String>) {
+    match value {
+        Value::Object(map) if !map.is_empty() => {
+            for (key, value) in map {
+                collect_missing(value, given.and_then(|given| given.get(key)), &pointer(path, key), found);
+            }
+        }
+        _ => found.extend(given.is_none().then(|| path.to_owned())),
+    }
+}
+
+#[cfg(test)]
+pub(crate) fn example(name: &str, values: &str) -> Chart {
+    let description = format!("{{name: {name}, version: 1.0.0, extends: rqlite}}");
+    let files = [("Chart.yaml", description.as_str()), ("values.yaml", values), ("README.md", "")];
+    Chart::from_files(files.map(|(path, text)| (path.to_owned(), text.to_owned()))).unwrap()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_a_chart_that_renders_something_else_is_stored() {
+        let stored = |chart: &Chart| StoredChart::new(chart, &json!({}), &json!({}));
+        let copy = Chart::from_files(embedded_files().map(|(path, text)| (path.to_owned(), text.to_owned()))).unwrap();
+        assert!(stored(&Chart::embedded()).is_none() && stored(&copy.clone().with_values("replicas: 5")).is_none());
+        let newer = copy.with_versions(None, Some("10.3.0")).unwrap();
+        let loaded = stored(&newer).unwrap().load().unwrap();
+        assert!(
+            loaded.info() == newer.info()
+                && loaded.scripts().eq(newer.scripts())
+                && loaded.templates().eq(newer.templates())
+        );
+    }
+
+    /// Never change this text: clusters have stored such revisions.
+    #[test]
+    fn an_extending_chart_is_stored_with_its_own_files() {
+        let values = json!({ "replicas": 5, "custom": { "a": [1], "b": 2 } });
+        let stored = StoredChart::new(&example("shop", "a: b"), &values, &json!({ "custom": { "b": 2 } })).unwrap();
+        let expected = r#"{"name":"shop","version":"1.0.0","files":{"Chart.yaml":"{name: shop, version: 1.0.0, extends: rqlite}","values.yaml":"a: b"},"defaults":["/replicas","/custom/a"]}"#;
+        assert_eq!(serde_json::to_string(&stored).unwrap(), expected);
+        assert!(serde_json::from_str::<StoredChart>(expected).unwrap().load().unwrap().extends_built_in());
+    }
+}

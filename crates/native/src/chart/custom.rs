@@ -1,0 +1,39 @@
+//! The schema of a chart's own values.
+
+use rqchart_core::internal::{CUSTOM, CustomSchema};
+use rqchart_core::schema;
+use serde_json::Value;
+
+use super::{CUSTOM_SCHEMA, Chart, embedded_file};
+use crate::{Error, values};
+
+impl Chart {
+    /// Returns the JSON Schema of all values that the chart takes: the settings, and its own values below `custom`.
+    ///
+    /// # Errors
+    ///
+    /// If its [`CUSTOM_SCHEMA`] can't be read.
+    pub fn values_schema(&self) -> Result<Value, Error> {
+        self.add_custom(schema::document().clone(), false)
+    }
+
+    /// Returns the same in draft 7, for editors. It accepts a file that leaves required keys to another one.
+    #[doc(hidden)] // for the program
+    pub fn editor_schema(&self) -> Result<Value, Error> {
+        let schema = embedded_file("values.schema.json").and_then(|text| text.parse().ok());
+        self.add_custom(schema.expect("the built-in chart has a schema"), true)
+    }
+
+    pub(crate) fn custom_schema(&self) -> Result<Option<CustomSchema>, Error> {
+        let schema = self.file(CUSTOM_SCHEMA).map(CustomSchema::parse).transpose();
+        schema.map_err(|reason| Error::Chart { file: CUSTOM_SCHEMA.to_owned(), reason })
+    }
+
+    fn add_custom(&self, mut schema: Value, is_partial: bool) -> Result<Value, Error> {
+        if let Some(custom) = self.custom_schema()? {
+            let values = values::file("", self.own_values().unwrap_or_default().as_bytes());
+            schema["properties"][CUSTOM] = custom.with_defaults(&values.values()[CUSTOM], is_partial);
+        }
+        Ok(schema)
+    }
+}

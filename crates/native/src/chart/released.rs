@@ -1,0 +1,98 @@
+//! Recognizes the scripts of released charts by their checksums.
+
+use rqchart_core::topology::checksum;
+
+use super::embedded_file;
+
+/// The names and checksums of the scripts of each released version, the oldest first.
+pub(crate) const SCRIPTS: &[&[(&str, &str)]] = &[
+    // Commit 1b64549
+    &[
+        ("alive.sh", "c4bfebc3a9d93e76ef9291ed17487210c4bdf1affa88c08f4dc14603df45ba6c"),
+        ("ask.sh", "40ddba4b868788c95e5b482da3e475576120a02941474154e2017bca09f5ced7"),
+        ("backup.sh", "a27087fdeaab3b7d9b9939428498ff780c0901d62385f1b5a387e2a68ea886cb"),
+        ("env.sh", "d0810cfc6740356914936c3fa2d9c6a32ed16594c8720f18483f216ec3e19b4a"),
+        ("prune.sh", "9468535c3089d341e1f71382a9d6c653b0e6da3cc5073ebbf65f864717fb4b69"),
+        ("ready.sh", "e11f12d7ba6cf205e247ac69d373c331c05cb4b01f2ff0dcc02bdfdb9f80773a"),
+        ("start.sh", "c70bbf08aa84cd9b5c78d8b07059e0f9d9f00e6aa852a862185e284de790f0ae"),
+    ],
+    // Commit 06189c1
+    &[
+        ("alive.sh", "ab420dd4ad779985960e6362956c705751a2d5a377e185185ce65fc24b011f32"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "34feba2bd1c8c3c3b0205e4eaa75d4013c066769853450fceeb4e5cd487b39c9"),
+        ("env.sh", "63e2ee2eee07f4c155a203c56ae2f182ff83878925f8623915e26c50b5ab5e7d"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "48e40aa7be917b910d916dcca4806759063099bfab61c691c8bcc3e1da302896"),
+        ("space.sh", "9df0a6162abeef733f576c6bb6dc633bed1964c05e8077abb2403292facd9359"),
+        ("start.sh", "f9fdc3bc7dec7c4182315f260420ee9371088771847105f33434b83f2c71e6dc"),
+        ("upload.sh", "d0f3889c7ff7b2c5f6210d2578b654690fb433908ee6d8380568135208cdaffe"),
+    ],
+    // Commit c343ead
+    &[
+        ("alive.sh", "ab420dd4ad779985960e6362956c705751a2d5a377e185185ce65fc24b011f32"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "34feba2bd1c8c3c3b0205e4eaa75d4013c066769853450fceeb4e5cd487b39c9"),
+        ("env.sh", "f75f4526772e13ee02c40dce921d9fe56da2b102d3ef1c65b9ec26f710ccfac3"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "48e40aa7be917b910d916dcca4806759063099bfab61c691c8bcc3e1da302896"),
+        ("snapshots.sh", "4d8588374977c2a06a31c42f9596832da37f63b42fcbf27f2900b48793687fd9"),
+        ("space.sh", "9df0a6162abeef733f576c6bb6dc633bed1964c05e8077abb2403292facd9359"),
+        ("start.sh", "6fb0b95bad25b77467a0686e9c62022d549e9585c4da7f45310702bf458a611a"),
+        ("upload.sh", "f9c2fa6b670292ad957eb9f0f6f11f9b89271c5c2a3a9ba39de2cf6998545178"),
+    ],
+    // Commit 2432175
+    &[
+        ("alive.sh", "ab420dd4ad779985960e6362956c705751a2d5a377e185185ce65fc24b011f32"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "e8e0c6450a8f2403a3e0c163218a70a5e241a2aa64fe9205796f059c4bf7246e"),
+        ("env.sh", "f75f4526772e13ee02c40dce921d9fe56da2b102d3ef1c65b9ec26f710ccfac3"),
+        ("init.sh", "5f8ce5cef2cf56985bbecf84b553628eb07d06727f39fc45afe5a04842173e6d"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "48e40aa7be917b910d916dcca4806759063099bfab61c691c8bcc3e1da302896"),
+        ("snapshots.sh", "b58e0974255652e395f3499b5f3186d43622db82eaf75dd9f9d9a10f8169370e"),
+        ("space.sh", "9df0a6162abeef733f576c6bb6dc633bed1964c05e8077abb2403292facd9359"),
+        ("start.sh", "a00d3f82933bf5f9b2431d4624433254fc59c6aad80e04e7b7538cb491d44143"),
+        ("upload.sh", "4b3b1002513969d4163c6e2636ed2cb1c31c5af91c48b9f50d3245e1c00fb7aa"),
+    ],
+    // Commit 1810a04
+    &[
+        ("alive.sh", "24ff42fd2a271dad00c8c99219c280f17509e41d1436fbee20ecb4728ad3f676"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "ebb50bb1c57f53696c3d44ac41832bf1e8fba2f2887b85d2aedb5e656d09780a"),
+        ("env.sh", "ccec5dd6f9662ba9c6b2484e6a18572689abbaf6f6dce8937222eeabfb7fd474"),
+        ("init.sh", "7c085a602d93bad9eeb04366ef963f4d399cc2191472fdfae38ed1c2effa787b"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "a9842621f58e7fdb7c20e04c00105f991e2f79b5ca548791098e362513dea207"),
+        ("snapshots.sh", "75d3698b52d184cdc0cae9adde6a9e3cf5ccc15ec25d665061c34af9f771a6b8"),
+        ("space.sh", "dda4813cdcbbc3dc9595aafbf56f55342f81c4261585c997cae06943db87eb94"),
+        ("start.sh", "dc85c54acdc47aa89bee9190793bc833816b32c6263b4551ec5a674357853dc9"),
+        ("upload.sh", "32ccc466aa99c1ee5a9857de58588fcb66a26b3b89b76a291f66de7d90587528"),
+    ],
+    // Commit f7bfeea
+    &[
+        ("alive.sh", "c1676f25db4061bccdd9464c4366dd6d446bee91ce7522eb9cb7848b0caf4831"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "fa96fb0b734785aaeb309695955ad1a8f70d8ab69ec58668e4d6ac113e8085b5"),
+        ("draft.sh", "aba50ba6806ea0a63a853a51459b0af2039e63302c752487eacc2a53c40b1e2d"),
+        ("env.sh", "3eff5f8ae6367392b1978c678cf3bea54defe84d48ef74e14f444c6be2e2303b"),
+        ("init.sh", "09d182c9fa01fed2fbe05e9df937d9e3929c8f39426af8350e37c234a4726861"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "abe4a35399faaac853976cb14716e192940867bf9edf2891bce0c81cf0fe8cbe"),
+        ("restore.sh", "d6e028da63e04e472f1c77ae93ee876876496d52df149f0199097767497014d7"),
+        ("rotate.sh", "c3f95bc58e0cac050ded0fbb99a7717b48b04d6cae2d7eba0f78efe7d4aa3127"),
+        ("snapshots.sh", "75d3698b52d184cdc0cae9adde6a9e3cf5ccc15ec25d665061c34af9f771a6b8"),
+        ("space.sh", "dda4813cdcbbc3dc9595aafbf56f55342f81c4261585c997cae06943db87eb94"),
+        ("start.sh", "29ded12d37c649ba42aaab9de782dc665b1368a9713d24fd363169104da01c2b"),
+        ("upload.sh", "ffaf5794aaa2819915cc80646bb60c5cc5b5d1d0cbde179082b80676c8e3eca0"),
+    ],
+];
+
+/// Whether a script is unchanged from a released chart, and the built-in one has been corrected since.
+pub(crate) fn is_outdated(name: &str, text: &str) -> bool {
+    if embedded_file(&format!("scripts/{name}")) == Some(text) {
+        return false;
+    }
+    let checksum = checksum([text]);
+    SCRIPTS.iter().any(|version| version.contains(&(name, checksum.as_str())))
+}

@@ -1,0 +1,79 @@
+//! Finds includes whose lines get the wrong indentation. Tera inserts the text as it is, so only its first line follows the spaces
+//! before the tag. The result is often valid YAML, with the fields in another mapping.
+
+use std::collections::BTreeMap;
+
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location};
+use rqchart_core::rules::elsewhere::INCLUDE_INDENT;
+
+use super::tags::{self, Part};
+use crate::Chart;
+use crate::render::templates::source_name;
+
+/// The most includes that are looked at. Each needs a pass over two templates.
+const MAX_INCLUDES: usize = 200;
+
+/// An include with the wrong indentation.
+pub(super) struct WrongInclude {
+    /// [`Document::template`](crate::Document::template) of the template that has it.
+    pub(super) template: String,
+    pub(super) location: Location,
+    pub(super) hint: String,
+    included: String,
+}
+
+impl WrongInclude {
+    pub(super) fn warning(&self) -> Finding {
+        let message = format!("the lines of {} don't get the indentation of this place", self.included);
+        let warning = Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(&self.hint);
+        Finding::from(warning.with_location(self.location.clone())).with_rule(&INCLUDE_INDENT)
+    }
+}
+
+pub(super) fn find(chart: &Chart) -> Vec<WrongInclude> {
+    let texts: BTreeMap<_, _> = chart.templates().collect();
+    let parts = chart
+        .templates()
+        .filter(|(_, text)| text.contains("include "))
+        .flat_map(|(name, text)| tags::parts(name, text));
+    let includes = parts.filter_map(|part| Some((part.included()?, part))).take(MAX_INCLUDES);
+    let wrong = |(included, part): (&str, Part<'_>)| {
+        let hint = hint(included, &needed_indent(&part, texts.get(included)?)?.to_string());
+        Some(WrongInclude {
+            template: source_name(part.name),
+            location: part.location(),
+            hint,
+            included: included.to_owned(),
+        })
+    };
+    includes.filter_map(wrong).collect()
+}
+
+/// Returns how to include a template at a column.
+pub(super) fn hint(included: &str, width: &str) -> String {
+    format!(
+        "begin the lines of {included} in the first column, and write here, after {width} spaces: \
+         {{% filter indent(width={width}) %}}{{% include {included:?} %}}{{% endfilter %}}"
+    )
+}
+
+/// Returns the indentation that the included text should have, if it gets another one.
+fn needed_indent(include: &Part<'_>, text: &str) -> Option<usize> {
+    let (before, _) = include.surroundings();
+    if include.trims_before() || !before.trim().is_empty() {
+        return None;
+    }
+    let indent = |line: &str| line.len() - line.trim_start().len();
+    let has_content =
+        |line: &&str| !line.trim().is_empty() && !["{%", "{#", "#"].iter().any(|it| line.trim_start().starts_with(it));
+    let mut lines = text.lines().filter(has_content);
+    let first = lines.next()?;
+    let column = before.len() + indent(first);
+    let above = include.template[..include.bytes.start].lines().rfind(|line| !line.trim().is_empty());
+    // A list may begin in the column of its key.
+    let is_outside =
+        |key: &&str| column < indent(key) || column == indent(key) && !first.trim_start().starts_with("- ");
+    let key = above.filter(|line| line.trim_end().ends_with(':') && has_content(line)).filter(is_outside);
+    key.map(|key| indent(key) + 2)
+        .or_else(|| (!before.is_empty() && lines.any(|line| indent(line) < column)).then_some(before.len()))
+}

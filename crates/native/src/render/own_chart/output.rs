@@ -1,0 +1,115 @@
+//! Checks what a chart's own templates have rendered, and names the place in the template for each mistake.
+
+use std::collections::BTreeSet;
+
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::schema;
+
+use super::includes::{self, WrongInclude};
+use super::tags::PartKind;
+use super::trace::Trace;
+use crate::chart::embedded_file;
+use crate::{Chart, Document, Manifest, values};
+
+/// How many rendered lines are shown before and after a fault.
+const CONTEXT: usize = 3;
+/// The most characters that are shown of each.
+const MAX_SHOWN: usize = 120;
+/// The characters that matter to YAML around a word.
+const PUNCTUATION: [char; 9] = ['"', '\'', '{', '}', '[', ']', ',', ':', '\t'];
+
+/// Adds the place in the template and the rendered lines to an error, if the document isn't valid YAML.
+pub(super) fn explain_invalid(
+    error: Diagnostic,
+    document: &Document,
+    chart: &Chart,
+    includes: &[WrongInclude],
+    trace: Option<&Trace<'_>>,
+) -> Finding {
+    let mut finding = Finding::from(error);
+    let read = values::document("", &document.text);
+    let fault = read.diagnostics().first().filter(|_| document.path.is_empty());
+    let Some((fault, line)) = fault.and_then(|fault| Some((fault, fault.location.as_ref()?.line))) else {
+        return finding;
+    };
+    finding.rendered_lines = excerpt(&document.text, line, chart);
+    if let Some(include) = includes.iter().find(|include| include.template == document.template) {
+        finding.location = Some(include.location.clone());
+        return finding.with_hint(&include.hint);
+    }
+    let Some((part, include)) = trace.and_then(|trace| trace.origin(document, line)) else { return finding };
+    finding.location = Some(part.location());
+    finding.with_hint(match include {
+        _ if fault.code != Code::YamlSyntax && fault.hint.is_some() => fault.hint.clone().unwrap_or_default(),
+        Some(include) => {
+            let (at, hint) = (include.location(), includes::hint(part.name, "N").replace("here", "there"));
+            format!("line {} of {} includes this. If its indentation is wrong, {hint}", at.line, include.name)
+        }
+        None if part.kind == PartKind::Expression => {
+            "a mapping or list needs the column of its entries, as in `  labels: {{ chart.labels | yaml(indent=4) }}`".to_owned()
+        }
+        None => "check the indentation of this line and the one before it. The filter `yaml` adds quotes itself, so write no \
+                 quotes or other text around it"
+            .to_owned(),
+    })
+}
+
+/// Returns the lines around a fault, with their numbers. Values may be passwords, so only keys and the words of templates are shown.
+fn excerpt(text: &str, fault: usize, chart: &Chart) -> Vec<String> {
+    let is_delimiter = |c: char| c.is_whitespace() || PUNCTUATION.contains(&c);
+    let own = chart.templates().filter(|(name, text)| embedded_file(&format!("templates/{name}")) != Some(text));
+    let words = own.flat_map(|(_, text)| text.split(char::is_whitespace).chain(text.split(is_delimiter)));
+    let public: BTreeSet<_> = words.map(|word| word.trim_matches(PUNCTUATION)).chain(["", "-", "|", "|-"]).collect();
+    let masked = |line: &str| {
+        let mut may_be_key = true;
+        let word = |word: &str| {
+            let (core, is_key) = (word.trim_matches(PUNCTUATION), may_be_key && word.ends_with(':'));
+            may_be_key &= word.is_empty() || word == "-";
+            if is_key || public.contains(core) { word.to_owned() } else { word.replacen(core, "***", 1) }
+        };
+        line.split(' ').map(word).collect::<Vec<_>>().join(" ").chars().take(MAX_SHOWN).collect::<String>()
+    };
+    let fault = fault.min(text.lines().count());
+    let lines = (1..)
+        .zip(text.lines())
+        .skip(fault.saturating_sub(CONTEXT + 1))
+        .take_while(|(number, _)| *number <= fault + CONTEXT);
+    let width = (fault + CONTEXT).to_string().len();
+    let numbered = |(number, line): (usize, &str)| {
+        format!("{} {number:>width$} | {}", if number == fault { '>' } else { ' ' }, masked(line))
+    };
+    lines.map(numbered).collect()
+}
+
+/// Compares the pods of an object with Kubernetes' schema, unless its template is a built-in one.
+///
+/// `earlier` has the same findings about `extraContainers` and similar settings already.
+pub(super) fn check_pods<'t>(
+    manifest: &Manifest,
+    document: &Document,
+    chart: &Chart,
+    earlier: &[Finding],
+    trace: impl Fn() -> Option<&'t Trace<'t>>,
+) -> Vec<Finding> {
+    let is_own = |path: &String| chart.file(path).is_some_and(|text| embedded_file(path) != Some(text));
+    if ![format!("{}.tera", document.template), document.template.clone()].iter().any(is_own) {
+        return Vec::new();
+    }
+    let mut warnings = schema::lint_object(&manifest.kind, &manifest.object);
+    warnings.retain(|warning| !earlier.iter().any(|it| it.code == warning.code && it.message == warning.message));
+    if warnings.is_empty() {
+        return Vec::new();
+    }
+    let read = values::document("", &document.text);
+    let located = |warning: Diagnostic| {
+        let line = read.locate_key(&warning.path).filter(|_| document.path.is_empty()).map(|at| at.line);
+        let location = line.and_then(|line| trace()?.origin(document, line)).map(|(part, _)| part.location());
+        let mut message =
+            format!("{} {}: {}: {}", manifest.kind, manifest.name, warning.dotted_path(), warning.message);
+        if location.is_none() {
+            message.push_str(&format!(" ({})", document.template));
+        }
+        Finding::from(Diagnostic { path: String::new(), location, message, ..warning })
+    };
+    warnings.into_iter().take(rqchart_core::diagnostic::MAX_FINDINGS).map(located).collect()
+}
