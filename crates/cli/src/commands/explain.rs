@@ -146,7 +146,7 @@ fn unknown(reference: &Reference, query: &str) -> Failure {
 
 fn describe_setting(path: &str, setting: &Setting<'_>) -> String {
     let title = if path.is_empty() { "values" } else { path };
-    let mut text = format!("{title}\n\n{}\n\n", with_addresses(setting.description()));
+    let mut text = format!("{title}\n\n{}", with_addresses(setting.description())).trim_end().to_owned() + "\n\n";
     let mut line = |name: &str, value: Option<String>| {
         if let Some(value) = value {
             text.push_str(&format!("{name:<10}{value}\n"));
@@ -174,7 +174,7 @@ fn describe_setting(path: &str, setting: &Setting<'_>) -> String {
     if inner.peek().is_some() {
         text.push_str("\nSettings in it\n");
         for (name, meaning) in inner {
-            text.push_str(&format!("  {name:<30} {meaning}\n"));
+            text.push_str(&format!("{}\n", format!("  {name:<30} {meaning}").trim_end()));
         }
     }
     text

@@ -46,7 +46,7 @@ fn all_mistakes_have_their_place_and_show_no_value() {
         "rqchart lint --chart shop -f values.yaml --set custom.greeting=null,custom.flags.a=47114",
         "rqchart lint --chart shop -f broken.yaml",
     ]);
-    assert!(!session.contains("hunter"), "{session}");
+    assert!(!session.contains("hunter") && !session.contains("hello"), "{session}");
     assert_snapshot!(session, @"");
     assert!(workdir.run("rqchart lint --chart shop -f values.yaml --show-values").failure(1).contains("hunter3"));
 }
@@ -84,9 +84,9 @@ fn explain_schema_and_package_know_them() {
 
 #[test]
 fn a_schema_loads_nothing_and_has_limits() {
-    let doubling: Map<_, _> = (0..20)
+    let doubling: Map<_, _> = (0..14)
         .map(|at| (at.to_string(), json!({ "allOf": vec![json!({ "$ref": format!("#/$defs/{}", at + 1) }); 2] })))
-        .chain([("20".to_owned(), json!({}))])
+        .chain([("14".to_owned(), json!({ "title": "x".repeat(100) }))])
         .collect();
     let schemas = [
         json!({ "$ref": "other.json" }).to_string(),

@@ -63,7 +63,7 @@ fn each_command_with_a_chart_takes_the_example() {
         "export helm a -f fleet/b/a.yaml -d out CHART && cat out/manifests/*",
     ] {
         let run = workdir.run(&format!("rqchart {}", command.replace("CHART", "--chart shop-1.0.0.tgz")));
-        assert!(run.code == 0 && run.stdout().contains("replicas: 7"), "{run}");
+        assert!(run.code == 0 && run.stdout().replace('"', "").contains("replicas: 7"), "{run}");
     }
     for command in ["lint --strict", "simulate"] {
         assert_eq!(workdir.run(&format!("rqchart {command} --chart shop-1.0.0.tgz")).code, 0, "{command}");

@@ -132,7 +132,7 @@ fn the_edits_of_an_old_copy_are_listed_and_carried_over() {
         "removed  templates/networkpolicy.yaml.tera",
         "edited   templates/statefulset.yaml.tera: your edit is merged",
         "edited   values.yaml: replicas, storage.size\n",
-        "default  resources.limits.ephemeral-storage was",
+        "default  backup.scheduled.resources.limits.ephemeral-storage was",
         "conflict scripts/start.sh",
         "exit 1",
     ] {

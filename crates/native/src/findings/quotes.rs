@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, is_within};
+use rqchart_core::internal::CUSTOM;
 use serde_json::Value;
 
 use crate::values::Merged;
-use crate::values::free_text::{FreeText, Place, in_unparsed_line};
+use crate::values::free_text::{FreeText, Place, in_unparsed_line, is_harmless};
 
 /// Notes the free text that each finding shows, so that reports for people can hide it.
 pub fn mark_free_text(findings: &mut [Finding], merged: &Merged<'_>) {
@@ -15,14 +16,15 @@ pub fn mark_free_text(findings: &mut [Finding], merged: &Merged<'_>) {
     }
     let all = Place::Other.find(merged.values());
     let by_text: BTreeMap<_, _> = all.values().map(|free| (free.text.as_str(), &free.parts)).collect();
-    let mask = merged.mask(&all.keys().cloned().collect::<Vec<_>>());
+    // A harmless value of the chart's own, or a null, may have replaced one that isn't harmless.
+    let mask = merged.mask(&all.keys().cloned().chain([format!("/{CUSTOM}")]).collect::<Vec<_>>());
     let mut lines = BTreeMap::new();
     for finding in findings {
         let below = all.range(finding.path.clone()..).take_while(|(path, _)| path.starts_with(&finding.path));
         let below = below.filter(|(path, _)| is_within(path, &finding.path));
         let mut shown: Vec<_> = below.flat_map(|(_, free)| quoted_parts(finding, free)).collect();
         if let Some(at) = &finding.location {
-            for text in mask.texts(at) {
+            for text in mask.texts(at).into_iter().filter(|text| text != "null" && !is_harmless(text)) {
                 let parts = by_text.get(text.trim_end().trim_matches(['"', '\'']));
                 shown.extend(parts.map_or_else(|| vec![text.clone()], |parts| (*parts).clone()));
             }

@@ -153,7 +153,7 @@ fn is_amount(text: &str) -> bool {
 }
 
 /// A number with four digits may be a PIN.
-fn is_harmless(text: &str) -> bool {
+pub(crate) fn is_harmless(text: &str) -> bool {
     const WORDS: [&str; 15] = [
         "",
         "-",

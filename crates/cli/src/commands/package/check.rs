@@ -34,12 +34,12 @@ pub(super) fn warn(chart: &Chart) {
     });
     let mut findings = match rendered {
         Ok(rendered) => rendered.findings,
-        Err(error) => return report::warning(&format!("the chart doesn't render: {error}")),
+        Err(error) => return report::warning(&format!("the chart is packed, but doesn't render: {error}")),
     };
     // Warnings about settings are for the release that has them.
     findings.retain(|finding| finding.is_error() || finding.path.is_empty());
     if input::has_error(&findings) {
-        report::warning("the chart doesn't render with its own values:");
+        report::warning("the chart is packed, but doesn't render with its own values:");
     }
     for finding in &mut findings {
         finding.severity = Severity::Warning;

@@ -40,6 +40,7 @@ pub(super) fn explain_invalid(
     let Some((part, include)) = trace.and_then(|trace| trace.origin(document, line)) else { return finding };
     finding.location = Some(part.location());
     finding.with_hint(match include {
+        _ if fault.code == Code::NotAMapping => "write a Kubernetes object, with apiVersion, kind and metadata".to_owned(),
         _ if fault.code != Code::YamlSyntax && fault.hint.is_some() => fault.hint.clone().unwrap_or_default(),
         Some(include) => {
             let (at, hint) = (include.location(), includes::hint(part.name, "N").replace("here", "there"));

@@ -1,6 +1,7 @@
 //! Explains two mistakes for which the engine's own error is of little help: the syntax of Helm, and a missing filter `yaml`.
 
 use rqchart_core::diagnostic::Location;
+use rqchart_core::manual::MANUAL;
 
 use super::tags::{self, Part, PartKind};
 use super::trace::Trace;
@@ -46,9 +47,7 @@ fn instead_of_helm(expression: &str) -> Option<String> {
                 ". The chart's own values are below the key custom, and custom.schema.json describes them",
             ),
             None => {
-                return Some(format!(
-                    "templates have no {other}. {{{{ __tera_context | yaml(indent=0) }}}} shows what they have"
-                ));
+                return Some(format!("templates have no {other}: see {MANUAL}/charts.md#variables"));
             }
         },
     };
