@@ -27,7 +27,7 @@ pub fn from_package_to_deletion(release: &Release) -> Outcome {
     release.ok(&format!("rqchart package --chart {CHART}"))?;
     release.expect("rqchart install rqdb --chart shop-1.0.0.tgz -f values.yaml --yes", 0, &["has revision 1"])?;
     release.wait_for(APP_LOGS, 0, &[r#""values":[[0]]"#])?;
-    release.ok("rqchart shell rqdb --user shop -c 'CREATE TABLE orders (id)'")?;
+    release.ok("rqchart shell rqdb -c 'CREATE TABLE orders (id)'")?;
     release.wait_for(APP_LOGS, 0, &[r#""values":[[1]]"#])?;
     let pods = release.ok(DATABASE_PODS)?;
     let plan = "rqchart plan --from-cluster -r rqdb -n $NAMESPACE shop-1.0.0.tgz -f values.yaml";

@@ -63,7 +63,7 @@ fn template_errors_name_file_and_line() {
       |                       ^^^^
 
     error: a template of the chart cannot be rendered
-    error: Variable `release_name` is not defined. Available variables: access, autoscalers, backup, backup_files, budgets, cdc, certificates, clients, copier, dashboard_text, gateway, ingress, local_volumes, meta, metadata, monitoring, names, namespace, network_policy, paused, per_pod, ports, pruner, release, replicas_text, scripts, service_account, sets, start_script
+    error: Variable `release_name` is not defined. Available variables: access, autoscalers, backup, backup_files, budgets, cdc, certificates, chart, clients, copier, dashboard_text, database, gateway, ingress, local_volumes, meta, metadata, monitoring, names, namespace, network_policy, paused, per_pod, ports, pruner, release, replicas_text, scripts, service_account, sets, start_script
      --> serviceaccount.yaml.tera:1:7
       |
     1 | a: {{ release_name }}
@@ -133,12 +133,30 @@ fn documents_that_are_not_objects_are_findings() {
         format!("{object}--- !!map\n{object}"),
     ];
     let said: Vec<_> = documents.iter().map(|text| errors(1, &[(ACCOUNT, text)])).collect();
-    assert_snapshot!(said.join("\n"), @r"
-    error[invalid-manifest]: templates/serviceaccount.yaml: line 2: while parsing a node, did not find expected node content
+    assert_snapshot!(said.join("\n"), @"
+    the chart's templates/serviceaccount.yaml.tera:1:1: error[invalid-manifest]: templates/serviceaccount.yaml: line 2: while parsing a node, did not find expected node content
+     1 | a: [
+       | ^^^^
+      note: it renders these lines, with *** for values
+      > 1 | a: [
+      hint: check the indentation of this line and the one before it. The filter `yaml` adds quotes itself, so write no quotes or other text around it
 
-    error[invalid-manifest]: templates/serviceaccount.yaml: line 1: the file holds a list, not a mapping
+    the chart's templates/serviceaccount.yaml.tera:1:1: error[invalid-manifest]: templates/serviceaccount.yaml: line 1: the file holds a list, not a mapping
+     1 | - a
+       | ^^^
+      note: it renders these lines, with *** for values
+      > 1 | - a
+      hint: write a Kubernetes object, with apiVersion, kind and metadata
 
-    error[invalid-manifest]: templates/serviceaccount.yaml: line 4: `kind` is set already in line 2
+    the chart's templates/serviceaccount.yaml.tera:4:1: error[invalid-manifest]: templates/serviceaccount.yaml: line 4: `kind` is set already in line 2
+     4 | kind: Secret
+       | ^^^^^^^^^^^^
+      note: it renders these lines, with *** for values
+        1 | apiVersion: v1
+        2 | kind: ServiceAccount
+        3 | metadata: {name: rqdb, namespace: default}
+      > 4 | kind: Secret
+      hint: remove one of them
 
     error[invalid-manifest]: templates/serviceaccount.yaml: apiVersion must be a string
 
@@ -148,7 +166,18 @@ fn documents_that_are_not_objects_are_findings() {
 
     error[duplicate-object]: ServiceAccount rqdb: is rendered twice (templates/serviceaccount.yaml)
 
-    error[invalid-manifest]: templates/serviceaccount.yaml: line 4: another document begins here
+    the chart's templates/serviceaccount.yaml.tera:4:1: error[invalid-manifest]: templates/serviceaccount.yaml: line 4: another document begins here
+     4 | --- !!map
+       | ^^^^^^^^^
+      note: it renders these lines, with *** for values
+        1 | apiVersion: v1
+        2 | kind: ServiceAccount
+        3 | metadata: {name: rqdb, namespace: default}
+      > 4 | --- !!map
+        5 | apiVersion: v1
+        6 | kind: ServiceAccount
+        7 | metadata: {name: rqdb, namespace: default}
+      hint: write `---` on a line of its own between documents
     ");
 }
 

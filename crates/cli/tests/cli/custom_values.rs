@@ -31,7 +31,16 @@ fn with_schema(schema: &str) -> Workdir {
 fn they_are_merged_and_get_their_defaults() {
     let workdir = with_schema(SCHEMA);
     workdir.write("values.yaml", "custom: {theme: dark, flags: {a: null, e: f}}");
-    assert_snapshot!(workdir.session(&["rqchart template --chart shop -f values.yaml --set custom.theme=light -s all | sed -n '/^all/,$p'"]), @"");
+    assert_snapshot!(workdir.session(&["rqchart template --chart shop -f values.yaml --set custom.theme=light -s all | sed -n '/^all/,$p'"]), @"
+    $ rqchart template --chart shop -f values.yaml --set custom.theme=light -s all | sed -n '/^all/,$p'
+    all:
+      greeting: hello
+      flags:
+        c: d
+        e: f
+      theme: light
+      port: 80
+    ");
 }
 
 #[test]
@@ -47,7 +56,45 @@ fn all_mistakes_have_their_place_and_show_no_value() {
         "rqchart lint --chart shop -f broken.yaml",
     ]);
     assert!(!session.contains("hunter") && !session.contains("hello"), "{session}");
-    assert_snapshot!(session, @"");
+    assert_snapshot!(session, @r#"
+    $ rqchart lint --chart shop -f values.yaml --set custom.greeting=null,custom.flags.a=47114
+    ! the chart's values.yaml:1:9: error[missing-key]: custom: the key "greeting" is missing
+    !  1 | custom: {greeting: *****, flags: {a: *, c: *}}
+    !    |         ^
+    !   hint: set custom.greeting
+    ! --set:1:37: error[wrong-type]: custom.flags.a: expected text, got a number
+    !  1 | custom.greeting=null,custom.flags.a=*****
+    !    |                                     ^^^^^
+    !   note: replaces the chart's values.yaml:1:38
+    !   hint: put it in quotes, or use --set-string
+    ! values.yaml:2:3: error[unknown-key]: custom.greting: the chart has no value "greting" here
+    !  2 |   greting: *******
+    !    |   ^^^^^^^
+    !   hint: did you mean "greeting"?
+    ! values.yaml:3:9: error[out-of-range]: custom.port: the number is out of range
+    !  3 |   port: *****
+    !    |         ^^^^^
+    !   hint: write 65535 or less
+    ! values.yaml:4:10: error[invalid-value]: custom.theme: this value is not allowed
+    !  4 |   theme: *******
+    !    |          ^^^^^^^
+    !   hint: write one of "dark", "light"
+    ! values.yaml:5:12: error[invalid-value]: custom.licence: this value does not match "^[0-9]+$"
+    !  5 |   licence: *******
+    !    |            ^^^^^^^
+    !   hint: write it like "123"
+    ! values.yaml:6:11: error[out-of-range]: replicas: 0 is out of range
+    !  6 | replicas: 0
+    !    |           ^
+    !   hint: write a number from 1 to 999
+    exit 1
+    $ rqchart lint --chart shop -f broken.yaml
+    ! broken.yaml:2:19: error[yaml-syntax]: mapping values are not allowed in this context
+    !  2 |   *******************
+    !    |                   ^
+    !   hint: put text that contains `: ` in quotes, or indent it as the line above
+    exit 1
+    "#);
     assert!(workdir.run("rqchart lint --chart shop -f values.yaml --show-values").failure(1).contains("hunter3"));
 }
 
@@ -58,7 +105,23 @@ fn without_a_schema_the_key_is_an_error() {
         "rqchart template --set custom.replicas=2",
         "rm shop/custom.schema.json; rqchart template --chart shop",
         "rqchart explain custom.image",
-    ]), @"");
+    ]), @r#"
+    $ rqchart template --set custom.replicas=2
+    ! --set:1:1: error[unknown-key]: custom: there is no setting "custom" here
+    !  1 | custom.replicas=2
+    !    | ^^^^^^
+    !   hint: only a chart with a custom.schema.json has such values: name it with --chart
+    exit 1
+    $ rm shop/custom.schema.json; rqchart template --chart shop
+    ! the chart's values.yaml:5:1: error[unknown-key]: custom: there is no setting "custom" here
+    !  5 | custom:
+    !    | ^^^^^^
+    !   hint: only a chart with a custom.schema.json has such values: name it with --chart
+    exit 1
+    $ rqchart explain custom.image
+    ! error: only a chart with a custom.schema.json has values below custom: name it with --chart
+    exit 2
+    "#);
 }
 
 #[test]
@@ -73,7 +136,50 @@ fn explain_schema_and_package_know_them() {
         "rqchart explain custom.thema --chart shop",
         "rqchart package --chart shop -f wrong.yaml",
         "rqchart package --chart shop -f open.yaml",
-    ]), @"");
+    ]), @r#"
+    $ rqchart explain custom --chart shop
+    custom
+
+    type      anything
+
+    Settings in it
+      greeting                       Says hello.
+      port                           Where the shop listens.
+      theme
+      licence
+      flags
+    $ rqchart explain custom.greeting --chart shop
+    custom.greeting
+
+    Says hello.
+
+    type      string
+    default   "hello"
+    $ rqchart explain shop listens --chart shop
+    custom.port
+
+    Where the shop listens.
+
+    type      integer
+    default   80
+    range     1 to 65535
+    $ rqchart explain custom.thema --chart shop
+    ! error: there is no setting "custom.thema"; there are greeting, port, theme, licence, flags
+    exit 2
+    $ rqchart package --chart shop -f wrong.yaml
+    ! wrong.yaml:1:17: error[invalid-value]: custom.theme: this value is not allowed
+    !  1 | custom: {theme: 1}
+    !    |                 ^
+    !   hint: write one of "dark", "light"
+    exit 1
+    $ rqchart package --chart shop -f open.yaml
+    ./shop-0.1.0.tgz
+    ! warning: the chart is packed, but doesn't render with its own values:
+    ! the chart's values.yaml:1:9: warning[missing-key]: custom: the key "greeting" is missing
+    !  1 | custom: {theme: ****}
+    !    |         ^
+    !   hint: set custom.greeting
+    "#);
     for flag in ["", "--draft07"] {
         let schema: Value = workdir.run(&format!("rqchart schema --chart shop {flag}")).success().parse().unwrap();
         let custom = &schema["properties"]["custom"];
@@ -104,7 +210,17 @@ fn a_schema_loads_nothing_and_has_limits() {
         workdir.write("shop/other.json", "{}");
         workdir.run("rqchart template --chart shop").failure(2).to_owned()
     };
-    assert_snapshot!(schemas.iter().map(error).collect::<String>(), @"");
+    assert_snapshot!(schemas.iter().map(error).collect::<String>(), @r##"
+    error: the chart's custom.schema.json: the $ref "other.json" leads out of this file, and rqchart loads nothing: copy that schema to $defs, and write "#/$defs/NAME"
+    error: the chart's custom.schema.json: the $ref "#/$defs/a" names no schema in this file: write it like "#/$defs/NAME"
+    error: the chart's custom.schema.json: it has more than 50 levels, or a $ref that leads back to itself
+    error: the chart's custom.schema.json: $dynamicRef isn't supported: use $ref
+    error: the chart's custom.schema.json: with its references, it is larger than 1 MiB
+    error: the chart's custom.schema.json: it is larger than 256 KiB
+    error: the chart's custom.schema.json: it is not a valid schema at /properties/a/minimum: "one" is not of type "number"
+    error: the chart's custom.schema.json: it is not JSON: key must be a string at line 1 column 2
+    error: the chart's custom.schema.json: it must be an object, such as {"type": "object", "properties": {}}
+    "##);
 }
 
 #[test]

@@ -88,7 +88,7 @@ fn a_chart_for_helm_is_not_parsed_as_one_for_rqchart() {
     assert_snapshot!(workdir.session(&["rqchart template rqdb --chart chart"]), @"
     $ rqchart template rqdb --chart chart
     ! error: a template of the chart cannot be rendered
-    ! this is a Helm chart; rqchart only renders charts that begin as a copy of its own (rqchart create)
+    ! this is a Helm chart; rqchart only renders charts that extend or copy its own (rqchart create --extend)
     exit 2
     ");
 }

@@ -43,7 +43,11 @@ fn files_add_replace_and_remove() {
     let has = |text| run.success().contains(text);
     assert!(["GREETING: hi", "replicas: 5", "# mine", "start.sh"].into_iter().all(has) && !has("kind: NetworkPolicy"));
     workdir.write("shop/Chart.yaml", "{name: shop, version: 1.0.0, extends: nginx}");
-    assert_snapshot!(workdir.session(&["rqchart lint --chart shop"]), @"");
+    assert_snapshot!(workdir.session(&["rqchart lint --chart shop"]), @r#"
+    $ rqchart lint --chart shop
+    ! error: shop is not a chart: Chart.yaml: it can't extend "nginx", only the built-in chart: write `extends: rqlite`
+    exit 2
+    "#);
 }
 
 #[test]
@@ -70,7 +74,15 @@ fn each_command_with_a_chart_takes_the_example() {
     }
     assert_snapshot!(workdir.session(&[
         "rqchart plan shop-1.0.0.tgz shop-1.0.0.tgz --set custom.replicas=2,custom.image=shop:2 | sed '/^Steps/,$d'",
-    ]), @"");
+    ]), @"
+    $ rqchart plan shop-1.0.0.tgz shop-1.0.0.tgz --set custom.replicas=2,custom.image=shop:2 | sed '/^Steps/,$d'
+    Verdict: safe
+
+    Objects
+      ~ Deployment/rqlite-app in default
+          spec.replicas: 1 → 2
+          spec.template.spec.containers[app].image: rqlite/rqlite:10.2.7 → shop:2
+    ");
 }
 
 #[test]
@@ -81,7 +93,23 @@ fn dependencies_get_a_warning() {
         "rqchart template --chart shop >/dev/null",
     ]);
     workdir.run("printf 'dependencies:\\n  - name: redis\\n' >>shop/Chart.yaml").success();
-    assert_snapshot!(folder + &workdir.session(&["rqchart package --chart shop"]), @"");
+    assert_snapshot!(folder + &workdir.session(&["rqchart package --chart shop"]), @"
+    $ tar -czf shop.tgz shop && rqchart lint --chart shop.tgz
+    ! warning[unused-value]: rqchart ignores the chart's folder charts/, and installs no other charts
+    !   hint: write the release as a Helm chart with `rqchart export helm --chart CHART`, and list it beside the others in the dependencies of a Helm chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
+    !   rule: chart-dependencies
+    $ rqchart template --chart shop >/dev/null
+    ! warning[unused-value]: rqchart ignores the chart's folder charts/, and installs no other charts
+    !   hint: write the release as a Helm chart with `rqchart export helm --chart CHART`, and list it beside the others in the dependencies of a Helm chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
+    !   rule: chart-dependencies
+    $ rqchart package --chart shop
+    ./shop-0.1.0.tgz
+    ! the chart's Chart.yaml:5:1: warning[unused-value]: rqchart ignores the chart's dependencies, and installs no other charts
+    !  5 | dependencies:
+    !    | ^^^^^^^^^^^^
+    !   hint: write the release as a Helm chart with `rqchart export helm --chart CHART`, and list it beside the others in the dependencies of a Helm chart: see https://github.com/rqchart/rqchart/blob/main/docs/helm.md#flux-and-umbrella-charts
+    !   rule: chart-dependencies
+    ");
 }
 
 #[test]

@@ -17,13 +17,54 @@ fn each_value_without_the_filter_is_named() {
     let text = format!(
         "{HEAD}data:\n  a: {{{{ release }}}}\n  {{%- if false %}}{{{{ release }}}}{{% endif %}}\n  b: \"{{{{ release }}}}-app\"\n  {{% include \"_c.tera\" %}}\n"
     );
-    assert_snapshot!(session(&[(FILE, &text), ("templates/_c.tera", "c: {{ custom.greeting | upper }}")]), @"");
+    assert_snapshot!(session(&[(FILE, &text), ("templates/_c.tera", "c: {{ custom.greeting | upper }}")]), @r#"
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! error: a template of the chart cannot be rendered
+    ! error: a value is written without the filter `yaml`
+    !  --> _c.tera:1:4
+    !   |
+    ! 1 | c: {{ custom.greeting | upper }}
+    !   |    ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+    ! hint: write {{ (custom.greeting | upper) | yaml }}
+    ! 
+    ! error: a value is written without the filter `yaml`
+    !  --> app.yaml.tera:7:6
+    !   |
+    ! 7 |   a: {{ release }}
+    !   |      ^^^^^^^^^^^^^
+    ! hint: write {{ release | yaml }}
+    ! 
+    ! error: a value is written without the filter `yaml`
+    !  --> app.yaml.tera:9:7
+    !   |
+    ! 9 |   b: "{{ release }}-app"
+    !   |       ^^^^^^^^^^^^^
+    ! hint: write {{ (release ~ "-app") | yaml }}, without quotes around it
+    exit 2
+    "#);
 }
 
 #[test]
 fn the_syntax_of_helm_is_translated() {
     let text = format!("{HEAD}data:\n  a: {{{{ .Values.image.tag | quote }}}}\n  b: {{{{ .Release.Name }}}}\n");
-    assert_snapshot!(session(&[(FILE, &text)]), @"");
+    assert_snapshot!(session(&[(FILE, &text)]), @"
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! error: a template of the chart cannot be rendered
+    ! error: this is the syntax of Helm, but the templates are written for Tera
+    !  --> app.yaml.tera:7:6
+    !   |
+    ! 7 |   a: {{ .Values.image.tag | quote }}
+    !   |      ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+    ! hint: write {{ custom.image.tag | yaml }}. The chart's own values are below the key custom, and custom.schema.json describes them
+    ! 
+    ! error: this is the syntax of Helm, but the templates are written for Tera
+    !  --> app.yaml.tera:8:6
+    !   |
+    ! 8 |   b: {{ .Release.Name }}
+    !   |      ^^^^^^^^^^^^^^^^^^^
+    ! hint: write {{ release | yaml }}
+    exit 2
+    ");
 }
 
 #[test]
@@ -32,7 +73,31 @@ fn an_include_with_the_wrong_indentation_is_named() {
     let part = ("templates/_data.tera", "a: b\nc: d\n");
     let mistakes =
         ["  {% include \"_data.tera\" %}", "{% include \"_data.tera\" %}", "  {% include \"_data.tera\" %}\n  e: f"];
-    assert_snapshot!(mistakes.map(|lines| session(&[(FILE, &with(lines)), part])).concat(), @"");
+    assert_snapshot!(mistakes.map(|lines| session(&[(FILE, &with(lines)), part])).concat(), @r#"
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! the chart's templates/app.yaml.tera:7:3: warning[invalid-manifest]: the lines of _data.tera don't get the indentation of this place
+    !  7 |   {% include "_data.tera" %}
+    !    |   ^^^^^^^^^^^^^^^^^^^^^^^^^^
+    !   hint: begin the lines of _data.tera in the first column, and write here, after 2 spaces: {% filter indent(width=2) %}{% include "_data.tera" %}{% endfilter %}
+    !   rule: include-indent
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! the chart's templates/app.yaml.tera:7:1: warning[invalid-manifest]: the lines of _data.tera don't get the indentation of this place
+    !  7 | {% include "_data.tera" %}
+    !    | ^^^^^^^^^^^^^^^^^^^^^^^^^^
+    !   hint: begin the lines of _data.tera in the first column, and write here, after 2 spaces: {% filter indent(width=2) %}{% include "_data.tera" %}{% endfilter %}
+    !   rule: include-indent
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! the chart's templates/app.yaml.tera:7:3: error[invalid-manifest]: templates/app.yaml: line 10: mapping values are not allowed in this context
+    !  7 |   {% include "_data.tera" %}
+    !    |   ^^^^^^^^^^^^^^^^^^^^^^^^^^
+    !   note: it renders these lines, with *** for values
+    !      7 |   a: b
+    !      8 | c: d
+    !      9 |
+    !   > 10 |   e: f
+    !   hint: begin the lines of _data.tera in the first column, and write here, after 2 spaces: {% filter indent(width=2) %}{% include "_data.tera" %}{% endfilter %}
+    exit 1
+    "#);
     let corrected = with("  {% filter indent(width=2) %}{% include \"_data.tera\" %}{% endfilter %}\n  e: f");
     let run = shop(&[(FILE, &corrected), part]).run(TEMPLATE);
     assert!(run.success().replace("\n\n", "\n").ends_with("data:\n  a: b\n  c: d\n  e: f\n"), "{run}");
@@ -46,7 +111,31 @@ fn text_that_is_not_yaml_shows_the_rendered_lines_without_values() {
     let sessions =
         [session(&[(FILE, &text)]), session(&[(FILE, &in_include), ("templates/_c.tera", "   c: d\n")])].concat();
     assert!(!sessions.contains("hello"), "{sessions}");
-    assert_snapshot!(sessions, @"");
+    assert_snapshot!(sessions, @r#"
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! the chart's templates/app.yaml.tera:17:4: error[invalid-manifest]: templates/app.yaml: line 12: mapping values are not allowed in this context
+    !  17 |    b: c
+    !     |    ^^^^
+    !   note: it renders these lines, with *** for values
+    !      9 |   namespace: ***
+    !     10 | data:
+    !     11 |   a: ***
+    !   > 12 |    b: c
+    !     13 |   d: e
+    !   hint: check the indentation of this line and the one before it. The filter `yaml` adds quotes itself, so write no quotes or other text around it
+    exit 1
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! the chart's templates/_c.tera:1:4: error[invalid-manifest]: templates/app.yaml: line 8: mapping values are not allowed in this context
+    !  1 |    c: d
+    !    |    ^^^^
+    !   note: it renders these lines, with *** for values
+    !      5 |   namespace: ***
+    !      6 | data:
+    !      7 |   a: b
+    !   >  8 |    c: d
+    !   hint: line 8 of app.yaml.tera includes this. If its indentation is wrong, begin the lines of _c.tera in the first column, and write there, after N spaces: {% filter indent(width=N) %}{% include "_c.tera" %}{% endfilter %}
+    exit 1
+    "#);
 }
 
 #[test]
@@ -69,12 +158,35 @@ spec:
       volumes:
         - { name: a, secret: { secretName: {{ custom.greeting | yaml }} } }
 ";
-    assert_snapshot!(session(&[(FILE, text)]), @"");
+    assert_snapshot!(session(&[(FILE, text)]), @r#"
+    $ rqchart template --chart shop -s app.yaml >/dev/null
+    ! the chart's templates/app.yaml.tera:13:11: warning[kubernetes-field]: Job app: spec.template.spec.containers[0].arg: Kubernetes has no field "arg" here
+    !  13 |           arg: [a]
+    !     |           ^^^^^^^^
+    !   hint: did you mean "args"?
+    ! the chart's templates/app.yaml.tera:15:13: warning[kubernetes-field]: Job app: spec.template.spec.containers[0].ports[0].containerPort: expected a whole number, got the text "*****"
+    !  15 |             - containerPort: {{ custom.greeting | yaml }}
+    !     |             ^^^^^^^^^^^^^^^^
+    "#);
 }
 
 #[test]
 fn package_warns_of_a_chart_that_does_not_render() {
     let sessions =
         ["a: {{ release }}\n", "a: b\n"].map(|text| shop(&[(FILE, text)]).session(&["rqchart package --chart shop"]));
-    assert_snapshot!(sessions.concat(), @"");
+    assert_snapshot!(sessions.concat(), @"
+    $ rqchart package --chart shop
+    ./shop-0.1.0.tgz
+    ! warning: the chart is packed, but doesn't render: a template of the chart cannot be rendered
+    ! error: a value is written without the filter `yaml`
+    !  --> app.yaml.tera:1:4
+    !   |
+    ! 1 | a: {{ release }}
+    !   |    ^^^^^^^^^^^^^
+    ! hint: write {{ release | yaml }}
+    $ rqchart package --chart shop
+    ./shop-0.1.0.tgz
+    ! warning: the chart is packed, but doesn't render with its own values:
+    ! warning[invalid-manifest]: templates/app.yaml: apiVersion is missing
+    ");
 }

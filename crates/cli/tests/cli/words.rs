@@ -317,7 +317,7 @@ fn help_and_version_go_to_standard_output() {
       argocd       Render clusters inside Argo CD, as a config management plugin
 
     Edit the chart:
-      create       Write the chart's files into a folder, to edit them and render them with --chart
+      create       Write a chart of your own for --chart: a copy, or with --extend one that has only your changes
       package      Write the chart as a reproducible archive
 
     Set up:
