@@ -42,6 +42,10 @@ fn files_add_replace_and_remove() {
     let run = workdir.run("rqchart template rqdb --chart shop");
     let has = |text| run.success().contains(text);
     assert!(["GREETING: hi", "replicas: 5", "# mine", "start.sh"].into_iter().all(has) && !has("kind: NetworkPolicy"));
+    assert!(
+        run.success().find("name: rqdb-scripts") < run.success().find("name: rqdb-app"),
+        "the database isn't first"
+    );
     workdir.write("shop/Chart.yaml", "{name: shop, version: 1.0.0, extends: nginx}");
     assert_snapshot!(workdir.session(&["rqchart lint --chart shop"]), @r#"
     $ rqchart lint --chart shop

@@ -19,8 +19,8 @@ use serde_json::Value;
 use super::filter::UNFILTERED;
 use super::templates::{self, Templates};
 use super::{Job, Operation, Renderer, SplitValues, Stages, check};
-use crate::chart::{CUSTOM_SCHEMA, Chart};
-use crate::{Document, Error, objects};
+use crate::chart::{CUSTOM_SCHEMA, Chart, embedded_file};
+use crate::{Document, Error, document, objects};
 use includes::WrongInclude;
 use trace::Trace;
 
@@ -69,13 +69,19 @@ impl Stages for OwnChart {
 
     fn render(&self, job: Job<'_>) -> Result<Vec<Document>, Error> {
         let Renderer { chart, templates, .. } = job.renderer;
-        templates.render(chart, variables::build(job)?).map_err(|error| match &error {
+        let mut documents = templates.render(chart, variables::build(job)?).map_err(|error| match &error {
             // The engine doesn't say where.
             Error::Template { reason } if reason.contains(UNFILTERED) => {
                 trace(job).and_then(|trace| syntax::explain_unfiltered(&trace)).unwrap_or(error)
             }
             _ => error,
-        })
+        })?;
+        if chart.extends_built_in() {
+            // As with `extraObjects`, the database's objects come first in each kind. Readers take the first StatefulSet for it.
+            documents.sort_by_cached_key(|document| embedded_file(&format!("{}.tera", document.template)).is_none());
+            document::sort(&mut documents);
+        }
+        Ok(documents)
     }
 
     fn check(&self, job: Job<'_>, operation: Operation, documents: &[Document], earlier: &[Finding]) -> Vec<Finding> {
