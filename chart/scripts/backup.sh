@@ -54,8 +54,19 @@ copied() {
   # rqlited refuses a backup during another one, or during a snapshot.
   while state snapshot_cas | grep -q '"duration"'; do sleep 2; done
   index=$(state raft.last_log_index | grep -xE '[0-9]+') || index=0 # in doubt, the last copy is held
+  transaction=$(state sqlite3.transaction.rw) || :
+  header=''
+  ! fetch_copy || return 0
+  case $answer in *'500 Internal Server Error'*) ;; *) return 1 ;; esac
+  # A long read or an open transaction prevents the snapshot before a backup. With this format, the leader copies the
+  # database on its volume instead. That copy has another header than a restored database.
+  header='100 100'
+  fetch_copy -P '/db/backup?fmt=delete&'
+}
+
+fetch_copy() {
   rm -f "$part" # the shell doesn't truncate an existing file
-  told 'backup file written' ".backup $part" shell "$long" backup "$host" -t "${long}s"
+  told 'backup file written' ".backup $part" shell "$long" backup "$host" -t "${long}s" "$@"
 }
 
 # copies: lists all copies of NAME, the oldest first. The pattern excludes other files, also those of NAME-2.
@@ -115,11 +126,13 @@ if [ "$tables" = 0 ] && [ -n "$(copies)" ]; then
 fi
 # The restored database must be identical to the copy.
 told 'backup file written' ".backup $try.sqlite" own || fail "the restored copy cannot be copied: $answer"
-cmp "$part" "$try.sqlite" || fail 'the restored copy is another one'
+# shellcheck disable=SC2086 # how many bytes to skip in each file, or nothing
+cmp "$part" "$try.sqlite" $header || fail 'the restored copy is another one'
 
 sync
 mv "$part" "$folder/$name"
 sync
 size=$(stat -c %s "$folder/$name")
 echo "backup.sh: $name has $size bytes and $tables tables, and can be restored"
+[ "$transaction" != true ] || echo "backup.sh: warning: a client's transaction is open, so $name lacks all rows since its BEGIN"
 rotate "$name" "$facts" ".$NAME.rqchart-record" "$(copies)"

@@ -500,7 +500,7 @@ export const TEXT = {
       file: "Stop the programs that write to the file.",
       dump: "sqlite3 turns the dump into a database file first.",
       store: "This takes the newest backup of the old release. An encrypted one needs that release’s key.",
-      about: "The command asks, replaces all data in the cluster, and checks each pod’s copy. Let clients in after it has ended.",
+      about: "The command asks, replaces all data in the cluster, and checks each pod’s copy. It keeps clients away meanwhile.",
       noName: "NAME",
     },
     connect: {

@@ -2,6 +2,7 @@
 
 pub(crate) mod apply;
 pub(crate) mod backup;
+mod clients;
 pub(crate) mod delete;
 pub(crate) mod install_from_backup;
 mod recover;

@@ -7,6 +7,7 @@ pub(crate) mod cluster;
 pub(crate) mod commands;
 mod connection;
 mod credentials;
+pub(crate) mod gate;
 pub(crate) mod guard;
 mod kubeconfig;
 pub(crate) mod kubernetes;

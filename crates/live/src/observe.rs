@@ -23,4 +23,5 @@ pub(crate) mod scheduled;
 pub(crate) mod scheduler;
 pub(crate) mod schema;
 pub(crate) mod start_files;
+pub(crate) mod strain;
 pub(crate) mod uploaders;

@@ -16,7 +16,7 @@ pub(crate) struct BackupArgs {
     /// New file for a backup of the leader's database; it appears only if the backup is intact
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
-    /// If there is no leader, save the newest data that a pod or its volume has, and say what may be missing
+    /// If no leader answers, as during a write that never ends, save the newest data that a pod or its volume has, and say what may be missing
     #[arg(long, conflicts_with_all = ["job", "list", "let_go"])]
     without_leader: bool,
     /// Run the job of backup.scheduled now, and follow its log

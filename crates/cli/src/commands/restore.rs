@@ -12,7 +12,7 @@ use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("source").required(true))]
-#[command(after_help = "Stop the clients first. If the command is interrupted, run it again.")]
+#[command(after_help = "Clients are kept away meanwhile. If the command is interrupted, run it again.")]
 pub(crate) struct RestoreArgs {
     /// SQLite file to restore; it may be compressed with gzip
     #[arg(long, value_name = "FILE", group = "source")]
@@ -24,6 +24,9 @@ pub(crate) struct RestoreArgs {
     /// New file for the present data [default: one with the time, in the current folder]
     #[arg(long, value_name = "FILE")]
     save_as: Option<PathBuf>,
+    /// If no leader answers, as during a write that never ends, delete all pods and their disks, and start a new cluster with the backup
+    #[arg(long)]
+    start_over: bool,
     /// Don't ask
     #[arg(short, long)]
     yes: bool,
@@ -38,7 +41,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         (None, Some(name)) => Source::Scheduled(name),
     };
     args.cluster.change_release(async |release| {
-        let restore = release.prepare_restore(source).await?;
+        let restore = if args.start_over { release.prepare_start_over(source).await? } else { release.prepare_restore(source).await? };
         let default = || release.name_for_saved(Path::new(""), &format!("{}-before-restore", release.name()));
         let save_as = args.save_as.clone().unwrap_or_else(default);
         let mut lines = vec![
@@ -47,11 +50,18 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
                 "It replaces ALL data of {} in {} ({}). That data is saved in {} first.",
                 release.name(),
                 release.namespace(),
-                if restore.starts_empty { "which rqlited can't open".to_owned() } else { text::size(restore.replaced_bytes) },
+                match (restore.starts_empty, restore.starts_over) {
+                    (true, _) => "which rqlited can't open".to_owned(),
+                    (_, true) => "where no leader answers".to_owned(),
+                    _ => text::size(restore.replaced_bytes),
+                },
                 save_as.display()
             ),
-            "Rows that clients write meanwhile are lost, so stop them now.".to_owned(),
+            "Clients are kept away until it has ended, so their requests fail. If they go on writing over open connections, the pods restart.".to_owned(),
         ];
+        if restore.starts_over {
+            lines.push("All pods and their disks are DELETED, and a new cluster starts. Writes that are only in the Raft log are lost.".to_owned());
+        }
         if restore.scales_in {
             lines.push("The backup is too large for the Raft log, so the cluster is scaled to one pod and back. Pause Argo CD or Flux.".to_owned());
         }

@@ -6,7 +6,9 @@ use std::path::PathBuf;
 use clap::Args;
 use rqchart::connect;
 use rqchart::plan::text;
-use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Problem, ProblemKind, Revision};
+use rqchart_live::{
+    ApplyOptions, Change, Cluster, Desired, ErrorKind, Obstacle, Problem, ProblemKind, Revision, Unfinished,
+};
 
 use super::{allow, ask, confirm, end_bar, name_cluster, print, prompt};
 use crate::failure::Failure;
@@ -48,8 +50,18 @@ impl ChangeArgs {
         end_bar();
         backup.content.warnings().iter().for_each(|warning| report::warning(warning));
         let content = super::text::content(&backup.content);
-        print(&format!("{} is good: {content}. The new release starts with it.\n", backup.name))?;
-        let mut change = cluster.prepare_apply(desired, &self.options(false)).await?;
+        print(&format!(
+            "{} is good: {content}. The new release starts with it, and is closed to clients until then.\n",
+            backup.name
+        ))?;
+        let mut options = self.options(false);
+        options.keep_clients_away = true;
+        if let Some(unfinished) = cluster.unfinished(desired).await? {
+            show_unfinished(&unfinished)?;
+            confirm(self.yes).await?;
+            cluster.finish(&unfinished, &options).await?;
+        }
+        let mut change = cluster.prepare_apply(desired, &options).await?;
         change.warnings.extend_from_slice(&backup.warnings);
         if let Some(verdict) = show(cluster, desired, &change)? {
             return Ok(verdict);
@@ -96,10 +108,7 @@ impl ChangeArgs {
         name_cluster(cluster);
         let options = self.options(create_namespace);
         if let Some(unfinished) = cluster.unfinished(desired).await? {
-            let steps: String = unfinished.steps.iter().map(|step| format!("  - {step}\n")).collect();
-            let first = if unfinished.is_desired { "" } else { " They come before any other change." };
-            let number = unfinished.revision;
-            print(&format!("Revision {number} was interrupted, and these steps are left.{first}\n{steps}"))?;
+            show_unfinished(&unfinished)?;
             if self.dry_run {
                 return Ok(Some(Verdict::Fine));
             }
@@ -141,6 +150,12 @@ impl ChangeArgs {
         }
         report_success(cluster, desired, Some(&change), &cluster.apply(&change).await?).await.map(Some)
     }
+}
+
+fn show_unfinished(unfinished: &Unfinished) -> Result<(), Failure> {
+    let steps: String = unfinished.steps.iter().map(|step| format!("  - {step}\n")).collect();
+    let first = if unfinished.is_desired { "" } else { " They come before any other change." };
+    print(&format!("Revision {} was interrupted, and these steps are left.{first}\n{steps}", unfinished.revision))
 }
 
 /// Prints the plan. Returns a verdict if it can't be applied.

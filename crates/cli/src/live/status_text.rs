@@ -38,7 +38,8 @@ pub(super) fn list(problems: &[&Problem]) -> String {
         text.push_str(&format!("{severity}[{}]: {}\n", json_name(&problem.id), printable(&problem.message)));
         // Effects have the advice of their cause.
         if problems[..index].iter().all(|earlier| earlier.next != problem.next) {
-            text.push_str(&format!("  next: {}\n", printable(&problem.next)));
+            let lines: Vec<_> = problem.next.lines().map(printable).collect();
+            text.push_str(&format!("  next: {}\n", lines.join("\n        ")));
             text.extend(
                 problem.if_lost.iter().map(|command| format!("  or, if it won't return: {}\n", printable(command))),
             );

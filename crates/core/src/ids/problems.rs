@@ -73,7 +73,17 @@ pub(super) const ERRORS: &[Row] = &[
     (
         "busy",
         "Pods have a leader, but don't tell their state. A long write does that, and so does a disk that hangs.",
-        "Ask again when the write has ended.",
+        "Ask again when the write has ended. A restart doesn't end it: docs/repairs.md#a-write-never-ends.",
+    ),
+    (
+        "transaction-open",
+        "A client has sent BEGIN, and that transaction stays open. The writes of all clients join it. They are acknowledged, but reads and backups lack them.",
+        "End it with COMMIT or ROLLBACK: docs/repairs.md#a-transaction-stays-open.",
+    ),
+    (
+        "clients-locked-out",
+        "rqchart has closed the Services for clients, because it replaces the data. It is still running, or was killed, or has failed while the database may be empty.",
+        "Run the same command again. A plain `rqchart apply` also lets clients in: docs/backups.md#clients-are-kept-away.",
     ),
     (
         "leader-silent",
@@ -261,9 +271,19 @@ pub(super) const WARNINGS: &[Row] = &[
         "Create it again. Earlier backups open only with the encryption key that they were made with.",
     ),
     (
+        "cpu-throttled",
+        "The leader is at its CPU limit nearly all the time. It can miss heartbeats then, and writes fail in the elections that follow.",
+        "Raise resources.limits.cpu, or remove it.",
+    ),
+    (
+        "elections-repeated",
+        "The cluster has lost its leader three times or more in ten minutes, and no restart of a voter explains that.",
+        "Give the pods more CPU, or raise Raft's timeouts: docs/operations.md#rqliteleaderchanging.",
+    ),
+    (
         "upload-failed",
         "The leader can't upload the backups of backup.automatic.",
-        "Correct the bucket, its credentials or the network policy. Pods read new credentials only when they restart.",
+        "Correct the bucket, its credentials or the network policy. Pods read new credentials only when they restart. If long reads prevent the uploads, set backup.automatic.vacuum.",
     ),
     (
         "upload-kept",

@@ -2,6 +2,7 @@
 
 mod actions;
 mod backup_stores;
+mod clients;
 mod conditions;
 mod current_values;
 mod desired;
@@ -24,13 +25,15 @@ mod stranded_pods;
 mod takeover;
 mod volume_sizes;
 
+use std::path::Path;
+
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolume};
 use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::plan::inventory::{needs_classes, needs_volumes};
 use rqchart::plan::{Options, as_applied, plan_direct, plan_with};
-use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, Source, Sources};
+use rqchart_core::plan::{Action, ConsequenceKind, Fate, ObjectChange, Plan, Source, Sources};
 use rqchart_core::release::KubeVersion;
 use serde_json::{Value, json};
 
@@ -118,6 +121,17 @@ impl Cluster {
     /// If the change has an owner or an obstacle, or the release has changed since it was planned. If a step fails, the release
     /// returns to its last working state where that is safe; the message says whether it did.
     pub async fn apply(&self, change: &Change) -> Result<Revision> {
+        self.apply_with(change, &change.options).await
+    }
+
+    /// Leaves the Services for clients closed.
+    pub(crate) async fn apply_without_clients(&self, change: &Change) -> Result<Revision> {
+        let mut options = change.options.clone();
+        options.keep_clients_away = true;
+        self.apply_with(change, &options).await
+    }
+
+    async fn apply_with(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
         if let Some(owner) = &change.owner {
             return Err(Error::refused(format!("{owner} manages this release, so nothing was changed")));
         }
@@ -133,11 +147,12 @@ impl Cluster {
                 _ => {}
             }
         }
-        self.lock(&change.desired.release).hold(self.apply_locked(change)).await
+        let (release, work) = (change.desired.release.as_str(), Box::pin(self.apply_locked(change, options)));
+        self.lock(release).hold(self.with_clients((release, options), change.loads_backup(), work)).await
     }
 
-    async fn apply_locked(&self, change: &Change) -> Result<Revision> {
-        let Change { desired, options, history, .. } = change;
+    async fn apply_locked(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
+        let Change { desired, history, .. } = change;
         let now = self.plan_change(desired, options).await?;
         if (&now.plan.steps, &now.plan.objects, &now.history, &now.owner)
             != (&change.plan.steps, &change.plan.objects, history, &None)
@@ -226,6 +241,9 @@ impl Cluster {
         if is_ours && !repairs {
             Box::pin(self.restart_outdated_pods(&mut plan, &found, objects)).await?;
         }
+        if let Some(reason) = found.closed.filter(|_| is_ours && !options.keep_clients_away) {
+            warnings.push(clients::warning(reason, &self.commands(release).rqchart("restore", "--from FILE")));
+        }
         let (owner, desired, options) = (found.owner.clone(), desired.clone(), options.clone());
         Ok(Change {
             plan,
@@ -275,6 +293,14 @@ impl Change {
         of_kind(&self.found.objects, "StatefulSet").is_empty()
     }
 
+    pub(crate) fn backup_folder(&self) -> &Path {
+        &self.options.backup_folder
+    }
+
+    fn loads_backup(&self) -> bool {
+        self.plan.steps.iter().flat_map(|step| &step.actions).any(|action| matches!(action, Action::Load { .. }))
+    }
+
     /// Returns the new revision, before its first step.
     fn revision(&self) -> Revision {
         let is_new = self.is_install();
@@ -306,6 +332,7 @@ impl Change {
                 repairs: self.repairs,
                 works_during_outage: self.works_during_outage,
                 previous,
+                keeps_data: clients::keeps_data(&self.plan),
                 kept: self.kept.clone(),
                 rollback_to: self.desired.rollback_to,
                 ..Journal::default()

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::act::volume::Volume;
 use crate::connect::release::Release;
-use crate::connect::rqlite::{Node, NodeState};
+use crate::connect::rqlite::{Node, NodeState, SNAPSHOT_FAILED};
 use crate::error::{Error, Result};
 use crate::judge::outage;
 use crate::observe::content::Content;
@@ -28,12 +28,14 @@ pub struct NewestCopy {
     pub pod: String,
     /// What it contains.
     pub content: Content,
-    /// What may be missing, in sentences. Empty if it comes from the leader.
+    /// What may be missing, in sentences. Empty if it comes from a leader without an open transaction.
     pub gaps: Vec<String>,
 }
 
 impl Release {
     /// Downloads the leader's database. The file appears only if SQLite finds it intact, and only its owner may read it.
+    ///
+    /// A step of the progress warns if a client's transaction is open, because the backup lacks its rows.
     ///
     /// # Errors
     /// If the file exists, there is no leader, or the backup is damaged.
@@ -43,13 +45,17 @@ impl Release {
             let hint = "With --without-leader, rqchart backup saves the newest data that a pod has";
             let can_help = current.seen.leaders().count() == 0 && !current.seen.pods.is_empty();
             let (leader, state) = current.leader().map_err(|error| if can_help { error.and(hint) } else { error })?;
-            self.save(leader, state, true, file).await
+            let content = self.save(leader, state, true, file).await?;
+            if let Some(gap) = open_transaction(&current.seen, state) {
+                self.options.step(&format!("warning: {gap}"));
+            }
+            Ok(content)
         };
         self.options.retry_while_busy(RETRIES, attempt).await
     }
 
-    /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. If no pod has
-    /// any, it saves the database file from the volume of one that is crash-looping.
+    /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. During a long
+    /// write, it saves the rows from before it. If no pod has any, it saves the database file from the volume of one that is crash-looping.
     ///
     /// # Errors
     /// If the file exists, several pods lead, no data can be reached, or the backup is damaged.
@@ -59,7 +65,12 @@ impl Release {
             if current.seen.leaders().count() > 0 {
                 let (leader, state) = current.leader()?;
                 let content = self.save(leader, state, true, file).await?;
-                return Ok(NewestCopy { pod: leader.pod.clone(), content, gaps: Vec::new() });
+                let gaps = Vec::from_iter(open_transaction(&current.seen, state));
+                return Ok(NewestCopy { pod: leader.pod.clone(), content, gaps });
+            }
+            // A busy pod has applied more of the log than one that has restarted, and waits for a leader.
+            if let Some(node) = current.busy_node() {
+                return self.save_busy(node, file).await;
             }
             if let Some((pod, state)) = outage::newest(&current.seen) {
                 return self.save_follower(&current, pod, state, file).await;
@@ -89,14 +100,24 @@ impl Release {
         file: &Path,
     ) -> Result<NewestCopy> {
         let content = self.save(current.node(&pod.name)?, state, false, file).await?;
-        let gaps = unapplied(&pod.name, state).into_iter().chain(other_disks(&current.seen, &pod.name)).collect();
-        Ok(NewestCopy { pod: pod.name.clone(), content, gaps })
+        let gaps = [
+            unapplied(&pod.name, state),
+            open_transaction(&current.seen, state),
+            other_disks(&current.seen, &pod.name),
+        ];
+        Ok(NewestCopy { pod: pod.name.clone(), content, gaps: gaps.into_iter().flatten().collect() })
     }
 
-    /// Returns what a node's own database contains.
-    pub(crate) async fn content_of(&self, node: &Node, state: &NodeState) -> Result<Content> {
-        let folder = tempfile::tempdir().map_err(|error| Error::cannot("create a temporary folder", error))?;
-        self.save(node, state, false, &folder.path().join("backup")).await
+    async fn save_busy(&self, node: &Node, file: &Path) -> Result<NewestCopy> {
+        let part = new_part(file)?;
+        node.connect().await?.back_up_by_copy(false).await?.save(part.path(), |_| {}).await?;
+        let content = Content::read(part.path(), &format!("the backup of {}", node.pod)).await?;
+        keep(part, file)?;
+        let gap = format!(
+            "{} is busy, as during a long write. The backup lacks that write, and those that wait behind it.",
+            node.pod
+        );
+        Ok(NewestCopy { pod: node.pod.clone(), content, gaps: vec![gap] })
     }
 
     /// Saves the database of a node in a new file. With `must_lead`, only if the node still is the leader.
@@ -117,7 +138,15 @@ impl Release {
     pub(crate) async fn download(&self, node: &Node, state: &NodeState, must_lead: bool, file: &Path) -> Result<()> {
         let progress =
             |bytes: u64| self.options.report(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
-        node.connect().await?.back_up(must_lead).await?.save(file, progress).await
+        let download = match node.connect().await?.back_up(must_lead).await {
+            // A long read or an open transaction prevents the snapshot. A busy node only needs time.
+            Err(error) if !error.is_busy() && error.to_string().contains(SNAPSHOT_FAILED) => {
+                self.check_room_for_copy(&node.pod, state).await.map_err(|full| error.and(&full.to_string()))?;
+                node.connect().await?.back_up_by_copy(must_lead).await?
+            }
+            download => download?,
+        };
+        download.save(file, progress).await
     }
 }
 
@@ -145,6 +174,13 @@ fn unapplied(pod: &str, state: &NodeState) -> Option<String> {
     })
 }
 
+fn open_transaction(seen: &Observation, state: &NodeState) -> Option<String> {
+    state.open_transaction.then(|| {
+        let status = seen.commands.status();
+        format!("A client's transaction is open, so the backup lacks all rows since its BEGIN, also acknowledged ones. See {status}")
+    })
+}
+
 fn other_disks(seen: &Observation, source: &str) -> Option<String> {
     let others = seen.pods.iter().filter(|pod| pod.may_vote && !pod.has_data() && pod.name != source);
     let others: Vec<_> = others.map(|pod| &pod.name).chain(&seen.kept_claims).map(String::as_str).collect();
@@ -161,7 +197,7 @@ pub(crate) fn new_part(file: &Path) -> Result<tempfile::NamedTempFile> {
 }
 
 /// Gives a temporary file its name, so that both survive a power failure.
-fn keep(part: tempfile::NamedTempFile, file: &Path) -> Result<()> {
+pub(crate) fn keep(part: tempfile::NamedTempFile, file: &Path) -> Result<()> {
     let unwritable = |error| Error::file("write", file, error);
     part.as_file().sync_all().map_err(unwritable)?;
     part.persist_noclobber(file).map_err(|failure| unwritable(failure.error))?;

@@ -51,7 +51,7 @@ impl Cluster {
     /// `None` means the newest backup with the release's own name and namespace.
     ///
     /// # Errors
-    /// If the release exists or has no scheduled backups, if none of its users may load a backup, or if the backup is missing,
+    /// If the release exists and doesn't wait for a backup, if it has no scheduled backups, if none of its users may load a backup, or if the backup is missing,
     /// damaged, or encrypted with another key.
     pub async fn download_first_copy(&self, desired: &Desired, copy: Option<&str>) -> Result<FirstCopy> {
         let cron_job = self.backup_job_of_new(desired, copy).await?.clone();
@@ -66,8 +66,10 @@ impl Cluster {
 
     /// Applies the change that installs a release, and loads the backup. The release's job never deletes the backups that exist now.
     ///
+    /// The Services for clients are closed until each node has the backup. If this is interrupted, the same calls finish the work.
+    ///
     /// # Errors
-    /// As for [`apply`](Self::apply) and [`Release::restore`](crate::Release::restore). The release may be empty then, and the
+    /// As for [`apply`](Self::apply) and [`Release::restore`](crate::Release::restore). If the release may be empty then, the
     /// error names the command that loads the backup.
     #[doc(alias = "install_from_backup")]
     pub async fn install_from_copy(&self, change: &Change, copy: FirstCopy) -> Result<Revision> {
@@ -75,14 +77,23 @@ impl Cluster {
         // First, because the job can run as soon as it is installed, also if this is interrupted.
         self.with_objects(&needed, self.jobs(&release).protect_backups(&cron_job)).await?;
         let restore = self.commands(&release).rqchart("restore", &format!("--from-copy {}", quoted(&name)));
-        let install = async {
-            let revision = self.apply(change).await?;
-            let release = self.release(Some(&release)).await?;
-            let restore = release.prepare_checked(name, file, content).await?;
-            release.lock().hold(release.replace_data(&restore)).await.map(|()| revision)
-        };
         let advice = format!("The release may be empty. Once it runs, this loads the backup: {restore}");
-        Box::pin(install).await.map_err(|error| error.and(&advice))
+        let install = async {
+            let revision = self.apply_without_clients(change).await?;
+            let release = self.release(Some(&release)).await?;
+            Ok::<_, Error>((revision, release.prepare_checked(name, file, content).await?, release))
+        };
+        let gate = self.gate(&release);
+        let (revision, restore, release) = match Box::pin(install).await {
+            Ok(installed) => installed,
+            Err(error) => return gate.open_after(Err(error.and(&advice))).await,
+        };
+        let load = async {
+            let file = release.name_for_saved(change.backup_folder(), &format!("{}-before-restore", release.name()));
+            let loaded = release.load_backup(&restore, release.save_writes(None, &restore.content, &file)).await;
+            release.finish_load(&restore, Some(loaded.map_err(|error| error.and(&advice))?)).await
+        };
+        release.lock().hold(async { gate.open_after(Box::pin(load).await).await }).await.map(|()| revision)
     }
 
     fn jobs(&self, release: &str) -> Jobs<'_> {
@@ -111,9 +122,14 @@ impl Cluster {
     /// Returns the CronJob of a release that can start from a backup.
     async fn backup_job_of_new<'d>(&self, desired: &'d Desired, copy: Option<&str>) -> Result<&'d Manifest> {
         let (release, commands) = (&desired.release, self.commands(&desired.release));
+        // An earlier run has installed it, and has stopped before the load.
+        let is_resumed = self.gate(release).awaits_data().await?;
         for set in desired.objects.iter().filter(|object| runs_rqlite(object)) {
             let claim = format!("data-{}-0", set.name);
             if self.api.get::<StatefulSet>(&set.name).await?.is_some() {
+                if is_resumed {
+                    continue;
+                }
                 let restore = commands.rqchart("restore", &format!("--from-copy {}", quoted(copy.unwrap_or("latest"))));
                 return Err(Error::refused(format!("{release} exists already. This replaces its data: {restore}")));
             } else if self.api.get::<PersistentVolumeClaim>(&claim).await?.is_some() {

@@ -39,8 +39,10 @@ impl Release {
         // An interrupted recovery has restarted a pod, which can take long.
         let set = self.api.get::<StatefulSet>(&self.voters().name).await?;
         let is_resumed = set.is_some_and(|set| set.annotation(RECOVERING).is_some());
-        let mut recovery =
-            if is_resumed { self.options.retry(decide).await } else { self.options.retry_for(SETTLING, decide).await }?;
+        let limit = if is_resumed { self.options.timeout } else { SETTLING };
+        let advice = format!("No recovery ends a write. This says what does: {}", self.commands().status());
+        let proposal = self.options.retry_for(limit, decide).await;
+        let mut recovery = proposal.map_err(|error| if error.is_busy() { error.and(&advice) } else { error })?;
         if let Action::Survive { survivor, leader } = &recovery.action {
             self.check_room_for_recovery(survivor, leader).await?;
             recovery.notes.extend(Box::pin(self.warn_of_shared_upload()).await?);
@@ -107,7 +109,7 @@ impl Release {
                 self.save_before_repair(save_as).await?;
                 // Kubernetes may have begun to start another pod since the proposal. That one must answer first.
                 match self.prepare_recovery(Some(survivor)).await?.action {
-                    now if now == *action => self.survive(survivor, leader).await?,
+                    now if now == *action => self.survive(survivor, leader, save_as).await?,
                     Action::Finish => {} // an interrupted run had just restarted the survivor
                     _ => return Err(Error::cluster_changed()),
                 }

@@ -2,6 +2,7 @@
 
 mod remains;
 
+use futures_util::future::join;
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
@@ -9,6 +10,7 @@ use rqchart::internal::views::PodView;
 use rqchart_core::sql::{Volatile, summarize};
 use serde::Serialize;
 
+use crate::connect::gate::Reason;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::judge::problems::{self, Problem, ProblemKind};
@@ -124,11 +126,12 @@ impl Release {
         pods.retain(|pod| current.seen.pod(&pod.name).is_some_and(|it| it.has_lost_its_kubelet || !it.is_unreachable));
         let is_uploading = |set| PodView::template_of(set).containers().any(|it| it.flag("auto-backup").is_some());
         let uploads = current.sets.iter().any(is_uploading);
-        let (tls, upload_faults, mut outdated, old_uploads) = tokio::join!(
+        let (tls, upload_faults, mut outdated, old_uploads, (strain, locked_out)) = tokio::join!(
             Box::pin(self.certificates(&current.pods, Some(&current.seen))),
             Box::pin(self.upload_faults(&current)),
             Box::pin(self.outdated_files(&pods, &parts.live)),
-            Box::pin(async { if uploads { self.old_uploads(&current.seen).await } else { Vec::new() } })
+            Box::pin(async { if uploads { self.old_uploads(&current.seen).await } else { Vec::new() } }),
+            Box::pin(join(self.strain(&current), self.locked_out(&parts)))
         );
         let mut problems = object_problems(&current, &parts, &upload_faults);
         if problems.iter().any(|problem| problem.is_error && problem.message.starts_with("Secret/")) {
@@ -160,6 +163,7 @@ impl Release {
         let container = &self.voters().container;
         problems.extend(old_uploads.iter().map(|it| problems::old_upload::describe(&seen.commands, container, it)));
         problems.extend(problems::find(&seen, &known));
+        problems.extend(locked_out.into_iter().chain(problems::application::find(&seen, &strain)));
         problems.sort_by_key(|problem| !problem.is_error);
         problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
         problems.extend(unfinished);
@@ -189,6 +193,13 @@ impl Release {
             time_in_schema: summarize(&hazards, Volatile::Time),
             problems,
         })
+    }
+
+    /// Without a revision, `parts` has only the usual Services. So all are listed if one of those is closed.
+    async fn locked_out(&self, parts: &Parts) -> Option<Problem> {
+        let known: Vec<_> = parts.live.iter().filter(|live| Reason::of(live).is_some()).cloned().collect();
+        let all = if known.is_empty() { Vec::new() } else { self.gate().closed().await.unwrap_or_default() };
+        problems::application::locked_out(&self.commands(), if all.is_empty() { &known } else { &all })
     }
 
     /// Returns the objects around the pods, and the warning about an unfinished revision.

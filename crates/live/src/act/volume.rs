@@ -20,6 +20,10 @@ pub(crate) struct Volume<'a> {
 }
 
 impl Release {
+    pub(crate) fn volume_of_running<'a>(&'a self, pod: &'a str) -> Volume<'a> {
+        Volume { release: self, pod, container: self.voters().container.clone() }
+    }
+
     /// Another pod couldn't mount an `emptyDir`, or a claim with `ReadWriteOncePod`.
     pub(crate) async fn open_volume<'a>(&'a self, pod: &'a Manifest) -> Result<Volume<'a>> {
         let rqlite = pod.as_pod().container(&self.voters().container).json();
@@ -59,6 +63,11 @@ impl Volume<'_> {
             return Err(Error::refused(format!("the volume of {} has no database file", self.pod)));
         }
         let time = self.run(&["time", &folder]).await?;
+        self.download_folder(&folder, file).await.map(|()| time)
+    }
+
+    /// Downloads the database in a folder of the volume, with its WAL, as one file.
+    pub(crate) async fn download_folder(&self, folder: &str, file: &Path) -> Result<()> {
         let mut wal = file.as_os_str().to_owned();
         wal.push("-wal");
         let wal = tempfile::TempPath::try_from_path(wal).map_err(|error| Error::file("write", file, error))?;
@@ -67,8 +76,7 @@ impl Volume<'_> {
         let path = file.to_owned();
         let merge = move || rusqlite::Connection::open(path)?.pragma_update(None, "journal_mode", "DELETE");
         let merged = tokio::task::spawn_blocking(merge).await.expect("it returns its errors");
-        merged.map_err(|error| Error::refused(format!("the database file of {} is damaged: {error}", self.pod)))?;
-        Ok(time)
+        merged.map_err(|error| Error::refused(format!("the database file of {} is damaged: {error}", self.pod)))
     }
 
     /// Moves all files of rqlited into another folder of the volume, and returns that.

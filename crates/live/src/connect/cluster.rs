@@ -16,6 +16,7 @@ use rqchart_core::settings::DnsLabel;
 
 use crate::connect::commands::Commands;
 use crate::connect::connection::Connection;
+use crate::connect::gate::Gate;
 use crate::connect::kubernetes::{Api, is_readers};
 use crate::connect::lease::Lock;
 use crate::connect::release::Release;
@@ -98,6 +99,10 @@ impl Cluster {
         Lock::new(&self.api, &self.options, release)
     }
 
+    pub(crate) fn gate<'a>(&'a self, release: &'a str) -> Gate<'a> {
+        Gate::new(&self.api, &self.options, release)
+    }
+
     /// Returns the releases that operations of this cluster have locked, also if those were dropped.
     pub fn locked_releases(&self) -> Vec<String> {
         self.api.connection.locks().keys().cloned().collect()
@@ -106,9 +111,17 @@ impl Cluster {
     /// Releases the lock of an operation in this namespace, so that the next run needn't wait for the Lease to expire.
     /// Drop the operation first.
     ///
+    /// This also lets in the clients that the operation has kept away, unless the database may be empty. A step of the progress warns then.
+    ///
     /// # Errors
     /// If the API server doesn't answer soon.
     pub async fn unlock(&self, release: &str) -> Result<()> {
+        // Without the lock, another run may have closed the Services.
+        if self.locked_releases().iter().any(|locked| locked == release)
+            && let Some(sentence) = Box::pin(self.gate(release).open_if_whole()).await
+        {
+            self.options.step(&format!("warning: {sentence}"));
+        }
         self.lock(release).release_dropped().await
     }
 

@@ -34,6 +34,12 @@ impl Commands {
         self.rqchart("recover", &flags.into_iter().collect::<String>())
     }
 
+    /// Returns the commands that start a new cluster with the rows of one that can't go on.
+    pub(crate) fn rescue(&self) -> String {
+        let backup = self.rqchart("backup", "--without-leader -o rescued.sqlite");
+        format!("{backup} && {}", self.rqchart("restore", "--from rescued.sqlite --start-over"))
+    }
+
     pub(crate) fn status(&self) -> String {
         self.rqchart("status", "")
     }

@@ -1,7 +1,7 @@
 //! The only way to change or delete an object that exists.
 //!
 //! A request that overwrites or deletes needs an [`Owned`]. Only a [`Guard`] gives one out, after it has read the object and
-//! [`Ownership`] has judged it, or it comes from creating the object.
+//! [`Ownership`] has judged it, or it comes from creating or annotating the object.
 
 use futures_util::future::try_join_all;
 use k8s_openapi::Resource;
@@ -155,6 +155,12 @@ impl Owned {
     /// Creates an object. That fails if its name is taken.
     pub(crate) async fn create(kind: Objects, object: &Value) -> Result<Self> {
         Ok(Self { object: kind.create(object).await?, kind })
+    }
+
+    /// Returns the objects with an annotation that only their owner writes, so that it can undo what it has noted there.
+    pub(crate) async fn annotated<K: Resource>(api: &Api, key: &str, release: &str) -> Result<Vec<Self>> {
+        let objects = api.list::<K>("").await?.into_iter().filter(|object| object.annotation(key) == Some(release));
+        Ok(objects.map(|object| Self { kind: api.all::<K>(), object }).collect())
     }
 
     /// Applies a JSON merge patch. With a `resourceVersion` in it, that fails if the object has another one.

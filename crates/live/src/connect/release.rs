@@ -14,6 +14,7 @@ use rqchart_core::settings::DnsLabel;
 use serde_json::Value;
 
 use crate::connect::commands::Commands;
+use crate::connect::gate::Gate;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::Api;
 use crate::connect::lease::Lock;
@@ -74,9 +75,16 @@ impl Release {
     }
 
     pub(crate) fn lock(&self) -> Lock<'_> {
-        // Other tools overwrite the label with texts that can't name a Lease, such as `apps_rqdb`.
-        let name = if DnsLabel::new(self.name()).is_some() { self.name() } else { &self.voters().name };
-        Lock::new(&self.api, &self.options, name)
+        Lock::new(&self.api, &self.options, self.name_of_lock())
+    }
+
+    pub(crate) fn gate(&self) -> Gate<'_> {
+        Gate::new(&self.api, &self.options, self.name_of_lock())
+    }
+
+    /// Other tools overwrite the label with texts that can't name a Lease, such as `apps_rqdb`.
+    fn name_of_lock(&self) -> &str {
+        if DnsLabel::new(self.name()).is_some() { self.name() } else { &self.voters().name }
     }
 
     /// Fails if the scripts are gone, without which no pod starts again.

@@ -23,6 +23,9 @@ pub(crate) use http::{Connection, Download, IdleConnection};
 pub(crate) use state::Member;
 pub(crate) use state::{NodeState, UploadCounts};
 
+/// A part of rqlited's message if it can't take the snapshot that a backup begins with.
+pub(crate) const SNAPSHOT_FAILED: &str = "pre-backup snapshot failed";
+
 /// An open port, and the time that the API server has taken for it.
 type Port = ((DuplexStream, Tunnel), Duration);
 

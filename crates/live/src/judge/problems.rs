@@ -1,5 +1,6 @@
 //! Decides what is wrong with a release, and what to do next.
 
+pub(crate) mod application;
 mod backups;
 mod capacity;
 pub(crate) mod certificates;
@@ -116,6 +117,10 @@ pub enum ProblemKind {
     CertificateInvalid,
     CaReplaced,
     CertificatePending,
+    ClientsLockedOut,
+    TransactionOpen,
+    CpuThrottled,
+    ElectionsRepeated,
 }
 
 impl Problem {
@@ -158,7 +163,7 @@ pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
     // The silence of pods that can't be asked says nothing about the quorum.
     if !seen.lacks_credentials {
         problems.extend(leadership(seen, causes.first()));
-        problems.extend(busy_pods(seen));
+        problems.extend(application::busy_pods(seen));
         problems.extend(updates(seen));
         problems.extend(seen.pods.iter().filter_map(|pod| pods::absence(seen, pod)));
     }
@@ -272,18 +277,6 @@ fn old_own_address(seen: &Observation) -> Option<Problem> {
     let message = format!("the cluster lists {} at {old}, so pods that you add would call that address", pod.name);
     let next = format!("correct what {log} | grep adopted names, and restart the pod: {restart}");
     (!is_same).then(|| Problem::warning(ProblemKind::VolumesMoved, message, next))
-}
-
-/// A disk that hangs looks the same, so this is an error.
-fn busy_pods(seen: &Observation) -> Option<Problem> {
-    let pods: Vec<_> =
-        seen.pods.iter().filter(|pod| pod.leader_while_busy.is_some()).map(|pod| pod.name.as_str()).collect();
-    let log = seen.commands.kubectl(&format!("logs {}", pods.first()?));
-    let message = format!(
-        "these pods have a leader, but don't tell their state, as during a long write: {}. If no client runs one, read {log}",
-        pods.join(", ")
-    );
-    Some(Problem::error(ProblemKind::Busy, message, seen.commands.status()))
 }
 
 fn updates(seen: &Observation) -> impl Iterator<Item = Problem> {

@@ -91,6 +91,9 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
     if !unknown_voters.is_empty() && answering < state.majority() {
         return Err(silent(seen, &unknown_voters));
     }
+    if state.open_transaction {
+        return Err(ends_in_transaction(&survivor.name, &seen.commands.rescue()));
+    }
     risks.extend(
         unknown.iter().map(|pod| format!("{} doesn't answer. Rows that only its disk has are left out.", pod.name)),
     );
@@ -107,6 +110,15 @@ fn repair_members(seen: &Observation, choice: Option<&str>) -> Result<Recovery> 
     };
     let action = Action::Survive { survivor: name.clone(), leader: leader.clone() };
     Ok(proposal(seen, format!("{cause} {plan}, and the other pods join it. No disk is deleted."), risks, action))
+}
+
+/// rqlited fails at each start if it is to recover such a log. `way_out` is a command.
+pub(crate) fn ends_in_transaction(pod: &str, way_out: &str) -> Error {
+    Error::refused(format!(
+        "the log of {pod} ends inside a client's transaction, which rqlited can't recover. That pod wasn't changed.\n\
+         If you can bring a lost disk back, do that: a quorum can commit the transaction.\n\
+         Otherwise start over with the committed rows. All writes since the BEGIN are lost: {way_out}"
+    ))
 }
 
 fn survival_risks(seen: &Observation) -> impl Iterator<Item = String> {

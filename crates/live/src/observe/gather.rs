@@ -43,6 +43,8 @@ pub(crate) struct LiveObservation {
     pub(crate) unread: Vec<(&'static str, Error)>,
     /// The rqlited of each pod that has answered.
     nodes: BTreeMap<String, Node>,
+    /// The same for the pods that are busy.
+    busy_nodes: Vec<Node>,
     /// Why no pod could be asked, although some may work.
     refusal: Option<Error>,
     /// The first Ready node that forbids the user to read its state.
@@ -98,6 +100,12 @@ impl LiveObservation {
         self.nodes.get(pod).ok_or_else(|| Error::no_answer(pod))
     }
 
+    /// Returns the node of a busy pod, if possible the leader's.
+    pub(crate) fn busy_node(&self) -> Option<&Node> {
+        let leads = |node: &&Node| self.seen.pods.iter().any(|pod| pod.leader_while_busy.as_ref() == Some(&node.pod));
+        self.busy_nodes.iter().find(leads).or(self.busy_nodes.first())
+    }
+
     /// Returns a Ready node if none tells the user its state. SQL needs no permission `status`, and each node passes it on to the leader.
     pub(crate) fn node_without_status(&self) -> Option<&Node> {
         self.forbidding.as_ref().filter(|_| self.nodes.is_empty())
@@ -126,6 +134,8 @@ impl LiveObservation {
         for (pod, answer) in self.seen.pods.iter_mut().zip(answers) {
             let Some(Answer { result, is_unreachable, leader_while_busy, forbidding }) = answer else { continue };
             self.forbidding = self.forbidding.take().or(forbidding.filter(|_| pod.unready.is_none()));
+            let (busy_node, leader_while_busy) = leader_while_busy.unzip();
+            self.busy_nodes.extend(busy_node);
             (pod.is_unreachable, pod.leader_while_busy) = (is_unreachable, leader_while_busy);
             match result {
                 Ok((node, state)) => {

@@ -9,6 +9,7 @@ use rqchart::plan::inventory::{self, is_claim_of, is_database};
 use rqchart_core::kinds::is_cluster_scoped;
 
 use crate::connect::cluster::Cluster;
+use crate::connect::gate::{self, Reason};
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::of_kind;
 use crate::error::{Result, permitted};
@@ -28,6 +29,8 @@ pub(crate) struct Inventory {
     /// Objects with its names or labels that aren't a part of it.
     pub(crate) foreign: Vec<(Manifest, Standing)>,
     pub(crate) ownership: Ownership,
+    /// Why Services are closed to clients. In `objects` they look open, because that is no part of any manifest.
+    pub(crate) closed: Option<Reason>,
 }
 
 impl Inventory {
@@ -61,7 +64,7 @@ impl Inventory {
     #[cfg(test)]
     pub(crate) fn example(objects: Vec<Manifest>, claims: Vec<Manifest>) -> Self {
         let ownership = Ownership::new(("default", "rqlite"), &objects, &[], Vec::new());
-        Self { objects, pods: Vec::new(), claims, owner: None, foreign: Vec::new(), ownership }
+        Self { objects, pods: Vec::new(), claims, owner: None, foreign: Vec::new(), ownership, closed: None }
     }
 }
 
@@ -114,7 +117,8 @@ impl Cluster {
         )
         .await?
         .concat();
-        Ok(Inventory { objects, pods, claims, owner, foreign, ownership })
+        let closed = objects.iter_mut().filter_map(gate::hide).max();
+        Ok(Inventory { objects, pods, claims, owner, foreign, ownership, closed })
     }
 
     /// Finds out which database of the namespace is the release, and who its neighbours are.

@@ -10,7 +10,9 @@ const MAX_LOADED_MB: u32 = 100;
 
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
     let Backup { source: Some(source), is_final, target } = draft.backup else { return };
-    if is_final {
+    // The clients of a new cluster need another address, so a person must stop them anyway.
+    let keeps_clients_away = draft.context.is_direct && target.is_some_and(|target| source.is_same(target));
+    if is_final && !keeps_clients_away {
         draft.confirm(Phase::Check, "Stop all clients that write: rows that they write after the backup aren't copied");
     }
     let mut cluster = source.endpoint();
@@ -18,7 +20,11 @@ pub(super) fn add_steps(draft: &mut Draft<'_>) {
     if let Some(pod) = pods.find(|pod| draft.broken_pods(source).is_none_or(|broken| !broken.contains(pod))) {
         cluster.pod = pod;
     }
-    let text = if draft.context.is_direct {
+    let text = if keeps_clients_away {
+        "Back up the data, and verify the backup. Clients are kept away until it is loaded, so their requests fail. If they go on \
+         writing over open connections, the pods restart first"
+            .to_owned()
+    } else if draft.context.is_direct {
         "Back up the data, and verify the backup".to_owned()
     } else {
         format!("Back up the data, and compare its tables and row counts with the cluster's{}", user(source, "backup"))
@@ -44,8 +50,15 @@ fn load(draft: &mut Draft<'_>, source: &Set, target: &Set) {
     let checks = clusters.map(|set| Condition::NoNewerRows { cluster: set.endpoint(), backup: backup.clone() }.check());
     let mut actions: Vec<_> = checks.collect();
     actions.push(Action::Load { cluster: target.endpoint(), backup, is_single_node });
-    let user = if draft.context.is_direct { String::new() } else { user(target, "load") };
-    let text = format!("Load the backup, unless rows were written since, and compare the row counts{user}");
+    let text = if draft.context.is_direct {
+        "Load the backup, unless clients have changed the data since, and compare each node with it".to_owned()
+    } else {
+        format!(
+            "Load the backup, unless a table has more rows than it, and compare the row counts. These checks can't see updates and \
+             deletes, so the load undoes any that clients have sent since the backup{}",
+            user(target, "load")
+        )
+    };
     draft.step(Phase::Load, text, actions);
 }
 

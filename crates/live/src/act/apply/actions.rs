@@ -15,7 +15,7 @@ use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::api_version;
 use rqchart_core::kinds;
-use rqchart_core::plan::{Action, ObjectRef, Pods};
+use rqchart_core::plan::{Action, Condition, ObjectRef, Pods};
 use serde_json::Value;
 
 use super::run::Run;
@@ -33,6 +33,9 @@ impl Run<'_> {
     pub(super) async fn act(&mut self, action: &Action, text: &str) -> Result<()> {
         match action {
             Action::Confirm => self.confirm(text).await,
+            Action::Check { condition: Condition::NoNewerRows { cluster, .. }, .. } => {
+                self.check_before_load(&cluster.set.name).await
+            }
             Action::Check { condition, .. } => self.check(condition).await,
             Action::Wait { condition, .. } => self.wait(condition).await,
             Action::Apply { manifests, helm: None, .. } if !manifests.is_old && manifests.settings.is_empty() => {

@@ -33,7 +33,6 @@ impl Run<'_> {
                 }
                 Ok(())
             }
-            Condition::NoNewerRows { cluster, .. } => self.check_no_newer_rows(&cluster.set.name).await,
             Condition::DataFits { bytes, .. } => self.check_data_fits(*bytes),
             other => self.wait(other).await,
         }

@@ -8,6 +8,7 @@ use crate::options::Callback;
 /// How to apply a change.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option of its own")]
 pub struct ApplyOptions {
     /// The ids of [failed preflight checks](super::Obstacle) to accept.
     pub allow: Vec<String>,
@@ -18,6 +19,9 @@ pub struct ApplyOptions {
     /// Whether larger volumes, or the parallel formation during an outage, succeed while pods can't run because of their nodes.
     /// The others must have a quorum. [`Revision::stranded_pods`](crate::Revision::stranded_pods) names these pods.
     pub accept_stranded_pods: bool,
+    /// Whether the Services for clients are created closed, and stay so until a [restore](crate::Release::restore) or another change
+    /// opens them. Use it to [finish](crate::Cluster::finish) an install that has yet to load a backup.
+    pub keep_clients_away: bool,
     /// The folder for the backups that steps take. The default is the current one.
     pub backup_folder: PathBuf,
     /// Is called for each manual step, and returns whether it is done. It may block. The default says yes.
@@ -46,6 +50,7 @@ impl Default for ApplyOptions {
             create_namespace: false,
             take_over: false,
             accept_stranded_pods: false,
+            keep_clients_away: false,
             backup_folder: PathBuf::from("."),
             confirm: |_| true,
             question: None,

@@ -99,14 +99,19 @@ impl Cluster {
                 let advice = format!("If it is lost, this gives the run up: {delete}");
                 find_backup(journal, options).map_err(|error| error.and(&advice))?;
             }
-            Run::new(self, release, options, revision, None).resume().await
+            let loads_backup = revision.journal.as_ref().is_some_and(Journal::loads_backup);
+            let run = Box::pin(Run::new(self, release, options, revision, None).resume());
+            self.with_clients((release, options), loads_backup, run).await
         };
         self.lock(release).hold(work).await
     }
 }
 
 fn find_backup(journal: &mut Journal, options: &ApplyOptions) -> Result<()> {
-    let Some(missing) = journal.unloaded_backup().filter(|file| !file.is_file()) else { return Ok(()) };
+    // The step also compares the nodes with a backup that it has loaded.
+    let Some(missing) = journal.backup.as_ref().filter(|file| journal.loads_backup() && !file.is_file()) else {
+        return Ok(());
+    };
     let moved = options.backup_folder.join(missing.file_name().unwrap_or_default());
     if !moved.is_file() {
         let [missing, folder] = [missing, &options.backup_folder].map(|path| path.display());

@@ -11,6 +11,7 @@ use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::{Action, quoted};
 
 use super::ApplyOptions;
+use crate::act::clients::Position;
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{manifest, runs_rqlite};
@@ -27,6 +28,8 @@ pub(super) struct Run<'a> {
     pub(super) options: &'a ApplyOptions,
     pub(super) revision: Revision,
     pub(super) journal: Journal,
+    /// The cluster and its position at a backup that must have all rows, until a step changes the cluster.
+    pub(super) backed_up: Option<(Release, Position)>,
     /// An interrupted revision that this one replaces.
     replaced: Option<Revision>,
     is_stored: bool,
@@ -59,11 +62,12 @@ impl<'a> Run<'a> {
     ) -> Self {
         let journal = revision.journal.take().unwrap_or_default();
         let replaced = last.filter(|last| last.status == RevisionStatus::Unfinished).cloned();
-        Self { cluster, release, options, revision, journal, replaced, is_stored: false }
+        Self { cluster, release, options, revision, journal, backed_up: None, replaced, is_stored: false }
     }
 
     pub(super) async fn resume(mut self) -> Result<Revision> {
         self.is_stored = true;
+        self.close_services_again().await?;
         if let Err(error) = self.check_backup_is_current().await {
             return Err(self.end_after(error, RevisionStatus::Failed, "The remaining steps weren't run").await);
         }
@@ -122,7 +126,11 @@ impl<'a> Run<'a> {
         while let Some(step) = self.journal.steps.get(self.journal.done).cloned() {
             let number = self.journal.done + 1;
             self.cluster.options.step(&format!("Step {number} of {}: {}", self.journal.steps.len(), step.text));
-            if self.journal.before.is_none() && (self.is_stored || step.actions.iter().any(Action::changes_cluster)) {
+            let changes_cluster = step.actions.iter().any(Action::changes_cluster);
+            if changes_cluster {
+                self.leave_backed_up_state().await?;
+            }
+            if self.journal.before.is_none() && (self.is_stored || changes_cluster) {
                 self.journal.before = Some(self.cluster.options.retry(|| self.uids()).await?);
                 self.save_revision().await?;
             }

@@ -56,7 +56,7 @@ impl Release {
         match survival.await? {
             Some((survivor, leader)) => {
                 self.check_room_for_recovery(&survivor, &leader).await?;
-                self.survive(&survivor, &leader).await
+                self.survive(&survivor, &leader, save_as).await
             }
             None => Ok(()),
         }

@@ -2,10 +2,16 @@
 //!
 //! Containers are restarted and no pod is deleted, so this also works with `storage.ephemeral`.
 
+use std::path::Path;
 use std::time::Duration;
 
+use rqchart_core::plan::quoted;
+
+use crate::act::backup::{keep, new_part};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
+use crate::judge::recovery::ends_in_transaction;
+use crate::observe::content::Content;
 use crate::observe::observation::{Observation, SeenPod};
 
 const SCRIPT: &str = include_str!("survivor.sh");
@@ -14,7 +20,8 @@ const SHORT: Duration = Duration::from_secs(30);
 const SURVEY: Duration = Duration::from_secs(3);
 
 impl Release {
-    pub(super) async fn survive(&self, survivor: &str, leader: &str) -> Result<()> {
+    pub(super) async fn survive(&self, survivor: &str, leader: &str, save_as: &Path) -> Result<()> {
+        Box::pin(self.check_log(survivor, &save_as.with_extension("committed.sqlite"))).await?;
         self.note_repair(Some(leader)).await?;
         if survivor != leader {
             self.options.step(&format!("Copying the data of {survivor} to {leader}"));
@@ -29,6 +36,34 @@ impl Release {
             seen.leader().map(drop).ok_or_else(|| Error::failed(format!("{leader} doesn't lead: {trouble}")))
         };
         self.options.retry(has_leader).await
+    }
+
+    /// Fails if a log ends inside a transaction, and then saves its committed rows in a file.
+    ///
+    /// The state of a pod shows only the entries that it has applied. After a restart without a leader, that is none since its snapshot.
+    async fn check_log(&self, pod: &str, file: &Path) -> Result<()> {
+        let state = self.options.retry(|| async { self.observe().await?.node(pod)?.state().await }).await?;
+        if state.applied_index >= state.last_entry.1 {
+            return Ok(());
+        }
+        let (container, limit) = (self.container_of(pod), self.options.timeout);
+        match self.options.reconnect(|| self.api.run(container, SCRIPT, &["try"], limit)).await?.trim() {
+            "open" => {}
+            "no room" => {
+                self.options
+                    .step(&format!("warning: {pod} has no room to check whether its log ends inside a transaction"));
+                return Ok(());
+            }
+            _ => return Ok(()),
+        }
+        let part = new_part(file)?;
+        let downloaded = self.volume_of_running(pod).download_folder("trial", part.path()).await;
+        _ = self.api.run(container, SCRIPT, &["forget-trial"], SHORT).await;
+        downloaded?;
+        Content::read(part.path(), &format!("the committed rows of {pod}")).await?;
+        keep(part, file)?;
+        let arguments = format!("--from {} --start-over", quoted(&file.to_string_lossy()));
+        Err(ends_in_transaction(pod, &self.commands().rqchart("restore", &arguments)))
     }
 
     /// Restarts the pods with data that aren't members, so that they join. Their liveness probe would do that a minute later.

@@ -4,6 +4,7 @@ set -eu
 # shellcheck source=/dev/null
 . /etc/rqlite/env.sh
 copy=${data%/*}/copy
+trial=${data%/*}/trial
 
 # A recovery needs only the log and the snapshots. These don't change without a leader.
 pack() {
@@ -22,11 +23,43 @@ write_peers() {
   mv "$1/raft/peers.new" "$1/raft/peers.json"
 }
 
-# restart: ends the container a moment after this script. Its first process is another one if the pod shares them.
-restart() {
-  sync
+# find_main: sets main to the container's first process. That is another one if the pod shares them.
+find_main() {
   main=1
   grep -qs -e rqlited -e start.sh /proc/1/cmdline || main=$(pidof rqlited)
+}
+
+# try_recovery: recovers a copy of the log. If that ends inside a transaction, this prints "open", and leaves the
+# committed rows in the folder of the trial.
+try_recovery() {
+  grep -qiF -e begin -e savepoint "$data/raft.db" || return 0
+  # shellcheck disable=SC2046 # free blocks, block size; then the KiB of the data
+  set -- $(stat -f -c '%a %S' "$data") $(du -sk "$data")
+  [ "$1" -gt $((($3 * 2 + 16384) * 1024 / $2)) ] || { echo 'no room' && return; }
+  mkdir "$trial"
+  cp -R "$data/raft.db" "$data"/*snapshots "$trial"
+  write_peers "$trial"
+  : >"$trial/recovery.db" # rqlited deletes this name when it fails
+  ln "$trial/recovery.db" "$trial/committed"
+  find_main
+  flag=$(tr '\0' '\n' <"/proc/${main%% *}/cmdline" | grep -e ^-extensions-path=) || :
+  rqlited -node-id="$me" -http-addr=127.0.0.2:14001 -raft-addr=127.0.0.2:14002 ${flag:+"$flag"} "$trial" >"$trial/log" 2>&1 &
+  while kill -0 "$!" 2>/dev/null && [ -e "$trial/raft/peers.json" ]; do sleep 0.2; done
+  kill -9 "$!" 2>/dev/null || :
+  wait "$!" 2>/dev/null || :
+  if grep -qF 'inside a transaction' "$trial/log"; then
+    mv "$trial/committed" "$trial/db.sqlite"
+    [ ! -e "$trial/recovery.db-wal" ] || mv "$trial/recovery.db-wal" "$trial/db.sqlite-wal"
+    echo open
+  else
+    rm -rf "$trial"
+  fi
+}
+
+# restart: ends the container a moment after this script.
+restart() {
+  sync
+  find_main
   # shellcheck disable=SC2086 # there may be several
   (sleep 1 && kill $main) </dev/null >/dev/null 2>&1 &
 }
@@ -53,4 +86,9 @@ lead)
   restart
   ;;
 restart) restart ;;
+try)
+  rm -rf "$trial"
+  try_recovery
+  ;;
+forget-trial) rm -rf "$trial" ;;
 esac

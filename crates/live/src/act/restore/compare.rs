@@ -13,9 +13,16 @@ use crate::connect::rqlite::{Node, NodeState};
 use crate::error::{Error, Result};
 use crate::observe::content::{Content, HEADER_BYTES};
 use crate::observe::gather::LiveObservation;
+use crate::observe::rows::NotCompared;
 
 impl Release {
-    pub(super) async fn check_nodes(&self, current: &LiveObservation, restore: &Restore) -> Result<()> {
+    /// `last_write` is the highest write index that the load explains, if that is known.
+    pub(super) async fn check_nodes(
+        &self,
+        current: &LiveObservation,
+        restore: &Restore,
+        last_write: Option<u64>,
+    ) -> Result<()> {
         let index = current.leader()?.1.database_index;
         let mut wrong = Vec::new();
         for (pod, _) in current.seen.in_contact() {
@@ -29,15 +36,33 @@ impl Release {
                 self.different_tables(node, &state, restore).await
             });
             let tables = tables.await?;
+            if !tables.is_empty() && Some(self.position().await?.write_index) > last_write {
+                return self.compare_with_each_other().await;
+            }
             wrong.extend((!tables.is_empty()).then(|| format!("{} in {tables:?}", pod.name)));
         }
-        if wrong.is_empty() {
+        self.check_none_differs("from the backup", &wrong)
+    }
+
+    /// The leader has loaded the backup, so pods that agree with it have it, too.
+    async fn compare_with_each_other(&self) -> Result<()> {
+        self.options.step("Clients have written since the load, so the pods are compared with each other");
+        let rows = self.options.retry(|| async { self.compare(&self.observe().await?).await }).await?;
+        for NotCompared { pod, reason } in &rows.not_compared {
+            self.options.step(&format!("warning: {pod} wasn't compared: {reason}"));
+        }
+        // With a default such as `random()`, each write makes the pods differ.
+        let unexplained = rows.different.into_iter().filter(|it| it.tables.iter().any(|table| table.cause.is_none()));
+        self.check_none_differs("from the others", &unexplained.map(|it| it.pod).collect::<Vec<_>>())
+    }
+
+    fn check_none_differs(&self, from: &str, pods: &[String]) -> Result<()> {
+        if pods.is_empty() {
             return Ok(());
         }
-        let rows = current.seen.commands.rqchart("status", "--rows");
-        let message = format!("the backup was loaded, but these pods differ from it: {}", wrong.join("; "));
-        Err(Error::failed(message)
-            .and(&format!("If clients are writing, that is expected. This compares the pods with each other: {rows}")))
+        let rows = self.commands().rqchart("status", "--rows");
+        Err(Error::failed(format!("these pods differ {from}: {}", pods.join("; ")))
+            .and(&format!("This names the repair: {rows}")))
     }
 
     /// A node usually has the same pages as the backup, which is already checked. Only other files are read row by row.

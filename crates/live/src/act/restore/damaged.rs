@@ -5,6 +5,7 @@ use std::path::Path;
 use serde_json::json;
 
 use super::Restore;
+use crate::connect::gate::Reason;
 use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::room;
@@ -32,6 +33,7 @@ impl Release {
         // Without this, `status` would call the empty database healthy after an interruption.
         let unfinished = json!({ "metadata": { "annotations": { REPLICAS_BEFORE_RESTORE: "1" } } });
         self.patch_set(&self.voters().name, &unfinished).await?;
+        self.gate().set_reason(Reason::AwaitingData).await?;
         let folder = volume.set_data_aside().await?;
         self.options
             .step(&format!("Restarting {} without data. Its old files are in {folder}: delete them later", pod.name));

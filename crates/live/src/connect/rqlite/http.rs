@@ -98,9 +98,17 @@ impl<'a> Connection<'a> {
     }
 
     /// Asks for the node's own database. With `must_lead`, it refuses unless it is the leader.
-    pub(crate) async fn back_up(mut self, must_lead: bool) -> Result<Download<'a>> {
-        let path = if must_lead { "/db/backup?redirect" } else { "/db/backup?noleader" };
-        // The node first finishes its writes, and takes a snapshot.
+    pub(crate) async fn back_up(self, must_lead: bool) -> Result<Download<'a>> {
+        self.download(if must_lead { "/db/backup?redirect" } else { "/db/backup?noleader" }).await
+    }
+
+    /// The same without a snapshot, so that neither a read nor a write can prevent it. The node first writes a copy to its volume.
+    pub(crate) async fn back_up_by_copy(self, must_lead: bool) -> Result<Download<'a>> {
+        self.download(if must_lead { "/db/backup?fmt=delete&redirect" } else { "/db/backup?fmt=delete&noleader" }).await
+    }
+
+    async fn download(mut self, path: &str) -> Result<Download<'a>> {
+        // The node first takes a snapshot, or makes its copy.
         let (node, request) = (self.node, self.send(Method::GET, path, "backup", Body::default()));
         let body = timeout(node.api.connection.timeout, request).await.map_err(|_| node.silent())??;
         Ok(Download { connection: self, body })

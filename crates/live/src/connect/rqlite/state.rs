@@ -7,6 +7,7 @@ use serde_json::Value;
 
 /// The parts of rqlited's `/status` that decisions need.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(crate) struct NodeState {
     pub(crate) version: String,
     /// The Raft address that it has now.

@@ -3,6 +3,7 @@
 use rqchart_core::capacity::{Resource, gibibytes};
 
 use super::{Problem, ProblemKind};
+use crate::connect::rqlite::SNAPSHOT_FAILED;
 use crate::observe::observation::{BackupFault, Backups, FullVolume, Observation};
 use crate::observe::scheduled::held;
 
@@ -80,6 +81,14 @@ fn describe(seen: &Observation, job: &str, fault: &BackupFault) -> Problem {
             };
             (ProblemKind::BackupMissed, message, next)
         }
+        BackupFault::Upload { pod, cause: Some(cause), .. } if is_prevented_by_clients(cause) => {
+            let message = format!(
+                "{pod} can't upload its automatic backup, because a long read or an open transaction prevents the snapshot before it. \
+                 Give reads a time limit, or use backup.automatic.vacuum, which needs no snapshot"
+            );
+            let next = commands.rqchart("apply", "--reuse-values --set backup.automatic.vacuum=true");
+            (ProblemKind::UploadFailed, message, next)
+        }
         BackupFault::Upload { pod, count, cause } => {
             let message = match cause {
                 Some(cause) => format!("{pod} can't upload its automatic backup to {cause}"),
@@ -92,6 +101,11 @@ fn describe(seen: &Observation, job: &str, fault: &BackupFault) -> Problem {
         }
     };
     Problem::warning(id, message, next)
+}
+
+fn is_prevented_by_clients(cause: &str) -> bool {
+    cause.contains(SNAPSHOT_FAILED)
+        && ["checkpoint busy", "checkpoint did not", "inside a transaction"].iter().any(|it| cause.contains(it))
 }
 
 fn make_room(seen: &Observation, volume: &FullVolume) -> String {

@@ -8,6 +8,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Problem, ProblemKind};
 use crate::connect::commands::{Commands, create_from_files};
+use crate::connect::gate::Reason;
 use crate::connect::kubernetes::reference;
 use crate::judge::damage::{closes_port, dead_end, is_vital, lost_keys, needed_keys, stray_labels};
 use crate::observe::inventory::is_same;
@@ -30,7 +31,9 @@ pub(crate) fn find(commands: &Commands, parts: &Parts, pods: &[Manifest]) -> Vec
     let sets: Vec<_> = parts.sets().cloned().collect();
     let judge = Judge { commands, parts, pods, needed: needed_by(&sets), sets };
     let missing = parts.missing.iter().map(|object| judge.missing(object));
-    let mut problems: Vec<_> = missing.chain(parts.live.iter().filter_map(|live| judge.changed(live))).collect();
+    // A Service that rqchart has closed has a problem of its own.
+    let open = parts.live.iter().filter(|live| Reason::of(live).is_none());
+    let mut problems: Vec<_> = missing.chain(open.filter_map(|live| judge.changed(live))).collect();
     problems.sort_by_key(|problem| !problem.is_error);
     problems
 }

@@ -23,8 +23,8 @@ pub(super) struct Answer {
     pub(super) result: Result<(Node, NodeState)>,
     /// Whether the API server couldn't forward a port.
     pub(super) is_unreachable: bool,
-    /// See [`SeenPod::leader_while_busy`].
-    pub(super) leader_while_busy: Option<String>,
+    /// The node and its leader: see [`SeenPod::leader_while_busy`].
+    pub(super) leader_while_busy: Option<(Node, String)>,
     /// The node, if the request for its state was forbidden.
     pub(super) forbidding: Option<Node>,
 }
@@ -115,7 +115,8 @@ async fn ask_node(node: Node, for_server: Duration) -> Answer {
     let result = node.state_through(port, PATIENCE).await;
     let mut leader_while_busy = None;
     if result.as_ref().is_err_and(|error| error.kind() == ErrorKind::NoAnswer && !is_forwarding_error(error)) {
-        leader_while_busy = timeout(BRIEF + 5 * delay, node.leader()).await.ok().and_then(Result::ok).flatten();
+        let leader = timeout(BRIEF + 5 * delay, node.leader()).await.ok().and_then(Result::ok).flatten();
+        leader_while_busy = leader.map(|leader| (node.clone(), leader));
     }
     let forbidding = result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Forbidden).then(|| node.clone());
     Answer { result: result.map(|state| (node, state)), is_unreachable: false, leader_while_busy, forbidding }

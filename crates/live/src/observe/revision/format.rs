@@ -27,6 +27,7 @@ const MAX_UNPACKED: usize = 32 << 20;
 /// What a run needs to go on, also in another process.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
+#[expect(clippy::struct_excessive_bools, reason = "each is a stored fact of its own")]
 pub(crate) struct Journal {
     pub(crate) steps: Vec<Task>,
     /// How many of them are done.
@@ -47,6 +48,15 @@ pub(crate) struct Journal {
     pub(crate) goes_back: bool,
     /// The backup that a step has taken.
     pub(crate) backup: Option<PathBuf>,
+    /// The leader's last log index at that backup, if a step loads it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) backup_index: Option<u64>,
+    /// Whether the pods still have their data at that load. Otherwise the database may be empty until then.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) keeps_data: bool,
+    /// Whether the backup must not be loaded any more: it has been, or the database has newer data.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) skips_load: bool,
     /// The revision that a rollback returns to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) rollback_to: Option<u32>,
@@ -75,9 +85,14 @@ impl Journal {
         self.steps.iter().skip(self.done).flat_map(|step| &step.actions)
     }
 
+    /// Whether one of the steps that aren't done loads a backup.
+    pub(crate) fn loads_backup(&self) -> bool {
+        self.remaining().any(|action| matches!(action, Action::Load { .. }))
+    }
+
     /// Returns the backup if a step has yet to load it. It may be the only copy of the data then.
     pub(crate) fn unloaded_backup(&self) -> Option<&PathBuf> {
-        self.backup.as_ref().filter(|_| self.remaining().any(|action| matches!(action, Action::Load { .. })))
+        self.backup.as_ref().filter(|_| self.loads_backup() && !self.skips_load)
     }
 }
 

@@ -1,61 +1,115 @@
 //! Backs the data up before a change, and loads it afterwards.
 
-use std::path::Path;
-use std::time::Duration;
+use std::path::{Path, PathBuf};
 
 use rqchart_core::internal::{REPAIR_COPIES, volume_size_with};
 use rqchart_core::plan::Action;
 
 use crate::act::apply::run::Run;
+use crate::act::clients::Position;
 use crate::act::restore::Source;
+use crate::connect::gate::Reason;
+use crate::connect::release::Release;
+use crate::connect::rqlite::NodeState;
 use crate::error::{Error, Result};
+use crate::judge::outage;
 use crate::observe::content::Content;
 use crate::observe::observation::{Phase, SeenPod};
 
-/// For a backup that replaces the data, no client may write for this long after it.
-const QUIET_PERIOD: Duration = Duration::from_secs(3);
-
 impl Run<'_> {
     pub(super) async fn back_up(&mut self, set: &str, allows_writes: bool) -> Result<()> {
-        let (options, release) = (&self.cluster.options, self.release_of(set).await?);
-        let last_write = || options.retry(|| async { Ok(release.observe().await?.leader()?.1.write_index) });
-        let file = release.name_for_saved(&self.options.backup_folder, &format!("{}-before-apply", self.release));
-        let file = std::path::absolute(&file).map_err(|error| Error::file("write", &file, error))?;
-        let before = last_write().await?;
-        let content = release.back_up(&file).await?;
+        let release = self.release_of(set).await?;
+        let file = self.new_file(&release, "before-apply")?;
         if !allows_writes {
-            tokio::time::sleep(QUIET_PERIOD).await;
-            if last_write().await? != before {
-                _ = std::fs::remove_file(&file);
-                return Err(Error::refused(
-                    "clients are writing, and this change would lose their rows. Stop them, and try again",
-                ));
+            // After a move, the clients that a person hasn't stopped would go on writing to the old cluster.
+            let is_move = self.load_target().is_none_or(|target| target != set);
+            if !(if is_move { release.becomes_quiet().await? } else { release.keep_clients_away().await? }) {
+                return Err(clients_are_writing());
             }
+            if is_move && self.journal.loads_backup() {
+                release.close_services().await?;
+            }
+            let current = self.cluster.options.retry(|| async {
+                let current = release.observe().await?;
+                current.leader().map(|(leader, state)| (Position::new(leader, state), state.clone()))
+            });
+            let (position, state) = current.await?;
+            check_no_transaction(&release, &state)?;
+            self.journal.backup_index = Some(position.last_index);
+            self.backed_up = Some((release.clone(), position));
         }
-        options.step(&format!("Saved {} rows in {}", content.rows(), file.display()));
+        let content = release.back_up(&file).await?;
+        if let Err(error) = self.check_no_writes().await {
+            _ = std::fs::remove_file(&file);
+            return Err(error);
+        }
+        self.cluster.options.step(&format!("Saved {} rows in {}", content.rows(), file.display()));
         self.journal.backup = Some(file);
         Ok(())
     }
 
-    pub(super) async fn load(&self, set: &str) -> Result<()> {
-        let release = self.release_of(set).await?;
-        release.replace_data(&release.prepare_restore(Source::File(self.backup()?)).await?).await
+    async fn check_no_writes(&self) -> Result<()> {
+        match &self.backed_up {
+            Some((release, before)) if !before.is_unchanged_in(&release.position().await?) => {
+                Err(clients_are_writing())
+            }
+            _ => Ok(()),
+        }
     }
 
-    /// Clients may have written since a run was interrupted. Its remaining steps would delete those rows.
-    pub(in crate::act::apply) async fn check_backup_is_current(&self) -> Result<()> {
+    /// Runs before each step that changes the cluster. From the first one after the backup on, the database may be empty.
+    pub(in crate::act::apply) async fn leave_backed_up_state(&mut self) -> Result<()> {
+        if self.journal.unloaded_backup().is_some() {
+            // A person may have taken long for a step between.
+            self.check_no_writes().await?;
+        }
+        let Some((release, _)) = self.backed_up.take() else { return Ok(()) };
+        if self.closure() == Some(Reason::AwaitingData) && self.load_target() == Some(&release.voters().name) {
+            self.cluster.gate(self.release).set_reason(Reason::AwaitingData).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn load(&mut self, set: &str) -> Result<()> {
+        let release = self.release_of(set).await?;
+        let restore = release.prepare_restore(Source::File(self.backup()?)).await?;
+        let mut loaded = None;
+        if !self.journal.skips_load {
+            let last_check = async {
+                let position = Box::pin(self.check_no_newer_rows(set)).await?;
+                position.ok_or_else(|| Error::failed(format!("no pod of {set} answers")))
+            };
+            loaded = Some(Box::pin(release.load_backup(&restore, last_check)).await?);
+            self.journal.skips_load = true;
+            self.save_revision().await?;
+        }
+        release.finish_load(&restore, loaded).await?;
+        // Later steps may check the Services.
+        self.cluster.gate(self.release).open().await
+    }
+
+    /// Clients may have written since a run was interrupted. Its remaining steps could delete those rows before the load sees them.
+    pub(in crate::act::apply) async fn check_backup_is_current(&mut self) -> Result<()> {
         let source = self.journal.remaining().find_map(|action| match action {
             Action::Load { backup, .. } => Some(backup.name.clone()),
             _ => None,
         });
-        match source.filter(|_| self.journal.backup.is_some()) {
-            Some(set) => self.check_no_newer_rows(&set).await,
+        match source.filter(|_| self.journal.unloaded_backup().is_some() && !self.journal.keeps_data) {
+            Some(set) => self.check_no_newer_rows(&set).await.map(drop),
             None => Ok(()),
         }
     }
 
-    /// Fails if a table of some node has more rows than in the backup. The rows of `initSql` and `restore` don't count.
-    pub(in crate::act::apply) async fn check_no_newer_rows(&self, set: &str) -> Result<()> {
+    /// The load checks its own cluster, as late as it can.
+    pub(super) async fn check_before_load(&mut self, set: &str) -> Result<()> {
+        if self.journal.skips_load || self.load_target().is_some_and(|target| target == set) {
+            return Ok(());
+        }
+        self.check_no_newer_rows(set).await.map(drop)
+    }
+
+    /// Fails if clients have changed a database since the backup, and saves it. Returns `None` if no pod has data.
+    async fn check_no_newer_rows(&mut self, set: &str) -> Result<Option<Position>> {
         let backup = Content::read(self.backup()?, "the backup").await?;
         let newest = self.cluster.options.retry(|| async {
             let Some(release) = self.cluster.release_of(set).await? else { return Ok(None) };
@@ -65,22 +119,50 @@ impl Run<'_> {
             if let Some(pod) = current.seen.pods.iter().find(is_silent) {
                 return Err(Error::no_answer(&pod.name));
             }
-            let Some((pod, state)) = current.seen.leader().or(crate::judge::outage::newest(&current.seen)) else {
-                return Ok(None);
-            };
-            let node = current.node(&pod.name)?;
-            if release.has_only_initial_rows(node, state).await? == Some(true) {
-                return Ok(None);
-            }
-            release.content_of(node, state).await.map(Some)
+            let Some((pod, state)) = current.seen.leader().or(outage::newest(&current.seen)) else { return Ok(None) };
+            check_no_transaction(&release, state)?;
+            // Without a write, the rows can still differ: a pod that applies its log with other settings gets other results.
+            let is_unwritten = self.journal.keeps_data && Some(state.write_index) <= self.journal.backup_index;
+            let (node, file) = (current.node(&pod.name)?, self.new_file(&release, "newer")?);
+            let is_newer = !is_unwritten && release.save_if_newer((node, state), &backup, &file).await?;
+            Ok(Some((Position::new(node, state), is_newer.then_some(file))))
         });
-        let tables = newest.await?.map(|content| content.tables).unwrap_or_default();
-        match tables.iter().find(|(name, table)| table.rows > backup.tables.get(*name).map_or(0, |saved| saved.rows)) {
-            Some((name, _)) => {
-                Err(Error::refused(format!("clients have written rows that the backup lacks, into the table {name:?}")))
-            }
-            None => Ok(()),
+        match newest.await? {
+            Some((_, Some(file))) => Err(self.refuse_load(set, file)),
+            newest => Ok(newest.map(|(position, _)| position)),
         }
+    }
+
+    /// Returns the error about newer data in a file. The journal decides what the end of the run advises.
+    fn refuse_load(&mut self, set: &str, file: PathBuf) -> Error {
+        let error = Error::refused(format!(
+            "clients have written since the backup, so it wasn't loaded. The newer data is in {}",
+            file.display()
+        ));
+        if self.journal.keeps_data {
+            self.journal.skips_load = true;
+            let rows = self.cluster.commands(self.release).rqchart("status", "--rows");
+            return error.and(&format!(
+                "The database keeps that data. But the change can have dropped rows, or left the pods with different ones. \
+                 This compares them, and names the repair: {rows}"
+            ));
+        }
+        if self.load_target().is_some_and(|target| target != set) {
+            self.journal.backup = Some(file); // it has all rows of the old cluster
+        }
+        error.and("Stop the clients that have reached it, as through the headless Service")
+    }
+
+    fn load_target(&self) -> Option<&String> {
+        self.journal.actions().find_map(|action| match action {
+            Action::Load { cluster, .. } => Some(&cluster.set.name),
+            _ => None,
+        })
+    }
+
+    fn new_file(&self, release: &Release, subject: &str) -> Result<PathBuf> {
+        let file = release.name_for_saved(&self.options.backup_folder, &format!("{}-{subject}", self.release));
+        std::path::absolute(&file).map_err(|error| Error::file("write", &file, error))
     }
 
     pub(in crate::act::apply) fn check_data_fits(&self, limit: u64) -> Result<()> {
@@ -97,4 +179,19 @@ impl Run<'_> {
     fn backup(&self) -> Result<&Path> {
         self.journal.backup.as_deref().ok_or_else(|| Error::refused("no step has taken a backup"))
     }
+}
+
+fn clients_are_writing() -> Error {
+    Error::refused("clients are writing, and this change would lose their rows. Stop them, and try again")
+}
+
+/// No backup has the writes that have joined an open transaction.
+fn check_no_transaction(release: &Release, state: &NodeState) -> Result<()> {
+    if !state.open_transaction {
+        return Ok(());
+    }
+    Err(Error::refused(format!(
+        "a client's transaction is open, and this change would lose all writes since its BEGIN. This says how to end it: {}",
+        release.commands().status()
+    )))
 }

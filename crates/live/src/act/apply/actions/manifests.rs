@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
 use crate::act::apply::{during_repair, others, takeover};
+use crate::connect::gate::is_for_clients;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference};
 use crate::error::{Error, Result};
@@ -38,8 +39,18 @@ impl Run<'_> {
             }
         }
         let guard = self.guard_with_neighbours().await?;
+        let (sets, gate) = (self.databases(), self.cluster.gate(self.release));
+        let closure = match self.closure() {
+            Some(reason) => gate.services_if_closable(&sets).await?.map(|_| reason),
+            None => None,
+        };
         for object in &objects {
-            let applied = self.cluster.options.retry(|| self.apply_object(&guard, object)).await;
+            // An apply replaces the whole selector of a Service.
+            let mut sent = for_server(object);
+            if let Some(reason) = closure.filter(|_| is_for_clients(object, &sets)) {
+                gate.close_in(&mut sent, reason);
+            }
+            let applied = self.cluster.options.retry(|| self.apply_object(&guard, object, &sent)).await;
             applied.map_err(|error| error.after(&reference(object)))?;
         }
         Ok(())
@@ -49,7 +60,7 @@ impl Run<'_> {
         self.journal.kept.iter().find(|kept| object.kind == "StatefulSet" && ObjectView(kept).name() == object.name)
     }
 
-    async fn apply_object(&self, guard: &Guard, object: &Manifest) -> Result<()> {
+    async fn apply_object(&self, guard: &Guard, object: &Manifest, sent: &Value) -> Result<()> {
         // Its CustomResourceDefinition may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
@@ -67,7 +78,7 @@ impl Run<'_> {
         if live.is_some() {
             takeover::take(guard, &objects, &object.name).await?;
         }
-        let applied = guard.apply(&objects, MANAGER, &for_server(object)).await?;
+        let applied = guard.apply(&objects, MANAGER, sent).await?;
         if live.is_none() || guard.ownership.judge(&applied.object) == Standing::Own {
             guard.mark(&applied).await?;
         }
