@@ -18,6 +18,8 @@ pub struct Writer {
     last_id: AtomicU64,
     /// The time of each acknowledgement, by id.
     acknowledged: Mutex<BTreeMap<u64, Instant>>,
+    /// The rows whose deletion was acknowledged.
+    deleted: Mutex<BTreeSet<u64>>,
 }
 
 impl Writer {
@@ -27,13 +29,30 @@ impl Writer {
         send(id).inspect(|_| self.acknowledge([id]))
     }
 
+    /// Sends an update that gives a row a new id. So an update that is undone shows as a missing row.
+    pub fn update<T>(&self, old: u64, send: impl FnOnce(u64) -> Outcome<T>) -> Outcome<T> {
+        self.rows().remove(&old);
+        self.write(send)
+    }
+
+    /// Sends the deletion of a row, which must stay away after an acknowledgement.
+    pub fn delete(&self, id: u64, send: impl FnOnce() -> Outcome) -> Outcome {
+        self.rows().remove(&id);
+        send().inspect(|()| _ = self.deleted.lock().expect("no writer panics").insert(id))
+    }
+
+    pub fn deleted(&self) -> BTreeSet<u64> {
+        self.deleted.lock().expect("no writer panics").clone()
+    }
+
     /// Counts rows as acknowledged that were written in another way, such as by a restore.
     pub fn acknowledge(&self, ids: impl IntoIterator<Item = u64>) {
         self.rows().extend(ids.into_iter().map(|id| (id, Instant::now())));
     }
 
-    /// Forgets the acknowledged rows that may be lost, and returns their number.
+    /// Forgets the acknowledged rows that may be lost, and returns their number. Deletions may be lost then, too.
     pub fn forget(&self, may_be_lost: impl Fn(u64) -> bool) -> usize {
+        self.deleted.lock().expect("no writer panics").clear();
         let mut rows = self.rows();
         let before = rows.len();
         rows.retain(|id, _| !may_be_lost(*id));

@@ -180,6 +180,20 @@ fn a_copy_that_can_be_restored_replaces_the_oldest() {
 }
 
 #[test]
+fn a_copy_is_made_although_the_leader_can_take_no_snapshot() {
+    let Some(rqlited) = or_skip(programs::rqlited()) else { return };
+    let node = start_leader();
+    for statement in ["CREATE TABLE t (id)", "INSERT INTO t VALUES(1)", "BEGIN", "INSERT INTO t VALUES(2)"] {
+        node.execute(statement);
+    }
+    let Some(job) = Job::new(&rqlited, node.address) else { return };
+    let output = job.run(1);
+    assert!(output.status.success() && text(&output).contains("transaction is open"), "{}", text(&output));
+    let copy = rusqlite::Connection::open(job.path("backups").join(&job.files()[0])).unwrap();
+    assert_eq!(copy.query_row("SELECT count(*) FROM t", [], |row| row.get(0)), Ok(1));
+}
+
+#[test]
 fn copies_of_an_earlier_release_stay() {
     let Some(rqlited) = or_skip(programs::rqlited()) else { return };
     let node = start_leader();

@@ -31,10 +31,11 @@ impl Attempt<'_> {
     ) -> Outcome<(Ending, String)> {
         let before = self.namespace.versions()?;
         let (mut killed_in, mut writing) = (Vec::new(), &clients[..]);
-        if loads_backup(plan) {
-            // Such a change must be refused while clients write.
+        let is_move = plan["consequences"].to_string().contains("\"data-left-behind\"");
+        if is_move && loads_backup(plan) {
+            // The clients would go on with the old cluster, so this must be refused while they write.
             if write_during(writer, writing, || self.apply_once(None))? == Some(0) {
-                return Ok((Ending::FalseSuccess, "a backup was loaded although clients were writing".to_owned()));
+                return Ok((Ending::FalseSuccess, "the data was moved although clients were writing".to_owned()));
             }
             writing = &[];
         }
@@ -53,7 +54,14 @@ impl Attempt<'_> {
             }
         };
         let mut code = write_during(writer, writing, &mut run)?;
-        if code == 0 && plan["consequences"].to_string().contains("\"data-left-behind\"") {
+        // Pods with ephemeral storage can't restart to end a connection.
+        if code == 2
+            && self.old.values["storage"]["ephemeral"] == true
+            && fs::read_to_string(self.folder.join("output.log"))?.contains("clients are writing")
+        {
+            code = run()?;
+        }
+        if code == 0 && is_move {
             code = run()?; // deletes the old cluster
         }
         let log = fs::read_to_string(self.folder.join("output.log"))?;

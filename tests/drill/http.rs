@@ -1,13 +1,14 @@
-//! A small HTTP client for rqlite nodes: one request for each connection, no redirects.
+//! A small HTTP client for rqlite nodes: no redirects, and one request for each connection, unless the caller keeps it.
 //!
 //! It speaks HTTP/1.0. Go then sends no chunks and closes the connection, so the body ends where the stream ends.
 
-use std::io::{self, Read, Write};
+use std::io::{self, BufRead as _, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use rustls::{ClientConnection, StreamOwned};
 
 use super::tls::Tls;
 
@@ -56,6 +57,16 @@ pub struct Client {
     authorization: Option<String>,
 }
 
+/// The connection that an application keeps open between its requests, if it has one.
+#[derive(Debug, Default)]
+pub struct KeptConnection(Option<(SocketAddr, Stream)>);
+
+#[derive(Debug)]
+enum Stream {
+    Plain(TimedStream),
+    Tls(Box<StreamOwned<ClientConnection, TimedStream>>),
+}
+
 impl Client {
     /// A client without TLS and without a user.
     pub const PLAIN: Self = Self { tls: None, authorization: None };
@@ -85,6 +96,32 @@ impl Client {
         }
     }
 
+    /// Like [`send`](Self::send), over a connection that stays open until a request fails.
+    ///
+    /// # Errors
+    /// The same.
+    pub fn send_over(&self, kept: &mut KeptConnection, to: SocketAddr, request: &Request<'_>) -> io::Result<Response> {
+        let mut stream = match (kept.0.take(), &self.tls) {
+            (Some((address, stream)), _) if address == to => stream,
+            (_, None) => Stream::Plain(TimedStream::connect(to, request.timeout)?),
+            (_, Some(tls)) => Stream::Tls(Box::new(tls.connect(TimedStream::connect(to, request.timeout)?)?)),
+        };
+        let text = self.request_text(to, request).replacen("\r\n", "\r\nConnection: keep-alive\r\n", 1);
+        let deadline = Instant::now() + request.timeout;
+        let (response, stays_open) = match &mut stream {
+            Stream::Plain(plain) => {
+                plain.deadline = deadline;
+                exchange_by_length(plain, &text)?
+            }
+            Stream::Tls(tls) => {
+                tls.sock.deadline = deadline;
+                exchange_by_length(tls, &text)?
+            }
+        };
+        kept.0 = stays_open.then_some((to, stream));
+        Ok(response)
+    }
+
     fn request_text(&self, to: SocketAddr, request: &Request<'_>) -> String {
         let (method, body) = (if request.body.is_some() { "POST" } else { "GET" }, request.body.unwrap_or_default());
         let authorization = self.authorization.iter().map(|value| format!("Authorization: {value}\r\n"));
@@ -103,6 +140,18 @@ fn exchange(stream: &mut (impl Read + Write), request: &str) -> io::Result<Respo
     let mut answer = Vec::new();
     stream.read_to_end(&mut answer)?;
     parse(&answer)
+}
+
+/// Also returns whether the connection stays open. Go closes it after a long answer, which has no length.
+fn exchange_by_length(stream: &mut (impl Read + Write), request: &str) -> io::Result<(Response, bool)> {
+    stream.write_all(request.as_bytes())?;
+    stream.flush()?;
+    let (mut reader, mut head) = (BufReader::new(stream), String::new());
+    while !head.ends_with("\r\n\r\n") && reader.read_line(&mut head)? > 0 {}
+    let length = head.lines().find_map(|line| line.strip_prefix("Content-Length: ")?.parse::<u64>().ok());
+    let mut answer = head.into_bytes();
+    reader.take(length.unwrap_or(u64::MAX)).read_to_end(&mut answer)?;
+    Ok((parse(&answer)?, length.is_some()))
 }
 
 /// A connection with one deadline for all reads and writes.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::proxy::{Fault, Proxy};
 use rqchart_tests::workload::checks::require;
+use rqchart_tests::workload::client::ENDLESS;
 
 use crate::apply::{APPLY, check_has_values};
 use crate::data::make_copy;
@@ -123,7 +124,7 @@ pub fn silence(release: &Release) -> Outcome {
     release.wait_for("kubectl exec rqdb-0 -- sh -c 'cat /proc/[0-9]*/comm' | grep -x nc", 1, &[])?;
 
     // The write runs until the pod is deleted.
-    let endless = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) INSERT INTO t SELECT i, i FROM n WHERE i < 0";
+    let endless = &format!("{ENDLESS} INSERT INTO t SELECT i, i FROM n WHERE i < 0");
     let client = release.client()?;
     client.send(client.service()?, "/db/execute?queue", endless).ok();
     release.wait_for("rqchart status", 1, &["error[busy]", "rqdb-0 leads"])?;

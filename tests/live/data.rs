@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use rqchart_tests::drill::Outcome;
 
+use crate::application::command_after;
 use crate::release::{Release, documented, setting};
 use crate::stores::serve_s3;
 
@@ -73,6 +74,8 @@ pub fn kill_restore(release: &Release) -> Outcome {
         make_copy(release, &format!("{step}.sqlite"), rows)?;
         let restore = format!("restore --from {step}.sqlite --yes");
         release.kill_at(&restore, step)?;
+        let status = release.expect("rqchart status", 1, &["[clients-locked-out]"])?;
+        release.ok(&command_after(&status, "or the backup: ")?)?;
         release.expect_rows(&[before, rows])?;
         if step == "Loading" {
             release.expect("rqchart status", 1, &["[unfinished-restore]"])?;

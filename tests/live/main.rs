@@ -2,6 +2,7 @@
 //!
 //! Most tests run with default values (`open`), and with users and mutual TLS (`secured`). See `../README.md`.
 
+mod application;
 mod apply;
 mod capacity;
 mod certificates;
@@ -28,6 +29,7 @@ mod shared_uploads;
 mod sql;
 mod status;
 mod stores;
+mod strain;
 mod trial;
 
 use std::process::ExitCode;
@@ -114,6 +116,18 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("secured", ("start-large", "{readers: {replicas: 1}}", capacity::starts_from_a_large_backup)),
     ("secured", ("restore-uploads", "{replicas: 1}", capacity::restores_between_uploads)),
     ("secured", ("deadlock", capacity::DEADLOCK, capacity::deadlock)),
+    ("secured", ("app-restore", "{}", application::restore)),
+    ("open", ("app-lockout", "{replicas: 1, services: {perPod: {enabled: true}}}", application::lockout_ends)),
+    ("open", ("app-change", "{}", application::change)),
+    ("open", ("app-direct", "{}", application::direct_client)),
+    ("open", ("app-from-copy", ON_A_VOLUME, application::from_copy)),
+    ("open", ("app-permission", "{replicas: 1}", application::without_permission)),
+    ("secured", ("app-long-read", strain::WITH_BACKUPS, strain::long_read)),
+    ("secured", ("app-transaction", ON_A_VOLUME, strain::open_transaction)),
+    ("open", ("app-recover", "{}", |it| strain::recovery_in_a_transaction(it, false))),
+    ("open", ("app-recover-restarted", "{}", |it| strain::recovery_in_a_transaction(it, true))),
+    ("secured", ("app-endless", strain::LIMITED, strain::endless_write)),
+    ("open", ("app-overload", strain::LIMITED, strain::overload)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
     (

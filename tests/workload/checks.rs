@@ -122,5 +122,6 @@ pub fn ids(rows: &[Value]) -> BTreeSet<u64> {
 fn has_all(ids: &BTreeSet<u64>, writer: &Writer) -> Outcome {
     let acknowledged = writer.acknowledged();
     let missing = acknowledged.difference(ids).count();
-    require(missing == 0, || format!("{missing} of {} acknowledged rows are missing", acknowledged.len()))
+    require(missing == 0, || format!("{missing} of {} acknowledged rows are missing", acknowledged.len()))?;
+    require(writer.deleted().is_disjoint(ids), || "a row is back whose deletion was acknowledged".to_owned())
 }

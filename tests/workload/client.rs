@@ -8,15 +8,19 @@ use serde_json::{Value, json};
 
 use super::namespace::{Namespace, text};
 use crate::drill::credentials::{CLIENT_SERVICE, Credentials};
-use crate::drill::http::{self, RQLITE_PORT, Request};
+use crate::drill::http::{self, KeptConnection, RQLITE_PORT, Request};
 use crate::drill::tls::Tls;
 use crate::drill::{Failure, Outcome, rqlite};
 use crate::writer::{Writer, repeat_during};
 
-/// The time between two rows of [`write_during`].
+/// The time between two writes of [`write_during`].
 const INTERVAL: Duration = Duration::from_millis(500);
-/// After so many rows, it looks up the Service again.
-const ROWS_PER_LOOKUP: u64 = 10;
+/// After so many writes, it looks up the Service again.
+const WRITES_PER_LOOKUP: u64 = 10;
+/// The time between two slow reads. Each takes a second of a core.
+const READ_INTERVAL: Duration = Duration::from_secs(6);
+/// The start of a statement with the table `n`, which has no last row.
+pub const ENDLESS: &str = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)";
 
 pub struct Client<'a> {
     pub namespace: &'a Namespace,
@@ -123,6 +127,43 @@ impl<'a> Client<'a> {
         let response = self.http.send(to, &Request::post(path, &json!([statement]).to_string(), self.timeout))?;
         Ok(rqlite::results(response)?[0].take())
     }
+
+    /// Runs a statement that must change one row.
+    fn change_row(&self, connection: &mut KeptConnection, to: SocketAddr, statement: &str) -> Outcome {
+        let body = json!([statement]).to_string();
+        let response =
+            self.http.send_over(connection, to, &Request::post("/db/execute?timeout=3s", &body, self.timeout))?;
+        let result = rqlite::results(response)?[0].take();
+        if result["rows_affected"] == 1 { Ok(()) } else { Err(Failure::new(result)) }
+    }
+}
+
+/// What an application has for one [`Client`].
+struct Session<'a> {
+    client: &'a Client<'a>,
+    service: Option<SocketAddr>,
+    connection: KeptConnection,
+    /// The rows that it has inserted, and may update or delete.
+    own_rows: Vec<u64>,
+}
+
+impl Session<'_> {
+    /// Of five writes, one is an update and one a deletion.
+    fn write(&mut self, writer: &Writer, round: u64) -> Outcome {
+        let Self { client, service, connection, own_rows } = self;
+        if service.is_none() || round.is_multiple_of(WRITES_PER_LOOKUP) {
+            *service = client.service().ok();
+        }
+        let (to, table) = (service.ok_or_else(|| Failure::new("there is no Service"))?, &client.table);
+        let mut run = |statement: String| client.change_row(connection, to, &statement);
+        match (round % 5, own_rows.pop_if(|_| round % 5 >= 3)) {
+            (3, Some(old)) => writer.update(old, |id| run(format!("UPDATE {table} SET id = {id} WHERE id = {old}"))),
+            (_, Some(old)) => writer.delete(old, || run(format!("DELETE FROM {table} WHERE id = {old}"))),
+            (_, None) => writer.write(|id| {
+                run(format!("INSERT INTO {table} VALUES ({id}, NULL, random())")).map(|()| own_rows.push(id))
+            }),
+        }
+    }
 }
 
 pub fn pod_address(pod: &Value) -> Outcome<SocketAddr> {
@@ -130,15 +171,22 @@ pub fn pod_address(pod: &Value) -> Outcome<SocketAddr> {
     Ok(SocketAddr::new(address, RQLITE_PORT))
 }
 
-/// Writes through the Service while `work` runs. Each row is sent by the first of the clients that succeeds.
+/// Behaves like an application while `work` runs: it connects to the Service as soon as it can, keeps that connection, and inserts,
+/// updates and deletes rows. Each write is sent by the first of the clients that succeeds. A slow reader runs beside it.
 pub fn write_during<T>(writer: &Writer, clients: &[&Client<'_>], work: impl FnOnce() -> T) -> T {
-    let (mut targets, mut round) = (Vec::new(), 0);
+    let session =
+        |client| Session { client, service: None, connection: KeptConnection::default(), own_rows: Vec::new() };
+    let (mut sessions, mut round): (Vec<_>, _) = (clients.iter().copied().map(session).collect(), 0);
     let write = || {
-        if round % ROWS_PER_LOOKUP == 0 {
-            targets = clients.iter().filter_map(|client| Some((client, client.service().ok()?))).collect();
-        }
-        _ = targets.iter().any(|(client, to)| client.insert(*to, writer).is_ok());
+        _ = sessions.iter_mut().any(|session| session.write(writer, round).is_ok());
         round += 1;
     };
-    repeat_during([write], INTERVAL, work)
+    let read = || {
+        let report = |client: &Client<'_>| {
+            let query = format!("{ENDLESS} SELECT count(*) FROM n, {}", client.table);
+            client.send(client.service()?, "/db/query?db_timeout=1s", &query)
+        };
+        _ = clients.first().map(|client| report(client));
+    };
+    repeat_during([read], READ_INTERVAL, || repeat_during([write], INTERVAL, work))
 }
