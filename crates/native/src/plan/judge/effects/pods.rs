@@ -11,7 +11,9 @@ use serde_json::{Value, json};
 
 use super::{Effect, Field, harmless_if, rule};
 use crate::objects::image::Image;
-use crate::objects::views::{ContainerView, ProbeView, ResourcesView, VolumeView, item_set, items, millis};
+use crate::objects::views::{
+    ContainerView, ObjectExt as _, ProbeView, ResourcesView, VolumeView, item_set, items, millis,
+};
 use crate::plan::read::exporter;
 use crate::plan::read::scheduling::{hard_constraints, timed_tolerations};
 
@@ -41,7 +43,7 @@ pub(super) fn needs_linux(field: &Field<'_>) -> Effect {
 
 /// A hard `antiAffinity`: the new terms keep the pods of a StatefulSet away from each other, and from no other pod.
 pub(super) fn kept_apart(field: &Field<'_>) -> Effect {
-    let ([old, new], selector) = (field.values(), &field.manifest.object["spec"]["selector"]);
+    let ([old, new], selector) = (field.values(), field.manifest.as_set().selector().0);
     let unit = |term: &Value| {
         let is_for = |key| *term == json!({ "topologyKey": key, "labelSelector": selector });
         [("kubernetes.io/hostname", "node"), ("topology.kubernetes.io/zone", "zone")]
