@@ -49,7 +49,7 @@ impl Attempt<'_> {
                         "lease",
                         &format!("rqchart.{RELEASE}"),
                         "--ignore-not-found",
-                    ])?
+                    ])?;
                 }
             }
         };

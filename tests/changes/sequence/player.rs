@@ -113,12 +113,15 @@ impl<'a> Player<'a> {
     fn change(&mut self, line: &str, setup: &Setup) -> Judged {
         let (session, mut line, mut allowed) = (self.session, line.to_owned(), String::new());
         let clients = [client(session.namespace, setup)?, client(session.namespace, &self.now)?];
-        let mut answer = write_during(&self.rows.writer, &[&clients[0], &clients[1]], || session.run(&line))?;
+        let run_beside_client =
+            |line: &str| write_during(&self.rows.writer, &[&clients[0], &clients[1]], || session.run(line));
+        let mut answer = run_beside_client(&line)?;
         if answer.code == 1 && answer.refusal().split(' ').all(|id| RISKS.contains(&id)) {
             allowed = format!("--allow {}", answer.refusal().replace(' ', ","));
             line = format!("{line} {allowed}");
-            answer = session.run(&line)?;
-        } else if answer.text.contains("clients are writing") {
+            answer = run_beside_client(&line)?;
+        }
+        if answer.text.contains("clients are writing") {
             answer = session.run(&line)?;
         }
         let has_begun = answer.code == 0 || answer.has_passed_checks();
