@@ -36,9 +36,9 @@ fn changes() -> Vec<Change> {
     serde_json::from_value(cases).unwrap()
 }
 
-/// Returns the ids that the changes expect.
+/// Returns the ids that the changes and the test of released scripts expect.
 pub(crate) fn ids() -> Vec<String> {
-    changes().into_iter().map(|change| change.is).collect()
+    changes().into_iter().map(|change| change.is).chain(["older-scripts".to_owned()]).collect()
 }
 
 fn merge(values: &mut Value, more: &Value) {
