@@ -303,6 +303,49 @@ limit_memory() {
   done
 }
 
+# little_endian SIZE NUMBER...: prints each NUMBER as SIZE bytes, the lowest first.
+little_endian() {
+  size=$1
+  shift
+  for number; do
+    i=0
+    while [ "$i" -lt "$size" ]; do
+      byte=$((number >> 8 * i & 255)) i=$((i + 1))
+      printf %b "\\0$((byte >> 6))$((byte >> 3 & 7))$((byte & 7))"
+    done
+  done
+}
+
+# stack_library PROGRAM: prints a shared library without code for the processor of PROGRAM, in the format ELF64.
+stack_library() {
+  # The header: a shared object (3), with 3 program headers of 56 bytes from byte 64 on.
+  printf '\177ELF' && little_endian 1 2 1 1 0 && little_endian 8 0 && little_endian 2 3
+  head -c 24 "$1" | tail -c 6 # processor and version
+  little_endian 8 0 64 0
+  head -c 52 "$1" | tail -c 4 # the processor's flags
+  little_endian 2 64 56 3 64 0 0
+  # The program headers: type and permissions, then offset, two addresses, size in the file, size in memory, alignment.
+  little_endian 4 1 6 && little_endian 8 0 0 0 376 376 65536        # PT_LOAD: the whole file
+  little_endian 4 2 6 && little_endian 8 232 232 232 96 96 8        # PT_DYNAMIC
+  little_endian 4 0x6474e551 6 && little_endian 8 0 0 0 0 8388608 16 # PT_GNU_STACK: 8 MiB
+  # The dynamic section: DT_HASH, DT_SYMTAB, DT_SYMENT, DT_STRTAB, DT_STRSZ and the end. Then those tables, all empty.
+  little_endian 8 4 328 6 344 11 24 5 368 10 8 0 0
+  little_endian 4 1 1 0 0 && little_endian 8 0 0 0 0
+}
+
+# enlarge_stacks: musl gives each thread 128 KiB of stack, which deep SQL overflows, unless a library asks for more when the
+# program starts. Security monitors report preloaded libraries, so this is done only on request.
+enlarge_stacks() {
+  [ "${RQCHART_THREAD_STACKS-}" = large ] || return 0
+  program=$(command -v rqlited) library=/tmp/large-stacks.so
+  if [ "$(head -c 6 "$program")" = "$(printf '\177ELF\2\1')" ] && stack_library "$program" >"$library"; then
+    export LD_PRELOAD="$library${LD_PRELOAD:+:$LD_PRELOAD}"
+    echo 'start.sh: threads get 8 MiB of stack'
+  else
+    echo 'start.sh: warning: RQCHART_THREAD_STACKS has no effect: it needs a 64-bit little-endian rqlited, and room in /tmp'
+  fi
+}
+
 # note_start: leaves what `rqchart status` can't ask rqlited for. That is the size of the database, in case it runs out of
 # memory, the CAs that it trusts, and the checksums of the files and keys that it reads only now.
 note_start() {
@@ -361,6 +404,7 @@ run_rqlited() {
 }
 
 limit_memory
+enlarge_stacks
 strip_line_breaks
 find_stores "$@"
 rm -rf "$draft" # it may have filled the volume

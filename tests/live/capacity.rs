@@ -187,7 +187,9 @@ pub fn deadlock(release: &Release) -> Outcome {
     let is_deadlocked = in_pod(r#"is_deadlocked "$(goroutines)""#);
     release.wait_for(&format!("{state}; {is_deadlocked}"), 0, &["ready=false"])?;
     release.wait_for("kubectl get events", 0, &["rqlited is deadlocked"])?;
+    release.wait_for("rqchart status", 1, &["error[deadlock]"])?;
     release.wait_for("rqchart status -o json", 0, &[r#""restarts": 1"#])?;
+    follow(release, &release.expect("rqchart status", 0, &["warning[deadlock]"])?, "[deadlock]")?;
     release.execute("INSERT INTO t DEFAULT VALUES")?;
     release.expect_rows(&[1001])
 }

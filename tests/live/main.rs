@@ -5,6 +5,7 @@
 mod application;
 mod apply;
 mod capacity;
+mod causes;
 mod certificates;
 mod connection;
 mod copied_disks;
@@ -220,6 +221,15 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
         "open",
         ("health-memory", "{resources: {limits: {memory: 64Mi}, requests: {memory: 64Mi}}}", health::out_of_memory),
     ),
+    ("open", ("cause-deep-write", "{readers: {replicas: 1}}", causes::deep_write)),
+    ("secured", ("cause-deep-read", causes::WITH_A_VARIABLE, causes::deep_read)),
+    ("open", ("cause-proxy", causes::BEHIND_A_PROXY, causes::out_of_memory_behind_a_proxy)),
+    ("open", ("cause-job", causes::UNSCHEDULABLE_JOB, causes::backup_pod_without_a_node)),
+    ("open", ("cause-download", "{replicas: 1}", causes::slow_download)),
+    ("open", ("cause-full-disk", causes::ONE_SMALL_DISK, causes::full_disk_before_this_start)),
+    ("open", ("cause-file", "{replicas: 1}", causes::file_of_an_application)),
+    ("open", ("cause-pipe", "{replicas: 1}", causes::failures_in_a_pipe)),
+    ("secured", ("cause-transaction", "{}", causes::transaction_of_another_client)),
     ("open", ("health-start", "{}", health::failed_first_start)),
     ("secured", ("expired", "{}", status::expired_certificate)),
 ];

@@ -14,7 +14,7 @@ use cluster::{Cluster, Endpoint};
 
 /// How many scripts share a database and a restart. Each change of a schema takes longer with its size.
 const ROUND: usize = 8;
-const WAYS: [&str; 4] = ["command", "file", "pipe", "terminal"];
+const WAYS: [&str; 5] = ["command", "file", "pipe", "bail", "terminal"];
 
 #[derive(Debug, Default)]
 struct Outcome {
@@ -44,12 +44,15 @@ fn run(endpoint: Endpoint, way: &str, sql: &str) -> Outcome {
         let input = match way {
             "command" => SqlInput::Command,
             "terminal" => SqlInput::Terminal,
-            "pipe" if matches!(PipedInput::read(sql.as_bytes()).await?, PipedInput::Lines(_)) => SqlInput::Lines,
+            "pipe" | "bail" if matches!(PipedInput::read(sql.as_bytes()).await?, PipedInput::Lines(_)) => {
+                if way == "bail" { SqlInput::LinesUntilError } else { SqlInput::Lines }
+            }
             _ => SqlInput::Script,
         };
-        if matches!(input, SqlInput::Lines | SqlInput::Terminal) {
+        if input.is_console() {
             let mut console = SqlConsole::new(endpoint);
             console.run(sql, input, &mut outcome).await?;
+            outcome.output.extend(console.failures());
             return console.session.close().await;
         }
         let mut session = SqlSession::new(endpoint);
@@ -187,6 +190,14 @@ fn errors_and_rows_are_reported_and_leave_the_connection_clean() {
         ("pipe", "BEGIN\n+2\nINSERT INTO c VALUES (9)\nCOMMIT\n+3", "FOREIGN KEY", "1,3"),
         ("pipe", "BEGIN; +2; +1; COMMIT; +3\n+4", "UNIQUE", "1,4"),
         ("pipe", "+2\nBEGIN\n+3", "no COMMIT", "1"),
+        ("pipe", "BEGIN;\n+1;\n+2;\n+1;\nCOMMIT;\n.nothing", "2 statements and 1 dot command failed", "1,2"),
+        ("pipe", "BEGIN\n+2\nINSERT OR ROLLBACK INTO t VALUES (1)\n+3\nCOMMIT", "no transaction is active", "1,3"),
+        ("pipe", "SAVEPOINT a\n+2\nROLLBACK TO a\n+3\nRELEASE a\nBEGIN\n+4\nROLLBACK", "", "1,3"),
+        ("bail", "+2\nBEGIN;\n+3;\n.mode csv\n+1;\nDROP TABLE t;\nCOMMIT;\n+4", "1 statement failed", "1,2"),
+        ("bail", "+2\nSELECT 1\n+3\n+1\n+4", "1 statement failed", "1,2"),
+        ("bail", "+2\n.nothing\n+3", "1 dot command failed", "1,2"),
+        ("command", "+2; INSERT INTO c VALUES (randomblob(100000000))", "takes 201 MB", "1"),
+        ("command", "COMMIT", "no transaction is active", "1"),
         ("terminal", "BEGIN;\n+2;\n+1;\nCOMMIT;", "UNIQUE", "1"),
     ] {
         let sql = (1..8)
@@ -196,5 +207,33 @@ fn errors_and_rows_are_reported_and_leave_the_connection_clean() {
         assert!(outcome.refusal.as_ref().unwrap_or(&outcome.output).contains(output), "{sql}: {outcome:?}");
         assert_eq!(node.texts(&["SELECT group_concat(id) FROM t".to_owned()], "weak"), [[rows]], "{sql}");
         assert_clean(node, &sql);
+    }
+}
+
+#[test]
+fn only_a_single_commit_or_rollback_ends_the_transaction_of_another_client() {
+    let Some(cluster) = Cluster::start(1) else { return };
+    let node = cluster.node(0);
+    run(node, "command", "CREATE TABLE t (id)");
+    for (end, rows) in [("ROLLBACK", ""), ("COMMIT;", "theirs,single")] {
+        node.send("/db/execute", &["BEGIN".to_owned(), "INSERT INTO t VALUES ('theirs')".to_owned()]);
+        for (way, sql) in [
+            ("pipe", "BEGIN\n+\nCOMMIT"),
+            ("pipe", "BEGIN\n+ RETURNING id\nROLLBACK"),
+            ("pipe", "SAVEPOINT a\n+\nRELEASE a"),
+            ("pipe", "SAVEPOINT a\n+\nCOMMIT"),
+            ("bail", "BEGIN\n+\nROLLBACK"),
+            ("terminal", "BEGIN;\n+;\nSELECT 1;\nCOMMIT;"),
+            ("file", "PRAGMA foreign_keys = 0; BEGIN; +; COMMIT"),
+            ("command", "+; +"),
+        ] {
+            let outcome = run(node, way, &sql.replace('+', "INSERT INTO t VALUES ('own')"));
+            assert!(outcome.is_doubtful && outcome.output.contains("another client"), "{sql}: {outcome:?}");
+        }
+        assert!(run(node, "command", "INSERT INTO t VALUES ('single')").is_doubtful);
+        let outcome = run(node, "command", end);
+        assert!(!outcome.is_doubtful && outcome.output == "[]", "{end}: {outcome:?}");
+        assert_eq!(node.texts(&["SELECT ifnull(group_concat(id), '') FROM t".to_owned()], "weak"), [[rows]]);
+        assert_clean(node, end);
     }
 }

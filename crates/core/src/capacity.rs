@@ -121,12 +121,30 @@ pub struct Limit {
     pub setting: String,
     /// The size of that database.
     pub database_bytes: u64,
+    /// The JSON pointer to the request for a local disk, if that is as large as its limit. It must then grow with the limit,
+    /// because GKE Autopilot lowers the limit to the request.
+    pub request_setting: Option<String>,
 }
 
 impl Limit {
     /// Returns the limit for a value of the resource's setting.
     pub fn new(resource: Resource, size: u64) -> Self {
-        Self { resource, setting: resource.setting().to_owned(), database_bytes: resource.largest_database(size) }
+        let (setting, database_bytes) = (resource.setting().to_owned(), resource.largest_database(size));
+        Self { resource, setting, database_bytes, request_setting: None }
+    }
+
+    /// Notes the request for a local disk. Other requests don't limit anything.
+    #[must_use]
+    pub fn with_request(self, request: Option<u64>) -> Self {
+        let is_local_disk = matches!(self.resource, Resource::PodDisk { .. } | Resource::JobDisk { .. });
+        let is_equal = request.is_some_and(|size| self.resource.largest_database(size) >= self.database_bytes);
+        let request_setting = (is_local_disk && is_equal).then(|| self.setting.replace("/limits/", "/requests/"));
+        Self { request_setting, ..self }
+    }
+
+    /// Returns the JSON pointers to the settings that raise it together.
+    pub fn settings(&self) -> impl Iterator<Item = &str> {
+        self.request_setting.as_deref().into_iter().chain([self.setting.as_str()])
     }
 }
 
@@ -149,9 +167,11 @@ impl Capacity {
         let mut sizes: Vec<(&str, u64)> = Vec::new();
         for limit in self.limits.iter().filter(|limit| limit.database_bytes < database) {
             let size = limit.resource.size_for(database);
-            match sizes.iter_mut().find(|(setting, _)| *setting == limit.setting) {
-                Some((_, shared)) => *shared = size.max(*shared),
-                None => sizes.push((&limit.setting, size)),
+            for setting in limit.settings() {
+                match sizes.iter_mut().find(|(known, _)| *known == setting) {
+                    Some((_, shared)) => *shared = size.max(*shared),
+                    None => sizes.push((setting, size)),
+                }
             }
         }
         sizes.into_iter().map(|(setting, size)| (setting, gibibytes(size))).collect()

@@ -20,3 +20,6 @@ pub const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];
 
 /// `lint` warns if the volumes hold this many times the database that backups allow. The page raises their settings then.
 pub const BACKUP_TOLERANCE: u64 = 2;
+
+/// The name and the value of the variable of `extraEnv` with which `start.sh` gives rqlited's threads large stacks.
+pub const LARGE_STACKS: (&str, &str) = ("RQCHART_THREAD_STACKS", "large");

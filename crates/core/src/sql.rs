@@ -1,11 +1,13 @@
 //! Reads SQL without SQLite: where its statements end, and which parts give each node another result.
 
+mod depth;
 mod hazards;
 mod pragma;
 mod split;
 mod tokens;
 mod volatile;
 
+pub use depth::too_deep;
 pub use hazards::{Hazard, created, hazards, summarize, written_table};
 pub use pragma::Pragma;
 pub use split::{Statement, is_complete, statements};

@@ -65,7 +65,7 @@ pub use act::delete::Deletion;
 pub use act::install_from_backup::FirstCopy;
 pub use act::restore::{Restore, Source};
 pub use act::shell::Shell;
-pub use act::sql::{PipedInput, SqlAnswer, StatementResult};
+pub use act::sql::{PipedInput, SqlAnswer, SqlOptions, StatementResult};
 #[doc(hidden)] // for the CLI and the tests
 pub use act::sql::{PodEndpoint, PodTask, SqlConsole, SqlEndpoint, SqlInput, SqlPlan, SqlScreen, SqlSession};
 pub use act::status::{PodStatus, Role, Status};

@@ -6,6 +6,7 @@ mod backup_faults;
 pub(crate) mod certificates;
 pub(crate) mod content;
 pub(crate) mod exits;
+pub(crate) mod extensions;
 pub(crate) mod gather;
 pub(crate) mod init_sql;
 pub(crate) mod inventory;

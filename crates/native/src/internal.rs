@@ -4,6 +4,7 @@ pub use crate::diff::lines::{Change as LineChange, changes as changed_lines};
 pub use crate::findings::mark_free_text;
 pub use crate::plan::read::planned_sets::planned_sets;
 pub use crate::render::CHART_FILE;
+pub use crate::render::check::policies::has_port;
 pub use crate::uploads::objects::{BucketObject, Uploader, restored_object, upload_config_maps, uploaders};
 pub use crate::values::secrets::{Search as SecretSearch, mask_secrets};
 

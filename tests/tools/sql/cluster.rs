@@ -77,7 +77,16 @@ impl SqlEndpoint for Endpoint {
     }
 
     fn memory_limit(&self) -> Option<u64> {
-        None
+        Some(1 << 30)
+    }
+
+    fn has_large_stacks(&self) -> bool {
+        false
+    }
+
+    async fn has_open_transaction(&mut self) -> bool {
+        let answer = Client::PLAIN.send(self.0, &Request::get("/status?key=store.sqlite3.transaction.rw", PATIENCE));
+        answer.unwrap().body.trim() == "true"
     }
 
     fn restore_command(&self) -> String {

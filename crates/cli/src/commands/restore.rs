@@ -44,8 +44,9 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         let restore = if args.start_over { release.prepare_start_over(source).await? } else { release.prepare_restore(source).await? };
         let default = || release.name_for_saved(Path::new(""), &format!("{}-before-restore", release.name()));
         let save_as = args.save_as.clone().unwrap_or_else(default);
+        let verdict = if restore.content.needs_extension() { "intact, but needs an extension" } else { "good" };
         let mut lines = vec![
-            format!("{} is good: {}.", restore.name, text::content(&restore.content)),
+            format!("{} is {verdict}: {}.", restore.name, text::content(&restore.content)),
             format!(
                 "It replaces ALL data of {} in {} ({}). That data is saved in {} first.",
                 release.name(),

@@ -20,7 +20,7 @@ use screen::Screen;
 /// SQL runs on the leader. Without --user, the shell logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "With -c or -f, the exit code is 1 if a statement fails. Piped input runs as with -f, unless each of its lines is a dot command or a whole statement: then the exit code is 0 even if one fails."
+    after_help = "With -c or -f, the exit code is 1 if a statement fails. Piped input runs as with -f, unless each of its lines is a dot command or a whole statement: then it goes on after a failure, and the exit code is 0, unless you add --bail."
 )]
 pub(crate) struct ShellArgs {
     /// Run this SQL, and print only its rows. It stops at the first statement that fails
@@ -35,6 +35,9 @@ pub(crate) struct ShellArgs {
     /// Run nothing if the result may differ from that of SQLite, or between the nodes
     #[arg(long)]
     strict: bool,
+    /// Stop piped input at the first failure, undo its transaction and exit with 1, as -f does
+    #[arg(long)]
+    bail: bool,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
@@ -54,12 +57,13 @@ pub(crate) fn run(args: &ShellArgs) -> Result<Verdict, Failure> {
             (Some(sql), _) => (sql, SqlInput::Script),
             (None, Some(sql)) => (sql.clone(), SqlInput::Command),
             (None, None) if std::io::stdin().is_terminal() => (String::new(), SqlInput::Terminal),
-            (None, None) => read_pipe().await?,
+            (None, None) => read_pipe(args.bail).await?,
         };
         let screen = Screen { is_strict: args.strict, is_terminal: input == SqlInput::Terminal, ..Screen::default() };
-        match input {
-            SqlInput::Lines | SqlInput::Terminal => Box::pin(run_console(&release, &sql, input, screen)).await,
-            _ => Box::pin(run_to_first_error(&release, &sql, input, screen, args)).await,
+        if input.is_console() {
+            Box::pin(run_console(&release, &sql, input, screen)).await
+        } else {
+            Box::pin(run_to_first_error(&release, &sql, input, screen, args)).await
         }
     })
 }
@@ -70,12 +74,12 @@ fn read_script(file: &Path) -> Result<String, Failure> {
     text.map_err(|error| Failure::new(format!("cannot read {}: {error}", file.display())))
 }
 
-async fn read_pipe() -> Result<(String, SqlInput), Failure> {
+async fn read_pipe(bails: bool) -> Result<(String, SqlInput), Failure> {
     match PipedInput::read(tokio::io::stdin()).await? {
         PipedInput::Sql(sql) => Ok((sql, SqlInput::Script)),
         PipedInput::Lines(lines) => {
             let lines = String::from_utf8(lines).map_err(|_| Failure::new("the input isn't UTF-8, so nothing has run"));
-            Ok((lines?, SqlInput::Lines))
+            Ok((lines?, if bails { SqlInput::LinesUntilError } else { SqlInput::Lines }))
         }
     }
 }
@@ -95,10 +99,18 @@ async fn run_console(release: &Release, lines: &str, input: SqlInput, mut screen
     let closed = console.session.close().await;
     result?;
     closed?;
+    let failures = console.failures().filter(|_| !screen.is_terminal);
+    if let Some(failures) = failures.as_ref().filter(|_| input == SqlInput::LinesUntilError) {
+        report::failure(&Failure::new(format!("{failures}, so --bail has stopped the input")));
+        return screen.failure.map_or(Ok(Verdict::Findings), Err);
+    }
     if !lines.lines().next_back().is_some_and(SqlInput::is_exit) {
         screen.reach_line(lines.split('\n').count() + 1);
     }
     screen.print("bye~\n");
+    if let Some(failures) = failures {
+        report::warning(&format!("{failures}. Add --bail to stop at the first failure, and to exit with 1"));
+    }
     screen.failure.map_or(Ok(Verdict::Fine), Err)
 }
 

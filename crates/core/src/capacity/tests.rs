@@ -45,6 +45,18 @@ fn a_database_fits_with_the_settings_for_it() {
 }
 
 #[test]
+fn a_request_that_equals_its_limit_grows_with_it() {
+    let raised = |request: &str| {
+        let resources =
+            json!({ "requests": { "ephemeral-storage": request }, "limits": { "ephemeral-storage": "1Gi" } });
+        let capacity = Capacity::of(&resolved(&json!({ "resources": resources })));
+        capacity.settings_for(1 << 30).iter().map(|(setting, size)| format!("{setting}={size} ")).collect::<String>()
+    };
+    assert_eq!(raised("64Mi"), "/resources/limits/ephemeral-storage=2Gi ");
+    assert_eq!(raised("1Gi"), "/resources/requests/ephemeral-storage=2Gi /resources/limits/ephemeral-storage=2Gi ");
+}
+
+#[test]
 fn the_log_takes_room_from_the_database_only_beyond_its_share() {
     let fits = |log: u64| Resource::Volume { has_backup: false }.largest_in(716 << 20, log << 20) >> 20;
     assert_eq!([0, 100, 400, 900].map(fits), [100, 100, 50, 0]);

@@ -21,6 +21,21 @@ pub(super) const ERRORS: &[Row] = &[
         "Raise resources.limits.memory with the command that `status` prints. It needs no quorum.",
     ),
     (
+        "stack-overflow",
+        "rqlited has crashed in a deep SQL statement, such as a SELECT with 200 terms of UNION. In the official image, its threads have only 128 KiB of stack. A write is in the Raft log, so it can crash the pods again at each start. If they work again, this is a warning.",
+        "Give the threads large stacks with the command that `status` prints. It needs no quorum: docs/rqlite-bugs.md#deep-sql-crashes-rqlited.",
+    ),
+    (
+        "deadlock",
+        "Requests for rqlited's status have waited for each other's connections to SQLite, until the liveness probe restarted it. If the pods work again, this is a warning for ten minutes.",
+        "Raise rqlite.database.maxReadOnlyConnections with the command that `status` prints.",
+    ),
+    (
+        "downloading",
+        "A pod of a new cluster is downloading or loading the backup of restore, or is keeping an earlier upload. The cluster starts after that.",
+        "Wait. If the download fails or exceeds restore.timeout, `status` says so.",
+    ),
+    (
         "start-failed",
         "A pod can't start. The message has the cause, from the pod's state, its events or the end of its log.",
         NEXT,

@@ -208,8 +208,8 @@ pub(super) fn room(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         };
         let [fits, grown] = [limit.database_bytes, database].map(size_text);
         let message = format!("the database can grow to {grown}, but above {fits} {effect}");
-        let hint =
-            format!("set {} to {} or more", dotted(&limit.setting), gibibytes(limit.resource.size_for(database)));
+        let settings = limit.settings().map(dotted).collect::<Vec<_>>().join(" and ");
+        let hint = format!("set {settings} to {} or more", gibibytes(limit.resource.size_for(database)));
         findings.warning(Code::InvalidQuantity, limit.resource.setting(), message).hint(hint);
     }
 }

@@ -1,6 +1,7 @@
 //! Rules about the SQL for the first start.
 
 use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::internal::LARGE_STACKS;
 use crate::settings::InitSql;
 use crate::sql::{self, Pragma, Statement, Volatile};
 use crate::topology::{Place, Topology};
@@ -69,6 +70,18 @@ pub(super) fn hazards(topology: &Topology, findings: &mut Vec<Diagnostic>) {
             let message = format!("line {} of the SQL: {summary}", first.line);
             findings.warning(Code::InvalidValue, "/initSql/text", message).hint(source.advice());
         }
+    }
+}
+
+/// The private node of `init.sh` would crash at each attempt.
+pub(super) fn depth(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let (name, value) = LARGE_STACKS;
+    if topology.voters.pod.extra_env().iter().any(|it| it.name.as_str() == name && it.value.as_deref() == Some(value)) {
+        return;
+    }
+    if let Some((line, risk)) = statements(topology).find_map(|it| Some((it.line, sql::too_deep(it.text)?))) {
+        let hint = format!("write the rows with VALUES, or add {{name: {name}, value: {value}}} to extraEnv");
+        findings.warning(Code::InvalidValue, "/initSql/text", format!("line {line} of the SQL: {risk}")).hint(hint);
     }
 }
 

@@ -262,6 +262,8 @@ rules! {
         "The SQL for the first start begins with a PRAGMA that rqlite sets itself."
     init_sql::hazards "init-sql-not-deterministic" [InvalidValue]
         "The SQL for the first start has a default or a trigger that gives each node another time or random value."
+    init_sql::depth "init-sql-too-deep" [InvalidValue]
+        "The SQL for the first start has a SELECT with so many terms that rqlited can overflow its stack."
     pod::resources "resource-amounts" [InvalidQuantity]
         "A request is larger than its limit, or Kubernetes rejects an amount."
     pod::memory "memory-limit" [InvalidQuantity]

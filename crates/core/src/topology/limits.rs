@@ -25,20 +25,23 @@ pub fn is_on_volume(folder: &str) -> bool {
 
 fn pod_limits(set: &PodSet, has_backup: bool) -> impl Iterator<Item = Limit> {
     let local_disk = Resource::PodDisk { has_database: set.storage.ephemeral };
+    let request = set.pod.resources.requests.ephemeral_storage.as_ref().map(Quantity::bytes);
     limits([
         (Resource::Volume { has_backup }, Some(&set.storage.size)),
         (local_disk, set.pod.resources.limits.ephemeral_storage.as_ref()),
     ])
-    .map(|limit| Limit { setting: set.setting(&limit.setting), ..limit })
+    .map(move |limit| Limit { setting: set.setting(&limit.setting), ..limit }.with_request(request))
 }
 
 fn job_limits(job: &Scheduled) -> impl Iterator<Item = Limit> {
     let (uploads, keep) = (job.uploader.is_some(), job.keep.parse().unwrap_or(1));
+    let request = job.resources.requests.ephemeral_storage.as_ref().map(Quantity::bytes);
     limits([
         (Resource::JobDisk { uploads }, job.resources.limits.ephemeral_storage.as_ref()),
         (Resource::JobMemory { uploads }, job.resources.limits.memory.as_ref()),
         (Resource::BackupVolume { keep }, job.claim.as_ref().map(|claim| &claim.size)),
     ])
+    .map(move |limit| limit.with_request(request))
 }
 
 fn limits<const N: usize>(sizes: [(Resource, Option<&Quantity>); N]) -> impl Iterator<Item = Limit> {

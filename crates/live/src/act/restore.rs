@@ -116,7 +116,8 @@ impl Release {
                 self.commands().status()
             ));
         }
-        Ok(Restore { replaced_bytes: state.database_bytes, scales_in, ..restore })
+        let content = restore.content.clone().for_node(leader).await;
+        Ok(Restore { content, replaced_bytes: state.database_bytes, scales_in, ..restore })
     }
 
     async fn observe_before_restore(&self) -> Result<LiveObservation> {

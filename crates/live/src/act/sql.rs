@@ -23,7 +23,7 @@ mod syntax;
 mod table;
 
 use crate::connect::release::Release;
-use crate::error::Result;
+use crate::error::{Error, Result};
 
 pub use answer::{SqlAnswer, StatementResult};
 pub use console::{SqlConsole, SqlScreen};
@@ -32,17 +32,33 @@ pub use piped::PipedInput;
 pub use session::{SqlPlan, SqlSession};
 pub use step::SqlInput;
 
+/// How to run SQL. The default runs it despite warnings.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct SqlOptions {
+    /// Whether nothing runs if the result may differ from that of SQLite, or between the nodes, or if a statement can crash them.
+    pub strict: bool,
+}
+
 impl Release {
     /// Runs statements, which semicolons separate, up to the first one that fails. The user is the same as for a [shell](Self::prepare_shell).
     ///
     /// Writes that follow each other are one transaction. A statement that begins with SELECT, WITH, VALUES, PRAGMA, EXPLAIN or VACUUM ends it.
-    /// A pragma such as `foreign_keys` holds only for this SQL.
+    /// A pragma such as `foreign_keys` holds only for this SQL. A single `COMMIT` or `ROLLBACK` ends a transaction that another client has left open.
     ///
     /// # Errors
     /// If there is no statement or no leader, a statement can't be replicated, a transaction is too large, or an answer doesn't arrive within
     /// [`Options::timeout`](crate::Options::timeout). No write is repeated. A statement that fails is no error, but a part of the answer.
     pub async fn run_sql(&self, sql: &str) -> Result<SqlAnswer> {
-        self.run_input(sql, SqlInput::Command).await
+        self.run_sql_with(sql, &SqlOptions::default()).await
+    }
+
+    /// Like [`run_sql`](Self::run_sql), with options.
+    ///
+    /// # Errors
+    /// As for [`run_sql`](Self::run_sql). If [`strict`](SqlOptions::strict) refuses the SQL, the message has the warnings.
+    pub async fn run_sql_with(&self, sql: &str, options: &SqlOptions) -> Result<SqlAnswer> {
+        self.run_input(sql, SqlInput::Command, options).await
     }
 
     /// Like [`run_sql`](Self::run_sql), for a migration or a dump, which may have `BEGIN` and `COMMIT`.
@@ -52,12 +68,23 @@ impl Release {
     /// # Errors
     /// As for [`run_sql`](Self::run_sql). Nothing runs if a transaction isn't committed.
     pub async fn run_script(&self, sql: &str) -> Result<SqlAnswer> {
-        self.run_input(sql, SqlInput::Script).await
+        self.run_script_with(sql, &SqlOptions::default()).await
     }
 
-    async fn run_input(&self, sql: &str, input: SqlInput) -> Result<SqlAnswer> {
+    /// Like [`run_script`](Self::run_script), with options.
+    ///
+    /// # Errors
+    /// As for [`run_script`](Self::run_script) and [`run_sql_with`](Self::run_sql_with).
+    pub async fn run_script_with(&self, sql: &str, options: &SqlOptions) -> Result<SqlAnswer> {
+        self.run_input(sql, SqlInput::Script, options).await
+    }
+
+    async fn run_input(&self, sql: &str, input: SqlInput, options: &SqlOptions) -> Result<SqlAnswer> {
         let mut session = SqlSession::new(self.sql_endpoint(input).await?);
         let plan = session.plan(sql, input).await?;
+        if options.strict && plan.is_doubtful() {
+            return Err(Error::refused("nothing has run, because of these warnings:").and(&plan.warnings().join("\n")));
+        }
         Box::pin(session.answer(&plan)).await
     }
 }

@@ -98,6 +98,21 @@ impl Api {
         self.read_log(pod, container, params).await
     }
 
+    /// Returns the last lines of the log of a container, or of its `previous` one. They may have up to 16 MiB.
+    pub(crate) async fn last_lines(
+        &self,
+        (pod, container): (&str, &str),
+        previous: bool,
+        lines: i64,
+    ) -> Result<String> {
+        let (container, limit_bytes) = (Some(container.to_owned()), Some(16 << 20));
+        self.log_with(
+            pod,
+            &LogParams { container, previous, tail_lines: Some(lines), limit_bytes, ..LogParams::default() },
+        )
+        .await
+    }
+
     async fn read_log(&self, pod: &str, container: &str, lines: LogParams) -> Result<String> {
         let params = LogParams { container: Some(container.to_owned()), limit_bytes: Some(1 << 20), ..lines };
         self.log_with(pod, &params).await

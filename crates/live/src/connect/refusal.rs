@@ -1,6 +1,7 @@
 //! Why the API server has refused a request.
 //!
 //! Kubernetes gives most causes the same code and reason, so only its message tells them apart. No other module reads that message.
+//! It also has the names of objects, so each text that is looked for has a character that no name has.
 
 use std::error::Error;
 
@@ -51,8 +52,8 @@ impl Refusal<'_> {
             Self::MissingResources => says("must specify"),
             Self::SecurityContext => says("security context constraint"),
             Self::InvalidApply => says("typed patch object"),
-            Self::Webhook => says("webhook"),
-            Self::NoKubelet => says("dial"),
+            Self::Webhook => says("admission webhook") || says("calling webhook"),
+            Self::NoKubelet => says("error dialing") || says("dial tcp"),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Tells whether an object can still do its job. The planner finds its differences; this says which of them matter.
 
 use rqchart::Manifest;
+use rqchart::internal::has_port;
 use rqchart::internal::views::{ContainerView, ObjectExt, entries, items};
 use rqchart_core::plan::{FieldChange, ObjectChange};
 use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
@@ -93,9 +94,29 @@ pub(crate) fn dead_end(service: &Manifest, sets: &[Manifest], pods: &[Manifest])
 
 /// Whether a NetworkPolicy admits nobody to one of rqlited's ports.
 pub(crate) fn closes_port(policy: &Manifest) -> bool {
-    let admits = |(name, number): (&str, u16)| {
-        let is_meant = |it: &Value| it["port"] == name || it["port"] == number || !it["endPort"].is_null();
-        items(&policy.spec()["ingress"]).any(|rule| rule["ports"].is_null() || items(&rule["ports"]).any(is_meant))
-    };
-    policy.kind == "NetworkPolicy" && ![("http", HTTP_PORT), ("raft", RAFT_PORT)].into_iter().all(admits)
+    let admits = |port| items(&policy.spec()["ingress"]).any(|rule| has_port(rule, port));
+    policy.kind == "NetworkPolicy" && ![(HTTP_PORT, "http"), (RAFT_PORT, "raft")].into_iter().all(admits)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::connect::kubernetes::manifest;
+
+    #[test]
+    fn a_policy_is_read_as_kubernetes_reads_it() {
+        for (ports, is_closed) in [
+            (json!([{ "port": "http" }, { "port": 4002 }]), false),
+            (json!([{ "port": 4000, "endPort": 4002 }]), false),
+            (json!([{ "protocol": "TCP" }]), false),
+            (json!([]), false),
+            (json!([{ "port": 8000, "endPort": 9000 }]), true),
+            (json!([{ "port": 4001 }, { "port": 4002, "protocol": "UDP" }]), true),
+        ] {
+            let policy = manifest(json!({ "kind": "NetworkPolicy", "spec": { "ingress": [{ "ports": ports }] } }));
+            assert_eq!(closes_port(&policy), is_closed, "{ports}");
+        }
+    }
 }

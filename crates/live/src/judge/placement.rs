@@ -33,7 +33,16 @@ pub(crate) fn is_stranded(seen: &Observation, pod: &SeenPod) -> bool {
 /// Whether a pod is down, and not just starting or stopping.
 pub(crate) fn is_stuck(seen: &Observation, pod: &SeenPod) -> bool {
     // A pod can get over these by itself.
-    let has_fault = !matches!(pod.fault, None | Some(Fault::OutOfMemory { .. } | Fault::Blocked(_)));
+    let has_fault = !matches!(
+        pod.fault,
+        None | Some(
+            Fault::OutOfMemory { .. }
+                | Fault::StackOverflow
+                | Fault::Deadlock { .. }
+                | Fault::Transfer(_)
+                | Fault::Blocked(_)
+        )
+    );
     let has_cause = pod.phase == Phase::Failing || pod.is_unschedulable || pod.is_stuck_terminating || has_fault;
     pod.state.is_none() && (has_cause || is_stranded(seen, pod))
 }

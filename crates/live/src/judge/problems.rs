@@ -4,6 +4,7 @@ pub(crate) mod application;
 mod backups;
 mod capacity;
 pub(crate) mod certificates;
+mod crashes;
 mod disks;
 mod kube_nodes;
 mod memory;
@@ -121,6 +122,10 @@ pub enum ProblemKind {
     TransactionOpen,
     CpuThrottled,
     ElectionsRepeated,
+    #[doc(alias = "SIGSEGV")]
+    StackOverflow,
+    Deadlock,
+    Downloading,
 }
 
 impl Problem {
@@ -167,7 +172,7 @@ pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
         problems.extend(updates(seen));
         problems.extend(seen.pods.iter().filter_map(|pod| pods::absence(seen, pod)));
     }
-    problems.extend(memory::find(seen));
+    problems.extend(memory::find(seen).into_iter().chain(crashes::find(seen)));
     problems.extend(members_without_pods(seen));
     problems.extend(seen.pods.iter().filter_map(|pod| lag(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
@@ -216,7 +221,7 @@ fn leadership(seen: &Observation, cause: Option<&Problem>) -> Option<Problem> {
     if leaders.len() == 1 || seen.pods.iter().any(|pod| pod.leader_while_busy.is_some()) {
         return None;
     }
-    let log = commands.kubectl(&format!("logs {}-0", voters.name));
+    let log = seen.log_command(&format!("{}-0", voters.name));
     let (id, message, next) = match outage::explain(seen) {
         Outage::Stopped => {
             (ProblemKind::Stopped, format!("{} has 0 replicas", voters.name), seen.scale_up_command(voters))
@@ -272,8 +277,7 @@ fn old_own_address(seen: &Observation) -> Option<Problem> {
         .take(3)
         .all(|(old, new)| old == new || old == "4002");
     let commands = &seen.commands;
-    let (log, restart) =
-        (commands.kubectl(&format!("logs {}", pod.name)), commands.kubectl(&format!("delete pod {}", pod.name)));
+    let (log, restart) = (seen.log_command(&pod.name), commands.kubectl(&format!("delete pod {}", pod.name)));
     let message = format!("the cluster lists {} at {old}, so pods that you add would call that address", pod.name);
     let next = format!("correct what {log} | grep adopted names, and restart the pod: {restart}");
     (!is_same).then(|| Problem::warning(ProblemKind::VolumesMoved, message, next))

@@ -56,7 +56,7 @@ pub(crate) fn setting(seen: &Observation, pod: &SeenPod, resource: Resource) -> 
 fn pod_limit(seen: &Observation, pod: &SeenPod, resource: Resource, size: u64) -> Limit {
     let mut limit = Limit::new(resource, size);
     limit.setting = setting(seen, pod, resource);
-    limit
+    limit.with_request(pod.local_disk_request)
 }
 
 /// Returns the limit of a pod's volume, if that was measured.
@@ -146,7 +146,8 @@ pub(crate) fn check_vacuum(seen: &Observation) -> Result<()> {
         return Ok(());
     };
     let resource = local_disk(seen, pod);
-    let command = apply_command(seen, [(setting(seen, pod, resource), gibibytes(resource.size_for(used)))]);
+    let limit = pod_limit(seen, pod, resource, pod.local_disk_limit.unwrap_or(0));
+    let command = apply_command(seen, limit.settings().map(|it| (it.to_owned(), gibibytes(resource.size_for(used)))));
     let message = format!("a VACUUM writes {} to /tmp, so Kubernetes would evict {}", size_text(used), pod.name);
     Err(Error::refused(message).and(&format!("Raise its limit first: {command}")))
 }

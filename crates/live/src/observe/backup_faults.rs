@@ -17,6 +17,7 @@ use tokio::time::timeout;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{NodeState, UploadCounts};
 use crate::error::{Result, permitted};
+use crate::observe::exits::quote;
 use crate::observe::gather::LiveObservation;
 use crate::observe::job_room::{self, JobRoom};
 use crate::observe::observation::{BackupFault, Backups, FullVolume};
@@ -44,7 +45,12 @@ impl Release {
             self.missing_secrets(&job, |_| true),
         )?;
         let (now, mut last_copy) = (Timestamp::now(), time(&job, "/status/lastSuccessfulTime"));
-        let failure = job_failure(&job, &jobs.unwrap_or_default(), &pods, now);
+        let failure = match job_failure(&job, &jobs.unwrap_or_default(), &pods, now) {
+            Some(BackupFault::Deadline { job, seconds, .. }) => {
+                Some(explain_deadline(job, seconds, &Box::pin(self.events("")).await.unwrap_or_default()))
+            }
+            other => other,
+        };
         let lost = claim.filter(|_| found.as_ref().is_none_or(ObjectExt::is_terminating));
         let lost = lost.map(|name| BackupFault::Claim { name: name.to_owned(), exists: found.is_some() });
         // The backups have gone with their claim, also if a new one has its name.
@@ -161,7 +167,7 @@ fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: T
         let message = job.condition("Failed")["message"].as_str().filter(|_| job.has_condition("Failed"))?;
         let deadline = job.spec()["activeDeadlineSeconds"].as_u64();
         let fault = match deadline.filter(|_| job.condition("Failed")["reason"] == "DeadlineExceeded") {
-            Some(seconds) => BackupFault::Deadline { seconds },
+            Some(seconds) => BackupFault::Deadline { job: job.name.clone(), seconds, has_run: false },
             None => BackupFault::Job { cause: Some(message.to_owned()) },
         };
         Some((created(job), fault))
@@ -171,6 +177,25 @@ fn job_failure(cron_job: &Manifest, jobs: &[Manifest], pods: &[Manifest], now: T
     let has_ended_badly =
         time(cron_job, "/status/lastScheduleTime") > success && items(&cron_job.status()["active"]).next().is_none();
     last.map(|(_, fault)| fault).or(has_ended_badly.then_some(BackupFault::Job { cause: None }))
+}
+
+/// A Job deletes its pod at the deadline, also one that has never started. Only the events tell these cases apart.
+fn explain_deadline(job: String, seconds: u64, events: &[Manifest]) -> BackupFault {
+    // Kubernetes adds five characters to the first 58 of this.
+    let prefix: String = format!("{job}-").chars().take(58).collect();
+    let is_own = |name: &str| name == job || name.strip_prefix(&prefix).is_some_and(|rest| rest.len() == 5);
+    let own = || events.iter().filter(|event| event.text("/involvedObject/name").is_some_and(is_own));
+    let has_run = own().any(|event| matches!(event.text("/reason"), Some("Started" | "Killing")));
+    let obstacles = own().filter(|it| it.object["type"] == "Warning" && it.object["reason"] != "DeadlineExceeded");
+    match obstacles.max_by_key(|event| created(event)).filter(|_| !has_run) {
+        Some(event) => {
+            let [reason, message] = ["/reason", "/message"].map(|field| event.text(field).unwrap_or_default());
+            let cause =
+                format!("its pod hasn't started within {seconds} s. Correct this first: {reason}: {}", quote(message));
+            BackupFault::Job { cause: Some(cause) }
+        }
+        None => BackupFault::Deadline { job, seconds, has_run },
+    }
 }
 
 /// The controller's time zone is unknown, so this waits for the longest gap of the schedule.

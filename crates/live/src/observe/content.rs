@@ -1,6 +1,7 @@
 //! Checks a SQLite file, and sums up its rows.
 
 mod hazards;
+mod needs;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -14,6 +15,7 @@ use rusqlite::{Connection, OpenFlags};
 use twox_hash::XxHash3_128;
 
 use crate::error::{Error, Result};
+use crate::observe::extensions::quoted;
 
 const MAGIC: &[u8] = b"SQLite format 3\0";
 pub(crate) const HEADER_BYTES: usize = 100;
@@ -37,6 +39,7 @@ pub struct Content {
     /// SQLite's own tables that all nodes share.
     internal: BTreeMap<String, Table>,
     hazards: hazards::Hazards,
+    needs: needs::Needs,
 }
 
 /// The rows of a table.
@@ -108,23 +111,37 @@ pub(crate) fn read(path: &Path) -> Result<Content, BadFile> {
     file.take(HEADER_BYTES as u64).read_to_end(&mut header).map_err(BadFile::unreadable)?;
     check_header(&header, bytes).map_err(BadFile::Damaged)?;
     let path = std::path::absolute(path).map_err(BadFile::unreadable)?;
+    let needs = needs::Needs::read(&path);
     let (check, all) = std::thread::scope(|scope| {
         let all = scope.spawn(|| sum_up(&open(&path)?));
-        (check_integrity(&path), all.join().expect("it returns its errors"))
+        (check_integrity(&path, &needs), all.join().expect("it returns its errors"))
     });
     let all = check.and(all.map_err(BadFile::from_sqlite))?;
     let (internal, tables) = all.into_iter().partition(|(name, _)| name.starts_with("sqlite_"));
-    Ok(Content { bytes, tables, internal, hazards: hazards::Hazards::read(&path) })
+    Ok(Content { bytes, tables, internal, hazards: hazards::Hazards::read(&path), needs })
 }
 
-fn check_integrity(path: &Path) -> Result<(), BadFile> {
+fn check_integrity(path: &Path, needs: &needs::Needs) -> Result<(), BadFile> {
     let database = open(path).map_err(BadFile::from_sqlite)?;
     database.pragma_update(None, "cache_size", -CACHE_KIB).map_err(BadFile::from_sqlite)?;
-    match database.query_row(FIND_DAMAGE, [], |row| row.get::<_, String>(0)) {
-        Err(rusqlite::Error::QueryReturnedNoRows) => Ok(()),
+    // Without its tokenizer, FTS5 ends the check with an error that doesn't say why.
+    if !needs.has_tokenizer() && is_checked(database.query_row(FIND_DAMAGE, [], |row| row.get(0)))? {
+        return Ok(());
+    }
+    // A table needs an extension, so the others are checked one by one. Its own rows are still read for their sum.
+    let of_table = FIND_DAMAGE.replace("pragma_integrity_check", "pragma_integrity_check(?)");
+    for table in stored_tables(&database).map_err(BadFile::from_sqlite)? {
+        is_checked(database.query_row(&of_table, [table], |row| row.get(0)))?;
+    }
+    Ok(())
+}
+
+/// Reads the result of [`FIND_DAMAGE`]. Returns false if SQLite lacks an extension for the check.
+fn is_checked(damage: rusqlite::Result<String>) -> Result<bool, BadFile> {
+    match damage {
+        Err(rusqlite::Error::QueryReturnedNoRows) => Ok(true),
         Ok(result) => Err(BadFile::from_sqlite(result.lines().take(2).collect::<Vec<_>>().join(" "))),
-        // An index needs an extension. All rows are still read for their sum.
-        Err(error) if MISSING_EXTENSION.iter().any(|text| error.to_string().contains(text)) => Ok(()),
+        Err(error) if MISSING_EXTENSION.iter().any(|text| error.to_string().contains(text)) => Ok(false),
         Err(error) => Err(BadFile::from_sqlite(error)),
     }
 }
@@ -155,29 +172,42 @@ fn check_header(header: &[u8], bytes: u64) -> Result<(), String> {
     Ok(())
 }
 
-/// With `immutable`, SQLite creates no files beside a database that is in WAL mode.
+/// Opens a file with a stand-in for each collation.
 fn open(path: &Path) -> rusqlite::Result<Connection> {
-    let escaped: String = path.as_os_str().as_encoded_bytes().iter().map(|byte| format!("%{byte:02X}")).collect();
-    let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-    let database = Connection::open_with_flags(format!("file:{escaped}?immutable=1"), flags)?;
-    database.pragma_update(None, "cell_size_check", true)?;
+    let database = open_plain(path)?;
     // A table WITHOUT ROWID can be read only if its collation exists. Its order doesn't matter for that.
     database.collation_needed(|database, name| database.create_collation(name, str::cmp))?;
     Ok(database)
 }
 
+/// With `immutable`, SQLite creates no files beside a database that is in WAL mode.
+fn open_plain(path: &Path) -> rusqlite::Result<Connection> {
+    let escaped: String = path.as_os_str().as_encoded_bytes().iter().map(|byte| format!("%{byte:02X}")).collect();
+    let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_URI | OpenFlags::SQLITE_OPEN_NO_MUTEX;
+    let database = Connection::open_with_flags(format!("file:{escaped}?immutable=1"), flags)?;
+    database.pragma_update(None, "cell_size_check", true)?;
+    Ok(database)
+}
+
+fn names(database: &Connection, query: &str, parameters: &[&String]) -> rusqlite::Result<Vec<String>> {
+    database.prepare(query)?.query_map(rusqlite::params_from_iter(parameters), |row| row.get(0))?.collect()
+}
+
+/// Virtual tables have no pages. Their rows are in ordinary tables.
+fn stored_tables(database: &Connection) -> rusqlite::Result<Vec<String>> {
+    names(
+        database,
+        &format!("SELECT name FROM {SCHEMA} WHERE type = 'table' AND rootpage > 0 AND {NO_STATISTICS}"),
+        &[],
+    )
+}
+
 fn sum_up(database: &Connection) -> rusqlite::Result<BTreeMap<String, Table>> {
-    let names = |query: &str, parameters: &[&String]| -> rusqlite::Result<Vec<String>> {
-        database.prepare(query)?.query_map(rusqlite::params_from_iter(parameters), |row| row.get(0))?.collect()
-    };
     let definitions = format!("SELECT type, name, tbl_name, sql FROM {SCHEMA} WHERE {NO_STATISTICS}");
     let mut tables = BTreeMap::from([(SCHEMA.to_owned(), sum(database, &definitions)?)]);
-    // Virtual tables have no pages. Their rows are in ordinary tables.
-    for name in
-        names(&format!("SELECT name FROM {SCHEMA} WHERE type = 'table' AND rootpage > 0 AND {NO_STATISTICS}"), &[])?
-    {
+    for name in stored_tables(database)? {
         // Columns that are computed when they are read may need an extension.
-        let columns = names("SELECT name FROM pragma_table_xinfo(?) WHERE hidden != 2", &[&name])?;
+        let columns = names(database, "SELECT name FROM pragma_table_xinfo(?) WHERE hidden != 2", &[&name])?;
         let columns: Vec<_> = columns.iter().map(|column| quoted(column)).collect();
         let table = sum(database, &format!("SELECT {} FROM {} NOT INDEXED", columns.join(", "), quoted(&name)))?;
         tables.insert(name, table);
@@ -213,10 +243,6 @@ fn sum(database: &Connection, query: &str) -> rusqlite::Result<Table> {
         table = Table { rows: table.rows + 1, checksum: table.checksum.wrapping_add(hash) };
     }
     Ok(table)
-}
-
-fn quoted(name: &str) -> String {
-    format!("\"{}\"", name.replace('"', "\"\""))
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::internal::mask_secrets;
 use rqchart::internal::views::ContainerStatus;
+use serde_json::Value;
 
 /// A kubelet waits up to five minutes before a restart, and forgets a crash after ten.
 const LATELY: SignedDuration = SignedDuration::from_mins(10);
@@ -11,13 +12,85 @@ const MAX_CHARACTERS: usize = 400;
 /// After a line that begins with one of these, Go prints stacks or the usage.
 const LAST_WORDS: [&str; 6] =
     ["panic: ", "fatal error: ", "SIG", "flag provided but not defined", "invalid value ", "invalid boolean "];
+/// The beginnings of rqlited's errors that come before it can take a write, in version 10.2.7.
+const EARLY_ERRORS: [&str; 17] = [
+    "flag provided but not defined",
+    "invalid value ",
+    "invalid boolean ",
+    "fatal: ",
+    "failed to parse command-line flags",
+    "failed to listen on",
+    "failed to start node mux",
+    "failed to create ",
+    "failed to list extensions",
+    "failed to load extension",
+    "failed to check for existing data",
+    "failed to download auto-restore file",
+    "failed to preload auto-restore data",
+    "failed to get credential store",
+    "failed to start HTTP server",
+    "failed to open store",
+    "start.sh: restore failed", // it hasn't started rqlited then
+];
+/// What start.sh logs when it has found no Raft log.
+const NO_DATA: &str = "start.sh: no data here";
+/// What it logs instead if not even its placeholder can run.
+const NO_PLACEHOLDER: &str = "start.sh: rqlited does not start here";
+/// Go's exit code after a signal or a panic.
+const CRASH: u64 = 2;
+/// A fault this near to the stack pointer is in the guard page of the stack.
+const NEAR_STACK: u64 = 64 << 10;
+
+/// Returns how a container has ended last, or null.
+fn last_exit(status: ContainerStatus<'_>) -> &Value {
+    &status.json()[if status.is_terminated() { "state" } else { "lastState" }]["terminated"]
+}
+
+pub(super) fn is_recent(time: &Value, now: Timestamp) -> bool {
+    time.as_str().and_then(|time| time.parse().ok()).is_some_and(|time| now.duration_since(time) < LATELY)
+}
 
 /// Whether a container was OOMKilled, and hasn't run for long since.
 pub(crate) fn lacks_memory(status: ContainerStatus<'_>, now: Timestamp) -> bool {
-    let exit = &status.json()[if status.is_terminated() { "state" } else { "lastState" }]["terminated"];
-    let time = exit["finishedAt"].as_str().and_then(|time| time.parse().ok());
-    exit["reason"] == "OOMKilled"
-        && (!status.is_running() || time.is_some_and(|time| now.duration_since(time) < LATELY))
+    let exit = last_exit(status);
+    exit["reason"] == "OOMKilled" && (!status.is_running() || is_recent(&exit["finishedAt"], now))
+}
+
+/// Whether a container has ended last as rqlited does after a crash.
+pub(crate) fn has_crashed(status: ContainerStatus<'_>) -> bool {
+    last_exit(status)["exitCode"] == CRASH
+}
+
+/// Whether a container has ended last by an error of its own, and wasn't stopped or killed. Only then its log says why.
+pub(super) fn has_ended_itself(status: ContainerStatus<'_>) -> bool {
+    last_exit(status)["exitCode"].as_u64().is_some_and(|code| (1..128).contains(&code))
+}
+
+/// Whether a running container has had a predecessor, and hasn't run for long.
+pub(super) fn has_just_restarted(status: ContainerStatus<'_>, now: Timestamp) -> bool {
+    last_exit(status).is_object() && is_recent(&status.json()["state"]["running"]["startedAt"], now)
+}
+
+/// Returns the stack pointer from the registers that Go prints last after a signal.
+fn stack_pointer(log: &str) -> Option<u64> {
+    log.lines().rev().take(100).find_map(|line| address(line.strip_prefix("rsp ").or(line.strip_prefix("sp "))?))
+}
+
+fn address(text: &str) -> Option<u64> {
+    u64::from_str_radix(text.split_whitespace().next()?.strip_prefix("0x")?, 16).ok()
+}
+
+/// Whether a log has the end of Go's report about a signal, but not its beginning. The report grows with the number of clients.
+pub(super) fn lacks_start_of_crash(log: &str) -> bool {
+    stack_pointer(log).is_some() && !log.lines().any(|line| line.starts_with("PC="))
+}
+
+/// Whether rqlited has crashed because C code, which is SQLite, has overflowed the stack of its thread.
+pub(super) fn has_overflowed_stack(log: &str) -> bool {
+    let Some((_, report)) = log.split_once("SIGSEGV: segmentation violation") else { return false };
+    let fault = report.split_once(" addr=").and_then(|(_, rest)| address(rest));
+    report.contains("signal arrived during cgo execution")
+        && fault.zip(stack_pointer(report)).is_some_and(|(fault, stack)| fault.abs_diff(stack) < NEAR_STACK)
 }
 
 /// Returns the size of the database that start.sh has found.
@@ -27,13 +100,32 @@ pub(super) fn database_bytes(log: &str) -> Option<u64> {
     })
 }
 
-/// Whether a container has found no data, and rqlited hasn't opened a Raft log in it.
-pub(super) fn has_no_data(log: &str) -> bool {
-    let is_logged = |text: &str| log.contains(text);
-    ["start.sh: no data here", "start.sh: rqlited does not start here"].into_iter().any(is_logged)
-        && !is_logged("preexisting snapshots present")
-        && !is_logged("init.sh: the SQL has run")
-        && !is_logged("auto-restored successfully")
+/// Whether start.sh has found no data, and hasn't loaded the first rows since. rqlited may have got data after that.
+pub(super) fn has_started_empty(log: &str) -> bool {
+    let is_logged = |text: &&str| log.contains(text);
+    [NO_DATA, NO_PLACEHOLDER].iter().any(is_logged)
+        && !["init.sh: the SQL has run", "auto-restored successfully"].iter().any(is_logged)
+}
+
+/// Whether a container that has exited has provably left no data: it has started empty, and its last words come from before the
+/// first possible write. Other words prove nothing, because each version of rqlited can have its own.
+pub(super) fn has_ended_empty(log: &str) -> bool {
+    let was_waiting = ends_with(log, &[NO_DATA, "start.sh: restore: "]);
+    has_started_empty(log) && (was_waiting || has_early_error(log))
+}
+
+/// Whether a log shows that its container has exited, by an error at the start or by a crash.
+pub(super) fn shows_exit(log: &str) -> bool {
+    has_early_error(log) || stack_pointer(log).is_some()
+}
+
+fn has_early_error(log: &str) -> bool {
+    log.contains(NO_PLACEHOLDER) || ends_with(log, &EARLY_ERRORS)
+}
+
+/// Whether the last words of a log have one of some beginnings.
+fn ends_with(log: &str, starts: &[&str]) -> bool {
+    last_lines(log).last().is_some_and(|line| starts.iter().any(|start| line.starts_with(start)))
 }
 
 /// Returns the lines that say why a program has exited.
@@ -99,9 +191,34 @@ mod tests {
     }
 
     #[test]
-    fn a_container_that_has_opened_its_store_may_have_data() {
-        let log = "start.sh: no data here; nodes with data: none\n";
-        assert!(has_no_data(log) && !has_no_data("permission denied"));
-        assert!(!has_no_data(&format!("{log}[store] 0 preexisting snapshots present")));
+    fn only_known_last_words_prove_that_a_container_has_left_no_data() {
+        let start = "start.sh: no data here; nodes with data: none\n";
+        let unwritable = "[rqlited] 2026/01/01 00:00:00 failed to create extension store: permission denied";
+        for (rest, expected) in [
+            ("", true),
+            ("start.sh: restore failed: the download has failed", true),
+            ("start.sh: bootstrap\nflag provided but not defined: -a\nUsage:", true),
+            (&format!("start.sh: bootstrap\n{unwritable}"), true),
+            (&format!("init.sh: the SQL has run\nstart.sh: bootstrap\n{unwritable}"), false),
+            ("start.sh: bootstrap", false),
+            ("start.sh: bootstrap\n[store] 0 preexisting snapshots present", false),
+            ("start.sh: bootstrap\nthe words of another version\npanic: after many writes", false),
+        ] {
+            assert_eq!(has_ended_empty(&format!("{start}{rest}")), expected, "{rest}");
+        }
+        assert!(!has_ended_empty(unwritable));
+        assert!(has_ended_empty("start.sh: rqlited does not start here:\nany words"));
+    }
+
+    #[test]
+    fn only_a_fault_beside_the_stack_pointer_is_an_overflow() {
+        let end = "goroutine 9 [syscall]:\nrbp    0x7f61665f67a0\nrsp    0x7f61665d5f60\nfs     0x0\n";
+        let log = |address: &str| {
+            format!(
+                "SIGSEGV: segmentation violation\nPC=0x147c77a m=7 sigcode=2 addr={address}\nsignal arrived during cgo execution\n\n{end}"
+            )
+        };
+        assert_eq!(["0x7f61665d5f68", "0x0"].map(|it| has_overflowed_stack(&log(it))), [true, false]);
+        assert!(lacks_start_of_crash(end) && !lacks_start_of_crash(&log("0x0")) && !lacks_start_of_crash("an error"));
     }
 }

@@ -163,7 +163,8 @@ impl LiveObservation {
             pod.disk = disk.unwrap_or_default();
             let is_full = pod.state.is_none() && pod.disk.is_some_and(|disk| disk.free_bytes < MIN_FREE_BYTES);
             pod.has_never_started |= diagnosis.has_ended_empty;
-            pod.fault = diagnosis.fault.or(is_full.then_some(Fault::FullDisk));
+            let remembered = diagnosis.remembered(pod);
+            pod.fault = diagnosis.fault.or(is_full.then_some(Fault::FullDisk)).or(remembered);
         }
         match nodes {
             Ok(nodes) => {

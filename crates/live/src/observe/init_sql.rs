@@ -44,6 +44,16 @@ impl InitLog {
         self.since_decision().find_map(|line| line.strip_prefix("start.sh: restore failed: ")).or(last).map(quote)
     }
 
+    /// Returns the long transfer that `start.sh` has begun and not ended, as the end of a sentence that begins with "it is".
+    pub(crate) fn transfer(&self) -> Option<String> {
+        let last = self.0.lines().next_back()?.strip_prefix("start.sh: ")?;
+        match (last.strip_prefix("restore: loading "), last.starts_with("keeping ")) {
+            (Some(size), _) => Some(format!("loading the backup of restore, which has {size}")),
+            (_, true) => Some("copying the earlier upload of backup.automatic to another name".to_owned()),
+            _ => (last == "restore: downloading the backup").then(|| "downloading the backup of restore".to_owned()),
+        }
+    }
+
     /// Returns the lines after the decision of `start.sh`, or all if it has made none. The last comes first.
     fn since_decision(&self) -> impl Iterator<Item = &str> {
         self.0.lines().rev().take_while(|line| !["start.sh: bootstrap", "start.sh: join"].contains(line))
@@ -79,6 +89,14 @@ mod tests {
         assert_eq!(InitLog(log.to_owned()).failure().as_deref(), Some("b"));
         let log = InitLog(format!("{log}start.sh: bootstrap\n"));
         assert_eq!((log.failure(), log.warnings().collect()), (None, vec!["x"]));
+    }
+
+    #[test]
+    fn a_transfer_lasts_until_the_next_line() {
+        let transfer = |log: &str| InitLog(log.replace('>', "start.sh: ")).transfer().unwrap_or_default();
+        assert!(transfer(">no data here\n>restore: downloading the backup\n").starts_with("downloading"));
+        assert!(transfer(">restore: downloading the backup\n>restore: loading 9 MiB\n").ends_with("9 MiB"));
+        assert_eq!(transfer(">restore: loading 9 MiB\n>node auto-restored successfully\n"), "");
     }
 
     #[test]

@@ -30,10 +30,14 @@ impl JobRoom {
                 claim.and_then(|it| Some(it.capacity().or(it.requested_size())?.bytes())),
             ),
         ];
+        let disk_request = bytes(container.request_millis("ephemeral-storage"));
         Some(Self {
             disk,
-            disk_request: bytes(container.request_millis("ephemeral-storage")),
-            limits: sizes.into_iter().filter_map(|(resource, size)| Some(Limit::new(resource, size?))).collect(),
+            disk_request,
+            limits: sizes
+                .into_iter()
+                .filter_map(|(resource, size)| Some(Limit::new(resource, size?).with_request(disk_request)))
+                .collect(),
             volume_class: claim.and_then(|claim| claim.storage_class().map(str::to_owned)),
         })
     }

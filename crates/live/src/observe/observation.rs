@@ -49,6 +49,12 @@ pub(crate) struct Observation {
 pub(crate) struct SeenSet {
     pub(crate) name: String,
     pub(crate) replicas: u32,
+    /// The name of the container that runs rqlited.
+    pub(crate) container: String,
+    /// The names of the variables of `extraEnv`.
+    pub(crate) extra_variables: Vec<String>,
+    /// `rqlite.database.maxReadOnlyConnections`.
+    pub(crate) read_connections: Option<u64>,
     /// Whether Kubernetes updates all pods by itself.
     pub(crate) updates_all: bool,
     /// Whether it creates a pod only when all earlier ones are Ready.
@@ -99,6 +105,11 @@ pub(crate) struct SeenPod {
     pub(crate) memory_limit: Option<u64>,
     /// Its limit of ephemeral storage.
     pub(crate) local_disk_limit: Option<u64>,
+    pub(crate) local_disk_request: Option<u64>,
+    /// Whether rqlited's threads have stacks for deep SQL.
+    pub(crate) has_large_stacks: bool,
+    /// Whether another container comes before that of rqlited, as the proxy of a service mesh can.
+    pub(crate) has_other_first_container: bool,
     pub(crate) checks_foreign_keys: bool,
     /// Whether its disk may have data, as far as Kubernetes knows.
     pub(crate) has_volume: bool,
@@ -146,6 +157,15 @@ pub(crate) enum Fault {
     OutOfMemory {
         database_bytes: Option<u64>,
     },
+    /// rqlited has overflowed the stack of a thread, and may work again.
+    StackOverflow,
+    /// The liveness probe has found rqlited deadlocked lately.
+    Deadlock {
+        /// Whether a new container has started since.
+        is_over: bool,
+    },
+    /// It downloads or loads a backup before a new cluster starts. The text follows "it is".
+    Transfer(String),
     /// Kubernetes can't start it, with this reason and message.
     Blocked(String),
     /// A container exits with these lines. `None` is that of rqlited.
@@ -232,7 +252,10 @@ pub(crate) enum BackupFault {
     },
     /// The last job was stopped after `activeDeadlineSeconds`.
     Deadline {
+        job: String,
         seconds: u64,
+        /// Whether events show that its pod has run. Kubernetes keeps them for an hour.
+        has_run: bool,
     },
     /// The job holds this backup, because the database lost data after it.
     Held {
@@ -287,6 +310,13 @@ impl Observation {
 
     pub(crate) fn set_of(&self, pod: &SeenPod) -> &SeenSet {
         self.sets.iter().find(|set| set.name == pod.set).expect("pods are found by their set")
+    }
+
+    /// Returns the command that prints the log of a pod's rqlited. kubectl would take the first container.
+    pub(crate) fn log_command(&self, pod: &str) -> String {
+        let container =
+            self.pod(pod).filter(|pod| pod.has_other_first_container).map(|pod| &self.set_of(pod).container);
+        self.commands.kubectl(&format!("logs {pod}{}", container.map(|name| format!(" -c {name}")).unwrap_or_default()))
     }
 
     /// Returns the pod of a release that has no other, if rqlited can't open its data.

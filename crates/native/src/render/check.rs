@@ -12,7 +12,7 @@ mod object;
 mod old_chart;
 mod outside;
 mod pods;
-mod policies;
+pub(crate) mod policies;
 mod references;
 mod renamed;
 mod selectors;

@@ -13,8 +13,14 @@ pub const FIND_DAMAGE: &str = "SELECT integrity_check c FROM pragma_integrity_ch
     (SELECT replace(sql,' (','(') s FROM sqlite_master WHERE s LIKE '%lower(%' OR s LIKE '%upper(%' OR s LIKE '%collate%' OR \
     lower(s) GLOB '*[^a-z_]like[^a-z_]*')";
 /// Parts of the errors with which SQLite refuses [`FIND_DAMAGE`] because it lacks an extension. They don't mean corruption.
-pub const MISSING_EXTENSION: [&str; 5] =
-    ["no such function", "unknown function", "no such collation", "no such module", "no such tokenizer"];
+pub const MISSING_EXTENSION: [&str; 6] = [
+    "no such function",
+    "unknown function",
+    "no such collation",
+    "no such module",
+    "no such tokenizer",
+    "unknown tokenizer",
+];
 
 /// A change after which statements have other results, also those that are still in the Raft log.
 pub(super) fn other_results(draft: &mut Draft<'_>, object: &ObjectChange, cause: &str) {

@@ -11,7 +11,7 @@ use rqchart_core::plan::Condition;
 use super::run::Run;
 use crate::error::{Error, Result};
 
-pub(super) use pods::{first_container, first_trouble, unready};
+pub(super) use pods::{first_trouble, unready};
 pub(crate) use service::service_answers;
 
 /// How long a check may take to pass. That is enough for an election.

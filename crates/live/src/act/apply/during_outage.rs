@@ -1,4 +1,4 @@
-//! Recognizes the changes that need no healthy cluster: larger volumes, and more memory or the parallel formation during an outage.
+//! Recognizes the changes that need no healthy cluster: larger volumes, and more memory, larger stacks or the parallel formation during an outage.
 //!
 //! Their steps neither check nor delete pods. `final_wait` then waits for the pods that can run.
 
@@ -10,7 +10,7 @@ use rqchart_core::plan::{
 
 use super::BROKEN;
 use super::during_repair::{is_under_repair, keeps_annotations};
-use super::more_memory::{raises_memory, was_killed};
+use super::more_memory::helps_pods;
 use super::volume_sizes::small_volumes;
 use crate::connect::kubernetes::{is_readers, of_kind};
 use crate::observe::inventory::Inventory;
@@ -43,12 +43,11 @@ pub(super) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Va
             && sets.iter().filter(|set| set.name == object.name).all(keeps_data)
             && object.fields.iter().any(is_parallel)
     };
-    let lacks_memory = BROKEN.into_iter().any(has) && found.pods.iter().any(was_killed);
+    let raises_memory = |field: &FieldChange| BROKEN.into_iter().any(has) && helps_pods(field, &found.pods);
+    let lacks_memory = plan.objects.iter().flat_map(|object| &object.fields).any(raises_memory);
     let adds_memory = |object: &ObjectChange| {
         let may_restart = |set: &&Manifest| is_readers(set) || !set.as_set().template().volume("data").exists();
-        lacks_memory
-            && sets.iter().filter(|set| set.name == object.name).all(may_restart)
-            && object.fields.iter().any(raises_memory)
+        sets.iter().filter(|set| set.name == object.name).all(may_restart) && object.fields.iter().any(raises_memory)
     };
     let only_helps = |object: &ObjectChange| {
         let helps = |field: &FieldChange| {

@@ -7,7 +7,7 @@ use rqchart::internal::views::{ClaimView, ObjectExt as _};
 use rqchart_core::plan::Action;
 use serde_json::json;
 
-use super::conditions::{first_container, first_trouble, unready};
+use super::conditions::{first_trouble, unready};
 use super::during_repair::next_repair;
 use super::more_memory::awaits_memory;
 use super::run::Run;
@@ -144,7 +144,7 @@ fn keeps_disk(pod: &Manifest, claims: &[Manifest]) -> bool {
 
 /// Whether rqlited waits for the end of a back-off, which takes up to five minutes, while a new pod would start at once.
 fn restart_helps(set: &Manifest, pod: &Manifest, pods: &[Manifest], infra: &Infrastructure) -> bool {
-    let rqlited = pod.as_pod().container_status(first_container(pod));
+    let rqlited = pod.as_pod().rqlite_status();
     let is_crash_looping = rqlited.waiting_reason() == Some("CrashLoopBackOff") || rqlited.is_terminated();
     let is_ready = |wanted| pods.iter().any(|it| ordinal(&set.name, &it.name) == Some(wanted) && unready(it).is_none());
     let has_turn = !set.as_set().is_ordered() || (0..ordinal(&set.name, &pod.name).unwrap_or(0)).all(is_ready);

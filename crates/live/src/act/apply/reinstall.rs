@@ -104,8 +104,10 @@ impl Cluster {
             || found.claims.iter().all(|claim| found.pods.iter().any(|pod| was_made_for(claim, pod)));
         let attempt = || async {
             let seen = release.observe_at(Depth::Causes).await?.seen;
-            let fails = |pod: &SeenPod| {
-                matches!(pod.fault, Some(Fault::Restore(_))) || is_first && (pod.fault.is_some() || pod.restarts > 0)
+            let fails = |pod: &SeenPod| match pod.fault {
+                Some(Fault::Restore(_)) => true,
+                None | Some(Fault::Transfer(_)) => is_first && pod.restarts > 0,
+                Some(_) => is_first,
             };
             if !seen.pods.iter().any(fails) || seen.pods.iter().any(SeenPod::has_data) {
                 return Ok(false);

@@ -50,8 +50,10 @@ pub(super) async fn check(file: Checked, name: &str, options: &Options) -> Resul
 
 /// A database that is open, or wasn't closed, has changes in another file.
 pub(super) fn check_journal(path: &Path) -> Result<()> {
-    for ending in ["-wal", "-journal"] {
-        let mut journal = path.as_os_str().to_owned();
+    // SQLite follows symbolic links, and keeps that file beside their target.
+    let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    for (database, ending) in [(path, "-wal"), (path, "-journal"), (&target, "-wal"), (&target, "-journal")] {
+        let mut journal = database.as_os_str().to_owned();
         journal.push(ending);
         if Path::new(&journal).metadata().is_ok_and(|journal| journal.len() > 0) {
             let (file, journal) = (path.display(), journal.display());
@@ -122,5 +124,12 @@ mod tests {
         assert_eq!(check_journal(&path), Ok(()));
         fs::write(folder.path().join("db-wal"), "rows").unwrap();
         assert!(check_journal(&path).unwrap_err().to_string().contains("db-wal has changes"));
+        #[cfg(unix)]
+        {
+            let link = folder.path().join("link");
+            fs::write(&path, "").unwrap();
+            std::os::unix::fs::symlink("db", &link).unwrap();
+            assert!(check_journal(&link).unwrap_err().to_string().contains("db-wal has changes"));
+        }
     }
 }

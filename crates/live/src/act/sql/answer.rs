@@ -82,7 +82,7 @@ impl<E: SqlEndpoint> SqlSession<E> {
         for (mut result, index) in results.into_iter().zip(batch.steps.clone()) {
             let step = &plan.steps[index];
             match step.kind {
-                Kind::Begin | Kind::Commit => continue,
+                Kind::Begin | Kind::Commit | Kind::Rollback => continue,
                 Kind::Set(FOREIGN_KEYS, _) if plan.input == SqlInput::Script && !batch.is_atomic => continue,
                 _ => {}
             }

@@ -20,11 +20,12 @@ pub(super) fn group(steps: &[Step<'_>], input: SqlInput) -> Result<Vec<Batch>> {
     let (mut batches, mut at, mut has_set_keys) = (Vec::new(), 0, false);
     while let Some(first) = steps.get(at) {
         let rest = &steps[at..];
-        has_set_keys |= input == SqlInput::Script && matches!(first.kind, Kind::Set(FOREIGN_KEYS, _));
+        has_set_keys |= input != SqlInput::Command && matches!(first.kind, Kind::Set(FOREIGN_KEYS, _));
         let alone = if has_set_keys { "pragma vacuum" } else { "pragma vacuum with" };
         let length = match first.kind {
+            _ if input == SqlInput::Command && only_ends_transaction(steps) => 1,
             Kind::Begin | Kind::Commit | Kind::Rollback | Kind::Savepoint => checked_transaction(rest, input)?,
-            _ if input.is_console() => 1,
+            _ if matches!(input, SqlInput::Lines | SqlInput::Terminal) => 1,
             _ => rest.iter().take_while(|it| it.kind == Kind::Write && !begins_with(it.text, alone)).count().max(1),
         };
         // An error skips the rest of its line, which may have the COMMIT.
@@ -33,6 +34,11 @@ pub(super) fn group(steps: &[Step<'_>], input: SqlInput) -> Result<Vec<Batch>> {
         at += length;
     }
     Ok(batches)
+}
+
+/// Whether an input is a single COMMIT or ROLLBACK. With that, a person ends a transaction that another client has left open.
+pub(super) fn only_ends_transaction(steps: &[Step<'_>]) -> bool {
+    matches!(steps, [Step { kind: Kind::Commit | Kind::Rollback, .. }])
 }
 
 /// Whether a transaction has begun, and not ended.
@@ -98,7 +104,10 @@ mod tests {
             SAVEPOINT a; SAVEPOINT b; RELEASE b; RELEASE \"A\"; DELETE FROM b; DELETE FROM c";
         assert_eq!(lengths(sql, SqlInput::Script), Ok(vec![1, 1, 5, 4, 2]));
         assert_eq!(lengths(sql, SqlInput::Lines), Ok(vec![1, 1, 5, 4, 1, 1]));
+        assert_eq!(lengths(sql, SqlInput::LinesUntilError), lengths(sql, SqlInput::Script));
         assert!(lengths(sql, SqlInput::Command).is_err());
+        assert_eq!(lengths("COMMIT;", SqlInput::Command), Ok(vec![1]));
+        assert!(lengths("DELETE FROM a; COMMIT", SqlInput::Command).is_err());
     }
 
     #[test]

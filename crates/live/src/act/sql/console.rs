@@ -41,6 +41,10 @@ pub trait SqlScreen {
 pub struct SqlConsole<E> {
     pub session: SqlSession<E>,
     settings: BTreeMap<&'static str, String>,
+    failed_statements: usize,
+    failed_commands: usize,
+    /// Whether the first failure ends the input, also that of `.read`.
+    bails: bool,
 }
 
 impl SqlInput {
@@ -64,14 +68,31 @@ impl<E: SqlEndpoint> SqlConsole<E> {
         Self {
             session: SqlSession::new(endpoint),
             settings: settings.map(|(name, it)| (name, it.to_owned())).collect(),
+            failed_statements: 0,
+            failed_commands: 0,
+            bails: false,
         }
     }
 
-    /// Judges and runs some input. A statement that fails is no error, and skips only the rest of its line.
+    /// Returns a sentence that says how many statements and dot commands have failed, if any has.
+    pub fn failures(&self) -> Option<String> {
+        let counts = [(self.failed_statements, "statement"), (self.failed_commands, "dot command")];
+        let part = |(count, noun)| (count > 0).then(|| format!("{count} {noun}{}", if count > 1 { "s" } else { "" }));
+        let parts: Vec<_> = counts.into_iter().filter_map(part).collect();
+        (!parts.is_empty()).then(|| format!("{} failed", parts.join(" and ")))
+    }
+
+    fn has_bailed(&self) -> bool {
+        self.bails && self.failed_statements + self.failed_commands > 0
+    }
+
+    /// Judges and runs some input. A statement that fails is no error. It skips the rest of its line, or with
+    /// [`SqlInput::LinesUntilError`] of the input.
     ///
     /// # Errors
     /// If the input is refused, or the pod doesn't answer.
     pub async fn run(&mut self, text: &str, input: SqlInput, screen: &mut impl SqlScreen) -> Result<()> {
+        self.bails = input == SqlInput::LinesUntilError;
         self.run_nested(text, input, screen, false).await
     }
 
@@ -91,6 +112,9 @@ impl<E: SqlEndpoint> SqlConsole<E> {
         for batch in &plan.batches {
             let steps = &plan.steps[batch.steps.clone()];
             let (first, last) = (steps[0].line, steps[steps.len() - 1].line);
+            if self.has_bailed() {
+                break;
+            }
             if first == failed_line {
                 continue;
             }
@@ -101,22 +125,29 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                     let outcome = if error.kind() == ErrorKind::Refused { "hasn't run" } else { "may have run" };
                     print_error(error, screen)
                         .map_err(|error| error.and(&format!("Line {first} {outcome}, and later lines haven't")))?;
+                    self.failed_statements += 1;
                     failed_line = last;
                     continue;
                 }
             };
-            if let Some(index) = results.iter().position(|it| it["error"].is_string()).filter(|_| batch.is_atomic) {
+            // A transaction that can't begin is undone, too.
+            let undoes_all = |index: &usize| batch.is_atomic || *index == 0 && steps.len() > 1;
+            if let Some(index) = results.iter().position(|it| it["error"].is_string()).filter(undoes_all) {
                 self.print_result(&results[index], screen).await?;
-                screen.warn(&format!("line {} has failed, so its whole transaction is undone", steps[index].line));
+                let lines = if first < last { format!(": lines {first} to {last}") } else { String::new() };
+                screen
+                    .warn(&format!("line {} has failed, so its whole transaction is undone{lines}", steps[index].line));
+                self.failed_statements += 1;
                 failed_line = last;
                 continue;
             }
             for (step, result) in steps.iter().zip(&results) {
                 screen.reach_line(if is_nested { 0 } else { step.line });
                 if step.kind == Kind::DotCommand {
-                    Box::pin(self.command(step.text, screen, is_nested))
-                        .await
-                        .or_else(|error| print_error(error, screen))?;
+                    if let Err(error) = Box::pin(self.command(step.text, screen, is_nested)).await {
+                        print_error(error, screen)?;
+                        self.failed_commands += 1;
+                    }
                     continue;
                 }
                 self.print_result(result, screen).await?;
@@ -124,6 +155,7 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                     screen.warn(&warning);
                 }
                 if result["error"].is_string() {
+                    self.failed_statements += 1;
                     failed_line = step.line;
                 }
             }
@@ -180,7 +212,8 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                 })?;
                 match PipedInput::read(text.as_bytes()).await? {
                     PipedInput::Lines(lines) => {
-                        self.run_nested(&String::from_utf8_lossy(&lines), SqlInput::Lines, screen, true).await?;
+                        let input = if self.bails { SqlInput::LinesUntilError } else { SqlInput::Lines };
+                        self.run_nested(&String::from_utf8_lossy(&lines), input, screen, true).await?;
                     }
                     PipedInput::Sql(sql) => self.run_nested(&sql, SqlInput::Terminal, screen, true).await?,
                 }
@@ -195,9 +228,14 @@ impl<E: SqlEndpoint> SqlConsole<E> {
                     )));
                 }
                 None if is_known_command(line) => {
-                    screen.print(&self.session.endpoint.in_pod(PodTask::Command(line)).await?);
+                    let output = self.session.endpoint.in_pod(PodTask::Command(line)).await?;
+                    self.failed_commands += usize::from(output.lines().any(|line| line.starts_with("ERR! ")));
+                    screen.print(&output);
                 }
-                None => screen.print(&format!("Error: unknown command .{name}: see .help\n")),
+                None => {
+                    self.failed_commands += 1;
+                    screen.print(&format!("Error: unknown command .{name}: see .help\n"));
+                }
             },
         }
         let Some(query) = query else { return Ok(()) };

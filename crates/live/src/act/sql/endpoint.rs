@@ -32,6 +32,10 @@ pub trait SqlEndpoint {
     fn checks_foreign_keys(&self) -> bool;
     /// Returns the smallest memory limit of the nodes, in bytes.
     fn memory_limit(&self) -> Option<u64>;
+    /// Returns whether all nodes have stacks for deep SQL.
+    fn has_large_stacks(&self) -> bool;
+    /// Returns whether a client has left a transaction open. False if that is unknown, as without the permission `status`.
+    fn has_open_transaction(&mut self) -> impl Future<Output = bool> + Send;
     fn restore_command(&self) -> String;
     /// Sends statements to a path with a query string, and returns the whole answer.
     fn post(&mut self, url: &str, permission: &str, texts: &[String]) -> impl Future<Output = Result<Value>> + Send;
@@ -47,7 +51,10 @@ pub struct PodEndpoint {
     node: Node,
     /// As it was at the start. `None` without the permission `status`.
     state: Option<NodeState>,
+    /// The same node with the users of the release, who may read its state.
+    observer: Node,
     checks_foreign_keys: bool,
+    has_large_stacks: bool,
     memory_limit: Option<u64>,
     idle: Option<IdleConnection>,
 }
@@ -69,12 +76,24 @@ impl Release {
         if input.is_console() {
             self.name_user(&node);
         }
+        let observer = node.clone();
         node.access = node.access.for_person();
         let pod = seen.pod(&node.pod);
         let state = pod.and_then(|pod| pod.state.clone());
         let checks_foreign_keys = pod.is_some_and(|pod| pod.checks_foreign_keys);
         let memory_limit = seen.pods.iter().filter_map(|pod| pod.memory_limit).min();
-        Ok(PodEndpoint { release: self.clone(), node, state, checks_foreign_keys, memory_limit, idle: None })
+        let has_large_stacks = seen.pods.iter().all(|pod| pod.has_large_stacks);
+        let release = self.clone();
+        Ok(PodEndpoint {
+            release,
+            node,
+            state,
+            observer,
+            checks_foreign_keys,
+            has_large_stacks,
+            memory_limit,
+            idle: None,
+        })
     }
 }
 
@@ -104,6 +123,16 @@ impl SqlEndpoint for PodEndpoint {
 
     fn memory_limit(&self) -> Option<u64> {
         self.memory_limit
+    }
+
+    fn has_large_stacks(&self) -> bool {
+        self.has_large_stacks
+    }
+
+    async fn has_open_transaction(&mut self) -> bool {
+        // rqlited tells its state only between two writes, so a long request that is still running doesn't count.
+        let ask = tokio::time::timeout(Duration::from_secs(3), Box::pin(self.observer.state()));
+        self.state.is_some() && matches!(ask.await, Ok(Ok(state)) if state.open_transaction)
     }
 
     fn restore_command(&self) -> String {

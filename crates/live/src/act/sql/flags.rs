@@ -6,7 +6,8 @@ pub(super) const DEFER_FOREIGN_KEYS: &str = "defer_foreign_keys";
 /// These also change the result of a query.
 pub(super) const OF_QUERIES: [&str; 2] = ["case_sensitive_like", "reverse_unordered_selects"];
 const WRITABLE_SCHEMA: &str = "writable_schema";
-const OTHERS: [&str; 3] = ["legacy_alter_table", "recursive_triggers", "ignore_check_constraints"];
+pub(super) const RECURSIVE_TRIGGERS: &str = "recursive_triggers";
+const OTHERS: [&str; 3] = ["legacy_alter_table", RECURSIVE_TRIGGERS, "ignore_check_constraints"];
 
 /// Returns the flag with a name. All but `foreign_keys` are off in every release.
 pub(super) fn find(name: &str) -> Option<&'static str> {
@@ -38,6 +39,12 @@ pub(super) struct Flags {
 impl Flags {
     pub(super) fn is_on_in_release(&self, flag: &str) -> bool {
         flag == FOREIGN_KEYS && self.release_checks_foreign_keys
+    }
+
+    /// Returns those that are on now.
+    pub(super) fn turned_on(&self) -> impl Iterator<Item = &'static str> {
+        let keys = self.release_checks_foreign_keys != self.changed.contains(&FOREIGN_KEYS);
+        self.changed.iter().copied().filter(|flag| *flag != FOREIGN_KEYS).chain(keys.then_some(FOREIGN_KEYS))
     }
 
     pub(super) fn change(&mut self, flag: &'static str, is_on: bool) {

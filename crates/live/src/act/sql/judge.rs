@@ -4,11 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rqchart_core::sql::{self, Form, Hazard, Pragma, Token, Volatile};
 
-use super::mirror::{Mirror, copies_rows};
+use super::batch::only_ends_transaction;
+use super::mirror::{Mirror, Reach, copies_rows};
 use super::pin::{self, Edit};
 use super::repetition::{self, Repetition};
 use super::step::{Kind, Step};
 use crate::error::Result;
+
+const OPEN_TRANSACTION: &str = "another client has left a transaction open. A single write joins it: no read sees that write before a \
+    COMMIT, and a ROLLBACK drops it. Several writes in one transaction fail. rqchart status says how to end it";
 
 #[derive(Debug, Default)]
 pub(super) struct Judgement {
@@ -19,30 +23,55 @@ pub(super) struct Judgement {
     pub(super) is_doubtful: bool,
 }
 
+/// What is known about the cluster that runs the steps.
+#[derive(Debug, Default)]
+pub(super) struct Facts {
+    /// The definitions of its schema.
+    pub(super) definitions: Vec<String>,
+    /// The [flags](super::flags) that are on.
+    pub(super) flags: Vec<&'static str>,
+    pub(super) has_large_stacks: bool,
+    /// Whether another client has left a transaction open.
+    pub(super) has_open_transaction: bool,
+}
+
 struct Judge {
     mirror: Mirror,
-    /// The random defaults and triggers of tables, with the verb that fires each. Valid until the schema changes.
-    random_parts: BTreeMap<String, Vec<(Hazard, String)>>,
-    /// The names of the views that use the time or chance. Valid until the schema changes.
-    volatile_views: Option<Vec<String>>,
+    /// Valid until the schema changes.
+    volatile_parts: Option<VolatileParts>,
     /// The hazards that the script adds or meets, with their lines.
     hazards: Vec<(Hazard, usize)>,
     /// The lines of each other doubt.
     doubts: BTreeMap<String, BTreeSet<usize>>,
 }
 
-/// Judges some steps in a database with these definitions.
-pub(super) fn judge(steps: &[Step<'_>], definitions: &[String]) -> Result<Judgement> {
-    let mut judge = Judge {
-        mirror: Mirror::new(definitions)?,
-        random_parts: BTreeMap::new(),
-        volatile_views: None,
-        hazards: Vec::new(),
-        doubts: BTreeMap::new(),
-    };
+/// The parts of a schema that give each node other values.
+struct VolatileParts {
+    /// The random defaults and triggers.
+    hazards: Vec<Hazard>,
+    /// The names of the views that use the time or chance themselves.
+    views: Vec<String>,
+}
+
+pub(super) fn judge(steps: &[Step<'_>], facts: &Facts) -> Result<Judgement> {
+    let mirror = Mirror::new(&facts.definitions)?;
+    facts.flags.iter().for_each(|flag| mirror.turn_on(flag));
+    let mut judge = Judge { mirror, volatile_parts: None, hazards: Vec::new(), doubts: BTreeMap::new() };
     let (mut edits, mut warnings) = (Vec::new(), Vec::new());
+    if let Some(first) = first_change(steps).filter(|_| facts.has_open_transaction) {
+        judge.doubt(first, OPEN_TRANSACTION);
+    }
     for step in steps {
+        if let Kind::Set(flag, true) = step.kind {
+            judge.mirror.turn_on(flag);
+        }
         edits.push(if step.kind == Kind::Write { judge.write(step)? } else { Vec::new() });
+        if let Some(risk) = sql::too_deep(step.text).filter(|_| !facts.has_large_stacks) {
+            judge.doubt(
+                step,
+                &format!("{risk}. Write rows with VALUES, use fewer terms, or see rqchart explain stack-overflow"),
+            );
+        }
         if let Some(Pragma { name, .. }) = Pragma::parse(step.text).filter(|_| step.kind == Kind::Skipped) {
             warnings.push(format!("line {}: PRAGMA {name} is skipped, because rqlite sets up the file and its connections itself. Remove it", step.line));
         }
@@ -64,18 +93,29 @@ pub(super) fn judge(steps: &[Step<'_>], definitions: &[String]) -> Result<Judgem
     Ok(Judgement { edits, warnings, is_doubtful: !judge.doubts.is_empty() })
 }
 
+/// Returns the first step that would join or end another client's transaction. To end it is the purpose of a single COMMIT or ROLLBACK.
+pub(super) fn first_change<'a>(steps: &'a [Step<'a>]) -> Option<&'a Step<'a>> {
+    let changes = |step: &&Step<'_>| {
+        matches!(step.kind, Kind::Write | Kind::Begin | Kind::Commit | Kind::Rollback | Kind::Savepoint)
+    };
+    steps.iter().find(changes).filter(|_| !only_ends_transaction(steps))
+}
+
 impl Judge {
     fn write(&mut self, step: &Step<'_>) -> Result<Vec<Edit>> {
         let tokens: Vec<_> = sql::tokens(step.text).collect();
-        if let Some((verb, table)) = sql::written_table(&tokens) {
-            self.check_table(step, verb, &tokens[table..]);
-        } else if !copies_rows(&tokens) {
+        let writes_rows = sql::written_table(&tokens).is_some() || copies_rows(&tokens);
+        if writes_rows {
+            self.check_reach(step, &tokens);
+        }
+        if sql::written_table(&tokens).is_none() {
             self.mirror.follow(step.text);
-            (self.random_parts, self.volatile_views) = (BTreeMap::new(), None);
+            self.volatile_parts = None;
+        }
+        if !writes_rows {
             self.add_hazards(step, sql::hazards(step.text));
             return Ok(Vec::new());
         }
-        self.check_views(step, &tokens);
         // What RETURNING computes isn't stored.
         let calls = sql::calls(tokens.split(|token| token.is("returning")).next().unwrap_or_default());
         if calls.iter().any(|call| call.form == Form::Random) {
@@ -107,29 +147,25 @@ impl Judge {
         }
     }
 
-    /// Finds the random defaults and triggers that a write uses. The tokens begin with its table.
-    fn check_table(&mut self, step: &Step<'_>, verb: Token<'_>, tokens: &[Token<'_>]) {
-        let parts = self.random_parts.entry(tokens[0].name());
-        let parts = parts.or_insert_with_key(|table| {
-            self.mirror.definitions(table).iter().flat_map(|it| random_parts(it)).collect()
-        });
-        let is_omitted = |column: &String| match Token::at(tokens, 1) {
-            next if next.text == "(" => {
-                !tokens[2..].iter().take_while(|it| it.depth > 0).any(|it| it.name().eq_ignore_ascii_case(column))
-            }
-            next => next.is("default as"),
+    /// Finds the random defaults and triggers that a write uses, and the views with the time or chance.
+    fn check_reach(&mut self, step: &Step<'_>, tokens: &[Token<'_>]) {
+        let mirror = &self.mirror;
+        let parts = self.volatile_parts.get_or_insert_with(|| VolatileParts::new(&mirror.doubtful_definitions()));
+        if parts.hazards.is_empty() && parts.views.is_empty() {
+            return;
+        }
+        let Reach { programs, inserts } = mirror.reach(step.text, tokens);
+        let is_reached = |name: &String| programs.iter().any(|other| other.eq_ignore_ascii_case(name));
+        let uses_default = |hazard: &Hazard| {
+            inserts.iter().filter(|(table, _)| table.eq_ignore_ascii_case(&hazard.table)).any(|(_, trigger)| {
+                let trigger = trigger.as_deref().and_then(|name| mirror.trigger(name));
+                omits_column(trigger.as_deref().unwrap_or(step.text), hazard)
+            })
         };
-        let used = parts.iter().filter(|(hazard, verbs)| match hazard.trigger {
-            Some(_) => verb.is(verbs) || tokens.iter().any(|token| token.is("update") && token.is(verbs)),
-            None => verb.is(verbs) && hazard.column.iter().any(is_omitted),
-        });
-        let used = used.map(|(hazard, _)| hazard.clone()).collect();
+        let used = parts.hazards.iter().filter(|it| it.trigger.as_ref().map_or_else(|| uses_default(it), is_reached));
+        let (used, view) = (used.cloned().collect(), parts.views.iter().find(|view| is_reached(view)).cloned());
         self.add_hazards(step, used);
-    }
-
-    fn check_views(&mut self, step: &Step<'_>, tokens: &[Token<'_>]) {
-        let views = self.volatile_views.get_or_insert_with(|| volatile_views(&self.mirror.views()));
-        if let Some(view) = views.iter().find(|view| reads(tokens, view)) {
+        if let Some(view) = view {
             let text = format!(
                 "the view {view} uses the time or random values, so each node may write other rows. Write its query into the statement"
             );
@@ -138,32 +174,30 @@ impl Judge {
     }
 }
 
-fn random_parts(definition: &str) -> Vec<(Hazard, String)> {
-    let event = sql::tokens(definition).find(|token| token.depth == 0 && token.is("insert update delete"));
-    let verbs = event.filter(|event| !event.is("insert")).map_or("insert replace", |event| event.text);
-    sql::hazards(definition)
-        .into_iter()
-        .filter(|it| it.source == Volatile::Random)
-        .map(|it| (it, verbs.to_owned()))
-        .collect()
-}
-
-fn reads(tokens: &[Token<'_>], view: &str) -> bool {
-    let rest = &tokens[tokens.iter().position(|token| token.is("from")).unwrap_or(tokens.len())..];
-    rest.windows(2).any(|pair| pair[0].is("from join in , .") && pair[1].name().eq_ignore_ascii_case(view))
-}
-
-/// Returns the names of the views that use the time or chance, also through other views.
-fn volatile_views(definitions: &[String]) -> Vec<String> {
-    let mut others: Vec<Vec<_>> = definitions.iter().map(|view| sql::tokens(view).collect()).collect();
-    let mut names = Vec::<String>::new();
-    while let Some(index) =
-        others.iter().position(|it| !sql::calls(it).is_empty() || names.iter().any(|name| reads(it, name)))
-    {
-        let view = others.swap_remove(index);
-        names.extend(sql::created(&view).map(|(_, name)| view[name].name()));
+impl VolatileParts {
+    fn new(definitions: &[String]) -> Self {
+        let view = |definition: &String| {
+            let tokens: Vec<_> = sql::tokens(definition).collect();
+            let (kind, name) = sql::created(&tokens)?;
+            (kind.is("view") && !sql::calls(&tokens).is_empty()).then(|| tokens[name].name())
+        };
+        let hazards = definitions.iter().flat_map(|it| sql::hazards(it)).filter(|it| it.source == Volatile::Random);
+        Self { hazards: hazards.collect(), views: definitions.iter().filter_map(view).collect() }
     }
-    names
+}
+
+/// Whether an INSERT in a statement or a trigger leaves out the column of a default. SQLite's authorizer names only the table.
+fn omits_column(text: &str, default: &Hazard) -> bool {
+    let tokens: Vec<_> = sql::tokens(text).collect();
+    let is_column = |token: &Token<'_>| default.column.as_ref().is_some_and(|it| token.name().eq_ignore_ascii_case(it));
+    tokens.split(|token| token.depth == 0 && token.is("begin ;")).any(|statement| {
+        let Some((verb, table)) = sql::written_table(statement) else { return false };
+        let is_omitted = match Token::at(statement, table + 1) {
+            next if next.text == "(" => !statement[table + 2..].iter().take_while(|it| it.depth > 0).any(is_column),
+            next => next.is("default as"),
+        };
+        verb.is("insert replace") && statement[table].name().eq_ignore_ascii_case(&default.table) && is_omitted
+    })
 }
 
 #[cfg(test)]
@@ -178,8 +212,18 @@ mod tests {
             "CREATE TRIGGER g AFTER DELETE ON card BEGIN INSERT INTO t (a) VALUES (random()); END",
             "CREATE VIEW outside AS SELECT * FROM inside",
             "CREATE VIEW inside AS SELECT date()",
+            "CREATE TABLE person (id INTEGER PRIMARY KEY, name CHECK (of_an_extension(name)))",
+            "CREATE TRIGGER welcome AFTER INSERT ON person BEGIN SELECT 1; INSERT INTO card (id) VALUES (new.id); END",
+            "CREATE TRIGGER renew AFTER UPDATE OF name ON person BEGIN INSERT INTO card (id, code) VALUES (1, 2); END",
+            "CREATE VIEW guest AS SELECT name FROM person",
+            "CREATE TRIGGER invite INSTEAD OF INSERT ON guest BEGIN INSERT INTO person (name) VALUES (new.name); END",
+            "CREATE TABLE pet (owner REFERENCES person ON DELETE CASCADE)",
+            "CREATE TRIGGER leave AFTER DELETE ON pet BEGIN DELETE FROM card; END",
         ];
-        judge(&SqlInput::Script.steps(sql), &schema.map(str::to_owned))
+        judge(
+            &SqlInput::Script.steps(sql),
+            &Facts { definitions: schema.map(str::to_owned).into(), ..Facts::default() },
+        )
     }
 
     #[test]
@@ -189,7 +233,8 @@ mod tests {
             UPDATE t SET c = random() WHERE t.id = 1; UPDATE t SET c = random() WHERE b = 'x' AND a = 2;
             CREATE TABLE u (k UNIQUE, v); ALTER TABLE u RENAME TO w; UPDATE w SET v = random() WHERE k = 1;
             UPDATE t SET a = datetime('now') RETURNING random(); SELECT * FROM t ORDER BY random();
-            INSERT INTO card VALUES (1, 2); INSERT INTO card (code) SELECT random(); UPDATE card SET id = 1";
+            INSERT INTO card VALUES (1, 2); INSERT INTO card (code) SELECT random(); UPDATE card SET id = 1;
+            UPDATE person SET name = 'a'; DELETE FROM person; INSERT INTO card SELECT 1, 2 FROM of_an_extension(1)";
         assert_eq!(judged(sql).unwrap().warnings, [""; 0]);
     }
 
@@ -205,12 +250,35 @@ mod tests {
             ("CREATE TABLE u (a DEFAULT CURRENT_DATE);\nCREATE TABLE w (a DEFAULT (date()))", "line 1, line 2: "),
             ("INSERT INTO card (id) VALUES (1); INSERT INTO card DEFAULT VALUES", "card.code"),
             ("DELETE FROM card", "trigger g"),
-            ("INSERT INTO t (a) SELECT * FROM outside", "view outside"),
+            ("INSERT INTO t (a) SELECT * FROM outside", "view inside"),
+            ("INSERT INTO person (name) VALUES ('a')", "card.code"),
+            ("INSERT INTO guest VALUES (of_another_extension())", "card.code"),
+            ("CREATE TABLE u AS SELECT 1 a; INSERT INTO person (name) SELECT a FROM u", "card.code"),
+            ("PRAGMA foreign_keys = ON; DELETE FROM person", "trigger g"),
+            // Only the cluster can compile these.
+            ("INSERT INTO person (name) SELECT a FROM of_an_extension(1)", "card.code"),
+            ("INSERT INTO t (a) SELECT 1 FROM of_an_extension(1), outside", "view inside"),
         ] {
             let Judgement { warnings, is_doubtful, .. } = judged(sql).unwrap();
             assert!(is_doubtful && warnings.len() == 1 && warnings[0].contains(text), "{sql}: {warnings:?}");
             // SQL that is cut off causes no panic.
             (0..sql.len()).for_each(|end| drop(judged(&sql[..end])));
+        }
+    }
+
+    #[test]
+    fn the_state_of_the_cluster_can_be_a_doubt() {
+        let deep = vec!["SELECT 1"; 200].join(" UNION ALL ");
+        let open = || Facts { has_open_transaction: true, ..Facts::default() };
+        for (sql, facts, expected) in [
+            (&*deep, Facts::default(), true),
+            (&deep, Facts { has_large_stacks: true, ..Facts::default() }, false),
+            ("DELETE FROM t", open(), true),
+            ("SELECT 1; COMMIT", open(), true),
+            ("SELECT 1", open(), false),
+            ("ROLLBACK", open(), false),
+        ] {
+            assert_eq!(judge(&SqlInput::Lines.steps(sql), &facts).unwrap().is_doubtful, expected, "{sql}");
         }
     }
 

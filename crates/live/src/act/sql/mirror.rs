@@ -1,39 +1,122 @@
 //! A copy of the schema without rows, which follows a script while it is judged.
 
-use rqchart_core::sql::{Token, begins_with, created, tokens};
-use rusqlite::Connection;
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
 
+use rqchart_core::sql::{Token, begins_with, created, tokens, written_table};
+use rusqlite::Connection;
+use rusqlite::hooks::{AuthAction, AuthContext, Authorization};
+
+use super::flags::{FOREIGN_KEYS, RECURSIVE_TRIGGERS};
 use super::syntax::scratch_database;
 use crate::error::{Error, Result};
+use crate::observe::extensions::{Samples, with_stand_ins};
 
-pub(super) struct Mirror(Connection);
+const SCHEMAS: &str = "(SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema)";
+
+pub(super) struct Mirror {
+    database: Connection,
+    /// What SQLite's authorizer has reported.
+    reach: Arc<Mutex<Reach>>,
+}
+
+/// The parts of the schema that a statement uses, also through triggers, views and foreign keys.
+#[derive(Debug, Default)]
+pub(super) struct Reach {
+    /// The triggers and views.
+    pub(super) programs: BTreeSet<String>,
+    /// The tables that get rows, each with the trigger that inserts them.
+    pub(super) inserts: BTreeSet<(String, Option<String>)>,
+}
 
 impl Mirror {
     pub(super) fn new(definitions: &[String]) -> Result<Self> {
-        let mirror = Self(scratch_database().map_err(|error| Error::cannot("check the SQL", error))?);
+        let reach = Arc::<Mutex<Reach>>::default();
+        let reported = Arc::clone(&reach);
+        let note = move |context: AuthContext<'_>| {
+            let mut reach = reported.lock().expect("no holder panics");
+            reach.programs.extend(context.accessor.map(str::to_owned));
+            if let AuthAction::Insert { table_name } = context.action {
+                reach.inserts.insert((table_name.to_owned(), context.accessor.map(str::to_owned)));
+            }
+            Authorization::Allow
+        };
+        let open = || -> rusqlite::Result<_> {
+            let mut database = scratch_database()?;
+            database.pragma_update(None, FOREIGN_KEYS, false)?;
+            database.authorizer(Some(note)).map(|()| database)
+        };
+        let mirror = Self { database: open().map_err(|error| Error::cannot("check the SQL", error))?, reach };
         for definition in definitions {
             mirror.follow(definition);
         }
         Ok(mirror)
     }
 
-    /// Runs a statement if it changes only the schema. What fails here, as without an extension, stays unknown.
-    pub(super) fn follow(&self, statement: &str) {
-        if begins_with(statement, "create alter drop") && !copies_rows(&tokens(statement).collect::<Vec<_>>()) {
-            _ = self.0.execute(statement, []);
+    /// Turns a flag on, if it makes statements fire more triggers.
+    pub(super) fn turn_on(&self, flag: &str) {
+        if [FOREIGN_KEYS, RECURSIVE_TRIGGERS].contains(&flag) {
+            _ = self.database.pragma_update(None, flag, true);
         }
     }
 
-    /// Returns the definition of a table or view, and those of its indexes and triggers.
-    pub(super) fn definitions(&self, table: &str) -> Vec<String> {
-        self.texts("SELECT sql FROM sqlite_schema WHERE tbl_name = ? COLLATE NOCASE AND sql NOT NULL", table)
+    /// Makes the change that a statement makes to the schema. What fails here, as without the module of a virtual table, stays unknown.
+    pub(super) fn follow(&self, statement: &str) {
+        if !begins_with(statement, "create alter drop") {
+            return;
+        }
+        let tokens: Vec<_> = tokens(statement).collect();
+        let without_rows = created(&tokens).filter(|_| copies_rows(&tokens)).map(|(_, name)| {
+            let (table, query) = statement.split_at(tokens[name + 1].end());
+            format!("{table} SELECT * FROM ({query}\n) WHERE 0 LIMIT 0")
+        });
+        let statement = without_rows.as_deref().unwrap_or(statement);
+        with_stand_ins(&self.database, || self.database.execute(statement, []).map(drop));
     }
 
-    pub(super) fn views(&self) -> Vec<String> {
+    /// Compiles a write, and returns what SQLite says that it uses.
+    pub(super) fn reach(&self, statement: &str, tokens: &[Token<'_>]) -> Reach {
+        let take = || std::mem::take(&mut *self.reach.lock().expect("no holder panics"));
+        take();
+        let assumed = if self.compiles(statement) { Vec::new() } else { self.compile_parts(tokens) };
+        let mut reach = take();
+        reach.programs.extend(assumed);
+        reach
+    }
+
+    fn compiles(&self, statement: &str) -> bool {
+        with_stand_ins(&self.database, || self.database.prepare(statement).map(drop)).1
+    }
+
+    /// For a write that only the cluster can compile: compiles a read of each view that it names, and a simple write of its kind.
+    /// If that fails too, returns all triggers of its table.
+    fn compile_parts(&self, tokens: &[Token<'_>]) -> Vec<String> {
+        for view in self.texts(&format!("SELECT name FROM {SCHEMAS} WHERE type = ?"), "view") {
+            if tokens.iter().any(|token| token.name().eq_ignore_ascii_case(&view)) {
+                self.compiles(&Samples::new(&self.database, &view).select);
+            }
+        }
+        let Some((verb, table)) = written_table(tokens) else { return Vec::new() };
+        let table = tokens[table].name();
+        let Samples { insert, update, delete, .. } = Samples::new(&self.database, &table);
+        let updates = tokens.iter().any(|token| token.is("update"));
+        let samples = [(verb.is("insert replace"), insert), (updates, update), (verb.is("delete"), delete)];
+        if samples.iter().filter(|(is_meant, _)| *is_meant).all(|(_, sample)| self.compiles(sample)) {
+            return Vec::new();
+        }
         self.texts(
-            "SELECT sql FROM (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema) WHERE type = ?",
-            "view",
+            &format!("SELECT name FROM {SCHEMAS} WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE"),
+            &table,
         )
+    }
+
+    /// Returns the definitions of all views, and of the tables and triggers that may use random values.
+    pub(super) fn doubtful_definitions(&self) -> Vec<String> {
+        self.texts(&format!("SELECT sql FROM {SCHEMAS} WHERE type = 'view' OR sql LIKE ?"), "%random%")
+    }
+
+    pub(super) fn trigger(&self, name: &str) -> Option<String> {
+        self.texts(&format!("SELECT sql FROM {SCHEMAS} WHERE type = 'trigger' AND name = ?"), name).pop()
     }
 
     /// Returns the lists of columns that are unique in a table.
@@ -46,7 +129,7 @@ impl Mirror {
 
     fn texts(&self, query: &str, name: &str) -> Vec<String> {
         let read = || -> rusqlite::Result<_> {
-            self.0.prepare(query)?.query_map([name], |row| row.get::<_, String>(0))?.collect()
+            self.database.prepare(query)?.query_map([name], |row| row.get::<_, String>(0))?.collect()
         };
         read().unwrap_or_default()
     }

@@ -19,13 +19,19 @@ enum Replacement {
     Text(String),
     /// The time between two texts.
     Time(&'static str, &'static str),
-    /// The value of an expression.
-    Drawn(String),
+    RandomNumber,
+    /// So many random bytes.
+    RandomBlob(u64),
 }
 
 impl Edit {
     pub(super) fn needs_time(&self) -> bool {
         matches!(self.1, Replacement::Time(..))
+    }
+
+    /// Returns the size of the random blob that it writes into the statement.
+    pub(super) fn blob_bytes(&self) -> u64 {
+        if let Replacement::RandomBlob(bytes) = self.1 { bytes } else { 0 }
     }
 }
 
@@ -35,14 +41,16 @@ pub(super) fn edits(text: &str, tokens: &[Token<'_>], calls: &[Call]) -> Option<
     for call in calls {
         let (first, last) = (tokens[call.first], tokens[call.last]);
         let replacement = match call.form {
-            Form::Random if first.is("random") => Replacement::Drawn("random()".to_owned()),
+            Form::Random if first.is("random") => Replacement::RandomNumber,
             Form::Random => {
                 // SQLite takes an unknown name in double quotes for a text.
                 let length = &text[tokens[call.first + 1].start..last.end()];
                 if length.contains('"') || has_word(length, "from") {
                     return None;
                 }
-                Replacement::Drawn(format!("randomblob({})", evaluate(length).ok()?))
+                Replacement::RandomBlob(
+                    evaluate(&format!("max(1, ifnull(CAST({length} AS INTEGER), 1))")).ok()?.parse().ok()?,
+                )
             }
             Form::Keyword if first.is("current_date") => Replacement::Time("date(", ")"),
             Form::Keyword if first.is("current_time") => Replacement::Time("time(", ")"),
@@ -94,11 +102,14 @@ pub(super) fn apply(text: &str, edits: &[Edit], now: &str) -> Result<String> {
         result.push_str(&match replacement {
             Replacement::Text(text) => text.clone(),
             Replacement::Time(before, after) => format!("{before}'{now}'{after}"),
-            Replacement::Drawn(call) => {
-                format!("({})", evaluate(call).map_err(|error| Error::refused(format!("{call}: {error}")))?)
-            }
+            Replacement::RandomNumber => draw("random()")?,
+            Replacement::RandomBlob(bytes) => draw(&format!("randomblob({bytes})"))?,
         });
         at = range.end;
     }
     Ok(result + &text[at..])
+}
+
+fn draw(call: &str) -> Result<String> {
+    Ok(format!("({})", evaluate(call).map_err(|error| Error::refused(format!("{call}: {error}")))?))
 }

@@ -19,6 +19,11 @@ const AS_WRITE: &str = "DROP VIEW IF EXISTS rqchart_none; ";
 /// A connection for reading may still have an older schema, in which `PRAGMA foreign_key_check` finds nothing.
 const LOAD_SCHEMA: &str = "SELECT 1 FROM sqlite_master LIMIT 1";
 
+/// SQLite's error for a BEGIN in a transaction. No request leaves one open, so that is another client's.
+const NESTED: &str = "cannot start a transaction within a transaction";
+/// SQLite's error for the end of a transaction that a conflict clause or a trigger has rolled back.
+const ENDED: &str = "no such savepoint: rqchart";
+
 /// What the result of a text is good for.
 #[derive(Debug, Clone, Copy)]
 enum Role {
@@ -72,7 +77,7 @@ impl Parts<'_> {
         texts.into_iter().enumerate().filter_map(|(index, text)| match self.steps[index].kind {
             // In a transaction, SQLite ignores PRAGMA foreign_keys.
             Kind::Skipped | Kind::DotCommand | Kind::Set(FOREIGN_KEYS, _) => None,
-            Kind::Begin | Kind::Commit | Kind::Rollback if self.is_atomic => None,
+            Kind::Begin | Kind::Commit | Kind::Rollback if self.steps.len() > 1 => None,
             Kind::Set(flag, is_on) => Some((index, flags::set(flag, is_on))),
             _ => Some((index, text)),
         })
@@ -104,7 +109,7 @@ impl Request {
         if parts.is_atomic {
             request.add_chain(parts, texts, &set, commits);
         } else {
-            request.add_list(parts, texts, &set);
+            request.add_list(parts, texts, &set, commits);
         }
         for flag in touched {
             request.write(&flags::set(flag, flags.is_on_in_release(flag)), Role::Ignored);
@@ -112,20 +117,30 @@ impl Request {
         request
     }
 
-    /// Adds statements that go on after an error.
-    fn add_list(&mut self, parts: &Parts<'_>, texts: Vec<String>, set: &str) {
-        self.write(&format!("{set}SELECT 1"), Role::Check(0));
+    /// Adds one statement, or a transaction that goes on after an error.
+    fn add_list(&mut self, parts: &Parts<'_>, texts: Vec<String>, set: &str, commits: bool) {
+        let is_transaction = self.steps > 1;
+        if is_transaction {
+            // BEGIN fails if another client has left a transaction open. The savepoint `rqchart` exists only in this one.
+            self.write(&format!("{set}BEGIN; SAVEPOINT rqchart"), Role::Check(0));
+            self.write("SAVEPOINT rqchart_all", Role::Ignored);
+        } else {
+            self.write(&format!("{set}SELECT 1"), Role::Check(0));
+        }
         for (index, text) in parts.statements(texts) {
             match parts.steps[index].kind {
                 Kind::Query => self.push(text, Role::Result(index)),
                 Kind::Write if !begins_with(&text, "pragma") => self.push(text, Role::Result(index)),
-                Kind::Begin => self.write(&format!("{set}{text}"), Role::Result(index)),
                 _ => self.write(&text, Role::Result(index)),
             }
         }
-        // A COMMIT that fails leaves its transaction open.
-        if self.steps > 1 {
-            self.write("ROLLBACK", Role::Ignored);
+        if is_transaction {
+            let end = if commits { "COMMIT" } else { "ROLLBACK" };
+            self.write(&format!("RELEASE rqchart; SAVEPOINT rqchart; {end}"), Role::Check(self.steps - 1));
+            // A COMMIT that fails leaves its transaction open.
+            self.write("RELEASE rqchart; ROLLBACK", Role::Ignored);
+            // In another client's transaction, only the statements of this request are undone.
+            self.write("ROLLBACK TO rqchart_all; RELEASE rqchart_all", Role::Ignored);
         }
     }
 
@@ -168,6 +183,7 @@ impl Request {
             None if is_whole => {}
             // A deferred constraint fails with rqlited's own COMMIT.
             Some(error @ "FOREIGN KEY constraint failed") => results[self.steps - 1] = json!({ "error": error }),
+            Some(NESTED) => results[0] = json!({ "error": NESTED }),
             // Such as a lost leadership, after which another leader can still commit the statements.
             error => return Err(Error::failed(format!("rqlite answers: {}", error.unwrap_or("no result")))),
         }
@@ -179,6 +195,13 @@ impl Request {
                     results[index] = answer;
                 }
                 Role::Result(index) | Role::Rows(index) if results[index] == json!({}) => results[index] = answer,
+                _ => {}
+            }
+        }
+        for result in &mut results {
+            match result["error"].as_str() {
+                Some(NESTED) => result["error"] = format!("{NESTED}: another client has left one open").into(),
+                Some(ENDED) => result["error"] = "no transaction is active".into(),
                 _ => {}
             }
         }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::batch::{self, Batch};
 use super::endpoint::SqlEndpoint;
 use super::flags::{DEFER_FOREIGN_KEYS, FOREIGN_KEYS, Flags, OF_QUERIES};
-use super::judge::{Judgement, judge};
+use super::judge::{Facts, Judgement, first_change, judge};
 use super::pin::{self, Edit};
 use super::request::{EXECUTE, Parts, QUERY, Request, reads_last_write};
 use super::step::{Kind, SqlInput, Step};
@@ -85,13 +85,48 @@ impl<E: SqlEndpoint> SqlSession<E> {
         batches.iter().try_for_each(|batch| self.check_size(&steps[batch.steps.clone()]))?;
         let writes = steps.iter().any(|step| step.kind == Kind::Write);
         let definitions = if writes { self.query(schema::DEFINITIONS, "none").await? } else { Value::Null };
-        let judgement = judge(&steps, &schema::definitions(&definitions["values"]))?;
+        let facts = Facts {
+            definitions: schema::definitions(&definitions["values"]),
+            flags: self.flags.turned_on().collect(),
+            has_large_stacks: self.endpoint.has_large_stacks(),
+            has_open_transaction: first_change(&steps).is_some() && self.endpoint.has_open_transaction().await,
+        };
+        let mut judgement = judge(&steps, &facts)?;
+        for Batch { steps: range, .. } in &batches {
+            let warning = self.check_blobs(&steps[range.clone()], &judgement.edits[range.clone()])?;
+            judgement.is_doubtful |= warning.is_some();
+            judgement.warnings.extend(warning);
+        }
         Ok(SqlPlan { input, steps, batches, judgement })
     }
 
+    fn largest_request(&self) -> u64 {
+        largest_transaction(self.endpoint.memory_limit().unwrap_or(USUAL_MEMORY))
+    }
+
+    /// Checks the size of a request with the random blobs that its edits write into it.
+    fn check_blobs(&self, steps: &[Step<'_>], edits: &[Vec<Edit>]) -> Result<Option<String>> {
+        let blobs = edits.iter().flatten().map(Edit::blob_bytes).fold(0, u64::saturating_add);
+        // A literal has two digits for each byte.
+        let (bytes, limit) = (blobs.saturating_mul(2).saturating_add(request_bytes(steps)), self.largest_request());
+        if bytes <= limit {
+            return Ok(None);
+        }
+        let reason = format!(
+            "with the values of randomblob() its transaction takes {} MB, but more than {} MB can make the pods run out of \
+             memory. Write smaller blobs, in several transactions",
+            bytes.div_ceil(1_000_000),
+            limit / 1_000_000
+        );
+        // The limit has a margin of a third: a statement of 100 MB has taken more than 1 GiB.
+        if bytes > limit + limit / 2 && self.endpoint.memory_limit().is_some() {
+            return Err(steps[0].refuse(&reason));
+        }
+        Ok(Some(format!("line {}: {reason}", steps[0].line)))
+    }
+
     fn check_size(&self, steps: &[Step<'_>]) -> Result<()> {
-        let bytes: u64 = steps.iter().map(|step| step.text.len() as u64 + STATEMENT_BYTES).sum();
-        let limit = largest_transaction(self.endpoint.memory_limit().unwrap_or(USUAL_MEMORY));
+        let (bytes, limit) = (request_bytes(steps), self.largest_request());
         if bytes <= limit {
             return Ok(());
         }
@@ -197,6 +232,10 @@ impl<E: SqlEndpoint> SqlSession<E> {
         }
         Ok(())
     }
+}
+
+fn request_bytes(steps: &[Step<'_>]) -> u64 {
+    steps.iter().map(|step| step.text.len() as u64 + STATEMENT_BYTES).sum()
 }
 
 fn drop_if_temporary(statement: &str) -> Option<String> {

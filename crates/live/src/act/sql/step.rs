@@ -24,6 +24,8 @@ pub enum SqlInput {
     Script,
     /// Each line is a dot command or whole statements. A transaction goes on after an error, as in sqlite3.
     Lines,
+    /// The same lines, but with the transactions of a script. The first error undoes its transaction, and ends the input.
+    LinesUntilError,
     /// One dot command, or statements. An error undoes its transaction, because the person has seen no result before the COMMIT.
     Terminal,
 }
@@ -61,15 +63,16 @@ impl Step<'_> {
 }
 
 impl SqlInput {
-    /// Whether it has dot commands, and no implicit transactions.
-    pub(super) fn is_console(self) -> bool {
-        matches!(self, Self::Lines | Self::Terminal)
+    /// Whether it has dot commands.
+    pub fn is_console(self) -> bool {
+        matches!(self, Self::Lines | Self::LinesUntilError | Self::Terminal)
     }
 
     pub(super) fn steps(self, text: &str) -> Vec<Step<'_>> {
         let text = text.trim_start_matches('\u{feff}');
         let mut steps = Vec::new();
-        let parts = if self == Self::Lines { text.lines().collect() } else { vec![text] };
+        let parts =
+            if matches!(self, Self::Lines | Self::LinesUntilError) { text.lines().collect() } else { vec![text] };
         for (before, part) in parts.into_iter().enumerate() {
             if self.is_console() && is_dot_command(part) {
                 steps.push(Step { text: part.trim(), line: before + 1, kind: Kind::DotCommand });

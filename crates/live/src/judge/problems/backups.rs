@@ -53,17 +53,22 @@ fn describe(seen: &Observation, job: &str, fault: &BackupFault) -> Problem {
             );
             (ProblemKind::BackupVolumeFull, message, make_room(seen, volume))
         }
-        BackupFault::Deadline { seconds } => {
+        BackupFault::Deadline { seconds, has_run, .. } => {
             let message =
                 format!("the last job of CronJob/{job} has failed: it didn't end within its deadline of {seconds} s");
             let longer = seconds.saturating_mul(4).min(MAX_DEADLINE);
             let apply = commands
                 .rqchart("apply", &format!("--reuse-values --set backup.scheduled.activeDeadlineSeconds={longer}"));
-            (
-                ProblemKind::BackupFailed,
-                message,
-                format!("{apply} && {}", commands.rqchart("backup", &format!("--job --timeout {longer}s"))),
-            )
+            if *has_run {
+                let again = commands.rqchart("backup", &format!("--job --timeout {longer}s"));
+                (ProblemKind::BackupFailed, message, format!("{apply} && {again}"))
+            } else {
+                let message = format!(
+                    "{message}. Its pod and its events are gone, so only another job shows whether the pod can start. If that is \
+                     only slow, raise the deadline: {apply}"
+                );
+                (ProblemKind::BackupFailed, message, commands.rqchart("backup", "--job"))
+            }
         }
         BackupFault::Held { name } => {
             let message =
@@ -96,7 +101,7 @@ fn describe(seen: &Observation, job: &str, fault: &BackupFault) -> Problem {
                     format!("{pod} has changes that aren't uploaded, and {count} of its automatic uploads have failed")
                 }
             };
-            let log = commands.kubectl(&format!("logs {pod}"));
+            let log = seen.log_command(pod);
             (ProblemKind::UploadFailed, message, format!("{log} | grep uploader"))
         }
     };

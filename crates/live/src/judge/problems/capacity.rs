@@ -119,12 +119,12 @@ mod tests {
     fn the_advice_for_the_jobs_disk_raises_a_limit_that_is_too_low() {
         let disk = Resource::JobDisk { uploads: true };
         let advice = |request: u64, limit: u64| {
-            let limits = vec![Limit::new(disk, limit << 30)];
+            let limits = vec![Limit::new(disk, limit << 30).with_request(Some(request << 30))];
             let room = JobRoom { disk, disk_request: Some(request << 30), limits, volume_class: None };
             advice(&filled(400, 0, 90_000), Some(room)).replace("backup.scheduled.resources.", "")
         };
         assert_eq!(advice(2, 4), "");
-        assert_eq!(advice(2, 2), "DatabaseLarge limits.ephemeral-storage=4Gi");
+        assert_eq!(advice(2, 2), "DatabaseLarge requests.ephemeral-storage=4Gi limits.ephemeral-storage=4Gi");
         assert_eq!(advice(1, 4), "BackupDisk requests.ephemeral-storage=4Gi");
         assert_eq!(advice(1, 3), "BackupDisk requests.ephemeral-storage=4Gi limits.ephemeral-storage=4Gi");
     }

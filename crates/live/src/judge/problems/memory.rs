@@ -1,6 +1,7 @@
 //! Pods that were killed for lack of memory, and the limit that lets them start again.
 
 use rqchart_core::capacity::{gibibytes, memory_for_answer};
+use serde_json::json;
 
 use super::{Problem, ProblemKind};
 use crate::observe::observation::{Fault, Observation, SeenPod};
@@ -37,9 +38,9 @@ fn advice(seen: &Observation, killed: &[&SeenPod], limit: Option<u64>) -> String
     let has_voter = killed.iter().any(|pod| pod.set == voters.name);
     if has_voter && !voters.has_claims && seen.leader().is_none() && limit.is_some() {
         let pods: Vec<_> = seen.pods.iter().filter(|pod| pod.node.is_some()).map(|pod| pod.name.as_str()).collect();
-        let patch =
-            format!(r#"[{{"op":"replace","path":"/spec/containers/0/resources/limits/memory","value":"{size}"}}]"#);
-        let resize = format!("patch pod {} --subresource resize --type json -p '{patch}'", pods.join(" "));
+        let container = json!({ "name": voters.container, "resources": { "limits": { "memory": size } } });
+        let patch = json!({ "spec": { "containers": [container] } });
+        let resize = format!("patch pod {} --subresource resize -p '{patch}'", pods.join(" "));
         return format!("new pods would have no data, so resize these in place: {}", seen.commands.kubectl(&resize));
     }
     // Readers run the entries of the log, too, and can have a limit of their own.

@@ -1,6 +1,6 @@
 //! The problems of single pods, and their causes.
 
-use super::{Problem, ProblemKind, disks, kube_nodes, memory, start};
+use super::{Problem, ProblemKind, crashes, disks, kube_nodes, memory, start};
 use crate::judge::placement;
 use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
 
@@ -9,7 +9,7 @@ pub(super) fn causes(seen: &Observation) -> Vec<Problem> {
     let mut causes: Vec<_> = seen.pods.iter().filter_map(|pod| cause(seen, pod)).collect();
     // Repairs that give nothing up come first. But a pod can be moved only while the others run.
     causes.sort_by_key(|cause| match cause.id {
-        ProblemKind::OutOfMemory | ProblemKind::RestoreFailed => -1,
+        ProblemKind::OutOfMemory | ProblemKind::StackOverflow | ProblemKind::RestoreFailed => -1,
         ProblemKind::PodPending => 0,
         ProblemKind::NodeSilent => 1,
         ProblemKind::DiskNearlyFull => 2,
@@ -34,6 +34,7 @@ fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     kube_nodes::cause(seen, pod)
         .or_else(|| disks::cause(seen, pod))
         .or_else(|| memory::find(seen).filter(|problem| is_killed && problem.is_error))
+        .or_else(|| crashes::cause(seen, pod))
         .or_else(|| start::cause(seen, pod))
 }
 
@@ -48,14 +49,12 @@ pub(super) fn absence(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
         .then(|| symptom(seen, pod).caused_by(cause(seen, pod).as_ref()))
 }
 
-fn wait_for(pod: &str) -> String {
-    format!("wait pod/{pod} --for=condition=Ready --timeout=2m")
-}
-
 fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
     use ProblemKind::{PodFailing, PodNotReady, PodPending};
     let (name, trouble) = (&pod.name, pod.trouble());
-    let (wait, log) = (wait_for(name), format!("logs {name}"));
+    let kubectl = |arguments: String| seen.commands.kubectl(&arguments);
+    let wait_for = |pod: &str| kubectl(format!("wait pod/{pod} --for=condition=Ready --timeout=2m"));
+    let (wait, log) = (wait_for(name), seen.log_command(name));
     let (id, state, next) = match (pod.phase, seen.dead_home_of(pod), placement::awaited_pod(seen, pod)) {
         (_, Some(node), _) => {
             let (id, state) = match pod.node {
@@ -73,11 +72,11 @@ fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
         }
         _ if pod.is_stuck_terminating => {
             let state = "is stuck in Terminating: a finalizer or its kubelet holds it".to_owned();
-            (PodNotReady, state, format!("get pod {name} -o yaml"))
+            (PodNotReady, state, kubectl(format!("get pod {name} -o yaml")))
         }
         (Phase::Missing, ..) => {
             let state = "doesn't exist. If that lasts, Kubernetes can't create it".to_owned();
-            (PodPending, state, format!("rollout status statefulset/{} --timeout=2m", pod.set))
+            (PodPending, state, kubectl(format!("rollout status statefulset/{} --timeout=2m", pod.set)))
         }
         (Phase::Pending, ..) => (PodPending, format!("hasn't started: {trouble}"), wait),
         (Phase::Failing, ..) if pod.restarts == 0 => (PodFailing, format!("doesn't run: {trouble}"), log),
@@ -87,7 +86,7 @@ fn symptom(seen: &Observation, pod: &SeenPod) -> Problem {
     let next = if pod.is_unschedulable {
         format!("add a node that can run {name}, or loosen its nodeSelector, affinity or requests")
     } else {
-        seen.commands.kubectl(&next)
+        next
     };
     Problem::error(id, format!("{name} {state}"), next)
 }

@@ -4,6 +4,7 @@ use super::{Problem, ProblemKind};
 use crate::observe::observation::{Fault, Observation, SeenPod};
 
 /// Texts of which a report has one, the cause, and what to do. The first row that matches counts.
+/// A report also has the names of objects, so no text may be a possible part of a name.
 type Row = (&'static [&'static str], &'static str, &'static str);
 
 const IN_EVENTS: &[Row] = &[
@@ -12,7 +13,11 @@ const IN_EVENTS: &[Row] = &[
         "its image can't be pulled",
         "correct the name of the image, or image.pullSecrets",
     ),
-    (&["runAsNonRoot", "non-root"], "it would run as root", "correct runAsUser or runAsNonRoot in podSecurityContext"),
+    (
+        &["runAsNonRoot", "non-root policy"],
+        "it would run as root",
+        "correct runAsUser or runAsNonRoot in podSecurityContext",
+    ),
     (
         &["CreateContainerConfigError"],
         "a variable has no value",
@@ -25,7 +30,11 @@ const IN_EVENTS: &[Row] = &[
         "its node can't set it up",
         "repair the node's network plugin, or correct runtimeClassName",
     ),
-    (&["quota"], "a ResourceQuota refuses it", "raise the quota, or correct resources or storage.size"),
+    (
+        &["exceeded quota", "failed quota", "status unknown for quota"],
+        "a ResourceQuota refuses it",
+        "raise the quota, or correct resources or storage.size",
+    ),
     (
         &["PodSecurity"],
         "the namespace's Pod Security level refuses it",
@@ -57,8 +66,24 @@ const IN_LOGS: &[Row] = &[
         "correct the Secret of tls.client",
     ),
     (&["CDC"], "change data capture doesn't start", "correct cdc"),
-    (&["auto-backup"], "automatic backups don't start", "correct backup.automatic or its credentials"),
-    (&["extension", ".so:"], "rqlited can't load an extension", "correct rqlite.extensions"),
+    (
+        &["auto-backup ", "auto-backups:"],
+        "automatic backups don't start",
+        "correct backup.automatic or its credentials",
+    ),
+    (
+        &[
+            "load extension",
+            "list extensions",
+            "extension store",
+            "extensions store",
+            "extension path",
+            "/extensions/",
+            ".so:",
+        ],
+        "rqlited can't load an extension",
+        "correct rqlite.extensions",
+    ),
     (&["command-line flags", "fatal: "], "rqlited refuses its flags", "correct rqlite or extraArgs"),
     (
         &["clustering failure"],
@@ -84,6 +109,10 @@ pub(super) fn cause(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
                 "correct that. The pod tries again by itself. If the setting restore or another one changes, run {apply}"
             );
             return Some(Problem::error(ProblemKind::RestoreFailed, message, next));
+        }
+        Fault::Transfer(work) => {
+            let message = format!("{} is {work}. The cluster starts after that", pod.name);
+            return Some(Problem::error(ProblemKind::Downloading, message, seen.commands.rqchart("status", "--watch")));
         }
         Fault::Blocked(report) => (look_up(IN_EVENTS, report), "Kubernetes reports".to_owned(), report.clone()),
         Fault::Exits { container: Some(name), lines } => {

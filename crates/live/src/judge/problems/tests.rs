@@ -201,6 +201,40 @@ fn a_lack_of_memory_comes_before_the_lost_quorum() {
 }
 
 #[test]
+fn advice_names_the_container_of_rqlited_behind_a_proxy() {
+    let mut seen =
+        healthy(1, 0).with_down(&[0], Phase::Failing, "").with(&[0], |pod| pod.has_other_first_container = true);
+    assert_eq!(advice(&seen), "QuorumLost: kubectl logs a-0 -c rqlite");
+    seen.sets[0].has_claims = false;
+    (seen.pods[0].memory_limit, seen.pods[0].fault) =
+        (Some(1 << 30), Some(Fault::OutOfMemory { database_bytes: None }));
+    assert!(advice(&seen).contains(r#"{"name":"rqlite","resources":{"limits":{"memory":"4Gi"}}}"#));
+}
+
+#[test]
+fn a_stack_overflow_is_named_also_after_the_pods_have_returned() {
+    let crashed = |mut seen: Observation| {
+        seen.sets[0].extra_variables = vec!["TZ".to_owned()];
+        seen.with(&[0, 1], |pod| pod.fault = Some(Fault::StackOverflow))
+    };
+    let down = crashed(healthy(3, 0).without_leader().with_down(&[0, 1], Phase::Failing, ""));
+    for (seen, is_error) in [(down, true), (crashed(healthy(3, 0)), false)] {
+        let setting = "extraEnv[1].name=RQCHART_THREAD_STACKS,extraEnv[1].value=large";
+        assert_eq!(advice(&seen), format!("StackOverflow: rqchart apply --reuse-values --set '{setting}'"));
+        assert_eq!(find(&seen, &Backups::default(), &[])[0].is_error, is_error);
+    }
+}
+
+#[test]
+fn a_download_and_a_deadlock_come_first() {
+    let forming = healthy(3, 0).without_leader().with_empty_disks(&[0, 1, 2]);
+    assert_eq!(kinds(&forming.with(&[0], |pod| pod.fault = Some(Fault::Transfer(String::new())))), [Downloading]);
+    let locked = |seen: Observation, is_over| seen.with(&[1], |pod| pod.fault = Some(Fault::Deadlock { is_over }));
+    assert_eq!(kinds(&locked(healthy(3, 0).with_down(&[1], Phase::Running, ""), false))[..2], [Deadlock, PodNotReady]);
+    assert!(!find(&locked(healthy(3, 0), true), &Backups::default(), &[])[0].is_error);
+}
+
+#[test]
 fn a_failed_start_names_its_setting_or_quotes_the_log() {
     let exits = |line: &str| Fault::Exits { container: None, lines: vec!["earlier".to_owned(), line.to_owned()] };
     for (fault, expected) in [
@@ -210,6 +244,9 @@ fn a_failed_start_names_its_setting_or_quotes_the_log() {
         (exits("failed to start HTTP server: tls: failed to find any PEM data"), "tls.client"),
         (exits("something new"), "earlier | something new"),
         (Fault::Blocked("ImagePullBackOff: no such image".to_owned()), "image.pullSecrets"),
+        (Fault::Blocked("FailedCreate: pods \"a-0\" is forbidden: exceeded quota: b".to_owned()), "raise the quota"),
+        (Fault::Blocked("FailedCreate: pods \"quota-db-0\" is forbidden: by a policy".to_owned()), "refuses to create"),
+        (exits("clustering failure: no answer from extension-db-0"), "can't join"),
         (Fault::Restore("not a database".to_owned()), "the setting restore"),
     ] {
         let seen = healthy(1, 0).with_down(&[0], Phase::Failing, "").with(&[0], |pod| pod.fault = Some(fault.clone()));

@@ -63,6 +63,23 @@ fn the_last_failure_since_the_last_success_counts() {
 }
 
 #[test]
+fn a_deadline_is_blamed_only_if_the_pod_has_run() {
+    let event = |(name, kind, reason): &(&str, &str, &str)| {
+        manifest(json!({ "involvedObject": { "name": name }, "type": kind, "reason": reason, "message": "no room" }))
+    };
+    let (late, waits) = (("b-1", "Warning", "DeadlineExceeded"), ("b-1-abcde", "Warning", "FailedScheduling"));
+    for (events, expected) in [
+        (vec![late, waits, ("b-2-abcde", "Normal", "Started")], "FailedScheduling: no room"),
+        (vec![late, ("b-1", "Warning", "FailedCreate")], "FailedCreate: no room"),
+        (vec![late, waits, ("b-1-abcde", "Normal", "Killing")], "has_run: true"),
+        (vec![late], "has_run: false"),
+    ] {
+        let fault = explain_deadline("b-1".to_owned(), 60, &events.iter().map(event).collect::<Vec<_>>());
+        assert!(format!("{fault:?}").contains(expected), "{fault:?}");
+    }
+}
+
+#[test]
 fn the_last_successful_backup_says_what_is_held() {
     let done = |hour, message| pod(hour, "Succeeded", &json!({ "terminated": { "message": message } }));
     let mut test = done(3, "");

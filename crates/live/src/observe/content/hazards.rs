@@ -43,9 +43,10 @@ impl Hazards {
 }
 
 impl Content {
-    /// Returns sentences about the defaults and triggers that will give each node another time or random value.
+    /// Returns sentences about the parts of its schema that need an extension, and about the defaults and triggers that will give
+    /// each node another time or random value.
     pub fn warnings(&self) -> Vec<String> {
-        schema::warnings(&self.hazards.all)
+        self.needs.warnings().chain(schema::warnings(&self.hazards.all)).collect()
     }
 
     /// Like [`read`](Self::read), with the sums that [`cause_of_difference`](Self::cause_of_difference) needs.

@@ -109,3 +109,39 @@ fn only_an_extension_excuses_rows_that_do_not_fit_their_index() {
         assert!(content(&bytes).unwrap_err().contains("is damaged"), "{claimed}");
     }
 }
+
+/// Returns a database that was written with parts of SQLite, and claims to have used those of an application.
+fn of_an_application(schema: &str) -> Vec<u8> {
+    let renamed = [("abs(", "score("), ("hex(", "slug("), ("nocase", "french"), ("porter", "stem"), ("rtree", "vec0")]
+        .iter()
+        .fold("sql".to_owned(), |sql, (own, other)| format!("replace({sql}, '{own}', '{other}')"));
+    database(&format!("{schema}; PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = {renamed}"))
+}
+
+#[test]
+fn what_a_schema_needs_from_its_application_is_named_with_its_tables() {
+    for (schema, expected) in [
+        ("CREATE TABLE t (a COLLATE rtrim, b DEFAULT (lower(1))); CREATE VIRTUAL TABLE v USING fts4(a)", ""),
+        ("CREATE TABLE t (a COLLATE nocase); CREATE TABLE u (a COLLATE nocase UNIQUE)", "collation french: t, u"),
+        ("CREATE TABLE t (a); CREATE INDEX i ON t (a COLLATE nocase)", "collation french: t"),
+        ("CREATE TABLE t (a COLLATE nocase PRIMARY KEY) WITHOUT ROWID", "collation french: t"),
+        ("CREATE TABLE t (a DEFAULT (hex(1)), b CHECK (abs(b)))", "function score: t; function slug: t"),
+        ("CREATE TABLE t (a); CREATE INDEX i ON t (abs(a)); CREATE TABLE u (a, b AS (abs(a)))", "function score: t, u"),
+        ("CREATE TABLE t (a, b); CREATE TRIGGER g UPDATE OF b ON t BEGIN SELECT abs(1); END", "function score: t"),
+        ("CREATE TABLE t (a); CREATE VIEW v AS SELECT a REGEXP 'b' FROM t", "function REGEXP: v"),
+        ("CREATE VIRTUAL TABLE v USING rtree(id, a, b)", "module vec0: v"),
+        ("CREATE VIRTUAL TABLE v USING fts4(a, tokenize=porter); INSERT INTO v VALUES ('a')", "tokenizer stem: v"),
+        ("CREATE VIRTUAL TABLE v USING fts5(a, tokenize=porter); INSERT INTO v VALUES ('a')", "tokenizer stem: v"),
+    ] {
+        let warnings = content(&of_an_application(schema)).unwrap_or_else(|it| panic!("{schema}: {it}")).warnings();
+        let short = |it: &String| it["the ".len()..it.find(", but").unwrap()].replace(" is needed for", ":");
+        assert_eq!(warnings.iter().map(short).collect::<Vec<_>>().join("; "), expected, "{schema}");
+    }
+}
+
+#[test]
+fn a_table_that_needs_an_extension_hides_no_damage_of_another() {
+    let schema = "CREATE VIRTUAL TABLE v USING fts4(a, tokenize=porter); CREATE TABLE t (a, b); CREATE INDEX i ON t (a);
+        INSERT INTO t VALUES (1, 2); PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 't (a)', 't (b)')";
+    assert!(content(&of_an_application(schema)).unwrap_err().contains("missing from index i"));
+}

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
-use rqchart::internal::views::{ClaimView, ObjectExt as _, millis};
+use rqchart::internal::views::{ClaimView, ContainerView, ObjectExt as _, millis};
 use rqchart::plan::unready_reason;
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::Value;
@@ -26,6 +26,9 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
     seen.sets.push(SeenSet {
         name: set.name.clone(),
         replicas,
+        container: facts.container.clone(),
+        extra_variables: extra_variables(view.rqlite_container()),
+        read_connections: view.rqlite_container().flag("db-max-ro-conns").and_then(|count| count.parse().ok()),
         updates_all: view.is_rolling() && view.partition().unwrap_or(0) == 0,
         is_ordered: view.is_ordered(),
         has_claims: template.is_some(),
@@ -73,6 +76,12 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
     seen.kept_claims.extend(kept.map(str::to_owned));
 }
 
+/// The chart's own variables come first. They have the keys of stores.
+fn extra_variables(container: ContainerView<'_>) -> Vec<String> {
+    let is_own = |name: &&str| name.starts_with("RQCHART_BACKUP_") || name.starts_with("RQCHART_RESTORE_");
+    container.env().filter_map(|variable| variable["name"].as_str()).skip_while(is_own).map(str::to_owned).collect()
+}
+
 fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> SeenPod {
     let view = pod.as_pod();
     let (rqlite, status) = (view.container(container), view.container_status(container));
@@ -99,6 +108,9 @@ fn read_pod(pod: &Manifest, set: &Manifest, container: &str, now: Timestamp) -> 
         zone: pod.label(ZONE).map(str::to_owned),
         memory_limit: bytes(&rqlite.json()["resources"]["limits"]["memory"]),
         local_disk_limit: bytes(&rqlite.json()["resources"]["limits"]["ephemeral-storage"]),
+        local_disk_request: bytes(&rqlite.json()["resources"]["requests"]["ephemeral-storage"]),
+        has_large_stacks: rqlite.has_large_stacks(),
+        has_other_first_container: view.containers().next().is_some_and(|first| first.name() != container),
         checks_foreign_keys: rqlite.flag("fk") == Some("true"),
         ..SeenPod::default()
     }

@@ -37,6 +37,7 @@ pub(crate) fn healthy(voters: u32, readers: u32) -> Observation {
     let set = |name: &str, replicas| SeenSet {
         name: name.to_owned(),
         replicas,
+        container: "rqlite".to_owned(),
         updates_all: true,
         has_claims: true,
         ..SeenSet::default()

@@ -2,7 +2,7 @@
 
 use std::slice::Iter;
 
-use rqchart_core::internal::flag_value;
+use rqchart_core::internal::{LARGE_STACKS, flag_value};
 use serde_json::Value;
 
 use super::{ResourcesView, items, millis};
@@ -55,6 +55,11 @@ impl<'a> ContainerView<'a> {
     /// Returns the entry of `env` with this name. The last one wins.
     pub fn variable(self, name: &str) -> VariableView<'a> {
         VariableView(self.env().rfind(|variable| variable["name"] == name).unwrap_or(&Value::Null))
+    }
+
+    /// Returns whether it has the variable with which `start.sh` gives rqlited's threads large stacks.
+    pub fn has_large_stacks(self) -> bool {
+        self.variable(LARGE_STACKS.0).value() == Some(LARGE_STACKS.1)
     }
 
     pub fn resources(self) -> ResourcesView<'a> {

@@ -2,6 +2,7 @@
 
 use std::slice::Iter;
 
+use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
 
 use super::{ContainerStatus, ContainerView, ObjectExt as _, PodView, VolumeView, items, named};
@@ -30,6 +31,20 @@ impl<'a> PodView<'a> {
     /// Returns a container that is no init container. It is empty if there is none with this name.
     pub fn container(self, name: &str) -> ContainerView<'a> {
         ContainerView(named(&self.spec()["containers"], name))
+    }
+
+    /// Returns the container that runs rqlited. It needn't be the first one: a service mesh can put its proxy before it.
+    pub fn rqlite_container(self) -> ContainerView<'a> {
+        let ours = self.containers().find(|container| container.runs_start_script());
+        ours.or_else(|| self.containers().find(|container| is_rqlite_image(container.image())))
+            .or_else(|| self.containers().find(|container| container.mounts().any(|mount| mount["name"] == "data")))
+            .or_else(|| self.containers().next())
+            .unwrap_or(ContainerView(&Value::Null))
+    }
+
+    /// Returns the status of the [container that runs rqlited](Self::rqlite_container).
+    pub fn rqlite_status(self) -> ContainerStatus<'a> {
+        self.container_status(self.rqlite_container().name())
     }
 
     pub fn volumes(self) -> Iter<'a, Value> {

@@ -1,8 +1,5 @@
 //! StatefulSets.
 
-use rqchart_core::plan::is_rqlite_image;
-use serde_json::Value;
-
 use super::json::count;
 use super::{ClaimView, ContainerView, ObjectExt as _, PodView, Selector, StatefulSetView, items};
 
@@ -77,11 +74,6 @@ impl<'a> StatefulSetView<'a> {
 
     /// Returns the container that runs the start script, or else the one with rqlite's image or the database, or the first one.
     pub fn rqlite_container(self) -> ContainerView<'a> {
-        let containers = || self.template().containers();
-        let ours = containers().find(|container| container.runs_start_script());
-        ours.or_else(|| containers().find(|container| is_rqlite_image(container.image())))
-            .or_else(|| containers().find(|container| container.mounts().any(|mount| mount["name"] == "data")))
-            .or_else(|| containers().next())
-            .unwrap_or(ContainerView(&Value::Null))
+        self.template().rqlite_container()
     }
 }

@@ -61,7 +61,8 @@ fn is_unlimited(value: &Value, pointer: &str) -> bool {
     list(value, pointer).next().is_none()
 }
 
-fn has_port(rule: &Value, (number, name): (u16, &str)) -> bool {
+/// Returns whether a rule of a NetworkPolicy includes a TCP port, which has this number and this name in the pods.
+pub fn has_port(rule: &Value, (number, name): (u16, &str)) -> bool {
     let includes = |port: &Value| match port["port"].as_u64() {
         Some(first) => (first..=port["endPort"].as_u64().unwrap_or(first)).contains(&number.into()),
         None => port["port"].is_null() || port["port"] == name,

@@ -6,7 +6,7 @@ use std::time::Duration;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
-use rqchart::internal::views::{ContainerStatus, ContainerView, ObjectExt as _, items};
+use rqchart::internal::views::{ContainerStatus, ObjectExt as _, items};
 use rqchart::plan::{scripts_of, unready_reason};
 
 use crate::act::apply::run::Run;
@@ -183,16 +183,13 @@ impl Run<'_> {
             return if is_useful { error.and(&format!("Next: {}", cause.next)) } else { error };
         }
         let Some(pod) = pods.iter().find(|pod| is_install && unready(pod).is_some()) else { return error };
-        error.and(&format!("Its log: {}", seen.commands.kubectl(&format!("logs {}", pod.name))))
+        error.and(&format!("Its log: {}", seen.log_command(&pod.name)))
     }
 }
 
 pub(in crate::act::apply) fn unready(pod: &Manifest) -> Option<String> {
-    unready_reason(pod, first_container(pod)).map(|reason| format!("{} isn't Ready: {reason}", pod.name))
-}
-
-pub(in crate::act::apply) fn first_container(pod: &Manifest) -> &str {
-    pod.as_pod().containers().next().map_or("", ContainerView::name)
+    unready_reason(pod, pod.as_pod().rqlite_container().name())
+        .map(|reason| format!("{} isn't Ready: {reason}", pod.name))
 }
 
 /// Returns why Kubernetes doesn't have `count` Ready pods. With `are_updated`, those down to the partition need the newest template.

@@ -96,6 +96,11 @@ pub(super) fn short_pause(field: &Field<'_>) -> Effect {
     harmless_if(field.old.is_none() && field.new == Some(&json!({ "exec": { "command": ["sleep", "3"] } })))
 }
 
+/// With small stacks again, a statement in the Raft log could crash the pods.
+pub(super) fn large_stacks(field: &Field<'_>) -> Effect {
+    harmless_if(field.pod().rqlite_container().has_large_stacks())
+}
+
 /// `Always` needs the registry at each start, and `Never` needs the image on each node.
 pub(super) fn pulls_if_missing(field: &Field<'_>) -> Effect {
     harmless_if(field.new_text() == Some("IfNotPresent"))

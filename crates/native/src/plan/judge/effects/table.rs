@@ -126,6 +126,7 @@ const TABLE: &[(&str, &str, Judge)] = &[
     ("CronJob", "container volumeMounts [/etc/rqlite-remote]", By(backups::store::change)),
     ("*", "rqlited volumeMounts [/rqlite/file]", Always(rule![UnsupportedChange])),
     ("*", "rqlited volumeMounts [/etc/rqlite-backup]", By(backups::no_longer_needed)),
+    ("*", "rqlited env [RQCHART_THREAD_STACKS]", By(pods::large_stacks)),
     ("*", "rqlited env [RQCHART_BACKUP_*|[RQCHART_RESTORE_*", By(backups::no_longer_needed)),
     ("*", "rqlited securityContext runAsUser", By(pods::user)),
     ("*", "rqlited command", Always(rule![UnsupportedChange])),
