@@ -68,7 +68,9 @@ pub fn run(cluster: &Netns, formation: Formation) -> Outcome {
 
 /// Tries to connect. Only a timeout counts as forbidden: other errors have other causes.
 fn expect_connection(cluster: &Netns, from: &str, (host, port): (&str, u16), allowed: bool) -> Outcome {
-    match cluster.exec_in(from, &["nc", "-w", "2", host, &port.to_string(), "-e", "true"]) {
+    // Alpine's nc names the cause only with -v, which Debian's doesn't have.
+    let connect = r#"nc --help 2>&1 | grep -q Verbose && v=-v; exec nc ${v-} -w 2 "$0" "$1" -e true"#;
+    match cluster.exec_in(from, &["sh", "-c", connect, host, &port.to_string()]) {
         Ok(_) if !allowed => Err(Failure::new("it connects")),
         Err(failure) if allowed || !failure.to_string().contains("timed out") => Err(failure),
         _ => Ok(()),
