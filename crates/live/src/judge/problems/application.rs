@@ -79,7 +79,7 @@ fn repeated_elections(seen: &Observation, count: usize) -> Option<Problem> {
 pub(super) fn busy_pods(seen: &Observation) -> Option<Problem> {
     let pods: Vec<_> =
         seen.pods.iter().filter(|pod| pod.leader_while_busy.is_some()).map(|pod| pod.name.as_str()).collect();
-    let log = seen.commands.kubectl(&format!("logs {}", pods.first()?));
+    let log = seen.log_command(pods.first()?);
     let message = format!(
         "these pods have a leader, but don't tell their state, as during a long write: {}. A restart won't end a write, because \
          each pod runs it again at its start. If no client has sent one, read {log}",
