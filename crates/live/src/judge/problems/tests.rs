@@ -221,7 +221,7 @@ fn a_stack_overflow_is_named_also_after_the_pods_have_returned() {
     for (seen, is_error) in [(down, true), (crashed(healthy(3, 0)), false)] {
         let setting = "extraEnv[1].name=RQCHART_THREAD_STACKS,extraEnv[1].value=large";
         assert_eq!(advice(&seen), format!("StackOverflow: rqchart apply --reuse-values --set '{setting}'"));
-        assert_eq!(find(&seen, &Backups::default(), &[])[0].is_error, is_error);
+        assert_eq!(find(&seen, &Backups::default())[0].is_error, is_error);
     }
 }
 
@@ -231,7 +231,7 @@ fn a_download_and_a_deadlock_come_first() {
     assert_eq!(kinds(&forming.with(&[0], |pod| pod.fault = Some(Fault::Transfer(String::new())))), [Downloading]);
     let locked = |seen: Observation, is_over| seen.with(&[1], |pod| pod.fault = Some(Fault::Deadlock { is_over }));
     assert_eq!(kinds(&locked(healthy(3, 0).with_down(&[1], Phase::Running, ""), false))[..2], [Deadlock, PodNotReady]);
-    assert!(!find(&locked(healthy(3, 0), true), &Backups::default(), &[])[0].is_error);
+    assert!(!find(&locked(healthy(3, 0), true), &Backups::default())[0].is_error);
 }
 
 #[test]
