@@ -9,7 +9,7 @@ use rqchart_core::sql::has_word;
 use rusqlite::Connection;
 use tokio::time::timeout;
 
-use super::{Content, open_plain};
+use super::{Content, names, open_plain};
 use crate::connect::rqlite::Node;
 use crate::observe::extensions::{Part, PartKind, Samples, quoted, with_stand_ins};
 
@@ -36,14 +36,14 @@ impl Needs {
     }
 
     fn add_tables(&mut self, path: &Path) -> rusqlite::Result<()> {
-        let mut database = open_plain(path)?;
+        let mut database = open_with_triggers(path)?;
         let query = "SELECT name, sql FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*'";
         let tables: rusqlite::Result<Vec<(String, String)>> =
             database.prepare(query)?.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?.collect();
         for (table, definition) in tables? {
             let missing = missing_parts(&database, &table, &definition)?;
             if !missing.is_empty() {
-                database = open_plain(path)?; // without the stand-ins
+                database = open_with_triggers(path)?; // without the stand-ins
             }
             for part in missing.into_iter().filter(|part| !is_built_in(part)) {
                 self.users.entry(part).or_default().insert(table.clone());
@@ -58,8 +58,8 @@ impl Needs {
 
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
         self.users.iter().map(|(Part { kind, name }, tables)| {
-            let mut names: Vec<_> = tables.iter().take(NAMED).cloned().collect();
-            names.extend((tables.len() > NAMED).then(|| format!("and {} more", tables.len() - NAMED)));
+            let mut named: Vec<_> = tables.iter().take(NAMED).cloned().collect();
+            named.extend((tables.len() > NAMED).then(|| format!("and {} more", tables.len() - NAMED)));
             let lack = if self.is_confirmed && *kind != PartKind::Tokenizer {
                 "neither rqlite nor the release's extensions have it. So"
             } else {
@@ -69,10 +69,22 @@ impl Needs {
                 "the {} {name} is needed for {}, but {lack} statements that use it fail, and scheduled backups can fail, too. \
                  Add an extension with it to rqlite.extensions, or remove it from the schema first",
                 kind.word(),
-                names.join(", ")
+                named.join(", ")
             )
         })
     }
+}
+
+/// SQLite doesn't load the triggers of a database that is read-only, so this makes temporary ones.
+fn open_with_triggers(path: &Path) -> rusqlite::Result<Connection> {
+    let database = open_plain(path)?;
+    database.pragma_update(None, "temp_store", "MEMORY")?;
+    for definition in names(&database, "SELECT sql FROM sqlite_schema WHERE type = 'trigger'", &[])? {
+        if let Some(rest) = definition.strip_prefix("CREATE TRIGGER ") {
+            _ = database.execute(&format!("CREATE TEMP TRIGGER {rest}"), []);
+        }
+    }
+    Ok(database)
 }
 
 /// Returns what SQLite lacks to compile statements for a table or view. The database keeps the stand-ins.

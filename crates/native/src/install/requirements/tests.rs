@@ -32,7 +32,12 @@ fn secrets_are_listed_once_with_all_their_keys() {
     });
     let expected = [
         one("Bucket", "copies", "backups", &[]),
-        one("Secret", "people", "users and passwords", &["users.json", "probe-password", "member-password"]),
+        one(
+            "Secret",
+            "people",
+            "users and passwords",
+            &["users.json", "probe-password", "member-password", "backup-password"],
+        ),
         one("Secret", "s3", "backups", &["access-key-id", "secret-access-key"]),
     ];
     assert_eq!(found(&values), expected);
