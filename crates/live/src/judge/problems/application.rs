@@ -100,7 +100,7 @@ mod tests {
     #[test]
     fn elections_are_a_warning_from_the_third_on_and_take_the_advice_of_their_cause() {
         let advice = |elections, throttled| -> Vec<_> {
-            let problems = find(&healthy(3, 0), &Strain { elections, throttled, ..Strain::default() });
+            let problems = find(&healthy(3, 0), &Strain { throttled, elections, ..Strain::default() });
             assert!(problems.iter().all(|problem| !problem.is_error));
             problems.into_iter().map(|problem| (problem.id, problem.next.ends_with("limits.cpu=1"))).collect()
         };
