@@ -47,6 +47,7 @@ pub mod rclone;
 pub mod release;
 pub mod rqlited;
 pub mod rules;
+mod schedule;
 pub mod schema;
 #[doc(hidden)]
 pub mod search;

@@ -133,7 +133,7 @@ pub mod internal;
 #[doc(hidden)]
 pub mod uploads;
 #[doc(hidden)]
-pub use {diff::origins, install::connect, objects::schedule, render::context, yaml_writer::yaml_string};
+pub use {diff::origins, install::connect, render::context, yaml_writer::yaml_string};
 
 #[doc(hidden)]
 pub use compat::modules::*;

@@ -10,8 +10,6 @@ pub(crate) mod pattern;
 mod read;
 mod references;
 pub(crate) mod rqlite_cluster;
-#[doc(hidden)] // for rqchart-live
-pub mod schedule;
 pub(crate) mod views;
 mod yaml;
 

@@ -2,6 +2,7 @@
 
 use crate::compat;
 use crate::diagnostic::{Code, Diagnostic, Report};
+use crate::schedule::{Schedule, ScheduleError};
 use crate::settings::latest::ScheduledBackup;
 use crate::settings::{BackupVolume, CronSchedule, TimeZone};
 use crate::topology::Topology;
@@ -35,79 +36,36 @@ pub(super) fn job(topology: &Topology, findings: &mut Vec<Diagnostic>) {
     }
 }
 
-/// The fields of a schedule, with the names that cron accepts instead of numbers.
-const FIELDS: [(&str, &[&str]); 5] = [
-    ("minute", &[]),
-    ("hour", &[]),
-    ("day of the month", &[]),
-    ("month", MONTHS),
-    ("day of the week", &["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"]),
-];
-/// Months start at 1, so the first entry is empty.
-const MONTHS: &[&str] = &["", "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
-
 /// Finds schedules that match the schema's pattern but that the API server rejects.
 pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let Some(schedule) = schedule(topology).filter(|schedule| !schedule.starts_with('@')) else { return };
-    let fields = schedule.split_whitespace();
-    for ((name, words), field) in FIELDS.into_iter().zip(fields) {
-        let number = |text: &str| number(words, text);
-        for range in ranges(field).filter(|range| *range != "*") {
-            let (first, last) = ends(range);
-            if let Some(unknown) = [first, last].into_iter().find(|text| number(text).is_none()) {
-                let message = format!("{unknown:?} is not a valid {name}");
-                let words: Vec<_> = words.iter().filter(|word| !word.is_empty()).copied().collect();
-                let hint = format!("use a number, or one of {}", words.join(", "));
-                findings.error(Code::InvalidValue, SCHEDULE, message).hint(hint);
-            } else if number(first) > number(last) {
-                let message = format!("the range {range} for the {name} ends before it starts");
-                let hint = "write two ranges, such as 22-23,0-3 for hours";
-                findings.error(Code::InvalidValue, SCHEDULE, message).hint(hint);
-            }
-        }
+    let Some(Err(errors)) = schedule(topology).map(Schedule::parse) else { return };
+    for error in errors {
+        let (message, hint) = match error {
+            ScheduleError::UnknownValue(field, value) => (
+                format!("{value:?} is not a valid {}", field.name),
+                format!("use a number, or one of {}", field.words.join(", ")),
+            ),
+            ScheduleError::ReversedRange(field, range) => (
+                format!("the range {range} for the {} ends before it starts", field.name),
+                "write two ranges, such as 22-23,0-3 for hours".to_owned(),
+            ),
+            ScheduleError::Syntax => continue, // the schema has checked the syntax, which also allows `@every`
+        };
+        findings.error(Code::InvalidValue, SCHEDULE, message).hint(hint);
+    }
+}
+
+/// Finds schedules for days that never come, such as 30 February. Kubernetes accepts them.
+pub(super) fn days(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let Some(Ok(schedule)) = schedule(topology).map(Schedule::parse) else { return };
+    if let Some(day) = schedule.impossible_day() {
+        let message = format!("the job never runs, because no month of {} has a day {day}", schedule.months_text);
+        findings.error(Code::InvalidValue, SCHEDULE, message);
     }
 }
 
 fn schedule(topology: &Topology) -> Option<&str> {
     topology.settings.backup_values.scheduled.schedule.as_ref().map(CronSchedule::as_str)
-}
-
-/// Splits a field into its ranges, without their steps.
-fn ranges(field: &str) -> impl Iterator<Item = &str> {
-    field
-        .split(',')
-        .map(|item| item.split('/').next().unwrap_or(item))
-        .map(|range| if range == "?" { "*" } else { range })
-}
-
-fn ends(range: &str) -> (&str, &str) {
-    range.split_once('-').unwrap_or((range, range))
-}
-
-fn number(words: &[&str], text: &str) -> Option<usize> {
-    text.parse().ok().or_else(|| words.iter().position(|word| word.eq_ignore_ascii_case(text)))
-}
-
-/// The highest number of days in each month.
-const DAYS: [usize; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-
-/// Finds schedules for days that never come, such as 30 February. Kubernetes accepts them.
-pub(super) fn days(topology: &Topology, findings: &mut Vec<Diagnostic>) {
-    let fields: Vec<&str> = schedule(topology).unwrap_or_default().split_whitespace().collect();
-    // With a day of the week, the job also runs on that day.
-    let [_, _, days, months, "*" | "?"] = fields[..] else { return };
-    let first_day = |range: &str| if range == "*" { Some(1) } else { number(&[], ends(range).0) };
-    let Some(earliest) = ranges(days).filter_map(first_day).min() else { return };
-    let has_day = |range: &str| {
-        let (first, last) = ends(range);
-        let months = number(MONTHS, first).zip(number(MONTHS, last));
-        let lengths = months.and_then(|(first, last)| DAYS.get(first.checked_sub(1)?..last));
-        lengths.is_none_or(|lengths| lengths.iter().any(|length| *length >= earliest))
-    };
-    if !ranges(months).any(has_day) && !months.contains('/') {
-        let message = format!("the job never runs, because no month of {months} has a day {earliest}");
-        findings.error(Code::InvalidValue, SCHEDULE, message);
-    }
 }
 
 /// The names in the IANA time zone database, version 2025c, which is in the public domain.

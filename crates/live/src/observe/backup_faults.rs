@@ -10,7 +10,7 @@ use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerStatus, ObjectExt, PodView, items};
 use rqchart::requirements;
-use rqchart::schedule::longest_gap;
+use rqchart_core::internal::longest_gap;
 use rqchart_core::settings::Quantity;
 use tokio::time::timeout;
 

@@ -2,12 +2,12 @@
 
 pub(super) mod store;
 
+use rqchart_core::internal::{DAY, longest_gap};
 use rqchart_core::plan::ConsequenceKind::FewerBackups;
 
 use super::sets::helper;
 use super::{Effect, Field, flags, harmless_if};
 use crate::Manifest;
-use crate::objects::schedule::{DAY, longest_gap};
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
 use crate::uploads::UploadConfig;
 
