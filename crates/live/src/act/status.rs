@@ -134,7 +134,7 @@ impl Release {
             Box::pin(join(self.strain(&current), self.locked_out(&parts)))
         );
         let mut problems = object_problems(&current, &parts, &upload_faults);
-        if problems.iter().any(|problem| problem.is_error && problem.message.starts_with("Secret/")) {
+        if problems.iter().any(|problem| problem.is_error && problem.secret.is_some()) {
             current.blame_secret();
         }
         let hazards = schema::hazards(&current).await;
@@ -232,7 +232,7 @@ fn object_problems(current: &LiveObservation, parts: &Parts, upload_faults: &[Ba
     let mut problems = problems::objects::find(&current.seen.commands, parts, &current.pods);
     for fault in upload_faults.iter().filter(|_| current.seen.pods.iter().all(|pod| pod.unready.is_none())) {
         if let BackupFault::Secret { name, .. } = fault {
-            problems.retain(|problem| !problem.message.starts_with(&format!("Secret/{name} ")));
+            problems.retain(|problem| problem.secret.as_ref() != Some(name));
         }
     }
     problems

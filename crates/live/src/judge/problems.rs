@@ -47,6 +47,9 @@ pub struct Problem {
     /// The Kubernetes node that it is about.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+    /// The Secret that is missing or was changed.
+    #[serde(skip)]
+    pub(crate) secret: Option<String>,
 }
 
 /// The kind of a [`Problem`]. `rqchart explain ID` explains each.
@@ -130,7 +133,7 @@ pub enum ProblemKind {
 
 impl Problem {
     fn error(id: ProblemKind, message: String, next: String) -> Self {
-        Self { id, is_error: true, message, next, if_lost: None, node: None }
+        Self { id, is_error: true, message, next, if_lost: None, node: None, secret: None }
     }
 
     pub(crate) fn warning(id: ProblemKind, message: String, next: String) -> Self {

@@ -23,12 +23,12 @@ use rqchart_core::topology::Topology;
 use serde_json::Value;
 
 use crate::objects::Manifest;
-use checker::Checker;
+use checker::{Checker, ObjectFinding};
 use outside::{ExternalNames, Outside};
 
 pub use crate::compat::check;
-pub(crate) use finished::check_objects;
 pub use finished::{Finished, check_files};
+pub(crate) use finished::{MaskedFinding, check_objects};
 
 /// Checks the objects of a release. `topology` is what they were rendered from.
 pub fn findings(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
@@ -44,7 +44,7 @@ pub(super) fn findings_with(manifests: &[Manifest], topology: &Topology, custom:
         checker.check_namespace(manifest, &topology.namespace);
         checker.check_manifest(manifest);
     }
-    let findings = checker.findings.into_iter().map(Finding::from);
+    let findings = checker.findings.into_iter().map(ObjectFinding::with_subject);
     findings.chain(issuers::check(manifests)).chain(old_chart::check(manifests, topology)).collect()
 }
 

@@ -68,8 +68,8 @@ impl Judge<'_> {
         };
         // Only the pods can show whether other content works.
         let is_error = self.is_needed(live) && self.pods.iter().any(|pod| !pod.has_condition("Ready"));
-        let message = format!("{} differs from revision {number} in {}", reference(live), field.path);
-        Some(Problem { is_error, ..Problem::error(ProblemKind::ObjectChanged, message, next) })
+        let state = format!("differs from revision {number} in {}", field.path);
+        Some(Problem { is_error, ..object_error(ProblemKind::ObjectChanged, live, &state, next) })
     }
 
     /// Returns why a Service of the chart doesn't lead to the pods, and the advice.
@@ -110,7 +110,7 @@ impl Judge<'_> {
             "Certificate" => (false, "so the certificate isn't renewed"),
             _ => (false, "so it can't do its job"),
         };
-        Problem { is_error, ..Problem::error(id, format!("{} {state}, {effect}", reference(object)), next) }
+        Problem { is_error, ..object_error(id, object, &format!("{state}, {effect}"), next) }
     }
 
     fn is_needed(&self, object: &Manifest) -> bool {
@@ -184,6 +184,11 @@ impl Judge<'_> {
         }
         format!("put each value into a file, and run: {}", self.commands.set_keys(&object.kind, &object.name, keys))
     }
+}
+
+fn object_error(id: ProblemKind, object: &Manifest, state: &str, next: String) -> Problem {
+    let secret = (object.kind == "Secret").then(|| object.name.clone());
+    Problem { secret, ..Problem::error(id, format!("{} {state}", reference(object)), next) }
 }
 
 /// Returns the pod, a running container and its folder with all keys of a Secret.

@@ -7,7 +7,7 @@ use rqchart_core::plan::{Concern, ConsequenceKind, Remedy};
 
 use crate::Manifest;
 use crate::plan::compare::Changes;
-use crate::render::check::check_objects;
+use crate::render::check::{MaskedFinding, check_objects};
 
 /// Returns the new findings about objects that can reach a cluster.
 pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
@@ -16,18 +16,20 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
     let namespaces: HashSet<_> = relevant.map(|it| &it.namespace).collect();
     let mut found = findings(sides.new.objects.iter().filter(|it| namespaces.contains(&it.namespace)));
     // Nothing runs before a first install, so only what keeps it from working counts.
-    found.retain(|(it, finding)| scope.includes(it) || scope.installs(it) && stops(it, finding));
+    found.retain(|(it, finding)| scope.includes(it) || scope.installs(it) && stops(it, &finding.diagnostic));
     if !found.is_empty() {
         let old = sides.whole_old_objects();
-        let known: HashSet<_> =
-            findings(&old).into_iter().map(|(it, finding)| (&it.namespace, finding.message)).collect();
-        found.retain(|(manifest, finding)| !known.contains(&(&manifest.namespace, finding.message.clone())));
+        let key = |(it, finding): &(&Manifest, MaskedFinding)| {
+            (it.namespace.clone(), it.kind.clone(), it.name.clone(), finding.diagnostic.message.clone())
+        };
+        let known: HashSet<_> = findings(&old).iter().map(key).collect();
+        found.retain(|finding| !known.contains(&key(finding)));
     }
     found.into_iter().map(|(manifest, finding)| (manifest, concern(manifest, &finding))).collect()
 }
 
 /// Checks the objects of each namespace by themselves.
-fn findings<'a>(objects: impl IntoIterator<Item = &'a Manifest>) -> Vec<(&'a Manifest, Diagnostic)> {
+fn findings<'a>(objects: impl IntoIterator<Item = &'a Manifest>) -> Vec<(&'a Manifest, MaskedFinding)> {
     let mut namespaces = BTreeMap::<_, Vec<_>>::new();
     for manifest in objects {
         namespaces.entry(&manifest.namespace).or_default().push(manifest);
@@ -46,22 +48,14 @@ fn stops(manifest: &Manifest, finding: &Diagnostic) -> bool {
     finding.severity == Severity::Error || finding.code == Code::BlockedPort || is_unreachable && !manifest.is_extra()
 }
 
-fn concern(manifest: &Manifest, finding: &Diagnostic) -> Concern {
+fn concern(manifest: &Manifest, MaskedFinding { diagnostic: finding, summary }: &MaskedFinding) -> Concern {
     let object = format!("{}/{}", manifest.kind, manifest.name);
-    let subject = format!("{} {}: ", manifest.kind, manifest.name);
-    let mut message = finding.message.strip_prefix(&subject).unwrap_or(&finding.message).to_owned();
-    // A finding about a field may quote its value.
-    if let Some((field, _)) = message.split_once(": ").filter(|_| finding.code == Code::KubernetesField)
-        && [".env", ".args", ".command", ".httpHeaders"].iter().any(|part| field.contains(part))
-    {
-        message = format!("{field} isn't valid");
-    }
     let remedy = if stops(manifest, finding) {
         Remedy::Stop(format!("correct {object}"))
     } else {
-        Remedy::confirm_intent(&object, &message)
+        Remedy::confirm_intent(&object, summary)
     };
     let kind =
         if finding.severity == Severity::Error { ConsequenceKind::NewError } else { ConsequenceKind::NewWarning };
-    Concern::new(kind, object, format!("{message} ({})", finding.code), remedy)
+    Concern::new(kind, object, format!("{summary} ({})", finding.code), remedy)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Severity};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Severity};
 
 use super::index::Index;
 use super::outside::Outside;
@@ -13,6 +13,42 @@ use crate::objects::Manifest;
 pub(super) const RENAMED_HINT: &str =
     "kustomize doesn't rename this: use fullnameOverride in the values instead of namePrefix or nameSuffix";
 
+/// A finding about an object.
+pub(super) struct ObjectFinding {
+    /// The kind and name of the object, unless the message has them.
+    subject: Option<String>,
+    /// The field that Kubernetes would refuse, with dots.
+    pub(super) field: Option<String>,
+    pub(super) finding: Finding,
+}
+
+impl ObjectFinding {
+    pub(super) fn new(manifest: &Manifest, diagnostic: Diagnostic) -> Self {
+        let finding = Diagnostic { path: manifest.path.clone(), ..diagnostic }.into();
+        Self { subject: Some(format!("{} {}", manifest.kind, manifest.name)), field: None, finding }
+    }
+
+    /// Takes a finding whose path leads to a field of the object.
+    pub(super) fn in_field(manifest: &Manifest, diagnostic: Diagnostic) -> Self {
+        let field = diagnostic.dotted_path();
+        let message = format!("{field}: {}", diagnostic.message);
+        Self { field: Some(field), ..Self::new(manifest, Diagnostic { message, ..diagnostic }) }
+    }
+
+    /// Takes a finding whose message names its object.
+    pub(super) fn complete(finding: Finding) -> Self {
+        Self { subject: None, field: None, finding }
+    }
+
+    /// Returns the finding with the object at the start of its message.
+    pub(super) fn with_subject(mut self) -> Finding {
+        if let Some(subject) = self.subject {
+            self.finding.message.insert_str(0, &format!("{subject}: "));
+        }
+        self.finding
+    }
+}
+
 pub(super) struct Checker<'a> {
     /// The objects by kind and name.
     pub(super) objects: Index<'a>,
@@ -20,7 +56,7 @@ pub(super) struct Checker<'a> {
     created_secrets: BTreeSet<&'a str>,
     pub(super) workloads: Workloads<'a>,
     pub(super) outside: Outside<'a>,
-    pub(super) findings: Vec<Diagnostic>,
+    pub(super) findings: Vec<ObjectFinding>,
 }
 
 impl<'a> Checker<'a> {
@@ -39,16 +75,16 @@ impl<'a> Checker<'a> {
     }
 
     pub(super) fn error(&mut self, code: Code, manifest: &Manifest, message: &str) {
-        let mut message = format!("{} {}: {message}", manifest.kind, manifest.name);
+        let mut message = message.to_owned();
         if let Outside::Release { .. } = self.outside {
             message.push_str(&format!(" ({})", manifest.template));
         }
-        self.findings.push(Diagnostic::error(code, manifest.path.clone(), message));
+        self.findings.push(ObjectFinding::new(manifest, Diagnostic::error(code, "", message)));
     }
 
     pub(super) fn warning(&mut self, code: Code, manifest: &Manifest, message: &str) {
         self.error(code, manifest, message);
-        self.findings.last_mut().expect("it was just added").severity = Severity::Warning;
+        self.findings.last_mut().expect("it was just added").finding.severity = Severity::Warning;
     }
 
     /// Returns whether an object that isn't among the manifests may be in the cluster, which only finished manifests leave
@@ -68,7 +104,7 @@ impl<'a> Checker<'a> {
 
     /// Adds a hint to the last finding.
     pub(super) fn add_hint(&mut self, hint: &str) {
-        self.findings.last_mut().expect("it was just added").hint = Some(hint.to_owned());
+        self.findings.last_mut().expect("it was just added").finding.hint = Some(hint.to_owned());
     }
 
     /// Adds an error, or a warning if the object may belong to others that are not among the manifests: it is finished, or it

@@ -7,7 +7,7 @@ use rqchart_core::release::ApiVersions;
 use rqchart_core::schema;
 use rqchart_core::topology::OPTIONAL_APIS;
 
-use super::checker::Checker;
+use super::checker::{Checker, ObjectFinding};
 use super::issuers;
 use super::outside::{Outside, TargetCluster};
 use crate::compat::diagnostics;
@@ -98,7 +98,8 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
         namespaces.entry(manifest.namespace.clone()).or_default().push(manifest);
     }
     for manifests in namespaces.values() {
-        result.add(manifests, api_versions);
+        let findings = result.check(manifests, api_versions);
+        result.detailed.extend(findings.into_iter().map(ObjectFinding::with_subject));
     }
     let files: HashMap<_, _> = files.iter().map(|(name, text)| (*name, ManifestFile::new(name, text))).collect();
     for finding in result.detailed.iter_mut().chain(result.uploads.iter_mut().map(|upload| &mut upload.finding)) {
@@ -113,26 +114,37 @@ pub fn check_files(files: &[(&str, &str)], api_versions: &ApiVersions) -> Finish
     result
 }
 
-/// Checks the finished objects of one namespace. Returns each finding, without free text, with the index of its object.
-pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, Diagnostic)> {
+/// A finding for a plan. It has none of the user's free text, and doesn't begin with the name of its object.
+pub(crate) struct MaskedFinding {
+    pub(crate) diagnostic: Diagnostic,
+    /// The message to show. It doesn't quote the value of a field that can hold a secret.
+    pub(crate) summary: String,
+}
+
+/// Checks the finished objects of one namespace. Returns each finding with the index of its object.
+pub(crate) fn check_objects(mut manifests: Vec<Manifest>) -> Vec<(usize, MaskedFinding)> {
+    const SECRET_FIELDS: [&str; 4] = [".env", ".args", ".command", ".httpHeaders"];
     for (index, manifest) in manifests.iter_mut().enumerate() {
         manifest.path = index.to_string();
     }
-    let mut result = Finished { detailed: issuers::check(&manifests), ..Finished::default() };
-    result.add(&manifests, &ApiVersions::default());
+    let findings = Finished::default().check(&manifests, &ApiVersions::default());
     let mut free_texts = BTreeMap::new();
-    let masked = |mut finding: Finding| {
+    let masked = |ObjectFinding { mut finding, field, .. }| {
         let index: usize = finding.path.parse().expect("it was written above");
         let object = free_texts.entry(index).or_insert_with(|| Place::Other.find(&manifests[index].object));
         mark_in_manifest(&mut finding, object, &[]);
-        (index, finding.masked().diagnostic)
+        let diagnostic = finding.masked().diagnostic;
+        if let Some(field) = field.filter(|field| SECRET_FIELDS.iter().any(|part| field.contains(part))) {
+            finding.message = format!("{field} isn't valid");
+        }
+        (index, MaskedFinding { diagnostic, summary: finding.masked().diagnostic.message })
     };
-    result.detailed.into_iter().map(masked).collect()
+    issuers::check(&manifests).into_iter().map(ObjectFinding::complete).chain(findings).map(masked).collect()
 }
 
 impl Finished {
-    /// Checks the objects of one namespace. They can only refer to each other.
-    fn add(&mut self, manifests: &[Manifest], api_versions: &ApiVersions) {
+    /// Checks the objects of one namespace, and notes what they need. They can only refer to each other.
+    fn check(&mut self, manifests: &[Manifest], api_versions: &ApiVersions) -> Vec<ObjectFinding> {
         let cluster = TargetCluster::new(manifests);
         self.has_release |= !cluster.releases.is_empty();
         let mut checker = Checker::new(manifests, Outside::Cluster(cluster));
@@ -151,14 +163,12 @@ impl Finished {
                 checker.check_flags(manifest);
                 checker.check_policies(manifest);
             }
-            checker.findings.extend(schema::lint_object(&manifest.kind, &manifest.object).into_iter().map(|finding| {
-                let field = finding.dotted_path();
-                let message = format!("{} {}: {field}: {}", manifest.kind, manifest.name, finding.message);
-                Diagnostic { path: manifest.path.clone(), message, ..finding }
-            }));
+            let in_fields = schema::lint_object(&manifest.kind, &manifest.object);
+            checker.findings.extend(in_fields.into_iter().map(|finding| ObjectFinding::in_field(manifest, finding)));
         }
-        self.detailed.extend(checker.findings.drain(..).map(Finding::from));
+        let findings = std::mem::take(&mut checker.findings);
         self.needed.append(&mut checker.needed());
+        findings
     }
 }
 

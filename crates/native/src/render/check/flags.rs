@@ -1,9 +1,8 @@
 //! Checks the command line of rqlited in finished manifests.
 
-use rqchart_core::diagnostic::Diagnostic;
 use rqchart_core::rules::check_command_line;
 
-use super::checker::Checker;
+use super::checker::{Checker, ObjectFinding};
 use crate::objects::Manifest;
 use crate::objects::image::Image;
 use crate::objects::views::ObjectExt as _;
@@ -15,8 +14,7 @@ impl Checker<'_> {
         let words = container.command().chain(container.args());
         let arguments: Vec<_> = words.skip_while(|word| *word != "/etc/rqlite/start.sh").skip(1).collect();
         for finding in check_command_line(&arguments, Image::parse(container.image()).version()) {
-            let message = format!("{} {}: {}", set.kind, set.name, finding.message);
-            self.findings.push(Diagnostic { path: set.path.clone(), message, ..finding });
+            self.findings.push(ObjectFinding::new(set, finding));
         }
     }
 }
