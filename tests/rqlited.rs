@@ -7,6 +7,7 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -81,6 +82,11 @@ impl Rqlited {
         self.process.0.kill().unwrap();
         self.process.0.wait().unwrap();
         self.process = Process(self.command.spawn().unwrap());
+    }
+
+    /// Sends it a signal, for example to freeze it.
+    pub fn signal(&self, signal: Signal) {
+        kill_process(Pid::from_child(&self.process.0), signal).unwrap();
     }
 
     /// Returns the folder of its files.

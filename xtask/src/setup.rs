@@ -34,7 +34,7 @@ pub(crate) fn install() -> Result<(), String> {
     // Debian's rclone is enough for all tests but one.
     let rclone: &[_] = if exists("micromamba") { &[] } else { &[("rclone", "rclone")] };
     let programs = install_programs(&[DRILL_PROGRAMS, PROGRAMS, rclone].concat());
-    all([programs, tools::install(), install_python_yaml(), install_s3_server(), install_wasm_target()])
+    all([programs, tools::install(), install_python_modules(), install_s3_server(), install_wasm_target()])
 }
 
 /// Installs only what drills with processes need.
@@ -56,12 +56,12 @@ pub(crate) fn install_programs(programs: &[(&str, &str)]) -> Result<(), String> 
     apt_install(&missing)
 }
 
-/// Tests compare with PyYAML, which reads YAML 1.1 as many tools do.
-fn install_python_yaml() -> Result<(), String> {
-    if !exists("python3") || output(command("python3").args(["-c", "import yaml"])).is_ok() {
+/// Tests compare with PyYAML, which reads YAML 1.1 as many tools do. The page's snippet for Python uses requests.
+fn install_python_modules() -> Result<(), String> {
+    if !exists("python3") || output(command("python3").args(["-c", "import requests, yaml"])).is_ok() {
         return Ok(());
     }
-    run_if_allowed("python3 -m pip install --quiet pyyaml")
+    run_if_allowed("python3 -m pip install --quiet pyyaml requests")
 }
 
 /// Installs an S3 server for the tests of backups. Ubuntu's Python accepts programs only from pipx.

@@ -1,6 +1,7 @@
 //! How clients reach a release: its addresses, and commands to copy.
 
 mod application;
+mod programs;
 
 use rqchart_core::plan::quoted;
 use schemars::JsonSchema;
@@ -13,7 +14,7 @@ use crate::objects::views::{ContainerView, ObjectExt as _, PodView, list, text};
 #[doc(hidden)] // for the page
 pub use application::{Application, application};
 
-/// A text to copy: a command, or a few lines of a program.
+/// A text to copy: a command, or a short program.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Snippet {
@@ -192,7 +193,9 @@ impl<'a> Client<'a> {
         } else {
             format!("'{address}/db/query?pretty'")
         };
-        format!("curl --get{user}{options}{certificate} {url} --data-urlencode 'q=SELECT 1'\n")
+        format!(
+            "curl --fail-with-body --max-time 10 --get{user}{options}{certificate} {url} --data-urlencode 'q=SELECT 1'\n"
+        )
     }
 
     /// Returns a query with curl through another host and port than those of the Service.
@@ -220,66 +223,6 @@ impl<'a> Client<'a> {
             "address=$(kubectl get --namespace {namespace} service/{service} -o jsonpath='{{{INGRESS}.ip}}{{{INGRESS}.hostname}}')\n\
              echo \"$address\"\n{}",
             self.curl_through(&format!("$address:{port}")),
-        )
-    }
-
-    fn programs(&self, address: &str) -> Vec<Snippet> {
-        let mut programs = vec![Snippet { title: "Python", text: self.python(address) }];
-        if !self.is_mutual {
-            programs.push(Snippet { title: "JavaScript", text: self.javascript(address) });
-            programs.push(Snippet { title: "Go", text: self.go(address) });
-        }
-        programs
-    }
-
-    fn python(&self, address: &str) -> String {
-        let mut arguments = String::new();
-        if self.has_users {
-            arguments.push_str(", auth=(\"app\", os.environ[\"RQLITE_PASSWORD\"])");
-        }
-        if self.https {
-            arguments.push_str(", verify=\"ca.crt\"");
-        }
-        if self.is_mutual {
-            arguments.push_str(", cert=(\"tls.crt\", \"tls.key\")");
-        }
-        let import = if self.has_users { "import os\nimport requests" } else { "import requests" };
-        format!(
-            "{import}\n\n\
-             answer = requests.post(\"{address}/db/query\", json=[[\"SELECT ?\", 1]]{arguments})\n\
-             print(answer.json()[\"results\"][0][\"values\"])\n",
-        )
-    }
-
-    fn javascript(&self, address: &str) -> String {
-        let mut headers = "\n    \"Content-Type\": \"application/json\",".to_owned();
-        if self.has_users {
-            headers.push_str("\n    Authorization: `Basic ${btoa(`app:${process.env.RQLITE_PASSWORD}`)}`,");
-        }
-        let certificate = if self.https { "// Start Node.js with NODE_EXTRA_CA_CERTS=ca.crt\n" } else { "" };
-        format!(
-            "{certificate}const answer = await fetch(\"{address}/db/query\", {{\n  \
-               method: \"POST\",\n  \
-               headers: {{{headers}\n  }},\n  \
-               body: JSON.stringify([[\"SELECT ?\", 1]]),\n\
-             }});\n\
-             console.log((await answer.json()).results[0].values);\n",
-        )
-    }
-
-    fn go(&self, address: &str) -> String {
-        let certificate = if self.https { "// start the program with SSL_CERT_FILE=ca.crt\n" } else { "" };
-        let address = match (self.has_users, address.split_once("://")) {
-            (true, Some((scheme, rest))) => {
-                format!("\"{scheme}://app:\" + os.Getenv(\"RQLITE_PASSWORD\") + \"@{rest}/\"")
-            }
-            _ => format!("\"{address}/\""),
-        };
-        format!(
-            "{certificate}// import \"github.com/rqlite/gorqlite\"\n\
-             connection, err := gorqlite.Open({address})\n\
-             if err != nil {{\n\tlog.Fatal(err)\n}}\n\
-             rows, err := connection.QueryOne(\"SELECT 1\")\n"
         )
     }
 }
@@ -343,7 +286,7 @@ mod tests {
     fn clients_log_in_and_check_certificates_only_where_the_cluster_asks_for_it() {
         let plain = texts(&json!({})).concat();
         assert!(plain.contains("'http://localhost:4001/db/query?pretty'"), "{plain}");
-        assert!(plain.contains("\"http://rqdb-client.db.svc:4001/db/query\""), "{plain}");
+        assert!(plain.contains("\"http://rqdb-client.db.svc:4001\""), "{plain}");
         for word in ["--user", "PASSWORD", "ca.crt", "https"] {
             assert!(!plain.contains(word), "{word}: {plain}");
         }
