@@ -33,14 +33,14 @@ enum Command {
     /// Check values or finished manifests, and print errors and warnings
     ///
     /// Each FILE has the values of one cluster, or finished manifests. The type is detected from the content; a folder must have
-    /// manifests. All clusters share the values from flags: a FILE wins over -f and --preset, and --set wins over a FILE.
+    /// manifests. Values from flags apply to all clusters. A FILE overrides -f and --preset, and --set overrides a FILE.
     Lint(lint::LintArgs),
     /// Show what a change does to a running cluster, and the safe steps
     Plan(plan::PlanArgs),
     /// Plan the changes of all releases since a git commit, as Markdown for a pull request
     ///
     /// It renders every release of COMMIT and of the work tree, each side with its own values and chart, and lists those whose
-    /// manifests differ. Value flags apply to both sides. As in plan, -f wins over a release's file; with --fleet it doesn't.
+    /// manifests differ. Value flags apply to both sides. -f overrides a release's own file, as in plan. With --fleet, the release's file overrides -f.
     Review(review::ReviewArgs),
     /// Simulate failures and operations on the cluster that the values describe
     Simulate(simulate::SimulateArgs),

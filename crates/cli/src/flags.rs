@@ -37,7 +37,7 @@ pub(crate) struct ValueArgs {
     /// Set values to the content of files
     #[arg(long, value_name = "KEY=FILE")]
     pub(crate) set_file: Vec<String>,
-    /// Set one value to text, without special characters
+    /// Set one value to this exact text; commas and backslashes have no special meaning
     #[arg(long, value_name = "KEY=TEXT")]
     pub(crate) set_literal: Vec<String>,
 }

@@ -44,7 +44,7 @@ pub(crate) struct ConnectionArgs {
     pub(crate) namespace: Option<String>,
     #[command(flatten)]
     cluster: ContextArgs,
-    /// User of rqlite; the password is asked for, or is in `RQLITE_PASSWORD` [default: users of the release's Secret]
+    /// User of rqlite; the password is read from `RQLITE_PASSWORD`, or from a prompt [default: users of the release's Secret]
     #[arg(long, value_name = "NAME")]
     user: Option<String>,
     /// Timeout for each wait, and for a silent connection: seconds, or a time such as 90s or 5m

@@ -8,10 +8,10 @@ use crate::verdict::Verdict;
 pub(super) enum Command {
     /// Install or change a release: run the preflight checks, and then the safe steps
     Apply(apply::ApplyArgs),
-    /// Apply a release that doesn't exist yet
+    /// Install a new release; like apply, but fails if the release exists
     #[command(hide = true)]
     Install(apply::ApplyArgs),
-    /// Apply a release that exists. Without any values, it keeps the stored ones
+    /// Change an existing release. If you give no values, it keeps the stored ones
     #[command(hide = true)]
     Upgrade(apply::UpgradeArgs),
     /// List the releases
@@ -29,13 +29,13 @@ pub(super) enum Command {
     /// Delete a release, and keep its volumes
     #[command(hide = true, aliases = ["un", "del"])]
     Uninstall(delete::DeleteArgs),
-    /// Try values on a cluster, with failures and scaling of a throwaway release
+    /// Test values on your cluster: install a temporary release, cause failures, and scale it
     Test(test::TestArgs),
     /// Show whether a running cluster is healthy, who leads, and what is wrong
     Status(status::StatusArgs),
-    /// Print the logs of all pods of a release, by time
+    /// Print the logs of all pods of a release, sorted by time
     Logs(logs::LogsArgs),
-    /// Save a checked backup of a running database, or use the scheduled backups
+    /// Save a checked backup of a running database, or run or list its scheduled backups
     Backup(backup::BackupArgs),
     /// Replace the data of a running cluster with a backup
     Restore(restore::RestoreArgs),

@@ -29,7 +29,7 @@ pub(crate) struct ApplyArgs {
     release: Option<String>,
     #[command(flatten)]
     change: ChangeArgs,
-    /// Start with the values and the chart that the release has now, and change only what is given
+    /// Start with the values and the chart that the release has now, and change only the values that you give
     #[arg(long, alias = "reset-then-reuse-values", conflicts_with = "reset_values")]
     reuse_values: bool,
     /// Start with the defaults, and don't warn about stored values that are left out

@@ -13,10 +13,10 @@ use crate::{output, report};
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("task").required(true), after_help = "Example: rqchart backup rqdb -n db -o rqdb.sqlite")]
 pub(crate) struct BackupArgs {
-    /// New file for a backup of the leader's database; it appears only if the backup is intact
+    /// Save a backup of the leader's database to this new file. The file is created only if the backup is intact
     #[arg(short, long, value_name = "FILE", group = "task")]
     output: Option<PathBuf>,
-    /// If no leader answers, as during a write that never ends, save the newest data that a pod or its volume has, and say what may be missing
+    /// If no leader answers, save the newest data of any pod or volume. The command says which rows may be missing
     #[arg(long, conflicts_with_all = ["job", "list", "let_go"])]
     without_leader: bool,
     /// Run the job of backup.scheduled now, and follow its log
@@ -25,7 +25,7 @@ pub(crate) struct BackupArgs {
     /// List the backups of backup.scheduled
     #[arg(long, group = "task")]
     list: bool,
-    /// Stop holding a backup from before a loss of data, so that the job may delete it
+    /// Allow the job to delete a held backup. After a loss of data, the job holds the last backup from before the loss
     #[arg(long, value_name = "NAME", group = "task")]
     let_go: Option<String>,
     #[command(flatten)]

@@ -21,7 +21,7 @@ pub(crate) struct CreateArgs {
     /// Write a chart that extends the built-in one, instead of a copy. It has only your files, and gets all later corrections
     #[arg(long)]
     pub(crate) extend: bool,
-    /// Start with your changes in this copy of the chart, and list them
+    /// Convert this copy of the chart: list your changes in it, and write them into the new chart
     #[arg(long, value_name = "COPY", requires = "extend")]
     pub(crate) from: Option<PathBuf>,
 }

@@ -15,10 +15,10 @@ pub(crate) struct DeleteArgs {
     /// Name of the release
     #[arg(value_name = "RELEASE")]
     release: String,
-    /// Also delete its PVCs, with the database and the scheduled backups on them, unless others own or use them
+    /// Also delete its PVCs, which hold the database and the scheduled backups. PVCs that other workloads own or use are kept
     #[arg(long)]
     delete_volumes: bool,
-    /// Don't ask
+    /// Don't ask for confirmation
     #[arg(short, long)]
     yes: bool,
     /// Show what would be deleted, but change nothing

@@ -22,7 +22,7 @@ pub(crate) struct ExplainArgs {
     /// Path of a setting, id from a message, or words to search for
     #[arg(value_name = "PATH|ID|WORDS", required = true)]
     pub(crate) query: Vec<String>,
-    /// Folder or archive of a chart whose own values, below custom, are explained too
+    /// Also explain the custom values of this chart (a folder or archive)
     #[arg(long, value_name = "PATH")]
     pub(crate) chart: Option<PathBuf>,
 }

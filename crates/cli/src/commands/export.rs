@@ -33,10 +33,10 @@ pub(crate) struct HelmArgs {
     /// Folder for the chart. An earlier chart of the same release in it is replaced; your own files stay
     #[arg(short, long, value_name = "DIR")]
     pub(crate) destination: PathBuf,
-    /// Version of the exported chart, such as 1.4.0 [default: that of --chart, or else the one in DIR, or else the built-in one]
+    /// Version of the exported chart, such as 1.4.0 [default: the version of --chart, of the chart in DIR, or of the built-in chart]
     #[arg(long, value_name = "VERSION", value_parser = parse_version)]
     pub(crate) chart_version: Option<String>,
-    /// Name of the exported chart. Each release needs its own in a registry [default: as for --chart-version]
+    /// Name of the exported chart. In a registry, each release needs a different name [default: the name of --chart, of the chart in DIR, or of the built-in chart]
     #[arg(long, value_name = "NAME", value_parser = parse_name)]
     pub(crate) chart_name: Option<String>,
     /// Treat warnings as errors

@@ -56,13 +56,13 @@ pub(crate) struct HelmArgs {
     #[expect(clippy::doc_markdown, reason = "this is help text")]
     #[arg(value_name = "FILE", required_unless_present = "values")]
     pub(crate) files: Vec<String>,
-    /// The same, as for helm install
+    /// Another way to name such a file, as in helm install
     #[arg(short = 'f', long, value_name = "FILE", value_delimiter = ',')]
     pub(crate) values: Vec<String>,
     /// Print the manifests of the Secrets that the values name, instead of the values
     #[arg(long)]
     pub(crate) secrets: bool,
-    /// Name of the new release, with which the names of these Secrets begin [default: rqlite]
+    /// Name of the new release; it is the prefix of the Secrets' names [default: rqlite]
     #[arg(short, long, value_name = "RELEASE")]
     pub(crate) release: Option<String>,
 }

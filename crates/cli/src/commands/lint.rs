@@ -20,12 +20,12 @@ pub(crate) struct LintArgs {
     /// Output format
     #[arg(short, long, value_enum, default_value_t = ReportFormat::Text)]
     pub(crate) output: ReportFormat,
-    /// Check many releases, described as for template --fleet
+    /// Check all releases in this folder (see template --fleet)
     #[arg(long, value_name = "FOLDER", conflicts_with_all = ["targets", "from_link"])]
     pub(crate) fleet: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) findings: FindingArgs,
-    /// Files to check, which end in .yaml, .yml or .json or contain a slash; or the release's name [default: rqlite, or that of the file]
+    /// Files to check, or the release's name. An argument is a file if it ends in .yaml, .yml or .json, or contains a slash [default name: the file's, or rqlite]
     #[arg(value_name = "FILE|RELEASE")]
     pub(crate) targets: Vec<String>,
     // After the others, because its heading applies to all arguments that follow.

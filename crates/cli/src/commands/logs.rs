@@ -16,13 +16,13 @@ const TAIL: u32 = 1000;
 #[derive(Debug, Args)]
 #[command(after_help = "If a log can't be read, it prints the others, and the exit code is 2.")]
 pub(crate) struct LogsArgs {
-    /// Last lines of each container [default: 1000, or all with --since]
+    /// Number of recent lines to print for each container [default: 1000, or all with --since]
     #[arg(long, value_name = "LINES")]
     tail: Option<u32>,
-    /// Only newer lines: seconds, or a time such as 90s or 5m
+    /// Print only lines that are newer than this: seconds, or a duration such as 90s or 5m
     #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     since: Option<u32>,
-    /// Show the containers that ran before their last restart
+    /// Print the logs from before each container's last restart
     #[arg(short, long)]
     previous: bool,
     #[command(flatten)]

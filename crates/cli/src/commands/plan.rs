@@ -31,10 +31,10 @@ pub(crate) struct PlanArgs {
     /// Read OLD from the cluster with kubectl get; name only NEW
     #[arg(long)]
     pub(crate) from_cluster: bool,
-    /// Confirm that the release is not in the cluster yet, although similar ones are
+    /// Confirm that the release is new, even if the cluster has similar releases
     #[arg(long, requires = "from_cluster")]
     pub(crate) first_install: bool,
-    /// Verdicts with an exit code of their own; with never, the code is 0 whatever the verdict is
+    /// Fail for this verdict and worse ones
     #[arg(long, value_name = "VERDICT", value_enum, default_value_t = FailOn::Steps)]
     pub(crate) fail_on: FailOn,
     /// Output format

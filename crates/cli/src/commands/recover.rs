@@ -16,19 +16,19 @@ use crate::verdict::Verdict;
     after_help = "If the command is interrupted, run it again. Exit codes: 0 repaired, 1 rows still differ, 2 refused or failed."
 )]
 pub(crate) struct RecoverArgs {
-    /// Pod whose data is kept, among those with the newest log [default: the first of them]
+    /// Keep the data of this pod. It must have the newest Raft log [default: the first such pod]
     #[arg(long, value_name = "POD", group = "repair")]
     survivor: Option<String>,
     /// Replace the disk of one pod whose rows differ, or that doesn't start; its data is saved in the current folder
     #[arg(long, value_name = "POD", group = "repair")]
     rebuild: Option<String>,
-    /// Give up a Kubernetes node that is off and won't return, with this release's local disks on it; can be repeated
+    /// Give up a Kubernetes node that is off and won't return. The release's local disks on that node are lost. Can be repeated
     #[arg(long, value_name = "NODE", value_delimiter = ',', group = "repair")]
     lost_node: Vec<String>,
-    /// Move a pod off a node that works; a disk that can't go along is replaced
+    /// Move a pod away from a working node. If its disk is bound to that node, the pod gets a new disk
     #[arg(long = "move", value_name = "POD", group = "repair")]
     move_pod: Option<String>,
-    /// Don't ask
+    /// Don't ask for confirmation
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]

@@ -12,7 +12,7 @@ use crate::verdict::Verdict;
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("source").required(true))]
-#[command(after_help = "Clients are kept away meanwhile. If the command is interrupted, run it again.")]
+#[command(after_help = "Clients can't connect during the restore. If the command is interrupted, run it again.")]
 pub(crate) struct RestoreArgs {
     /// SQLite file to restore; it may be compressed with gzip
     #[arg(long, value_name = "FILE", group = "source")]
@@ -21,13 +21,13 @@ pub(crate) struct RestoreArgs {
     /// release, or latest
     #[arg(long, value_name = "COPY", group = "source")]
     from_copy: Option<String>,
-    /// New file for the present data [default: one with the time, in the current folder]
+    /// Save the current data to this new file first [default: a file with a timestamp, in the current folder]
     #[arg(long, value_name = "FILE")]
     save_as: Option<PathBuf>,
-    /// If no leader answers, as during a write that never ends, delete all pods and their disks, and start a new cluster with the backup
+    /// If no leader answers, delete all pods and their disks, and start a new cluster from the backup. Use it for a write that never ends
     #[arg(long)]
     start_over: bool,
-    /// Don't ask
+    /// Don't ask for confirmation
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]

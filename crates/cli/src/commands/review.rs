@@ -29,10 +29,10 @@ pub(crate) struct ReviewArgs {
     /// Values files or manifests, one for each release. Quote patterns, so that they match deleted files too: 'clusters/*.yaml'
     #[arg(value_name = "PATTERN", required_unless_present = "fleet")]
     patterns: Vec<PathBuf>,
-    /// Compare the releases of a fleet, described as for template --fleet
+    /// Compare all releases in this folder (see template --fleet)
     #[arg(long, value_name = "FOLDER", conflicts_with_all = ["patterns", "release", "from_link"])]
     fleet: Option<PathBuf>,
-    /// File or pattern with values that lie below those of each release
+    /// File or pattern with values for all releases. Each release's own file overrides them
     #[arg(long, value_name = "PATTERN")]
     shared_values: Vec<PathBuf>,
     /// Fail for this verdict and worse ones; a release without a plan is the worst
@@ -46,7 +46,7 @@ pub(crate) struct ReviewArgs {
     verdict_file: Option<PathBuf>,
     #[command(flatten)]
     findings: FindingArgs,
-    /// Name of all releases [default: that of each file, up to the first dot]
+    /// Use this name for every release [default: the name of its file, up to the first dot]
     #[arg(short, long, value_name = "RELEASE", help_heading = "Release")]
     release: Option<String>,
     // After the others, because its heading applies to all arguments that follow.

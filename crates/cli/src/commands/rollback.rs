@@ -13,7 +13,7 @@ pub(crate) struct RollbackArgs {
     /// Name of the release [default: the only one in the namespace]
     #[arg(value_name = "RELEASE")]
     release: Option<String>,
-    /// Number from rqchart history [default: the last success before the newest revision]
+    /// Number from rqchart history [default: the last successful revision before the current one]
     #[arg(value_name = "REVISION")]
     revision: Option<u32>,
     #[command(flatten)]

@@ -12,10 +12,10 @@ use crate::{input, output, report};
 
 #[derive(Debug, Args)]
 pub(crate) struct SchemaArgs {
-    /// Use draft 7, for editors. It accepts a file that leaves required keys to another one
+    /// Use draft 7, for editors. This schema allows missing keys, because another values file may set them
     #[arg(long)]
     pub(crate) draft07: bool,
-    /// Folder or archive of a chart whose own values are included
+    /// Include the custom values of this chart (a folder or archive)
     #[arg(long, value_name = "PATH")]
     pub(crate) chart: Option<PathBuf>,
 }

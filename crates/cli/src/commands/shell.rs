@@ -20,7 +20,7 @@ use screen::Screen;
 /// SQL runs on the leader. Without --user, the shell logs in as the user of the release's Secret who has the most permissions.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "With -c or -f, the exit code is 1 if a statement fails. Piped input runs as with -f, unless each of its lines is a dot command or a whole statement: then it goes on after a failure, and the exit code is 0, unless you add --bail."
+    after_help = "With -c or -f, the exit code is 1 if a statement fails.\n\nIf each line of piped input is a whole statement or a dot command, the shell continues after a failure and exits with 0. Add --bail to stop instead. All other piped input runs as with -f."
 )]
 pub(crate) struct ShellArgs {
     /// Run this SQL, and print only its rows. It stops at the first statement that fails

@@ -29,7 +29,7 @@ pub(crate) struct TestArgs {
     /// Treat warnings as errors
     #[arg(long)]
     strict: bool,
-    /// Hide a warning about the values, or accept a failed preflight check, such as no-node where nodes are made on demand
+    /// Hide a warning about the values, or accept a failed preflight check, such as no-node if an autoscaler adds nodes
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = allow::parse)]
     allow: Vec<String>,
     // After the others, because their headings apply to all arguments that follow.

@@ -20,7 +20,7 @@ pub(crate) const EXIT_CODES: &str = "If the command is interrupted, run it again
 
 #[derive(Debug, Args)]
 pub(crate) struct ChangeArgs {
-    /// Don't ask, not even before manual steps
+    /// Don't ask for confirmation, not even before manual steps
     #[arg(short, long)]
     yes: bool,
     /// Run the preflight checks and show the plan, but change nothing

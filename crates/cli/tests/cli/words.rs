@@ -289,9 +289,9 @@ fn help_and_version_go_to_standard_output() {
 
     Watch, back up and repair:
       status       Show whether a running cluster is healthy, who leads, and what is wrong
-      logs         Print the logs of all pods of a release, by time
+      logs         Print the logs of all pods of a release, sorted by time
       shell        Open rqlite's shell in a running cluster
-      backup       Save a checked backup of a running database, or use the scheduled backups
+      backup       Save a checked backup of a running database, or run or list its scheduled backups
       restore      Replace the data of a running cluster with a backup
       recover      Repair a cluster that has lost its quorum or a Kubernetes node, or rebuild or move one pod
 
@@ -307,7 +307,7 @@ fn help_and_version_go_to_standard_output() {
       lint         Check values or finished manifests, and print errors and warnings
       review       Plan the changes of all releases since a git commit, as Markdown for a pull request
       simulate     Simulate failures and operations on the cluster that the values describe
-      test         Try values on a cluster, with failures and scaling of a throwaway release
+      test         Test values on your cluster: install a temporary release, cause failures, and scale it
 
     Render for other tools:
       template     Render the manifests of a release to standard output
@@ -363,7 +363,7 @@ fn help_and_version_go_to_standard_output() {
           --set-string <KEY=TEXT>   Set values as text, also if they look like numbers or booleans
           --set-json <KEY=JSON>     Set values as JSON: tolerations=[{"key":"db"}], or a whole object
           --set-file <KEY=FILE>     Set values to the content of files
-          --set-literal <KEY=TEXT>  Set one value to text, without special characters
+          --set-literal <KEY=TEXT>  Set one value to this exact text; commas and backslashes have no special meaning
     $ rqchart --version
     rqchart 0.1.0
     "#);

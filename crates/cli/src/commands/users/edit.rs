@@ -18,7 +18,7 @@ use crate::verdict::Verdict;
     Example: rqchart users edit report=query --new-password app --remove old -n db"
 )]
 pub(crate) struct EditArgs {
-    /// Users to add, or to give other permissions. A user who exists keeps the password
+    /// Users to add, or whose permissions change. An existing user keeps the same password
     #[arg(value_name = "USER=PERMISSION,...")]
     users: Vec<String>,
     /// Give this user a new random password. For rqchart-probe, pause the release first
@@ -30,7 +30,7 @@ pub(crate) struct EditArgs {
     /// File with passwords for the named users instead of random ones, one USER:PASSWORD a line, or - for standard input
     #[arg(long, value_name = "FILE")]
     passwords: Option<String>,
-    /// Don't ask
+    /// Don't ask for confirmation
     #[arg(short, long)]
     yes: bool,
     /// Name of the release [default: the only one in the namespace]

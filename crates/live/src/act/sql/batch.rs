@@ -58,7 +58,7 @@ fn begins_transaction(step: &Step<'_>) -> bool {
 fn checked_transaction(steps: &[Step<'_>], input: SqlInput) -> Result<usize> {
     let first = &steps[0];
     if input == SqlInput::Command {
-        let reason = "leave out BEGIN, COMMIT and savepoints: writes that follow each other are one transaction";
+        let reason = "leave out BEGIN, COMMIT and savepoints: consecutive writes already run in one transaction";
         return Err(first.refuse(reason).and("Or run the SQL with rqchart shell -f, which takes them"));
     }
     if !begins_transaction(first) {

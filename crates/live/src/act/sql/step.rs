@@ -18,7 +18,7 @@ const WRITING: &str = "application_id auto_vacuum incremental_vacuum optimize sc
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum SqlInput {
-    /// Writes that follow each other are one transaction, and there are no others.
+    /// Consecutive writes run in one transaction. The SQL can't begin a transaction itself.
     Command,
     /// The same, but it may also have transactions of its own.
     Script,
