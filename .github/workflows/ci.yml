@@ -13,7 +13,7 @@ jobs:
   test:
     name: Tests
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     env:
       RUSTUP_TOOLCHAIN: 1.95.0 # warnings are errors, and each new version of clippy adds some
     steps:
@@ -25,11 +25,24 @@ jobs:
         run: |
           "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/conda" micromamba
           sudo ln -s "$RUNNER_TEMP/conda/bin/micromamba" /usr/local/bin/micromamba
-      - run: cargo xtask test --strict
+      - name: Take rqlited and its shell from the official image
+        run: |
+          container=$(docker create "rqlite/rqlite:$(sed -n 's/^appVersion: //p' chart/Chart.yaml)")
+          for program in rqlited rqlite; do
+            sudo docker cp "$container:/bin/$program" /usr/local/bin/
+          done
+          # They are linked against Alpine's musl.
+          sudo docker cp --follow-link "$container:/lib/ld-musl-x86_64.so.1" /usr/lib/ld-musl-x86_64.so.1
+          rqlited -version
+      - run: cargo xtask test --strict # fails without rqlited
         env:
           CHROMIUM: /usr/bin/google-chrome # Ubuntu has no package with Chromium itself
       - name: The oldest supported API server that conda-forge has
         run: cargo xtask test --api-server 1.29 --strict
+      - name: Drills as processes, which need root
+        run: |
+          trap 'sudo chown -R "$USER" target ~/.cargo' EXIT
+          sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" cargo xtask drills --sample --strict ordered:: parallel::
 
   kind:
     name: ${{ matrix.title }} on kind, with the ${{ matrix.rqlite }} rqlite
@@ -42,52 +55,17 @@ jobs:
           - { title: Drills, rqlite: default, tests: "ordered:: parallel::" }
           - { title: Drills, rqlite: newest, tests: "ordered:: parallel::" }
           - { title: Commands, rqlite: default, tests: "live::" }
-    env:
-      RQCHART_CLUSTER_TESTS: 1
-      RQCHART_NODE_SHELL: docker exec -i {node}
-      RQCHART_OLDER_IMAGES: 1
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6
       - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2
         with: { cache-on-failure: true }
-      - name: Choose the version of rqlite
+      - name: Choose the newest version of rqlite
+        if: matrix.rqlite == 'newest'
         env:
           GH_TOKEN: ${{ github.token }}
-          RQLITE: ${{ matrix.rqlite }}
         run: |
-          if [ "$RQLITE" = newest ]; then
-            version=$(gh release view --repo rqlite/rqlite --json tagName --jq .tagName)
-          else
-            version=$(sed -n 's/^appVersion: //p' chart/Chart.yaml)
-          fi
+          version=$(gh release view --repo rqlite/rqlite --json tagName --jq .tagName)
           echo "RQCHART_IMAGE_TAG=${version#v}" >> "$GITHUB_ENV"
-      - name: Start a cluster with three workers and the official image
-        run: |
-          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
-          echo "KUBECONFIG=$KUBECONFIG" >> "$GITHUB_ENV"
-          # This version of kind starts Kubernetes 1.37. The drills need 1.36 or later.
-          go run sigs.k8s.io/kind@v0.33.0 create cluster --config - <<EOF
-          kind: Cluster
-          apiVersion: kind.x-k8s.io/v1alpha4
-          networking: { serviceSubnet: 10.96.0.0/16 }
-          nodes:
-            - { role: control-plane }
-            - { role: worker, labels: { topology.kubernetes.io/zone: a } }
-            - { role: worker, labels: { topology.kubernetes.io/zone: b } }
-            - { role: worker, labels: { topology.kubernetes.io/zone: c } }
-          EOF
-          kubectl wait nodes --all --for=condition=Ready --timeout=5m
-          # Tests send requests to the addresses of Services and pods.
-          address() { docker inspect --format '{{.NetworkSettings.Networks.kind.IPAddress}}' "$1"; }
-          sudo ip route add 10.96.0.0/16 via "$(address kind-control-plane)"
-          rclone=$(grep -om 1 'rclone/rclone:[0-9.]*' tests/examples/s3-backup.snap)
-          for node in kind-worker kind-worker2 kind-worker3; do
-            sudo ip route add "$(kubectl get node "$node" --output 'jsonpath={.spec.podCIDR}')" via "$(address "$node")"
-            # A download during a test would count against its limits.
-            for image in rqlite/rqlite:{"$RQCHART_IMAGE_TAG",8.43.4,9.4.5,10.2.6,10.2.7} "$rclone"; do
-              docker exec "$node" crictl pull "$image"
-            done
-          done
       - name: Install Helm 4, and build the client of rqlite's Go library
         if: matrix.title == 'Commands'
         run: |
@@ -100,7 +78,7 @@ jobs:
           go mod tidy
           CGO_ENABLED=0 go build
           echo "RQLITE_CLIENT=$PWD/client" >> "$GITHUB_ENV"
-      - run: cargo xtask drills --kubernetes --sample --strict ${{ matrix.tests }}
+      - run: tests/kind.sh cargo xtask drills --kubernetes --sample --strict ${{ matrix.tests }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7
         if: failure() && matrix.title == 'Drills'
         with:

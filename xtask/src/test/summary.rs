@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// Parts of the reasons for skips that `--strict` allows, because `cargo xtask setup` can't prevent them.
+/// A missing rqlited isn't among them: the most important tests need it.
 const EXPECTED: &[&str] = &[
-    "rqlited is not on PATH",
     "set $RQLITED_",
     "drills need root",
     "set $WEED",
@@ -172,14 +172,11 @@ mod tests {
     #[test]
     fn only_unexpected_skips_become_failures() {
         let mut summary = Summary::default();
-        summary.skip("drill", "rqlited is not on PATH; set $RQLITED");
-        summary.skip("test", "helm is not on PATH; set $HELM");
-        summary.skip("test", "helm is not on PATH; set $HELM");
-        assert_eq!(summary.fail_unexpected_skips(), ["2 skipped unexpectedly: helm is not on PATH; set $HELM"]);
-        assert_eq!(
-            summary.to_string(),
-            "skipped: 1 drill: rqlited is not on PATH; set $RQLITED\n0 passed, 2 failed, 1 skipped"
-        );
+        summary.skip("drill", "drills need root");
+        summary.skip("test", "rqlited is not on PATH; set $RQLITED");
+        summary.skip("test", "rqlited is not on PATH; set $RQLITED");
+        assert_eq!(summary.fail_unexpected_skips(), ["2 skipped unexpectedly: rqlited is not on PATH; set $RQLITED"]);
+        assert_eq!(summary.to_string(), "skipped: 1 drill: drills need root\n0 passed, 2 failed, 1 skipped");
     }
 
     #[test]
