@@ -1,5 +1,6 @@
 //! Code that several tests of this folder share. No crate outside `tests/` may depend on it.
 
+pub mod advice;
 pub mod api_server;
 pub mod bulk;
 pub mod drill;

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::time::{Duration, Instant};
 
+use rqchart_tests::advice::Problem;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::http::{Client, Request};
 use rqchart_tests::simulated::acts::Random;
 use rqchart_tests::workload::checks::{self, SETTLING, eventually, require};
 
-use crate::advice::Problem;
 use crate::deck::{Card, Fate, NodeFault, PodFault, SPARE};
 use crate::nodes::{self, Victim};
 use crate::release::{Pod, Release};

@@ -1,7 +1,7 @@
 //! Causes incidents on a cluster with several nodes, and follows the advice of `status`: `cargo xtask incidents`.
 //! See `../README.md`.
 
-mod advice;
+mod action;
 mod deck;
 mod incident;
 mod log;

@@ -3,10 +3,11 @@
 use std::thread::{self, sleep};
 use std::time::{Duration, Instant};
 
+use rqchart_tests::advice::Status;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::{SETTLING, eventually, require};
 
-use crate::advice::{Action, Status};
+use crate::action::Action;
 use crate::incident::{Incident, leads};
 use crate::log::Log;
 use crate::nodes;
@@ -63,7 +64,7 @@ impl<'a> Person<'a> {
                     require(!status.is_healthy, || "status says healthy although a node is dead".to_owned())?;
                     let problem =
                         status.problems.first().filter(|problem| problem.is_error && problem.if_lost.is_none());
-                    if let Some(action) = problem.and_then(|problem| problem.action(&[])) {
+                    if let Some(action) = problem.and_then(|problem| Action::choose(problem, &[])) {
                         self.act(action, &status)?;
                     }
                     last = Some(Instant::now());
@@ -81,7 +82,7 @@ impl<'a> Person<'a> {
         loop {
             let status = self.status((self.commands.is_empty() && self.has_dead_node()).then_some(Figure::Status))?;
             let problem = status.problems.iter().find(|problem| problem.is_error || self.incident.has_caused(problem));
-            if let Some(action) = problem.and_then(|problem| problem.action(self.incident.victims)) {
+            if let Some(action) = problem.and_then(|problem| Action::choose(problem, self.incident.victims)) {
                 self.act(action, &status)?;
                 last_action = Instant::now();
                 continue;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::time::{Duration, Instant};
 
+use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::{SETTLING, database_is_whole, eventually, ids, nodes, require};
 use rqchart_tests::workload::client::{Client, pod_address, write_during};
@@ -79,16 +80,10 @@ pub fn lockout_ends(release: &Release) -> Outcome {
         require(!status.contains("object-changed"), || status.clone())?;
         let client = release.client()?;
         require(client.rows(client.service()?).is_err(), || "the Service is open".to_owned())?;
-        release.ok(&way_out.map_or_else(|| command_after(&status, "or the backup: "), Ok)?)?;
+        release.follow(way_out.as_deref().map_or_else(|| line_after(&status, "or the backup: "), Ok)?)?;
         is_open()?;
     }
     release.ok("! kubectl get services -o yaml | grep rqchart/closed").map(drop)
-}
-
-/// Returns the rest of the line that has some words.
-pub fn command_after(output: &str, words: &str) -> Outcome<String> {
-    let command = output.split_once(words).and_then(|(_, rest)| rest.lines().next());
-    command.map(str::to_owned).ok_or_else(|| Failure::new(format!("no {words:?} in:\n{output}")))
 }
 
 pub fn change(release: &Release) -> Outcome {
@@ -119,10 +114,10 @@ pub fn direct_client(release: &Release) -> Outcome {
     eventually(SETTLING, || client.execute(pod()?, "UPDATE t SET content = 'updated' WHERE id = 1"))?;
     let output = release.wait_for_output("cat log", 0, &["\nended"])?;
     require(output.contains("exit 2") && !output.contains("load the backup:"), || output.clone())?;
-    let newer = command_after(&output, "The newer data is in ")?;
+    let newer = line_after(&output, "The newer data is in ")?;
     let query = "'SELECT content FROM t WHERE id = 1'";
     release.expect(&format!("sqlite3 {newer} {query}"), 0, &["updated"])?;
-    release.ok(&command_after(&output, "names the repair: ")?)?;
+    release.follow(line_after(&output, "names the repair: ")?)?;
     release.expect(&format!("rqchart shell -c {query}"), 0, &["updated"])?;
     release.execute("SELECT 1")
 }

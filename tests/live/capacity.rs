@@ -1,6 +1,7 @@
 //! Compares the model of capacity with rqlited, on volumes that enforce their size.
 
 use rqchart_core::capacity::{Resource, gibibytes};
+use rqchart_tests::advice::line_from;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::require;
 use serde_json::{Value, json};
@@ -39,9 +40,9 @@ fn size_that_fits(release: &Release) -> Outcome<u64> {
 }
 
 /// Runs the first `rqchart apply` that a text has after some words.
-fn follow(release: &Release, text: &str, after: &str) -> Outcome<String> {
-    let command = text.split_once(after).and_then(|(_, rest)| rest[rest.find("rqchart apply")?..].lines().next());
-    release.ok(&format!("{} {PATIENTLY}", command.ok_or_else(|| Failure::new(text))?))
+fn apply_as_advised(release: &Release, text: &str, after: &str) -> Outcome<String> {
+    let (_, rest) = text.split_once(after).ok_or_else(|| Failure::new(text))?;
+    release.follow(&format!("{} {PATIENTLY}", line_from(rest, "rqchart apply")?))
 }
 
 /// `RQCHART_MEGABYTES` sets the size of the database. The volumes then follow from it.
@@ -86,7 +87,7 @@ pub fn twice_the_size_needs_larger_volumes(release: &Release) -> Outcome {
     release.expect(&format!("rqchart apply rqdb --reuse-values --yes --set {reader}"), 1, &["no-room", "to 1Gi"])?;
     release.lose_disks(&[1, 2])?;
     release.wait_for("rqchart status", 1, &["disks-lost"])?;
-    follow(release, &release.expect(&recover, 2, &["the recovery needs"])?, "Enlarge")?;
+    apply_as_advised(release, &release.expect(&recover, 2, &["the recovery needs"])?, "Enlarge")?;
     release.ok(&recover)?;
     release.expect_rows(&[rows])
 }
@@ -103,7 +104,7 @@ pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
     release.kill_at(restore, "Loading")?;
     release.ok("kubectl delete lease --all")?;
     fill("first")?;
-    follow(release, &release.expect(&format!("rqchart {restore}"), 2, &["this backup needs"])?, "Enlarge")?;
+    apply_as_advised(release, &release.expect(&format!("rqchart {restore}"), 2, &["this backup needs"])?, "Enlarge")?;
     release.expect("kubectl get statefulset rqdb", 0, &["1/1"])?;
     release.ok(&format!("rqchart {restore}"))?;
     release.expect("rqchart status | grep claims-too-small", 1, &[])?;
@@ -117,7 +118,11 @@ pub fn volumes_grow_during_a_repair(release: &Release) -> Outcome {
          kubectl exec rqdb-0 -- sh -c 'cd /rqlite/file/data; mkdir -p raft; echo \"$0\" >raft/peers.json' '{peers}'
          kubectl delete pod rqdb-0"
     ))?;
-    follow(release, &release.wait_for_output("rqchart status", 1, &["its disk is full"])?, "disk-nearly-full")?;
+    apply_as_advised(
+        release,
+        &release.wait_for_output("rqchart status", 1, &["its disk is full"])?,
+        "disk-nearly-full",
+    )?;
     release.ok(&format!("rqchart recover {PATIENTLY}"))?;
     release.expect_rows(&[rows])
 }
@@ -189,7 +194,7 @@ pub fn deadlock(release: &Release) -> Outcome {
     release.wait_for("kubectl get events", 0, &["rqlited is deadlocked"])?;
     release.wait_for("rqchart status", 1, &["error[deadlock]"])?;
     release.wait_for("rqchart status -o json", 0, &[r#""restarts": 1"#])?;
-    follow(release, &release.expect("rqchart status", 0, &["warning[deadlock]"])?, "[deadlock]")?;
+    apply_as_advised(release, &release.expect("rqchart status", 0, &["warning[deadlock]"])?, "[deadlock]")?;
     release.execute("INSERT INTO t DEFAULT VALUES")?;
     release.expect_rows(&[1001])
 }
@@ -208,7 +213,7 @@ pub fn the_log_is_shortened_in_time(release: &Release) -> Outcome {
         })
     };
     write(500)?;
-    follow(release, &release.expect("rqchart status", 0, &["snapshotThreshold=256"])?, "raft-log-large")?;
+    apply_as_advised(release, &release.expect("rqchart status", 0, &["snapshotThreshold=256"])?, "raft-log-large")?;
     write(3000)?;
     release.expect("rqchart status -o json", 0, &[r#""restarts": 0"#]).map(drop)
 }

@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::require;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::release::Release;
 
@@ -22,14 +22,6 @@ pub const ONE_SMALL_DISK: &str =
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml --yes";
 
-/// Waits until `status` has an exit code and a problem, and returns the advice for that.
-fn advice(release: &Release, code: i32, id: &str) -> Outcome<String> {
-    let output = release.wait_for_output("rqchart status -o json 2>/dev/null", code, &[&format!("\"{id}\"")])?;
-    let status: Value = output.parse()?;
-    let problem = status["problems"].as_array().into_iter().flatten().find(|problem| problem["id"] == id);
-    problem.and_then(|it| it["next"].as_str()).map(str::to_owned).ok_or_else(|| Failure::new(output))
-}
-
 fn select_of(terms: u32) -> String {
     (0..terms).map(|term| format!("SELECT NULL, {term}")).collect::<Vec<_>>().join(" UNION ALL ")
 }
@@ -43,7 +35,7 @@ fn crash(release: &Release, path: &str, statement: &str) -> Outcome {
 }
 
 fn enlarge_stacks(release: &Release, command: &str) -> Outcome {
-    release.ok(&format!("{command} --yes"))?;
+    release.follow(command)?;
     release.wait_until_healthy()?;
     release.execute("DELETE FROM t WHERE id > 1000")?;
     fs::write(release.path("deep.sql"), format!("INSERT INTO t {};", select_of(500)).repeat(4))?;
@@ -59,13 +51,13 @@ pub fn deep_write(release: &Release) -> Outcome {
     release.expect(&format!("rqchart shell --strict -c '{insert}'"), 2, &["can crash rqlited"])?;
     crash(release, "/db/execute", &insert)?;
     release.wait_for("rqchart status", 1, &["error[stack-overflow]", "[quorum-lost]"])?;
-    enlarge_stacks(release, &advice(release, 1, "stack-overflow")?)
+    enlarge_stacks(release, &release.wait_for_advice("stack-overflow", false)?)
 }
 
 /// A read ends a pod only once. kubectl has installed this release.
 pub fn deep_read(release: &Release) -> Outcome {
     crash(release, "/db/query", &select_of(300))?;
-    enlarge_stacks(release, &advice(release, 0, "stack-overflow")?)?;
+    enlarge_stacks(release, &release.wait_for_advice("stack-overflow", true)?)?;
     release.expect("kubectl exec rqdb-0 -- printenv MINE", 0, &["stays"]).map(drop)
 }
 
@@ -74,7 +66,7 @@ pub fn out_of_memory_behind_a_proxy(release: &Release) -> Outcome {
     let client = release.client()?;
     _ = client.send(client.service()?, "/db/query?level=strong", "SELECT hex(zeroblob(40000)) FROM t");
     release.wait_for("rqchart status", 1, &["[out-of-memory]", "CrashLoopBackOff"])?;
-    release.ok(&format!("{} --yes", advice(release, 1, "out-of-memory")?))?;
+    release.follow(&release.wait_for_advice("out-of-memory", false)?)?;
     release.expect_rows(&[1000])
 }
 

@@ -3,11 +3,12 @@
 use std::fs;
 use std::time::Duration;
 
+use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::credentials::Credentials;
 use rqchart_tests::workload::checks::{database_is_whole, eventually, require};
 use rqchart_tests::workload::client::write_during;
-use rqchart_tests::workload::namespace::{certificate, text};
+use rqchart_tests::workload::namespace::certificate;
 use rqchart_tests::writer::Writer;
 use serde_json::{Value, json};
 
@@ -28,14 +29,12 @@ pub fn while_writing(release: &Release, work: impl FnOnce() -> Outcome) -> Outco
     database_is_whole(&client, &writer)
 }
 
-/// Returns the first problem, which must be an error with this id and text.
-fn first_error(release: &Release, id: &str, part: &str) -> Outcome<Value> {
-    let output = release.expect("rqchart status -o json", 1, &[])?;
-    let status: Value = serde_json::from_str(&output)?;
-    let first = &status["problems"][0];
-    let is_expected = first["id"] == id && first["isError"] == true && text(first, "/message").contains(part);
-    require(is_expected && status["mayFail"] != 1, || format!("{id} with {part:?} isn't first: {output}"))
-        .map(|()| first.clone())
+/// Returns the advice for the first problem, which must be an error with this id and text.
+fn first_error(release: &Release, id: &str, part: &str) -> Outcome<String> {
+    let status = release.status()?;
+    let first = status.first(part)?;
+    let is_expected = first.id == id && first.is_error && !status.is_healthy && status.may_fail != Some(1);
+    require(is_expected, || format!("{id} isn't first: {status:#?}")).map(|()| first.next.clone())
 }
 
 /// Waits until all pods work and have the Secret. `status` must run all the time.
@@ -52,12 +51,12 @@ fn wait_until_settled(release: &Release) -> Outcome {
 
 /// Checks the first error, and runs its command with a good certificate in the files that it names.
 fn replace_as_advised(release: &Release, id: &str, part: &str) -> Outcome {
-    let problem = first_error(release, id, part)?;
+    let advice = first_error(release, id, part)?;
     let good = release.namespace.credentials.issue(&certificate("tls"), false)?;
     for key in ["tls.crt", "tls.key"] {
         fs::write(release.path(key), good["stringData"][key].as_str().unwrap_or_default())?;
     }
-    release.ok(text(&problem, "/next").split_once("and run: ").unwrap_or_default().1).map(drop)
+    release.follow(line_after(&advice, "and run: ")?).map(drop)
 }
 
 /// Issues a certificate of the release's CA with one other field.
@@ -130,10 +129,10 @@ pub fn replaced_ca(release: &Release) -> Outcome {
         release.expect(&format!("{RESTART} --yes"), 1, &["must restart together", "Nothing was changed"])?;
         // With ephemeral storage, the advice is to wait for the kubelets first.
         let command = eventually(LIMIT, || {
-            let next = text(&first_error(release, "ca-replaced", "")?, "/next").to_owned();
+            let next = first_error(release, "ca-replaced", "")?;
             require(!next.contains("wait a minute"), || next.clone()).map(|()| next)
         })?;
-        release.ok(&command)?;
+        release.follow(&command)?;
         wait_until_settled(release)
     };
     while_writing(release, || {

@@ -2,9 +2,9 @@
 
 use std::time::Instant;
 
+use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
 
-use crate::application::command_after;
 use crate::release::{Release, documented, setting};
 use crate::stores::serve_s3;
 
@@ -75,7 +75,7 @@ pub fn kill_restore(release: &Release) -> Outcome {
         let restore = format!("restore --from {step}.sqlite --yes");
         release.kill_at(&restore, step)?;
         let status = release.expect("rqchart status", 1, &["[clients-locked-out]"])?;
-        release.ok(&command_after(&status, "or the backup: ")?)?;
+        release.ok(line_after(&status, "or the backup: ")?)?;
         release.expect_rows(&[before, rows])?;
         if step == "Loading" {
             release.expect("rqchart status", 1, &["[unfinished-restore]"])?;

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use rqchart_tests::advice::{line_after, unattended};
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::store::S3;
@@ -84,8 +85,7 @@ pub fn from_a_deleted_namespace(release: &Release) -> Outcome {
     require(output.contains("may be newer"), || output.clone())?;
     expect_rows(release, "$NAMESPACE", 1000)?;
     let status = release.expect(&format!("{NO_LOGIN}; rqchart status"), 0, &["[upload-kept]"])?;
-    let advice = status.lines().find_map(|line| line.split_once("by its rows: ")).unwrap_or_default().1;
-    release.answer_yes(&format!("{NO_LOGIN}; {advice}"))?;
+    release.ok(&format!("{NO_LOGIN}; {}", unattended(line_after(&status, "by its rows: ")?)))?;
     expect_rows(release, "$NAMESPACE", 1001)?;
 
     let clone = || {

@@ -177,9 +177,7 @@ pub fn full_volume(release: &Release) -> Outcome {
     release.execute("UPDATE t SET content = zeroblob(130000)")?;
     release.ok("rqchart backup --job")?;
     release.expect("rqchart backup --job", 2, &["o space left"])?;
-    release.wait_for(STATUS, 0, &["[backup-volume-full]"])?;
-    let advice = release.ok("rqchart status | grep -o 'rqchart apply .* --job$'")?;
-    release.answer_yes(&advice)?;
+    release.follow(&release.wait_for_advice("backup-volume-full", true)?)?;
     release.wait_for(&without("backup-volume-full"), 0, &[])?;
     release.expect("rqchart backup --list | grep -c sqlite", 0, &["2"]).map(drop)
 }

@@ -5,7 +5,7 @@ use std::fs;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::credentials::AUTH_SECRET;
 use rqchart_tests::workload::checks::require;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::release::Release;
 
@@ -16,12 +16,8 @@ const APPLY: &str = "rqchart apply rqdb -f values.yaml --yes";
 const POD_IDS: &str = "kubectl get pods -l statefulset.kubernetes.io/pod-name -o jsonpath={..metadata.uid}";
 
 /// Checks that the first problem has a text, and that its advice leads to a healthy release with all rows.
-fn follow_advice(release: &Release, text: &str) -> Outcome<String> {
-    let output = release.run("rqchart status -o json").1;
-    let first = &serde_json::from_str::<Value>(&output).unwrap_or_default()["problems"][0];
-    require(first["message"].as_str().is_some_and(|it| it.contains(text)), || format!("{text} isn't first: {output}"))?;
-    let next = first["next"].as_str().unwrap_or_default();
-    let printed = release.ok(&format!("rqchart() {{ command rqchart \"$@\" --yes; }}\n{next}"))?;
+fn repair_first_problem(release: &Release, text: &str) -> Outcome<String> {
+    let printed = release.follow(&release.status()?.first(text)?.next)?;
     release.wait_until_healthy()?;
     expect_no_alarm(release)?;
     release.expect_rows(&[1000]).map(|()| printed)
@@ -54,7 +50,7 @@ pub fn each_object_is_taken_away(release: &Release) -> Outcome {
     for (object, command) in edits.into_iter().chain(deletions) {
         let pods = release.ok(POD_IDS)?;
         release.ok(&command)?;
-        follow_advice(release, &format!("{object} "))?;
+        repair_first_problem(release, &format!("{object} "))?;
         let may_restart = object.starts_with("StatefulSet/");
         require(may_restart || release.ok(POD_IDS)? == pods, || format!("pods have restarted after {command}"))?;
     }
@@ -98,7 +94,7 @@ pub fn out_of_memory(release: &Release) -> Outcome {
     let client = release.client()?;
     _ = client.send(client.service()?, "/db/query?level=strong", "SELECT hex(zeroblob(40000)) FROM t");
     release.wait_for("rqchart status", 1, &["[out-of-memory]", "[quorum-lost]", "CrashLoopBackOff"])?;
-    let output = follow_advice(release, "ran out of memory")?;
+    let output = repair_first_problem(release, "ran out of memory")?;
     require(!output.contains("writes continue"), || output.clone())
 }
 

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::namespace::text;
@@ -197,8 +198,7 @@ pub fn renamed_twin(release: &Release) -> Outcome {
 pub fn claim_deleted_under_its_pod(release: &Release) -> Outcome {
     release.ok("kubectl delete pvc data-rqdb-0 --wait=false")?;
     let status = release.wait_for_output("rqchart status", 1, &["[claim-deleted]", "a restart can lose the data"])?;
-    let advice = status.lines().find_map(|line| line.trim().strip_prefix("next: ")).unwrap_or_default();
-    release.answer_yes(advice)?;
+    release.follow(line_after(&status, "next: ")?)?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1000])
 }

@@ -2,7 +2,8 @@
 
 use std::fs;
 
-use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::advice::line_after;
+use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::store::S3;
 use serde_json::{Value, json};
@@ -19,8 +20,7 @@ const DELETE: &str = "rqchart delete rqdb --delete-volumes --yes";
 /// Runs the commands that `status` prints for a kept upload. They end the warning.
 pub fn load_as_printed(release: &Release) -> Outcome {
     let status = release.wait_for_output("rqchart status", 0, &["[upload-kept]"])?;
-    let commands = status.lines().find_map(|line| line.split_once("by its rows: "));
-    release.answer_yes(commands.ok_or_else(|| Failure::new(&status))?.1)?;
+    release.follow(line_after(&status, "by its rows: ")?)?;
     let status = release.ok("rqchart status")?;
     require(!status.contains("[upload-"), || status.clone())
 }
@@ -108,7 +108,6 @@ pub fn with_another_backup(release: &Release) -> Outcome {
 
     release.ok(&format!("{DELETE}; kubectl delete secret keys; {}; {APPLY}", KEYS.replace("test-secret", "wrong")))?;
     let status = release.expect("rqchart status", 0, &["[upload-not-kept]", "SignatureDoesNotMatch"])?;
-    let command = status.lines().find_map(|line| line.split_once("This ends the warning: "));
-    release.ok(command.ok_or_else(|| Failure::new(&status))?.1)?;
+    release.follow(line_after(&status, "This ends the warning: ")?)?;
     release.expect("rqchart status | grep upload-not-kept", 1, &[]).map(drop)
 }

@@ -2,7 +2,6 @@
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::require;
-use serde_json::Value;
 
 use crate::release::Release;
 
@@ -45,11 +44,9 @@ pub fn from_package_to_deletion(release: &Release) -> Outcome {
         &[warning],
     )?;
 
-    let output = release.run("kubectl delete service rqdb-client >/dev/null; rqchart status -o json").1;
-    let advice = &serde_json::from_str::<Value>(&output).unwrap_or_default()["problems"][0]["next"];
-    let advice = advice.as_str().unwrap_or_default();
-    require(advice.contains("--reuse-values"), || output.clone())?;
-    release.expect(&format!("{advice} --yes"), 0, &["has revision 3"])?;
+    release.ok("kubectl delete service rqdb-client")?;
+    let output = release.follow(&release.status()?.first("Service/rqdb-client")?.next)?;
+    require(output.contains("reusing the chart shop") && output.contains("has revision 3"), || output.clone())?;
     release.wait_until_healthy()?;
     expect_replicas(release, 2)?;
 

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use rqchart_tests::advice::unattended;
 use rqchart_tests::drill::Outcome;
 use serde_json::json;
 
@@ -140,9 +141,8 @@ pub fn only_node_does_not_start(release: &Release) -> Outcome {
     release.ok("rqchart backup -o snapshot.sqlite")?;
     release.execute("INSERT INTO t VALUES (NULL, 'only in the WAL')")?;
     release.ok("kubectl exec rqdb-0 -c rqlite -- sh -c 'rm -r /rqlite/file/data/wsnapshots/*; kill -ABRT 1' || :")?;
-    let advice = "rqchart status | sed -n 's/^  next: //p' | grep -m 1 without-leader >advice";
-    release.wait_for(advice, 0, &[])?;
-    release.expect("eval \"$(cat advice) --yes\"", 0, &["1013 rows", "The backup lacks", "Restored"])?;
+    let advice = release.wait_for_advice("data-damaged", false)?;
+    release.expect(&unattended(&advice), 0, &["1013 rows", "The backup lacks", "Restored"])?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1013])
 }

@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use std::thread::sleep;
 use std::time::Duration;
 
+use rqchart_tests::advice::{Status, unattended};
 use rqchart_tests::drill::credentials::{AUTH_SECRET, CLIENT_SERVICE};
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::{common_rows, eventually, is_ready, require};
@@ -130,6 +131,28 @@ impl Release {
             return Ok(output);
         }
         Err(Failure::new(format!("{lines}\nexit code {found}, expected {code}; missing: {missing:?}\n{output}")))
+    }
+
+    /// Runs `status` once.
+    pub fn status(&self) -> Outcome<Status> {
+        let (code, output) = self.run("rqchart status -o json");
+        let status: Status = serde_json::from_str(&output).map_err(|_| Failure::new(&output))?;
+        let is_right = code == i32::from(!status.is_healthy) && !output.contains(PART_OF_PASSWORDS);
+        require(is_right, || format!("exit code {code}: {output}")).map(|()| status)
+    }
+
+    /// Waits until `status` reports a problem, and returns the advice for it.
+    pub fn wait_for_advice(&self, id: &str, is_healthy: bool) -> Outcome<String> {
+        eventually(LIMIT, || {
+            let status = self.status()?;
+            let problem = status.problems.iter().find(|it| it.id == id && status.is_healthy == is_healthy);
+            problem.map(|it| it.next.clone()).ok_or_else(|| Failure::new(format!("no {id}: {status:#?}")))
+        })
+    }
+
+    /// Runs a line that rqchart has advised. It must succeed.
+    pub fn follow(&self, advice: &str) -> Outcome<String> {
+        self.ok(&unattended(advice))
     }
 
     /// Runs shell commands that must succeed in a terminal, where somebody answers each question with yes.

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use rqchart_tests::advice::line_from;
 use rqchart_tests::drill::{Failure, Outcome};
 use serde_json::{Value, json};
 
@@ -42,12 +43,6 @@ fn copy(from: &Release, to: &Release, objects: &str) -> Outcome {
     to.namespace.send("create", &objects)
 }
 
-/// Returns the rest of the line from a text on.
-fn printed<'a>(output: &'a str, start: &str) -> &'a str {
-    let at = output.find(start).unwrap_or_else(|| panic!("no {start} in {output}"));
-    output[at..].lines().next().unwrap_or_default()
-}
-
 pub fn clones(release: &Release) -> Outcome {
     let (clone, object) = with_uploads(release, "2s")?;
     release.ok("rqchart backup --job")?;
@@ -61,9 +56,9 @@ pub fn clones(release: &Release) -> Outcome {
     let from_copy = format!("{APPLY} --from-copy rqdb.{}", release.namespace);
     let original = format!("so does rqdb in {}, which is running", release.namespace);
     let output = clone.expect(&from_copy, 1, &[REFUSED, &original, "may be newer"])?;
-    let (suspend, restore) = (printed(&output, "--set backup."), printed(&output, "--set-json"));
+    let (suspend, restore) = (line_from(&output, "--set backup.")?, line_from(&output, "--set-json")?);
     clone.expect(&format!("{APPLY} {restore}"), 1, &[REFUSED])?;
-    assert_eq!(printed(restore, "{").trim_end_matches('\'').parse::<Value>().ok(), Some(object));
+    assert_eq!(line_from(restore, "{")?.trim_end_matches('\'').parse::<Value>().ok(), Some(object));
     without_permissions(&clone, &format!("{APPLY} {restore} --dry-run"))?;
 
     clone.ok(&format!("{APPLY} {restore} {suspend}"))?;
@@ -107,8 +102,8 @@ fn with_users(clone: &Release, from_copy: &str) -> Outcome {
     let apply = format!("{from_copy} --set auth.existingSecret=rqlite-users");
     let output = clone.expect(&apply, 2, &["has the permission load, so nothing was installed"])?;
     clone.expect("kubectl get statefulsets", 0, &["No resources"])?;
-    clone.ok(printed(&output, "rqchart users app=execute,query,status"))?;
-    clone.expect(&format!("{apply} {}", printed(&output, "--set auth.")), 0, &["1000 rows", "Restored"]).map(drop)
+    clone.ok(line_from(&output, "rqchart users app=execute,query,status")?)?;
+    clone.expect(&format!("{apply} {}", line_from(&output, "--set auth.")?), 0, &["1000 rows", "Restored"]).map(drop)
 }
 
 /// `recover` warns when it adopts the disks of another namespace.
@@ -132,8 +127,8 @@ pub fn adopted_disks(release: &Release) -> Outcome {
     let output = clone.wait_for_output("rqchart recover", 2, &[&origin, UNSEEN, "comes 15m after it"])?;
 
     // The way before the recovery, as far as the proposal.
-    let restart = printed(&output, "kubectl delete pods");
-    let before = printed(&output, "rqchart template").replace("VALUES", "values.yaml -f backup.yaml");
+    let restart = line_from(&output, "kubectl delete pods")?;
+    let before = line_from(&output, "rqchart template")?.replace("VALUES", "values.yaml -f backup.yaml");
     clone.ok(&format!("{before}\n{restart}"))?;
     assert!(!clone.wait_for_output("rqchart recover", 2, &["No disk is deleted"])?.contains(UNSEEN));
     assert!(!clone.ok("kubectl get pods -o yaml")?.contains("-auto-backup"));
@@ -143,7 +138,7 @@ pub fn adopted_disks(release: &Release) -> Outcome {
     ))?;
     clone.wait_for("rqchart recover", 2, &["No disk is deleted", UNSEEN])?;
     clone.ok("rqchart recover --yes")?;
-    clone.ok(&format!("{} --yes", printed(&output, "rqchart apply")))?;
+    clone.follow(line_from(&output, "rqchart apply")?)?;
     assert!(!clone.ok("kubectl get pods -o yaml")?.contains("-auto-backup"));
     clone.expect_rows(&[1000])
 }

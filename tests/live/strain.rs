@@ -3,12 +3,13 @@
 use std::thread::sleep;
 use std::time::Duration;
 
+use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::{SETTLING, eventually, require};
 use rqchart_tests::workload::client::ENDLESS;
 use rqchart_tests::writer::repeat_during;
 
-use crate::application::{application, beside, command_after};
+use crate::application::{application, beside};
 use crate::release::{Release, documented};
 
 pub const WITH_BACKUPS: &str = "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *'},
@@ -39,7 +40,7 @@ pub fn long_read(release: &Release) -> Outcome {
             release.wait_for_output(STATUS, 0, &["[upload-failed]", "a long read"])
         })
     })?;
-    release.ok(&format!("{} --yes", command_after(&advice, "needs no snapshot\n  next: ")?))?;
+    release.follow(line_after(&advice, "needs no snapshot\n  next: ")?)?;
     release.execute("SELECT 1")?;
     during_a_read(release, || {
         release.wait_for(
@@ -80,7 +81,7 @@ pub fn open_transaction(release: &Release) -> Outcome {
             let change = "rqchart apply rqdb -f values.yaml --set rqlite.foreignKeys=true --allow rows-diverge --yes";
             release.expect(change, 2, &["transaction is open", "Nothing was changed"])?;
         }
-        release.ok(&command_after(&status, words)?)?;
+        release.follow(line_after(&status, words)?)?;
         release.wait_until_healthy()?;
         release.expect_rows(&[rows])?;
     }
@@ -100,7 +101,7 @@ pub fn recovery_in_a_transaction(release: &Release, restarts: bool) -> Outcome {
     release.wait_for(STATUS, 1, &["[disks-lost]"])?;
     let refusal = release.expect("rqchart recover --yes", 2, &["ends inside a client's transaction"])?;
     release.expect(STATUS, 1, &["[disks-lost]"])?;
-    release.ok(&format!("{} --yes", command_after(&refusal, "are lost: ")?))?;
+    release.follow(line_after(&refusal, "are lost: ")?)?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1001])
 }
@@ -113,7 +114,7 @@ pub fn endless_write(release: &Release) -> Outcome {
         _ = client.execute(client.service()?, &write);
         release.expect(STATUS, 1, &["error[busy]", "A restart won't end a write"])
     })?;
-    let advice = command_after(&status, "from before it: ")?.replace(&format!(" -n {}", release.namespace), "");
+    let advice = line_after(&status, "from before it: ")?.replace(&format!(" -n {}", release.namespace), "");
     let recipe = documented("repairs.md", "## A write never ends", "sh").remove(0);
     require(advice == recipe.trim().replace("\n  ", " "), || format!("{advice}\n{recipe}"))?;
     release.answer_yes(&recipe)?;
@@ -134,7 +135,7 @@ pub fn overload(release: &Release) -> Outcome {
         release.wait_for_output(&format!("{STATUS} || :"), 0, &["warning[cpu-throttled]", "limit of 250m"])
     })?;
     // These restarts bring elections, too.
-    release.ok(&format!("{} --yes", command_after(&status, "or remove it\n  next: ")?))?;
+    release.follow(line_after(&status, "or remove it\n  next: ")?)?;
     has_no_warning()?;
     let step_down = "kubectl exec rqdb-0 -- wget -q -O - --post-data '' 'http://127.0.0.1:4001/leader?wait' || :";
     release.wait_for(&format!("{step_down}; {STATUS}"), 0, &["warning[elections-repeated]", "heartbeatTimeout"])

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use rqchart_tests::advice::repairs;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::workload::checks::{SETTLING, eventually, rows_are_in_a_backup};
 use rqchart_tests::workload::client::write_during;
@@ -171,7 +172,7 @@ impl<'a> Player<'a> {
     fn repair(&mut self, failure: &Answer) -> Outcome {
         let (session, setup) = (self.session, self.now.clone());
         let (restores, others): (Vec<_>, Vec<_>) =
-            failure.advice().into_iter().partition(|it| it.starts_with("rqchart restore"));
+            repairs(&failure.text).into_iter().partition(|it| it.starts_with("rqchart restore"));
         if others.iter().any(|command| command.starts_with("rqchart delete")) {
             self.revisions.clear();
         }
@@ -179,7 +180,7 @@ impl<'a> Player<'a> {
         let line = self.apply_line(&setup, "")?;
         let mut answer = session.run(&line)?;
         if answer.code != 0 {
-            for command in [answer.advice(), session.run(&session.line("status", ""))?.advice()].concat() {
+            for command in [repairs(&answer.text), repairs(&session.run(&session.line("status", ""))?.text)].concat() {
                 session.run(&command)?;
             }
             answer = session.ok(&line)?;

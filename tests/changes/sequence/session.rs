@@ -76,19 +76,4 @@ impl Answer {
     pub fn revision(&self) -> Option<u32> {
         self.text.rsplit_once(" has revision ")?.1.split([',', ' ']).next()?.parse().ok()
     }
-
-    /// Returns the commands that its errors and advice name, except those that only look.
-    pub fn advice(&self) -> Vec<String> {
-        let after_error = self.text.lines().skip_while(|line| !line.starts_with("error"));
-        let command = |line: &str| {
-            let mut parts = line.trim().splitn(2, ": ").chain(line.rsplit(": ").next());
-            let command = parts.find(|part| part.starts_with("rqchart ") || part.starts_with("kubectl "))?;
-            match command.split(' ').take(2).collect::<Vec<_>>()[..] {
-                ["kubectl", "get" | "describe" | "logs" | "wait"] | ["rqchart", "status"] => None,
-                ["kubectl", _] | ["rqchart", "backup"] => Some(command.to_owned()),
-                _ => Some(format!("{command} --yes")),
-            }
-        };
-        after_error.filter_map(command).collect()
-    }
 }
