@@ -61,11 +61,13 @@ pub(crate) fn find(seen: &Observation, uses: &[PodTls]) -> CertificateProblems {
     let is_explained = |pod: &SeenPod| {
         affected.iter().chain(&waiting).any(|(it, tls)| it.name == pod.name && tls.side == Side::Client)
     };
-    let silent: Vec<_> = seen.pods.iter().filter(|pod| pod.state.is_none()).collect();
-    let has_started = |pod: &&SeenPod| ![Phase::Missing, Phase::Pending, Phase::Stopping].contains(&pod.phase);
-    let explain_silence = seen.leaders().next().is_none()
-        && silent.iter().any(|pod| is_explained(pod))
-        && silent.into_iter().filter(has_started).all(is_explained);
+    let (explained, others): (Vec<_>, Vec<_>) =
+        seen.pods.iter().filter(|pod| pod.state.is_none()).partition(|pod| is_explained(pod));
+    // A pod can get its Secret right after it was asked. So a silent minority without a known cause is no lost quorum.
+    let has_started = |pod: &SeenPod| ![Phase::Missing, Phase::Pending, Phase::Stopping].contains(&pod.phase);
+    let unexplained = others.into_iter().filter(|pod| pod.may_vote && has_started(pod)).count();
+    let voters = seen.pods.iter().filter(|pod| pod.may_vote).count();
+    let explain_silence = seen.leaders().next().is_none() && !explained.is_empty() && 2 * unexplained < voters;
     CertificateProblems { problems, explain_silence, leave_no_margin, forbid_rolling_restart }
 }
 

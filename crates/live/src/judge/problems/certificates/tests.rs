@@ -100,3 +100,16 @@ fn pods_that_wait_for_their_secret_are_no_lost_quorum() {
         assert_eq!((kinds(&found), found.explain_silence), (expected, explains), "{in_pod:?}");
     }
 }
+
+#[test]
+fn the_quorum_is_blamed_only_if_most_voters_are_silent_for_another_reason() {
+    let ca = Ca::new();
+    let explains = |waiting| {
+        let mut uses = uses(Side::Client, &ca.sign(PODS, |_| ()), &ca, &InPod::default());
+        for (ordinal, tls) in uses.iter_mut().enumerate() {
+            tls.in_pod.is_outdated = Some(ordinal < waiting);
+        }
+        find(&silent(), &uses).explain_silence
+    };
+    assert_eq!([0, 1, 2, 3].map(explains), [false, false, true, true]);
+}
