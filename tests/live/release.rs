@@ -158,7 +158,8 @@ impl Release {
     /// Runs shell commands that must succeed in a terminal, where somebody answers each question with yes.
     pub fn answer_yes(&self, lines: &str) -> Outcome<String> {
         fs::write(self.path("printed.sh"), lines)?;
-        self.ok("yes yes | script -qec 'sh -e printed.sh' /dev/null")
+        // script buffers all of its input, so `yes` would fill the memory.
+        self.ok("while echo yes 2>/dev/null; do sleep 1; done | script -qec 'sh -e printed.sh' /dev/null")
     }
 
     pub fn wait_for(&self, lines: &str, code: i32, texts: &[&str]) -> Outcome {
