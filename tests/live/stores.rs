@@ -125,7 +125,7 @@ fn prepare(release: &Release, values: &Value) -> Outcome {
 
 /// Opens a copy with the command of the manual, in the store's pod, which has rclone.
 fn open_as_documented(store: &Release, copy: &str) -> Outcome {
-    let block = documented("backups.md", "### Encrypt the backups", "sh").pop().expect("the section has commands");
+    let block = documented("backups.md", "### Encrypt the backups", "sh").remove(1);
     let block = block.replace("rqdb.db-20260102T020000Z.sqlite.gz", copy.trim_end_matches(".bin"));
     let setup =
         format!("mkdir /store/try; cd /store/try; cp ../copies/new/{copy} .; echo 0123456789abcdef >backup.key");

@@ -45,10 +45,15 @@ impl Neighbours {
             }
             (_, 1) => apply("rqdb-b", namespace, "").map(|()| "rqdb-b")?,
             (_, 2) => {
+                // Without this file of the manual, the twin's backup job would call the release's pods.
+                let page = include_str!("../../../docs/gitops.md");
+                let names = page.split("```").find_map(|block| block.strip_prefix("yaml\n# deploy/names.yaml\n"));
+                fs::create_dir(session.folder.join("twin"))?;
+                fs::write(session.folder.join("twin/names.yaml"), names.expect("the page has that file"))?;
                 // With another name label, the release's Services don't select the twin's pods.
                 session.ok(&format!(
-                    "mkdir twin; rqchart template {RELEASE} -n {namespace} -f neighbour.json --set nameOverride=twin,fullnameOverride={RELEASE} >twin/all.yaml
-                     echo '{{resources: [all.yaml], nameSuffix: -staging}}' >twin/kustomization.yaml; kubectl apply -k twin
+                    "rqchart template {RELEASE} -n {namespace} -f neighbour.json --set nameOverride=twin,fullnameOverride={RELEASE} >twin/all.yaml
+                     echo '{{resources: [all.yaml], nameSuffix: -staging, configurations: [names.yaml]}}' >twin/kustomization.yaml; kubectl apply -k twin
                      kubectl rollout status statefulset/rqdb-staging -n {namespace} --timeout=5m"
                 ))?;
                 "rqdb-staging"
