@@ -3,8 +3,8 @@ kind: GitRepository
 metadata: { name: databases, namespace: flux-system }
 spec:
   interval: 1m
-  url: https://git.example.com/databases.git
-  ref: { branch: main }
+  url: https://git.example.com/databases.git # replace with your repository
+  ref: { branch: main } # replace with your branch
 ---
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization

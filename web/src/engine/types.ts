@@ -100,6 +100,16 @@ export interface Capacity {
   parts: VolumePart[];
 }
 
+/** A setting with another value than before. */
+export interface ChangedSetting {
+  /** JSON pointer to the setting. */
+  setting: string;
+  /** The old value, or its default. Null if it has neither. Secrets are hidden. */
+  from: string | null;
+  /** The same for the new value. */
+  to: string | null;
+}
+
 /** Text to copy. */
 export interface Command {
   tool: Tool;
@@ -113,6 +123,10 @@ export interface Commands {
   render: string;
   /** The command that installs or changes the release in a cluster. */
   apply: string;
+  /** The command that prints the steps for a change of the running release. */
+  plan: string;
+  /** The folder of a repository that Argo CD or Flux reads. */
+  folder: string;
   commands: Command[];
 }
 
@@ -428,6 +442,8 @@ export interface Installation {
   check: string | null;
   /** The commands that apply the file and wait until the cluster is ready. */
   apply: string;
+  /** The commands that only wait. */
+  wait: string;
   /** How to connect afterwards. */
   connect: Snippet[];
   /** The same for each way of access. */
@@ -831,6 +847,10 @@ export interface Planned {
   warnings: Finding[];
   /** Whether `rqchart apply` can make the change: the release keeps its name, and no other tool manages it. */
   canApply: boolean;
+  /** The other tool that manages the release, if the old objects have its marks. */
+  manager: Tool | null;
+  /** The settings that differ between the values of the request. */
+  settings: ChangedSetting[];
 }
 
 /** A scenario to play. */
@@ -1218,7 +1238,7 @@ export interface Summary {
 /** Which of two texts has a line. */
 export type Tag = " " | "+" | "-";
 
-export type Tool = "rqchart" | "kubectl" | "kustomize" | "argo" | "flux";
+export type Tool = "rqchart" | "kubectl" | "kustomize" | "argo" | "flux" | "helm";
 
 /** The result of a simulation: what happened, and how it ended. */
 export interface Trace {
@@ -1259,12 +1279,14 @@ export interface Trace {
 /** An event without which writes wouldn't resume. The scenario chooses its time, and so the length of the outage. */
 export type Until = "recovery" | "scaleUp" | "return";
 
-/** A user with all permissions, and the users of the pods. */
+/** The application's user, an administrator, and the users of the pods. */
 export interface UsersRequest {
   /** The name of the Secret. */
   secret: string;
   username: string;
   password: string;
+  /** The password of the user `admin`. Absent: there is no such user, and the other one gets all permissions. */
+  adminPassword?: string | null;
   /** Random passwords for the users of the pods. */
   others: string[];
   /** The address of the Service for clients, for applications. */

@@ -76,8 +76,8 @@ pub(super) fn locate(request: &LocateRequest) -> Option<usize> {
 #[serde(deny_unknown_fields)]
 pub(super) struct DiffRequest {
     release: ReleaseTarget,
-    from: String,
-    to: String,
+    pub(super) from: String,
+    pub(super) to: String,
 }
 
 /// Returns the difference. Null if one of the texts is invalid.

@@ -6,6 +6,10 @@ use serde::Serialize;
 
 use super::request::Input;
 
+/// The manual shows the same files, and tests deploy them.
+const ARGO_CD: &str = include_str!("../../../../examples/argocd.yaml");
+const FLUX: &str = include_str!("../../../../examples/flux.yaml");
+
 /// The commands that install a release.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Commands {
@@ -13,6 +17,10 @@ pub(super) struct Commands {
     render: String,
     /// The command that installs or changes the release in a cluster.
     apply: String,
+    /// The command that prints the steps for a change of the running release.
+    plan: String,
+    /// The folder of a repository that Argo CD or Flux reads.
+    folder: String,
     #[expect(clippy::struct_field_names, reason = "the page reads this name")]
     commands: Vec<Command>,
 }
@@ -27,16 +35,17 @@ struct Command {
 
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
-enum Tool {
+pub(super) enum Tool {
     Rqchart,
     Kubectl,
     Kustomize,
     Argo,
     Flux,
+    Helm,
 }
 
 pub(super) fn commands(input: &Input) -> Result<Commands, String> {
-    // The names of a valid release need no quotes in a shell or in YAML.
+    // The names of a valid release need no quotes in a shell.
     let lines = |findings: Vec<Diagnostic>| findings.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
     let release = input.release.check().map_err(lines)?;
     let (name, namespace) = (release.name.to_string(), release.namespace.to_string());
@@ -49,6 +58,9 @@ pub(super) fn commands(input: &Input) -> Result<Commands, String> {
     }
     render.push_str(" --values values.yaml");
     let commit = format!("mkdir -p {name} && {render} > {name}/manifests.yaml");
+    let folder = format!("deploy/{name}");
+    let export = render.replacen("template", "export helm", 1);
+    let helm = format!("{export} -d {folder} &&\n  helm install {name} {folder} --namespace {namespace}\n");
     let command = |tool, title, text| Command { tool, title, text };
     let commands = vec![
         command(Tool::Rqchart, "Render", format!("{render} > manifests.yaml\n")),
@@ -58,19 +70,17 @@ pub(super) fn commands(input: &Input) -> Result<Commands, String> {
             format!("{}{render} | kubectl diff -f -\n{render} | kubectl apply -f -\n", create(&namespace)),
         ),
         command(Tool::Kustomize, "Render into a base", kustomize(&commit, &name, &namespace)),
-        command(
-            Tool::Argo,
-            "Commit the manifests; the Application names their folder",
-            argo(&commit, &name, &namespace),
-        ),
+        command(Tool::Argo, "Create the Application", adapt_example(ARGO_CD, &name, &namespace, &folder)),
         command(
             Tool::Flux,
-            "Commit the manifests; the Kustomization names their folder",
-            flux(&commit, &name, &namespace),
+            "Create the GitRepository and the Kustomization",
+            adapt_example(FLUX, &name, &namespace, &folder),
         ),
+        command(Tool::Helm, "Export a chart, and install it", helm),
     ];
     let apply = format!("rqchart apply {name} --namespace {namespace} --values values.yaml");
-    Ok(Commands { render, apply, commands })
+    let plan = format!("rqchart plan --from-cluster values.yaml --release {name} --namespace {namespace}");
+    Ok(Commands { render, apply, plan, folder, commands })
 }
 
 /// Returns the command that creates the namespace. Every cluster has `default`.
@@ -97,53 +107,13 @@ END
     )
 }
 
-fn argo(commit: &str, name: &str, namespace: &str) -> String {
-    format!(
-        "\
-# {commit}
-apiVersion: argoproj.io/v1alpha1
-kind: Application
-metadata:
-  name: \"{name}\"
-  namespace: argocd
-spec:
-  project: default
-  source:
-    repoURL: https://git.example.com/clusters.git
-    targetRevision: HEAD
-    path: \"{name}\"
-  destination:
-    server: https://kubernetes.default.svc
-    namespace: \"{namespace}\"
-  syncPolicy:
-    automated:
-      prune: true
-      selfHeal: true
-    syncOptions:
-      - CreateNamespace=true
-"
-    )
-}
-
-fn flux(commit: &str, name: &str, namespace: &str) -> String {
-    let create = create(namespace);
-    let create = if create.is_empty() { create } else { format!("# {create}") };
-    format!(
-        "\
-# {commit}
-{create}apiVersion: kustomize.toolkit.fluxcd.io/v1
-kind: Kustomization
-metadata:
-  name: \"{name}\"
-  namespace: flux-system
-spec:
-  interval: 10m
-  sourceRef:
-    kind: GitRepository
-    name: flux-system
-  path: \"./{name}\"
-  prune: true
-  wait: true
-"
-    )
+/// Replaces the names in an example. They get quotes, because YAML doesn't read `no` or `123` as a string.
+fn adapt_example(example: &str, name: &str, namespace: &str, folder: &str) -> String {
+    let name = format!("name: \"{name}\"");
+    example
+        .replace("deploy\n", &format!("{folder}\n"))
+        .replace("name: rqdb", &name)
+        .replace("name: databases", &name)
+        .replace("namespace: db", &format!("namespace: \"{namespace}\""))
+        .replace("targetNamespace: db", &format!("targetNamespace: \"{namespace}\""))
 }

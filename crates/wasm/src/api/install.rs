@@ -36,6 +36,8 @@ pub(super) struct Installation {
     check: Option<String>,
     /// The commands that apply the file and wait until the cluster is ready.
     apply: String,
+    /// The commands that only wait.
+    wait: String,
     /// How to connect afterwards.
     connect: Vec<Snippet>,
     /// The same for each way of access.
@@ -56,14 +58,15 @@ pub(super) fn installation(request: &InstallRequest) -> Result<Installation, Str
     requirements.retain(|new| !existing.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
     requirements.retain(|new| !running.iter().any(|old| (&old.kind, &old.name) == (&new.kind, &new.name)));
     let check = requirements::check_command(&manifests, &requirements);
-    let mut apply = format!("kubectl apply -f {}\n", request.file);
+    let mut wait = String::new();
     for set in manifests.iter().filter(|manifest| manifest.kind == "StatefulSet") {
         let namespace = set.namespace.as_deref().unwrap_or("default");
-        apply.push_str(&format!("kubectl rollout status --namespace {namespace} statefulset/{}\n", set.name));
+        wait.push_str(&format!("kubectl rollout status --namespace {namespace} statefulset/{}\n", set.name));
     }
+    let apply = format!("kubectl apply -f {}\n{wait}", request.file);
     let (routes, backup_test) = (connect::routes(&manifests), connect::backup_test(&manifests));
     let (connect, application) = (connect::snippets(&manifests), connect::application(&manifests, &request.user));
-    Ok(Installation { requirements, check, apply, connect, routes, backup_test, application })
+    Ok(Installation { requirements, check, apply, wait, connect, routes, backup_test, application })
 }
 
 /// Secrets to write as manifests.
@@ -77,19 +80,42 @@ pub(super) struct SecretsRequest {
     users: Option<UsersRequest>,
 }
 
-/// A user with all permissions, and the users of the pods.
+/// The application's user, an administrator, and the users of the pods.
 #[derive(Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
 struct UsersRequest {
     /// The name of the Secret.
     secret: String,
     username: String,
     password: String,
+    /// The password of the user `admin`. Absent: there is no such user, and the other one gets all permissions.
+    #[serde(default)]
+    admin_password: Option<String>,
     /// Random passwords for the users of the pods.
     others: [String; 3],
     /// The address of the Service for clients, for applications.
     #[serde(default)]
     address: Option<String>,
+}
+
+impl UsersRequest {
+    /// Returns the users of the tutorial, without those of the pods.
+    fn users(&self) -> Result<Vec<User>, &'static str> {
+        let user = |name: &str, password: &str, permissions: &[Permission]| -> Result<User, &'static str> {
+            let username = Username::new(name).ok_or("a user name has no spaces and no colon")?;
+            Ok(User { username, password: read_password(password)?, permissions: permissions.to_vec() })
+        };
+        let Some(admin_password) = &self.admin_password else {
+            return Ok(vec![user(&self.username, &self.password, &[Permission::All])?]);
+        };
+        if self.username == "admin" {
+            return Err("the application's user needs another name than admin");
+        }
+        Ok(vec![
+            user(&self.username, &self.password, &[Permission::Execute, Permission::Query, Permission::Status])?,
+            user("admin", admin_password, &[Permission::All])?,
+        ])
+    }
 }
 
 fn read_password(text: &str) -> Result<Password, &'static str> {
@@ -105,14 +131,13 @@ pub(super) fn secrets(request: &SecretsRequest) -> Result<String, String> {
     let SecretsRequest { namespace, secrets, users } = request;
     let mut all: Vec<_> =
         secrets.iter().map(|(name, texts)| users::opaque_secret(name, Some(namespace), &json!(texts))).collect();
-    if let Some(UsersRequest { secret, username, password, others, address }) = users {
-        let username = Username::new(username).ok_or("a user name has no spaces and no colon")?;
+    if let Some(request @ UsersRequest { secret, others, address, .. }) = users {
         let [probe, member, backup] = pod_passwords(others)?;
         let auth = Auth {
             probe_password: Some(probe),
             member_password: Some(member),
             backup_password: Some(backup),
-            users: vec![User { username, password: read_password(password)?, permissions: vec![Permission::All] }],
+            users: request.users()?,
             ..Auth::default()
         };
         let mut secret = users::secret(secret, Some(namespace), &auth);

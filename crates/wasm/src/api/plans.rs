@@ -2,14 +2,16 @@
 
 use rqchart::{Manifest, import, objects, plan};
 use rqchart_core::diagnostic::Diagnostic;
-use rqchart_core::plan::{Plan, Source, Sources};
+use rqchart_core::plan::{GitOps, Plan, Source, Sources};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::changes::{DiffRequest, new_warnings};
+use super::commands::Tool;
 use super::preview::Finding;
 use super::request::ReleaseTarget;
+use super::settings::{ChangedSetting, changed_settings};
 
 /// The manifests before and after a change.
 #[derive(Deserialize, JsonSchema)]
@@ -39,6 +41,10 @@ pub(super) struct Planned {
     warnings: Vec<Finding>,
     /// Whether `rqchart apply` can make the change: the release keeps its name, and no other tool manages it.
     can_apply: bool,
+    /// The other tool that manages the release, if the old objects have its marks.
+    manager: Option<Tool>,
+    /// The settings that differ between the values of the request.
+    settings: Vec<ChangedSetting>,
 }
 
 /// Parses manifests. The error has one line for each mistake.
@@ -136,21 +142,32 @@ pub(super) fn plan(request: &PlanRequest) -> Result<Planned, String> {
     let lost = plan.consequences.iter().filter(|consequence| consequence.id.is_lost_protection()).count();
     let mut warnings = request.values.as_ref().map(new_warnings).transpose()?.unwrap_or_default();
     warnings.retain(|warning| !plan.consequences.iter().any(|it| it.message.contains(&warning.message)));
+    let sets = kept_sets(&old, &new);
     Ok(Planned {
         markdown: plan::text::markdown(&plan),
         script: plan::text::script(&plan),
         lost,
         warnings: warnings.into_iter().map(Finding::from).collect(),
-        can_apply: can_apply(&old, &new),
+        can_apply: sets.iter().copied().any(|set| manager(set).is_none()),
+        manager: sets.iter().copied().find_map(manager),
+        settings: request.values.as_ref().and_then(changed_settings).unwrap_or_default(),
         plan,
     })
 }
 
-fn can_apply(old: &[Manifest], new: &[Manifest]) -> bool {
+fn manager(set: &Manifest) -> Option<Tool> {
+    match plan::gitops(set) {
+        Some(GitOps::ArgoCd(_)) => Some(Tool::Argo),
+        Some(_) => Some(Tool::Flux),
+        None => plan::has_helm_mark(set).then_some(Tool::Helm),
+    }
+}
+
+/// Returns the old StatefulSets of this chart whose release keeps its name and namespace.
+fn kept_sets<'a>(old: &'a [Manifest], new: &[Manifest]) -> Vec<&'a Manifest> {
     let is_own_set = |object: &&Manifest| object.kind == "StatefulSet" && plan::scripts_of(object).is_some();
-    let is_unmanaged = |set: &Manifest| !plan::has_helm_mark(set) && plan::gitops(set).is_none();
     let is_kept = |set: &Manifest| {
         new.iter().filter(is_own_set).any(|new| (new.release(), &new.namespace) == (set.release(), &set.namespace))
     };
-    old.iter().filter(is_own_set).any(|set| is_kept(set) && is_unmanaged(set))
+    old.iter().filter(is_own_set).filter(|set| is_kept(set)).collect()
 }
