@@ -46,12 +46,13 @@ test("the scorecard has the worst scenarios first, and a warning plays its scena
   const cells = await page.locator(".scorecard tbody tr").first().locator("td").allTextContents();
   assert.equal(cells[0], "stays down");
   assert.notEqual(cells[1], "stays down");
+  assert.ok(await page.locator(".scorecard > div").evaluate((rows) => rows.scrollHeight === rows.clientHeight), "no row is cut");
+  await page.getByRole("button", { name: "Show all 20 scenarios" }).click();
   await page.locator(".scorecard").getByRole("button", { name: "A machine fails" }).click();
   await page.locator(".simulate .outcome.error").getByText("Writes stop until it returns").waitFor();
   await expectText(page.locator(".repair"), /rqchart recover rqlite --namespace default --lost-node NODE/);
   await expectText(page.locator(".scorecard tr", { hasText: "A machine fails" }).locator("td"), /^down until it returns$/);
-  await page.getByRole("button", { name: "Show all 20 scenarios" }).click();
-  assert.ok(await page.locator(".scorecard > div").evaluate((rows) => rows.scrollHeight === rows.clientHeight));
+  await expectCount(page.locator(".scorecard tbody tr"), 20);
   await expectNoBarriers(page);
   await screenshot(page, "scorecard");
   await show(page, "Diagram");

@@ -11,6 +11,8 @@ import { SEED, trace } from "./run.ts";
 import { selectedId } from "./scenarios.ts";
 
 const REPLICAS: [number, number] = [3, 5];
+/** How many rows are shown until the user asks for all. On a desktop they fit the reserved height, so nothing moves when they arrive. */
+const FIRST_ROWS = 4;
 const { card } = TEXT.simulate;
 
 /** No cluster replaces the pod of a node that never returns. */
@@ -30,7 +32,7 @@ export function Scorecard() {
   const outages = rows.filter(({ score }) => judge(score).look === "error").length;
   const total = bad > 0 ? card.bad(bad, rows.length) : card.outages(outages, rows.length);
   return (
-    <section class={isExpanded ? "scorecard expanded" : "scorecard"}>
+    <section class="scorecard">
       <h2 class={bad > 0 ? "error" : ""}>{rows.length === 0 ? card.working : total}</h2>
       <div tabIndex={0} role="region" aria-label={card.label}>
         <table>
@@ -44,7 +46,7 @@ export function Scorecard() {
             </tr>
           </thead>
           <tbody>
-            {rows.map(({ name, score, others }) => (
+            {(isExpanded ? rows : rows.slice(0, FIRST_ROWS)).map(({ name, score, others }) => (
               <tr key={name}>
                 <th scope="row">
                   <button type="button" class="quiet" aria-current={name === selectedId.value} onClick={() => selectScenario(name)}>
