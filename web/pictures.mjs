@@ -1,6 +1,6 @@
 // Takes the screenshots in docs/ of the built page. Usage: npm --prefix web run pictures
 import { fileURLToPath } from "node:url";
-import { begin, DEVICES, end, importValues, open, show, skip } from "./tests/page.mjs";
+import { begin, confirmRunning, DEVICES, end, importValues, open, show, skip } from "./tests/page.mjs";
 
 const SCENARIO = `name: mine
 steps:
@@ -22,6 +22,13 @@ const PICTURES = {
     await PICTURES.page(page);
     await show(page, "Install");
     await page.getByText("Test the backup").waitFor();
+  },
+  change: async (page) => {
+    await importValues(page, "replicas: 3\nauth: { existingSecret: rqlite-users }\n", { isNew: false });
+    await confirmRunning(page, "shop", "db");
+    await page.getByRole("radio", { name: "1, to try it out" }).check();
+    await page.getByRole("button", { name: "Next: review the change" }).click();
+    await page.getByText("This change is dangerous").waitFor();
   },
   simulate: async (page) => {
     await show(page, "Simulate");
@@ -47,7 +54,7 @@ const PICTURES = {
     await page.getByRole("button", { name: "Result" }).click();
   },
 };
-const HOW = { page: { isNew: true }, install: { isNew: true }, manifests: { colorScheme: "dark" }, phone: { ...PHONE, isNew: true } };
+const HOW = { page: { isNew: true }, install: { isNew: true }, change: { isNew: true }, manifests: { colorScheme: "dark" }, phone: { ...PHONE, isNew: true } };
 
 if (skip) throw new Error(skip);
 await begin();

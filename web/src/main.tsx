@@ -9,6 +9,7 @@ import { Page } from "./shell/page.tsx";
 import { loadAbout } from "./state/about.ts";
 import { followFaults } from "./state/faults.ts";
 import { followOrigins } from "./state/origins.ts";
+import { followPlan } from "./state/plan.ts";
 import { followDraft } from "./state/results.ts";
 import { needsOrigins } from "./state/views.ts";
 
@@ -17,6 +18,7 @@ void loadAbout();
 followDraft();
 followOrigins(needsOrigins);
 followFaults();
+followPlan();
 followAddress();
 acceptDroppedFiles();
 acceptPastedText();

@@ -1,10 +1,12 @@
 // Properties of the quick start, for a pasted cluster and for a new one.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { call, page, skip } from "./state.mjs";
 
 const RELEASE = { name: "prod", namespace: "data" };
+const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 const nightly = (more) => ({ scheduled: { schedule: "30 4 * * *", keep: 30, ...more } });
 const bucket = { bucket: "company", region: "eu-west-1", credentialsSecret: { name: "keys" } };
 
@@ -93,7 +95,8 @@ describe("a new cluster", { skip }, () => {
       for (const answer of backups().answers) {
         await give(backups(), answer);
         assert.ok(page.capacity.value.bytes >= 2e6 * megabytes, page.draft.value.text);
-        assert.deepEqual(page.findings.value, [], page.draft.value.text);
+        const warnings = megabytes < 3000 ? [] : ["untested-size", ...(answer.title === "No" ? [] : ["large-local-disk"])];
+        assert.deepEqual(page.findings.value.map(({ code }) => code), warnings, page.draft.value.text);
       }
     }
     // `status` warns if the job requests less than its five copies.
@@ -104,6 +107,66 @@ describe("a new cluster", { skip }, () => {
     await backUp("No");
     await typeData("");
     assert.equal(page.draft.value.text, page.NEW_CLUSTER.text);
+  });
+
+  it("names the same tested size as the README", () => {
+    assert.match(read("README.md"), new RegExp(`largest database [^.]* ${page.TESTED_GIGABYTES} GB`));
+  });
+
+  it("undoes the answer about size together with its sizes", async (test) => {
+    // A pause ends an undo step. There must be one before the answer, and none during it.
+    const later = Date.now() + 60_000;
+    test.mock.method(Date, "now", () => later);
+    await begin();
+    await typeData("300");
+    page.undo();
+    assert.deepEqual([page.data.value.amount, page.text.value], ["", page.NEW_CLUSTER.text]);
+    page.redo();
+    await page.whenChecked();
+    assert.deepEqual([page.data.value.amount, at(page.DISK_SIZE)], ["300", "5Gi"]);
+    await typeData("");
+  });
+
+  it("has a field for the folder of an old backup, which doesn't follow the release name", async () => {
+    await begin();
+    page.setData({ source: "store" });
+    await backUp("S3");
+    assert.ok("/backup/scheduled/s3/folder" in page.givenAnswer(backups()).settings);
+    page.renameRelease("shop");
+    await page.whenChecked();
+    assert.equal(at("/backup/scheduled/s3/folder"), "rqlite");
+    page.setData({ source: "none" });
+  });
+
+  it("has the database of a link only while that link is open", async () => {
+    await begin();
+    page.setData({ source: "file", file: "mine.db" });
+    page.openLinked({ release: RELEASE, text: "" }, "v=1", page.readChoices("?data=store").data);
+    assert.deepEqual(page.source.value, { kind: "store", name: "" });
+    page.restoreOwn();
+    assert.deepEqual(page.source.value, { kind: "file", name: "mine.db" });
+    page.setData({ source: "none" });
+  });
+
+  it("gets the two users of the tutorial", () => {
+    const permissions = (more) => {
+      const users = { secret: "users", username: "app", password: "a", others: ["c", "d", "e"], ...more };
+      const secret = call("secrets", { namespace: "db", secrets: {}, users }).replaceAll(/[\s"\\]/g, "");
+      return [...secret.matchAll(/username:(app|admin),[^[]*\[(.*?)\]/g)].map(([, name, list]) => `${name}=${list}`).join(" ");
+    };
+    assert.equal(permissions({ adminPassword: "b" }), /rqchart users (.*) --passwords/.exec(read("docs/tutorial.md"))[1]);
+    assert.equal(permissions({}), "app=all");
+  });
+
+  it("gets the manual's files for Argo CD and Flux, with its own names", () => {
+    const fileFor = (tool, release) => call("commands", { release, text: "" }).commands.find((command) => command.tool === tool).text;
+    for (const [tool, name] of [["argo", "argocd"], ["flux", "flux"]]) {
+      const example = read(`examples/${name}.yaml`);
+      assert.ok(read("docs/gitops.md").includes(example));
+      const own = fileFor(tool, { name: "rqdb", namespace: "db" }).replaceAll('"', "").replace("deploy/rqdb", "deploy");
+      assert.equal(own, example.replaceAll("name: databases", "name: rqdb"));
+      assert.doesNotMatch(fileFor(tool, RELEASE), /db\b/);
+    }
   });
 
   it("keeps a size of the user until they ask for more", async () => {

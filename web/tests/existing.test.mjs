@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe } from "node:test";
 import { answer, asRunning, contentOf, fileWith, paste, render, run } from "./clusters.mjs";
 import {
-  checked, DEVICES, downloadBy, dropFile, eventually, expectCount, expectFits, expectNoBarriers, expectText, expectValue, expectValues, importValues,
+  checked, confirmRunning, DEVICES, downloadBy, dropFile, eventually, expectCount, expectFits, expectNoBarriers, expectText, expectValue, expectValues, importValues,
   linked, open, screenshot, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
 } from "./page.mjs";
 
@@ -48,7 +48,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await page.getByText("each pod's data volume grows from 10Gi to 20Gi").waitFor();
       await changeSettings(page, () => page.getByLabel("Size of the volume", { exact: true }).fill("11Gi"));
       await page.locator(".plan .outcome").getByText("the database can grow to 2.8 GB, but above 1.2 GB the backups fill their volume").waitFor();
-      await expectTitles(page.locator(".plan h3").filter({ hasText: /command|step/i }), ["With one command", "Or step by step, with kubectl"]);
+      await expectTitles(page.locator(".checklist pre"), [`${APPLY}\n`]);
       await expectNoBarriers(page);
       await expectFits(page, "Changes");
       await page.locator(".plan").evaluate((plan) => plan.scrollIntoView());
@@ -59,9 +59,9 @@ for (const [place, device] of Object.entries(DEVICES)) {
       assert.equal(download.suggestedFilename(), "values.yaml");
       const values = (await contentOf(download)).toString();
       assert.ok(values.startsWith("# The release prod runs already in the namespace data.") && values.includes(APPLY), values);
-      await page.locator(".install .plan").getByText(APPLY).scrollIntoViewIfNeeded();
+      await page.locator(".install").getByText(APPLY).scrollIntoViewIfNeeded();
       await expectCount(page.getByText("kubectl apply -f prod.yaml"), 0);
-      await expectTitles(page.locator(".checklist h2"), ["Download your values", "Change the running cluster", "Connect", "Test the backup", "Connect your application"]);
+      await expectTitles(page.locator(".checklist > li > h2"), ["Download your values", "Change the running cluster", "Connect", "Test the backup", "Connect your application"]);
       await expectFits(page, "Install");
       await screenshot(page, `steps-${place}`);
 
@@ -71,8 +71,9 @@ for (const [place, device] of Object.entries(DEVICES)) {
       const other = await open({ ...device, isReady: false });
       await other.page.goto(link);
       await other.page.locator(".install").getByText("The release prod runs already").waitFor();
-      await expectTitles(other.page.locator(".install pre"), [`${APPLY}\n`]);
-      await expectCount(other.page.locator(".install input"), 0);
+      await expectTitles(other.page.locator(".cli-command pre"), [`${APPLY}\n`]);
+      await other.page.getByText("The effect on it is unknown").waitFor();
+      await expectCount(other.page.locator(".secret-fields input"), 0);
       await expectNoBarriers(other.page);
       await screenshot(other.page, `running-link-${place}`);
       await other.page.getByRole("button", { name: "Install it as a new cluster" }).click();
@@ -95,7 +96,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await page.getByText("beside your old cluster, and it starts empty").waitFor();
       const secrets = (await contentOf(await downloadBy(page, "Download secrets.yaml"))).toString();
       assert.ok(secrets.includes("name: rqdb-users") && secrets.includes("correct-horse"));
-      await expectCount(page.locator(".install input"), 0);
+      await expectCount(page.locator(".secret-fields input"), 0);
       const values = await contentOf(await downloadBy(page, "Download values.yaml"));
       assert.equal(withoutComments(values), withoutComments(run("import", "helm", fileWith(OFFICIAL), "--release", "rqdb")));
       assert.ok((await contentOf(await downloadBy(page, "Download rqdb.yaml"))).equals(render("rqdb", values)));
@@ -109,18 +110,40 @@ for (const [place, device] of Object.entries(DEVICES)) {
       // After a reload the page offers no new password in place of the old ones.
       await page.reload();
       await page.getByRole("button", { name: "Import the old values" }).waitFor();
-      await expectCount(page.locator(".install input"), 0);
+      await expectCount(page.locator(".secret-fields input"), 0);
     }, { ...device, isNew: true, skip: skipWithoutProgram });
   });
 }
+
+test("imported values that run have their verdict in view, and get neither a new password nor a plain kubectl apply", async (page) => {
+  await importValues(page, RUNNING, { isNew: false });
+  await page.getByRole("button", { name: "Next", exact: true }).click();
+  await linked(page);
+  await page.reload();
+  await page.getByText("Answer the question at the top").waitFor();
+  await expectCount(page.locator(".install pre"), 0);
+  await showHalf(page, "Settings");
+  await confirmRunning(page, "prod", "data");
+  await answer(page, "1, to try it out");
+  await page.getByRole("switch", { name: "Readers" }).scrollIntoViewIfNeeded();
+  assert.ok((await page.getByText("This change is dangerous").boundingBox()).y >= 0);
+  await expectText(page.locator(".total"), /dangerous/);
+  await page.getByRole("button", { name: "Next: review the change" }).click();
+  await expectText(page.locator(".changes .effects"), /^replicas 3 → 1$/);
+  await show(page, "Install");
+  await page.getByRole("radio", { name: "kubectl", exact: true }).check();
+  await page.getByText("rqchart plan --from-cluster values.yaml --release prod --namespace data").waitFor();
+  await expectCount(page.locator(".secret-fields, .install pre:has-text('kubectl apply')"), 0);
+  await expectNoBarriers(page);
+}, { ...DEVICES.phone, isNew: true });
 
 test("Changes and Install have the same prerequisites, also after a reload and for a downloaded file", async (page, { url }) => {
   await paste(page, asRunning(render("prod", "", "--namespace", "data")));
   await page.getByText("Nothing changes.").waitFor();
   await answer(page, "Yes");
   await answer(page, "Every night, to S3");
-  const prerequisites = ["Create what the cluster needs", "Create a user", "Download your values"];
-  await expectTitles(page.locator(".changes .checklist h2"), prerequisites);
+  const prerequisites = ["Create what the cluster needs", "Create the users", "Download your values"];
+  await expectTitles(page.locator(".changes .checklist h2"), [...prerequisites, "Change the running cluster"]);
   await page.getByText("Replace the sample: Bucket").waitFor();
   await screenshot(page, "prerequisites");
   const values = (await contentOf(await downloadBy(page, "Download"))).toString();
@@ -133,7 +156,7 @@ test("Changes and Install have the same prerequisites, also after a reload and f
   await page.goto(url);
   await checked(page);
   await dropFile(page.locator("body"), values);
-  await page.locator(".overview").getByText("The release prod runs already").waitFor();
+  await page.locator(".cluster-bar").getByText("The release prod runs already").waitFor();
   await expectValue(page.getByLabel("Namespace", { exact: true }), "data");
 }, { isNew: true, skip: skipWithoutProgram });
 

@@ -196,7 +196,7 @@ describe("changes", () => {
     await page.locator(".line.plus", { hasText: "20Gi" }).waitFor();
     await page.locator(".plan .outcome", { hasText: "each pod's data volume grows" }).waitFor();
     // The plan describes the effect, so the list of settings doesn't.
-    assert.equal(await page.locator(".effects").textContent(), "storage.size");
+    assert.match(await page.locator(".effects").textContent(), /^storage.size 10Gi → \d+Gi$/);
     await page.locator(".effects").getByRole("button").click();
     await expectFocus(fieldOf(page, "/storage/size"));
     await screenshot(page, "changes");

@@ -224,8 +224,8 @@ export async function expectValues(page, expected) {
   });
 }
 
-/** Imports values through the dialog. */
-export async function importValues(page, text) {
+/** Imports values through the dialog, and says that they are for a new cluster, unless `isNew` is false. */
+export async function importValues(page, text, { isNew = true } = {}) {
   await page.getByRole("button", { name: "Import" }).click();
   // Playwright's `fill` inserts the text like typing, which takes minutes for 2,000 lines. Pasting is as fast as this.
   await page.getByRole("textbox", { name: "Text", exact: true }).evaluate((field, value) => {
@@ -234,6 +234,17 @@ export async function importValues(page, text) {
   }, text);
   await page.getByRole("button", { name: "Use these values" }).click();
   await page.getByRole("dialog").waitFor({ state: "detached" });
+  if (isNew) await page.locator(".cluster-bar button", { hasText: "No, it is new" }).evaluateAll(([button]) => button?.click());
+  await checked(page);
+}
+
+/** Says that the imported values run as a release. */
+export async function confirmRunning(page, name, namespace) {
+  await page.getByRole("button", { name: "Yes, it runs" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByLabel("Release name").fill(name);
+  await dialog.getByLabel("Namespace", { exact: true }).fill(namespace);
+  await dialog.getByRole("button", { name: "Continue" }).click();
   await checked(page);
 }
 
@@ -342,8 +353,10 @@ export async function expectNoBarriers(page) {
   assert.deepEqual(problems, []);
 }
 
-/** Checks that wide content scrolls inside its part of the result, not together with all of it. */
+/** Checks that wide content scrolls inside its part of the result, not together with all of it, and that commands wrap. */
 export async function expectFits(page, view) {
   const excess = await page.locator("#result-panel").evaluate((panel) => panel.scrollWidth - panel.clientWidth);
   assert.ok(excess <= 0, `${view} is ${excess} pixels wider than its panel`);
+  const cut = await page.locator(".command pre").evaluateAll((all) => all.filter((box) => box.scrollWidth > box.clientWidth).map((box) => box.textContent));
+  assert.deepEqual(cut, []);
 }

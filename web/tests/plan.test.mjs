@@ -53,7 +53,11 @@ test("the plan is that of the command-line program, and can start from pasted ma
 
   await page.getByRole("radio", { name: "Running cluster" }).check();
   const pasted = page.locator(".running").getByRole("textbox");
-  await pasted.fill(render("--values", valuesFile));
+  // Playwright's `fill` inserts a text like typing, which is slow for so many lines.
+  await pasted.evaluate((field, value) => {
+    field.value = value;
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }, render("--values", valuesFile));
   await plan(page).getByText("Nothing changes.").waitFor();
   assert.equal(await page.locator(".effects, .difference").count(), 0);
   await page.getByRole("radio", { name: "Other values" }).check();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { describe } from "node:test";
-import { answer, asRunning, contentOf, paste, render } from "./clusters.mjs";
+import { answer, asRunning, contentOf, paste, render, run } from "./clusters.mjs";
 import {
   checked, DEVICES, downloadBy, eventually, expectCount, expectFits, expectFocus, expectNoBarriers, expectTab, expectText, expectValue, expectValues, findings,
   importValues, linked, open, replicas, RQCHART, screenshot, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
@@ -13,7 +13,7 @@ useBrowser();
 const HTTPS = "tls: { client: { secretName: tls } }\n";
 const PROTECTED = "auth: { existingSecret: users }\nbackup: { scheduled: { schedule: 0 2 * * *, volume: { size: 1Gi } } }\n";
 const expectSteps = (page, titles) =>
-  eventually(async () => assert.deepEqual(await page.locator(".checklist h2").allTextContents(), titles));
+  eventually(async () => assert.deepEqual(await page.locator(".checklist > li > h2").allTextContents(), titles));
 async function typeRelease(page, name) {
   const field = page.getByLabel("Release name");
   if (!(await field.isVisible())) await page.getByRole("button", { name: "More", exact: true }).click();
@@ -38,10 +38,10 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await page.getByRole("button", { name: "Download shop-users.yaml" }).waitFor();
       await expectFocus(page.locator("#result-panel"));
       assert.ok(await page.getByRole("tablist", { name: "Result" }).evaluate((tabs) => tabs.scrollWidth === tabs.clientWidth));
-      await page.getByText("The user app gets all permissions").waitFor();
-      await expectText(page.locator(".checklist > li", { hasText: "Apply the manifests" }), /kubectl apply -f shop\.yaml.*rqchart apply shop --namespace default/s);
+      await page.getByText("the permissions query, execute and status").waitFor();
+      await expectText(page.locator(".checklist > li", { hasText: "Apply the manifests" }), /kubectl apply -f shop\.yaml/);
       await expectSteps(page, [
-        "Create what the cluster needs", "Create a user", "Download both files", "Apply the manifests, and wait for the pods", "Connect",
+        "Create what the cluster needs", "Create the users", "Download both files", "Apply the manifests, and wait for the pods", "Connect",
         "Test the backup", "Connect your application",
       ]);
       await expectNoBarriers(page);
@@ -50,13 +50,13 @@ for (const [place, device] of Object.entries(DEVICES)) {
 
       // The keys for S3 are typed into a terminal, and not here.
       await expectText(page.getByRole("region", { name: "Create the Secret shop-s3" }), /^for key in access-key-id secret-access-key; do/);
-      await expectCount(page.locator(".install input"), 2);
-      await page.getByRole("button", { name: "Copy the password" }).click();
+      await expectCount(page.locator(".secret-fields input"), 4);
+      await page.getByRole("button", { name: "Copy: Application’s password" }).click();
       await page.getByText("Copied").waitFor();
       const password = await page.evaluate(() => navigator.clipboard.readText());
       assert.match(password, /^[0-9a-f]{40}$/);
       const secret = (await contentOf(await downloadBy(page, "Download shop-users.yaml"))).toString();
-      assert.ok(secret.includes("name: shop-users") && secret.includes(password));
+      assert.ok(secret.includes("name: shop-users") && secret.includes(password) && secret.includes("user.admin.password"));
       // The application reads keys that this Secret has.
       const env = await page.getByRole("region", { name: "Add this to the container" }).textContent();
       assert.deepEqual([...env.matchAll(/key: (.*)/g)].map(([, key]) => secret.includes(`\n  ${key}: `)), [true, true, true]);
@@ -67,7 +67,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await expectCount(page.getByText("Downloaded.", { exact: true }), 3);
       await expectText(page.locator(".address"), /http:\/\/localhost:4001/);
       await page.getByRole("tab", { name: "Python" }).click();
-      await page.getByText('requests.post("http://localhost:4001/db/query"').waitFor();
+      await expectText(page.getByRole("region", { name: "Python" }), /http:\/\/localhost:4001/);
       await page.getByText("create job shop-backup-test --from=cronjob/shop-backup").scrollIntoViewIfNeeded();
       await screenshot(page, `checklist-end-${place}`);
       const kept = await page.evaluate(() => JSON.stringify([localStorage, sessionStorage, history.state]));
@@ -77,11 +77,11 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await linked(page);
       await page.reload();
       await page.getByText("You downloaded shop-users.yaml earlier").waitFor();
-      await expectCount(page.locator(".install input"), 0);
+      await expectCount(page.locator(".secret-fields input"), 0);
       await expectText(page.locator(".address"), /localhost/);
-      await page.getByRole("button", { name: "Make a new password" }).click();
-      await page.getByText("This password is new").waitFor();
-      await page.getByLabel("Password", { exact: true }).fill("secret");
+      await page.getByRole("button", { name: "Make new passwords" }).click();
+      await page.getByText("These passwords are new").waitFor();
+      await page.getByLabel("Application’s password", { exact: true }).fill("secret");
       await page.getByText("This password is easy to guess").waitFor();
     }, { ...device, isNew: true, skip: skipWithoutProgram });
 
@@ -96,6 +96,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await page.getByLabel("ClusterIssuer of cert-manager, for clients", { exact: true }).fill("internal");
       await turnOn("TLS between pods");
       await turnOn("Monitoring");
+      for (const example of ["monitoring", "prometheus"]) await page.getByPlaceholder(example, { exact: true }).waitFor();
       await page.getByLabel("Helm release of kube-prometheus-stack", { exact: true }).fill("stack");
       await findings(page).getByText("No problems found").waitFor();
       await expectNoBarriers(page);
@@ -144,7 +145,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
         await expectFocus(page.getByLabel(label));
         await page.keyboard.type(text);
       }
-      await expectText(page.locator(".proposed"), /Set for 300 MB:.*disk: 5Gi.*backups: 7Gi.*requests: 2Gi/);
+      await expectText(page.locator(".proposed"), /Set for 300 MB:.*disk: 5Gi.*backups: 7Gi.*requests: 2Gi.*together: 22Gi/);
       await screenshot(page, `data-${place}`);
       await page.getByRole("button", { name: "Next: install it" }).click();
       await page.getByText("rqchart restore rqlite --namespace default --from 'my app.db'").waitFor();
@@ -181,6 +182,32 @@ for (const [place, device] of Object.entries(DEVICES)) {
     }, { ...device, skip: skipWithoutProgram });
   });
 }
+
+test("Install has only the steps of the chosen tool, and a link keeps the tool and the step that brings the data", async (page) => {
+  await answer(page, "A SQLite file");
+  await page.getByLabel("Path of the SQLite file").fill("private.db");
+  await show(page, "Install");
+  const signs = { rqchart: "rqchart apply", kubectl: "kubectl apply -f", Helm: "helm install", "Argo CD": "ServerSideApply", Flux: "kind: GitRepository" };
+  for (const [tool, sign] of Object.entries(signs)) {
+    await page.getByRole("radio", { name: tool, exact: true }).check();
+    await expectText(page.locator(".checklist"), new RegExp(sign));
+    const text = await page.locator(".install").textContent();
+    assert.deepEqual(Object.values(signs).filter((one) => text.includes(one)), [sign]);
+  }
+  await expectText(page.locator(".install mark"), /git\.example\.com/);
+  await page.waitForURL(/&data=file&tool=flux#v=1/);
+  assert.ok(!page.url().includes("private"));
+  assert.ok(run("template", "--from-link", page.url()).equals(render("rqlite", "formation: parallel")));
+
+  const other = await open({ isReady: false });
+  for (const load of [() => other.page.goto(page.url()), () => other.page.reload()]) {
+    await load();
+    await expectText(other.page.locator(".checklist > li", { hasText: "Bring in your database" }), /flux suspend.*rqchart restore/);
+    await other.page.getByRole("button", { name: "Fill in: Path" }).waitFor();
+  }
+  assert.deepEqual(other.problems, []);
+  await other.context.close();
+}, { isNew: true, skip: skipWithoutProgram });
 
 test("answers that expose the database begin with HTTPS, and Install has their address", async (page) => {
   await answer(page, "Yes");
@@ -312,7 +339,7 @@ test("a paused release promises neither a working database nor backups", async (
   assert.match((await risks.allTextContents()).join("\n"), /^The release is paused.*\nNo HTTPS.*\nBackups to .* are paused\.$/);
   await show(page, "Install");
   await page.locator(".install .banner", { hasText: "no pod runs" }).waitFor();
-  await expectSteps(page, ["Create a user", "Download both files", "Apply the manifests, and wait for the pods"]);
+  await expectSteps(page, ["Create the users", "Download both files", "Apply the manifests, and wait for the pods"]);
 }, { isNew: true });
 
 test("a pasted cluster replaces the user's own values only on request", async (page) => {

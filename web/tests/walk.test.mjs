@@ -1,7 +1,8 @@
 // Seeded walks through the questions and tabs. What the user has reviewed must be what they install. WALK_SEEDS=3,4 makes other walks.
 import assert from "node:assert/strict";
-import { contentOf, fileWith, run } from "./clusters.mjs";
-import { checked, downloadBy, linked, skipWithoutProgram, stored, test, useBrowser } from "./page.mjs";
+import { spawnSync } from "node:child_process";
+import { asRunning, contentOf, fileWith, paste, render, run } from "./clusters.mjs";
+import { checked, confirmRunning, downloadBy, expectText, importValues, linked, RQCHART, skipWithoutProgram, stored, test, useBrowser } from "./page.mjs";
 
 useBrowser();
 
@@ -29,10 +30,13 @@ const switches = (page) => page.locator(".extra > .switch input");
 
 const TEXTS = { "#data-amount": ["300", "20", "9000", ""], '[id="set/storage/size"]': ["30Gi", ""], "#release input": ["shop", "db"], "#data-name": ["a.db"] };
 
-const CHANGES = [
+const ANSWERS = [
   async (page, pick) => press(pick(await cards(page).all())),
   async (page, pick) => press(pick(await page.locator('[name="question/backup"]').all())),
   async (page, pick) => press(pick(await switches(page).all())),
+];
+const CHANGES = [
+  ...ANSWERS,
   async (page, pick) => {
     const [selector, texts] = pick(Object.entries(TEXTS));
     await pick(await page.locator(selector).all().then((all) => all.slice(0, 2)))?.fill(pick(texts));
@@ -61,12 +65,14 @@ const MOVES = [
 ];
 
 /** Returns what the page shows, and checks that the values, the link and the command all give the shown manifests. */
-async function review(page) {
+async function review(page, isNew = true) {
   await press(tab(page, "Manifests"));
   await press(tab(page, "All files"));
   const manifests = await page.locator("#file-panel").textContent();
-  await press(page.getByText("Next: install it"));
-  const apply = await page.locator('.install[aria-busy="false"] .apply-command pre').textContent();
+  await press(tab(page, "Install"));
+  await press(page.getByRole("radio", { name: "rqchart", exact: true }));
+  const apply = await page.locator('.install[aria-busy="false"] [aria-label="Apply with rqchart"]').textContent();
+  await press(page.getByRole("radio", { name: "kubectl", exact: true }));
   const commands = await page.locator(".install pre").allTextContents();
   await linked(page);
   const { text } = await stored(page, "document");
@@ -74,17 +80,22 @@ async function review(page) {
   const rendered = String(run("template", ...flags));
   assert.equal(manifests, rendered.replaceAll(/^# Source: .*\n/gm, ""));
   assert.equal(String(run("template", "--from-link", page.url())), rendered);
-  assert.ok(commands.some((command) => command.startsWith(`kubectl apply -f ${flags[0]}.yaml\n`)));
+  assert.equal(commands.some((command) => command.startsWith(`kubectl apply -f ${flags[0]}.yaml\n`)), isNew);
   // A setting that comes back may have another line.
   return { lines: text.split("\n").toSorted(), rendered, commands };
 }
 
+/** Returns a function that takes some of the given steps. */
+function walker(page, seed) {
+  const pick = picker(seed);
+  return async (steps) => {
+    for (let count = 0; count < STEPS; count += 1) await pick(steps)(page, pick);
+  };
+}
+
 for (const seed of SEEDS) {
   test(`values, manifests, link and commands agree on walk ${seed}, and moves change none of them`, async (page) => {
-    const pick = picker(seed);
-    const walk = async (steps) => {
-      for (let count = 0; count < STEPS; count += 1) await pick(steps)(page, pick);
-    };
+    const walk = walker(page, seed);
     await page.getByLabel("Release name").fill("walk");
     let reviewed;
     for (let round = 0; round < ROUNDS; round += 1) {
@@ -94,5 +105,34 @@ for (const seed of SEEDS) {
       assert.deepEqual(await review(page), reviewed);
     }
     assert.equal(String(await contentOf(await downloadBy(page, "Download"))), reviewed.rendered);
+  }, { isNew: true, skip: skipWithoutProgram });
+}
+
+const RUNNING = "auth: { existingSecret: people }\nbackup: { scheduled: { schedule: 0 3 * * * } }\n";
+const VERDICTS = { safe: /Safe change/, "needs-steps": /needs steps/, dangerous: /is dangerous/ };
+
+for (const seed of SEEDS) {
+  const isPasted = seed % 2 === 0;
+  test(`walk ${seed} from ${isPasted ? "a pasted cluster" : "imported values that run"} has the CLI's verdict, and changes no immutable field`, async (page) => {
+    const manifests = render("prod", RUNNING, "--namespace", "data");
+    const old = isPasted ? asRunning(manifests) : manifests;
+    if (isPasted) {
+      await paste(page, old);
+    } else {
+      await importValues(page, RUNNING, { isNew: false });
+      await confirmRunning(page, "prod", "data");
+    }
+    await expectText(page.locator(".cluster-bar"), /prod runs already. No change/);
+    const walk = walker(page, seed);
+    // No answer takes this back, so there is always a change to review.
+    await page.getByLabel("Version of rqlite", { exact: true }).fill("10.2.8");
+    await page.locator("#data-amount").fill(isPasted ? "9000" : "300");
+    await walk(ANSWERS);
+    const reviewed = await review(page, false);
+    const plan = JSON.parse(spawnSync(RQCHART, ["plan", fileWith(old), fileWith(reviewed.rendered), "--output", "json"]).stdout);
+    await expectText(page.locator(".cluster-bar"), VERDICTS[plan.verdict]);
+    assert.deepEqual(plan.objects.flatMap(({ fields = [] }) => fields).filter(({ refused }) => refused), []);
+    await walk(MOVES);
+    assert.deepEqual(await review(page, false), reviewed);
   }, { isNew: true, skip: skipWithoutProgram });
 }

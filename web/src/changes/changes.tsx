@@ -4,16 +4,19 @@ import { ask } from "../engine/client.ts";
 import type { Difference, DocumentDifference, Line, SettingEffect } from "../engine/types.ts";
 import { titleOf } from "../form/schema.ts";
 import { about } from "../state/about.ts";
-import { imported, isFromNewCluster, pastedManifests, usedExample } from "../state/comparison.ts";
+import { hasPastedManifests, imported, isFromNewCluster, usedExample } from "../state/comparison.ts";
 import { type Draft, NEW_CLUSTER } from "../state/draft.ts";
-import { comparesWithCluster } from "../state/existing.ts";
+import { comparesWithCluster, mayRun } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
+import { changesNothing, makePlan, type PlannedChange, verdict } from "../state/plan.ts";
 import { errors } from "../state/results.ts";
 import { showSetting } from "../state/views.ts";
-import { loadInstallation, Prerequisites, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
+import { ApplyCommand } from "../steps/cli-command.tsx";
+import { useGuide, ValuesButton } from "../steps/prerequisites.tsx";
 import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
-import { PlanView, usePlan } from "./plan.tsx";
+import { ClusterChange } from "./change.tsx";
+import { CopyPlan, PlanSteps, PlanView } from "./plan.tsx";
 import { RunningCluster } from "./running.tsx";
 import "../ui/lines.css";
 
@@ -63,27 +66,16 @@ export function Changes() {
   );
 }
 
-function ChangesOfCluster() {
-  const manifests = pastedManifests.value;
-  const isPasted = manifests.trim() !== "";
-  const planning = usePlan(manifests, true);
-  const { answer: installation } = useAnswer(loadInstallation, manifests, isPasted);
-  const hasErrors = errors.value.length > 0;
-  return (
-    <>
-      <RunningCluster />
-      {hasErrors && <p class="banner warning">{TEXT.changes.hasErrors}</p>}
-      {!hasErrors && isPasted && (
-        <PlanView {...planning}>
-          <ol class="checklist">
-            <Prerequisites installation={installation} />
-            <ValuesStep />
-          </ol>
-        </PlanView>
-      )}
-    </>
-  );
-}
+const Change = () => <ClusterChange guide={useGuide().guide} />;
+
+/** The notes about pasted objects come before their plan. Without objects, the change comes first. */
+const ChangesOfCluster = () => (
+  <>
+    {!hasPastedManifests.value && verdict.value !== null && <Change />}
+    <RunningCluster />
+    {hasPastedManifests.value && <Change />}
+  </>
+);
 
 function ChangesOfValues() {
   const sources = listSources();
@@ -95,7 +87,7 @@ function ChangesOfValues() {
   const compare = async ({ release, text }: Draft): Promise<Difference | null> => ask("diff", { release, from: source.text, to: text });
   // Null if the values to compare with have errors.
   const { answer: difference, failure, isOutdated } = useAnswer(compare, source.text);
-  const planning = usePlan(source.text, false);
+  const { answer: planned = null, ...planning } = useAnswer(async (now) => makePlan({ values: source.text, manifests: null }, now), source.text);
   return (
     <>
       <label class="labelled-select">
@@ -119,9 +111,9 @@ function ChangesOfValues() {
         <>
           {difference === null && <p class="banner warning">{TEXT.changes.sourceHasErrors}</p>}
           {difference === undefined && <p class="empty">{failure ?? TEXT.changes.working}</p>}
-          {difference && <Settings effects={difference.effects} isPlanned={planning.failure === null} />}
-          <PlanView {...planning}>
-            <ValuesButton about={TEXT.install.aboutFiles.valuesForPlan} />
+          {difference && planning.failure !== null && <Settings effects={difference.effects} />}
+          <PlanView planned={planned} {...planning}>
+            {planned !== null && !changesNothing(planned) && <StepsFromValues planned={planned} />}
           </PlanView>
           <div aria-busy={isOutdated}>{difference && <Files documents={difference.documents} />}</div>
         </>
@@ -130,8 +122,21 @@ function ChangesOfValues() {
   );
 }
 
-/** The changed settings. What each does is only shown if there is no plan, which knows that better. */
-function Settings({ effects, isPlanned }: { effects: SettingEffect[]; isPlanned: boolean }) {
+/** A running cluster may not have the values that were compared, so it gets no commands here. */
+function StepsFromValues({ planned }: { planned: PlannedChange }) {
+  if (mayRun.value) return <p class="about">{TEXT.changes.notOfCluster}</p>;
+  return (
+    <>
+      <ValuesButton about={TEXT.install.aboutFiles.valuesForPlan} />
+      {planned.canApply && <ApplyCommand command={planned.commands.apply} />}
+      <PlanSteps planned={planned} />
+      <CopyPlan planned={planned} />
+    </>
+  );
+}
+
+/** The changed settings and their usual effects, for a change without a plan. */
+function Settings({ effects }: { effects: SettingEffect[] }) {
   if (effects.length === 0) return null;
   return (
     <section>
@@ -141,13 +146,8 @@ function Settings({ effects, isPlanned }: { effects: SettingEffect[]; isPlanned:
           <li key={setting + sentence}>
             <button type="button" class="quiet" onClick={() => showSetting(setting)}>
               <code>{dotted(setting)}</code>
-            </button>
-            {!isPlanned && (
-              <>
-                {" "}
-                <span class={`effect ${effect}`}>{TEXT.form.effects[effect]}</span> {sentence}
-              </>
-            )}
+            </button>{" "}
+            <span class={`effect ${effect}`}>{TEXT.form.effects[effect]}</span> {sentence}
           </li>
         ))}
       </ul>

@@ -5,7 +5,7 @@ import type { Derived, Running } from "../engine/types.ts";
 import { isFromNewCluster, pastedManifests } from "../state/comparison.ts";
 import { draft, isBlank, release, replaceDraft, setRelease } from "../state/draft.ts";
 import { edit } from "../state/edits.ts";
-import { comparesWithCluster, isRunning, move, setRunning, setRunningValues, startMove } from "../state/existing.ts";
+import { answerRunning, comparesWithCluster, isRunning, move, setRunning, setRunningValues, startMove } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { showResult } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -45,7 +45,7 @@ function offer({ name, namespace, derived }: Running, objects: string): void {
   }
   batch(() => {
     setRelease({ name, namespace }, "");
-    setRunning(true);
+    answerRunning(true);
     setRunningValues(derived?.values ?? null, { isInDraft: false });
   });
   notify(TEXT.running.found(name, namespace));

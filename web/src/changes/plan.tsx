@@ -1,62 +1,33 @@
 // What applying the values does to a running cluster, and the steps for it.
 import type { ComponentChildren } from "preact";
-import { ask } from "../engine/client.ts";
-import type { Finding, ObjectChange, Planned, PlanStep, Restart } from "../engine/types.ts";
-import { commandsOf, manifestsOf } from "../state/answers.ts";
-import type { Draft } from "../state/draft.ts";
-import { existingValues } from "../state/existing.ts";
+import type { ChangedSetting, Finding, ObjectChange, Planned, Restart } from "../engine/types.ts";
 import { dotted } from "../state/json.ts";
+import { changesNothing, type ChangeVerdict, type Planning } from "../state/plan.ts";
 import { showSetting } from "../state/views.ts";
-import { ApplyCommand } from "../steps/apply-command.tsx";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { download } from "../ui/download.ts";
 import { Prose } from "../ui/prose.tsx";
 import { Snippet } from "../ui/snippet.tsx";
-import { useAnswer } from "../ui/use-answer.ts";
 import "../ui/views.css";
 import "./plan.css";
 
 const CHANGES = TEXT.changes.change;
-const LOOKS = { safe: "fine", "needs-steps": "warning", dangerous: "error" } as const;
-
-interface PlannedChange extends Planned {
-  /** The command `rqchart apply` for the release. */
-  applyCommand: string;
-}
-
-/** Plans the change to new values. Without the old manifests, it renders the old values. */
-async function makePlan(oldValues: string, oldManifests: string | null, to: Draft): Promise<PlannedChange> {
-  const old = oldManifests ?? (await ask("manifests", { release: to.release, text: oldValues })).stream;
-  const { render: command, apply } = await commandsOf(to);
-  const values = { release: to.release, from: oldValues, to: to.text };
-  return { ...(await ask("plan", { old, new: (await manifestsOf(to)).stream, command, values })), applyCommand: apply };
-}
-
-interface Planning {
-  planned: PlannedChange | null;
-  failure: string | null;
-  isOutdated: boolean;
-}
-
-/** Plans the change to the present draft. `from` is the text of manifests or of values. */
-export function usePlan(from: string, isManifests: boolean): Planning {
-  const load = async (now: Draft): Promise<PlannedChange> =>
-    isManifests ? makePlan(JSON.stringify(existingValues.peek() ?? {}), from, now) : makePlan(from, null, now);
-  const { answer: planned = null, ...rest } = useAnswer(load, from, !isManifests || from.trim() !== "");
-  return { planned, ...rest };
-}
+export const LOOKS: Readonly<Record<ChangeVerdict, string>> = {
+  same: "fine", safe: "fine", "needs-steps": "warning", dangerous: "error", unknown: "warning", invalid: "", planning: "",
+};
 
 interface PlanViewProps extends Planning {
-  title?: string;
-  /** What the user must do before the steps. */
+  /** Whether the old values are known, so that the changed settings can be listed. */
+  hasOldValues?: boolean;
+  /** The steps, which follow the effects. */
   children?: ComponentChildren;
 }
 
-export function PlanView({ planned, failure, isOutdated, title = TEXT.plan.title, children }: PlanViewProps) {
+export function PlanView({ planned, failure, isOutdated, hasOldValues = true, children }: PlanViewProps) {
   return (
     <section class="plan" aria-busy={isOutdated}>
-      <h2>{title}</h2>
+      <h2>{TEXT.plan.title}</h2>
       {isOutdated && <p class="updating">{TEXT.plan.outdated}</p>}
       {failure !== null && (
         <p class="banner error" role="alert">
@@ -64,15 +35,15 @@ export function PlanView({ planned, failure, isOutdated, title = TEXT.plan.title
         </p>
       )}
       {planned === null && failure === null && <p class="about">{TEXT.plan.working}</p>}
-      {planned !== null && <Outcome planned={planned}>{children}</Outcome>}
+      {planned !== null && <Outcome planned={planned} hasOldValues={hasOldValues} />}
+      {children}
     </section>
   );
 }
 
-function Outcome({ planned, children }: { planned: PlannedChange; children: ComponentChildren }) {
-  const { plan: { verdict, consequences, objects, restarts, steps }, markdown, script, lost, warnings, canApply, applyCommand } = planned;
-  if (objects.length === 0 && consequences.length === 0) return <p class="about">{TEXT.plan.same}</p>;
-  const isApplyFirst = canApply && verdict !== "safe";
+function Outcome({ planned, hasOldValues }: { planned: Planned; hasOldValues: boolean }) {
+  const { plan: { verdict, consequences, objects, restarts }, lost, warnings, settings } = planned;
+  if (changesNothing(planned)) return <p class="about">{TEXT.plan.same}</p>;
   return (
     <>
       <div class={`outcome ${LOOKS[verdict]}`} role="status">
@@ -86,25 +57,29 @@ function Outcome({ planned, children }: { planned: PlannedChange; children: Comp
         </ul>
       </div>
       {warnings.length > 0 && <NewWarnings warnings={warnings} />}
+      {hasOldValues && <ChangedSettings settings={settings} />}
       {objects.length > 0 && <ChangedObjects objects={objects} />}
       {restarts.length > 0 && <Restarts restarts={restarts} />}
-      {steps.length > 0 && (
-        <>
-          {children}
-          {isApplyFirst && <ApplyCommand title={TEXT.plan.apply.first} command={applyCommand} />}
-          <Steps title={isApplyFirst ? TEXT.plan.stepsInstead : TEXT.plan.steps} steps={steps} />
-          {canApply && !isApplyFirst && <ApplyCommand title={TEXT.plan.apply.second} command={applyCommand} />}
-        </>
-      )}
-      <p class="downloads">
-        <button type="button" onClick={() => download("plan.sh", script, "text/x-shellscript")}>
-          {TEXT.plan.script}
-        </button>
-        <button type="button" onClick={() => copy(markdown)}>
-          {TEXT.plan.markdown}
-        </button>
-      </p>
     </>
+  );
+}
+
+export function ChangedSettings({ settings }: { settings: readonly ChangedSetting[] }) {
+  if (settings.length === 0) return null;
+  return (
+    <div>
+      <h3>{TEXT.changes.settings}</h3>
+      <ul class="effects">
+        {settings.map(({ setting, from, to }) => (
+          <li key={setting}>
+            <button type="button" class="quiet" onClick={() => showSetting(setting)}>
+              <code>{dotted(setting)}</code>
+            </button>{" "}
+            {from ?? TEXT.form.unset} → <b>{to ?? TEXT.form.unset}</b>
+          </li>
+        ))}
+      </ul>
+    </div>
   );
 }
 
@@ -170,16 +145,27 @@ const Restarts = ({ restarts }: { restarts: readonly Restart[] }) => (
   </div>
 );
 
-const Steps = ({ title, steps }: { title: string; steps: readonly PlanStep[] }) => (
-  <div class="command">
-    <h3>{title}</h3>
+export const PlanSteps = ({ planned: { plan, script } }: { planned: Planned }) => (
+  <div class="command plan-steps">
+    <h3>{TEXT.plan.steps}</h3>
     <ol>
-      {steps.map((step, index) => (
+      {plan.steps.map((step, index) => (
         <li key={index}>
           {step.text}
           {step.commands.length > 0 && <Snippet label={step.text} text={step.commands.join("\n")} />}
         </li>
       ))}
     </ol>
+    <button type="button" onClick={() => download("plan.sh", script, "text/x-shellscript")}>
+      {TEXT.plan.script}
+    </button>
   </div>
+);
+
+export const CopyPlan = ({ planned }: { planned: Planned }) => (
+  <p class="downloads">
+    <button type="button" onClick={() => copy(planned.markdown)}>
+      {TEXT.plan.markdown}
+    </button>
+  </p>
 );

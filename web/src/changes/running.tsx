@@ -21,7 +21,7 @@ export function RunningCluster() {
   const isMove = move.value !== null;
   return (
     <section class="running">
-      {needsPastedManifests.value && <p class="banner warning">{TEXT.running.runsAlready(release.value.name)}</p>}
+      {needsPastedManifests.value && <h2>{TEXT.running.compare}</h2>}
       <p>{isMove ? TEXT.running.runForOld : TEXT.running.run}</p>
       <Snippet label={TEXT.running.run} text={isMove ? `helm get manifest OLD-RELEASE --namespace ${release.value.namespace}` : command} />
       <label class="stack">

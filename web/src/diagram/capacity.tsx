@@ -3,7 +3,9 @@ import type { Capacity as Limit } from "../engine/types.ts";
 import { dataBytes, dataText } from "../state/data.ts";
 import { isFilled } from "../state/features.ts";
 import { dotted } from "../state/json.ts";
-import { capacity, values } from "../state/results.ts";
+import { withTerabytes } from "../state/quantity.ts";
+import { capacity, summary, values } from "../state/results.ts";
+import { TESTED_GIGABYTES } from "../state/size-warnings.ts";
 import { showSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 
@@ -21,11 +23,18 @@ export function Capacity() {
         <button type="button" class="quiet" onClick={() => showSetting(limit.setting)}>
           <code>{dotted(limit.setting)}</code>
         </button>
-        {isFilled(values.value, "/backup/scheduled/volume/existingClaim") && TEXTS.unknownClaim}
+        {isFilled(values.value, "/backup/scheduled/volume/existingClaim") && TEXTS.unknownClaim}{" "}
+        {limit.bytes > TESTED_GIGABYTES * 1e9 && TEXTS.tested(TESTED_GIGABYTES)}
       </p>
       <Volume limit={limit} />
+      <TotalStorage />
     </section>
   );
+}
+
+export function TotalStorage() {
+  const total = summary.value?.storage;
+  return total ? <p class="about">{TEXTS.total(withTerabytes(total))}</p> : null;
 }
 
 function Volume({ limit: { bytes, text, volume, volumeBytes, parts } }: { limit: Limit }) {

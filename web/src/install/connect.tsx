@@ -4,9 +4,11 @@ import type { Access, Application, Route } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
 import { picture } from "../state/results.ts";
 import { Step } from "../steps/step.tsx";
+import { username } from "../steps/users.tsx";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
+import { Prose } from "../ui/prose.tsx";
 import { Snippet } from "../ui/snippet.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 
@@ -42,22 +44,25 @@ export function ConnectStep({ routes }: { routes: readonly Route[] }) {
           </button>
         )}
       </p>
+      <p class="about">
+        <Prose text={picture.value?.users === true ? `${TEXTS.url} ${TEXTS.user}` : TEXTS.url} />
+      </p>
       <Tabs name="connect" label={TEXTS.title} tabs={tabs} selected={snippet.title} select={selectTitle} />
       <div role="tabpanel" id="connect-panel" aria-labelledby={`connect-tab-${route.snippets.indexOf(snippet)}`}>
         <Snippet label={snippet.title} text={snippet.text} />
       </div>
-      {picture.value?.users === true && <p class="about">{TEXTS.user}</p>}
     </Step>
   );
 }
 
 export function ApplicationStep({ application, isNew }: { application: Application | null; isNew: boolean }) {
   if (application === null) return null;
-  const { title, env, olderSecret, ca } = TEXT.install.application;
+  const { title, env, olderSecret, ownUser, ca } = TEXT.install.application;
   return (
     <Step title={title}>
       <p class="about">
-        {env}. {application.readsUsers && !isNew && olderSecret}
+        {env}. {application.readsUsers && !isNew && olderSecret(username.value)}
+        {!application.readsUsers && picture.value?.users === true && ownUser}
       </p>
       <Snippet label={env} text={application.env} />
       {application.fetchCa && (

@@ -1,50 +1,35 @@
-// The tab Install: a numbered checklist that installs a new cluster, or changes the one that the user has pasted.
+// The tab Install: a numbered checklist that installs a new cluster, or changes the one that runs.
+import { ClusterChange } from "../changes/change.tsx";
 import { showRunningCluster } from "../changes/open.ts";
-import { PlanView, usePlan } from "../changes/plan.tsx";
-import type { Commands, Installation } from "../engine/types.ts";
-import { commandsOf } from "../state/answers.ts";
-import { hasPastedManifests, pastedManifests } from "../state/comparison.ts";
 import { source } from "../state/data.ts";
-import { type Draft, release } from "../state/draft.ts";
-import { move, needsPastedManifests, setRunning } from "../state/existing.ts";
-import { errors, featureLines, isPaused, picture } from "../state/results.ts";
-import { ApplyCommand } from "../steps/apply-command.tsx";
-import { downloadManifests, obstacle, stateOf } from "../steps/downloads.ts";
-import { loadInstallation, Prerequisites, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
-import { FileButton, Step } from "../steps/step.tsx";
-import { username } from "../steps/users.tsx";
+import { release } from "../state/draft.ts";
+import { answerRunning, isUndecided, move, needsPastedManifests } from "../state/existing.ts";
+import { verdict } from "../state/plan.ts";
+import { featureLines, isPaused, picture } from "../state/results.ts";
+import { isGitOps, tool } from "../state/tool.ts";
+import { CliCommand } from "../steps/cli-command.tsx";
+import { type Guide, Prerequisites, useGuide } from "../steps/prerequisites.tsx";
+import { Step } from "../steps/step.tsx";
+import { ToolQuestion } from "../steps/tool-question.tsx";
 import { TEXT } from "../text.ts";
+import { Prose } from "../ui/prose.tsx";
 import { Snippet } from "../ui/snippet.tsx";
-import { useAnswer } from "../ui/use-answer.ts";
 import { ApplicationStep, ConnectStep } from "./connect.tsx";
+import { DeploySteps } from "./deploy.tsx";
 import { loadCommand } from "./load-command.ts";
-import { OtherFiles, OtherTools } from "./other-ways.tsx";
+import { OtherFiles, RenderCommands } from "./other-ways.tsx";
 import "../ui/views.css";
 
-interface Guide {
-  installation: Installation;
-  commands: Commands;
-}
-
-async function loadGuide(now: Draft): Promise<Guide> {
-  const [installation, commands] = await Promise.all([loadInstallation(now), commandsOf(now)]);
-  return { installation, commands };
-}
-
 export function Install() {
-  const { answer, failure, isOutdated } = useAnswer(loadGuide, `${username.value}\n${pastedManifests.value}`);
-  // The commands for earlier values aren't shown while there are errors.
-  const guide = errors.value.length > 0 ? undefined : answer;
+  const { guide, failure, isOutdated } = useGuide();
   const pause = featureLines.value.find(({ feature }) => feature === "pause");
-  const isNew = !hasPastedManifests.value && !needsPastedManifests.value;
+  const Checklist = verdict.value === null ? NewChecklist : ChangeChecklist;
   return (
     <div class="install" aria-busy={isOutdated}>
       {isOutdated && guide !== undefined && <p class="updating">{TEXT.updating}</p>}
       {failure !== null && <p class="empty">{failure}</p>}
-      {isNew && <NewClusterNote />}
       {pause !== undefined && <p class="banner warning">{pause.text}</p>}
-      {needsPastedManifests.value ? <WithoutObjects guide={guide} /> : <Checklist guide={guide} />}
-      {isNew && guide !== undefined && <OtherTools commands={guide.commands.commands} />}
+      {isUndecided.value ? <p class="banner warning">{TEXT.importQuestion.first}</p> : <Checklist guide={guide} />}
       <OtherFiles />
       <Links />
     </div>
@@ -63,79 +48,64 @@ function NewClusterNote() {
   );
 }
 
-/** Without the running objects the page has no plan, and a plain `kubectl apply` could lose data. `rqchart apply` makes its own plan. */
-const WithoutObjects = ({ guide }: { guide: Guide | undefined }) => (
-  <section>
-    <p class="banner warning">{TEXT.install.runsAlready(release.value.name)}</p>
-    <ValuesButton about={TEXT.install.aboutFiles.valuesForApply} />
-    {guide !== undefined && <ApplyCommand title={TEXT.plan.apply.first} command={guide.commands.apply} />}
-    <p class="downloads">
-      <button type="button" onClick={showRunningCluster}>
-        {TEXT.install.paste}
-      </button>
-      <button type="button" class="quiet" onClick={() => setRunning(false)}>
-        {TEXT.install.installNew}
-      </button>
-    </p>
-  </section>
-);
-
-function Checklist({ guide }: { guide: Guide | undefined }) {
-  const isPasted = hasPastedManifests.value;
-  return (
+const NewChecklist = ({ guide }: { guide: Guide | undefined }) => (
+  <>
+    <NewClusterNote />
+    <ToolQuestion />
     <ol class="checklist">
       <Prerequisites installation={guide?.installation} />
-      {isPasted ? <ValuesStep /> : <FilesStep />}
-      {guide !== undefined && (isPasted ? <PlanStep /> : <ApplyStep {...guide} />)}
-      {guide !== undefined && !isPaused.value && (
-        <>
-          <LoadStep />
-          <ConnectStep routes={guide.installation.routes} />
-          <BackupStep test={guide.installation.backupTest ?? null} isEmpty={!isPasted && source.value === null} />
-          <ApplicationStep application={guide.installation.application ?? null} isNew={!isPasted} />
-        </>
-      )}
+      <DeploySteps guide={guide} />
+      <LaterSteps guide={guide} isNew />
     </ol>
-  );
-}
+    {guide !== undefined && tool.value === "kubectl" && <RenderCommands commands={guide.commands.commands} />}
+  </>
+);
 
-function FilesStep() {
-  const { manifests, values } = TEXT.install.aboutFiles;
+const ChangeChecklist = ({ guide }: { guide: Guide | undefined }) => (
+  <>
+    {needsPastedManifests.value && (
+      <p class="about">
+        {TEXT.install.runsAlready(release.value.name)}{" "}
+        <button type="button" class="quiet" onClick={showRunningCluster}>
+          {TEXT.install.paste}
+        </button>
+        <button type="button" class="quiet" onClick={() => answerRunning(false)}>
+          {TEXT.install.installNew}
+        </button>
+      </p>
+    )}
+    <ClusterChange guide={guide}>
+      <LaterSteps guide={guide} isNew={false} />
+    </ClusterChange>
+  </>
+);
+
+/** The steps for a cluster whose pods are ready. */
+function LaterSteps({ guide, isNew }: { guide: Guide | undefined; isNew: boolean }) {
+  if (guide === undefined || isPaused.value) return null;
+  const { routes, backupTest = null, application = null } = guide.installation;
   return (
-    <Step title={TEXT.install.getFiles}>
-      <FileButton name={`${release.value.name}.yaml`} state={stateOf("yaml")} obstacle={obstacle.value} download={downloadManifests} about={manifests} />
-      <ValuesButton about={values} />
-    </Step>
+    <>
+      <LoadStep />
+      <ConnectStep routes={routes} />
+      <BackupStep test={backupTest} isEmpty={isNew && source.value === null} />
+      <ApplicationStep application={application} isNew={isNew} />
+    </>
   );
 }
-
-/** kubectl comes first, because a visitor has it already. */
-const ApplyStep = ({ installation, commands }: Guide) => (
-  <Step title={TEXT.install.apply}>
-    <Snippet label={TEXT.install.apply} text={installation.apply} />
-    <ApplyCommand title={TEXT.plan.apply.second} command={commands.apply} />
-  </Step>
-);
-
-const PlanStep = () => (
-  <li>
-    <PlanView {...usePlan(pastedManifests.value, true)} title={TEXT.install.followPlan} />
-  </li>
-);
 
 function LoadStep() {
   if (source.value === null) return null;
   const { kind, name } = source.value;
-  const { load, cli } = TEXT.install;
+  const { load, gitOps } = TEXT.install;
   return (
     <Step title={load.title}>
-      <p class="about">
-        {load[kind]} {load.about}{" "}
-        <a href={cli.url} rel="noreferrer" target="_blank">
-          {cli.get}
-        </a>
-      </p>
-      <Snippet label={load.title} text={loadCommand(kind, name || load.noName, release.value)} />
+      {isGitOps(tool.value) && (
+        <p>
+          <Prose text={gitOps[tool.value].pause(release.value.name)} />
+        </p>
+      )}
+      <CliCommand label={load.title} command={loadCommand(kind, name || load.noName, release.value)} about={`${load[kind]} ${load.about}`} />
     </Step>
   );
 }

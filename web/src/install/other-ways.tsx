@@ -1,17 +1,17 @@
-// What few users need: commands for other tools, and other files.
+// What few users need: commands that render the manifests for kubectl, and other files.
 import type { Command } from "../engine/types.ts";
-import { isRunning } from "../state/existing.ts";
+import { mayRun } from "../state/existing.ts";
 import { downloadAs, obstacle } from "../steps/downloads.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { Snippet } from "../ui/snippet.tsx";
 
-export const OtherTools = ({ commands }: { commands: readonly Command[] }) => (
+export const RenderCommands = ({ commands }: { commands: readonly Command[] }) => (
   <details class="more">
     <summary>
-      <h2>{TEXT.install.otherTools}</h2>
+      <h2>{TEXT.install.renderCommands}</h2>
     </summary>
-    {commands.map(({ tool, title, text }) => (
+    {commands.filter(({ tool }) => ["rqchart", "kubectl", "kustomize"].includes(tool)).map(({ tool, title, text }) => (
       <Snippet key={title} label={title} text={text}>
         <h3>
           {TEXT.install.tools[tool]} <small>{title}</small>
@@ -26,7 +26,7 @@ export const OtherFiles = () => (
     <summary>
       <h2>{TEXT.install.otherFiles}</h2>
     </summary>
-    {isRunning.value && <p class="banner warning">{TEXT.install.noPlainApply}</p>}
+    {mayRun.value && <p class="banner warning">{TEXT.install.noPlainApply}</p>}
     <p class="downloads">
       {(["values", "yaml", "tgz", "zip"] as const).map((format) => (
         <button type="button" key={format} disabled={format !== "values" && obstacle.value !== null} onClick={() => downloadAs(format)}>

@@ -9,6 +9,7 @@ import { isObject } from "../state/json.ts";
 import { targetScenario } from "../state/scenario.ts";
 import { load, save, THIS_TAB } from "../state/store.ts";
 import type { SettingsTab } from "../state/views.ts";
+import { addChoices, type Choices, choices, readChoices } from "./choices.ts";
 import { goTo, isPlace, type Place, place, queryFor, readPlace } from "./place.ts";
 
 /** The `history.state` of an entry. */
@@ -35,16 +36,21 @@ let entryPlace = place.peek();
  * it follows changes with a delay.
  */
 export let hasOwnScenario = false;
+/** The choices in the address. They stay there while its link is being opened. */
+export let addressChoices = readChoices(location.search);
+/** Whether the user has opened the address, and hasn't reloaded it or gone back to it. */
+export let isNewEntry = false;
 
 /** Returns the link in the address. Chat programs and mail clients write `%3D` and `%2C` into links; no link contains a `%` itself. */
 export const currentLink = (): string => location.hash.replace(/^#/, "").replace(/%3d/gi, "=").replace(/%2c/gi, ",");
 /** Returns the address of a link at the present place. */
-export const urlOf = (link: string): string => location.origin + location.pathname + queryFor(link) + (link === "" ? "" : `#${link}`);
+export const urlOf = (link: string, chosen: Choices): string =>
+  location.origin + location.pathname + (link === "" ? queryFor(link) : `${addChoices(queryFor(link), chosen)}#${link}`);
 
 function write(how: "pushState" | "replaceState", link: string): void {
   entryPlace = place.peek();
   try {
-    history[how]({ stay, place: entryPlace, hasOwnScenario } satisfies Entry, "", urlOf(link));
+    history[how]({ stay, place: entryPlace, hasOwnScenario } satisfies Entry, "", urlOf(link, addressChoices));
   } catch {
     // A browser may refuse too many changes in a short time. The next one that it accepts has the whole state.
   }
@@ -56,6 +62,7 @@ function write(how: "pushState" | "replaceState", link: string): void {
 
 /** Writes the link of the present values into the address. */
 export function writeLink(link: string): void {
+  addressChoices = choices.peek();
   hasOwnScenario ||= targetScenario.peek() === null;
   write("replaceState", link);
 }
@@ -65,6 +72,8 @@ function enter(usualSettings: SettingsTab): void {
   const entry = isEntry(history.state) ? history.state : null;
   // In an earlier stay, the tab may have the scenario of a later one.
   if (entry?.stay !== stay) hasOwnScenario = stay === "" && entry?.hasOwnScenario === true;
+  if (entry?.stay !== stay) addressChoices = readChoices(location.search);
+  isNewEntry = entry === null;
   stay = entry?.stay ?? String(Math.random());
   const link = latestLinks.get(stay) ?? currentLink();
   entryPlace = entry?.place ?? readPlace(location.search, link, usualSettings);

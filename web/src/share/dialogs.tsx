@@ -1,18 +1,22 @@
 // The dialogs Share and Import.
 import { signal } from "@preact/signals";
-import { draft } from "../state/draft.ts";
-import { isRunning } from "../state/existing.ts";
+import { loadCommand } from "../install/load-command.ts";
+import { source } from "../state/data.ts";
+import { draft, release } from "../state/draft.ts";
+import { isRunning, isUndecided } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { dialog } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
 import { urlOf } from "./address.ts";
+import { choices } from "./choices.ts";
 import { ConversionDialog } from "./conversion-dialog.tsx";
 import { Dialog } from "./dialog.tsx";
 import { importFile, importText } from "./import.ts";
 import { sharedLink, shareError } from "./link.ts";
 import { MissingSecrets } from "./missing-secrets.tsx";
+import { RunningDialog } from "./running-dialog.tsx";
 import "./dialogs.css";
 
 export function Dialogs() {
@@ -20,13 +24,15 @@ export function Dialogs() {
   if (dialog.value === "import") return <Import />;
   if (dialog.value === "secrets") return <MissingSecrets />;
   if (dialog.value === "conversion") return <ConversionDialog />;
+  if (dialog.value === "running") return <RunningDialog />;
   return null;
 }
 
 function Share() {
   // Until the link of the present draft is known, none is shown.
   const shared = sharedLink.value?.draft === draft.value ? sharedLink.value : null;
-  const url = shared === null ? "" : urlOf(shared.link);
+  const url = shared === null ? "" : urlOf(shared.link, choices.value);
+  const from = source.value;
   return (
     <Dialog title={TEXT.share.title}>
       <p>{TEXT.share.about}</p>
@@ -43,12 +49,20 @@ function Share() {
             </p>
           )}
           {isRunning.value && <p>{TEXT.share.running}</p>}
+          {isUndecided.value && !isRunning.value && <p class="about">{TEXT.share.undecided}</p>}
+          {from !== null && <p>{TEXT.share.source[from.kind === "store" ? "store" : "file"]}</p>}
           {shared.scenario !== "" && <p>{TEXT.share.scenario}</p>}
           <button type="button" class="main" onClick={() => copy(url)}>
             <Icon name="copy" /> {TEXT.share.copy}
           </button>
           <p>{TEXT.share.cli}</p>
           <pre tabIndex={0}>rqchart {isRunning.value ? "apply" : "template"} --from-link '{shared.link}'</pre>
+          {from !== null && (
+            <>
+              <p>{TEXT.share.cliSource}</p>
+              <pre tabIndex={0}>{loadCommand(from.kind, from.name || TEXT.install.load.noName, release.value)}</pre>
+            </>
+          )}
         </>
       )}
     </Dialog>

@@ -2,7 +2,7 @@
 import { batch } from "@preact/signals";
 import { openRunning } from "../changes/open.ts";
 import type { Json } from "../engine/types.ts";
-import { imported, usedExample } from "../state/comparison.ts";
+import { hasPastedManifests, imported, usedExample } from "../state/comparison.ts";
 import { draft, release, replaceDraft } from "../state/draft.ts";
 import { openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
@@ -57,7 +57,8 @@ function useValues(text: string, values: Json, name: string): boolean {
   const running = readRunningNote(text);
   batch(() => {
     if (running === null) {
-      replaceDraft({ text });
+      // The page asks whether they run, unless it has the running objects.
+      replaceDraft({ text }, { context: { import: hasPastedManifests.peek() ? null : { id: String(Math.random()), values } } });
     } else {
       replaceDraft({ text: running.text, release: { ...release.peek(), name: running.name, namespace: running.namespace } });
       openAsRunning(values);

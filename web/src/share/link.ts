@@ -5,14 +5,17 @@ import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import { engineState } from "../engine/status.ts";
 import { imported } from "../state/comparison.ts";
+import { data, setData, source } from "../state/data.ts";
 import { type Draft, draft, isBlank, isOpeningLink, link as draftLink, NEW_CLUSTER, setLink } from "../state/draft.ts";
 import { isRunning, openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { targetScenario } from "../state/scenario.ts";
+import { chosenTool } from "../state/tool.ts";
 import { dialog } from "../state/views.ts";
 import { openLinked, restoreOwn, restoreVisit } from "../state/visits.ts";
 import { TEXT } from "../text.ts";
-import { currentLink, followHistory, writeLink } from "./address.ts";
+import { addressChoices, currentLink, followHistory, isNewEntry, writeLink } from "./address.ts";
+import { choices } from "./choices.ts";
 import { SCENARIO_PART } from "./place.ts";
 
 interface SharedLink {
@@ -68,10 +71,18 @@ async function openAddress(hash: string): Promise<void> {
   isOpeningLink.value = true;
   try {
     await openHash(hash);
+    if (isNewEntry && hash !== "" && currentLink() === hash && linkError.peek() === null) takeChoices();
   } finally {
     // The user may have left the address meanwhile.
     if (currentLink() === hash) isOpeningLink.value = false;
   }
+}
+
+/** Takes over the choices in the address, also if the page had its values already. */
+function takeChoices(): void {
+  const { data: kind, tool } = addressChoices;
+  if (tool !== undefined) chosenTool.value = tool;
+  if (kind !== undefined && kind !== data.peek().source) setData({ source: kind });
 }
 
 async function openHash(hash: string): Promise<void> {
@@ -102,7 +113,7 @@ async function openLink(hash: string, values: string): Promise<void> {
     // The user has left the address meanwhile.
     if (currentLink() !== hash) return;
     batch(() => {
-      openLinked({ release: opened.release, text: opened.text }, values);
+      openLinked({ release: opened.release, text: opened.text }, values, addressChoices.data);
       if (opened.running) openAsRunning(opened.values);
     });
     if (opened.omitted.length > 0) {
@@ -125,7 +136,7 @@ function updateAddress(of: Draft, scenario: string, running = isRunning.peek()):
       if (of === draftBesideLink || of !== draft.peek() || currentLink() !== knownHash) return;
       draftBesideLink = null;
       setLink(isTooLong ? "" : values, of);
-      const isDefault = of.text === NEW_CLUSTER.text && of.release === NEW_CLUSTER.release && scenario === "";
+      const isDefault = of.text === NEW_CLUSTER.text && of.release === NEW_CLUSTER.release && scenario === "" && source.peek() === null;
       writeLink(isTooLong || isDefault ? "" : link);
       knownHash = currentLink();
     },
@@ -138,6 +149,7 @@ function updateAddress(of: Draft, scenario: string, running = isRunning.peek()):
 function followDraft(): void {
   effect(() => {
     const [now, scenario, running] = [draft.value, scenarioPart.value, isRunning.value];
+    void choices.value; // they are in the address, too
     const timer = setTimeout(() => updateAddress(now, scenario, running), dialog.peek() === "share" ? 0 : DELAY);
     return () => clearTimeout(timer);
   });

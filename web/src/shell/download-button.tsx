@@ -1,8 +1,9 @@
-// The most important button: it downloads the manifests and shows how to install them. A running release gets its values instead.
+// The most important button: it downloads the file that the chosen tool needs, and shows the steps. A release that may run gets only its values.
 import { isOpeningLink } from "../state/draft.ts";
-import { isRunning } from "../state/existing.ts";
+import { isRunning, mayRun } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { errors, newEntry, whenChecked } from "../state/results.ts";
+import { usesManifests } from "../state/tool.ts";
 import { showFinding, showResult } from "../state/views.ts";
 import { downloadAs, downloadManifests } from "../steps/downloads.ts";
 import { TEXT } from "../text.ts";
@@ -17,12 +18,12 @@ async function download(): Promise<void> {
     showFinding(error);
     return;
   }
-  if (await (isRunning.peek() ? downloadValues() : downloadManifests())) showResult("install");
+  if (await (mayRun.peek() || !usesManifests.peek() ? downloadValues() : downloadManifests())) showResult("install");
 }
 
 async function downloadValues(): Promise<boolean> {
   const isDone = await downloadAs("values");
-  if (isDone) notify(TEXT.install.downloadedForRunning);
+  if (isDone) notify(isRunning.peek() ? TEXT.install.downloadedForRunning : TEXT.install.downloaded("values.yaml"));
   return isDone;
 }
 

@@ -3,7 +3,9 @@ import { computed, signal } from "@preact/signals";
 import type { Finding } from "../engine/types.ts";
 import { FindingAction } from "../form/finding-action.tsx";
 import { about } from "../state/about.ts";
+import { isUndecided } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
+import { verdict } from "../state/plan.ts";
 import { checkedDraft, errors, findings, isBusy } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
 import { tasks } from "../state/unfinished.ts";
@@ -79,10 +81,12 @@ function Total() {
   const counts = [errorCount > 0 ? TEXT.findings.errors(errorCount) : "", warningCount > 0 ? TEXT.findings.warnings(warningCount) : ""];
   const sampleCount = samples.value.length;
   if (sampleCount > 0) counts.push(TEXT.findings.samples(sampleCount));
-  const openCount = tasks.value.length - errorCount - sampleCount;
+  const openCount = tasks.value.length - errorCount - sampleCount + Number(isUndecided.value && errorCount === 0);
   if (openCount > 0) counts.push(TEXT.findings.open(openCount));
-  const isChecked = checkedDraft.value !== null;
-  const look = errorCount > 0 ? "error" : warningCount + sampleCount + openCount > 0 ? "warning" : isChecked ? "fine" : "";
+  const change = verdict.value;
+  if (change === "dangerous" || change === "needs-steps") counts.push(TEXT.findings.change[change]);
+  const isChecked = checkedDraft.value !== null && change !== "planning";
+  const look = errorCount > 0 || change === "dangerous" ? "error" : counts.some(Boolean) ? "warning" : isChecked ? "fine" : "";
   return (
     <span class={`total ${look}`} role="status">
       {counts.filter(Boolean).join(", ") || (isChecked ? TEXT.findings.none : TEXT.findings.checking)}

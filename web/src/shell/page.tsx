@@ -24,6 +24,7 @@ import { dialog, isWide, RESULT_TABS, type ResultTab, resultTab, SETTINGS_TABS, 
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { Tabs } from "../ui/tabs.tsx";
+import { ClusterBar } from "./cluster-bar.tsx";
 import { DownloadButton } from "./download-button.tsx";
 import { Findings } from "./findings.tsx";
 import { Header } from "./header.tsx";
@@ -39,6 +40,7 @@ export function Page() {
       </a>
       <Header />
       <Banners />
+      <ClusterBar />
       <main class={`halves show-${visibleHalf.value}`}>
         <Settings />
         <Result />

@@ -1,6 +1,8 @@
 // The questions whose answers are no settings: how much data there is, and where it is today.
 import type { ComponentChildren } from "preact";
+import { TotalStorage } from "../diagram/capacity.tsx";
 import { data, dataBytes, dataText, setData, source, type Source, SOURCES, UNITS } from "../state/data.ts";
+import { mayRun } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { INPUTS, shortage } from "../state/unfinished.ts";
 import { showSetting } from "../state/views.ts";
@@ -50,7 +52,7 @@ export function SizeQuestion({ children }: { children: ComponentChildren }) {
           </select>
         </span>
         <p id="data-about" class={isWrong ? "about problem" : "about"}>
-          {isWrong ? TEXTS.isWrong : TEXTS.about}
+          {isWrong ? TEXTS.isWrong : mayRun.value ? TEXTS.aboutRunning : TEXTS.about}
         </p>
       </div>
       {children}
@@ -73,6 +75,7 @@ function ProposedSizes() {
           ))}
         </p>
       )}
+      <TotalStorage />
       {shortage.value !== null && (
         <p class="banner warning">
           {shortage.value}.{" "}

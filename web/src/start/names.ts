@@ -1,6 +1,7 @@
 // The settings that the quick start names after the release. They follow when the user types another release name.
 import type { Json } from "../engine/types.ts";
 import { hasPastedManifests, imported } from "../state/comparison.ts";
+import { source } from "../state/data.ts";
 import { release, setRelease } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
 import { existingValues } from "../state/existing.ts";
@@ -24,8 +25,9 @@ export const NAMED = {
   certificate: named("/tls/client/secretName", "-tls"),
 };
 
-/** Whether a name may stand for something that exists, because it came with a cluster, a file or a link. */
+/** Whether a name may stand for something that exists, because it came with a cluster, a file or a link, or is the folder of an old backup. */
 export function mayExist(path: string, name: string): boolean {
+  if (path === NAMED.s3Folder.path && source.peek()?.kind === "store") return true;
   const existing = existingValues.peek();
   const isOfCluster = existing === null ? hasPastedManifests.peek() : valueAt(existing, path) === name;
   return isOfCluster || imported.peek()?.text.includes(`${keysOf(path).at(-1)}: ${name}`) === true;

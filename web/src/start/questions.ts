@@ -135,6 +135,7 @@ export const QUESTIONS: readonly Question[] = [
         ],
         settings: {
           [`${SCHEDULED}/s3/bucket`]: backup.settings.bucket,
+          [NAMED.s3Folder.path]: backup.settings.bucketFolder,
           [`${SCHEDULED}/s3/region`]: backup.settings.region,
           [`${SCHEDULED}/s3/endpoint`]: backup.settings.endpoint,
           ...SCHEDULE_SETTINGS,

@@ -1,22 +1,22 @@
 // The sizes that the quick start sets: the disk follows the data, and the other sizes follow both. The engine says what each needs.
-// A size that the user has chosen stays, and none of an existing cluster shrinks.
+// A size that the user has chosen stays, and none of an existing cluster shrinks. The disks of running pods grow only on request.
 import { computed, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import type { Json, NeededSize } from "../engine/types.ts";
 import { about } from "../state/about.ts";
-import { dataBytes, isNewCluster } from "../state/data.ts";
+import { dataBytes, isNewCluster, SIZE_STEP } from "../state/data.ts";
 import { areTexts, replacements } from "../state/draft.ts";
 import { editLater } from "../state/edits.ts";
-import { existingValues } from "../state/existing.ts";
+import { existingValues, mayRun } from "../state/existing.ts";
 import { has } from "../state/features.ts";
 import { isWithin, valueAt } from "../state/json.ts";
+import { bytesOf, GIBIBYTE } from "../state/quantity.ts";
 import { values } from "../state/results.ts";
 import { load, onChange, save } from "../state/store.ts";
-import type { Change } from "./changes.ts";
+import { type Change, copying } from "./changes.ts";
 
 export const DISK_SIZE = "/storage/size";
 const BACKUP_VOLUME = "/backup/scheduled/volume/size";
-const GIBIBYTE = 2 ** 30;
 const MAX_PROPOSALS = 200;
 
 /** The sizes that the page has set, as `PATH=SIZE`. Earlier ones stay, because undo can bring them back. */
@@ -32,12 +32,13 @@ export const proposedSizes = computed(() => {
   return all.flatMap(([path = "", size]) => (valueAt(values.value, path) === size ? [{ path, size }] : []));
 });
 
+// If the cluster turns out to run, it keeps its own sizes instead of those that were proposed for a new one.
+onChange(computed(() => mayRun.value && existingValues.value !== null), (runs) => {
+  if (runs) editLater(SIZE_STEP, async () => copying(existingValues.peek(), proposedSizes.peek().map(({ path }) => path)));
+});
+
 /** Returns the bytes of a size in the values, or of its default. NaN if it is no size. */
-function bytesAt(all: Json, path: string): number {
-  const size = valueAt(all, path) === undefined ? valueAt(about.peek()?.defaults, path) : valueAt(all, path);
-  const [, number, prefix = "", binary] = /^([\d.]+)(?:([kKMGTPE])(i)?)?$/.exec(String(size)) ?? [];
-  return Number(number) * (binary ? 1024 : 1000) ** (prefix === "" ? 0 : "KMGTPE".indexOf(prefix.toUpperCase()) + 1);
-}
+const bytesAt = (all: Json, path: string): number => bytesOf(valueAt(valueAt(all, path) === undefined ? about.peek()?.defaults : all, path));
 
 /** Returns the bytes that a setting should get, or 0 if the existing size or the default is right. */
 function fittingBytes({ setting, forDatabase, forVolume }: NeededSize, forExistingVolume: number): number {
@@ -55,12 +56,14 @@ function fittingBytes({ setting, forDatabase, forVolume }: NeededSize, forExisti
 /** Returns the change that gives a setting its size. With `isForced` it also raises a size of the user. */
 function resizing(need: NeededSize, forExistingVolume: number, isForced: boolean): Change[] {
   const { setting: path, forDatabase } = need;
+  // Kubernetes can't change the claim template of a StatefulSet in place.
+  if (path.endsWith(DISK_SIZE) && mayRun.peek() && !isForced) return [];
   const [size, usual] = [valueAt(values.peek(), path), valueAt(existingValues.peek(), path)];
   // A running cluster whose settings are unknown may have an earlier proposal.
   const isProposed = proposals.peek().includes(`${path}=${String(size)}`) && (isNewCluster.peek() || existingValues.peek() !== null);
   const isChosen = size !== undefined && size !== usual && !isProposed;
   if (isChosen && !(isForced && bytesAt(values.peek(), path) < forDatabase)) return [];
-  const bytes = fittingBytes(need, forExistingVolume) || (isChosen ? forDatabase : 0);
+  const bytes = fittingBytes(need, forExistingVolume) || (isChosen && isNewCluster.peek() ? forDatabase : 0);
   const value = bytes === 0 ? usual : `${Math.ceil(bytes / GIBIBYTE)}Gi`;
   if (bytes > 0) proposals.value = [...new Set([`${path}=${String(value)}`, ...proposals.peek()])].slice(0, MAX_PROPOSALS);
   return value === size ? [] : [{ path, value }];
@@ -83,8 +86,8 @@ function fit(isWanted: (path: string) => boolean, undoStep: string, isForced = f
 
 /** Fits all sizes to the data. */
 export function followData({ isForced = false } = {}): void {
-  fit((path) => path === DISK_SIZE, "data", isForced);
-  fit((path) => path !== DISK_SIZE, "data", isForced);
+  fit((path) => path === DISK_SIZE, SIZE_STEP, isForced);
+  fit((path) => path !== DISK_SIZE, SIZE_STEP, isForced);
 }
 
 /** Fits the sizes that depend on a setting that the user has changed, in the same undo step. */

@@ -1,11 +1,12 @@
 // The quick start: a few questions and switches for those who don't know the settings yet.
 import { useComputed } from "@preact/signals";
+import { showRunningCluster } from "../changes/open.ts";
 import { Field, FindingList } from "../form/field.tsx";
 import { focusedSettings, settingAt } from "../form/visible.ts";
 import { isNewCluster } from "../state/data.ts";
 import { fieldResets, release } from "../state/draft.ts";
 import { editTogether } from "../state/edits.ts";
-import { isRunning } from "../state/existing.ts";
+import { isRunning, isUndecided } from "../state/existing.ts";
 import { featureNamed } from "../state/features.ts";
 import { type Edit, isWithin } from "../state/json.ts";
 import { featureLines, findings, values } from "../state/results.ts";
@@ -43,14 +44,25 @@ export function Start() {
         ))}
       </fieldset>
       <p class="next">
-        <button type="button" class="main" onClick={() => goToResult("install")}>
-          {isRunning.value ? TEXT.start.nextIfRunning : TEXT.start.next}
-        </button>
+        <NextButton />
         <button type="button" onClick={() => showSettings("form")}>
           {TEXT.start.more}
         </button>
       </p>
     </div>
+  );
+}
+
+function NextButton() {
+  const isChange = isRunning.value && !isUndecided.value;
+  const go = (): void => {
+    if (isChange) showRunningCluster();
+    goToResult(isChange ? "changes" : "install");
+  };
+  return (
+    <button type="button" class="main" onClick={go}>
+      {isChange ? TEXT.start.nextIfRunning : isUndecided.value ? TEXT.start.nextIfUndecided : TEXT.start.next}
+    </button>
   );
 }
 
@@ -111,7 +123,7 @@ function QuestionFields({ question }: { question: Question }) {
 }
 
 function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: boolean }) {
-  const { title, about, features, paths, settings, twins, question } = toggle;
+  const { title, about, features, paths, settings, twins, examples, question } = toggle;
   const isChecked = useComputed(() => isOn(toggle)).value;
   // A field that the user has just emptied turns the switch off, but must stay.
   const isEdited = useComputed(() => [...focusedSettings.value].some(({ path }) => paths.some((top) => isWithin(path, top)))).value;
@@ -132,7 +144,7 @@ function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: bo
           <Answers question={question} />
         </div>
       )}
-      <Fields titles={shown} twins={twins} />
+      <Fields titles={shown} twins={twins} examples={examples} />
       {hasFindings && <OtherFindings paths={paths} shown={shown} />}
     </div>
   );
@@ -140,14 +152,14 @@ function SwitchFields({ toggle, hasFindings }: { toggle: Switch; hasFindings: bo
 
 type Titles = Readonly<Record<string, string>>;
 
-function Fields({ titles, twins }: { titles: Titles; twins?: Titles | undefined }) {
+function Fields({ titles, twins, examples }: { titles: Titles; twins?: Titles | undefined; examples?: Titles | undefined }) {
   return Object.entries(titles).map(([path, title]) => {
     const [setting, twin] = [settingAt(path), twins?.[path]];
     const follow = ({ value }: Edit, undoStep: string): void => {
       if (twin !== undefined) editTogether([{ path: twin, value }], undoStep);
       followSetting(path, undoStep);
     };
-    return setting && <Field key={path} setting={setting} title={title} isRequired={path in REQUIRED} onEdit={follow} />;
+    return setting && <Field key={path} setting={{ ...setting, example: examples?.[path] ?? setting.example }} title={title} isRequired={path in REQUIRED} onEdit={follow} />;
   });
 }
 

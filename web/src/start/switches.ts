@@ -83,6 +83,7 @@ export const SWITCHES: readonly Switch[] = [
       ...(valueAt(values, SCRAPER_NAMESPACE) !== undefined && { [SCRAPER_NAMESPACE]: monitoring.namespace }),
       ...(isFilled(values, "/metrics/podMonitor/enabled") && isFilled(values, "/metrics/alerts/enabled") && { [RELEASE_LABEL]: monitoring.release }),
     }),
+    examples: { [SCRAPER_NAMESPACE]: "monitoring", [RELEASE_LABEL]: "prometheus" },
     twins: { [RELEASE_LABEL]: "/metrics/alerts/labels/release" },
   },
   {

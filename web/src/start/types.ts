@@ -42,6 +42,8 @@ export interface Switch {
   changes: (values: Json, release: ReleaseTarget) => Change[];
   /** Returns the titles of the settings that it needs, by path. */
   settings?: (values: Json) => Readonly<Record<string, string>>;
+  /** Placeholders by path, for settings whose example in the schema doesn't fit. */
+  examples?: Readonly<Record<string, string>>;
   /** A choice that it offers while it is on. */
   question?: Question;
   /** Settings that get the same value as one of those, by its path. */

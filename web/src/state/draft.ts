@@ -1,6 +1,7 @@
 // The page's state: a release and the text of its values.yaml. The form, the editor and links all change this one draft.
 import { computed, signal } from "@preact/signals";
 import type { Json, ReleaseTarget } from "../engine/types.ts";
+import { type Context, isContext, isData, NO_DATA } from "./context.ts";
 import { addChange, type History, newHistory, redo as redoIn, undo as undoIn } from "./history.ts";
 import { isObject } from "./json.ts";
 import { load, NEW_TABS, save, THIS_TAB } from "./store.ts";
@@ -38,9 +39,17 @@ interface LinkState {
 }
 const isLinkState = (value: unknown): value is LinkState => isObject(value);
 
+interface Snapshot {
+  readonly draft: Draft;
+  readonly context: Context;
+}
+
 const stored: Draft & LinkState = load("document", isDraft) ?? NEW_CLUSTER;
-const history = signal<History<Draft>>(newHistory({ release: stored.release, text: stored.text }));
-export const draft = computed(() => history.value.present);
+// Earlier versions of the page have stored only the answers about the data.
+const storedContext = load("context", isContext) ?? { data: load("data", isData) ?? NO_DATA, import: null };
+const history = signal(newHistory<Snapshot>({ draft: { release: stored.release, text: stored.text }, context: storedContext }));
+export const draft = computed(() => history.value.present.draft);
+export const context = computed(() => history.value.present.context);
 export const text = computed(() => draft.value.text);
 export const release = computed(() => draft.value.release);
 export const canUndo = computed(() => history.value.past.length > 0);
@@ -72,6 +81,7 @@ function store(): void {
   const storages = hasNewWork && !isLinked ? [THIS_TAB, NEW_TABS] : [THIS_TAB];
   // A new tab may only use the link if it was made for exactly this draft.
   isStored.value = save("document", { ...now, link: linkedDraft === now ? link : undefined }, storages);
+  save("context", context.peek(), storages);
   hasNewWork &&= linkedDraft !== now;
 }
 
@@ -87,7 +97,7 @@ export function setLink(to: string, of: Draft): void {
   storeSoon();
 }
 
-function setHistory(to: History<Draft>): void {
+function setHistory(to: History<Snapshot>): void {
   history.value = to;
   hasNewWork = true;
   storeSoon();
@@ -100,14 +110,18 @@ interface ChangeOptions {
   isFromLink?: boolean;
   /** Whether other tabs may have newer work. */
   isOld?: boolean;
+  /** The parts of the context that change in the same undo step. */
+  context?: Partial<Context>;
 }
 
 /** Changes the draft. */
-export function setDraft(to: Draft, { field = "", isFromLink = false, isOld = false }: ChangeOptions = {}): void {
-  const now = draft.peek();
-  if (to.text === now.text && to.release === now.release) return;
+export function setDraft(to: Draft, { field = "", isFromLink = false, isOld = false, context: parts }: ChangeOptions = {}): void {
+  const [now, before] = [draft.peek(), context.peek()];
+  const after = { ...before, ...parts };
+  const isSameDraft = to.text === now.text && to.release === now.release;
+  if (isSameDraft && after.data === before.data && after.import === before.import) return;
   isLinked = isFromLink;
-  setHistory(addChange(history.peek(), to, field, Date.now()));
+  setHistory(addChange(history.peek(), { draft: isSameDraft ? now : to, context: after }, field, Date.now()));
   if (isOld) hasNewWork = false;
 }
 
@@ -115,7 +129,7 @@ export function setDraft(to: Draft, { field = "", isFromLink = false, isOld = fa
 export const replacements = signal(0);
 
 export function replaceDraft(to: Partial<Draft>, options: ChangeOptions = {}): void {
-  setDraft({ ...draft.peek(), ...to }, options);
+  setDraft({ ...draft.peek(), ...to }, { ...options, context: { import: null, ...options.context } });
   replacements.value = replacements.peek() + 1;
 }
 
@@ -141,7 +155,7 @@ export const isOpeningLink = signal(location.hash !== "");
 /** Increases when fields must show the draft again instead of what was typed: after undo, redo and failed edits. */
 export const fieldResets = signal(0);
 
-function restore(to: History<Draft>): void {
+function restore(to: History<Snapshot>): void {
   // Without a step to undo, a link's draft stays a link's draft.
   if (to === history.peek()) return;
   isLinked = false;

@@ -1,8 +1,8 @@
 // What the page knows about clusters that exist: which releases run, which settings they have, and whether the draft replaces one.
-import { computed, signal } from "@preact/signals";
+import { batch, computed, signal } from "@preact/signals";
 import type { Json } from "../engine/types.ts";
 import { hasPastedManifests } from "./comparison.ts";
-import { areTexts, isText, release, text } from "./draft.ts";
+import { areTexts, context, isText, release, setRelease, text } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { load, onChange, save } from "./store.ts";
 
@@ -13,7 +13,7 @@ const releaseId = computed(() => `${release.value.namespace}/${release.value.nam
 const runningIds = signal([load("running", areTexts) ?? load("running", isText) ?? []].flat());
 onChange(runningIds, (ids) => save("running", ids));
 
-/** Whether the draft's release runs: it was pasted, or a link or a file has said so. */
+/** Whether the draft's release runs: it was pasted, or the user, a link or a file has said so. */
 export const isRunning = computed(() => runningIds.value.includes(releaseId.value));
 /** Whether the release runs, but the page doesn't have its objects, as after a reload. */
 export const needsPastedManifests = computed(() => !hasPastedManifests.value && isRunning.value);
@@ -28,18 +28,20 @@ export function setRunning(isTrue: boolean): void {
 interface RunningValues {
   readonly id: string;
   readonly values: Json;
+  /** Whether the user has said that exactly these values run. A link or a downloaded file may have changes that aren't applied. */
+  readonly isExact?: boolean;
 }
 const runningValues = signal(load("running.values", (value): value is RunningValues => isObject(value) && isText(value["id"])));
 
 /** Records the values of the draft's release. They are stored only if the draft has them, because they may contain secrets. */
-export function setRunningValues(values: Json, { isInDraft }: { isInDraft: boolean }): void {
-  runningValues.value = { id: releaseId.peek(), values };
+export function setRunningValues(values: Json, { isInDraft, isExact = false }: { isInDraft: boolean; isExact?: boolean }): void {
+  runningValues.value = { id: releaseId.peek(), values, isExact };
   save("running.values", isInDraft ? runningValues.peek() : null);
 }
 
 /** Records that a link or a file has brought the values of a release that runs. A pasted cluster knows its values better. */
-export function openAsRunning(values: Json): void {
-  if (!hasPastedManifests.peek() || !isRunning.peek()) setRunningValues(values, { isInDraft: true });
+export function openAsRunning(values: Json, isExact = false): void {
+  if (!hasPastedManifests.peek() || !isRunning.peek()) setRunningValues(values, { isInDraft: true, isExact });
   setRunning(true);
   comparesWithCluster.value = true;
 }
@@ -67,8 +69,46 @@ export function startMove(converted: { text: string; values: Json; secrets?: str
   movedSecrets.value = converted.secrets ?? "";
 }
 
-/** The values of the cluster that the user has brought. Null for a new cluster. */
+interface ImportAnswer {
+  readonly id: string;
+  readonly runs: boolean;
+}
+const importAnswer = signal(load("import.answer", (value): value is ImportAnswer => isObject(value) && isText(value["id"])));
+onChange(importAnswer, (now) => save("import.answer", now));
+
+/** Whether the user must still say if the imported values run. After a yes, another release name opens the question again. */
+export const isUndecided = computed(() => {
+  const [asked, answer] = [context.value.import, importAnswer.value];
+  if (asked === null || hasPastedManifests.value || move.value !== null) return false;
+  return answer?.id !== asked.id || (answer.runs && !isRunning.value);
+});
+/** Whether the release runs, or the user hasn't said yet that it doesn't. */
+export const mayRun = computed(() => isRunning.value || isUndecided.value);
+
+/** Records whether the draft's release runs, which also answers the question about imported values. */
+export function answerRunning(runs: boolean): void {
+  batch(() => {
+    importAnswer.value = { id: context.peek().import?.id ?? "", runs };
+    setRunning(runs);
+    comparesWithCluster.value = runs;
+  });
+}
+
+/** Records that the imported values are those of a release that runs. */
+export function confirmImport(target: { name: string; namespace: string }, isExact: boolean): void {
+  batch(() => {
+    if (`${target.namespace}/${target.name}` !== releaseId.peek()) setRelease(target, "");
+    openAsRunning(context.peek().import?.values ?? null, isExact);
+    answerRunning(true);
+  });
+}
+
+/** Whether the page knows the state of the running release, so that it may call a change safe. */
+export const isStateKnown = computed(() => hasPastedManifests.value || (runningValues.value?.id === releaseId.value && runningValues.value.isExact === true));
+
+/** The values of the cluster that the user has brought. Null for a new cluster, and if they are unknown. */
 export const existingValues = computed<Json>(() => {
+  if (isUndecided.value) return context.value.import?.values ?? null;
   const running = runningValues.value;
   return isRunning.value && running?.id === releaseId.value ? running.values : (move.value?.values ?? null);
 });

@@ -5,16 +5,19 @@ import { messageOf } from "../engine/errors.ts";
 import { engineState, hasNoEngine } from "../engine/status.ts";
 import type { Capacity, FeatureLine, File, Finding, Json, Picture, Preview, Summary } from "../engine/types.ts";
 import { about } from "./about.ts";
+import { dataBytes } from "./data.ts";
 import { type Draft, draft, NEW_CLUSTER, isOpeningLink } from "./draft.ts";
 import { isPreparingEdits, pendingEdits, previewOfEdit } from "./edits.ts";
 import { applyEdit, isWithin, reuse } from "./json.ts";
+import { sizeWarnings } from "./size-warnings.ts";
 
 const previewFindings = signal<readonly Finding[]>([]);
 /** Findings about single faults that the cluster doesn't survive. They come later, from the simulator. */
 export const faultFindings = signal<readonly Finding[]>([]);
-const allFindings = computed(() =>
-  faultFindings.value.length === 0 ? previewFindings.value : [...previewFindings.value, ...faultFindings.value],
-);
+const allFindings = computed(() => {
+  const others = [...faultFindings.value, ...sizeWarnings(parsedValues.value, dataBytes.value)];
+  return others.length === 0 ? previewFindings.value : [...previewFindings.value, ...others];
+});
 /** The list or map entry that the user has just added and is still filling in. What is missing in it is no mistake yet. */
 export const newEntry = signal<string | null>(null);
 export const findings = computed(() => {

@@ -1,7 +1,7 @@
 // What the page stores in the browser. It also works where storing isn't allowed.
 //
 // Each tab has its own copy, so that two tabs don't overwrite each other. A new tab starts with the copy that was stored last.
-import { effect, type ReadonlySignal } from "@preact/signals";
+import { effect, type ReadonlySignal, untracked } from "@preact/signals";
 
 /** The storage of this tab. */
 export const THIS_TAB = (): Storage => sessionStorage;
@@ -54,7 +54,7 @@ export function onChange<T>(signal: ReadonlySignal<T>, callback: (value: T) => v
   let isFirst = true;
   effect(() => {
     const { value } = signal;
-    if (!isFirst) callback(value);
+    if (!isFirst) untracked(() => callback(value));
     isFirst = false;
   });
 }

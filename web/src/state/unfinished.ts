@@ -2,6 +2,7 @@
 import { computed } from "@preact/signals";
 import type { Finding } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
+import { imported } from "./comparison.ts";
 import { data, dataBytes, dataText, source } from "./data.ts";
 import { isPreparingEdits } from "./edits.ts";
 import { has, isFilled } from "./features.ts";
@@ -47,8 +48,10 @@ export const shortage = computed(() => {
 function dataTasks(): Task[] {
   const from = source.value;
   const hasStore = has(values.value, "scheduled-s3", "scheduled-remote") || isFilled(values.value, "/backup/scheduled/volume/existingClaim");
+  // The sender of a link has chosen the sizes.
+  const isSized = imported.value?.name === TEXT.share.link && isFilled(values.value, "/storage/size");
   return [
-    dataBytes.value === 0 && (from !== null || data.value.amount.trim() !== "") && { text: TEXTS.amount, input: INPUTS.amount },
+    dataBytes.value === 0 && ((from !== null && !isSized) || data.value.amount.trim() !== "") && { text: TEXTS.amount, input: INPUTS.amount },
     shortage.value !== null && { text: shortage.value, input: INPUTS.amount },
     from?.name === "" && { text: TEXTS.empty(TEXT.start.source[from.kind].name), input: INPUTS.name },
     from?.kind === "store" && !hasStore && { text: TEXTS.store, input: INPUTS.backups },

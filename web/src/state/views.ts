@@ -14,7 +14,7 @@ export const resultTab = signal<ResultTab>("diagram");
 /** On a narrow screen only one half of the page is visible. */
 export const visibleHalf = signal<"settings" | "result">("settings");
 /** The dialog that is open. */
-export const dialog = signal<"share" | "import" | "secrets" | "conversion" | null>(null);
+export const dialog = signal<"share" | "import" | "secrets" | "conversion" | "running" | null>(null);
 
 const WIDE = matchMedia("(min-width: 100rem)");
 /** Whether form and text are side by side. */

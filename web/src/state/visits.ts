@@ -1,7 +1,8 @@
 // Drafts that were open under earlier addresses. Going back to such an address restores the draft with its comments and secrets,
 // which links don't contain.
 import { signal } from "@preact/signals";
-import { type Draft, draft, isBlank, isDraft, isLinked, isText, link, NEW_CLUSTER, replaceDraft, setLink } from "./draft.ts";
+import { type Context, isContext, NO_DATA } from "./context.ts";
+import { context, type Draft, draft, isBlank, isDraft, isLinked, isText, link, NEW_CLUSTER, replaceDraft, setLink } from "./draft.ts";
 import { isObject } from "./json.ts";
 import { load, save, THIS_TAB } from "./store.ts";
 
@@ -10,6 +11,8 @@ interface Visit {
   readonly document: Draft;
   /** Whether the draft was a link's and unchanged. */
   readonly isLinked: boolean;
+  /** Absent if an earlier version of the page has stored the visit. */
+  readonly context?: unknown;
 }
 const areVisits = (value: unknown): value is Visit[] =>
   Array.isArray(value) && value.every((visit) => isObject(visit) && isText(visit["link"]) && isDraft(visit["document"]));
@@ -24,11 +27,13 @@ export const replacedDraft = signal(load("earlier", isDraft));
 
 function remember(before: Draft): void {
   const address = link ?? "";
-  visits = [{ link: address, document: before, isLinked }, ...visits.filter((visit) => visit.link !== address).slice(0, MAX_VISITS - 1)];
+  visits = [{ link: address, document: before, isLinked, context: context.peek() }, ...visits.filter((visit) => visit.link !== address).slice(0, MAX_VISITS - 1)];
   save("left", visits.filter((visit) => visit.document.text.length < MAX_COPY), [THIS_TAB]);
 }
 
-function replace(to: Draft, address: string, options: { isFromLink: boolean; isOld?: boolean }): void {
+const contextOf = (visit: Visit | undefined): Partial<Context> => (isContext(visit?.context) ? visit.context : { data: NO_DATA });
+
+function replace(to: Draft, address: string, options: { isFromLink: boolean; isOld?: boolean; context: Partial<Context> }): void {
   const before = draft.peek();
   remember(before);
   if (!isBlank(before.text) && before.text !== to.text && !isLinked) {
@@ -39,14 +44,15 @@ function replace(to: Draft, address: string, options: { isFromLink: boolean; isO
   replaceDraft(to, options);
 }
 
-/** Opens the draft of a link. */
-export const openLinked = (linked: Draft, address: string): void => replace(linked, address, { isFromLink: true });
+/** Opens the draft of a link. `source` is the kind of database that it brings in. */
+export const openLinked = (linked: Draft, address: string, source = NO_DATA.source): void =>
+  replace(linked, address, { isFromLink: true, context: { data: { ...NO_DATA, source } } });
 
 /** Restores the draft that was open under a link. Returns false if there was none. */
 export function restoreVisit(address: string): boolean {
   const visit = visits.find((one) => one.link === address);
   if (visit === undefined) return false;
-  replace(visit.document, address, { isFromLink: visit.isLinked });
+  replace(visit.document, address, { isFromLink: visit.isLinked, context: contextOf(visit) });
   return true;
 }
 
@@ -55,6 +61,6 @@ export function restoreOwn(): boolean {
   if (!isLinked) return false;
   const own = visits.find((visit) => !visit.isLinked);
   // Another tab may have newer work.
-  replace(own?.document ?? replacedDraft.peek() ?? NEW_CLUSTER, own?.link ?? "", { isFromLink: false, isOld: true });
+  replace(own?.document ?? replacedDraft.peek() ?? NEW_CLUSTER, own?.link ?? "", { isFromLink: false, isOld: true, context: contextOf(own) });
   return true;
 }

@@ -1,21 +1,37 @@
 // The steps before a cluster is installed or changed. Changes and Install show the same ones.
 import { ask } from "../engine/client.ts";
-import type { Installation, Requirement } from "../engine/types.ts";
-import { manifestsOf } from "../state/answers.ts";
-import { pastedManifests } from "../state/comparison.ts";
+import type { Commands, Installation, Requirement } from "../engine/types.ts";
+import { commandsOf, manifestsOf } from "../state/answers.ts";
 import type { Draft } from "../state/draft.ts";
-import { move } from "../state/existing.ts";
+import { isRunning, move } from "../state/existing.ts";
+import { baseline, objectsOf } from "../state/plan.ts";
+import { errors } from "../state/results.ts";
 import { TEXT } from "../text.ts";
+import { useAnswer } from "../ui/use-answer.ts";
 import { downloadAs, stateOf } from "./downloads.ts";
 import { MovedSecretsStep } from "./moved-secrets.tsx";
 import { RequirementsStep } from "./requirements.tsx";
 import { FileButton, Step } from "./step.tsx";
 import { hasUsers, username, UsersStep } from "./users.tsx";
 
-/** Returns what to do before and after a draft is applied. Whatever a pasted cluster uses exists already. */
-export async function loadInstallation(now: Draft): Promise<Installation> {
-  const { stream } = await manifestsOf(now);
-  return ask("installation", { manifests: stream, file: `${now.release.name}.yaml`, running: pastedManifests.peek(), user: username.peek() });
+/** The commands for a draft, and what to do before and after them. */
+export interface Guide {
+  installation: Installation;
+  commands: Commands;
+}
+
+async function loadGuide(now: Draft): Promise<Guide> {
+  const [{ stream }, commands] = await Promise.all([manifestsOf(now), commandsOf(now)]);
+  // Whatever a running cluster uses exists already. If its state is unknown, that may be everything, so it gets no new passwords.
+  const from = baseline.peek();
+  const running = from === null ? (isRunning.peek() ? stream : "") : await objectsOf(from, now).catch(() => stream);
+  return { installation: await ask("installation", { manifests: stream, file: `${now.release.name}.yaml`, running, user: username.peek() }), commands };
+}
+
+/** Loads the guide. There is none while the values have errors. */
+export function useGuide(): { guide: Guide | undefined; failure: string | null; isOutdated: boolean } {
+  const { answer, ...rest } = useAnswer(loadGuide, [username.value, isRunning.value, baseline.value?.manifests ?? baseline.value?.values].join("\n"));
+  return { guide: errors.value.length > 0 ? undefined : answer, ...rest };
 }
 
 const isMoved = ({ kind, name }: Requirement): boolean => kind === "Secret" && move.value?.secretNames.includes(name) === true;
@@ -38,7 +54,7 @@ export const ValuesButton = ({ about }: { about: string }) => (
   <FileButton name="values.yaml" state={stateOf("values")} obstacle={null} download={() => downloadAs("values")} about={about} />
 );
 
-/** The commands that change a cluster render the manifests themselves, so they need only the values. */
+/** The step before commands that render the manifests themselves. */
 export const ValuesStep = () => (
   <Step title={TEXT.install.getValues}>
     <ValuesButton about={TEXT.install.aboutFiles.valuesForPlan} />

@@ -1,5 +1,5 @@
-// The step that makes the Secret with users. The password stays in this tab's memory: it is never stored and in no link.
-import { signal } from "@preact/signals";
+// The step that makes the Secret with users. The passwords stay in this tab's memory: they are never stored and in no link.
+import { type Signal, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Requirement, UsersRequest } from "../engine/types.ts";
@@ -21,6 +21,8 @@ export const hasUsers = ({ kind, name, keys }: Requirement): boolean => kind ===
 
 export const username = signal("app");
 const password = signal(randomPassword());
+const ADMIN = "admin";
+const adminPassword = signal(randomPassword());
 /** The passwords of the pods' own users. They are the same in each download. */
 const others = podPasswords();
 
@@ -47,7 +49,7 @@ const idOf = (secret: string): string => `${release.value.namespace}/${secret}`;
 
 async function downloadUsers({ secret, address }: UsersProps): Promise<void> {
   const [id, { namespace }] = [idOf(secret), release.peek()];
-  const users = { secret, username: username.peek(), password: password.peek(), others, address };
+  const users = { secret, username: username.peek(), password: password.peek(), adminPassword: adminPassword.peek(), others, address };
   try {
     download(`${secret}.yaml`, await ask("secrets", { namespace, secrets: {}, users }), "application/yaml");
     save("secrets", [...new Set([id, ...downloadedIds()])].slice(0, MAX_STORED), [NEW_TABS]);
@@ -86,36 +88,54 @@ function EarlierPassword({ secret }: { secret: string }) {
   );
 }
 
+/** A text that is no signal can't be changed. */
+const Input = ({ title, text }: { title: string; text: Signal<string> | string }) => (
+  <label>
+    {title}
+    <input
+      type="text"
+      autocomplete="off"
+      spellcheck={false}
+      readOnly={typeof text === "string"}
+      value={typeof text === "string" ? text : text.value}
+      onInput={(event) => {
+        if (typeof text !== "string") text.value = event.currentTarget.value;
+      }}
+    />
+  </label>
+);
+
+const UserFields = ({ kind, name, secret }: { kind: "app" | "admin"; name: Signal<string> | string; secret: Signal<string> }) => (
+  <>
+    <div class="secret-fields">
+      <Input title={TEXTS[kind].name} text={name} />
+      <Input title={TEXTS[kind].password} text={secret} />
+      <button type="button" aria-label={`${TEXT.copy}: ${TEXTS[kind].password}`} onClick={() => copy(secret.peek())}>
+        <Icon name="copy" /> {TEXT.copy}
+      </button>
+    </div>
+    <p class="about">{TEXTS[kind].permissions}</p>
+    {secret.value !== "" && secret.value.length < MIN_LENGTH && <p class="banner warning">{TEXTS.isShort(MIN_LENGTH)}</p>}
+  </>
+);
+
+/** Returns why the Secret can't be made, or null. */
+function findMistake(): string | null {
+  if ([username, password, adminPassword].some(({ value }) => value === "")) return TEXTS.isEmpty;
+  return username.value === ADMIN || password.value === adminPassword.value ? TEXTS.isSame : null;
+}
+
 function NewPassword({ secret, address }: UsersProps) {
   const last = made.value.get(idOf(secret)) ?? null;
-  const isCurrent = last?.username === username.value && last.password === password.value && last.address === address;
+  const isCurrent = last?.username === username.value && last.password === password.value && last.adminPassword === adminPassword.value && last.address === address;
   return (
     <>
-      <div class="secret-fields">
-        {([[TEXTS.username, username], [TEXTS.password, password]] as const).map(([title, text]) => (
-          <label key={title}>
-            {title}
-            <input
-              type="text"
-              autocomplete="off"
-              spellcheck={false}
-              value={text.value}
-              onInput={(event) => {
-                text.value = event.currentTarget.value;
-              }}
-            />
-          </label>
-        ))}
-        <button type="button" onClick={() => copy(password.peek())}>
-          <Icon name="copy" /> {TEXTS.copy}
-        </button>
-      </div>
-      <p class="about">{TEXTS.permissions(username.value)}</p>
-      {password.value !== "" && password.value.length < MIN_LENGTH && <p class="banner warning">{TEXTS.isShort(MIN_LENGTH)}</p>}
+      <UserFields kind="app" name={username} secret={password} />
+      <UserFields kind="admin" name={ADMIN} secret={adminPassword} />
       <FileButton
         name={`${secret}.yaml`}
         state={last === null ? "missing" : isCurrent ? "current" : "outdated"}
-        obstacle={username.value === "" || password.value === "" ? TEXTS.isEmpty : null}
+        obstacle={findMistake()}
         download={() => downloadUsers({ secret, address })}
         about={last === null ? TEXTS.isNew : TEXTS.keep}
       />
