@@ -42,6 +42,7 @@ describe("the text", () => {
     const buffer = Buffer.from("# Ours\r\nreplicas: 7\r\nmaxVoters: 3\r\n");
     await page.getByLabel("Choose a file").setInputFiles({ name: "values.yaml", mimeType: "text/plain", buffer });
     await page.getByText("values.yaml was imported.").waitFor();
+    await page.getByRole("button", { name: "No, it is new" }).click();
     await findings(page).getByText("No problems found").waitFor();
     await editor(page).click();
     await page.keyboard.press("Control+End");
