@@ -154,7 +154,9 @@ pub fn restored_rows_are_no_writes(release: &Release) -> Outcome {
     release.expect(&format!("{late} --timeout 15"), 2, &["may be only there"])?;
     release.ok("kubectl rollout status statefulset rqdb")?;
     release.expect(&late, 1, &["[backup-not-loaded]", "has only the rows of initSql or restore"])?;
-    release.execute("INSERT INTO t DEFAULT VALUES")?;
+    // The Service stays closed until a backup is loaded, but the shell reaches the pod.
+    release.expect("rqchart status", 1, &["[clients-locked-out]"])?;
+    release.ok("rqchart shell -c 'INSERT INTO t DEFAULT VALUES'")?;
     release.expect(&format!("{late} --dry-run"), 0, &["This change doesn't load it"]).map(drop)
 }
 

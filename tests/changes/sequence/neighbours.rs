@@ -50,11 +50,9 @@ impl Neighbours {
                 let names = page.split("```").find_map(|block| block.strip_prefix("yaml\n# deploy/names.yaml\n"));
                 fs::create_dir(session.folder.join("twin"))?;
                 fs::write(session.folder.join("twin/names.yaml"), names.expect("the page has that file"))?;
-                // The twin's backups have the same names as the release's.
-                let folder = if has_store { ",backup.scheduled.s3.folder=twin" } else { "" };
                 // With another name label, the release's Services don't select the twin's pods.
                 session.ok(&format!(
-                    "rqchart template {RELEASE} -n {namespace} -f neighbour.json --set nameOverride=twin,fullnameOverride={RELEASE}{folder} >twin/all.yaml
+                    "rqchart template {RELEASE} -n {namespace} -f neighbour.json --set nameOverride=twin,fullnameOverride={RELEASE} >twin/all.yaml
                      echo '{{resources: [all.yaml], nameSuffix: -staging, configurations: [names.yaml]}}' >twin/kustomization.yaml; kubectl apply -k twin
                      kubectl rollout status statefulset/rqdb-staging -n {namespace} --timeout=5m"
                 ))?;
@@ -111,12 +109,9 @@ impl Neighbours {
     fn read_data(&self, session: &Session<'_>) -> Outcome<String> {
         let rows =
             session.ok(&self.line("shell", "-c 'SELECT name FROM sqlite_master UNION ALL SELECT * FROM kept'"))?;
-        // The release's own backups are in the same folder.
-        let sums = format!(
-            "cd /store/copies; find * -type f | grep -v '^{RELEASE}\\.{}-[02rt]' | grep -- -2 | sort | xargs sha256sum",
-            session.namespace
-        );
-        let backups = self.has_store.then(|| session.namespace.kubectl(&["exec", "s3", "--", "sh", "-c", &sums]));
+        // The release's own backups are in a subfolder.
+        let sums = "cd /store/copies; sha256sum *Z.sqlite.gz *.rqchart-record";
+        let backups = self.has_store.then(|| session.namespace.kubectl(&["exec", "s3", "--", "sh", "-c", sums]));
         Ok(rows.text + &backups.transpose()?.unwrap_or_default())
     }
 }
