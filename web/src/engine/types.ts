@@ -1149,7 +1149,7 @@ export interface SizesRequest {
   database: number;
 }
 
-/** A text to copy: a command, or a few lines of a program. */
+/** A text to copy: a command, or a short program. */
 export interface Snippet {
   /** What it does, or its programming language. */
   title: string;
