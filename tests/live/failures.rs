@@ -177,7 +177,9 @@ pub fn full_volume(release: &Release) -> Outcome {
     release.execute("UPDATE t SET content = zeroblob(130000)")?;
     release.ok("rqchart backup --job")?;
     release.expect("rqchart backup --job", 2, &["o space left"])?;
-    release.follow(&release.wait_for_advice("backup-volume-full", true)?)?;
+    let advice = release.wait_for_advice("backup-volume-full", true)?;
+    assert!(advice.starts_with("rqchart apply ") && advice.ends_with(" --job"), "{advice}");
+    release.follow(&advice)?;
     release.wait_for(&without("backup-volume-full"), 0, &[])?;
     release.expect("rqchart backup --list | grep -c sqlite", 0, &["2"]).map(drop)
 }

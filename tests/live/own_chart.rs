@@ -45,7 +45,9 @@ pub fn from_package_to_deletion(release: &Release) -> Outcome {
     )?;
 
     release.ok("kubectl delete service rqdb-client")?;
-    let output = release.follow(&release.status()?.first("Service/rqdb-client")?.next)?;
+    let advice = release.status()?.first("Service/rqdb-client")?.next.clone();
+    require(advice.contains("--reuse-values"), || advice.clone())?;
+    let output = release.follow(&advice)?;
     require(output.contains("reusing the chart shop") && output.contains("has revision 3"), || output.clone())?;
     release.wait_until_healthy()?;
     expect_replicas(release, 2)?;

@@ -142,6 +142,7 @@ pub fn only_node_does_not_start(release: &Release) -> Outcome {
     release.execute("INSERT INTO t VALUES (NULL, 'only in the WAL')")?;
     release.ok("kubectl exec rqdb-0 -c rqlite -- sh -c 'rm -r /rqlite/file/data/wsnapshots/*; kill -ABRT 1' || :")?;
     let advice = release.wait_for_advice("data-damaged", false)?;
+    assert!(advice.contains("--without-leader"), "{advice}");
     release.expect(&unattended(&advice), 0, &["1013 rows", "The backup lacks", "Restored"])?;
     release.wait_until_healthy()?;
     release.expect_rows(&[1013])
