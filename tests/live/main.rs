@@ -245,7 +245,7 @@ fn main() -> ExitCode {
             format!("live::{access}::{name}"),
             When::Always,
             missing.clone().or_else(|| match name {
-                "others-fields" => others::growing_class().err().or_else(others::missing_policies),
+                "others-fields" => others::growing_class().and_then(|_| others::policy_version()).err(),
                 "fail-small-volume" | "fail-full-volume" => others::growing_class().err(),
                 _ if name.starts_with("room-") => others::growing_class().err(),
                 "others-helm" | "init-helm" => programs::find("HELM", "helm").err(),

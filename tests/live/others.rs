@@ -19,10 +19,14 @@ pub fn growing_class() -> Result<String, String> {
     names.split_whitespace().next().map(str::to_owned).ok_or_else(|| "no storage class can expand volumes".to_owned())
 }
 
-/// Returns the reason for skipping a test with a `MutatingAdmissionPolicy`.
-pub fn missing_policies() -> Option<String> {
-    let list = ["kubectl", "get", "mutatingadmissionpolicies.v1.admissionregistration.k8s.io"];
-    program::run(&list, "", Duration::from_secs(60)).err().map(|_| "it needs Kubernetes 1.36".to_owned())
+/// Returns the `apiVersion` of `MutatingAdmissionPolicy`, or the reason for skipping a test.
+pub fn policy_version() -> Result<String, String> {
+    let is_served = |version: &&str| {
+        let resource = format!("mutatingadmissionpolicies.{version}.admissionregistration.k8s.io");
+        program::run(&["kubectl", "get", &resource], "", Duration::from_secs(60)).is_ok()
+    };
+    let version = ["v1", "v1beta1"].into_iter().find(is_served).ok_or("the cluster has no MutatingAdmissionPolicy")?;
+    Ok(format!("admissionregistration.k8s.io/{version}"))
 }
 
 pub fn fields_of_others(release: &Release) -> Outcome {
@@ -41,8 +45,10 @@ pub fn fields_of_others(release: &Release) -> Outcome {
         "reinvocationPolicy": "Never",
         "mutations": [{ "patchType": "JSONPatch", "jsonPatch": { "expression": patch } }],
     });
-    let objects = [("MutatingAdmissionPolicy", policy), ("MutatingAdmissionPolicyBinding", json!({ "policyName": name }))]
-        .map(|(kind, spec)| json!({ "apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": metadata, "spec": spec }));
+    let version = policy_version().map_err(Failure::new)?;
+    let objects =
+        [("MutatingAdmissionPolicy", policy), ("MutatingAdmissionPolicyBinding", json!({ "policyName": name }))]
+            .map(|(kind, spec)| json!({ "apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec }));
     fs::write(
         release.path("policy.json"),
         json!({ "apiVersion": "v1", "kind": "List", "items": objects }).to_string(),
