@@ -20,7 +20,7 @@ pub(crate) const FAULTS: &[((&str, &str, &str), Test)] = &[
     (("claims-cannot-grow", "{}", "{storage: {size: 20Gi}}"), claims_cannot_grow),
     (("misspelt-class", "{}", "{storage: {storageClassName: standrad}}"), misspelt_class),
     (("values-break", "{}", "{formation: parallel}"), values_break),
-    (("pod-does-not-start", "{}", "{resources: {requests: {memory: 8Mi}, limits: {memory: 8Mi}}}"), pod_does_not_start),
+    (("pod-does-not-start", "{}", "{resources: {requests: {memory: 4Mi}, limits: {memory: 4Mi}}}"), pod_does_not_start),
     (("service-gives-no-answer", "{}", WITHOUT_PROXY), service_gives_no_answer),
 ];
 
