@@ -5,6 +5,7 @@ pub mod api_server;
 pub mod bulk;
 pub mod drill;
 pub mod listed;
+pub mod manual;
 pub mod programs;
 pub mod proxy;
 pub mod rendered;

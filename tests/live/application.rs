@@ -6,11 +6,12 @@ use std::time::{Duration, Instant};
 
 use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::manual::documented;
 use rqchart_tests::workload::checks::{SETTLING, database_is_whole, eventually, ids, nodes, require};
 use rqchart_tests::workload::client::{Client, pod_address, write_during};
 use rqchart_tests::writer::{Writer, repeat_during};
 
-use crate::release::{Release, documented};
+use crate::release::Release;
 
 const FOREIGN_KEYS: &str = "rqchart apply rqdb -f values.yaml --set rqlite.foreignKeys=true --allow rows-diverge --yes";
 const RESTORE: &str = "restore --from copy.sqlite --yes";

@@ -3,8 +3,9 @@
 use std::fs;
 
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::manual::documented;
 
-use crate::release::{Release, documented};
+use crate::release::Release;
 
 pub const APPLY: &str = "rqchart apply rqdb -f values.yaml";
 pub const PODS: &str = "kubectl get pods -o jsonpath='{range .items[*]}{.metadata.uid} {end}'";
@@ -131,7 +132,8 @@ pub fn failures(release: &Release) -> Outcome {
     let before = release.ok(first_pods)?;
     for (flags, reason) in [
         ("image.registry=localhost,image.tag=10.2.99", "Image"),
-        ("resources.limits.memory=8Mi,resources.requests.memory=8Mi", "rqdb-2 isn't Ready"),
+        // With crun, a small database can start with 8Mi.
+        ("resources.limits.memory=4Mi,resources.requests.memory=4Mi", "rqdb-2 isn't Ready"),
         ("nodeSelector.pool=none --allow no-node", "Unschedulable"),
     ] {
         release.expect(

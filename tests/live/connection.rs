@@ -3,7 +3,8 @@
 use std::thread::{scope, sleep};
 use std::time::Duration;
 
-use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::advice::line_after;
+use rqchart_tests::drill::Outcome;
 use rqchart_tests::proxy::{Fault, Proxy};
 use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::client::ENDLESS;
@@ -83,9 +84,8 @@ pub fn failure_before_a_load(release: &Release) -> Outcome {
     release.expect(&format!("rm *.sqlite; {late} --timeout 10"), 2, &["may be only there"])?;
     release.ok("kubectl rollout status statefulset rqdb")?;
     let output = release.expect(&late, 1, &["[backup-not-loaded]"])?;
-    let restore =
-        output.lines().find_map(|line| line.split_once("This loads it: ")).ok_or_else(|| Failure::new(&output))?.1;
-    release.ok(&format!("{restore} --yes; {late}"))?;
+    release.follow(line_after(&output, "This loads it: ")?)?;
+    release.ok(&late)?;
     release.expect_rows(&[1000])
 }
 

@@ -4,8 +4,9 @@ use std::time::Instant;
 
 use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::manual::documented;
 
-use crate::release::{Release, documented, setting};
+use crate::release::{Release, setting};
 use crate::stores::serve_s3;
 
 pub fn back_up_and_restore(release: &Release) -> Outcome {

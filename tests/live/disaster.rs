@@ -4,11 +4,12 @@ use std::fs;
 
 use rqchart_tests::advice::{line_after, unattended};
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::manual::documented;
 use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::store::S3;
 use serde_json::{Value, json};
 
-use crate::release::{Release, documented};
+use crate::release::Release;
 use crate::stores::serve;
 
 const PAGE: &str = "disaster-recovery.md";

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
+use rqchart_tests::advice::line_from;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::programs;
 use rqchart_tests::workload::checks::require;
@@ -68,8 +69,7 @@ fn start_client(release: &Release, name: &str, user: &str) -> Outcome {
 /// Edits the users, and runs the command that this prints.
 fn edit_users(release: &Release, arguments: &str) -> Outcome {
     let output = release.ok(&format!("rqchart users edit {arguments} --yes"))?;
-    let restart = output.lines().find(|line| line.starts_with("  rqchart apply")).unwrap();
-    release.ok(&format!("{restart} --yes")).map(drop)
+    release.follow(line_from(&output, "\n  rqchart apply")?.trim()).map(drop)
 }
 
 pub fn client_library(release: &Release) -> Outcome {

@@ -31,8 +31,8 @@ fn expect_no_alarm(release: &Release) -> Outcome {
 pub fn each_object_is_taken_away(release: &Release) -> Outcome {
     expect_no_alarm(release)?;
     release.ok(APPLY)?;
-    let list = r#"rqchart template rqdb -n $NAMESPACE -f values.yaml 2>/dev/null |
-        kubectl create -f - --dry-run=client -o jsonpath='{.kind}/{.metadata.name} '"#;
+    let list = "rqchart template rqdb -n $NAMESPACE -f values.yaml 2>/dev/null |
+        kubectl create -f - --dry-run=client -o jsonpath='{.kind}/{.metadata.name} '";
     let (rendered, users) = (release.ok(list)?, format!("Secret/{AUTH_SECRET}"));
     let objects =
         rendered.split_whitespace().filter(|it| !it.starts_with("PersistentVolume") && !it.starts_with("Job/"));

@@ -4,11 +4,12 @@ use std::fs;
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::credentials::AUTH_SECRET;
+use rqchart_tests::manual::documented;
 use rqchart_tests::workload::checks::require;
 use rqchart_tests::workload::store::S3;
 
 use crate::certificates::while_writing;
-use crate::release::{Release, documented};
+use crate::release::Release;
 use crate::stores::{serve, upload};
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f page.yaml --yes";
@@ -22,11 +23,8 @@ pub fn tutorial(release: &Release) -> Outcome {
     let page = include_str!("../../docs/tutorial.md");
     let mut script = "mkdir tutorial; cd tutorial; unset RQLITE_LOGIN\n".to_owned();
     for (language, block) in page.split("```").skip(1).step_by(2).filter_map(|block| block.split_once('\n')) {
-        script.push_str(&if language == "yaml" {
-            format!("cat >values.yaml <<'END'\n{block}END\n")
-        } else {
-            block.to_owned()
-        });
+        let (start, end) = if language == "yaml" { ("cat >values.yaml <<'END'\n", "END\n") } else { ("", "") };
+        script.extend([start, block, end]);
         // A person waits for the line "Forwarding from".
         if block.contains("port-forward") {
             script.push_str("trap 'kill $! || :' EXIT; until curl -s localhost:4001; do kill -0 $!; sleep 1; done\n");

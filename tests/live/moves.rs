@@ -3,10 +3,11 @@
 use std::fs;
 
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::manual::documented;
 use rqchart_tests::workload::checks::require;
 use serde_json::{Value, json};
 
-use crate::release::{Release, documented, setting};
+use crate::release::{Release, setting};
 
 const HAND_WRITTEN: &str = include_str!("hand-written.yaml");
 const LOGIN: &str = "ada:old-password";

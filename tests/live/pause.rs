@@ -3,6 +3,7 @@
 use std::thread::sleep;
 use std::time::Duration;
 
+use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
 
 use crate::release::Release;
@@ -67,7 +68,7 @@ pub fn commands_without_pods(release: &Release) -> Outcome {
         }
         assert_eq!(release.ok("kubectl get jobs -o name | grep now")?, jobs);
         release.expect("rqchart backup --list", 0, &["rqdb-"])?;
-        release.answer_yes(output.split_once(before_advice).unwrap().1)?;
+        release.answer_yes(line_after(&output, before_advice)?)?;
         release.wait_until_healthy()?;
         release.expect_rows(&[1000])?;
     }

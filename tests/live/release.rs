@@ -77,8 +77,8 @@ impl Release {
     /// Deletes the disks of some pods. A finalizer keeps each pod until all have stopped, or the first could be
     /// repaired while the last still votes.
     pub fn lose_disks(&self, ordinals: &[u32]) -> Outcome {
-        let claims: String = ordinals.iter().map(|ordinal| format!(" data-rqdb-{ordinal}")).collect();
-        let pods: String = ordinals.iter().map(|ordinal| format!(" rqdb-{ordinal}")).collect();
+        let names = |prefix| ordinals.iter().map(|ordinal| format!(" {prefix}-{ordinal}")).collect::<Vec<_>>().concat();
+        let (claims, pods) = (names("data-rqdb"), names("rqdb"));
         let finalizers =
             |list: &str| format!(r#"kubectl patch pod{pods} -p '{{"metadata": {{"finalizers": {list}}}}}'"#);
         self.ok(&finalizers(r#"["example.com/hold"]"#))?;
@@ -205,15 +205,4 @@ impl Release {
 /// Returns the number in a variable, or a default.
 pub fn setting(variable: &str, default: u64) -> u64 {
     std::env::var(variable).map_or(default, |text| text.parse().expect("it must be a number"))
-}
-
-/// Returns the code blocks of a language below a heading of a page in `docs/`.
-pub fn documented(page: &str, heading: &str, language: &str) -> Vec<String> {
-    let page = fs::read_to_string(format!("{}/../docs/{page}", env!("CARGO_MANIFEST_DIR"))).unwrap();
-    let section = page.split_once(heading).unwrap().1.split("\n## ").next().unwrap();
-    section
-        .split(&format!("```{language}\n"))
-        .skip(1)
-        .map(|block| block.split("```").next().unwrap().to_owned())
-        .collect()
 }

@@ -4,9 +4,10 @@ use std::fs;
 
 use rqchart_tests::advice::line_from;
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::manual::documented;
 use serde_json::{Value, json};
 
-use crate::release::{Release, documented};
+use crate::release::Release;
 use crate::stores::serve_s3;
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";

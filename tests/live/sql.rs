@@ -5,6 +5,7 @@ use std::hash::{BuildHasher as _, RandomState};
 use std::thread::sleep;
 use std::time::Duration;
 
+use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::programs;
 use serde_json::json;
@@ -132,8 +133,7 @@ pub fn first_rows_are_no_writes(release: &Release) -> Outcome {
     release.expect(&format!("{late} --timeout 15"), 2, &["may be only there"])?;
     release.ok("kubectl rollout status statefulset rqdb")?;
     let output = release.expect(&late, 1, &["[backup-not-loaded]", "has only the rows of initSql"])?;
-    let restore = output.lines().find_map(|line| line.split_once("This loads it: ")).unwrap().1;
-    release.ok(&format!("{restore} --yes"))?;
+    release.follow(line_after(&output, "This loads it: ")?)?;
     release.execute("INSERT INTO t DEFAULT VALUES")?;
     release.ok(&late)?;
     release.expect_rows(&[11])

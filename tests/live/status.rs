@@ -5,10 +5,11 @@ use std::time::Duration;
 use std::{fs, thread};
 
 use rqchart_tests::drill::{Failure, Outcome};
+use rqchart_tests::manual::documented;
 use rqchart_tests::workload::checks::{SETTLING, eventually};
 use serde_json::{Value, json};
 
-use crate::release::{Release, documented, setting};
+use crate::release::{Release, setting};
 
 const STATUS: &str = "rqchart status";
 

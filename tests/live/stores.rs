@@ -3,11 +3,12 @@
 use std::fs;
 
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::manual::documented;
 use rqchart_tests::workload::store::S3;
 use serde_json::{Value, json};
 
 use crate::data::scheduled_copies;
-use crate::release::{Release, documented};
+use crate::release::Release;
 
 const APPLY: &str = "rqchart apply rqdb -f values.yaml -f backup.yaml --yes";
 /// Lists the backups without their markers.

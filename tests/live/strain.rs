@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::manual::documented;
 use rqchart_tests::workload::checks::{SETTLING, eventually, require};
 use rqchart_tests::workload::client::ENDLESS;
 use rqchart_tests::writer::repeat_during;
 
 use crate::application::{application, beside};
-use crate::release::{Release, documented};
+use crate::release::Release;
 
 pub const WITH_BACKUPS: &str = "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *'},
     automatic: {interval: 2s, file: {dir: /rqlite/file/uploads, name: db.sqlite}}}}";

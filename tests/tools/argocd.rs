@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::process::Output;
 
+use rqchart_tests::manual::yaml_with;
 use serde_json::Value;
 
 use crate::documented::{PAGE, command, files, stdout, template, write};
@@ -30,9 +31,7 @@ fn run(pointer: &str, folder: &Path, parameters: &Value) -> Output {
 fn an_application_gets_the_manifests_of_rqchart_template() {
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), &files(PAGE)[..1]);
-    let page = include_str!("../../docs/functions.md");
-    let application = page.split("```yaml\n").find(|block| block.contains("kind: Application")).unwrap();
-    let application = object(application.split("```").next().unwrap());
+    let application = object(&yaml_with("functions.md", "kind: Application"));
     let plugin = &application["spec"]["source"]["plugin"];
     assert_eq!(plugin["name"], object(PLUGIN)["metadata"]["name"]);
 

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
+use rqchart_tests::manual::documented;
 use rqchart_tests::programs::{self, rqchart_folder};
 use serde_json::Value;
 
@@ -12,16 +13,9 @@ pub const PAGE: &str = "rqchart inside kustomize, kpt, Helm and Argo CD";
 
 /// Returns the files that a section of the page shows: blocks whose first line is a comment with a name.
 pub fn files(section: &str) -> Vec<(String, String)> {
-    let page = include_str!("../../docs/functions.md");
-    let start = page.find(&format!("\n# {section}\n")).or_else(|| page.find(&format!("\n## {section}\n")));
-    let start = start.map_or(0, |start| start + 1);
-    let section = page[start..].split("\n## ").next().unwrap();
-    let blocks = section.split("```yaml\n").skip(1).map(|block| block.split("```").next().unwrap());
-    let named = blocks.filter_map(|block| {
-        let name = block.lines().next()?.strip_prefix("# ")?;
-        Some((name.to_owned(), block.to_owned()))
-    });
-    named.collect()
+    let blocks = documented("functions.md", &format!("# {section}\n"), "yaml");
+    let with_name = |block: String| Some((block.lines().next()?.strip_prefix("# ")?.to_owned(), block));
+    blocks.into_iter().filter_map(with_name).collect()
 }
 
 /// Writes files into a folder.

@@ -6,6 +6,7 @@ use std::fs;
 use rqchart::check::{Finished, check_files};
 use rqchart::{Chart, Renderer, bundle, chart, values};
 use rqchart_core::release::{ApiVersions, KubeVersion, Release};
+use rqchart_tests::manual::yaml_with;
 use rqchart_tests::skip::or_skip;
 
 use crate::kustomize::builder;
@@ -25,9 +26,7 @@ fn check(manifests: &str, kustomization: &str) -> Finished {
     let write = |name: &str, text: &str| fs::write(folder.path().join(name), text).unwrap();
     write("rqdb.yaml", manifests);
     write("kustomization.yaml", &format!("resources: [rqdb.yaml]\n{kustomization}"));
-    // The same file as in docs/gitops.md.
-    let page = include_str!("../../docs/gitops.md");
-    write("names.yaml", page.split("# deploy/names.yaml\n").nth(1).unwrap().split("```").next().unwrap());
+    write("names.yaml", &yaml_with("gitops.md", "# deploy/names.yaml"));
     let output = builder().unwrap().arg(folder.path()).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     check_files(&[("built.yaml", std::str::from_utf8(&output.stdout).unwrap())], &ApiVersions::default())

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::manual::yaml_with;
 use rqchart_tests::workload::checks::{BYSTANDER, SETTLING, eventually, require};
 use rqchart_tests::workload::namespace::{Namespace, text};
 use serde_json::{Value, json};
@@ -46,10 +47,8 @@ impl Neighbours {
             (_, 1) => apply("rqdb-b", namespace, "").map(|()| "rqdb-b")?,
             (_, 2) => {
                 // Without this file of the manual, the twin's backup job would call the release's pods.
-                let page = include_str!("../../../docs/gitops.md");
-                let names = page.split("```").find_map(|block| block.strip_prefix("yaml\n# deploy/names.yaml\n"));
                 fs::create_dir(session.folder.join("twin"))?;
-                fs::write(session.folder.join("twin/names.yaml"), names.expect("the page has that file"))?;
+                fs::write(session.folder.join("twin/names.yaml"), yaml_with("gitops.md", "# deploy/names.yaml"))?;
                 // With another name label, the release's Services don't select the twin's pods.
                 session.ok(&format!(
                     "rqchart template {RELEASE} -n {namespace} -f neighbour.json --set nameOverride=twin,fullnameOverride={RELEASE} >twin/all.yaml

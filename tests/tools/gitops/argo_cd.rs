@@ -2,6 +2,7 @@
 
 use std::env;
 
+use rqchart_tests::manual::yaml_with;
 use rqchart_tests::programs;
 use rqchart_tests::rqlited::reserve_port;
 use rqchart_tests::skip::or_skip;
@@ -90,9 +91,7 @@ fn argo_cd_deploys_a_release_and_keeps_its_data() {
     assert_eq!(site.shell("kubectl -n db get pvc -o name").lines().count(), 3);
 
     // Now the plugin renders the manifests.
-    let page = include_str!("../../../docs/functions.md");
-    let application = page.split("```yaml\n").find(|block| block.contains("kind: Application")).unwrap();
-    site.apply_from_repository(application.split("```").next().unwrap());
+    site.apply_from_repository(&yaml_with("functions.md", "kind: Application"));
     wait("{.status.sync.status}=OutOfSync");
     site.shell(r#"kubectl -n argocd patch application/rqdb --type merge -p '{"operation": {"sync": {}}}'"#);
     wait("{.status.sync.status}=Synced");
