@@ -129,7 +129,9 @@ fn run_sequences(options: &Options) -> Outcome {
         all.take_while(is_needed).collect()
     };
     if options.list {
-        chosen.iter().for_each(|sequence| println!("{:4} {sequence}", sequence.number));
+        for sequence in &chosen {
+            println!("{:4} {sequence}", sequence.number);
+        }
         return Ok(());
     }
     let Some(folder) = prepare(options)? else { return Ok(()) };

@@ -89,7 +89,7 @@ fn print_failure(installation: Result<(), String>) {
 
 fn quick_tier(session: &mut Session) {
     // With `--examples`, dependencies have the same features as for the tests, so that build scripts and macros are compiled once.
-    lint(session, "--examples");
+    lint(session, &["--examples"]);
     session.cargo_test(CARGO_TEST, &[("RQCHART_QUICK", "1".as_ref())]);
     session.leave_out_skipped();
 }
@@ -108,8 +108,8 @@ fn default_tier(session: &mut Session) {
             }
             web::build_engine()
         });
-        // `--all-targets` leaves out the tests of the third tier.
-        lint(session, "--tests --benches --test *");
+        // `--tests` leaves out the tests of the third tier, and Cargo ignores `--test` beside it.
+        lint(session, &["--tests --benches", "--test *"]);
         check_docs(session);
         session.check("the operator passes clippy", || run(&format!("cargo clippy {OPERATOR} -- -Dwarnings")));
         let is_compiled = session.check("the tests compile", || run(&format!("{CARGO_TEST} --no-run")));
@@ -154,11 +154,11 @@ fn api_server(session: &mut Session, version: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the format of all code, and runs clippy on the libraries, the programs and these other targets.
-fn lint(session: &mut Session, targets: &str) {
+/// Checks the format of all code, and runs clippy on the libraries, the programs and each selection of other targets.
+fn lint(session: &mut Session, selections: &[&str]) {
     session.check("the code is formatted", || run("cargo fmt --all --check"));
-    let clippy = format!("cargo clippy --workspace --lib --bins {targets} --quiet -- -Dwarnings");
-    session.check("clippy finds nothing", || run(&clippy));
+    let clippy = |targets| run(&format!("cargo clippy --workspace --lib --bins {targets} --quiet -- -Dwarnings"));
+    session.check("clippy finds nothing", || selections.iter().try_for_each(clippy));
 }
 
 fn check_docs(session: &mut Session) {

@@ -34,7 +34,7 @@ fn play(sequence: &Sequence, program: &Program, folder: &Path, report: &Report) 
     let session = Session { program, namespace: &namespace, folder: folder.to_owned() };
     stores::start(&session, sequence)?;
     let neighbours = Neighbours::start(&session, sequence)?;
-    let mut player = Player::install(&session, sequence.base.with_pause(false))
+    let mut player = Player::install(&session, &sequence.base.with_pause(false))
         .inspect_err(|_| _ = save_state(program, &namespace, folder))?;
     let (mut endings, mut text) = (Vec::new(), String::new());
     // `None` is the end, which counts only if it has a fault.

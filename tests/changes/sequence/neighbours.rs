@@ -76,10 +76,8 @@ impl Neighbours {
     /// Fails if something of theirs has changed.
     pub fn check(&self, session: &Session<'_>) -> Outcome {
         let now = self.read_objects(session)?;
-        let changed: Vec<_> = self.objects.iter().filter(|(name, before)| now.get(*name) != Some(before)).collect();
-        require(changed.is_empty(), || {
-            format!("changed or gone: {:?}", Vec::from_iter(changed.iter().map(|it| it.0)))
-        })?;
+        let changed: Vec<_> = self.objects.keys().filter(|name| now.get(*name) != self.objects.get(*name)).collect();
+        require(changed.is_empty(), || format!("changed or gone: {changed:?}"))?;
         let data = eventually(SETTLING, || self.read_data(session))?;
         require(data == self.data, || format!("{} had {:?}, and has {data:?}", self.database.0, self.data))
     }

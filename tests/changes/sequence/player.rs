@@ -40,7 +40,7 @@ struct Backup {
 }
 
 impl<'a> Player<'a> {
-    pub fn install(session: &'a Session<'a>, base: Setup) -> Outcome<Self> {
+    pub fn install(session: &'a Session<'a>, base: &Setup) -> Outcome<Self> {
         let rows = Rows::default();
         let mut player = Self {
             session,
@@ -51,7 +51,7 @@ impl<'a> Player<'a> {
             backup: None,
             files: 0,
         };
-        match player.apply(&base, "")? {
+        match player.apply(base, "")? {
             (Ending::Finished, _) => Ok(player),
             (ending, reason) => {
                 Err(Failure::new(format!("the install has ended with {}: {reason}", ending.in_words())))
@@ -133,7 +133,7 @@ impl<'a> Player<'a> {
                 Ok(self.checked(Ending::Finished, allowed))
             }
             1 | 2 if !has_begun => Ok((Ending::Refused, answer.refusal())),
-            2 => self.follow_advice(&answer, setup),
+            2 => Ok(self.follow_advice(&answer, setup)),
             _ => Ok((Ending::Crashed, answer.error().to_owned())),
         }
     }
@@ -155,17 +155,17 @@ impl<'a> Player<'a> {
     }
 
     /// Judges a failure by where its advice leads.
-    fn follow_advice(&mut self, failure: &Answer, wanted: &Setup) -> Judged {
+    fn follow_advice(&mut self, failure: &Answer, wanted: &Setup) -> (Ending, String) {
         let (is_back, reason) =
             (failure.text.contains("is back in its last working state"), failure.error().to_owned());
         if !is_back && let Err(obstacle) = self.repair(failure) {
-            return Ok((Ending::Stuck, format!("{reason}; {obstacle}")));
+            return (Ending::Stuck, format!("{reason}; {obstacle}"));
         }
-        Ok(match (wanted.has(MISSING_IMAGE), is_back) {
+        match (wanted.has(MISSING_IMAGE), is_back) {
             (false, _) => self.checked(Ending::Failed, reason),
             (true, true) => self.checked(Ending::Reverted, String::new()),
             (true, false) => self.checked(Ending::Repaired, String::new()),
-        })
+        }
     }
 
     /// Runs the commands that a failure and `status` name, and applies the last working values. A restore needs pods, so it is last.
