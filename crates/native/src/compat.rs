@@ -60,6 +60,14 @@ pub(crate) mod diff {
     pub use crate::diff::{DocumentChange as Fate, SettingEffect as Consequence};
 }
 
+/// Schedules of CronJobs.
+pub mod schedule {
+    /// Returns the longest time between two runs, in minutes. `None` if the schedule can't be read or runs less than once a year.
+    pub fn longest_gap(schedule: &str) -> Option<u32> {
+        rqchart_core::internal::longest_gap(schedule)
+    }
+}
+
 /// Older paths of [`parse_text`](crate::objects::parse_text) and [`is_manifests`](crate::objects::is_manifests).
 pub mod stream {
     pub use crate::objects::{is_manifests, parse_text as read};

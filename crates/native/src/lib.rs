@@ -136,4 +136,4 @@ pub mod uploads;
 pub use {diff::origins, install::connect, render::context, yaml_writer::yaml_string};
 
 #[doc(hidden)]
-pub use compat::modules::*;
+pub use compat::{modules::*, schedule};

@@ -15,8 +15,19 @@ pub mod text {
     pub use rqchart_core::plan::script;
     #[doc(hidden)] // for the CLI
     pub use rqchart_core::plan::text::direct;
-    #[doc(inline)]
-    pub use rqchart_core::plan::text::{markdown, plain};
+    use rqchart_core::plan::{Plan, text};
+
+    // These two aren't re-exports, because cargo-semver-checks doesn't follow those into another crate.
+
+    /// Returns the plan as plain text.
+    pub fn plain(plan: &Plan) -> String {
+        text::plain(plan)
+    }
+
+    /// Returns the plan as Markdown.
+    pub fn markdown(plan: &Plan) -> String {
+        text::markdown(plan)
+    }
 }
 
 #[doc(hidden)] // for rqchart-live and the CLI

@@ -203,3 +203,9 @@ mod since_f7bfeea {
         assert_eq!(needed[0].0, "/storage/size");
     }
 }
+
+#[test]
+fn the_longest_gap_of_a_schedule_keeps_its_paths() {
+    assert_eq!(manifest::schedule::longest_gap("@hourly"), Some(60));
+    assert_eq!(rqchart::schedule::longest_gap("*/25 * * * *"), Some(25));
+}
