@@ -60,7 +60,7 @@ pub(crate) mod diff {
     pub use crate::diff::{DocumentChange as Fate, SettingEffect as Consequence};
 }
 
-/// Schedules of CronJobs.
+/// Schedules of backups.
 pub mod schedule {
     /// Returns the longest time between two runs, in minutes. `None` if the schedule can't be read or runs less than once a year.
     pub fn longest_gap(schedule: &str) -> Option<u32> {
