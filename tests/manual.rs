@@ -9,9 +9,14 @@ pub fn documented(page: &str, heading: &str, language: &str) -> Vec<String> {
     blocks(rest.split("\n## ").next().unwrap(), language)
 }
 
+/// Returns all YAML blocks of a page.
+pub fn all_yaml(page: &str) -> Vec<String> {
+    blocks(&read(page), "yaml")
+}
+
 /// Returns the first YAML block of a page that contains a text.
 pub fn yaml_with(page: &str, text: &str) -> String {
-    let found = blocks(&read(page), "yaml").into_iter().find(|block| block.contains(text));
+    let found = all_yaml(page).into_iter().find(|block| block.contains(text));
     found.unwrap_or_else(|| panic!("{page} has no YAML with {text:?}"))
 }
 

@@ -1,6 +1,7 @@
 //! The type Certificate of cert-manager 1.19, with the fields that the chart renders.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use rqchart_tests::manual::all_yaml;
 use serde::{Deserialize, Serialize};
 
 #[derive(Serialize, Deserialize)]
@@ -67,10 +68,9 @@ enum Usage {
 
 #[test]
 fn the_values_in_the_docs_have_no_findings() {
-    let blocks = include_str!("../../docs/certificates.md").split("```yaml\n").skip(1);
-    let examples: Vec<_> = blocks.filter_map(|block| block.split("```").next()).collect();
+    let examples = all_yaml("certificates.md");
     assert_eq!(examples.len(), 3);
-    for values in examples {
+    for values in &examples {
         let manifests = rqchart::render(values, &rqchart::Target::new("rqdb", "db")).unwrap();
         assert!(manifests.warnings.is_empty(), "{values}{:?}", manifests.warnings);
     }
