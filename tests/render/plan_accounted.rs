@@ -199,6 +199,13 @@ fn with_scripts_of(commit: &str) -> Vec<Manifest> {
 }
 
 #[test]
+fn the_scripts_of_the_newest_release_are_known() {
+    let (own, released) = (manifests([&None, &None]), with_scripts_of("dab6869"));
+    assert_eq!(warnings([&between(&with_scripts_of("f7bfeea"), &released), &between(&released, &own)]), "safe");
+    assert_eq!(warnings([&between(&released, &with_scripts_of("f7bfeea"))]), "older-scripts");
+}
+
+#[test]
 fn the_scripts_of_one_version_are_known_and_a_mixture_is_not() {
     let own = manifests([&None, &None]);
     for (commit, other) in [

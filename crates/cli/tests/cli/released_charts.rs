@@ -10,19 +10,21 @@
 
 use std::collections::BTreeSet;
 
+use rqchart::Chart;
 use rqchart_core::topology::checksum;
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::workdir::Workdir;
 
-const RELEASES: [(&str, &[u8]); 6] = [
+const RELEASES: [(&str, &[u8]); 7] = [
     ("1b64549", include_bytes!("../../released_charts/1b64549.tgz")),
     ("06189c1", include_bytes!("../../released_charts/06189c1.tgz")),
     ("c343ead", include_bytes!("../../released_charts/c343ead.tgz")),
     ("2432175", include_bytes!("../../released_charts/2432175.tgz")),
     ("1810a04", include_bytes!("../../released_charts/1810a04.tgz")),
     ("f7bfeea", include_bytes!("../../released_charts/f7bfeea.tgz")),
+    ("dab6869", include_bytes!("../../released_charts/dab6869.tgz")),
 ];
 
 fn is_since_2432175(commit: &str) -> bool {
@@ -94,6 +96,11 @@ fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
     for (commit, archive) in RELEASES {
         let workdir = unpack(archive);
         let lint = workdir.run("rqchart lint --strict --chart chart");
+        let (released, built_in) = (rqchart::archive::unpack(archive).unwrap(), Chart::embedded());
+        if released.scripts().eq(built_in.scripts()) {
+            assert_eq!((commit, lint.code), (RELEASES[RELEASES.len() - 1].0, 0), "{lint}");
+            continue;
+        }
         assert!(
             lint.failure(1).contains("start.sh") && lint.failure(1).contains("rule: outdated-scripts"),
             "{commit}: {lint}"
@@ -165,6 +172,35 @@ fn a_converted_copy_has_the_same_values() {
     }
 }
 
+/// The program of dab6869 has packed `examples/shop-chart`, and has rendered `shop-app.yaml` from it. Never change these files.
+#[test]
+fn a_released_extending_chart_renders_the_same_application() {
+    let workdir = Workdir::new();
+    workdir.write("shop.tgz", include_bytes!("released_charts/shop-1.0.0.tgz"));
+    workdir.run("tar -xzf shop.tgz").success();
+    for chart in ["shop.tgz", "shop"] {
+        let application = workdir.run(&format!("rqchart template rqdb --chart {chart} -s app-deployment.yaml"));
+        assert_eq!(with_released_rqlite(application.success()), include_str!("released_charts/shop-app.yaml"));
+        let all = workdir.run(&format!("rqchart template rqdb --chart {chart}"));
+        assert!(all.success().contains("\nkind: StatefulSet\n"), "{all}");
+    }
+}
+
+/// The default version of rqlite in all released charts.
+const RELEASED_RQLITE: &str = "10.2.7";
+
+fn with_released_rqlite(manifests: &str) -> String {
+    manifests.replace(&Chart::embedded().info().app_version, RELEASED_RQLITE)
+}
+
+/// The other tests of this file ignore a new default version, although it restarts the pods.
+#[test]
+fn the_manual_tells_of_a_new_default_version() {
+    let version = Chart::embedded().info().app_version.clone();
+    let is_told = include_str!("../../../../docs/stability.md").contains(&version);
+    assert!(version == RELEASED_RQLITE || is_told, "say in docs/stability.md that rqlite {version} restarts the pods");
+}
+
 /// The fields that restart database pods, or that Kubernetes refuses to change.
 const FIXED_FIELDS: [(&str, &[&str]); 5] = [
     ("StatefulSet", &["template", "selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates"]),
@@ -187,7 +223,7 @@ fn fixed_fields(workdir: &Workdir, flags: &str) -> String {
     let run = workdir.run(&format!("rqchart template rqdb {flags}"));
     assert_eq!(run.code, 0, "{run}");
     let mut fields = BTreeSet::new();
-    for document in serde_yaml::Deserializer::from_str(run.stdout()) {
+    for document in serde_yaml::Deserializer::from_str(&with_released_rqlite(run.stdout())) {
         let mut object = Value::deserialize(document).expect("manifests are YAML");
         object.sort_all_objects();
         for (kind, keys) in FIXED_FIELDS.iter().filter(|(kind, _)| object["kind"] == *kind) {
