@@ -8,7 +8,7 @@
 //! 4. [`render`] turns flags into manifests and findings.
 //! 5. [`input`] reads; [`output`] writes results.
 //! 6. [`flags`] has the flags that commands share.
-//! 7. [`report`] prints findings.
+//! 7. [`report`] prints findings; [`ids`] explains their ids.
 //! 8. [`verdict`] and [`failure`] decide the exit code.
 
 #![expect(clippy::disallowed_methods, reason = "this is the crate that touches files")]
@@ -18,6 +18,7 @@ mod commands;
 mod failure;
 mod flags;
 mod fleet;
+mod ids;
 mod input;
 #[cfg(feature = "live")]
 mod live;

@@ -1,18 +1,10 @@
-//! One table of everything that has an id. `rqchart explain` and docs/codes.md show it.
+//! The ids of this crate, with their explanations. The CLI adds those of `rqchart-live`.
 //!
 //! Texts name a page of the manual as `docs/PAGE.md`. [`crate::manual::with_links`] turns that into a link.
-
-pub mod obstacles;
-mod problems;
 
 use crate::diagnostic::{Code, Example};
 use crate::plan::ConsequenceKind;
 use crate::rules;
-
-/// Pairs of released names for one state. Each explains both.
-const SAME_STATE: [[&str; 2]; 2] = [["no-quorum", "quorum-lost"], ["pods-not-ready", "pod-not-ready"]];
-
-const PREFLIGHT: &str = "Reported by the preflight checks of `rqchart apply`.";
 
 /// What an id stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,7 +36,7 @@ pub struct Id {
     pub examples: &'static [Example],
 }
 
-/// Returns all ids, ordered by their kind.
+/// Returns the ids of findings, rules and consequences, in this order.
 pub fn all() -> impl Iterator<Item = Id> {
     let findings = Code::ALL.iter().map(|code| Id {
         examples: code.examples(),
@@ -56,67 +48,27 @@ pub fn all() -> impl Iterator<Item = Id> {
     });
     let consequences = ConsequenceKind::ALL.iter().map(|kind| {
         let mut reported = format!("Reported by `rqchart plan`, with the verdict: {}.", kind.verdict().in_words());
-        if obstacles::is_obstacle(*kind) {
+        if is_obstacle(*kind) {
             reported.push_str(&format!(" `rqchart apply` refuses such a change, unless you add `--allow {kind}`."));
         }
         Id::new(IdKind::Consequence, (kind.name(), kind.meaning(), ""), &reported)
     });
-    let problems =
-        |table: &'static [Row], reported| table.iter().map(move |row| Id::new(IdKind::Problem, *row, reported));
-    let obstacles = obstacles::TABLE.iter().map(|row| Id::new(IdKind::Obstacle, *row, PREFLIGHT));
-    findings
-        .chain(rules)
-        .chain(consequences)
-        .chain(problems(problems::ERRORS, "Reported by `rqchart status` as an error."))
-        .chain(problems(problems::WARNINGS, "Reported by `rqchart status`. The release still counts as healthy."))
-        .chain(obstacles)
+    findings.chain(rules).chain(consequences)
 }
 
-/// Returns the ids with a name, and then those with another name for the same state.
-pub fn find(name: &str) -> Vec<Id> {
-    let names = std::iter::once(name).chain(other_name(name));
-    names.flat_map(|name| all().filter(move |id| id.name == name)).collect()
+/// Returns whether a consequence of the plan is an obstacle, which `--allow` accepts.
+pub const fn is_obstacle(kind: ConsequenceKind) -> bool {
+    kind.may_lose_data()
+        || matches!(kind, ConsequenceKind::NoQuorum | ConsequenceKind::PodsNotReady | ConsequenceKind::NoBackup)
 }
-
-/// Returns the other name of a state that has two.
-pub fn other_name(name: &str) -> Option<&'static str> {
-    SAME_STATE.iter().find(|pair| pair.contains(&name))?.iter().copied().find(|other| *other != name)
-}
-
-/// The name, meaning and advice of an id.
-type Row = (&'static str, &'static str, &'static str);
 
 impl Id {
-    fn new(kind: IdKind, (name, meaning, advice): Row, reported: &str) -> Self {
+    /// Makes an id without examples from its name, meaning and advice.
+    pub fn new(
+        kind: IdKind,
+        (name, meaning, advice): (&'static str, &'static str, &'static str),
+        reported: &str,
+    ) -> Self {
         Self { name, kind, meaning, advice, reported: reported.to_owned(), examples: &[] }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_id_has_one_text_for_its_kind() {
-        for id in all() {
-            assert!(id.meaning.ends_with('.'), "{id:?}");
-            assert!(matches!(id.kind, IdKind::Rule | IdKind::Consequence) || id.advice.ends_with('.'), "{id:?}");
-            assert_eq!(all().filter(|other| (other.name, other.kind) == (id.name, id.kind)).count(), 1, "{id:?}");
-        }
-    }
-
-    #[test]
-    fn no_rule_has_the_name_of_anything_else() {
-        let names = rules::all().map(|rule| rule.id);
-        let taken = |name: &&str| find(name).len() > 1 || crate::schema::Reference::built_in().find(name).is_ok();
-        assert_eq!(names.filter(taken).collect::<Vec<_>>(), [""; 0]);
-    }
-
-    #[test]
-    fn both_names_of_a_state_explain_both() {
-        for [one, other] in SAME_STATE {
-            let names = |name| find(name).iter().map(|id| id.name).collect::<Vec<_>>();
-            assert_eq!((names(one), names(other)), (vec![one, other], vec![other, one]));
-        }
     }
 }

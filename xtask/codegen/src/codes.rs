@@ -1,9 +1,11 @@
 //! `docs/codes.md`: the reference of all ids.
 
 use rqchart_core::diagnostic::{Example, Input, Rule};
-use rqchart_core::ids::{self, Id, IdKind};
+use rqchart_core::ids::{Id, IdKind};
 use rqchart_core::manual;
 use rqchart_core::rules;
+
+use crate::ids;
 
 const HEAD: &str = "\
 # Ids: what they mean, and what to do
@@ -12,7 +14,7 @@ Messages have an id in brackets, such as `error[unknown-key]`. This page lists a
 [consequences](#consequences), [problems](#problems) and [obstacles](#obstacles). `rqchart explain ID` prints the same text. The ids
 are stable, so scripts can rely on them.
 
-<!-- Generated from crates/core/src/ids.rs by `cargo xtask codegen`. -->
+<!-- Generated from crates/cli/src/ids.rs by `cargo xtask codegen`. -->
 ";
 
 /// The heading and the introduction of each section.

@@ -5,6 +5,8 @@
 mod bugs;
 mod codes;
 mod editor;
+#[path = "../../../crates/cli/src/ids.rs"]
+mod ids;
 mod metrics;
 mod rclone;
 mod readme;

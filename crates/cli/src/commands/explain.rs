@@ -1,11 +1,14 @@
 //! `rqchart explain`: describes settings and ids, or searches for them.
 
+#[cfg(test)]
+mod tests;
+
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use rqchart::chart::CUSTOM_SCHEMA;
 use rqchart_core::diagnostic::{self, Example, Input};
-use rqchart_core::ids::{self, Id, IdKind};
+use rqchart_core::ids::{Id, IdKind};
 use rqchart_core::internal::CUSTOM;
 use rqchart_core::manual;
 use rqchart_core::schema::{Reference, Setting};
@@ -14,8 +17,8 @@ use serde_json::Value;
 
 use crate::failure::Failure;
 use crate::input::chart;
-use crate::output;
 use crate::verdict::Verdict;
+use crate::{ids, output};
 
 #[derive(Debug, Args)]
 pub(crate) struct ExplainArgs {
@@ -38,7 +41,7 @@ pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
     if topics.is_empty() {
         let mut found = Vec::new();
         search_custom(reference, CUSTOM, &query.to_lowercase(), &mut found);
-        found.extend(search(&query));
+        found.extend(search(&query, ids::all()));
         if found.len() > 1 {
             output::print(&list(&found))?;
             return Ok(Verdict::Fine);
@@ -75,7 +78,7 @@ fn search_custom<'r>(reference: &'r Reference, path: &str, words: &str, found: &
 
 /// Returns the topics with exactly this name.
 fn exact(reference: &Reference, name: &str) -> Vec<Topic> {
-    let ids = ids::find(name);
+    let ids = find_ids(name);
     let settings = if ids.iter().any(|id| id.kind == IdKind::Finding) {
         Vec::new()
     } else if reference.find(name).is_ok() {
@@ -84,6 +87,12 @@ fn exact(reference: &Reference, name: &str) -> Vec<Topic> {
         reference.known_as(name) // other charts call a setting by this name
     };
     settings.into_iter().map(Topic::Setting).chain(ids.into_iter().map(Topic::Id)).collect()
+}
+
+/// Returns the ids with a name, and then those with another name for the same state.
+fn find_ids(name: &str) -> Vec<Id> {
+    let names = std::iter::once(name).chain(ids::other_name(name));
+    names.flat_map(|name| ids::all().filter(move |id| id.name == name)).collect()
 }
 
 fn list(found: &[(Topic, &str)]) -> String {

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::diagnostic::Code;
-use crate::ids::IdKind;
+use crate::ids::{self, IdKind};
 use crate::plan::ConsequenceKind;
 use crate::search;
 
@@ -35,5 +35,5 @@ pub fn search(query: &str) -> Vec<(Topic, &'static str)> {
             IdKind::Rule | IdKind::Problem | IdKind::Obstacle => None,
         },
     };
-    search::search(query).into_iter().filter_map(|(topic, text)| Some((convert(topic)?, text))).collect()
+    search::search(query, ids::all()).into_iter().filter_map(|(topic, text)| Some((convert(topic)?, text))).collect()
 }

@@ -18,7 +18,7 @@ mod start;
 use std::collections::BTreeSet;
 
 use rqchart_core::rqlited::{BUGS, Remedy, Version};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::connect::commands::Commands;
 use crate::error::Error;
@@ -53,8 +53,7 @@ pub struct Problem {
 }
 
 /// The kind of a [`Problem`]. `rqchart explain ID` explains each.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[cfg_attr(test, derive(serde::Deserialize))]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 #[expect(missing_docs, reason = "the texts are in the table of all ids")]

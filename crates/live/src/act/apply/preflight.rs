@@ -4,6 +4,7 @@ mod admission;
 mod certificates;
 mod dry_run;
 mod health;
+mod ids;
 mod names;
 mod nodes;
 mod quota;
@@ -17,10 +18,7 @@ use std::fmt;
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::ids::obstacles::{
-    self, BACKUP_NOT_LOADED, CERTIFICATE_INVALID, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE,
-    NO_ROOM, NO_SAFE_STEPS, QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY,
-};
+use rqchart_core::ids::is_obstacle;
 use rqchart_core::manual::MANUAL;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate};
 use serde::Serialize;
@@ -29,6 +27,10 @@ use super::Change;
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::observe::revision::RevisionStatus;
+use ids::{
+    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, FORBIDDEN, MISSING_NAMESPACE, MISSING_OBJECT, NAME_TAKEN, NO_NODE, NO_ROOM,
+    NO_SAFE_STEPS, QUOTA, REJECTED, SHARED_UPLOAD, UNHEALTHY,
+};
 
 #[cfg(test)]
 pub(super) use rbac::action_permissions;
@@ -48,6 +50,10 @@ pub struct Obstacle {
 }
 
 impl Obstacle {
+    /// The ids of the preflight checks. Some consequences of a plan are obstacles, too.
+    #[doc(hidden)] // for the CLI's tests
+    pub const CHECKS: &[&str] = ids::ALL;
+
     fn new(id: &'static str, message: String) -> Self {
         // A rejection can be allowed only for the pods and PVCs that controllers create.
         Self { id, message, can_be_allowed: id != REJECTED && Self::allowable().any(|other| other == id) }
@@ -55,7 +61,7 @@ impl Obstacle {
 
     /// Returns the ids that can be allowed.
     pub fn allowable() -> impl Iterator<Item = &'static str> {
-        let kinds = ConsequenceKind::ALL.iter().filter(|kind| obstacles::is_obstacle(**kind));
+        let kinds = ConsequenceKind::ALL.iter().filter(|kind| is_obstacle(**kind));
         // These checks can be wrong, such as with a cluster autoscaler.
         kinds.map(|kind| kind.name()).chain([
             MISSING_OBJECT,
@@ -173,7 +179,7 @@ fn check_plan(change: &Change) -> Report {
             found.add(consequence.id.name(), format!("data can be lost or left behind: {}", consequence.message));
         } else if consequence.id == ConsequenceKind::NoBackup {
             found.add(consequence.id.name(), consequence.message.clone());
-        } else if obstacles::is_obstacle(consequence.id) && !change.works_during_outage && !change.follows_failure() {
+        } else if is_obstacle(consequence.id) && !change.works_during_outage && !change.follows_failure() {
             found.add(consequence.id.name(), format!("the cluster isn't healthy: {}", consequence.message));
         }
     }

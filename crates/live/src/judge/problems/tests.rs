@@ -255,16 +255,3 @@ fn a_failed_start_names_its_setting_or_quotes_the_log() {
         assert_eq!((problems[1].id, &problems[1].next), (QuorumLost, &problems[0].next));
     }
 }
-
-#[test]
-fn each_kind_of_problem_is_explained() {
-    use rqchart_core::ids::{self, IdKind};
-
-    // serde's error lists all variants.
-    let error = serde_json::from_str::<ProblemKind>(r#""""#).unwrap_err().to_string();
-    let kinds: Vec<_> = error.split('`').skip(3).step_by(2).collect();
-    assert!(kinds.contains(&"stopped") && kinds.contains(&"busy"), "{error}");
-    for kind in kinds {
-        assert!(ids::find(kind).iter().any(|id| (id.name, id.kind) == (kind, IdKind::Problem)), "{kind}");
-    }
-}

@@ -7,9 +7,9 @@ use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::ids::obstacles::CERTIFICATE_INVALID;
 use rqchart_core::plan::Action;
 
+use super::ids::CERTIFICATE_INVALID;
 use super::{Report, UNHEALTHY};
 use crate::act::apply::actions::for_server;
 use crate::act::apply::{Change, optional};

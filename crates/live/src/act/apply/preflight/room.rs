@@ -3,9 +3,9 @@
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::capacity::size_text;
-use rqchart_core::ids::obstacles::NO_ROOM;
 
 use super::Report;
+use super::ids::NO_ROOM;
 use crate::act::apply::Change;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::runs_rqlite;

@@ -1,0 +1,67 @@
+//! The results of the preflight checks for which `rqchart apply` refuses a change.
+
+use super::Row;
+
+pub(super) const ALL: &[Row] = &[
+    (
+        "no-safe-steps",
+        "The plan has no safe way, such as with a StorageClass that doesn't exist or can't expand.",
+        "Correct what the message names. `--allow` doesn't accept this.",
+    ),
+    (
+        "name-taken",
+        "An object with one of the new names exists, and isn't a part of this release. Or the release would share the folder of a local volume, or the labels of its pods, with another one.",
+        "Choose another name. If the owner is gone, run the command in the message: docs/ownership.md. `--allow` doesn't accept this.",
+    ),
+    ("missing-namespace", "The namespace doesn't exist.", "Create it, or add `--create-namespace`."),
+    (
+        "forbidden",
+        "You lack an RBAC permission in Kubernetes. Or the change needs a backup, and no user of rqlite may take or load one.",
+        "Ask for the RBAC permissions in docs/apply.md#rbac-permissions. `--allow` doesn't accept this.",
+    ),
+    (
+        "rejected",
+        "The API server's dry run refuses an object, a change of a PersistentVolumeClaim (PVC), or the revision, which may be too large. Or the cluster lacks a CustomResourceDefinition. Or Pod Security, a LimitRange, a quota or another policy refuses a sample of the pods and PVCs that the StatefulSet would create.",
+        "Correct what the message names. `--allow rejected` accepts only refused samples: use it if the policy judges you, and not the controller.",
+    ),
+    (
+        "missing-object",
+        "Pods need something that doesn't exist: a Secret or one of its keys, a ConfigMap, PersistentVolumeClaim (PVC), ServiceAccount, issuer, or a class such as a PriorityClass.",
+        "Create it. If a controller creates it, add `--allow missing-object`.",
+    ),
+    (
+        "certificate-invalid",
+        "Pods would start with a certificate that has expired, or that lacks their DNS name, whatever the cluster's domain is. Other flaws of a certificate are warnings.",
+        "Correct the Secret as the message says: docs/certificates.md. If something replaces it before the pods start, add `--allow certificate-invalid`.",
+    ),
+    (
+        "quota",
+        "All pods and PersistentVolumeClaims (PVCs) together exceed a ResourceQuota. Quotas with scopes, or for the default StorageClass, are tried with one sample.",
+        "Request less, or raise the quota. If the room is about to be free, add `--allow quota`.",
+    ),
+    (
+        "no-node",
+        "No node has the labels, tolerated taints, CPU and memory for a pod, or too few have for a hard antiAffinity. A pod with a volume needs a node that can reach it. The resources that other pods use aren't counted.",
+        "Change the settings, or add nodes. If an autoscaler adds them, add `--allow no-node`.",
+    ),
+    (
+        "no-room",
+        "The volume of a new pod is too small for the database and its snapshot, so that pod could never join.",
+        "Set the size that the message names: docs/sizing.md. If the StorageClass gives more than a claim asks for, add `--allow no-room`.",
+    ),
+    (
+        "unhealthy",
+        "The running cluster is broken, so a restart could make it worse.",
+        "Follow the advice of `rqchart status`. If this change is the repair, add `--allow unhealthy`. Two changes need no flag: docs/apply.md#during-an-outage.",
+    ),
+    (
+        "shared-upload",
+        "The release would upload its backups to the same object as another one that is running, such as the original of a clone. Each would overwrite the other's only backup.",
+        "Add `--set backup.suspendAutomatic=true`, or set another path in `backup.automatic`. If the other release is the one that must stop uploading, change that one first, or add `--allow shared-upload`.",
+    ),
+    (
+        "backup-not-loaded",
+        "An earlier run has failed before it loaded its backup, and the database is empty, may have only its first rows, or doesn't answer.",
+        "Follow the commands in the message. If you have loaded the backup, add `--allow backup-not-loaded`.",
+    ),
+];
