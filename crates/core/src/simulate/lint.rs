@@ -6,7 +6,7 @@ use super::trace::Verdict;
 use crate::diagnostic::{Code, Diagnostic, Finding};
 use crate::quorum::tolerated_losses;
 
-/// The built-in scenarios with one fault or operation, each with the setting that influences its outcome the most.
+/// The built-in scenarios with one fault or operation in a running cluster, each with the setting that influences its outcome the most.
 const SCENARIOS: [(&str, &str); 11] = [
     ("disk-lost", "/replicas"),
     ("node-lost", "/antiAffinity/host"),
@@ -33,10 +33,11 @@ pub fn single_faults(simulator: &Simulator) -> Vec<Finding> {
     // With two voters, no other setting helps.
     let needs_voters = tolerated_losses(u32::try_from(settings.voters).unwrap_or(u32::MAX)) == 0;
     let scenarios = builtin(simulator);
+    let installed = simulator.installed(1);
     let mut failures: Vec<(&str, &'static str, &str)> = Vec::new();
     for (name, setting) in SCENARIOS {
         let Some(scenario) = scenarios.iter().find(|scenario| scenario.name == name) else { continue };
-        if let Some(consequence) = consequence(simulator.verdict(scenario, 1)) {
+        if let Some(consequence) = consequence(simulator.verdict_from(installed.clone(), scenario)) {
             let setting = if needs_voters || setting == "/replicas" { more_voters } else { setting };
             failures.push((setting, name, consequence));
         }

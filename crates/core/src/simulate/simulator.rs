@@ -40,7 +40,11 @@ impl Simulator {
 
     /// Plays a scenario and returns only the verdict, which is faster than [`Simulator::play`].
     pub fn verdict(&self, scenario: &Scenario, seed: u64) -> Verdict {
-        let mut world = self.start(scenario, seed);
+        self.verdict_from(self.start(scenario, seed), scenario)
+    }
+
+    /// Returns the verdict of a scenario that starts in this state.
+    pub(super) fn verdict_from(&self, mut world: World<'_>, scenario: &Scenario) -> Verdict {
         world.run(&steps::resolve(scenario, &self.settings));
         world.judge(Expected::of(scenario)).verdict
     }
