@@ -62,7 +62,7 @@ add_route "$SERVICES" "$NAME-control-plane"
 for node in "$NAME"-worker{,2,3}; do
   add_route "$(kubectl get node "$node" --output 'jsonpath={.spec.podCIDR}')" "$node"
   # A download during a test would count against its time limits.
-  for image in rqlite/rqlite:{"${RQCHART_IMAGE_TAG:-$version}",8.43.4,9.4.5,10.2.6,10.2.7} "$rclone"; do
+  for image in rqlite/rqlite:{"${RQCHART_IMAGE_TAG:-$version}",8.43.4,9.4.5,10.2.6,"$version"} "$rclone"; do
     docker exec "$node" crictl pull "$image"
   done
 done

@@ -13,5 +13,6 @@ pub mod rqlited;
 pub mod simulated;
 pub mod skip;
 pub mod threads;
+pub mod version;
 pub mod workload;
 pub mod writer;

@@ -3,6 +3,7 @@
 use std::fs;
 
 use rqchart_tests::drill::Outcome;
+use rqchart_tests::version;
 use rqchart_tests::workload::checks::require;
 use serde_json::json;
 
@@ -11,7 +12,7 @@ use crate::release::Release;
 pub const WITH_A_VARIABLE: &str = "{extraEnv: [{name: MINE, value: stays}]}";
 pub const BEHIND_A_PROXY: &str = "{replicas: 1, resources: {limits: {memory: 64Mi}, requests: {memory: 64Mi}},
     patches: [{kind: StatefulSet, json: [{op: add, path: /spec/template/spec/containers/0, value: {
-        name: proxy, image: 'rqlite/rqlite:10.2.7', command: [sh, -c, 'trap exit TERM; sleep 9999 & wait'],
+        name: proxy, image: '@IMAGE@', command: [sh, -c, 'trap exit TERM; sleep 9999 & wait'],
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}}]}]}";
 pub const UNSCHEDULABLE_JOB: &str =
     "{replicas: 1, backup: {scheduled: {schedule: '0 0 1 1 *', activeDeadlineSeconds: 60,
@@ -79,7 +80,7 @@ pub fn backup_pod_without_a_node(release: &Release) -> Outcome {
 /// The store accepts the connection, and never answers.
 pub fn slow_download(release: &Release) -> Outcome {
     let store = json!({
-        "name": "store", "image": "rqlite/rqlite:10.2.7",
+        "name": "store", "image": version::image(),
         "command": ["sh", "-c", "trap exit TERM; sleep 9999 | nc -l -p 9000 >/dev/null & wait"],
         "securityContext": { "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } },
     });

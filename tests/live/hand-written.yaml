@@ -33,7 +33,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: db
-          image: rqlite/rqlite:10.2.7
+          image: "@IMAGE@"
           args: [-auth, /users/users.json, -join-as, ada, -bootstrap-expect, "3", -disco-mode, dns, '-disco-config={"name": "old"}']
           envFrom: [{ configMapRef: { name: old } }]
           resources: { requests: { cpu: 10m } }

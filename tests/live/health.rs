@@ -4,6 +4,7 @@ use std::fs;
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::drill::credentials::AUTH_SECRET;
+use rqchart_tests::version;
 use rqchart_tests::workload::checks::require;
 use serde_json::json;
 
@@ -102,7 +103,7 @@ pub fn out_of_memory(release: &Release) -> Outcome {
 pub fn failed_first_start(release: &Release) -> Outcome {
     let write_values = |mode: &str| {
         let container = json!({
-            "name": "mode", "image": "rqlite/rqlite:10.2.7",
+            "name": "mode", "image": version::image(),
             "command": ["sh", "-c", format!("mkdir -p /file/data; chmod {mode} /file/data")],
             "volumeMounts": [{ "name": "data", "mountPath": "/file" }],
             "securityContext": { "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } },

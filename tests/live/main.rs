@@ -40,6 +40,7 @@ use rqchart_tests::drill::{Outcome, kubernetes};
 use rqchart_tests::programs;
 use rqchart_tests::proxy::Fault;
 use rqchart_tests::skip::{self, When};
+use rqchart_tests::version;
 
 use release::Release;
 use stores::Kind;
@@ -254,7 +255,8 @@ fn main() -> ExitCode {
                 _ => None,
             }),
             move || {
-                let release = Release::new(&format!("live-{access}-{name}"), values, access == "secured")?;
+                let release =
+                    Release::new(&format!("live-{access}-{name}"), &version::with_image(values), access == "secured")?;
                 release.install().and_then(|()| test(&release)).map_err(|failure| {
                     let message = format!("{failure}\n{}", release.run(REPORT).1);
                     eprintln!("{access}::{name}: {message}"); // at once, because a run takes long

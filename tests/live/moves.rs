@@ -4,6 +4,7 @@ use std::fs;
 
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::manual::documented;
+use rqchart_tests::version;
 use rqchart_tests::workload::checks::require;
 use serde_json::{Value, json};
 
@@ -48,7 +49,7 @@ fn check_same_rows(release: &Release, before: &str) -> Outcome {
 
 /// The old cluster has `$RQCHART_MEGABYTES`.
 pub fn from_a_stateful_set(release: &Release) -> Outcome {
-    fs::write(release.path("hand-written.yaml"), HAND_WRITTEN)?;
+    fs::write(release.path("hand-written.yaml"), version::with_image(HAND_WRITTEN))?;
     release.ok("rqchart delete rqdb --yes --delete-volumes; kubectl create -f hand-written.yaml")?;
     release.ok("kubectl rollout status statefulset old --timeout=4m")?;
     let before = fill(release, "old-0", setting("RQCHART_MEGABYTES", 20) * 100)?;

@@ -6,6 +6,7 @@ use std::{fs, thread};
 
 use rqchart_tests::drill::{Failure, Outcome};
 use rqchart_tests::manual::documented;
+use rqchart_tests::version;
 use rqchart_tests::workload::checks::{SETTLING, eventually};
 use serde_json::{Value, json};
 
@@ -14,7 +15,7 @@ use crate::release::{Release, setting};
 const STATUS: &str = "rqchart status";
 
 pub fn healthy(release: &Release) -> Outcome {
-    let screen = release.expect(STATUS, 0, &["1 of 3 voters may fail", "leader", "10.2.7", "% of "])?;
+    let screen = release.expect(STATUS, 0, &["1 of 3 voters may fail", "leader", version::rqlite(), "% of "])?;
     let shared_nodes = release.ok("kubectl get pods -o custom-columns=NODE:.spec.nodeName | sort | uniq -d")?;
     assert_eq!(screen.contains("warning[one-node]"), !shared_nodes.is_empty(), "{screen}");
     assert_eq!(screen.contains("Certificates: "), release.is_secured(), "{screen}");

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use rqchart_core::release::{ChartInfo, KubeVersion, Release};
+use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
 use rqchart_core::simulate::{
     Action, Behaviour, EmptyDisks, Ends, Founding, Readiness, Scenario, Simulator, Step, Trace, Verdict, builtin,
     check, permanent_faults, read,
 };
 use rqchart_core::topology::Topology;
+use rqchart_tests::version;
 use serde_json::{Value, json};
 
 fn topology(values: &Value) -> Topology {
-    let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
-    let release = Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap();
+    let release = Release::new("rqdb", "default", version::chart(), KubeVersion::DEFAULT).unwrap();
     Topology::from_values(schema::read(values).unwrap(), &release)
 }
 

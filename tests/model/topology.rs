@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use rqchart_core::release::{ChartInfo, KubeVersion, Release};
+use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::schema;
 use rqchart_core::topology::{Amount, Role, Topology};
 use rqchart_core::{quorum, rules};
+use rqchart_tests::version;
 use serde_json::{Value, json};
 
 fn resolved(values: &Value, release: &str) -> Topology {
-    let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
-    let release = Release::new(release, "default", chart, KubeVersion::DEFAULT).unwrap();
+    let release = Release::new(release, "default", version::chart(), KubeVersion::DEFAULT).unwrap();
     Topology::from_values(schema::read(values).unwrap(), &release)
 }
 

@@ -66,7 +66,7 @@ impl MockCluster {
                     "state": if leader.is_some_and(|it| it == pod) { "Leader" } else { "Follower" }, "last_log_term": index,
                     "last_log_index": index, "last_snapshot_index": index, "commit_index": index, "applied_index": index,
                 });
-                json!({ "build": { "version": "v10.2.7" }, "store": {
+                json!({ "build": { "version": format!("v{}", crate::version::rqlite()) }, "store": {
                     "addr": address(pod), "raft": raft, "nodes": nodes, "fsm_index": index, "db_applied_index": index,
                     "leader": { "node_id": leader, "addr": leader.map(|it| address(it)) }, "sqlite3": { "db_size": disk.map(Vec::len) },
                 } })

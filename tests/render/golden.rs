@@ -10,6 +10,7 @@ use std::{fs, thread};
 use rqchart::{Chart, Rendering, chart};
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_core::settings::ApiVersion;
+use rqchart_tests::version;
 use serde_json::{Value, json};
 
 use crate::{RENDERER, render};
@@ -80,7 +81,7 @@ impl Case {
         settings.bind(|| insta::assert_snapshot!(file, self.result()));
     }
 
-    /// Returns the findings as comments, then the manifests.
+    /// Returns the findings as comments, then the manifests. `@VERSION@` stands for the default version of rqlite.
     fn result(&self) -> String {
         let Rendering { diagnostics, documents, .. } = self.render();
         let mut text = String::new();
@@ -99,7 +100,9 @@ impl Case {
             };
             let _ = write!(text, "---\n# Source: {}\n{body}", document.template);
         }
-        text
+        let version = version::rqlite();
+        text.replace(&format!("version: \"{version}\""), "version: \"@VERSION@\"")
+            .replace(&format!("rqlite:{version}"), "rqlite:@VERSION@")
     }
 }
 

@@ -5,6 +5,7 @@ use rqchart::{Target, objects};
 use rqchart_core::plan::Source;
 
 use crate::plan::summary;
+use rqchart_tests::version;
 
 const UNSUPPORTED: &str = "dangerous: unsupported-change";
 const RESTARTS_UNSUPPORTED: &str = "dangerous: unsupported-change rolling-restart";
@@ -137,7 +138,9 @@ fn changes_that_the_plan_cannot_judge_are_not_safe() {
 fn clusters_with_the_same_label_are_planned_separately() {
     let label = |name| format!("\n    app.kubernetes.io/instance: {name}\n");
     let (first, second) = (render("a", ""), render("a-b", "").replace(&label("a-b"), &label("a")));
-    for changed in [second.replace("rqlite:10.2.7", "rqlite:8.0.0"), second.replace("100m", "200m"), String::new()] {
+    for changed in
+        [second.replace(&version::image(), "rqlite/rqlite:8.0.0"), second.replace("100m", "200m"), String::new()]
+    {
         let together = between(&format!("{first}{second}"), &format!("{first}{changed}"));
         assert_eq!(summary(&together), summary(&between(&second, &changed)));
         assert!(together.consequences[0].message.starts_with("a-b in db: "));

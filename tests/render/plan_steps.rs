@@ -10,6 +10,7 @@ use rqchart::plan::{plan, text};
 use rqchart_core::plan::{Plan, Source, Sources};
 use rqchart_tests::programs;
 use rqchart_tests::skip::skip;
+use rqchart_tests::version;
 
 use crate::plan::{CONSEQUENCES, read};
 
@@ -82,7 +83,7 @@ const STEPS: &[(&str, &str, &[&str])] = &[
             "membership.grace",
             "Upgrade shop-4 alone",
             r#"{"partition":4}"#,
-            "rqlite:10.2.7",
+            "@IMAGE@",
             r#"{"rollingUpdate":null}"#,
             "for i in $(seq 0 1 4); do kubectl patch -n default",
             "--cascade=orphan",
@@ -154,7 +155,7 @@ fn steps_have_the_right_order() {
         let text_of_plan = text::plain(&plan(&read(old), &read(new), &Sources::default()));
         let mut rest = text_of_plan.split_once("Steps").map_or("", |(_, steps)| steps);
         for part in *expected {
-            let Some((_, after)) = rest.split_once(part) else {
+            let Some((_, after)) = rest.split_once(&version::with_image(part)) else {
                 panic!("{old:?} to {new:?}: {part} is missing in\n{text_of_plan}")
             };
             rest = after;

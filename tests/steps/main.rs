@@ -7,8 +7,8 @@
 //! - `unchanged::` applies the new manifests without the steps. Where that fails, the plan must not have said that it is safe.
 //! - `faults::` lets scripts fail for real causes, such as a wrong password.
 //!
-//! Needs `RQCHART_CLUSTER_TESTS=1`, `KUBECONFIG`, kubectl, helm and sqlite3. The cluster needs the images 10.2.6 and
-//! 10.2.7 of rqlite.
+//! Needs `RQCHART_CLUSTER_TESTS=1`, `KUBECONFIG`, kubectl, helm and sqlite3. The cluster needs the default image of rqlite,
+//! and that of 10.2.6.
 
 mod faults;
 mod release;

@@ -242,7 +242,8 @@ impl Chart {
     ///
     /// ```
     /// let chart = rqchart::Chart::embedded().with_versions(Some("2.0.0"), None)?;
-    /// assert_eq!((chart.info().version.as_str(), chart.info().app_version.as_str()), ("2.0.0", "10.2.7"));
+    /// assert_eq!(chart.info().version, "2.0.0");
+    /// assert_eq!(chart.info().app_version, rqchart::Chart::embedded().info().app_version);
     /// # Ok::<(), rqchart::Error>(())
     /// ```
     pub fn with_versions(mut self, version: Option<&str>, app_version: Option<&str>) -> Result<Self, Error> {

@@ -106,7 +106,7 @@ pub(crate) fn hide_secrets(findings: &mut [impl AsMut<Diagnostic>], merged: &Mer
 
 #[cfg(test)]
 mod tests {
-    use rqchart_core::release::{ChartInfo, KubeVersion, Release};
+    use rqchart_core::release::{KubeVersion, Release};
     use rqchart_core::rules;
     use serde_json::Value;
 
@@ -116,7 +116,7 @@ mod tests {
 
     /// What is found in values, without what a chart adds to it.
     fn found(layers: &[Layer<'_>]) -> Vec<crate::Finding> {
-        let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
+        let chart = crate::Chart::embedded().info().clone();
         let release = Release::new("rqdb", "default", chart.clone(), KubeVersion::DEFAULT);
         let work = |values: &Value, release: &Release| {
             let values = rqchart_core::schema::read(values);

@@ -1,6 +1,7 @@
 //! Everything that is never generated, and why.
 
 use rqchart::Manifest;
+use rqchart_tests::version;
 use serde_json::Value;
 
 use super::fields;
@@ -37,8 +38,8 @@ const KINDS: [&str; 14] = [
     "StatefulSet",
 ];
 
-/// The images that the node must have. None is pulled.
-const IMAGES: [&str; 3] = ["docker.io/rqlite/rqlite:10.2.7", "docker.io/rqlite/rqlite:10.2.6", "localhost/busybox:1"];
+/// The images that the node must have besides the default one. None is pulled.
+const IMAGES: [&str; 2] = ["docker.io/rqlite/rqlite:10.2.6", "localhost/busybox:1"];
 
 pub fn is_setting(pointer: &str) -> bool {
     SETTINGS.iter().copied().flatten().any(|part| pointer.contains(part))
@@ -62,7 +63,7 @@ fn is_field(pointer: &str, value: &Value) -> bool {
         "hostPath" | "hostNetwork" | "hostPort" | "hostPID" | "hostIPC" | "privileged" => true,
         "host" | "externalIPs" | "dnsPolicy" => text != "ClusterFirst",
         "type" => ["NodePort", "LoadBalancer", "ExternalName", "Unconfined", "Localhost"].contains(&text),
-        "image" => !IMAGES.contains(&text),
+        "image" => !IMAGES.contains(&text) && text != format!("docker.io/{}", version::image()),
         "imagePullPolicy" => text == "Always",
         // The cluster may have only one family of addresses.
         _ => ["IPv6", "RequireDualStack"].contains(&text),

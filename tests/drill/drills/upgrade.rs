@@ -9,8 +9,8 @@ use crate::drill::stage::Stage;
 
 /// The version at installation.
 pub(super) const FIRST: &str = "8.43.4";
-/// The next versions, as `docs/changes.md` recommends.
-const STEPS: [&str; 2] = ["9.4.5", "10.2.7"];
+/// The version between that and the default, as `docs/changes.md` recommends.
+const SECOND: &str = "9.4.5";
 
 /// The limit until a pod of the new version is Ready.
 const REPLACED: Duration = Duration::from_secs(120);
@@ -20,7 +20,7 @@ const ELECTION: Duration = Duration::from_secs(10);
 /// Upgrades from 8 to 9 to 10 by changing the image tag, while rows are written.
 pub(super) fn upgrade(stage: &mut Stage) -> Outcome {
     check_version(stage, FIRST)?;
-    for version in STEPS {
+    for version in [SECOND, crate::version::rqlite()] {
         let (old, readers, begin) = (stage.cluster.pods(), stage.readers.pods(), Instant::now());
         stage.case.rqlite = Some(version);
         stage.cluster.apply(&manifests::manifests(&stage.case)?)?;

@@ -7,7 +7,7 @@ membership:
 image:
   registry: mirror.example.com
   repository: library/rqlite
-  tag: 10.2.7
+  tag: 10.2.6
   digest: sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
   pullPolicy: Always
   pullSecrets: [mirror]

@@ -6,7 +6,7 @@ services:
     enabled: false
 image:
   registry: mirror.example.com:5000
-  tag: 10.2.7
+  tag: 10.2.6
   pullSecrets: [mirror]
 tolerations:
   - key: dedicated

@@ -17,10 +17,11 @@ mod storage;
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::{Code, Finding, pointer_keys};
-use rqchart_core::release::{ApiVersions, ChartInfo, KubeVersion, Release};
+use rqchart_core::release::{ApiVersions, KubeVersion, Release};
 use rqchart_core::schema::{self, Dialect};
 use rqchart_core::settings::ApiVersion;
 use rqchart_core::{rules, topology::Topology};
+use rqchart_tests::version;
 use serde_json::{Value, json};
 
 /// Values, and the findings about them: `"error name-clash /ingress/hosts/1/host"`.
@@ -48,8 +49,7 @@ fn findings(values: &Value) -> Vec<Finding> {
 }
 
 fn release() -> Release {
-    let chart = ChartInfo { name: "rqlite".into(), version: "0.1.0".into(), app_version: "10.2.7".into() };
-    Release::new("rqdb", "default", chart, KubeVersion::DEFAULT).unwrap()
+    Release::new("rqdb", "default", version::chart(), KubeVersion::DEFAULT).unwrap()
 }
 
 fn findings_for(kube_version: KubeVersion, values: &Value) -> Vec<Finding> {

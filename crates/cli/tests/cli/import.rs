@@ -13,7 +13,7 @@ fn converted_values_pass_lint() {
         "rqchart import helm a.yaml -f b.yaml",
         "rqchart import helm a.yaml b.yaml > new.yaml && rqchart lint -f new.yaml",
         "rqchart import helm --secrets a.yaml",
-    ]), @r"
+    ]).replace(&rqchart::Chart::embedded().info().app_version, "@VERSION@"), @r"
     $ rqchart import helm a.yaml -f b.yaml
     # Values for rqchart, converted from those of the official Helm chart. They are for a new release, which gets the rows
     # of the old one. The steps are in https://github.com/rqchart/rqchart/blob/main/docs/migrating.md
@@ -23,7 +23,7 @@ fn converted_values_pass_lint() {
     # rqchart import helm a.yaml b.yaml --secrets | kubectl create -n NAMESPACE -f -
     #
     # Not carried over, the most important first:
-    #   image.tag = 9.1.3: the new release runs rqlite 10.2.7, a jump from major version 9 to 10. Test your clients with it
+    #   image.tag = 9.1.3: the new release runs rqlite @VERSION@, a jump from major version 9 to 10. Test your clients with it
     #   service.port isn't set: clients use the port 80 of the old Service, and must use 4001 of the new one
 
     replicas: 3

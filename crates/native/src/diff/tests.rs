@@ -32,7 +32,7 @@ fn equal_values_have_no_differences() {
 
 #[test]
 fn each_object_names_the_settings_that_change_it() {
-    let to = json!({ "replicas": 5, "image": { "tag": "10.2.8" }, "storage": { "size": "20Gi" },
+    let to = json!({ "replicas": 5, "image": { "tag": "10.2.99" }, "storage": { "size": "20Gi" },
         "services": { "client": { "enabled": false } }, "readers": { "replicas": 1 } });
     let difference = difference(&json!({}), &to);
     insta::assert_snapshot!(changed(&difference).join("\n"), @"

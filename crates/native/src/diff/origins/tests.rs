@@ -46,7 +46,8 @@ fn every_line_of_every_document_is_listed() {
 fn a_setting_has_the_lines_that_change_with_it() {
     assert_eq!(lines_of("/storage/size"), ["StatefulSet: storage: \"20Gi\""]);
     assert_eq!(lines_of("/tolerations/0/key"), ["StatefulSet: - key: db"]);
-    assert_eq!(lines_of("/image/tag"), ["StatefulSet: image: \"docker.io/rqlite/rqlite:10.2.7\""]);
+    let version = Chart::embedded().info().app_version.clone();
+    assert_eq!(lines_of("/image/tag"), [format!("StatefulSet: image: \"docker.io/rqlite/rqlite:{version}\"")]);
     let own = lines_of("/extraObjects/0");
     assert!(own.contains(&"ConfigMap: a: b".to_owned()), "{own:?}");
 }

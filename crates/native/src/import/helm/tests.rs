@@ -156,10 +156,12 @@ fn keys_with_another_meaning_are_converted() {
 
 #[test]
 fn what_is_left_out_or_must_wait_is_a_comment() {
+    let version = crate::Chart::embedded().info().app_version.clone();
     for (old, expected) in [
         (
             "image: {tag: 8.36.1}",
-            "#   image.tag = 8.36.1: the new release runs rqlite 10.2.7, a jump from major version 8 to 10",
+            format!("#   image.tag = 8.36.1: the new release runs rqlite {version}, a jump from major version 8 to 10")
+                .as_str(),
         ),
         ("fullnameOverride: a", "#   fullnameOverride = a: "),
         ("useStaticPeers: true", "#   useStaticPeers = true: membership.recovery "),

@@ -18,11 +18,16 @@ fn parsed(text: &str) -> Vec<Manifest> {
     objects::parse_text("old.yaml", text).unwrap()
 }
 
+fn default_version() -> String {
+    crate::Chart::embedded().info().app_version.clone()
+}
+
 /// Imports a small cluster. `fields` replace those at a JSON pointer of its StatefulSet, and `others` are more objects.
 fn import(pointer: &str, fields: &str, others: &str) -> Imported {
+    let version = default_version();
     let mut objects = parsed(&format!(
         "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {{name: store, namespace: shop}}\nspec:\n  selector: {{matchLabels: {{app: a}}}}\n  \
-         template: {{metadata: {{labels: {{app: a}}}}, spec: {{containers: [{{name: db, image: 'rqlite/rqlite:10.2.7', \
+         template: {{metadata: {{labels: {{app: a}}}}, spec: {{containers: [{{name: db, image: 'rqlite/rqlite:{version}', \
          volumeMounts: [{{name: logs, mountPath: /rqlite}}, {{name: rows, mountPath: /rqlite/file/}}]}}]}}}}\n  volumeClaimTemplates:\n  \
          - {{metadata: {{name: logs}}, spec: {{resources: {{requests: {{storage: 1Gi}}}}}}}}\n  \
          - {{metadata: {{name: rows}}, spec: {{resources: {{requests: {{storage: 8Gi}}}}}}}}\n---\n{others}"
@@ -79,9 +84,9 @@ fn losses_have_their_value_and_meaning_and_no_secret() {
         (
             CONTAINER,
             "{image: 'rqlite/rqlite:7.21.4'}",
-            "7.21.4: the new release runs rqlite 10.2.7, a jump from major version 7 to 10",
+            "7.21.4: the new release runs rqlite @VERSION@, a jump from major version 7 to 10",
         ),
-        (CONTAINER, "{args: [-on-disk, -raft-snap=many]}", "-on-disk: rqlite 10.2.7 has no such flag"),
+        (CONTAINER, "{args: [-on-disk, -raft-snap=many]}", "-on-disk: rqlite @VERSION@ has no such flag"),
         (CONTAINER, "{args: [-on-disk, -raft-snap=many]}", "-raft-snap=many: the new pods can't take it"),
         (
             CONTAINER,
@@ -102,7 +107,8 @@ fn losses_have_their_value_and_meaning_and_no_secret() {
     ] {
         let text = import(pointer, fields, "").text();
         let words = text.split_whitespace().filter(|word| *word != "#").collect::<Vec<_>>().join(" ");
-        assert!(words.contains(expected) && !text.contains("hunter2"), "{fields}\n{text}");
+        let expected = expected.replace("@VERSION@", &default_version());
+        assert!(words.contains(&expected) && !text.contains("hunter2"), "{fields}\n{text}");
         assert_eq!(yaml(&text)["replicas"], 1, "{text}");
     }
 }
