@@ -3,6 +3,7 @@
 pub mod advice;
 pub mod api_server;
 pub mod bulk;
+pub mod cache;
 pub mod drill;
 pub mod listed;
 pub mod manual;

@@ -1,12 +1,12 @@
 //! Tests the annotation `effect` of each setting: whether a change restarts pods, or is forbidden by Kubernetes.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::LazyLock;
 
 use rqchart_core::schema::{self, Dialect, Reference};
 use serde_json::{Value, json};
 
-use crate::{golden, release, render};
+use crate::{golden, objects};
 
 /// A setting that has no settings below it.
 pub(crate) struct Setting {
@@ -84,23 +84,10 @@ impl Setting {
 /// The pod template and the immutable fields of each StatefulSet. The key is whether it has the readers.
 type Sets = BTreeMap<bool, (Value, Value)>;
 
-/// Returns the StatefulSets with these values. Many settings are compared with the same base, so results are kept.
-fn stateful_sets(values: &Value) -> Option<Arc<Sets>> {
-    static KNOWN: Mutex<BTreeMap<String, Option<Arc<Sets>>>> = Mutex::new(BTreeMap::new());
-    let key = values.to_string();
-    let known = KNOWN.lock().unwrap().get(&key).cloned();
-    known.unwrap_or_else(|| {
-        let sets = rendered_sets(values).map(Arc::new);
-        KNOWN.lock().unwrap().insert(key, sets.clone());
-        sets
-    })
-}
-
-fn rendered_sets(values: &Value) -> Option<Sets> {
-    schema::read(values).ok()?;
-    let rendering = render(values, &release("shop", "default"));
-    let manifests = rqchart::objects::parse(&rendering.documents).ok()?;
-    let sets = manifests.into_iter().filter(|manifest| manifest.kind == "StatefulSet").map(|manifest| manifest.object);
+/// Returns the StatefulSets with these values.
+fn stateful_sets(values: &Value) -> Option<Sets> {
+    let sets =
+        objects(values)?.into_iter().filter(|manifest| manifest.kind == "StatefulSet").map(|manifest| manifest.object);
     let sets: Sets =
         sets.map(|set| (set["metadata"]["name"].as_str().unwrap().ends_with("-readers"), parts(&set))).collect();
     (!sets.is_empty()).then_some(sets)

@@ -5,12 +5,15 @@ use rqchart::{Target, render};
 use rqchart_core::diagnostic::{Diagnostic, dotted, is_within};
 use rqchart_core::features::{FEATURES, Feature, WITHOUT_FEATURE, describe, pairs, sample_values};
 use rqchart_core::schema;
+use rqchart_tests::cache::Cache;
 use serde_json::Value;
 
 use crate::release;
 
 fn lint(values: &Value) -> Vec<Diagnostic> {
-    crate::render(values, &release("rqdb", "default")).diagnostics.into_iter().filter(Diagnostic::is_error).collect()
+    static KNOWN: Cache<Vec<Diagnostic>> = Cache::new();
+    let findings = || crate::render(values, &release("rqdb", "default")).diagnostics;
+    KNOWN.get(values, || findings().into_iter().filter(Diagnostic::is_error).collect())
 }
 
 fn features_of(values: &Value) -> Vec<&'static str> {
@@ -71,9 +74,10 @@ fn import_returns_values_with_the_same_bytes() {
     let mut wrong = Vec::new();
     for pair in pairs().filter(|pair| lint(&sample_values(*pair)).is_empty()) {
         let mut old = sample_values(pair);
-        let imported = convert(&render(old.clone(), &target).unwrap().objects(), None).unwrap();
+        let manifests = render(old.clone(), &target).unwrap();
+        let imported = convert(&manifests.objects(), None).unwrap();
         let mut new = imported.values;
-        let mut is_same = text(&old) == text(&new);
+        let mut is_same = manifests.to_string() == text(&new);
         if old["paused"] == true {
             (old["paused"], new["paused"]) = (false.into(), false.into());
             is_same &= text(&old) == text(&new);

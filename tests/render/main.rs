@@ -33,8 +33,9 @@ mod templates;
 
 use std::sync::LazyLock;
 
-use rqchart::{Chart, Renderer, Rendering};
+use rqchart::{Chart, Manifest, Renderer, Rendering};
 use rqchart_core::release::{KubeVersion, Release};
+use rqchart_tests::cache::Cache;
 use serde_json::Value;
 
 static RENDERER: LazyLock<Renderer> =
@@ -48,4 +49,14 @@ fn release(name: &str, namespace: &str) -> Release {
 /// Renders values with the embedded chart and checks the result.
 fn render(values: &Value, release: &Release) -> Rendering {
     RENDERER.lint(values, release).unwrap_or_else(|error| panic!("{error}\n{values}"))
+}
+
+/// Returns the manifests of the release `shop`, if the values are valid. Several tests need them for each setting.
+fn objects(values: &Value) -> Option<Vec<Manifest>> {
+    static KNOWN: Cache<Option<Vec<Manifest>>> = Cache::new();
+    KNOWN.get(values, || {
+        rqchart_core::schema::read(values).ok()?;
+        let documents = render(values, &release("shop", "default")).documents;
+        (!documents.is_empty()).then(|| rqchart::objects::parse(&documents).unwrap())
+    })
 }

@@ -2,21 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use rqchart::Manifest;
 use rqchart::plan::{plan, state, text};
-use rqchart::{Manifest, objects};
 use rqchart_core::plan::{Fate, Kind, Plan, SetRole, Sources, Verdict};
-use rqchart_core::schema;
 use serde_json::Value;
 
 use crate::effects::{self, Setting};
-use crate::{golden, plan_accounted, plan_edited, plan_stopped, release, render};
-
-/// Returns the manifests of valid values.
-pub(crate) fn objects(values: &Value) -> Option<Vec<Manifest>> {
-    schema::read(values).ok()?;
-    let documents = render(values, &release("shop", "default")).documents;
-    (!documents.is_empty()).then(|| objects::parse(&documents).unwrap())
-}
+use crate::{golden, objects, plan_accounted, plan_edited, plan_stopped};
 
 /// Returns the plan from old to new values, if both are valid.
 fn between(old: &Value, new: &Value) -> Option<Plan> {
@@ -106,7 +98,7 @@ fn the_state_of_manifests_matches_the_topology() {
     for case in golden::cases() {
         let rendering = case.render();
         let Some(topology) = rendering.topology.filter(|_| !rendering.documents.is_empty()) else { continue };
-        let state = state(&objects::parse(&rendering.documents).unwrap());
+        let state = state(&rqchart::objects::parse(&rendering.documents).unwrap());
         assert_eq!(state.sets.len(), topology.sets().count(), "{}", case.name);
         for (read, set) in
             state.sets.iter().map(|read| (read, topology.sets().find(|set| set.name == read.name).unwrap()))

@@ -1,16 +1,20 @@
 //! Tests the plans for releases without pods: paused, scaled to zero, or deleted with their claims left.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use rqchart::Manifest;
 use rqchart::plan::left_claims::{NOTE, notes};
 use rqchart::plan::{Plan, PlanVerdict, Sources, plan};
 use rqchart_core::plan::{Action, Condition};
+use rqchart_tests::cache::Cache;
+use rqchart_tests::threads::in_parallel;
 use serde_json::{Value, json};
 
 use crate::effects;
-use crate::plan::{examples, objects};
+use crate::effects::Setting;
+use crate::objects;
+use crate::plan::examples;
 use crate::plan_accounted::warnings;
 
 fn between(old: &[Manifest], new: &[Manifest]) -> Plan {
@@ -124,27 +128,33 @@ fn faults(pointer: &str, (old, new): (&Release, &Release), direct: &Plan) -> Vec
     detours(old, new).into_iter().filter_map(fault).collect()
 }
 
-#[test]
-fn no_detour_is_more_lenient_than_the_direct_way() {
+/// Returns what is wrong with the detours of all examples of a setting.
+fn setting_faults(setting: &Setting) -> Vec<String> {
     // Most settings have the same base, and many the same golden cases.
-    let mut releases = BTreeMap::new();
-    let mut release = |values: &Value| {
-        releases.entry(values.to_string()).or_insert_with(|| Release::new(values).map(Rc::new)).clone()
-    };
-    let mut wrong = BTreeSet::new();
-    for setting in effects::settings().iter().filter(|setting| setting.pointer != "/paused") {
-        let mut verdicts = BTreeSet::new();
-        for (one, other) in examples(setting).iter().filter_map(|(old, new)| release(old).zip(release(new))) {
-            for change in [(&*one, &*other), (&*other, &*one)].into_iter().filter(|_| one.running != other.running) {
-                let direct = between(&change.0.running, &change.1.running);
-                // One example is enough for each kind of result.
-                if verdicts.insert((warnings([&direct]), backs_up(&direct))) {
-                    wrong.extend(faults(&setting.pointer, change, &direct));
-                }
+    static RELEASES: Cache<Option<Arc<Release>>> = Cache::new();
+    let release = |values: &Value| RELEASES.get(values, || Release::new(values).map(Arc::new));
+    let (mut wrong, mut verdicts) = (Vec::new(), BTreeSet::new());
+    for (one, other) in examples(setting).iter().filter_map(|(old, new)| release(old).zip(release(new))) {
+        for change in [(&*one, &*other), (&*other, &*one)].into_iter().filter(|_| one.running != other.running) {
+            let direct = between(&change.0.running, &change.1.running);
+            // One example is enough for each kind of result.
+            if verdicts.insert((warnings([&direct]), backs_up(&direct))) {
+                wrong.extend(faults(&setting.pointer, change, &direct));
             }
         }
-        assert!(!verdicts.is_empty(), "{} has no example", setting.pointer);
     }
+    assert!(!verdicts.is_empty(), "{} has no example", setting.pointer);
+    wrong
+}
+
+#[test]
+fn no_detour_is_more_lenient_than_the_direct_way() {
+    let mut settings = effects::settings();
+    settings.retain(|setting| setting.pointer != "/paused");
+    // In one thread, this test would end long after all others.
+    let parts = settings.chunks(settings.len().div_ceil(4));
+    let wrong = in_parallel(parts, |part| part.iter().flat_map(setting_faults).collect::<Vec<_>>());
+    let wrong: BTreeSet<_> = wrong.into_iter().flatten().collect();
     assert!(wrong.is_empty(), "{}", Vec::from_iter(wrong).join("\n"));
 }
 

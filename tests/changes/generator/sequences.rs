@@ -5,6 +5,7 @@ use std::fmt;
 
 use rqchart::Target;
 use rqchart_core::features::{FEATURES, Feature, pairs};
+use rqchart_tests::cache::Cache;
 use rqchart_tests::simulated::acts::Random;
 use serde_json::{Value, json};
 
@@ -72,9 +73,12 @@ impl Setup {
 
     /// Whether `lint` passes, and no feature turns another one off.
     fn is_valid(&self) -> bool {
+        static KNOWN: Cache<bool> = Cache::new();
         let values = self.values();
         let has_all = |it: rqchart::Manifests| self.features().all(|feature| (feature.is_on)(&it.topology));
-        render(&values).is_some() && rqchart::render(values, &Target::default()).is_ok_and(has_all)
+        KNOWN.get(&json!(self.0), || {
+            rqchart::render(values.clone(), &Target::default()).is_ok_and(has_all) && render(&values).is_some()
+        })
     }
 }
 
