@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { Plugin, ViteDevServer } from "vite";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
-const SOURCES = ["crates/schema/src", "crates/core/src", "crates/native/src", "crates/wasm/src", "chart", "Cargo.toml", "Cargo.lock"].map((path) => ROOT + path);
+const SOURCES = ["crates/schema/src", "crates/core/src", "crates/yaml/src", "crates/native/src", "crates/wasm/src", "chart", "Cargo.toml", "Cargo.lock"].map((path) => ROOT + path);
 
 /** Builds the engine. Prints messages of the compiler, and returns them if it fails. */
 async function build(): Promise<string | null> {

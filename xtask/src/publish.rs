@@ -21,7 +21,7 @@ pub(crate) fn run_cargo(verb: &str, options: &[&str]) -> Result<(), String> {
     let profile = release_profile(&fs::read_to_string(root().join("Cargo.toml")).map_err(failed)?);
     fs::write(&path, format!("{manifest}\n{profile}")).map_err(failed)?;
     // `--allow-dirty` is also needed for the built page, which isn't in git.
-    let packages = "-p rqchart-schema -p rqchart-core -p rqchart -p rqchart-live -p rqchart-cli";
+    let packages = "-p rqchart-schema -p rqchart-core -p rqchart-yaml -p rqchart -p rqchart-live -p rqchart-cli";
     let result = run(&format!("cargo {verb} {packages} --allow-dirty {}", options.join(" ")));
     fs::write(&path, manifest).map_err(failed)?;
     result

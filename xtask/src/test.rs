@@ -8,17 +8,19 @@ pub(crate) mod systems;
 
 use std::env;
 use std::io::{self, IsTerminal as _};
-use std::thread;
 
-use crate::command::{Program, build, command, exists, run, run_command, target_dir};
+use crate::command::{Program, build, exists, run, target_dir};
 use crate::setup::{self, tools};
-use crate::web;
+use crate::{lint, web};
 use session::Session;
 
 const CARGO_TEST: &str = "cargo test --workspace --no-fail-fast";
 
 /// Selects the example operator. With `--examples`, dependencies have the features that they have for the tests, as far as possible.
 const OPERATOR: &str = "--workspace --features rqchart-examples/operator --bin operator --examples --quiet";
+
+/// Compares the libraries with their releases. It reads the JSON of rustdoc.
+const API_TEST: &str = "cargo test --workspace --test api";
 
 /// The drills of the default tier. Together they have both formations, TLS and users, and every kind of pod that starts.
 const DRILLS: [&str; 4] =
@@ -34,8 +36,9 @@ pub(crate) fn test(options: &[&str]) -> Result<(), String> {
     match options[..] {
         [] => default_tier(&mut session),
         ["--quick"] => quick_tier(&mut session),
+        ["--lints"] => lints(&mut session),
         ["--api-server", version] => api_server(&mut session, version)?,
-        _ => return Err("usage: cargo xtask test [--quick | --api-server VERSION] [--strict]".to_owned()),
+        _ => return Err("usage: cargo xtask test [--quick | --lints | --api-server VERSION] [--strict]".to_owned()),
     }
     session.finish()
 }
@@ -73,6 +76,12 @@ pub(crate) fn drills(options: &[&str]) -> Result<(), String> {
     session.finish()
 }
 
+/// Adds the present API of the libraries to the released one, if that still holds.
+pub(crate) fn record_api() -> Result<(), String> {
+    lint::docs().and_then(|()| run(API_TEST))?;
+    lint::visible_docs().and_then(|()| run(&format!("{API_TEST} -- --ignored record")))
+}
+
 /// Removes a flag from the options, and returns whether it was there.
 fn take_flag(options: &mut Vec<&str>, flag: &str) -> bool {
     let was_there = options.contains(&flag);
@@ -88,38 +97,42 @@ fn print_failure(installation: Result<(), String>) {
 }
 
 fn quick_tier(session: &mut Session) {
-    // With `--examples`, dependencies have the same features as for the tests, so that build scripts and macros are compiled once.
-    lint(session, &["--examples"]);
     session.cargo_test(CARGO_TEST, &[("RQCHART_QUICK", "1".as_ref())]);
     session.leave_out_skipped();
 }
 
+fn lints(session: &mut Session) {
+    session.check("the code is formatted", lint::format);
+    session.check("clippy finds nothing", lint::clippy);
+    if session.check("the libraries' docs have no warnings", lint::docs) {
+        session.cargo_test(API_TEST, &[]);
+    }
+}
+
+/// Runs the command of the quick tier with all programs, and the lints, the page's tests and some drills.
 fn default_tier(session: &mut Session) {
     // A question would get lost in the compiler's output.
     let may_ask = io::stdin().is_terminal();
     if may_ask {
         print_failure(setup::install());
     }
-    let (is_compiled, engine) = thread::scope(|scope| {
-        // The engine has a build folder of its own, so it can use a core whenever the other work leaves one free.
-        let engine = scope.spawn(|| {
+    let mut has_page = false;
+    // The CLI embeds the page, so only the libraries are compiled before the page is there.
+    session.side_by_side(
+        |session| {
+            lints(session);
+            session.check("the libraries compile", || run(&format!("{CARGO_TEST} --no-run --lib")));
+        },
+        |session| {
             if !may_ask {
                 print_failure(setup::install());
             }
-            web::build_engine()
-        });
-        // `--tests` leaves out the tests of the third tier, and Cargo ignores `--test` beside it.
-        lint(session, &["--tests --benches", "--test *"]);
-        check_docs(session);
-        session.check("the operator passes clippy", || run(&format!("cargo clippy {OPERATOR} -- -Dwarnings")));
-        let is_compiled = session.check("the tests compile", || run(&format!("{CARGO_TEST} --no-run")));
-        (is_compiled, engine.join().expect("it returns its errors"))
-    });
-    if !is_compiled {
+            has_page = build_page(session);
+        },
+    );
+    if !session.check("the tests compile", || run(&format!("{CARGO_TEST} --no-run"))) {
         return;
     }
-    // The page comes first, because the program embeds it and must not be replaced while it is tested.
-    let has_page = session.check("the page's engine is built", || engine) && build_page(session);
     session.side_by_side(
         |session| _ = session.cargo_test(CARGO_TEST, &[]),
         |session| {
@@ -154,22 +167,11 @@ fn api_server(session: &mut Session, version: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the format of all code, and runs clippy on the libraries, the programs and each selection of other targets.
-fn lint(session: &mut Session, selections: &[&str]) {
-    session.check("the code is formatted", || run("cargo fmt --all --check"));
-    let clippy = |targets| run(&format!("cargo clippy --workspace --lib --bins {targets} --quiet -- -Dwarnings"));
-    session.check("clippy finds nothing", || selections.iter().try_for_each(clippy));
-}
-
-fn check_docs(session: &mut Session) {
-    // With `--examples`, dependencies have the same features as for clippy, so that they aren't checked again.
-    let line = "cargo doc --workspace --lib --examples --no-deps --quiet";
-    let mut doc = command(line);
-    session.check("the libraries' docs have no warnings", || run_command(line, doc.env("RUSTDOCFLAGS", "-Dwarnings")));
-}
-
 /// Returns whether the page was built.
 fn build_page(session: &mut Session) -> bool {
+    if !session.check("the page's engine is built", web::build_engine) {
+        return false;
+    }
     if !exists("node") || !exists("npm") {
         session.skip("page test", "node or npm is not on PATH");
         return false;

@@ -56,8 +56,9 @@ pub(crate) fn build_engine_quickly() -> Result<(), String> {
 
 /// Runs the program of `xtask/glue`.
 fn write_glue(wasm: &str) -> Result<(), String> {
-    let line = "cargo run --quiet -p glue --features bindgen --";
-    run_command(line, command(line).args([wasm, ENGINE]))
+    // In a folder of its own, it doesn't wait for other builds.
+    let line = "cargo run --quiet -p glue --features bindgen --target-dir";
+    run_command(line, command(line).arg(target_dir().join("glue")).args(["--", wasm, ENGINE]))
 }
 
 /// Runs the engine in Node.js. A native program for this would compile the libraries a second time.

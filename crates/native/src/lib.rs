@@ -101,7 +101,6 @@ pub mod plan;
 mod render;
 mod target;
 pub mod values;
-mod yaml_writer;
 
 pub use rqchart_core;
 pub use rqchart_core::diagnostic::{Diagnostic, Finding, Findings};
@@ -123,7 +122,6 @@ pub use objects::Manifest;
 pub use render::TemplateJob;
 pub use render::{Operation, Rendered, Renderer, bundle, check};
 pub use target::Target;
-pub use yaml_writer::document as yaml_document;
 
 // For the other packages of this workspace, such as the program and the web page's engine.
 #[doc(hidden)]
@@ -133,7 +131,23 @@ pub mod internal;
 #[doc(hidden)]
 pub mod uploads;
 #[doc(hidden)]
-pub use {diff::origins, install::connect, render::context, yaml_writer::yaml_string};
+pub use {diff::origins, install::connect, render::context};
 
 #[doc(hidden)]
 pub use compat::{modules::*, schedule};
+
+/// Writes JSON as a YAML document, formatted like the rendered manifests. Ends with a line break.
+pub fn yaml_document(object: &serde_json::Value) -> String {
+    rqchart_yaml::writer::document(object)
+}
+
+/// Writes text as a YAML scalar: without quotes if every reader takes it for this text, otherwise in double quotes.
+///
+/// ```
+/// assert_eq!(rqchart::yaml_string("rqlite"), "rqlite");
+/// assert_eq!(rqchart::yaml_string("no"), r#""no""#);
+/// ```
+#[doc(hidden)]
+pub fn yaml_string(text: &str) -> String {
+    rqchart_yaml::writer::string(text)
+}

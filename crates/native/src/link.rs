@@ -24,12 +24,12 @@ use flate2::write::DeflateEncoder;
 use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::schema::Reference;
+use rqchart_yaml::writer;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::values::secrets;
-use crate::yaml_writer;
 
 pub use crate::target::Target;
 
@@ -82,7 +82,7 @@ impl State {
             return String::new();
         }
         let root = Reference::built_in().root();
-        yaml_writer::document(&compact::in_schema_order(Some(root), &Value::Object(self.values.clone())))
+        writer::document(&compact::in_schema_order(Some(root), &Value::Object(self.values.clone())))
     }
 
     /// Returns a warning that names the omitted secrets which `values` doesn't set either.

@@ -23,12 +23,13 @@ use rqchart_core::settings::latest::Values;
 use rqchart_core::simulate::{self, Simulator};
 use rqchart_core::topology::Topology;
 use rqchart_core::{rules, schema};
+use rqchart_yaml::writer;
 use serde_json::Value;
 
 use crate::chart::Chart;
 use crate::document::{self, Document};
 use crate::findings::has_error;
-use crate::{Error, objects, yaml_writer};
+use crate::{Error, objects};
 
 pub use templates::TemplateJob;
 
@@ -304,7 +305,7 @@ fn add_extra_objects(documents: &mut Vec<Document>, topology: &Topology) {
     documents.extend(topology.extra_objects.iter().enumerate().map(|(index, object)| Document {
         template: format!("extraObjects/{index}.yaml"),
         path: format!("/extraObjects/{index}"),
-        text: yaml_writer::document(object),
+        text: writer::document(object),
     }));
     document::sort(documents);
 }

@@ -1,10 +1,11 @@
 //! Adds annotations to rendered documents.
 
 use rqchart_core::diagnostic::pointer;
+use rqchart_yaml::writer;
 use serde_json::{Map, Value};
 
 use crate::objects::views::{ObjectExt as _, ObjectView};
-use crate::{Document, values, yaml_writer};
+use crate::{Document, values};
 
 /// Prefixes of the annotations with which tools find out where an object belongs.
 const TOOLS: [&str; 2] = ["internal.config.kubernetes.io/", "postrenderer.helm.sh/"];
@@ -27,7 +28,7 @@ pub(super) fn annotated(document: &Document, annotations: &Map<String, Value>) -
             // An alias in a template of an edited chart can prevent the edit.
             let mut object = values::document(&document.template, &text).into_values();
             values::set_value(&mut object, &path, value);
-            yaml_writer::document(&object)
+            writer::document(&object)
         });
     }
     text

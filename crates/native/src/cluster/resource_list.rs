@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use saphyr_parser::{Event, Parser};
+use rqchart_yaml::{scanner, writer};
+use saphyr_parser::Event;
 use serde_json::{Value, json};
 
 use crate::objects::documents;
 use crate::objects::views::items;
 use crate::values::{Outline, keep};
-use crate::yaml_writer;
 
 /// An object of the list.
 #[derive(Debug)]
@@ -63,7 +63,7 @@ impl<'t> ResourceList<'t> {
         let entries = Outline::of(text, &["items"]).ok().flatten();
         let item_text = |object: &Value, range: Option<Range<usize>>| match range {
             Some(range) => item_text(text, &range),
-            None => yaml_writer::document(object),
+            None => writer::document(object),
         };
         let config = Some(&value["functionConfig"]).filter(|config| config.is_object()).map(|config| Item {
             object: config.clone(),
@@ -105,7 +105,7 @@ impl<'t> ResourceList<'t> {
         if results.is_empty() {
             return text;
         }
-        text = with_line_break(&text) + &yaml_writer::document(&json!({ "results": results }));
+        text = with_line_break(&text) + &writer::document(&json!({ "results": results }));
         // Nothing can follow a list that is indented or ends with `...`.
         let is_readable = matches!(documents::read(&text).as_slice(), [Ok(_)]);
         if is_readable { text } else { self.write_json(items, results) }
@@ -154,7 +154,7 @@ fn item_text(text: &str, range: &Range<usize>) -> String {
 }
 
 fn has_anchor(text: &str) -> bool {
-    Parser::new_from_str(text).flatten().any(|(event, _)| match event {
+    scanner::events(text).flatten().any(|(event, _)| match event {
         Event::Scalar(_, _, anchor, _) | Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => anchor > 0,
         _ => false,
     })

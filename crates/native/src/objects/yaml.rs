@@ -7,7 +7,8 @@ use std::collections::HashMap;
 
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use rqchart_core::diagnostic::Diagnostic;
-use saphyr_parser::{Event, Parser, ScalarStyle, Tag};
+use rqchart_yaml::scanner;
+use saphyr_parser::{Event, ScalarStyle, Tag};
 use serde_json::{Map, Value};
 
 use crate::values::yaml_text::{self, core_tag, kubectl_value};
@@ -39,7 +40,7 @@ pub(super) fn has_key(text: &str, keys: &[&str], repeated: &mut usize) -> Result
 
 /// Reads a text until `is_enough`, and returns whether it was.
 fn build(builder: &mut Builder, text: &str, is_enough: impl Fn(&Builder) -> bool) -> Result<bool, Box<Diagnostic>> {
-    for event in Parser::new_from_str(text) {
+    for event in scanner::events(text) {
         let (event, span) = event.map_err(|error| yaml_text::syntax_finding(text, &error))?;
         let line = span.start.line();
         builder.event(event, line).map_err(|message| yaml_text::finding_in_line(text, line, message))?;

@@ -4,12 +4,13 @@
 //! and must pass the same policies as a backup. So it is made from the CronJob's pod, after the patches.
 
 use rqchart_core::topology::checksum;
+use rqchart_yaml::writer;
 use serde_json::{Value, json};
 
 use super::patch;
 use crate::objects::BINDER_LABEL;
 use crate::objects::views::{ObjectExt as _, PodView};
-use crate::{Document, objects, yaml_writer};
+use crate::{Document, objects};
 
 const TEMPLATE: &str = "templates/job-backup-bind.yaml";
 const CRON_JOB: &str = "templates/cronjob-backup.yaml";
@@ -26,7 +27,7 @@ pub(super) fn complete(documents: &mut Vec<Document>) {
     };
     let pod = parse(CRON_JOB).and_then(|cron_job| idle_pod(PodView::template_of(&cron_job)));
     match parse(TEMPLATE).zip(pod).and_then(|(job, pod)| with_pod(job.object, &job.name, pod)) {
-        Some(job) => documents[at].text = yaml_writer::document(&job),
+        Some(job) => documents[at].text = writer::document(&job),
         None => _ = documents.remove(at),
     }
 }

@@ -3,7 +3,9 @@
 #[cfg(feature = "package")]
 use std::io::Write as _;
 
-use crate::{Document, yaml_writer};
+use rqchart_yaml::writer;
+
+use crate::Document;
 
 /// Returns all documents as one YAML stream, each after a comment that names its template.
 pub fn stream(documents: &[&Document], chart_name: &str) -> String {
@@ -45,7 +47,7 @@ pub fn kustomization<'a>(resources: impl IntoIterator<Item = &'a str>) -> String
         .to_owned();
     let mut resources: Vec<_> = resources.into_iter().collect();
     resources.sort_unstable();
-    text.extend(resources.into_iter().map(|path| format!("  - {}\n", yaml_writer::yaml_string(path))));
+    text.extend(resources.into_iter().map(|path| format!("  - {}\n", writer::string(path))));
     text
 }
 

@@ -5,9 +5,8 @@
 
 use std::io;
 
+use rqchart_yaml::writer::{has_children, write_block, write_scalar, write_text};
 use tera::{Error, Kwargs, State, Tera, TeraResult, Value};
-
-use crate::yaml_writer::{has_children, write_block, write_scalar, write_text};
 
 /// The largest `indent=` that a template can use, in columns.
 const MAX_INDENT: u64 = 1000;

@@ -12,9 +12,10 @@ use std::collections::HashMap;
 use rqchart_core::diagnostic::{Code, Correction, Diagnostic, Finding, closest};
 use rqchart_core::settings::Patch;
 use rqchart_core::topology::Topology;
+use rqchart_yaml::writer;
 use serde_json::Value;
 
-use crate::{Document, Manifest, objects, yaml_writer};
+use crate::{Document, Manifest, objects};
 
 /// Why a patch can't be applied.
 #[derive(Debug, PartialEq)]
@@ -32,7 +33,7 @@ pub(crate) fn apply(documents: &mut [Document], topology: &Topology) -> Vec<Find
     let findings = if apply_all(&mut manifests, topology) { Vec::new() } else { apply_each(&mut manifests, topology) };
     for (manifest, document) in manifests.iter().zip(documents).filter(|(manifest, _)| !manifest.path.is_empty()) {
         document.path.clone_from(&manifest.path);
-        document.text = yaml_writer::document(&manifest.object);
+        document.text = writer::document(&manifest.object);
     }
     findings
 }

@@ -11,7 +11,8 @@ pub(super) mod tag;
 use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, pointer};
-use saphyr_parser::{Event, Parser, ScalarStyle, Span, Tag};
+use rqchart_yaml::scanner;
+use saphyr_parser::{Event, ScalarStyle, Span, Tag};
 use serde_json::Value;
 
 use super::cursor::Cursor;
@@ -89,7 +90,7 @@ impl Builder<'_> {
             return Ok(());
         }
         brackets::check(self.source, text, brackets::Content::Values)?;
-        for event in Parser::new_from_str(text) {
+        for event in scanner::events(text) {
             let (event, span) = event.map_err(|error| syntax_error::convert(self.source, text, &error))?;
             self.event(event, span)?;
         }

@@ -8,13 +8,13 @@ mod remove;
 use std::ops::Range;
 
 use rqchart_core::diagnostic::dotted;
+use rqchart_yaml::writer::has_children;
 use serde_json::Value;
 
 use super::change::{nested, path};
 use super::format::{Format, inline, inline_entry};
 use super::refusal::Refusal;
 use super::tree::{Collection, Entry, Node, NodeKind, Slot, Tree};
-use crate::yaml_writer::has_children;
 
 pub(super) struct Editor<'t> {
     tree: &'t Tree<'t>,

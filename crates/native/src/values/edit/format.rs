@@ -1,9 +1,9 @@
 //! Values → YAML text that looks like the text around it.
 
+use rqchart_yaml::writer;
 use serde_json::Value;
 
 use super::tree::{Node, Tree};
-use crate::yaml_writer;
 
 /// How a text is indented, and what ends its lines.
 #[derive(Debug, Clone, Copy)]
@@ -32,10 +32,10 @@ impl Format {
     /// Like the other functions, it doesn't indent the first line, nor end the last one.
     pub(super) fn entry(self, key: Option<&str>, value: &Value, column: usize) -> String {
         match key {
-            Some(key) if yaml_writer::has_children(value) => {
-                format!("{}:{}", yaml_writer::yaml_string(key), self.below(value, column))
+            Some(key) if writer::has_children(value) => {
+                format!("{}:{}", writer::string(key), self.below(value, column))
             }
-            Some(key) => format!("{}: {}", yaml_writer::yaml_string(key), self.beside(true, value, column)),
+            Some(key) => format!("{}: {}", writer::string(key), self.beside(true, value, column)),
             None => format!("- {}", self.beside(false, value, column)),
         }
     }
@@ -61,8 +61,8 @@ impl Format {
                 items.iter().map(|item| self.entry(None, item, column)).collect()
             }
             scalar => {
-                let block = scalar.as_str().and_then(|text| yaml_writer::typed_block(text, column));
-                return block.unwrap_or_else(|| yaml_writer::scalar(scalar, column)).replace('\n', self.line_break);
+                let block = scalar.as_str().and_then(|text| writer::typed_block(text, column));
+                return block.unwrap_or_else(|| writer::scalar(scalar, column)).replace('\n', self.line_break);
             }
         };
         entries.join(&self.new_line(column))
@@ -103,7 +103,7 @@ pub(super) fn inline(value: &Value, is_json: bool) -> String {
             format!("[{}]", items.iter().map(|item| inline(item, is_json)).collect::<Vec<_>>().join(", "))
         }
         Value::String(text) => inline_text(text, is_json),
-        scalar => yaml_writer::scalar(scalar, 0),
+        scalar => writer::scalar(scalar, 0),
     }
 }
 
@@ -116,5 +116,5 @@ pub(super) fn inline_entry(key: Option<&str>, value: &Value, is_json: bool) -> S
 }
 
 fn inline_text(text: &str, is_json: bool) -> String {
-    if is_json { yaml_writer::quoted(text) } else { yaml_writer::yaml_string(text) }
+    if is_json { writer::quoted(text) } else { writer::string(text) }
 }

@@ -5,6 +5,7 @@
 use std::ops::Range;
 
 use rqchart_core::diagnostic::dotted;
+use rqchart_yaml::writer;
 use serde_json::Value;
 
 use super::change::{keys, path as join};
@@ -12,7 +13,6 @@ use super::refusal::Refusal;
 use super::tree::{Collection, Entry, Slot, Tree};
 use super::{edit_then, read, read_expected, split_mark};
 use crate::values::Merged;
-use crate::yaml_writer;
 
 /// Moves the entry `from` of a list or mapping to a JSON pointer in the same list or mapping.
 ///
@@ -99,7 +99,7 @@ fn move_text(tree: &Tree<'_>, parent: &[String], from: &str, to: &str) -> Option
 fn rename_key(tree: &Tree<'_>, entry: &Entry, name: &str) -> String {
     let text = tree.text;
     let key = text[entry.start..entry.value_start].trim_end_matches(':');
-    let name = if key.starts_with('"') { yaml_writer::quoted(name) } else { yaml_writer::yaml_string(name) };
+    let name = if key.starts_with('"') { writer::quoted(name) } else { writer::string(name) };
     // `? key` has its colon on the next line.
     let spaces = if key.starts_with('?') { "" } else { &key[key.trim_end_matches(' ').len()..] };
     format!("{}{name}{spaces}:{}", &text[..entry.start], &text[entry.value_start..])

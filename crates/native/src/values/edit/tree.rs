@@ -6,7 +6,8 @@
 use std::ops::Range;
 use std::vec::IntoIter;
 
-use saphyr_parser::{Event, Parser, ScalarStyle, Span};
+use rqchart_yaml::scanner;
+use saphyr_parser::{Event, ScalarStyle, Span};
 use serde_json::Value;
 
 use super::refusal::Refusal;
@@ -194,7 +195,7 @@ struct Reader<'t> {
 
 impl<'t> Reader<'t> {
     fn new(text: &'t str) -> Result<Self, Refusal> {
-        let events: Result<Vec<_>, _> = Parser::new_from_str(text).collect();
+        let events: Result<Vec<_>, _> = scanner::events(text).collect();
         let events = events.map_err(|error| Refusal::new(error.info()))?.into_iter();
         let offsets = if text.is_ascii() {
             Vec::new()

@@ -1,6 +1,7 @@
 //! Characters that YAML forbids, or that its versions read differently. They are looked for before parsing.
 
 use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_yaml::scanner::find_control_character;
 
 use crate::values::cursor::Cursor;
 use crate::values::findings::{Findings, ParseError};
@@ -10,10 +11,8 @@ use crate::values::source::SourceSpan;
 ///
 /// Adds a finding for characters that end a line in YAML 1.1, but not in YAML 1.2.
 pub(super) fn check(source: u32, text: &str, findings: &mut Findings) -> Result<(), ParseError> {
-    let is_control = |byte: &u8| matches!(byte, 0..=8 | 11 | 12 | 14..=31 | 127);
-    let bytes = text.as_bytes();
-    if let Some(offset) = bytes.iter().position(is_control) {
-        let code = bytes[offset];
+    if let Some(offset) = find_control_character(text) {
+        let code = text.as_bytes()[offset];
         let message = format!("YAML cannot contain the control character U+{code:04X}");
         return Err(ParseError::new(Code::YamlSyntax, "", message, span_at(source, text, offset))
             .with_hint(format!("write \\x{code:02x} in double quotes")));

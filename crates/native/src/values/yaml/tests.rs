@@ -208,3 +208,19 @@ fn locations_of_values_and_keys() {
     }
     assert_eq!(merged.locate("/ä/b").map(|location| location.text).as_deref(), Some("ä: {b: \"x y\"}"));
 }
+
+#[test]
+fn long_keys_can_be_read_back() {
+    let keys = [1023, 1024, 1025, 5000].map(|length| "k".repeat(length));
+    for key in keys.iter().flat_map(|key| [key.clone(), format!("{key} é"), format!("{key}\n")]) {
+        for value in [serde_json::json!(1), serde_json::json!({ "a": [1] }), serde_json::json!("x\ny\n")] {
+            for object in [serde_json::json!({ &key: value, "z": 1 }), serde_json::json!([{ &key: value, "z": 1 }])] {
+                let text = crate::yaml_document(&serde_json::json!({ "a": object }));
+                let read = crate::values::file("t", text.as_bytes());
+                assert_eq!(read.diagnostics(), [], "{}", key.len());
+                assert_eq!(read.values()["a"], object);
+                assert_eq!(serde_yaml::from_str::<serde_json::Value>(&text).unwrap()["a"], object);
+            }
+        }
+    }
+}

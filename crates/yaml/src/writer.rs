@@ -23,14 +23,14 @@ pub fn document(object: &Value) -> String {
 
 /// Writes a scalar, or an empty map or list, to stand after a key. Text of several lines becomes a literal block, indented to a
 /// column.
-pub(crate) fn scalar(value: &Value, column: usize) -> String {
+pub fn scalar(value: &Value, column: usize) -> String {
     let mut out = String::new();
     write_text(&mut out, value, column);
     out
 }
 
 /// Whether a value is a map or list with entries.
-pub(crate) fn has_children(value: &Value) -> bool {
+pub fn has_children(value: &Value) -> bool {
     match value {
         Value::Array(entries) => !entries.is_empty(),
         Value::Object(map) => !map.is_empty(),
@@ -39,14 +39,14 @@ pub(crate) fn has_children(value: &Value) -> bool {
 }
 
 /// Writes text in double quotes.
-pub(crate) fn quoted(text: &str) -> String {
+pub fn quoted(text: &str) -> String {
     let mut out = String::new();
     write_quoted(&mut out, text);
     out
 }
 
 /// Writes a map or list as lines. The first one begins with a line break only if `lead` is set.
-pub(crate) fn write_block(out: &mut String, value: &Value, indent: usize, lead: bool) {
+pub fn write_block(out: &mut String, value: &Value, indent: usize, lead: bool) {
     let start_entry = |out: &mut String, index| {
         if lead || index > 0 {
             new_line(out, indent);
@@ -91,7 +91,7 @@ fn write_value(out: &mut String, value: &Value, indent: usize, lead: bool) {
 }
 
 /// Writes a scalar. Text of several lines becomes a literal block if that keeps every character.
-pub(crate) fn write_text(out: &mut String, value: &Value, indent: usize) {
+pub fn write_text(out: &mut String, value: &Value, indent: usize) {
     match value {
         Value::String(text) if is_literal(text) => write_literal(out, text, indent),
         _ => write_scalar(out, value),
@@ -99,7 +99,7 @@ pub(crate) fn write_text(out: &mut String, value: &Value, indent: usize) {
 }
 
 /// Returns a literal block for lines that a person has typed. They may lack the last line break, and have letters beyond ASCII.
-pub(crate) fn typed_block(text: &str, indent: usize) -> Option<String> {
+pub fn typed_block(text: &str, indent: usize) -> Option<String> {
     let body = text.strip_suffix('\n').unwrap_or(text);
     is_literal(&(body.replace(char::is_alphanumeric, "a") + "\n")).then(|| {
         let mut out = String::new();
@@ -131,7 +131,7 @@ fn is_literal(text: &str) -> bool {
 }
 
 /// Writes a scalar, or an empty map or list, on one line.
-pub(crate) fn write_scalar(out: &mut String, value: &Value) {
+pub fn write_scalar(out: &mut String, value: &Value) {
     match value {
         Value::Null => out.push_str("null"),
         Value::Bool(value) => out.push_str(if *value { "true" } else { "false" }),
@@ -153,12 +153,7 @@ fn number_text(number: &Number) -> String {
 }
 
 /// Writes text as a YAML scalar: without quotes if every reader takes it for this text, otherwise in double quotes.
-///
-/// ```
-/// assert_eq!(rqchart::yaml_string("rqlite"), "rqlite");
-/// assert_eq!(rqchart::yaml_string("no"), r#""no""#);
-/// ```
-pub fn yaml_string(text: &str) -> String {
+pub fn string(text: &str) -> String {
     let mut out = String::new();
     write_string(&mut out, text);
     out
@@ -296,17 +291,17 @@ mod tests {
     #[test]
     fn ambiguous_text_is_quoted() {
         for text in AMBIGUOUS {
-            assert!(yaml_string(text).starts_with('"'), "{text:?} has no quotes");
+            assert!(string(text).starts_with('"'), "{text:?} has no quotes");
         }
         for text in SAFE {
-            assert_eq!(yaml_string(text), *text);
+            assert_eq!(string(text), *text);
         }
     }
 
     #[test]
     fn quoted_text_is_one_line_without_raw_control_characters_and_reads_back() {
         for text in AMBIGUOUS {
-            let quoted = yaml_string(text);
+            let quoted = string(text);
             let raw = |c: char| c.is_control() || ('\u{2028}'..='\u{2029}').contains(&c) || c == '\u{feff}';
             assert!(!quoted.contains(raw), "{quoted:?}");
             assert_eq!(serde_yaml::from_str::<String>(&quoted).unwrap(), *text);
@@ -315,24 +310,7 @@ mod tests {
 
     #[test]
     fn slashes_are_not_escaped_because_some_readers_reject_that() {
-        assert_eq!(yaml_string("a/b c\"\\"), r#""a/b c\"\\""#);
-    }
-
-    #[test]
-    fn long_keys_can_be_read_back() {
-        let keys = [1023, 1024, 1025, 5000].map(|length| "k".repeat(length));
-        for key in keys.iter().flat_map(|key| [key.clone(), format!("{key} é"), format!("{key}\n")]) {
-            for value in [serde_json::json!(1), serde_json::json!({ "a": [1] }), serde_json::json!("x\ny\n")] {
-                for object in [serde_json::json!({ &key: value, "z": 1 }), serde_json::json!([{ &key: value, "z": 1 }])]
-                {
-                    let text = document(&serde_json::json!({ "a": object }));
-                    let read = crate::values::file("t", text.as_bytes());
-                    assert_eq!(read.diagnostics(), [], "{}", key.len());
-                    assert_eq!(read.values()["a"], object);
-                    assert_eq!(serde_yaml::from_str::<serde_json::Value>(&text).unwrap()["a"], object);
-                }
-            }
-        }
+        assert_eq!(string("a/b c\"\\"), r#""a/b c\"\\""#);
     }
 
     #[test]

@@ -1,0 +1,38 @@
+//! The checks that only read the code: rustfmt, clippy and rustdoc.
+
+use std::path::Path;
+
+use crate::command::{command, output, root, run, run_command};
+
+/// All checks select the same features, so that Cargo checks each dependency once. `--examples` turns on those of the tests.
+const ALL: &str = "--workspace --features rqchart-examples/operator --lib --examples --quiet";
+
+pub(crate) fn format() -> Result<(), String> {
+    run("cargo fmt --all --check")
+}
+
+pub(crate) fn clippy() -> Result<(), String> {
+    // `--tests` leaves out the tests that run only on request, and Cargo ignores `--test` beside it.
+    let selections = ["--bins --tests --benches", "--test *"];
+    selections.iter().try_for_each(|targets| run(&format!("cargo clippy {ALL} {targets} -- -Dwarnings")))
+}
+
+/// Checks the libraries' docs, and writes them as JSON for `tests/api`. Released items may be hidden today.
+pub(crate) fn docs() -> Result<(), String> {
+    rustdoc("--document-hidden-items")
+}
+
+/// Checks the libraries' docs, and writes the items that they show as JSON.
+pub(crate) fn visible_docs() -> Result<(), String> {
+    rustdoc("")
+}
+
+fn rustdoc(flags: &str) -> Result<(), String> {
+    let line = format!("cargo doc {ALL} --no-deps");
+    let mut cargo = command(&line);
+    cargo.env("RUSTDOC", root().join("tests/api/rustdoc.sh")).env("RUSTDOCFLAGS", format!("-Dwarnings {flags}"));
+    // `cargo clippy` sets the same variables. With them, Cargo reuses the crates that clippy has checked.
+    let sysroot = output(&mut command("rustc --print sysroot"))?;
+    cargo.env("RUSTC_WORKSPACE_WRAPPER", Path::new(sysroot.trim()).join("bin/clippy-driver"));
+    run_command(&line, cargo.env("CLIPPY_ARGS", "-Dwarnings__CLIPPY_HACKERY__"))
+}
