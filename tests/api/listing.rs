@@ -45,7 +45,7 @@ impl Listing {
             let is_type = ["struct", "enum", "trait", "type_alias"].iter().any(|kind| inner[kind].is_object());
             if let Some(segments) = json["paths"][&id]["path"].as_array().filter(|_| is_type) {
                 let definition = segments.iter().filter_map(Value::as_str).collect::<Vec<_>>().join("::");
-                let path = words(&line).find(|word| word.contains("::")).unwrap().trim_end_matches(':');
+                let path = first_path(&line).unwrap();
                 self.public_paths.entry(definition.clone()).or_insert_with(|| path.to_owned());
                 self.definitions.insert(path.to_owned(), definition);
             }
@@ -66,8 +66,10 @@ impl Listing {
     /// Returns the released lines that no longer hold.
     pub fn missing<'r>(&self, released: &'r str) -> Vec<&'r str> {
         let present = self.lines.iter().map(|(line, _)| self.normalized(line));
-        // A function may become const.
-        let present: BTreeSet<_> = present.flat_map(|line| [line.replace("pub const fn", "pub fn"), line]).collect();
+        // A function may become const, and a re-export may become a definition.
+        let export = |line: &str| format!("pub use {}", first_path(line).unwrap_or_default());
+        let present = present.flat_map(|line| [line.replace("pub const fn", "pub fn"), export(&line), line]);
+        let present: BTreeSet<_> = present.collect();
         released.lines().filter(|line| !present.contains(&self.normalized(line))).collect()
     }
 
@@ -96,6 +98,12 @@ impl Listing {
             _ => path.to_owned(),
         }
     }
+}
+
+/// Returns the path that a line declares.
+fn first_path(line: &str) -> Option<&str> {
+    let path = words(line.strip_prefix("pub ")?).find(|word| word.contains("::"))?;
+    Some(path.trim_end_matches(':'))
 }
 
 /// Splits a line into names and paths.

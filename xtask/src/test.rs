@@ -121,7 +121,8 @@ fn default_tier(session: &mut Session) {
     session.side_by_side(
         |session| {
             lints(session);
-            session.check("the libraries compile", || run(&format!("{CARGO_TEST} --no-run --lib")));
+            // With `--examples`, dependencies have the features that they have for the tests.
+            session.check("the libraries compile", || run("cargo build --workspace --lib --examples"));
         },
         |session| {
             if !may_ask {

@@ -1,4 +1,4 @@
-//! The problems that `rqchart status` reports. A test fails if a `ProblemKind` is missing here.
+//! The problems that `rqchart status` reports. A test of `explain` fails if a `ProblemKind` is missing here.
 
 use super::Row;
 

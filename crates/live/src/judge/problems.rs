@@ -56,7 +56,7 @@ pub struct Problem {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
-#[expect(missing_docs, reason = "the texts are in the table of all ids")]
+#[expect(missing_docs, reason = "the texts are in crates/cli/src/ids/problems.rs")]
 pub enum ProblemKind {
     Stopped,
     NoLeader,
