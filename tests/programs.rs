@@ -69,8 +69,7 @@ pub fn rqchart_folder() -> &'static Path {
             return std::path::absolute(program).unwrap().with_file_name("");
         }
         let mut build = Command::new(env!("CARGO"));
-        // `cargo build` would choose other features than the tests have, and compile many crates again.
-        build.args(["test", "--quiet", "--workspace", "--no-run", "--test", "cli"]);
+        build.args(["build", "--quiet"]);
         build.args((!cfg!(debug_assertions)).then_some("--release"));
         // Cargo sets these for a test. ring's build script watches them, so all that depends on it would be compiled again.
         let is_about_test = |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
