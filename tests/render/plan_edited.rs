@@ -3,9 +3,9 @@
 use rqchart::plan::{Plan, Sources, plan};
 use rqchart::{Target, objects};
 use rqchart_core::plan::Source;
+use rqchart_tests::version;
 
 use crate::plan::summary;
-use rqchart_tests::version;
 
 const UNSUPPORTED: &str = "dangerous: unsupported-change";
 const RESTARTS_UNSUPPORTED: &str = "dangerous: unsupported-change rolling-restart";

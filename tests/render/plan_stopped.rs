@@ -11,8 +11,7 @@ use rqchart_tests::cache::Cache;
 use rqchart_tests::threads::in_parallel;
 use serde_json::{Value, json};
 
-use crate::effects;
-use crate::effects::Setting;
+use crate::effects::{self, Setting};
 use crate::objects;
 use crate::plan::examples;
 use crate::plan_accounted::warnings;

@@ -74,10 +74,10 @@ impl Setup {
     /// Whether `lint` passes, and no feature turns another one off.
     fn is_valid(&self) -> bool {
         static KNOWN: Cache<bool> = Cache::new();
-        let values = self.values();
         let has_all = |it: rqchart::Manifests| self.features().all(|feature| (feature.is_on)(&it.topology));
         KNOWN.get(&json!(self.0), || {
-            rqchart::render(values.clone(), &Target::default()).is_ok_and(has_all) && render(&values).is_some()
+            let values = self.values();
+            render(&values).is_some() && rqchart::render(values, &Target::default()).is_ok_and(has_all)
         })
     }
 }
