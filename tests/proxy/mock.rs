@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct MockCluster {
     pub members: BTreeSet<String>,
     /// The database of each pod that has one.
@@ -16,6 +18,7 @@ pub struct MockCluster {
     /// The databases that were loaded so far.
     pub loads: Vec<Vec<u8>>,
     /// The path of requests, or the last argument of commands, that fail.
+    #[serde(skip)]
     pub failing: Option<&'static str>,
     /// Whether a pod has stopped that the quorum needed.
     pub has_lost_quorum: bool,

@@ -3,11 +3,11 @@
 use std::sync::{Arc, Mutex};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use rqchart_live::ProblemKind;
 use serde_json::{Value, json};
 
 use crate::person::{Person, block_on, desired, folder, in_namespace, namespace};
+use crate::recording::{pack, unpack};
 use crate::server::{CLAIMS, Server};
 use crate::workloads::LOG;
 
@@ -302,12 +302,10 @@ fn a_released_revision_runs_no_hooks() {
     with_application(async |server, person| {
         let secret = server.get("secrets", "rqchart.rqdb.v1").unwrap();
         let packed = BASE64_STANDARD.decode(secret["data"]["revision.json.gz"].as_str().unwrap()).unwrap();
-        let mut revision: Value = serde_json::from_reader(GzDecoder::new(&*packed)).unwrap();
+        let mut revision = unpack(&packed);
         let mut hooks = revision.as_object_mut().unwrap().shift_remove("hooks").unwrap();
         revision["objects"].as_array_mut().unwrap().append(hooks.as_array_mut().unwrap());
-        let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
-        serde_json::to_writer(&mut packer, &revision).unwrap();
-        let data = json!({ "revision.json.gz": BASE64_STANDARD.encode(packer.finish().unwrap()) });
+        let data = json!({ "revision.json.gz": BASE64_STANDARD.encode(pack(&revision)) });
         server.patch("secrets/rqchart.rqdb.v1", json!({ "data": data }));
 
         for (line, events) in

@@ -8,5 +8,7 @@ mod first_backup;
 mod interrupted;
 mod neighbours;
 mod person;
+mod recording;
+mod released;
 mod server;
 mod workloads;

@@ -223,15 +223,40 @@ pub fn desired(line: &str) -> Desired {
     let render = || {
         let layers: Vec<_> =
             flags.iter().map(|flag| Layer::Set(flag)).chain(extra.as_deref().map(Layer::SetJson)).collect();
+        if line.contains("--chart") {
+            let renderer = rqchart::Renderer::new(chart()).unwrap();
+            let values = renderer.merge(&layers);
+            let input = rqchart::Input {
+                renderer: &renderer,
+                target: &rqchart::Target::new("rqdb", "default"),
+                values: &values,
+            };
+            let manifests = input.run(rqchart::Operation::Render).unwrap().into_manifests().unwrap();
+            return Desired::new("rqdb", &manifests, values.into_values())
+                .with_chart(&chart(), merge(&layers).values());
+        }
         let manifests = rqchart::render(merge(&layers), &rqchart::Target::new("rqdb", "default")).unwrap();
         Desired::new("rqdb", &manifests, merge(&layers).into_values())
     };
     RENDERED
         .lock()
         .unwrap_or_else(PoisonError::into_inner)
-        .entry(flags.join(" ") + &objects)
+        .entry(format!("{flags:?} {objects} {}", line.contains("--chart")))
         .or_insert_with(render)
         .clone()
+}
+
+/// Returns the chart of the flag `--chart`, which reads a file. Recorded revisions contain it.
+pub fn chart() -> rqchart::Chart {
+    let template = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: page\n  namespace: default\n  \
+                    labels: {{ chart.labels | yaml(indent=4) }}\ndata:\n  text: {{ file(path=\"page.txt\") | yaml }}\n";
+    let files = [
+        ("Chart.yaml", "{name: shop, version: 1.0.0, extends: rqlite}"),
+        ("values.yaml", "replicas: 1"),
+        ("files/page.txt", "Welcome"),
+        ("templates/page.yaml.tera", template),
+    ];
+    rqchart::Chart::from_files(files.map(|(path, text)| (path.to_owned(), text.to_owned()))).unwrap()
 }
 
 fn arguments<'a>(line: &'a str, flag: &'a str) -> impl Iterator<Item = &'a str> {

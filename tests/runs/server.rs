@@ -64,6 +64,23 @@ impl Server {
         Self { objects: objects.into(), pods: pods.into(), workloads, ..Self::default() }.into()
     }
 
+    /// Returns the state without its Lease, as it is some time after a run was killed.
+    pub fn to_json(&self) -> Value {
+        let objects = self.objects.lock().unwrap();
+        let [live, applied] = [&objects.live, &objects.applied].map(|all| {
+            all.iter().filter(|(key, _)| key.0 != "leases").map(|(key, object)| (key, &**object)).collect::<Vec<_>>()
+        });
+        json!([live, applied, objects.version, self.pods, self.workloads.lock().unwrap().events])
+    }
+
+    pub fn from_json(state: Value) -> Arc<Self> {
+        let (live, applied, version, pods, events) = serde_json::from_value(state).unwrap();
+        let share = |all: Vec<(Key, Value)>| all.into_iter().map(|(key, object)| (key, Arc::new(object))).collect();
+        let objects = Objects { live: share(live), applied: share(applied), version }.into();
+        let workloads = Workloads { events, ..Workloads::default() }.into();
+        Self { objects, pods, workloads, ..Self::default() }.into()
+    }
+
     pub fn get(&self, resource: &str, name: &str) -> Option<Arc<Value>> {
         self.objects.lock().unwrap().live.get(&(resource.to_owned(), name.to_owned())).cloned()
     }

@@ -17,7 +17,7 @@ use serde_json::Value;
 
 use crate::workdir::Workdir;
 
-const RELEASES: [(&str, &[u8]); 7] = [
+const RELEASES: [(&str, &[u8]); 8] = [
     ("1b64549", include_bytes!("../../released_charts/1b64549.tgz")),
     ("06189c1", include_bytes!("../../released_charts/06189c1.tgz")),
     ("c343ead", include_bytes!("../../released_charts/c343ead.tgz")),
@@ -25,6 +25,7 @@ const RELEASES: [(&str, &[u8]); 7] = [
     ("1810a04", include_bytes!("../../released_charts/1810a04.tgz")),
     ("f7bfeea", include_bytes!("../../released_charts/f7bfeea.tgz")),
     ("dab6869", include_bytes!("../../released_charts/dab6869.tgz")),
+    ("e726374", include_bytes!("../../released_charts/e726374.tgz")),
 ];
 
 fn is_since_2432175(commit: &str) -> bool {
@@ -96,12 +97,13 @@ fn outdated_scripts_get_a_warning_whose_recipe_ends_it() {
     for (commit, archive) in RELEASES {
         let workdir = unpack(archive);
         let lint = workdir.run("rqchart lint --strict --chart chart");
-        let is_outdated = commit != "dab6869"; // none of its scripts has been corrected since
+        let is_outdated = !["dab6869", "e726374"].contains(&commit); // none of their scripts has been corrected since
         let has_warning = ["start.sh", "rule: outdated-scripts"].map(|text| lint.to_string().contains(text));
         assert_eq!((lint.code, has_warning), (is_outdated.into(), [is_outdated; 2]), "{commit}: {lint}");
         workdir.run("rqchart template --strict --chart chart").success();
         let create = workdir.run("rqchart create new --extend --from chart");
-        assert!(create.success().contains(commit) && !create.success().contains("edited"), "{create}");
+        let origin = if commit == "e726374" { "this rqchart" } else { commit }; // the built-in chart is the same
+        assert!(create.success().contains(origin) && !create.success().contains("edited"), "{create}");
         assert_eq!(workdir.listing("new"), "Chart.yaml\n");
         workdir.run("rqchart lint --strict --chart new").success();
         assert!(workdir.run("rqchart template --chart new").success() == workdir.run("rqchart template").success());
@@ -178,6 +180,19 @@ fn a_released_extending_chart_renders_the_same_application() {
         assert_eq!(with_released_rqlite(application.success()), include_str!("released_charts/shop-app.yaml"));
         let all = workdir.run(&format!("rqchart template rqdb --chart {chart}"));
         assert!(all.success().contains("\nkind: StatefulSet\n"), "{all}");
+    }
+}
+
+/// The same for e726374, whose example has a hook, a file, an included template and a checksum.
+#[test]
+fn a_released_chart_with_hooks_and_files_renders_the_same_application() {
+    let workdir = Workdir::new();
+    workdir.write("shop.tgz", include_bytes!("released_charts/shop-with-hooks.tgz"));
+    workdir.run("tar -xzf shop.tgz").success();
+    for chart in ["shop.tgz", "shop"] {
+        let templates = "-s app-config.yaml -s app-deployment.yaml -s app-migration.yaml";
+        let application = workdir.run(&format!("rqchart template rqdb --chart {chart} {templates}"));
+        assert_eq!(with_released_rqlite(application.success()), include_str!("released_charts/shop-with-hooks.yaml"));
     }
 }
 

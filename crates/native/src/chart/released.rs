@@ -106,6 +106,27 @@ pub(crate) const SCRIPTS: &[&[(&str, &str)]] = &[
         ("start.sh", "bc706f2423b61e39a7e0ab19afdaa3606c32efc1a5eafe4c3190e064d471e332"),
         ("upload.sh", "ffaf5794aaa2819915cc80646bb60c5cc5b5d1d0cbde179082b80676c8e3eca0"),
     ],
+    // Commit e726374
+    &[
+        ("alive.sh", "c1676f25db4061bccdd9464c4366dd6d446bee91ce7522eb9cb7848b0caf4831"),
+        ("ask.sh", "df75dc98d2ec8a646b0bce55c13b6837ce91f17299a18ce16c29e34768888030"),
+        ("backup.sh", "598936cea4b4a15ce214ac93968824fa46642c74e72fccae314e151ae5b05a52"),
+        ("draft.sh", "5107819bc11e013e9d879ab5dbaa6b2ae9b82fbceaa7c73ce31e38546787b100"),
+        ("env.sh", "3eff5f8ae6367392b1978c678cf3bea54defe84d48ef74e14f444c6be2e2303b"),
+        ("fetch.sh", "353c71f6a15fe43eb1bdd36f43f5fb2f7fc3a152abb5370b2c74103e9bb86b32"),
+        ("init.sh", "aa493c7419cee02e0ec4af669f6a6d8951509aad794f3a85055834d6cdaf5645"),
+        ("old-upload.sh", "d1da83dcbeabfa15227db14e7960b2d6ec12bb8b4a774e851dc2c343ce37ad2f"),
+        ("owner.sh", "176f8d9d537606da591f3d6eee83a6b3915c64ebfb2bbc98a9be1cbdea8290e4"),
+        ("prune.sh", "bf6299474a5fa2dccccd52d0360900c89a3aa0c02fc65475c9aca9e8a9e326d3"),
+        ("ready.sh", "63740960dfdcbf43e85d9e1254a4ae164bafd980ed0c715571a5afcd376e1eca"),
+        ("restore.sh", "14f8ddd3943418a5853b1104a6ec55f0bcfe46fb1d20d6ee12ceeb4693c68376"),
+        ("rotate.sh", "c3f95bc58e0cac050ded0fbb99a7717b48b04d6cae2d7eba0f78efe7d4aa3127"),
+        ("snapshots.sh", "336b52821f10bc78fb1d4e9ba811e558aa0406bec08de7118495470c208b9d33"),
+        ("space.sh", "dda4813cdcbbc3dc9595aafbf56f55342f81c4261585c997cae06943db87eb94"),
+        ("start.sh", "bc706f2423b61e39a7e0ab19afdaa3606c32efc1a5eafe4c3190e064d471e332"),
+        ("store.sh", "ae20a2de464c7796b0fbaf360d93c408d42b4c29f6ef8a2d445992b22ae2eee3"),
+        ("upload.sh", "20195b5aecadcfc003738c82df034f889fe23682f56a4387d2b572284b2514be"),
+    ],
 ];
 
 /// The checksums of released scripts that do the same as the built-in ones: `upload.sh` of f7bfeea and dab6869, which contains `store.sh`.

@@ -12,7 +12,8 @@ use super::merge;
 use crate::failure::Failure;
 
 /// The charts of the released commits, the newest first. CONTRIBUTING.md says how to add one.
-const RELEASED: [(&str, &[u8]); 7] = [
+const RELEASED: [(&str, &[u8]); 8] = [
+    ("e726374", include_bytes!("../../../released_charts/e726374.tgz")),
     ("dab6869", include_bytes!("../../../released_charts/dab6869.tgz")),
     ("f7bfeea", include_bytes!("../../../released_charts/f7bfeea.tgz")),
     ("1810a04", include_bytes!("../../../released_charts/1810a04.tgz")),

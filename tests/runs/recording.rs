@@ -1,0 +1,79 @@
+//! Stores states of the API server in one small file. Most of each state is the same, so each large value is stored once.
+
+use std::io::Write as _;
+use std::sync::Arc;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use serde_json::{Value, json};
+
+use crate::server::Server;
+
+/// The key of a revision in its Secret. It is stored unpacked, so that its parts can be shared.
+const REVISION: &str = "revision.json.gz";
+/// The only key of a mapping that stands for an entry of the table.
+const REFERENCE: &str = "$entry";
+
+/// States of the API server, each with the name of its case.
+pub type States = Vec<(String, Arc<Server>)>;
+
+pub fn write(states: &States) -> Vec<u8> {
+    let mut table = Vec::new();
+    let states = states.iter().map(|(name, server)| json!([name, server.to_json()]));
+    let root = share(states.collect(), &mut table);
+    pack(&json!({ "root": root, "table": table }))
+}
+
+pub fn read(file: &[u8]) -> States {
+    let content = unpack(file);
+    let states: Vec<(String, Value)> = serde_json::from_value(expand(&content["root"], &content["table"])).unwrap();
+    states.into_iter().map(|(name, state)| (name, Server::from_json(state))).collect()
+}
+
+pub fn pack(value: &Value) -> Vec<u8> {
+    let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
+    packer.write_all(value.to_string().as_bytes()).unwrap();
+    packer.finish().unwrap()
+}
+
+pub fn unpack(bytes: &[u8]) -> Value {
+    std::io::read_to_string(GzDecoder::new(bytes)).unwrap().parse().unwrap()
+}
+
+/// Moves the large parts of a value into a table.
+fn share(mut value: Value, table: &mut Vec<Value>) -> Value {
+    if let Some(revision) = value.get_mut(REVISION) {
+        *revision = unpack(&BASE64_STANDARD.decode(revision.as_str().unwrap()).unwrap());
+    }
+    let value = match value {
+        Value::Array(list) => list.into_iter().map(|entry| share(entry, table)).collect(),
+        Value::Object(map) => map.into_iter().map(|(key, entry)| (key, share(entry, table))).collect(),
+        other => other,
+    };
+    let text = value.to_string();
+    if text.len() < 100 {
+        return value;
+    }
+    // Equal mappings can have their keys in another order.
+    let known = table.iter().position(|entry| *entry == value && text.eq(&entry.to_string()));
+    let index = known.unwrap_or_else(|| {
+        table.push(value);
+        table.len() - 1
+    });
+    json!({ REFERENCE: index })
+}
+
+fn expand(value: &Value, table: &Value) -> Value {
+    if let Some(index) = value[REFERENCE].as_u64() {
+        return expand(&table[usize::try_from(index).unwrap()], table);
+    }
+    let mut value = match value {
+        Value::Array(list) => list.iter().map(|entry| expand(entry, table)).collect(),
+        Value::Object(map) => map.iter().map(|(key, entry)| (key.clone(), expand(entry, table))).collect(),
+        other => other.clone(),
+    };
+    if let Some(revision) = value.get_mut(REVISION) {
+        *revision = BASE64_STANDARD.encode(pack(revision)).into();
+    }
+    value
+}

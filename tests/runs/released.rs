@@ -1,0 +1,155 @@
+//! Goes on from the revisions and unfinished journals that released commits have left in a cluster.
+//!
+//! Never change a file in `released/`. After a release, this command records one with its code:
+//!
+//! ```sh
+//! RQCHART_COMMIT=e726374 cargo test --workspace --test runs released::record -- --ignored
+//! ```
+
+use std::sync::{Arc, Mutex};
+
+use rqchart_live::RevisionStatus::{self, Reverted, Succeeded, Unfinished};
+
+use crate::person::{Person, block_on, chart, folder, namespace};
+use crate::recording::{self, States};
+use crate::server::Server;
+
+const RECORDINGS: [&str; 1] = ["e726374"];
+
+/// A command whose start is recorded, and each state of its revision before the last.
+struct Case {
+    name: &'static str,
+    /// The commands before it. The migration fails in one with `--failing`.
+    before: &'static [&'static str],
+    command: &'static str,
+    /// What happens to the application in the interrupted run and its repetition together.
+    events: &'static str,
+    /// The status of the last revision afterwards.
+    end: Option<RevisionStatus>,
+}
+
+const INSTALL: &str = "apply --app 1";
+
+const CASES: &[Case] = &[
+    Case { name: "install", before: &[], command: INSTALL, events: "migrate 1, web 1, notify 1", end: Some(Succeeded) },
+    Case { name: "no change", before: &[INSTALL], command: INSTALL, events: "", end: Some(Succeeded) },
+    Case {
+        name: "upgrade",
+        before: &[INSTALL],
+        command: "apply --app 2 --set revision=a --atomic --backup-dir",
+        events: "migrate 2, web 2, notify 2",
+        end: Some(Succeeded),
+    },
+    Case {
+        name: "revert of the application",
+        before: &[INSTALL],
+        command: "apply --app broken --atomic",
+        events: "migrate broken, web broken, web 1",
+        end: Some(Reverted),
+    },
+    Case {
+        name: "revert of the database",
+        before: &[INSTALL],
+        command: "apply --app 2 --set image.tag=missing",
+        events: "",
+        end: Some(Reverted),
+    },
+    Case {
+        name: "rollback",
+        before: &[INSTALL, "apply --app 2"],
+        command: "rollback",
+        events: "undo 1, web 1",
+        end: Some(Succeeded),
+    },
+    Case {
+        name: "failed install",
+        before: &["apply --app 1 --failing"],
+        command: INSTALL,
+        events: "migrate 1, web 1, notify 1",
+        end: Some(Succeeded),
+    },
+    Case {
+        name: "failed upgrade",
+        before: &[INSTALL, "apply --app 2 --failing"],
+        command: "apply --app 2",
+        events: "migrate 2, web 2, notify 2",
+        end: Some(Succeeded),
+    },
+    Case {
+        name: "skipped hooks",
+        before: &[INSTALL, "apply --app 2 --no-hooks"],
+        command: "apply --app 2",
+        events: "migrate 2, notify 2",
+        end: Some(Succeeded),
+    },
+    Case { name: "chart", before: &["apply --chart"], command: "apply --chart", events: "", end: Some(Succeeded) },
+    Case { name: "deletion", before: &[INSTALL], command: "delete", events: "export 1, forget 1", end: None },
+];
+
+fn path(commit: &str) -> String {
+    format!("{}/runs/released/{commit}.json.gz", env!("CARGO_MANIFEST_DIR"))
+}
+
+async fn last_status(person: &Person) -> Option<RevisionStatus> {
+    person.cluster.history("rqdb").await.unwrap().pop().map(|revision| revision.status)
+}
+
+#[test]
+fn the_same_command_finishes_a_released_run() {
+    let folder = folder(&[]);
+    for commit in RECORDINGS {
+        let mut unfinished = 0;
+        for (index, (name, server)) in recording::read(&std::fs::read(path(commit)).unwrap()).into_iter().enumerate() {
+            let case = CASES.iter().find(|case| case.name == name).unwrap();
+            block_on(async {
+                let person = Person::new(&server, &folder, |_| {});
+                if name == "chart" {
+                    let current = Box::pin(person.cluster.current_values("rqdb")).await.unwrap();
+                    assert_eq!(current.chart().unwrap(), Some(chart()));
+                }
+                unfinished += usize::from(last_status(&person).await == Some(Unfinished));
+                let error = Box::pin(person.run(case.command)).await.err().map(|failure| failure.0);
+                let context = format!("{commit}, state {index} ({name}): {error:?}");
+                assert_eq!(error.is_some(), case.end == Some(Reverted), "{context}");
+                assert_eq!(server.events(), case.events, "{context}");
+                assert_eq!(last_status(&person).await, case.end, "{context}");
+            });
+        }
+        assert!(unfinished > 30, "{commit} has only {unfinished} unfinished journals");
+    }
+}
+
+async fn states_of(case: &Case) -> Vec<Arc<Server>> {
+    let server = namespace(1);
+    let folder = folder(&[]);
+    let person = Person::new(&server, &folder, |_| {});
+    for line in case.before {
+        let fails = line.contains("--failing");
+        server.workloads.lock().unwrap().failing = fails.then_some("migrate");
+        assert_eq!(Box::pin(person.run(line)).await.is_err(), fails, "{line}");
+    }
+    server.workloads.lock().unwrap().failing = None;
+    server.take_events();
+
+    let states = Arc::new(Mutex::new(vec![server.fork()]));
+    let recorded = Arc::clone(&states);
+    *server.observer.lock().unwrap() = Some(Box::new(move |server| {
+        let mut states = recorded.lock().unwrap();
+        if states.last().unwrap().list("secrets") != server.list("secrets") {
+            states.push(server.fork());
+        }
+    }));
+    _ = Box::pin(person.run(case.command)).await;
+    let states = states.lock().unwrap();
+    states[..(states.len() - 1).max(1)].to_vec()
+}
+
+#[test]
+#[ignore = "it runs once for each release"]
+fn record() {
+    let mut states = States::new();
+    for case in CASES {
+        states.extend(block_on(states_of(case)).into_iter().map(|state| (case.name.to_owned(), state)));
+    }
+    std::fs::write(path(&std::env::var("RQCHART_COMMIT").unwrap()), recording::write(&states)).unwrap();
+}
