@@ -11,7 +11,7 @@
 
 mod draft;
 mod judge;
-mod model;
+pub(crate) mod model;
 pub(crate) mod order;
 pub(crate) mod shell;
 pub mod text;

@@ -2,7 +2,7 @@
 
 pub use crate::diff::lines::{Change as LineChange, changes as changed_lines};
 pub use crate::findings::mark_free_text;
-pub use crate::install::connect::address_of_other_release;
+pub use crate::install::connect::other_address::OtherAddress;
 pub use crate::plan::read::planned_sets::planned_sets;
 pub use crate::render::CHART_FILE;
 pub use crate::render::check::finished::reported_rules;
@@ -19,7 +19,9 @@ pub mod ownership {
 pub mod parts {
     pub use crate::objects::hook::Hook;
     pub use crate::plan::application::ApplicationChange;
-    pub use crate::releases::parts::{Parts, has_hook_annotation, is_workload, take_hooks, take_old_hooks};
+    pub use crate::releases::database_workloads::{database_workload, is_backup_job};
+    pub use crate::releases::parts::{Parts, take_hooks, take_old_hooks};
+    pub use crate::releases::roles::{ObjectRole, Roles, has_hook_annotation, is_workload};
     pub use crate::render::check::hooks::{helm_findings, kubectl_warning};
 }
 

@@ -27,7 +27,7 @@ use serde_json::Value;
 pub use crate::compat::{schedule, stream};
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
-pub(crate) use references::{needed_by, needed_objects, used_objects};
+pub(crate) use references::{has_host, named_objects, needed_by, needed_objects, used_objects, visit};
 use views::ObjectExt as _;
 pub(crate) use views::{list, text};
 
@@ -163,9 +163,9 @@ impl Manifest {
 
     /// Returns whether it has the labels that the chart gives to the objects of the database.
     pub(crate) fn has_database_labels(&self) -> bool {
-        self.label("helm.sh/chart").is_some()
-            && (self.is_from_chart() || self.has_rqlite_label())
-            && !self.has_application_label()
+        // Helm overwrites the label `managed-by`, and `nameOverride` changes the name.
+        let is_ours = |chart: &str| self.is_from_chart() || self.has_rqlite_label() || chart.starts_with("rqlite-");
+        self.label("helm.sh/chart").is_some_and(is_ours) && !self.has_application_label()
     }
 
     /// Returns whether it has the component label of `chart.labels`.

@@ -44,7 +44,7 @@ use rqchart_core::release::KubeVersion;
 
 use crate::Manifest;
 use crate::objects::release_namespace;
-use crate::releases::parts;
+use crate::releases::{parts, roles};
 use application::ApplicationChange;
 use read::{defaults, normalize};
 
@@ -122,7 +122,7 @@ pub fn as_applied(live: &[Manifest], new: &[Manifest]) -> Vec<Manifest> {
 #[doc(hidden)] // for rqchart-live
 pub fn differences(old: &[Manifest], new: &[Manifest]) -> Vec<rqchart_core::plan::ObjectChange> {
     let (old, new) = (as_applied(old, new), normalize::normalize_new(new, release_namespace(new)));
-    compare::fields::changed_objects(&old, &new, KubeVersion::DEFAULT)
+    compare::fields::changed_objects(&[&*old, &*new].map(roles::Roles::read), KubeVersion::DEFAULT)
         .into_iter()
         .map(|changed| changed.change)
         .collect()
@@ -162,7 +162,7 @@ pub fn plan_with(
         let mut sides = read::run(old, new, version, options);
         order::run(judge::run(compare::run(&mut sides)), |objects| adapt(sources(objects)))
     };
-    if old.iter().chain(new).any(parts::has_hook_annotation) {
+    if old.iter().chain(new).any(roles::has_hook_annotation) {
         let (mut old, mut new) = (old.to_vec(), new.to_vec());
         let hooks = parts::take_hooks(&mut new);
         let old_hooks = parts::take_old_hooks(&mut old, (&new, &hooks));

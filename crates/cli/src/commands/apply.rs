@@ -200,7 +200,7 @@ impl ApplyArgs {
 
 /// Whether no install has succeeded yet. Such a release stays, and the same command must be able to finish or correct it.
 fn is_first_install(history: &[Revision]) -> bool {
-    history.first().is_some_and(|first| first.description == "install")
+    history.first().is_some_and(|first| first.is_install)
         && history.iter().all(|revision| revision.status != RevisionStatus::Succeeded)
 }
 

@@ -253,7 +253,7 @@ async fn status(cluster: &Cluster, desired: &Desired) -> Status {
     let status = Box::pin(async { cluster.release(Some(desired.release())).await?.status().await }).await;
     let mut status = status.unwrap_or_default();
     let is_noise = |it: &Problem| match it.id {
-        ProblemKind::NotChecked => !it.message.starts_with("the application"),
+        ProblemKind::NotChecked => !it.hides_workloads,
         id => id == ProblemKind::KnownBugs,
     };
     status.problems.retain(|problem| !is_noise(problem));

@@ -146,7 +146,8 @@ impl Side {
     pub(crate) fn release(&self) -> Option<ReleaseName> {
         let (name, object) = match self {
             Self::Manifests(Ok(manifests), _) => {
-                let set = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?;
+                let sets = manifests.iter().filter(|manifest| manifest.kind == "StatefulSet");
+                let set = sets.min_by_key(|set| !rqchart::plan::inventory::is_database(set))?;
                 (set.release()?, set)
             }
             Self::Clusters(manifests, _) => {

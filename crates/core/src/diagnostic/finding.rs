@@ -44,6 +44,9 @@ pub struct Finding {
     #[doc(hidden)] // what it hides only in the quoted lines
     #[serde(skip)]
     pub free_text_in_lines: Vec<String>,
+    #[doc(hidden)] // the name of the object or template in its message, which `masked` doesn't hide
+    #[serde(skip)]
+    pub subject: Option<String>,
 }
 
 /// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
@@ -93,6 +96,15 @@ impl Finding {
         masked.hide(&self.free_text_in_lines);
         (masked.diagnostic.message, masked.diagnostic.hint) = sentences;
         masked
+    }
+
+    /// Begins the message with the kind and the name of an object.
+    #[doc(hidden)] // for rqchart
+    #[must_use]
+    pub fn about(mut self, kind: &str, name: &str) -> Self {
+        self.diagnostic.message.insert_str(0, &format!("{kind} {name}: "));
+        self.subject = Some(name.to_owned());
+        self
     }
 
     /// Adds the rule that reports it.
@@ -164,6 +176,7 @@ impl From<Diagnostic> for Finding {
             rendered_lines: Vec::new(),
             free_text: Vec::new(),
             free_text_in_lines: Vec::new(),
+            subject: None,
         }
     }
 }

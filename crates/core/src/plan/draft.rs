@@ -7,6 +7,7 @@ use super::model::actual::Actual;
 use super::model::change::{Fate, ObjectChange};
 use super::model::concern::{Concern, Context, Remedy};
 use super::model::consequence::{Consequence, ConsequenceKind, PlanVerdict};
+use super::model::role::ObjectRole;
 use super::model::source::Sources;
 use super::model::state::{Set, State};
 use super::model::step::Step;
@@ -298,9 +299,27 @@ impl<'a> Draft<'a> {
         self.touches(set, "spec.template")
     }
 
-    /// The first Secret in which this key changes.
+    /// The first Secret of the database in which this key changes.
     pub(super) fn changed_secret(&self, key: &str) -> Option<&'a ObjectChange> {
-        self.objects.iter().find(|it| it.kind == "Secret" && it.fields.iter().any(|field| field.path.contains(key)))
+        let mut secrets = self.objects.iter().filter(|it| it.kind == "Secret" && !it.is_application());
+        secrets.find(|it| it.fields.iter().any(|field| field.path.contains(key)))
+    }
+
+    /// The changed objects that have a role.
+    pub(super) fn objects_with(&self, role: ObjectRole) -> Vec<&'a ObjectChange> {
+        // Programs that call this crate directly give no roles, but only the chart's default names.
+        let default_role =
+            |object: &ObjectChange| match (&*object.kind, object.name.strip_prefix(&self.new.voters()?.name)?) {
+                ("ConfigMap", "-scripts") => Some(ObjectRole::Scripts),
+                ("Service", "-client") => Some(ObjectRole::ClientService),
+                _ => None,
+            };
+        self.objects.iter().filter(|object| object.role.or_else(|| default_role(object)) == Some(role)).collect()
+    }
+
+    /// Whether a StatefulSet belongs to the application, so that its pods say nothing about the database.
+    pub(super) fn is_application(&self, set: &Set) -> bool {
+        self.context.application_sets.contains(&set.name)
     }
 
     /// The consequences, the most severe first, and the steps in the order of their phases.

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{Secret, Service};
+use k8s_openapi::api::core::v1::{ConfigMap, Secret, Service};
 use rqchart::Manifest;
-use rqchart::internal::views::{ObjectExt as _, entries, has_labels, items};
+use rqchart::internal::views::{ObjectExt as _, entries, items};
 use rqchart::users::{ADDRESS_KEY, client_keys};
 use rqchart_core::internal::{POD_USERS, password_key};
 use rqchart_core::settings::{Password, Permission, Username};
@@ -17,7 +17,7 @@ use serde_json::{Map, Value, json};
 use crate::connect::commands::Commands;
 use crate::connect::release::Release;
 use crate::connect::rqlite::{Mounted, parse_users};
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, permitted};
 use crate::observe::owner::Owner;
 use crate::options::Login;
 
@@ -139,9 +139,7 @@ impl Release {
     /// Returns the URL of the client Service, if there is one.
     async fn address(&self, set: &Manifest) -> Result<Option<String>> {
         let mut objects = self.api.list::<Service>("").await?;
-        let labels = set.as_set().template().labels();
-        objects.retain(|service| service.spec()["selector"].as_object().is_some_and(|it| has_labels(labels, it)));
-        objects.sort_by_key(|service| !service.name.ends_with("-client"));
+        objects.extend(permitted(self.api.get::<ConfigMap>(&self.scripts).await)?.flatten());
         objects.push(set.clone());
         Ok(rqchart::connect::address(&objects))
     }

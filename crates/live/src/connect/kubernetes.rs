@@ -17,6 +17,7 @@ use k8s_openapi::Resource;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::LogParams;
 use rqchart::Manifest;
+use rqchart::internal::parts::{ObjectRole, database_workload};
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::pod_selector;
 use serde_json::{Value, json};
@@ -152,12 +153,12 @@ pub(crate) fn runs_rqlite(object: &Manifest) -> bool {
 
 /// Whether a StatefulSet is the pool of readers.
 pub(crate) fn is_readers(set: &Manifest) -> bool {
-    set.as_set().selector().match_labels().get("app.kubernetes.io/component").is_some_and(|it| it == "reader")
+    database_workload(set) == Some(ObjectRole::Readers)
 }
 
 /// Whether an object is the ConfigMap with the scripts of a release that has `initSql`.
 pub(crate) fn has_init_sql(object: &Value) -> bool {
-    object["kind"] == "ConfigMap" && object["data"]["init.sh"].is_string()
+    object["kind"] == "ConfigMap" && ["init.sh", "cluster.env"].iter().all(|file| object["data"][file].is_string())
 }
 
 /// Returns a reference to a StatefulSet. It doesn't block a deletion, which needs another permission in some clusters.

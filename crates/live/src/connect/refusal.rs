@@ -14,6 +14,10 @@ pub(crate) enum Refusal<'a> {
     MissingPermission,
     /// The object's name, address or port is in use. The server finds that only in a valid object.
     Taken,
+    /// The namespace or the kind of a new object doesn't exist.
+    NoPlace,
+    /// The ServiceAccount of a pod doesn't exist yet.
+    MissingAccount,
     /// Any quota is used up.
     Quota,
     /// The quota with this name is used up, and not its limit for one StorageClass.
@@ -39,6 +43,8 @@ impl Refusal<'_> {
         match self {
             Self::MissingPermission => says("\" cannot "),
             Self::Taken => status.reason == "AlreadyExists" || says("is already allocated"),
+            Self::NoPlace => status.code == 404,
+            Self::MissingAccount => says("looking up service account"),
             Self::Quota => says("exceeded quota"),
             Self::GeneralQuota(name) => says(&format!("exceeded quota: {name},")) && !says(".storageclass."),
             Self::MissingObject => [

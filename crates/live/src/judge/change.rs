@@ -132,9 +132,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     // The steps of the application. A repair has none.
     let has_hooks = application::has_hooks(&later);
     let is_repair = first_backup == Ok(None)
-        && (is_broken
-            || change.has_moved_volumes
-            || puts_back && application::changes_database(&plan.objects, &planned));
+        && (is_broken || change.has_moved_volumes || puts_back && application::changes_database(&plan.objects));
     if !is_repair {
         change.application_steps = later.add_to(plan);
     } else if has_hooks {
@@ -156,7 +154,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
         warnings.push(format!("the volumes come from another release, so this change can't succeed before: {recover}"));
     }
     warnings.extend(dropped_chart::warning(history, desired, &Target::new(&desired.release, &facts.namespace)));
-    let address = facts.users.and_then(|users| foreign_address(&commands, &users, &desired.objects));
+    let address = facts.foreign_address.map(|address| foreign_address(&commands, &address));
     warnings.extend(address.map(|problem| format!("{}. To correct it: {}", problem.message, problem.next)));
     let unloaded = backups::unloaded_backup(history).zip(facts.data);
     let unloaded = unloaded.map(|(backup, data)| backups::check_unloaded(backup, data, &commands)).transpose();

@@ -39,6 +39,10 @@ pub struct Problem {
     pub id: ProblemKind,
     /// Whether the release is unhealthy because of it. Otherwise it is a warning.
     pub is_error: bool,
+    /// Whether it says that the application's workloads couldn't be read.
+    #[doc(hidden)] // for the CLI
+    #[serde(skip)]
+    pub hides_workloads: bool,
     /// What is wrong, and why.
     pub message: String,
     /// The next command, or what else to do.
@@ -138,11 +142,15 @@ pub enum ProblemKind {
 
 impl Problem {
     fn error(id: ProblemKind, message: String, next: String) -> Self {
-        Self { id, is_error: true, message, next, if_lost: None, node: None, secret: None }
+        Self { id, is_error: true, hides_workloads: false, message, next, if_lost: None, node: None, secret: None }
     }
 
     pub(crate) fn warning(id: ProblemKind, message: String, next: String) -> Self {
         Self { is_error: false, ..Self::error(id, message, next) }
+    }
+
+    pub(crate) fn hiding_workloads(self) -> Self {
+        Self { hides_workloads: true, ..self }
     }
 
     fn about(self, node: &str) -> Self {

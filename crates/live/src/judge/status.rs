@@ -143,14 +143,16 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     problems.extend(problems::find(&seen, &known));
     problems.extend(problems::application::locked_out(&seen, &facts.closed));
     problems.extend(problems::application::find(&seen, &facts.load));
-    problems.extend(neighbours::find(&seen.commands, &objects.live, &facts.sets));
+    problems.extend(neighbours::shared_services(&objects.live, &facts.sets));
+    problems.extend(facts.foreign_address.map(|address| neighbours::foreign_address(&seen.commands, &address)));
     let workloads = facts.workloads;
-    unknown.extend(workloads.unread.into_iter().map(|error| ("the application's workloads", error)));
     if !seen.is_paused() {
         problems.extend(problems::workloads::find(&seen.commands, &workloads.seen));
     }
     problems.sort_by_key(|problem| !problem.is_error);
     problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
+    let unread = workloads.unread.iter().map(|error| Problem::not_checked("the application's workloads", error));
+    problems.extend(unread.map(Problem::hiding_workloads));
     problems.extend(facts.last_revision.as_ref().and_then(unfinished_revision));
     problems.extend(Problem::random_in_schema(&hazards));
     let leader = seen.leader();

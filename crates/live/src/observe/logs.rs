@@ -68,7 +68,9 @@ impl Release {
     pub async fn logs(&self, options: &LogOptions) -> Result<Logs> {
         let mut pods = self.database_pods().await?;
         let mut helpers = self.api.list::<Pod>(&rqchart::plan::inventory::selector(self.name())).await?;
-        helpers.retain(|pod| pod.has_rqlite_label() && pods.iter().all(|known| known.name != pod.name));
+        // The pods of the database's jobs have the label that its NetworkPolicy selects.
+        let is_of_database = |pod: &Manifest| pod.label("rqchart/pods-of").is_some() || pod.has_rqlite_label();
+        helpers.retain(|pod| is_of_database(pod) && pods.iter().all(|known| known.name != pod.name));
         pods.append(&mut helpers);
         let containers = pods.iter().flat_map(|pod| started(pod, options.previous).map(|it| (&*pod.name, it)));
         let reads: Vec<_> = containers.map(|(pod, container)| self.log_lines(pod, container, options)).collect();

@@ -1,7 +1,9 @@
 //! Fetches the objects that a release should have: those of its last revision, and those that its StatefulSets refer to.
 
 use futures_util::future::join_all;
+use k8s_openapi::api::core::v1::Service;
 use rqchart::Manifest;
+use rqchart::internal::OtherAddress;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::LAST_APPLIED;
 use rqchart::plan::inventory::named_by_scripts;
@@ -61,13 +63,18 @@ impl ReleaseObjects {
         self.live.iter().filter(|object| runs_rqlite(object))
     }
 
+    pub(crate) async fn foreign_address(&self, api: &Api) -> Option<ForeignAddress> {
+        let users = self.find(&stub("Secret", users_secret(&self.live)?))?;
+        foreign_address(api, users, &self.live).await
+    }
+
     fn references(&self) -> Vec<Manifest> {
         let named = self.live.iter().flat_map(named_by_scripts).map(|(kind, name)| stub(kind, &name));
         // A revision knows better, because a patch can remove an object.
         named.filter(|_| self.revision.is_none()).chain(needed_by(&self.sets().cloned().collect::<Vec<_>>())).collect()
     }
 
-    /// Returns the Services for clients by their default names. The values can turn them off.
+    /// Returns where to look for the Services that no script names. `status` may not list Services, and roles say what it has found.
     fn usual_services(&self) -> Vec<Manifest> {
         let name = |set: &Manifest| if is_readers(set) { set.name.clone() } else { format!("{}-client", set.name) };
         self.sets().filter(|_| self.revision.is_none()).map(|set| stub("Service", &name(set))).collect()
@@ -95,6 +102,19 @@ impl ReleaseObjects {
 /// Returns the name of the Secret with the users of a release's objects.
 pub(crate) fn users_secret(objects: &[Manifest]) -> Option<&str> {
     objects.iter().find(|it| runs_rqlite(it))?.as_set().template().volume("auth").secret_name()
+}
+
+/// Returns the address in the Secret `users`, if it leads to another release than that of `objects`.
+pub(crate) async fn foreign_address(api: &Api, users: &Manifest, objects: &[Manifest]) -> Option<ForeignAddress> {
+    let address = OtherAddress::find(users, objects)?;
+    let service = api.in_namespace(Some(&address.namespace)).get::<Service>(&address.service).await.ok().flatten();
+    address.is_other_release(service.as_ref(), objects).then(|| ForeignAddress { secret: users.name.clone(), address })
+}
+
+/// A Secret of users whose address leads to another release.
+pub(crate) struct ForeignAddress {
+    pub(crate) secret: String,
+    pub(crate) address: OtherAddress,
 }
 
 /// Returns an object with only a kind and a name.

@@ -41,6 +41,9 @@ pub struct Revision {
     pub status: RevisionStatus,
     /// What it does: `install`, `change` or `rollback to 3`.
     pub description: String,
+    /// Whether the release had no database before it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_install: bool,
     /// Why it has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
@@ -255,6 +258,7 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         time: Timestamp::UNIX_EPOCH,
         status: *status,
         description: "change".to_owned(),
+        is_install: false,
         failure: None,
         stranded_pods: Vec::new(),
         values: Value::Null,

@@ -14,6 +14,7 @@ use k8s_openapi::api::batch::v1::CronJob;
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
 use rqchart::internal::job_with_same_names;
+use rqchart::internal::parts::is_backup_job;
 use rqchart::internal::views::{ObjectExt as _, PodView};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -113,8 +114,9 @@ impl Release {
 
     /// Returns the CronJob that mounts the release's scripts, and the name of another whose backups have the same names.
     pub(crate) async fn cron_job(&self) -> Result<Option<(Manifest, Option<String>)>> {
-        let is_own =
-            |job: &&Manifest| PodView::template_of(job).volume("scripts").config_map_name() == Some(&self.scripts);
+        let is_own = |job: &&Manifest| {
+            is_backup_job(job) && PodView::template_of(job).volume("scripts").config_map_name() == Some(&self.scripts)
+        };
         let jobs = self.api.list::<CronJob>("").await?;
         Ok(jobs.iter().find(is_own).map(|own| (own.clone(), job_with_same_names(own, &jobs).map(|it| it.name.clone()))))
     }

@@ -13,7 +13,7 @@ use crate::observe::client_load::ClientLoad;
 use crate::observe::gather::{Depth, LiveObservation};
 use crate::observe::observation::{BackupFault, Backups};
 use crate::observe::old_upload::OldUpload;
-use crate::observe::release_objects::{ReleaseObjects, stub};
+use crate::observe::release_objects::{ForeignAddress, ReleaseObjects, stub};
 use crate::observe::revision::{Revision, newest, settled};
 use crate::observe::schema;
 use crate::observe::start_files::OutdatedFile;
@@ -38,6 +38,7 @@ pub(crate) struct StatusFacts {
     pub(crate) load: ClientLoad,
     pub(crate) hazards: Vec<Hazard>,
     pub(crate) workloads: Workloads,
+    pub(crate) foreign_address: Option<ForeignAddress>,
 }
 
 impl Release {
@@ -53,13 +54,14 @@ impl Release {
         pods.retain(|pod| current.seen.pod(&pod.name).is_some_and(|it| it.has_lost_its_kubelet || !it.is_unreachable));
         let is_uploading = |set| PodView::template_of(set).containers().any(|it| it.flag("auto-backup").is_some());
         let uploads = current.sets.iter().any(is_uploading);
-        let (tls, upload_faults, outdated, old_uploads, load, closed, workloads) = tokio::join!(
+        let (tls, upload_faults, outdated, old_uploads, load, closed, foreign_address, workloads) = tokio::join!(
             Box::pin(self.certificates(&current.pods, Some(&current.seen))),
             Box::pin(self.upload_faults(&current)),
             Box::pin(self.outdated_files(&pods, &objects.live)),
             Box::pin(async { if uploads { self.old_uploads(&current.seen).await } else { Vec::new() } }),
             Box::pin(self.client_load(&current)),
             Box::pin(self.closed_services(&objects)),
+            Box::pin(objects.foreign_address(&self.api)),
             Box::pin(self.workloads(last_revision.as_ref().filter(|_| objects.owner.is_none())))
         );
         let hazards = schema::hazards(&current).await;
@@ -82,6 +84,7 @@ impl Release {
             load,
             hazards,
             workloads,
+            foreign_address,
         })
     }
 

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, is_within};
 use rqchart_core::internal::CUSTOM;
-use rqchart_core::kinds;
 use serde_json::Value;
 
 use crate::values::Merged;
@@ -55,14 +54,8 @@ pub(crate) fn mark_in_manifest(finding: &mut Finding, object: &BTreeMap<String, 
 /// Keeps messages from hiding text that is a part of some names, or of that of the finding's object or template.
 /// Quoted lines still hide it, because a password can equal a name.
 pub(crate) fn show_names(finding: &mut Finding, names: &[&str]) {
-    // Such a message begins like `CronJob shop-backup: `.
-    let object = finding.diagnostic.message.split_once(": ").and_then(|(start, _)| start.split_once(' '));
-    let object =
-        object.filter(|(kind, name)| kinds::find(kind).is_some() && !name.contains([' ', '"'])).map(|(_, name)| name);
-    let template = finding.diagnostic.message.split_once(": ").map(|(start, _)| start);
-    let template = template.filter(|start| start.starts_with("templates/") && !start.contains(' '));
-    let is_in_name =
-        |text: &mut String| names.iter().chain(&object).chain(&template).any(|name| name.contains(&**text));
+    let subject = finding.subject.as_deref();
+    let is_in_name = |text: &mut String| names.iter().chain(&subject).any(|name| name.contains(&**text));
     finding.free_text_in_lines.extend(finding.free_text.extract_if(.., is_in_name));
 }
 

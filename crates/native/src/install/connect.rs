@@ -1,6 +1,7 @@
 //! How clients reach a release: its addresses, and commands to copy.
 
 mod application;
+pub(crate) mod other_address;
 mod programs;
 
 use rqchart_core::plan::quoted;
@@ -8,10 +9,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::Manifest;
-use crate::install::users::ADDRESS_KEY;
 use crate::objects::release_namespace;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, list, text};
-use crate::uploads::file_text;
+use crate::releases::database_workloads::is_backup_job;
+use crate::releases::roles::{ObjectRole, Roles};
 
 #[doc(hidden)] // for the page
 pub use application::{Application, application};
@@ -53,12 +54,13 @@ pub struct Route {
     pub snippets: Vec<Snippet>,
 }
 
-const COMPONENT: &str = "app.kubernetes.io/component";
 const LOCALHOST: &str = "localhost:4001";
 
 /// What the snippets depend on.
 #[derive(Clone, Copy)]
 struct Client<'a> {
+    /// The pods of the voters. Readers have the same settings.
+    pod: PodView<'a>,
     /// The Service for clients.
     service: &'a str,
     namespace: &'a str,
@@ -130,8 +132,7 @@ fn ingress_address(manifests: &[Manifest], service: &str) -> Option<String> {
 
 /// Returns commands that make a scheduled backup now and show its log. `None` if the manifests have no such backup.
 pub fn backup_test(manifests: &[Manifest]) -> Option<String> {
-    let is_backup = |job: &&Manifest| PodView::template_of(job).label(COMPONENT) == Some("backup");
-    let cron_job = manifests.iter().filter(|manifest| manifest.kind == "CronJob").find(is_backup)?;
+    let cron_job = manifests.iter().find(|it| is_backup_job(it))?;
     let kubectl = format!("kubectl --namespace {}", quoted(cron_job.namespace.as_deref().unwrap_or("default")));
     let (name, job) = (quoted(&cron_job.name), quoted(&format!("{}-test", cron_job.name)));
     Some(format!(
@@ -147,20 +148,6 @@ pub fn address(manifests: &[Manifest]) -> Option<String> {
     Client::find(manifests).as_ref().map(Client::address)
 }
 
-/// Returns the host in the key `address` of the users' Secret, if that is the Service of another release. Also returns the right address.
-#[doc(hidden)] // for rqchart-live
-pub fn address_of_other_release(users: &Manifest, manifests: &[Manifest]) -> Option<(String, String)> {
-    let (own, url) = (Client::find(manifests)?, file_text(users, ADDRESS_KEY)?);
-    let host = url.trim().rsplit("://").next()?.split('/').next()?.rsplit('@').next()?.split(':').next()?;
-    let other = match host.split('.').collect::<Vec<_>>()[..] {
-        [service] => (service, own.namespace),
-        [service, namespace] | [service, namespace, "svc", ..] => (service, namespace),
-        _ => return None,
-    };
-    // Other names can be those of a proxy in front of this release.
-    (other.0.contains("-client") && other != (own.service, own.namespace)).then(|| (host.to_owned(), own.address()))
-}
-
 /// Returns the name of that Service.
 pub fn service(manifests: &[Manifest]) -> Option<&str> {
     Client::find(manifests).map(|client| client.service)
@@ -168,18 +155,12 @@ pub fn service(manifests: &[Manifest]) -> Option<&str> {
 
 impl<'a> Client<'a> {
     fn find(manifests: &'a [Manifest]) -> Option<Self> {
-        // The readers' StatefulSet, if there is one, has the same settings.
-        let pod = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?.as_set().template();
+        let roles = Roles::read(manifests);
+        let pod = roles.find(ObjectRole::Voters)?.as_set().template();
         let has_flag = |flag: &str| pod.containers().flat_map(ContainerView::args).any(|arg| arg.starts_with(flag));
-        let is_for_clients = |manifest: &&Manifest| {
-            let selector = &manifest.spec()["selector"];
-            manifest.kind == "Service"
-                && manifest.spec()["clusterIP"] != "None"
-                && selector[COMPONENT] == "database"
-                && selector["statefulset.kubernetes.io/pod-name"].is_null()
-        };
-        let service = manifests.iter().find(is_for_clients)?;
+        let service = roles.find(ObjectRole::ClientService)?;
         Some(Self {
+            pod,
             service: &service.name,
             namespace: release_namespace(manifests).unwrap_or("default"),
             port: list(&service.object, "/spec/ports").next()?["port"].as_u64()?,

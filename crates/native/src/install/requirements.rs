@@ -14,6 +14,7 @@ use serde_json::Value;
 use crate::Manifest;
 use crate::objects::release_namespace;
 use crate::objects::views::{ObjectExt as _, PodView, list, map, text};
+use crate::releases::database_workloads::{database_workload, is_backup_job};
 use store::StoreSecret;
 
 /// An object or a bucket that must exist before the manifests are applied.
@@ -240,12 +241,13 @@ impl Search<'_> {
         for secret in list(spec, "/imagePullSecrets") {
             self.add("Secret", text(secret, "/name"), "the image registry", &[".dockerconfigjson"]);
         }
-        if manifest.kind == "CronJob" && !manifest.is_extra() {
+        if is_backup_job(manifest) {
             self.read_backup_job(pod);
         }
         for volume in pod.volumes() {
             self.add("PersistentVolumeClaim", text(volume, "/persistentVolumeClaim/claimName"), &user, &[]);
-            let (purpose, keys) = volume_use(text(volume, "/name").unwrap_or_default()).unwrap_or((&user, &[]));
+            let known_use = database_workload(manifest).and_then(|_| volume_use(text(volume, "/name")?));
+            let (purpose, keys) = known_use.unwrap_or((&user, &[]));
             for source in list(volume, "/projected/sources").chain([volume]) {
                 self.add_source(&source["secret"], "Secret", purpose, keys);
                 self.add_source(&source["configMap"], "ConfigMap", purpose, keys);

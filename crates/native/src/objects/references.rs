@@ -1,9 +1,9 @@
-//! Finds the objects that a pod needs.
+//! Finds the objects that a pod or another object refers to.
 
 use serde_json::Value;
 
-use super::text;
-use super::views::PodView;
+use super::views::{ObjectExt as _, PodView, entries};
+use super::{Manifest, text};
 
 /// Fields of pods that name another object: the field, the key of the name in it, and the kind.
 const REFERENCES: &[(&str, &str, &str)] = &[
@@ -56,4 +56,45 @@ fn collect_references<'v>(key: &str, value: &'v Value, with_optional: bool, foun
         }
         _ => {}
     }
+}
+
+/// Returns the names in the `spec` of an object that may be those of other objects, each with its kind if the field shows it.
+pub(crate) fn named_objects(object: &Manifest) -> Vec<(Option<&str>, &str)> {
+    let mut found = Vec::new();
+    visit("", object.spec(), &mut |field, value| {
+        let kind = value["kind"].as_str().or(match field {
+            "service" | "services" | "backendRef" | "backendRefs" => Some("Service"),
+            "parentRefs" => Some("Gateway"),
+            "issuerRef" => Some("Issuer"),
+            "scaleTargetRef" => Some("Deployment"), // KEDA's default
+            "ports" | "port" | "groups" | "metric" | "resource" | "headers" => return,
+            _ => None,
+        });
+        found.extend(value["name"].as_str().map(|name| (kind, name)));
+        found.extend(value["secretName"].as_str().map(|name| (Some("Secret"), name)));
+        found.extend(value["host"].as_str().map(|name| (Some("Service"), name)));
+    });
+    found
+}
+
+/// Calls a function for a value and all values in it, each with the key of the field that contains it.
+pub(crate) fn visit<'v>(key: &'v str, value: &'v Value, call: &mut impl FnMut(&'v str, &'v Value)) {
+    call(key, value);
+    match value {
+        Value::Array(list) => list.iter().for_each(|entry| visit(key, entry, call)),
+        Value::Object(map) => map.iter().for_each(|(key, value)| visit(key, value, call)),
+        _ => {}
+    }
+}
+
+/// Whether the variables, arguments or files of an object have the name of a Service as a word. `mysql` and `init.sql` don't have `sql`.
+pub(crate) fn has_host(object: &Manifest, service: &str) -> bool {
+    let mut texts: Vec<_> =
+        ["data", "stringData"].iter().flat_map(|field| entries(&object.object[field]).values()).collect();
+    visit("", object.spec(), &mut |field, value| {
+        texts.extend(matches!(field, "value" | "args" | "command").then_some(value));
+    });
+    let is_delimiter = |c: char| !(c.is_ascii_alphanumeric() || "-_.".contains(c));
+    let mut words = texts.into_iter().filter_map(Value::as_str).flat_map(|text| text.split(is_delimiter));
+    words.any(|word| word.trim_start_matches('-').split('.').next() == Some(service))
 }

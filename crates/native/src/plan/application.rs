@@ -10,7 +10,8 @@ use super::{differences, state};
 use crate::Manifest;
 use crate::objects::hook::Hook;
 use crate::objects::uses;
-use crate::releases::parts::{Parts, is_workload};
+use crate::releases::parts::Parts;
+use crate::releases::roles::is_workload;
 use crate::releases::running::is_database;
 
 /// The kinds whose change reaches the running application. New objects of these kinds don't, and a hook may need them.

@@ -13,6 +13,7 @@ use rqchart_core::plan::Fate;
 
 use super::read::{Sides, normalize, sets};
 use crate::objects::by_identity;
+use crate::releases::roles::Roles;
 use crate::releases::scope::Scope;
 use fields::{Changed, changed_objects};
 
@@ -20,14 +21,17 @@ pub(super) struct Changes<'a> {
     pub(super) sides: &'a Sides<'a>,
     pub(super) objects: Vec<Changed<'a>>,
     pub(super) scope: Scope<'a>,
+    /// Those of the old and the new objects.
+    pub(super) roles: [Roles<'a>; 2],
 }
 
 pub(super) fn run<'a>(sides: &'a mut Sides<'_>) -> Changes<'a> {
     reveal_lost_fields(sides);
-    let mut objects = changed_objects(&sides.old.objects, &sides.new.objects, sides.version);
+    let roles = sides.objects().map(Roles::read);
+    let mut objects = changed_objects(&roles, sides.version);
     objects.retain(|it| it.change.change != Fate::Removed || !sides.unowned.contains(&it.manifest.identity(None)));
     let scope = if objects.is_empty() { Scope::default() } else { Scope::read(sides.objects()) };
-    Changes { sides, objects, scope }
+    Changes { sides, objects, scope, roles }
 }
 
 /// An update keeps the fields of others. A replaced StatefulSet lacks them, so they are differences, and its pods restart.
@@ -37,7 +41,7 @@ fn reveal_lost_fields(sides: &mut Sides<'_>) {
     for set in sides.old.objects.iter_mut().filter(|it| it.kind == "StatefulSet") {
         let live = live.get(&set.identity(None)).copied();
         let Some((live, new)) = live.zip(new.get(&set.identity(None)).copied()) else { continue };
-        if changed_objects(from_ref(set), from_ref(new), sides.version)
+        if changed_objects(&[from_ref(set), from_ref(new)].map(Roles::read), sides.version)
             .iter()
             .any(|it| it.change.change == Fate::Replaced)
         {

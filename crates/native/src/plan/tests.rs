@@ -20,7 +20,7 @@ fn object(kind: &str, body: &str) -> Vec<Manifest> {
 }
 
 fn changed_objects(old: &[Manifest], new: &[Manifest]) -> Vec<ObjectChange> {
-    let changes = compare::fields::changed_objects(old, new, KubeVersion::DEFAULT);
+    let changes = compare::fields::changed_objects(&[old, new].map(roles::Roles::read), KubeVersion::DEFAULT);
     changes.into_iter().map(|changed| changed.change).collect()
 }
 

@@ -1,13 +1,9 @@
-//! Tells the database's objects from those of the application, and from hooks. It needs only the objects, wherever they come from.
+//! Sorts the objects of a release by their roles into the three parts of a change: the database, the hooks and the application.
 
-use super::rendered_release::RenderedRelease;
-use super::running::{is_database, scripts_of};
-use super::scope::Scope;
+use super::roles::{ObjectRole, Roles, has_hook_annotation};
 use crate::Manifest;
-use crate::objects::views::{ObjectExt as _, PodView};
-use crate::objects::{hook, is_same, release_namespace, with_object};
-
-const NAME: &str = "app.kubernetes.io/name";
+use crate::objects::is_same;
+use crate::objects::views::ObjectExt as _;
 
 /// The objects of a release, sorted by what they are for.
 #[derive(Debug, Default)]
@@ -23,34 +19,12 @@ pub struct Parts<'a> {
 impl<'a> Parts<'a> {
     /// Sorts the objects of one release.
     pub fn read(objects: &'a [Manifest]) -> Self {
-        let releases: Vec<_> = objects.iter().filter_map(RenderedRelease::find).collect();
-        let (database, others): (Vec<_>, Vec<_>) =
-            objects.iter().partition(|it| is_rendered_for_database(it, &releases));
-        let mut parts = Self { database, ..Self::default() };
-        if others.is_empty() {
-            return parts;
+        let roles = Roles::read(objects);
+        Self {
+            database: roles.filter(ObjectRole::is_database),
+            application: roles.filter(ObjectRole::is_application),
+            hooks: roles.filter(|role| role == ObjectRole::Hook),
         }
-        let namespace = release_namespace(objects);
-        let in_namespace = |it: &Manifest| with_object(it, it.object.clone(), namespace);
-        let rendered: Vec<_> = parts.database.iter().copied().map(in_namespace).collect();
-        let scope = Scope::read([&rendered, &rendered]);
-        for object in others {
-            // Other objects need these first, and deleting one deletes all of its objects.
-            let holds_objects = matches!(&*object.kind, "Namespace" | "CustomResourceDefinition");
-            if !is_workload(object) && scope.reaches_nodes(&in_namespace(object)) {
-                parts.database.push(object);
-            } else if has_hook_annotation(object) && !holds_objects {
-                parts.hooks.push(object);
-            } else {
-                parts.application.push(object);
-            }
-        }
-        parts
-    }
-
-    /// Whether the application has an object with the kind and name of this one.
-    pub fn is_application(&self, object: &Manifest) -> bool {
-        self.application.iter().any(|it| is_same(it, object))
     }
 }
 
@@ -72,50 +46,11 @@ pub fn take_old_hooks(old: &mut Vec<Manifest>, (ordinary, hooks): (&[Manifest], 
     taken
 }
 
-/// Whether an object asks to be a hook. One that the database needs isn't one.
-pub fn has_hook_annotation(object: &Manifest) -> bool {
-    object.annotation(hook::EVENTS).is_some()
-}
-
-/// Whether an object is a pod or creates pods, also as a custom resource such as a Rollout.
-pub fn is_workload(object: &Manifest) -> bool {
-    object.kind == "Pod"
-        || object.pod_template().is_some()
-        || object.spec()["template"]["spec"]["containers"].is_array()
-}
-
-/// Whether an object stays when its release no longer has it. Volumes, and what is rendered for the database, have rules of their own.
-pub(crate) fn is_kept<'a>(object: &Manifest, release: impl IntoIterator<Item = &'a Manifest>) -> bool {
-    let is_rendered =
-        || is_rendered_for_database(object, &release.into_iter().filter_map(RenderedRelease::find).collect::<Vec<_>>());
+/// Whether an object stays when its release no longer has it. Volumes and built-in objects have rules of their own.
+pub(crate) fn is_kept(object: &Manifest, role: impl FnOnce() -> Option<ObjectRole>) -> bool {
     object.annotation("helm.sh/resource-policy").is_some_and(|policy| policy.trim().eq_ignore_ascii_case("keep"))
-        && !(object.kind.starts_with("PersistentVolume") || is_rendered())
-}
-
-/// `extraObjects` have the labels of the database, too. So an object must also have one of its names, select its pods, or run its scripts.
-pub(crate) fn is_rendered_for_database(object: &Manifest, releases: &[RenderedRelease<'_>]) -> bool {
-    if !is_workload(object) {
-        let suffixes: &[&str] = match &*object.kind {
-            "ConfigMap" => &["-scripts", "-backup", "-cdc", "-dashboard", "-metrics"],
-            "Secret" => &["-auth"],
-            "PersistentVolumeClaim" => &["-backup"],
-            "Certificate" => &["-client-tls", "-node-tls"],
-            _ => &["", "-readers"],
-        };
-        let is_named =
-            |release: &RenderedRelease<'_>| release.suffix(&object.name).is_some_and(|it| suffixes.contains(&it));
-        return object.has_database_labels()
-            && match &*object.kind {
-                "PersistentVolume" => true,
-                "Service" => object.spec()["selector"][NAME].as_str() == object.label(NAME),
-                _ => releases.is_empty() || releases.iter().any(is_named),
-            };
-    }
-    let has_scripts = PodView::template_of(object).volume("scripts").config_map_name().is_some();
-    object.is_binder()
-        || object.kind == "StatefulSet" && scripts_of(object).is_some()
-        || is_database(object) && !object.has_application_label()
-        || object.kind != "Job" && has_scripts && object.has_database_labels()
+        && !object.kind.starts_with("PersistentVolume")
+        && !role().is_some_and(ObjectRole::is_built_in)
 }
 
 #[cfg(test)]

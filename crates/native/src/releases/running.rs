@@ -1,6 +1,7 @@
 //! Releases that run in a cluster: which ones some objects belong to, and how kubectl reads all objects of one.
 
 use rqchart_core::kinds;
+use rqchart_core::plan::is_rqlite_image;
 use rqchart_core::topology::OPTIONAL_APIS;
 
 use crate::Manifest;
@@ -36,7 +37,7 @@ pub struct RunningRelease {
 /// ```
 pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
     let mut releases = Vec::new();
-    for object in objects.iter().filter(|object| object.has_rqlite_label()) {
+    for object in objects.iter().filter(|object| object.has_rqlite_label() || is_database(object)) {
         let Some(name) = object.release() else { continue };
         let namespace = object.namespace.as_deref().or_else(|| release_namespace(objects));
         let release = RunningRelease { name: name.to_owned(), namespace: namespace.map(str::to_owned) };
@@ -56,7 +57,15 @@ pub fn scripts_of(set: &Manifest) -> Option<&str> {
 
 /// Returns whether an object is a StatefulSet of this chart or of the official one, which has only the label.
 pub fn is_database(object: &Manifest) -> bool {
-    object.kind == "StatefulSet" && (object.has_rqlite_label() || scripts_of(object).is_some())
+    // One of `extraObjects` has that label too, but doesn't select its pods by it.
+    let selector = object.as_set().selector().match_labels();
+    let is_official = || {
+        let selects_rqlite =
+            selector.is_empty() || selector.get("app.kubernetes.io/name").is_some_and(|name| name == "rqlite");
+        let has_image = !object.is_from_chart() && is_rqlite_image(object.as_set().rqlite_container().image());
+        object.has_rqlite_label() && !object.has_application_label() && (selects_rqlite || has_image)
+    };
+    object.kind == "StatefulSet" && (scripts_of(object).is_some() || is_official())
 }
 
 /// Returns one call of kubectl that prints the objects and pods of a release, for a plan against the manifests `new`. Secrets are

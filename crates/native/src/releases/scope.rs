@@ -4,12 +4,13 @@ use std::collections::{HashMap, HashSet};
 
 use serde_json::Value;
 
+use super::database_workloads::database_workload;
 use super::members::Members;
 use super::rendered_release::RenderedRelease;
 use crate::Manifest;
-use crate::objects::used_objects;
-use crate::objects::views::{ClaimView, ObjectExt as _, PodView, Selector, entries, has_labels, list, text};
+use crate::objects::views::{ObjectExt as _, PodView, Selector, entries, has_labels, list, text};
 use crate::objects::workloads::{ADDED_TO_PODS, Workloads};
+use crate::objects::{named_objects, used_objects, visit};
 
 /// Kinds that can act on pods without naming or selecting them in a way that is understood here.
 const FAR_REACHING: &[&str] = &[
@@ -102,8 +103,8 @@ pub(crate) struct Scope<'a> {
     others: HashMap<ReleaseLabels<'a>, Vec<RenderedRelease<'a>>>,
     /// The labels of releases that are new.
     installed: HashSet<ReleaseLabels<'a>>,
-    /// The names that lead to a cluster: its Services, Secrets, claims, issuers and classes.
-    names: HashSet<(Option<&'a str>, &'a str)>,
+    /// The objects that lead to a cluster: its StatefulSets, Services, issuers, classes and namespace.
+    names: HashSet<Name<'a>>,
     /// The labels that selectors ask for: a namespace, a key, and a value unless any value matters.
     selected_labels: HashSet<(Option<&'a str>, &'a str, Option<&'a str>)>,
     /// The labels with which the clusters select their pods, by namespace and by the value of the instance label.
@@ -172,18 +173,30 @@ impl<'a> Scope<'a> {
                 self.selected_labels.extend(labels.chain(keys));
             }
         });
-        if !self.is_of_release(manifest) && !self.selects_nodes(manifest) {
-            return;
+        // `extraObjects` have the labels of the database, so the labels aren't enough.
+        let is_own = self.is_of_release(manifest);
+        let is_own_workload = is_own && (self.is_node_set(manifest) || database_workload(manifest).is_some());
+        match &*manifest.kind {
+            "Service" if self.selects_nodes(manifest) || is_own && manifest.spec()["selector"].is_null() => {
+                self.names.insert(name(manifest));
+            }
+            "StatefulSet" if is_own_workload => {
+                self.names.insert(name(manifest));
+            }
+            _ => {}
         }
-        if matches!(manifest.kind.as_str(), "Service" | "StatefulSet") {
-            self.names.insert((namespace, &manifest.name));
+        if is_own && let Some(issuer) = manifest.text("/spec/issuerRef/name") {
+            let kind = manifest.text("/spec/issuerRef/kind").unwrap_or("Issuer");
+            self.names.extend([(namespace, kind, issuer), (None, kind, issuer)]);
         }
-        self.names
-            .extend(manifest.text("/spec/issuerRef/name").into_iter().flat_map(|it| [(namespace, it), (None, it)]));
-        let Some(pod) = manifest.pod_template().filter(|_| self.is_of_release(manifest)) else { return };
-        let classes = manifest.as_set().claim_templates().map(ClaimView::storage_class);
-        let classes = classes.chain(["/spec/priorityClassName", "/spec/runtimeClassName"].map(|it| text(pod, it)));
-        self.names.extend(classes.chain([namespace]).flatten().map(|name| (None, name)));
+        let Some(pod) = manifest.pod_template().filter(|_| is_own_workload) else { return };
+        let classes = manifest.as_set().claim_templates().map(|claim| ("StorageClass", claim.storage_class()));
+        let others = [
+            ("PriorityClass", text(pod, "/spec/priorityClassName")),
+            ("RuntimeClass", text(pod, "/spec/runtimeClassName")),
+            ("Namespace", namespace),
+        ];
+        self.names.extend(classes.chain(others).filter_map(|(kind, name)| Some((None, kind, name?))));
         let side = if is_new { &mut self.new } else { &mut self.old };
         for (kind, name) in used_objects(pod) {
             side.users.entry((namespace, kind, name)).or_default().push(manifest);
@@ -196,8 +209,12 @@ impl<'a> Scope<'a> {
 
     /// Returns whether an object belongs to the release of a running cluster or can reach its pods, before or after.
     pub(crate) fn includes(&self, manifest: &Manifest) -> bool {
-        let mut versions = self.sides().into_iter().filter_map(|side| side.objects.get(&name(manifest)).copied());
-        !self.images.is_empty() && versions.any(|it| self.is_of_release(it) || self.reaches_nodes(it))
+        !self.images.is_empty() && self.versions(manifest).any(|it| self.is_of_release(it) || self.reaches_nodes(it))
+    }
+
+    /// Returns the old and the new version of an object.
+    pub(crate) fn versions(&self, manifest: &Manifest) -> impl Iterator<Item = &'a Manifest> {
+        self.sides().into_iter().filter_map(|side| side.objects.get(&name(manifest)).copied())
     }
 
     /// Returns whether an object belongs to a release that is new.
@@ -229,15 +246,18 @@ impl<'a> Scope<'a> {
             (Some(own), Some(others)) => longest_name(own) >= longest_name(others),
             (own, _) => own.is_some(),
         };
-        release_labels(manifest).is_some_and(has_labels)
-            || self.sides().iter().any(|side| side.voters(manifest).is_some())
+        release_labels(manifest).is_some_and(has_labels) || self.is_node_set(manifest)
+    }
+
+    fn is_node_set(&self, manifest: &Manifest) -> bool {
+        self.sides().iter().any(|side| side.voters(manifest).is_some())
     }
 
     fn is_used(&self, object: Name<'_>) -> bool {
         self.sides().iter().any(|side| side.users.contains_key(&object))
     }
 
-    pub(super) fn reaches_nodes(&self, manifest: &Manifest) -> bool {
+    pub(crate) fn reaches_nodes(&self, manifest: &Manifest) -> bool {
         let namespace = manifest.namespace.as_deref();
         if namespace.is_some() && self.sides().iter().all(|side| !side.nodes.contains_key(&namespace)) {
             return false;
@@ -298,33 +318,22 @@ impl<'a> Scope<'a> {
     fn names_nodes(&self, manifest: &Manifest) -> bool {
         let namespace = manifest.namespace.as_deref();
         let is_secret = |name: &str| self.is_used((namespace, "Secret", name));
-        let mut is_found = match manifest.kind.as_str() {
+        let is_named = match manifest.kind.as_str() {
             "ConfigMap" | "Secret" | "ServiceAccount" | "Service" => return false,
             "ExternalSecret" | "SealedSecret" => is_secret(&manifest.name),
-            kind => (kind == "Issuer" || namespace.is_none()) && self.names.contains(&(namespace, &manifest.name)),
+            _ => self.names.contains(&name(manifest)),
         };
-        visit("", manifest.spec(), &mut |key, value| {
-            if let Some(name) = value.as_str().filter(|_| matches!(key, "name" | "secretName" | "host")) {
-                let is_claim = manifest.text("/spec/claimRef/name") == Some(name)
-                    && self.is_claim_of_nodes(manifest.text("/spec/claimRef/namespace"), name);
-                is_found |=
-                    is_claim || is_secret(name) || namespace.is_some() && self.names.contains(&(namespace, name));
-            }
-        });
-        is_found
+        let claim = manifest.text("/spec/claimRef/name");
+        let is_volume = claim.is_some_and(|it| self.is_claim_of_nodes(manifest.text("/spec/claimRef/namespace"), it));
+        let is_of_cluster = |(kind, name): (Option<&str>, &str)| {
+            let may_be = |other| kind.is_none_or(|kind| kind == other);
+            let is_known = |kind| may_be(kind) && self.names.contains(&(namespace, kind, name));
+            may_be("Secret") && is_secret(name) || is_known("Service") || is_known("StatefulSet")
+        };
+        is_named || is_volume || named_objects(manifest).into_iter().any(is_of_cluster)
     }
 }
 
 fn is_selector(key: &str) -> bool {
     key == "selector" || key.ends_with("Selector") && !matches!(key, "nodeSelector" | "namespaceSelector")
-}
-
-/// Calls a function for a value and all values in it, each with the key of the field that contains it.
-fn visit<'v>(key: &'v str, value: &'v Value, call: &mut impl FnMut(&'v str, &'v Value)) {
-    call(key, value);
-    match value {
-        Value::Array(list) => list.iter().for_each(|entry| visit(key, entry, call)),
-        Value::Object(map) => map.iter().for_each(|(key, value)| visit(key, value, call)),
-        _ => {}
-    }
 }

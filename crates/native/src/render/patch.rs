@@ -88,17 +88,13 @@ fn apply_each(manifests: &mut [Manifest], topology: &Topology) -> Vec<Finding> {
             let mut object = manifest.object.clone();
             match change(&mut object, patch) {
                 Ok(()) => {
-                    findings.extend(
-                        identity::check(&manifest.object, &object, patch, &patch_path, topology)
-                            .into_iter()
-                            .map(Finding::from),
-                    );
+                    findings.extend(identity::check(&manifest.object, &object, patch, &patch_path, topology));
                     manifest.object = object;
                     manifest.path.clone_from(&patch_path);
                 }
                 Err(PatchError { path, message }) => {
-                    let message = format!("{} {}: {message}", manifest.kind, manifest.name);
-                    findings.push(Diagnostic::error(Code::PatchFailed, format!("{patch_path}{path}"), message).into());
+                    let error = Diagnostic::error(Code::PatchFailed, format!("{patch_path}{path}"), message);
+                    findings.push(Finding::from(error).about(&manifest.kind, &manifest.name));
                 }
             }
         }

@@ -4,6 +4,7 @@ use crate::plan::draft::{Draft, Phase};
 use crate::plan::model::action::Action;
 use crate::plan::model::change::{Fate, FieldChange, Hazard, ObjectChange};
 use crate::plan::model::consequence::ConsequenceKind;
+use crate::plan::model::role::ObjectRole;
 
 /// Objects with fields that Kubernetes refuses to change.
 pub(super) fn refused(draft: &mut Draft<'_>) {
@@ -93,16 +94,8 @@ pub(super) fn autoscaler(draft: &mut Draft<'_>) {
 /// Other scripts, which are in a ConfigMap and not in the pod template.
 pub(super) fn scripts(draft: &mut Draft<'_>) {
     let is_script = |field: &FieldChange| field.path.starts_with("data[") && field.path.ends_with(".sh]");
-    let changed = draft.objects.iter().filter(|object| object.kind == "ConfigMap" && object.change == Fate::Changed);
-    // An application can have scripts, too. kustomize may have added a suffix to the name.
-    let sets = &draft.new.sets;
-    let is_of_database = |name: &str| {
-        name.match_indices("-scripts").any(|(start, part)| {
-            let owner = [&name[..start], &name[start + part.len()..]].concat();
-            sets.iter().any(|set| set.name == owner && !set.is_application())
-        })
-    };
-    for object in changed.filter(|object| is_of_database(&object.name) && object.fields.iter().any(is_script)) {
+    let is_changed = |object: &&ObjectChange| object.change == Fate::Changed && object.fields.iter().any(is_script);
+    for object in draft.objects_with(ObjectRole::Scripts).into_iter().filter(is_changed) {
         let message = "the pods' scripts change. Probes use the new ones within two minutes, and start.sh is used when a pod starts next";
         draft.add_for(ConsequenceKind::ScriptsChange, object, message.to_owned());
     }

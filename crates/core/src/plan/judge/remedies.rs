@@ -1,5 +1,7 @@
 //! The consequences and steps for the concerns of the caller.
 
+use std::collections::HashSet;
+
 use serde_json::{Value, json};
 
 use super::joining::pods_before_apply;
@@ -9,16 +11,18 @@ use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::{Fate, ObjectChange};
 use crate::plan::model::concern::{Concern, Remedy, intent_question};
 use crate::plan::model::consequence::ConsequenceKind;
+use crate::plan::model::role::ObjectRole;
 use crate::plan::model::state::{DATABASE, Set, Strategy};
 use crate::quorum::tolerated_losses;
 
 /// Kinds whose change can't reach the pods of the database, so no restart would show a mistake.
-const BESIDE_PODS: [&str; 9] = [
+const BESIDE_PODS: [&str; 10] = [
     "CronJob",
     "Deployment",
     "HTTPRoute",
     "HorizontalPodAutoscaler",
     "Ingress",
+    "Job",
     "PodDisruptionBudget",
     "PodMonitor",
     "PrometheusRule",
@@ -64,7 +68,11 @@ pub(super) fn add(draft: &mut Draft<'_>) {
     }
     let unknown: Vec<_> = concerns.iter().filter(|concern| concern.remedy == Remedy::OnePodFirst).collect();
     if !unknown.is_empty() {
-        let is_beside_pods = |object: &str| object.split_once('/').is_some_and(|(kind, _)| BESIDE_PODS.contains(&kind));
+        let application: HashSet<_> =
+            draft.objects.iter().filter(|it| it.is_application()).map(ObjectChange::reference).collect();
+        let is_beside_pods = |object: &str| {
+            application.contains(object) || object.split_once('/').is_some_and(|(kind, _)| BESIDE_PODS.contains(&kind))
+        };
         let needs_backup = draft.actual.runs_before() || !unknown.iter().all(|concern| concern.leaves_disks_alone);
         canary(draft, unknown.iter().any(|concern| !is_beside_pods(&concern.object)), needs_backup);
     }
@@ -155,10 +163,11 @@ fn canary(draft: &mut Draft<'_>, reaches_pods: bool, needs_backup: bool) {
     draft.confirm(if draft.canaries.is_empty() { Phase::Verify } else { Phase::Canary }, CHECK_CLIENTS);
 }
 
-/// Sends requests through each Service for clients that has changed.
+/// Sends requests through the Service for clients, if it has changed.
 fn check_services(draft: &mut Draft<'_>, voters: &Set) {
-    let is_for_clients = |object: &&ObjectChange| object.kind == "Service" && object.name.contains("-client");
-    for object in draft.objects.iter().filter(is_for_clients).filter(|object| object.change != Fate::Removed) {
+    for object in
+        draft.objects_with(ObjectRole::ClientService).into_iter().filter(|object| object.change != Fate::Removed)
+    {
         let service = voters.object().neighbor("Service", object.name.clone());
         let answers = Condition::Answers { cluster: voters.endpoint(), service };
         draft.step(Phase::Verify, format!("Check that {} answers", object.reference()), vec![answers.wait()]);

@@ -26,8 +26,9 @@ pub(super) fn foreign_clusters(draft: &mut Draft<'_>) {
     if draft.makes_new_cluster() {
         return; // the steps copy the rows
     }
-    let is_foreign = |set: &&Set| !set.is_rqlite() && (set.is_official() || set.image.contains("rqlite"));
-    for set in draft.old.sets.iter().filter(is_foreign) {
+    let may_run_rqlite = |set: &Set| !set.is_rqlite() && set.image.contains("rqlite") && !draft.is_application(set);
+    let foreign: Vec<_> = draft.old.sets.iter().filter(|set| set.is_foreign_rqlite() || may_run_rqlite(set)).collect();
+    for set in foreign {
         if draft.new.find(set).is_none() || draft.touches(set, "spec") {
             let message =
                 "this rqlite cluster was not made by this chart, so it is unknown whether it keeps its quorum and data";

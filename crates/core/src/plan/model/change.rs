@@ -3,6 +3,7 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::role::ObjectRole;
 use super::target::ObjectRef;
 
 /// What happens to an object.
@@ -22,7 +23,7 @@ pub enum Fate {
 }
 
 /// An object that differs between the two states.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ObjectChange {
@@ -44,6 +45,20 @@ pub struct ObjectChange {
     /// What the change breaks, as far as the whole objects are needed to see it.
     #[serde(skip)]
     pub hazards: Vec<Hazard>,
+    /// What the object is for. `None` if a program has made the change with [`new`](Self::new).
+    #[doc(hidden)] // for rqchart and rqchart-live
+    #[serde(skip)]
+    pub role: Option<ObjectRole>,
+}
+
+/// Ignores the role, so that programs can compare the changes of a plan with their own.
+impl PartialEq for ObjectChange {
+    fn eq(&self, other: &Self) -> bool {
+        let Self { kind, namespace, name, change, fields, stopped_at, hazards, role: _ } = self;
+        (kind, namespace, name) == (&other.kind, &other.namespace, &other.name)
+            && (change, fields, stopped_at, hazards)
+                == (&other.change, &other.fields, &other.stopped_at, &other.hazards)
+    }
 }
 
 /// A way in which a change that Kubernetes accepts harms a running cluster.
@@ -121,6 +136,7 @@ impl ObjectChange {
             fields: Vec::new(),
             stopped_at: None,
             hazards: Vec::new(),
+            role: None,
         }
     }
 
@@ -134,6 +150,12 @@ impl ObjectChange {
     /// Returns the kind and the name: `Service/rqdb`.
     pub fn reference(&self) -> String {
         format!("{}/{}", self.kind, self.name)
+    }
+
+    /// Whether the object belongs to the application.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn is_application(&self) -> bool {
+        self.role.is_some_and(ObjectRole::is_application)
     }
 
     pub(crate) fn object(&self) -> ObjectRef {

@@ -1,6 +1,6 @@
 //! Consequences that the caller of [`plan_with`](crate::plan::plan_with) has found, because they need whole objects or a cluster.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::consequence::ConsequenceKind;
@@ -26,6 +26,9 @@ pub struct Context {
     pub new_members: BTreeMap<String, u32>,
     /// If only the PVCs of the old release are left: its settings, as text for messages.
     pub earlier_settings: Option<String>,
+    /// The names of the old StatefulSets that belong to the release's application.
+    #[doc(hidden)] // for rqchart
+    pub application_sets: BTreeSet<String>,
 }
 
 /// A controller that keeps a release equal to a repository.

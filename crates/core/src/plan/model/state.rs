@@ -191,12 +191,6 @@ impl Set {
         self.is_official() || !self.is_rqlite() && !is_readers && is_rqlite_image(&self.image)
     }
 
-    /// Whether it belongs to the application of a chart, so that its pods say nothing about the database's health.
-    #[doc(hidden)] // for rqchart
-    pub fn is_application(&self) -> bool {
-        !self.is_rqlite() && self.selector.get("app.kubernetes.io/component").is_some_and(|it| it == "application")
-    }
-
     pub(crate) fn with_replicas(&self, replicas: Option<u32>) -> Self {
         Self { replicas, ..self.clone() }
     }

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use super::apply::APPLY_TEXT;
 use crate::plan::{Action, Condition, Consequence, ConsequenceKind, KubeContext, ObjectRef, Plan, Set, Step};
 
 /// A Helm hook that a change runs.
@@ -58,7 +59,7 @@ impl ApplicationSteps {
             steps.append(&mut first);
             steps.append(&mut hooks);
             steps.extend(held.steps.into_iter().map(|step| Step {
-                text: step.text.replace("Apply the new manifests", "Apply the manifests of the application"),
+                text: step.text.replace(APPLY_TEXT, "Apply the manifests of the application"),
                 ..step
             }));
             plan.consequences.append(&mut held.consequences);

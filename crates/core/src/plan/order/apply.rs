@@ -10,6 +10,8 @@ use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::ObjectChange;
 use crate::plan::model::state::{Set, Strategy};
 
+pub(super) const APPLY_TEXT: &str = "Apply the new manifests";
+
 /// Adds the steps that every plan has: preflight checks, the change, and waiting for the result.
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
     if draft.makes_new_cluster() {
@@ -58,7 +60,7 @@ fn apply(draft: &mut Draft<'_>) {
         draft.step(Phase::Stop, "Stop all pods. Reads and writes fail until they are back", stop);
     }
     let text = match (actions.is_empty(), stops) {
-        (true, _) => "Apply the new manifests",
+        (true, _) => APPLY_TEXT,
         (false, true) => "Delete the StatefulSet, and create it again",
         (false, false) => {
             "Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet \

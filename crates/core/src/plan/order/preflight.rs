@@ -38,7 +38,7 @@ pub(super) fn check_pods(draft: &mut Draft<'_>) {
     let mut sizes = String::new();
     for old in &draft.actual.old.sets {
         let Some(new) = draft.actual.new.find(old) else { continue };
-        if old.is_application() || draft.change_of(old).is_none() && !(restarts_all && old.is_rqlite()) {
+        if draft.is_application(old) || draft.change_of(old).is_none() && !(restarts_all && old.is_rqlite()) {
             continue;
         }
         if let Some(count) = old.replicas.filter(|_| old.replicas != new.replicas) {

@@ -2,6 +2,7 @@
 
 use k8s_openapi::api::batch::v1::CronJob;
 use rqchart::Manifest;
+use rqchart::internal::parts::is_backup_job;
 use rqchart::internal::views::{ContainerView, ObjectExt as _, PodView, has_labels};
 use serde_json::{Value, json};
 
@@ -106,7 +107,7 @@ fn variables(container: ContainerView<'_>, is_wanted: impl Fn(&str) -> bool) -> 
 
 /// Returns the backup job, and the fields that decide whether it reaches its store.
 fn scheduled_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
-    of_kind(objects, "CronJob").into_iter().filter(|job| !job.is_extra()).find_map(|job| {
+    objects.iter().filter(|job| is_backup_job(job)).find_map(|job| {
         let pod = PodView::template_of(job);
         let (upload, backups) = (pod.container("upload"), pod.volume("backups").json().as_object()?);
         let remote = &pod.volume("remote").json()["secret"]["secretName"];

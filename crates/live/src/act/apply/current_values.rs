@@ -2,7 +2,7 @@
 
 use rqchart::import::manifests::convert;
 use rqchart::internal::ownership::Standing;
-use rqchart::internal::parts::Parts;
+use rqchart::internal::parts::ObjectRole;
 use rqchart::plan::{plan_direct, state};
 use rqchart::{Chart, Manifest, Target, render, yaml_document};
 use rqchart_core::diagnostic::is_within;
@@ -107,18 +107,18 @@ fn choose(
     version: KubeVersion,
 ) -> Result<CurrentValues, String> {
     let changes = |new: &[Manifest]| plan_direct(live, new, version).objects;
-    let (mut candidates, live_parts) = (Vec::new(), Parts::read(live));
+    let mut candidates = Vec::new();
     for revision in applied_revisions(history).rev().filter(|revision| revision.values.is_object()) {
         let will_resume =
             revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.goes_back);
         let objects = revision.objects();
         let mut changes = if will_resume { Vec::new() } else { changes(&objects) };
-        // The plan shows what it puts back in the application. A volume that is no longer rendered stays.
-        let parts = Parts::read(&objects);
+        // The plan shows what it puts back in the application.
         let is_unrelated = |change: &mut ObjectChange| {
-            let part = if change.change == Fate::Removed { &live_parts } else { &parts };
-            change.change == Fate::Removed && change.kind.starts_with("PersistentVolume")
-                || part.application.iter().any(|it| reference(it) == change.reference())
+            // A volume that is no longer rendered stays, and so do files until the pods have restarted.
+            let may_stay =
+                change.kind.starts_with("PersistentVolume") || change.role == Some(ObjectRole::Configuration);
+            change.change == Fate::Removed && may_stay || change.is_application()
         };
         let differs = changes.extract_if(.., is_unrelated).filter(|it| it.change != Fate::Added).count() > 0;
         let was_stopped = revision.status == RevisionStatus::Failed && revision.pending_hooks.is_some();

@@ -17,7 +17,7 @@ use crate::judge::change::{ApplyOptions, Desired, backups, others, reinstall};
 use crate::observe::gather::Depth;
 use crate::observe::gather::objects::was_made_for;
 use crate::observe::inventory::{Inventory, is_same};
-use crate::observe::release_objects::{requirements_of, stub, users_secret};
+use crate::observe::release_objects::{foreign_address, requirements_of, stub, users_secret};
 use crate::observe::revision::{Revision, applied_by, last_success};
 use crate::observe::start_files::OutdatedFile;
 
@@ -43,7 +43,7 @@ impl Cluster {
             takeover::forget_owner(&mut found, &planned);
         }
         let storage = self.read_storage(release, &found, &planned, &mut warnings).await?;
-        let (mut kept, mut start, mut data, mut outdated_files, mut users) = Default::default();
+        let (mut kept, mut start, mut data, mut outdated_files, mut address) = Default::default();
         if found.owner.is_none() {
             kept = self.hide_fields_of_others(&mut found.objects, &planned, version).await?;
             start = Box::pin(self.read_start(&found, &history)).await?;
@@ -53,8 +53,10 @@ impl Cluster {
             if backups::unloaded_backup(&history).is_some() || is_waiting && backups::may_have_writes(&found) {
                 data = Some(Box::pin(self.read_data(release, &found)).await?);
             }
-            if let Some(name) = users_secret(&planned) {
-                users = permitted(self.api.get::<Secret>(name).await)?.flatten();
+            if let Some(name) = users_secret(&planned)
+                && let Some(users) = permitted(self.api.get::<Secret>(name).await)?.flatten()
+            {
+                address = foreign_address(&self.api, &users, &desired.objects).await;
             }
         }
         let (namespace, commands) = (self.namespace().to_owned(), self.commands(release));
@@ -70,7 +72,7 @@ impl Cluster {
             start,
             data,
             outdated_files,
-            users,
+            foreign_address: address,
             warnings,
         })
     }
@@ -112,8 +114,7 @@ impl Cluster {
             return Ok(None);
         }
         // A pod also finds no data in a folder that it may not read.
-        let is_first = history.first().is_some_and(|first| first.description == "install")
-            && last_success(history).is_none()
+        let is_first = history.first().is_some_and(|first| first.is_install) && last_success(history).is_none()
             || found.claims.iter().all(|claim| found.pods.iter().any(|pod| was_made_for(claim, pod)));
         let attempt = || async { reinstall::explain_start(&release.observe_at(Depth::Causes).await?.seen, is_first) };
         Ok(answered(self.options.retry_for(PATIENCE, attempt).await)?.unwrap_or_default())

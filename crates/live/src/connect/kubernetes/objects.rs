@@ -173,9 +173,11 @@ impl Objects {
     }
 
     fn no_place(&self) -> Error {
+        let status = kube::core::Status { code: 404, reason: "NotFound".to_owned(), ..Default::default() };
         let namespace =
             self.api.namespace.as_ref().map_or_else(String::new, |name| format!("the namespace {name}, or "));
         Error::refused(format!("the cluster doesn't have {namespace}{} of {}", self.kind, self.api_version))
+            .with_source(kube::Error::Api(status.boxed()))
     }
 
     pub(super) fn path(&self) -> Request {

@@ -3,7 +3,7 @@
 use rqchart::Manifest;
 use rqchart::internal::parts::{ApplicationChange, Parts};
 use rqchart_core::internal::ApplicationSteps;
-use rqchart_core::plan::{Action, ConsequenceKind, ObjectChange, ObjectRef, Plan};
+use rqchart_core::plan::{Action, ConsequenceKind, Fate, ObjectChange, ObjectRef, Plan};
 use rqchart_core::topology::checksum;
 
 use super::desired::Desired;
@@ -35,7 +35,7 @@ impl DueHooks {
         }
         let is_new = plan.consequences.iter().any(|it| it.id == ConsequenceKind::FirstInstall);
         let has_database = change.old.iter().any(runs_rqlite);
-        let is_install = history.first().map_or(!has_database, |first| first.description == "install");
+        let is_install = history.first().map_or(!has_database, |first| first.is_install);
         let pending = match last_hooks(history) {
             Some(last) if !is_new => last,
             _ if is_new || is_install => PendingHooks { is_install: true, ..PendingHooks::default() },
@@ -145,8 +145,8 @@ pub(super) fn awaited(
 }
 
 /// Whether one of some changes is about a new object of the database.
-pub(super) fn changes_database(changes: &[ObjectChange], new: &[Manifest]) -> bool {
-    Parts::read(new).database.iter().any(|object| change_of(changes, object).is_some())
+pub(super) fn changes_database(changes: &[ObjectChange]) -> bool {
+    changes.iter().any(|change| change.change != Fate::Removed && !change.is_application())
 }
 
 /// Returns the objects of the database from one state, with those of the application from another.

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use rqchart::Manifest;
-use rqchart::internal::views::PodView;
+use rqchart::internal::parts::is_backup_job;
 use rqchart::internal::{restored_object, uploaders};
 use rqchart_core::plan::{Action, Condition, Plan};
 
@@ -22,8 +22,7 @@ use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
 
 /// Returns the CronJob of `backup.scheduled`.
 pub(crate) fn backup_job(objects: &[Manifest]) -> Option<&Manifest> {
-    let has_store = |job: &&Manifest| !job.is_extra() && PodView::template_of(job).volume("backups").exists();
-    of_kind(objects, "CronJob").into_iter().find(has_store)
+    objects.iter().find(|object| is_backup_job(object))
 }
 
 /// Whether a run must know what the database contains before it loads a first backup, because clients could reach it.

@@ -13,7 +13,7 @@ use super::differences::change_of;
 use super::ids::{BACKUP_NOT_LOADED, UNHEALTHY, UPLOAD_LOST};
 use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
-use crate::connect::kubernetes::of_kind;
+use crate::connect::kubernetes::{of_kind, ordinal};
 use crate::error::{Error, Result};
 use crate::observe::inventory::Inventory;
 use crate::observe::owner::Owner;
@@ -75,7 +75,7 @@ impl Change {
 
     pub(crate) fn starts_pods(&self, set: &Manifest) -> bool {
         self.found.find(set).is_none_or(|live| set.as_set().explicit_replicas() > Some(live.as_set().replicas()))
-            || self.plan.restarts.iter().any(|it| it.pod.starts_with(&set.name))
+            || self.plan.restarts.iter().any(|it| ordinal(&set.name, &it.pod).is_some())
     }
 
     pub(crate) fn loads_backup(&self) -> bool {
@@ -176,6 +176,7 @@ impl Change {
             time,
             status: RevisionStatus::Unfinished,
             description,
+            is_install: is_new,
             failure: None,
             stranded_pods: Vec::new(),
             values: self.desired.values.clone(),

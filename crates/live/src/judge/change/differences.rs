@@ -1,6 +1,7 @@
 //! Questions about the differences in a plan that several decisions ask.
 
 use rqchart::Manifest;
+use rqchart::internal::parts::ObjectRole;
 use rqchart_core::plan::{ConsequenceKind, Fate, FieldChange, ObjectChange, Step};
 
 /// Consequences that mean that the cluster is broken before the change.
@@ -18,9 +19,14 @@ pub(crate) fn change_of(changes: &[ObjectChange], object: &Manifest) -> Option<F
 
 /// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.
 pub(crate) fn is_harmless_drift(object: &ObjectChange, field: &FieldChange) -> bool {
-    object.kind == "ConfigMap" && (field.path.ends_with(".sh]") || field.path == "data[cluster.env]")
-        || object.kind != "StatefulSet" && field.from.is_none() && field.path.ends_with("volumes[auth].secret.items")
-        || field.path.starts_with("metadata.labels") && field.path.contains("helm.sh/chart")
+    let is_outdated = match object.role {
+        Some(ObjectRole::Scripts) => field.path.ends_with(".sh]") || field.path == "data[cluster.env]",
+        Some(ObjectRole::BackupJob | ObjectRole::Pruner) => {
+            field.from.is_none() && field.path.ends_with("volumes[auth].secret.items")
+        }
+        _ => false,
+    };
+    is_outdated || field.path.starts_with("metadata.labels") && field.path.contains("helm.sh/chart")
 }
 
 /// Returns a step that only shows in the plan. The run does it after the actions.

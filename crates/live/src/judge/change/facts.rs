@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::connect::commands::Commands;
 use crate::observe::inventory::Inventory;
+use crate::observe::release_objects::ForeignAddress;
 use crate::observe::revision::Revision;
 use crate::observe::start_files::OutdatedFile;
 
@@ -26,8 +27,7 @@ pub(crate) struct Facts {
     /// It is read only if the database may lack a backup.
     pub(crate) data: Option<Data>,
     pub(crate) outdated_files: Vec<OutdatedFile>,
-    /// The Secret with the users of the desired manifests.
-    pub(crate) users: Option<Manifest>,
+    pub(crate) foreign_address: Option<ForeignAddress>,
     /// What was left out, or couldn't be read.
     pub(crate) warnings: Vec<String>,
 }

@@ -36,7 +36,7 @@ fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[
     };
     found.pods.clear();
     // Only Kubernetes gives a PVC this label. A person may have prepared others.
-    let claims = found.claims.extract_if(.., |claim| claim.has_rqlite_label());
+    let claims = found.claims.extract_if(.., |claim| found.ownership.has_name_label(claim));
     found.objects.extract_if(.., is_leftover).chain(claims).collect()
 }
 

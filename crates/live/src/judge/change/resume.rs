@@ -143,7 +143,9 @@ pub(crate) fn add_backup(revision: &mut Revision, options: &ApplyOptions) -> Opt
             _ => None,
         })?;
     let backup = ApplicationChange { old: &objects, new: &objects, hooks: &hooks }.hook_steps(operation).backup()?;
-    if operation == "install" || journal.steps.iter().any(|step| step.text == backup.text) {
+    let before_hooks = journal.steps.iter().take(first_hook).skip(journal.database_steps());
+    let has_backup = before_hooks.flat_map(|step| &step.actions).any(|action| matches!(action, Action::BackUp { .. }));
+    if operation == "install" || has_backup {
         return None;
     }
     if journal.done >= first_hook {

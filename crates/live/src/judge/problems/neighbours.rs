@@ -2,7 +2,7 @@
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::internal::{address_of_other_release, selected_databases};
+use rqchart::internal::{OtherAddress, selected_databases};
 use rqchart::users::ADDRESS_KEY;
 use rqchart_core::plan::quoted;
 use serde_json::json;
@@ -11,15 +11,10 @@ use super::{Problem, ProblemKind};
 use crate::connect::commands::Commands;
 use crate::connect::kubernetes::{of_kind, runs_rqlite};
 use crate::observe::inventory::is_same;
-use crate::observe::release_objects::users_secret;
+use crate::observe::release_objects::ForeignAddress;
 
 /// `own` are the objects of the release, and `sets` all StatefulSets of its namespace.
-pub(crate) fn find(commands: &Commands, own: &[Manifest], sets: &[Manifest]) -> Vec<Problem> {
-    let users = of_kind(own, "Secret").into_iter().find(|it| users_secret(own) == Some(&it.name));
-    shared_services(own, sets).into_iter().chain(users.and_then(|it| foreign_address(commands, it, own))).collect()
-}
-
-fn shared_services(own: &[Manifest], sets: &[Manifest]) -> Option<Problem> {
+pub(crate) fn shared_services(own: &[Manifest], sets: &[Manifest]) -> Option<Problem> {
     let others = sets.iter().filter(|set| set.as_set().replicas() > 0 && own.iter().all(|it| !is_same(it, set)));
     let sets = own.iter().filter(|it| runs_rqlite(it)).chain(others);
     let shared = |service: &'_ Manifest| {
@@ -35,15 +30,13 @@ fn shared_services(own: &[Manifest], sets: &[Manifest]) -> Option<Problem> {
     Some(Problem::error(ProblemKind::ServiceShared, message, next))
 }
 
-/// `users` is the Secret with the users of a release, and `objects` has its StatefulSets and Services.
-pub(crate) fn foreign_address(commands: &Commands, users: &Manifest, objects: &[Manifest]) -> Option<Problem> {
-    let (other, own) = address_of_other_release(users, objects)?;
+pub(crate) fn foreign_address(commands: &Commands, ForeignAddress { secret, address }: &ForeignAddress) -> Problem {
+    let OtherAddress { host, own, .. } = address;
     let message = format!(
-        "the key {ADDRESS_KEY} of Secret/{} leads to {other}, which is another release. Applications that read it use that database. \
-         If that release has this Secret too, give this one its own",
-        users.name
+        "the key {ADDRESS_KEY} of Secret/{secret} leads to {host}, which is another release. Applications that read it use that database. \
+         If that release has this Secret too, give this one its own"
     );
     let patch = quoted(&json!({ "stringData": { ADDRESS_KEY: own } }).to_string());
-    let next = commands.kubectl(&format!("patch secret {} -p {patch}", users.name));
-    Some(Problem::warning(ProblemKind::ForeignAddress, message, next))
+    let next = commands.kubectl(&format!("patch secret {secret} -p {patch}"));
+    Problem::warning(ProblemKind::ForeignAddress, message, next)
 }

@@ -1,7 +1,7 @@
 //! The problems of the objects around the pods: what is missing, or changed so that it can't do its job.
 
 use rqchart::Manifest;
-use rqchart::internal::parts::Parts;
+use rqchart::internal::parts::{ObjectRole, Roles};
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::differences;
 use rqchart_core::plan::quoted;
@@ -25,15 +25,15 @@ struct Judge<'a> {
     sets: Vec<Manifest>,
     /// The objects that the pods need.
     needed: Vec<Manifest>,
-    /// Those of the revision.
-    parts: Parts<'a>,
+    /// Those in the revision, or else those of the live objects.
+    roles: Roles<'a>,
 }
 
 /// Returns the problems, errors first.
 pub(crate) fn find(commands: &Commands, objects: &ReleaseObjects, pods: &[Manifest]) -> Vec<Problem> {
     let sets: Vec<_> = objects.sets().cloned().collect();
-    let parts = objects.revision.as_ref().map(|(_, manifests)| Parts::read(manifests)).unwrap_or_default();
-    let judge = Judge { commands, objects, pods, needed: needed_by(&sets), sets, parts };
+    let roles = Roles::read(objects.revision.as_ref().map_or(&objects.live, |(_, manifests)| manifests));
+    let judge = Judge { commands, objects, pods, needed: needed_by(&sets), sets, roles };
     let missing = objects.missing.iter().map(|object| judge.missing(object));
     // A Service that rqchart has closed has a problem of its own.
     let open = objects.live.iter().filter(|live| Reason::of(live).is_none());
@@ -79,7 +79,7 @@ impl Judge<'_> {
     /// Returns why a Service of the chart doesn't lead to the pods, and the advice.
     fn misleads(&self, live: &Manifest) -> Option<(String, String)> {
         let is_own = live.kind == "Service"
-            && !(live.is_extra() || self.parts.is_application(live))
+            && !(live.is_extra() || self.is_application(live))
             && self.sets.iter().any(|set| set.release() == live.release());
         let has_sets = self.objects.missing.iter().all(|it| it.kind != "StatefulSet");
         let state = (is_own && has_sets).then(|| dead_end(live, &self.sets, self.pods))??;
@@ -106,7 +106,7 @@ impl Judge<'_> {
             "Service" if self.is_needed(object) => (true, "so pods can't find each other by their names"),
             _ if self.is_needed(object) => (true, NO_START),
             _ if object.is_extra() => (false, "although extraObjects has it"),
-            _ if self.parts.is_application(object) => (false, "so the application may not work"),
+            _ if self.is_application(object) => (false, "so the application may not work"),
             "StatefulSet" => (true, NO_START),
             "Service" | "Ingress" | "HTTPRoute" | "TLSRoute" => (true, "so its clients are cut off"),
             "NetworkPolicy" if object.is_live() && closes_port(object) => (true, "so a port of rqlite is closed"),
@@ -117,6 +117,10 @@ impl Judge<'_> {
             _ => (false, "so it can't do its job"),
         };
         Problem { is_error, ..object_error(id, object, &format!("{state}, {effect}"), next) }
+    }
+
+    fn is_application(&self, object: &Manifest) -> bool {
+        self.roles.get(object).is_some_and(ObjectRole::is_application)
     }
 
     fn is_needed(&self, object: &Manifest) -> bool {

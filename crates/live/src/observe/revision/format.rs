@@ -218,8 +218,9 @@ pub(super) fn read(secret: &Manifest) -> Result<Revision> {
     })
 }
 
-/// Adds the target of a rollback to a revision in the format of commit c343ead, which has it only in its description.
+/// Adds the facts that released commits have only in the description: an install up to e726374, and the target of a rollback in c343ead.
 fn complete(mut revision: Revision) -> Revision {
+    revision.is_install |= revision.description == "install";
     if let Some(journal) = revision.journal.as_mut().filter(|journal| journal.rollback_to.is_none()) {
         journal.rollback_to = revision.description.strip_prefix("rollback to ").and_then(|number| number.parse().ok());
     }

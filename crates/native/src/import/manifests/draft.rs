@@ -6,6 +6,7 @@ use serde_json::{Map, Value, json};
 
 use crate::objects::image::Image;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, entries};
+use crate::releases::roles::{ObjectRole, Roles};
 use crate::{Manifest, Manifests, Target};
 
 /// How often errors are removed from a proposal before it is given up.
@@ -162,12 +163,16 @@ pub(super) fn filled(text: &Value) -> Value {
 pub(super) struct Source<'a> {
     pub(super) objects: &'a [Manifest],
     pub(super) voters: &'a Manifest,
+    pub(super) roles: &'a Roles<'a>,
 }
 
 impl<'a> Source<'a> {
-    /// Returns the object whose name is that of the voters with an ending.
+    /// Returns the built-in object whose name is that of the voters with an ending.
     pub(super) fn find(&self, kind: &str, ending: &str) -> Option<&'a Manifest> {
-        self.objects.iter().find(|it| it.kind == kind && it.name.strip_prefix(&self.voters.name) == Some(ending))
+        self.roles
+            .filter(ObjectRole::is_built_in)
+            .into_iter()
+            .find(|it| it.kind == kind && it.name.strip_prefix(&self.voters.name) == Some(ending))
     }
 
     pub(super) fn pod(&self) -> PodView<'a> {

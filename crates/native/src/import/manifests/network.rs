@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use super::draft::{Draft, Source};
 use crate::Manifest;
 use crate::objects::views::{ObjectExt as _, list};
+use crate::releases::roles::ObjectRole;
 
 const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 
@@ -23,7 +24,9 @@ pub(super) fn read(draft: &mut Draft, source: Source<'_>) {
         [("services.client", Some(source.voters)), ("readers.service", source.find("StatefulSet", "-readers"))]
     {
         let Some(set) = set else { continue };
-        match services().find(|service| selects(service, set) && service.text("/spec/clusterIP") != Some("None")) {
+        let candidates =
+            services().filter(|service| selects(service, set) && service.text("/spec/clusterIP") != Some("None"));
+        match candidates.min_by_key(|service| source.roles.get(service) != Some(ObjectRole::ClientService)) {
             Some(service) => read_service(draft, source, group, service),
             None => draft.set(&format!("{group}.enabled"), false),
         }

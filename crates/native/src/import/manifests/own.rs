@@ -8,6 +8,7 @@ use super::draft::{Draft, Source, except};
 use super::{Imported, access, backups, monitoring, network, patches, pause, pods, shorten};
 use crate::objects::views::{ObjectExt as _, items};
 use crate::releases::cluster_env::ClusterEnv;
+use crate::releases::roles::Roles;
 use crate::{Manifest, Target, plan};
 
 const CHART_LABELS: [&str; 5] = [
@@ -44,7 +45,7 @@ pub(super) fn convert(
     };
     let (mut read, plain): (Vec<_>, Vec<_>) =
         (read.iter().filter(belongs).cloned().collect(), plain.iter().filter(belongs).cloned().collect());
-    let source = Source { objects: &plain, voters };
+    let source = Source { objects: &plain, voters, roles: &Roles::read(&plain) };
     let (mut draft, base) = propose(source, env, &target)?;
     pods::read_probes(&mut draft, source, &base);
     add_extras(&mut draft, source, &base, !voters_in(&read, voters).is_live());
@@ -162,7 +163,7 @@ fn cluster_domain(source: Source<'_>) -> Option<&str> {
 
 /// Adds the entries and objects that the typed settings don't render. In a cluster, an object with the label may be the application's.
 fn add_extras(draft: &mut Draft, source: Source<'_>, base: &[Manifest], with_objects: bool) {
-    let rendered = Source { objects: base, voters: voters_in(base, source.voters) };
+    let rendered = Source { objects: base, voters: voters_in(base, source.voters), roles: &Roles::read(base) };
     for (setting, is_of_pod, field, key) in [
         ("extraEnv", false, "env", "name"),
         ("extraVolumeMounts", false, "volumeMounts", "mountPath"),

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::Client;
 use crate::install::users::{ADDRESS_KEY, client_keys};
-use crate::objects::views::{ObjectExt as _, text};
+use crate::objects::views::text;
 use crate::{Manifest, yaml_document};
 
 /// The texts that connect an application in the release's namespace.
@@ -28,7 +28,7 @@ pub struct Application {
 /// Returns how an application connects as a user. `None` if the manifests have no Service for clients.
 pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
     let client = Client::find(manifests)?;
-    let pod = manifests.iter().find(|manifest| manifest.kind == "StatefulSet")?.as_set().template();
+    let pod = client.pod;
     // The chart's own Secret has no keys for applications.
     let is_rendered = |name: &&str| manifests.iter().any(|it| it.kind == "Secret" && it.name == *name);
     let users = pod.volume("auth").secret_name().filter(|name| !is_rendered(name));

@@ -1,7 +1,7 @@
 //! Shows paths and values in a plan, shortened to what matters.
 
-use crate::Manifest;
 use crate::diff::lines;
+use crate::releases::roles::ObjectRole;
 use crate::values::secrets;
 
 /// The longest text that is shown of a value, in characters.
@@ -75,16 +75,14 @@ fn line_count(count: usize) -> String {
     if count == 1 { "(1 line)".to_owned() } else { format!("({count} lines)") }
 }
 
-/// Whether a key of a ConfigMap is a file of the database, whose secrets rqchart knows. `extraObjects` have the same labels, and can
-/// have similar names.
-pub(super) fn is_built_in_file(config_map: &Manifest, key: &str) -> bool {
-    let is_in = |suffix| config_map.has_database_labels() && config_map.name.ends_with(suffix);
-    let has_scripts =
-        || config_map.object["data"]["start.sh"].is_string() && config_map.object["data"]["cluster.env"].is_string();
-    match key {
-        "backup.json" | "restore.json" => is_in("-backup"),
-        "cdc.json" => is_in("-cdc"),
-        "cluster.env" | "init.sql" => has_scripts(),
-        _ => has_scripts() && crate::chart::embedded_file(&format!("scripts/{key}")).is_some(),
+/// Whether a key of a ConfigMap is a file of the database, whose secrets rqchart knows.
+pub(super) fn is_built_in_file(role: Option<ObjectRole>, key: &str) -> bool {
+    match role {
+        Some(ObjectRole::Configuration) => ["backup.json", "restore.json", "cdc.json"].contains(&key),
+        Some(ObjectRole::Scripts) => {
+            ["cluster.env", "init.sql"].contains(&key)
+                || crate::chart::embedded_file(&format!("scripts/{key}")).is_some()
+        }
+        _ => false,
     }
 }

@@ -13,6 +13,7 @@ use crate::Manifest;
 use crate::objects::views::millis;
 use crate::objects::{as_text, by_identity};
 use crate::plan::read::defaults;
+use crate::releases::roles::{ObjectRole, Roles};
 use crate::values::free_text::Place;
 use crate::values::secrets::{self, Search};
 
@@ -80,10 +81,17 @@ impl<'a> Difference<'a> {
 }
 
 /// Returns the objects that differ, in the order of the new ones. Removed objects come last.
-pub(crate) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], version: KubeVersion) -> Vec<Changed<'a>> {
+pub(crate) fn changed_objects<'a>([old_roles, new_roles]: &[Roles<'a>; 2], version: KubeVersion) -> Vec<Changed<'a>> {
+    let [old, new] = [old_roles, new_roles].map(Roles::objects);
     let (existing, kept) = (by_identity(old), by_identity(new));
+    // An object that the database stops using still concerns the database.
+    let role = |manifest: &Manifest| {
+        let roles = [new_roles.get(manifest), old_roles.get(manifest)];
+        roles.into_iter().flatten().min_by_key(|role| (!role.is_built_in(), !role.is_database()))
+    };
     let changed = |manifest: &'a Manifest, fate, difference| {
-        let change = ObjectChange::new(&manifest.kind, manifest.namespace.as_deref(), &manifest.name, fate);
+        let mut change = ObjectChange::new(&manifest.kind, manifest.namespace.as_deref(), &manifest.name, fate);
+        change.role = role(manifest);
         Changed { manifest, change, difference }
     };
     let mut changes: Vec<_> = new
@@ -92,7 +100,7 @@ pub(crate) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], vers
             let Some(old) = existing.get(&new.identity(None)) else {
                 return Some(changed(new, Fate::Added, Difference { new: Some(&new.object), ..Difference::default() }));
             };
-            let mut comparison = Comparison { old, new, version, changes: Vec::new() };
+            let mut comparison = Comparison { old, new, role: new_roles.get(new), version, changes: Vec::new() };
             let difference = comparison.compare(&mut Vec::new(), Some(&old.object), Some(&new.object))?;
             let fields = comparison.changes;
             let fate = if fields.iter().any(|field| field.refused) { Fate::Replaced } else { Fate::Changed };
@@ -112,6 +120,7 @@ pub(crate) fn changed_objects<'a>(old: &'a [Manifest], new: &'a [Manifest], vers
 struct Comparison<'a> {
     old: &'a Manifest,
     new: &'a Manifest,
+    role: Option<ObjectRole>,
     /// The cluster's version of Kubernetes.
     version: KubeVersion,
     changes: Vec<FieldChange>,
@@ -248,7 +257,7 @@ impl<'a> Comparison<'a> {
         let name = if suffix.is_empty() { field_path(path) } else { format!("{} {suffix}", field_path(path)) };
         let mut change = FieldChange::new(&name, from.as_deref(), to.as_deref());
         let place = match path {
-            [data, key] if data == "data" && is_built_in_file(self.new, key) => Place::Other,
+            [data, key] if data == "data" && is_built_in_file(self.role, key) => Place::Other,
             _ => Place::in_manifest(&self.new.kind, path),
         };
         let masked = values.each_ref().map(|value| value.as_ref().map(|value| place.mask(value)));

@@ -21,16 +21,20 @@ use rqchart_core::plan::{Concern, ConsequenceKind, Hazard, Remedy};
 use serde_json::Value;
 
 use crate::Manifest;
-use crate::objects::Identity;
 use crate::objects::pattern::matches;
 use crate::objects::views::{ObjectExt as _, PodView};
+use crate::objects::{Identity, used_objects};
 use crate::plan::compare::Changes;
 use crate::plan::compare::fields::{Changed, Difference, field_path};
+use crate::releases::roles::ObjectRole;
 use crate::releases::scope::Scope;
 use table::{Judge, Lookup};
 
 /// How many fields a message names.
 const MAX_NAMED: usize = 8;
+/// The kinds whose selectors and references show all that they can reach.
+const UNDERSTOOD: &str = "ConfigMap|CronJob|DaemonSet|Deployment|GRPCRoute|HTTPRoute|HorizontalPodAutoscaler|Ingress|Job|\
+                          NetworkPolicy|Pod|PodDisruptionBudget|Service|ServiceAccount|StatefulSet";
 
 /// What a difference does to a cluster.
 #[derive(Clone)]
@@ -131,13 +135,39 @@ pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)
     let restarting = objects.iter().filter(|changed| changed.difference.parts.iter().any(has_template));
     let restarting = &restarting.map(|changed| changed.manifest.identity(None)).collect();
     let mut concerns = Vec::new();
-    for changed in objects.iter().filter(|changed| scope.includes(changed.manifest)) {
+    let used = used_by_application(changes);
+    let is_judged =
+        |changed: &&Changed<'_>| scope.includes(changed.manifest) && !leaves_database_alone(changed, scope, &used);
+    for changed in objects.iter().filter(is_judged) {
         let (path, open, losses, late) = Default::default();
         let mut effects = ObjectEffects { changed, scope, restarting, path, open, losses, late };
         effects.judge(&changed.difference, &[]);
         concerns.extend(effects.concerns().into_iter().map(|concern| (changed.manifest, concern)));
     }
     concerns
+}
+
+/// Whether an object is known to concern only the application. `extraObjects` have the labels of the database, so they are in its scope.
+fn leaves_database_alone(
+    Changed { manifest, change, .. }: &Changed<'_>,
+    scope: &Scope<'_>,
+    used: &HashSet<Identity<'_>>,
+) -> bool {
+    // A Secret that no pod uses may be for the database's Ingress or issuer.
+    let is_understood = matches(UNDERSTOOD, &manifest.kind) || used.contains(&manifest.identity(None));
+    is_understood
+        && change.role.is_some_and(|role| !role.is_database())
+        && !scope.versions(manifest).any(|it| scope.reaches_nodes(it))
+}
+
+fn used_by_application<'a>(changes: &Changes<'a>) -> HashSet<Identity<'a>> {
+    let mut used = HashSet::new();
+    for workload in changes.roles.iter().flat_map(|roles| roles.filter(|role| role == ObjectRole::Workload)) {
+        used.extend(
+            used_objects(workload.pod()).into_iter().map(|(kind, name)| workload.identity(None).neighbor(kind, name)),
+        );
+    }
+    used
 }
 
 /// The effects of the differences in one object.

@@ -11,7 +11,7 @@ use crate::render::check::{MaskedFinding, check_objects};
 
 /// Returns the new findings about objects that can reach a cluster.
 pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
-    let Changes { sides, objects, scope } = changes;
+    let Changes { sides, objects, scope, .. } = changes;
     let relevant = objects.iter().map(|changed| changed.manifest).filter(|it| scope.includes(it) || scope.installs(it));
     let namespaces: HashSet<_> = relevant.map(|it| &it.namespace).collect();
     let mut found = findings(sides.new.objects.iter().filter(|it| namespaces.contains(&it.namespace)));

@@ -7,11 +7,13 @@ use rqchart_core::plan::{Concern, Context, Fate, ObjectChange, Set, SetRole, Sta
 use super::Judgement;
 use super::left_claims::{self, DeletedRelease};
 use crate::Manifest;
+use crate::objects::views::ObjectExt as _;
 use crate::objects::{Identity, by_identity};
 use crate::plan::compare::Changes;
 use crate::plan::read::left_claims::LeftClaims;
 use crate::releases::members::Members;
 use crate::releases::rendered_release::RenderedRelease;
+use crate::releases::roles::ObjectRole;
 
 /// A namespace, and a value of the label `app.kubernetes.io/instance`.
 type Instance<'a> = (Option<&'a str>, Option<&'a str>);
@@ -44,6 +46,13 @@ pub(super) fn split<'a>(changes: Changes<'a>, concerns: Vec<(&'a Manifest, Conce
     for (manifest, set) in old.iter().filter(is_set).zip(&sides.old.state.sets) {
         let release = releases.find(manifest);
         release.old.sets.push(set.clone());
+        // Among other manifests, a StatefulSet without these labels may be a hand-written rqlite.
+        let is_rendered = manifest.is_from_chart()
+            || manifest.has_application_label()
+            || manifest.as_set().template().label("app.kubernetes.io/component") == Some("application");
+        if is_rendered && changes.roles[0].get(manifest) == Some(ObjectRole::Workload) {
+            release.context.application_sets.insert(set.name.clone());
+        }
         sides.owners.add(manifest, &mut release.context);
     }
     for changed in changes.objects {

@@ -1,14 +1,17 @@
 //! What all checks share: the objects, and the ways to report a finding.
 
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Severity};
+use rqchart_core::plan::ObjectRef;
 
 use super::outside::Outside;
 use crate::findings::with_field;
 use crate::objects::Manifest;
 use crate::objects::index::Index;
 use crate::objects::workloads::Workloads;
+use crate::releases::roles::Roles;
 
 /// What to do about an old name.
 pub(super) const RENAMED_HINT: &str =
@@ -17,7 +20,7 @@ pub(super) const RENAMED_HINT: &str =
 /// A finding about an object.
 pub(super) struct ObjectFinding {
     /// The kind and name of the object, unless the message has them.
-    subject: Option<String>,
+    subject: Option<ObjectRef>,
     /// The field that Kubernetes would refuse, with dots.
     pub(super) field: Option<String>,
     pub(super) finding: Finding,
@@ -26,7 +29,7 @@ pub(super) struct ObjectFinding {
 impl ObjectFinding {
     pub(super) fn new(manifest: &Manifest, diagnostic: Diagnostic) -> Self {
         let finding = Diagnostic { path: manifest.path.clone(), ..diagnostic }.into();
-        Self { subject: Some(format!("{} {}", manifest.kind, manifest.name)), field: None, finding }
+        Self { subject: Some(manifest.reference()), field: None, finding }
     }
 
     /// Takes a finding whose path leads to a field of the object.
@@ -42,11 +45,11 @@ impl ObjectFinding {
     }
 
     /// Returns the finding with the object at the start of its message.
-    pub(super) fn with_subject(mut self) -> Finding {
-        if let Some(subject) = self.subject {
-            self.finding.message.insert_str(0, &format!("{subject}: "));
+    pub(super) fn with_subject(self) -> Finding {
+        match self.subject {
+            Some(object) => self.finding.about(&object.kind, &object.name),
+            None => self.finding,
         }
-        self.finding
     }
 }
 
@@ -56,6 +59,9 @@ pub(super) struct Checker<'a> {
     /// The Secrets that controllers create for objects.
     created_secrets: BTreeSet<&'a str>,
     pub(super) workloads: Workloads<'a>,
+    manifests: &'a [Manifest],
+    /// Few checks need them.
+    roles: OnceCell<Roles<'a>>,
     pub(super) outside: Outside<'a>,
     pub(super) findings: Vec<ObjectFinding>,
 }
@@ -67,7 +73,19 @@ impl<'a> Checker<'a> {
             objects.add(&manifest.kind, &manifest.name, manifest);
         }
         let created_secrets = manifests.iter().filter_map(created_secret).collect();
-        Self { objects, created_secrets, workloads: Workloads::new(manifests), outside, findings: Vec::new() }
+        Self {
+            objects,
+            created_secrets,
+            workloads: Workloads::new(manifests),
+            manifests,
+            roles: OnceCell::new(),
+            outside,
+            findings: Vec::new(),
+        }
+    }
+
+    pub(super) fn roles(&self) -> &Roles<'a> {
+        self.roles.get_or_init(|| Roles::read(self.manifests))
     }
 
     /// Returns whether an object is among the manifests, or is created for one of them.

@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 use super::checker::{Checker, ObjectFinding};
 use super::policies::{has_peer, has_port};
 use crate::Manifest;
-use crate::objects::used_objects;
 use crate::objects::views::{ObjectExt as _, PodView};
-use crate::releases::parts::Parts;
+use crate::objects::{has_host, used_objects};
+use crate::releases::roles::ObjectRole;
 use crate::releases::running::is_database;
 
 /// The labels of `chart.selector`.
@@ -18,8 +18,12 @@ const SELECTOR: [&str; 3] = ["app.kubernetes.io/component", "app.kubernetes.io/i
 impl Checker<'_> {
     pub(super) fn check_own_clients(&mut self, manifests: &[Manifest]) {
         let Some(voters) = manifests.iter().find(|it| is_database(it)) else { return };
-        let Parts { application, hooks, .. } = Parts::read(manifests);
-        let mut pods: Vec<_> = application.into_iter().chain(hooks).filter(|it| it.pod_template().is_some()).collect();
+        let mut pods: Vec<_> = self
+            .roles()
+            .filter(|role| !role.is_database())
+            .into_iter()
+            .filter(|it| it.pod_template().is_some())
+            .collect();
         let is_admitted = |pod: &&Manifest| {
             let is_near = |peer: &Value| {
                 peer["ipBlock"].is_null()
@@ -33,7 +37,7 @@ impl Checker<'_> {
             };
             self.allows(voters, "Ingress", |rule| has_port(rule, (HTTP_PORT, "http")) && admits(rule))
         };
-        let needs_database = |pod: &&Manifest| self.names_database(manifests, voters, pod);
+        let needs_database = |pod: &&Manifest| self.names_database(voters, pod);
         // Otherwise the address may be anywhere, so each pod of the chart counts until one is admitted.
         if pods.iter().any(needs_database) || pods.iter().any(is_admitted) {
             pods.retain(needs_database);
@@ -62,11 +66,11 @@ impl Checker<'_> {
     }
 
     /// Whether a workload or its configuration has the database's address, or the Secret with its users.
-    fn names_database(&self, manifests: &[Manifest], voters: &Manifest, workload: &Manifest) -> bool {
+    fn names_database(&self, voters: &Manifest, workload: &Manifest) -> bool {
         let (used, users) = (used_objects(workload.pod()), voters.as_set().template().volume("auth").secret_name());
         let configs = used.iter().flat_map(|(kind, name)| self.objects.get(kind, name).iter().copied());
-        let has_address = |service: &str| configs.chain([workload]).any(|it| it.object.to_string().contains(service));
+        let has_address = |service: &str| configs.chain([workload]).any(|it| has_host(it, service));
         users.is_some_and(|name| used.contains(&("Secret", name)))
-            || crate::connect::service(manifests).is_some_and(has_address)
+            || self.roles().find(ObjectRole::ClientService).is_some_and(|service| has_address(&service.name))
     }
 }

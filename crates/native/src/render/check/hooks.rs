@@ -6,10 +6,10 @@ use rqchart_core::rules::elsewhere::{HOOK_ANNOTATION, HOOK_IN_OTHER_TOOL};
 
 use crate::Manifest;
 use crate::objects::hook::{EVENTS, Hook, KNOWN_EVENTS, KNOWN_POLICIES, POLICIES, WEIGHT};
-use crate::objects::uses;
 use crate::objects::views::ObjectExt as _;
-use crate::releases::parts::{Parts, has_hook_annotation, is_rendered_for_database};
-use crate::releases::rendered_release::RenderedRelease;
+use crate::objects::{has_host, used_objects, uses};
+use crate::releases::parts::Parts;
+use crate::releases::roles::{ObjectRole, Roles, has_hook_annotation};
 use crate::releases::running::is_database;
 
 /// The events that no first sync stands for.
@@ -21,8 +21,8 @@ fn parts(objects: &[Manifest]) -> Parts<'_> {
 }
 
 fn warning(rule: &'static Rule, object: &Manifest, message: &str, hint: &str) -> Finding {
-    let message = format!("{} {}: {message}", object.kind, object.name);
-    Finding::from(Diagnostic::warning(Code::InvalidManifest, &object.path, message).with_hint(hint)).with_rule(rule)
+    let warning = Diagnostic::warning(Code::InvalidManifest, &object.path, message).with_hint(hint);
+    Finding::from(warning).about(&object.kind, &object.name).with_rule(rule)
 }
 
 fn other_tool(object: &Manifest, message: &str) -> Finding {
@@ -32,10 +32,10 @@ fn other_tool(object: &Manifest, message: &str) -> Finding {
 
 /// Warns of annotations that don't do what their author expects.
 pub(super) fn annotation_findings(objects: &[Manifest]) -> Vec<Finding> {
-    let Parts { database, application, hooks } = parts(objects);
+    let roles = if objects.iter().any(has_hook_annotation) { Roles::read(objects) } else { Roles::default() };
     let mut findings = Vec::new();
     let mut add = |object, message: &str, hint: &str| findings.push(warning(&HOOK_ANNOTATION, object, message, hint));
-    for object in hooks {
+    for object in roles.filter(|role| role == ObjectRole::Hook) {
         let unknown = |annotation, known: &[&str]| Hook(object).words(annotation).find(|it| !known.contains(&&**it));
         if let Some(event) = unknown(EVENTS, &KNOWN_EVENTS) {
             let hint = format!("write some of these in {EVENTS}: {}", KNOWN_EVENTS[..8].join(", "));
@@ -50,13 +50,9 @@ pub(super) fn annotation_findings(objects: &[Manifest]) -> Vec<Finding> {
         }
     }
     // The setting `annotations` reaches all objects of the database, and one warning is enough.
-    let releases: Vec<_> = objects.iter().filter_map(RenderedRelease::find).collect();
-    let (rendered, others): (Vec<_>, Vec<_>) = database
-        .into_iter()
-        .chain(application)
-        .filter(|it| has_hook_annotation(it))
-        .partition(|it| is_rendered_for_database(it, &releases));
-    for object in rendered.into_iter().take(1).chain(others) {
+    let built_in = roles.filter(ObjectRole::is_built_in).into_iter().find(|it| has_hook_annotation(it));
+    let others = roles.filter(|role| !role.is_built_in() && role != ObjectRole::Hook);
+    for object in built_in.into_iter().chain(others).filter(|it| has_hook_annotation(it)) {
         let message = "rqchart applies it as an ordinary object, because the database or other objects need it. Helm and \
                        Argo CD would take it for a hook, and can delete it";
         add(object, message, &format!("remove the annotation {EVENTS}"));
@@ -105,12 +101,11 @@ pub fn kubectl_warning(objects: &[Manifest]) -> Option<String> {
 /// Returns the database or an ordinary object, if a hook's pod needs it.
 fn first_need(objects: &[Manifest], hook: &Manifest) -> Option<String> {
     let used = objects.iter().find(|object| !has_hook_annotation(object) && uses(hook, object));
-    let text = hook.spec().to_string();
-    let is_named = crate::connect::service(objects).is_some_and(|service| text.contains(service));
+    let is_named = crate::connect::service(objects).is_some_and(|service| has_host(hook, service));
     // The Secret with the users has the address, too.
     let has_users = objects.iter().filter(|it| is_database(it)).any(|set| {
         let users = set.as_set().template().volume("auth").secret_name();
-        users.is_some_and(|name| text.contains(&format!("\"{name}\"")))
+        users.is_some_and(|name| used_objects(hook.pod()).contains(&("Secret", name)))
     });
     (is_named || has_users).then(|| "the database".to_owned()).or(used.map(|object| object.reference().to_string()))
 }

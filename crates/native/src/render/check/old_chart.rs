@@ -6,6 +6,7 @@ use rqchart_core::topology::Topology;
 
 use crate::objects::Manifest;
 use crate::objects::views::{ObjectExt as _, PodView};
+use crate::releases::database_workloads::is_backup_job;
 
 pub(super) fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Finding> {
     let own: Vec<_> = manifests.iter().filter(|manifest| !manifest.is_extra()).collect();
@@ -27,7 +28,7 @@ fn update(files: &str) -> String {
 fn uploader(manifests: &[&Manifest], topology: &Topology) -> Option<Diagnostic> {
     topology.backup.scheduled.as_ref()?.uploader.as_ref()?;
     let store = if topology.settings.backup_values.scheduled.s3.is_some() { "s3" } else { "remote" };
-    let jobs = manifests.iter().filter(|manifest| manifest.kind == "CronJob");
+    let jobs = manifests.iter().filter(|manifest| is_backup_job(manifest));
     let mut containers = jobs.flat_map(|job| PodView::template_of(job).all_containers());
     if containers.any(|container| container.name() == "upload") {
         return None;

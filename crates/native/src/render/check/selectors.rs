@@ -9,13 +9,15 @@ use super::outside::Outside;
 use crate::objects::Manifest;
 use crate::objects::views::{ContainerView, ObjectExt as _, PodView, Selector, has_labels, list, map, text};
 use crate::objects::workloads::{ADDED_TO_PODS, pod_labels};
+use crate::releases::roles::ObjectRole;
+use crate::releases::running::{is_database, scripts_of};
 
 impl<'a> Checker<'a> {
     pub(super) fn check_service(&mut self, manifest: &Manifest) {
         let mut selector = map(&manifest.object, "/spec/selector").clone();
         if selector.is_empty() {
             // Somebody else manages the endpoints of other Services.
-            if manifest.has_rqlite_label() && is_for_clients(manifest) {
+            if self.is_for_clients(manifest) {
                 self.error_unless_extra(Code::SelectorMismatch, manifest, "it has no selector, so it gets no pods");
             }
             return;
@@ -38,13 +40,23 @@ impl<'a> Checker<'a> {
             if let Some(target) = text(port, "/targetPort").filter(|target| !ports.contains(target)) {
                 let message = format!("its pods have no port {target:?}");
                 self.error_unless_extra(Code::DanglingReference, manifest, &message);
-            } else if misses_http(manifest, port, pod) {
+            } else if misses_http(port, pod) && self.is_http_port(manifest, port) {
                 let message =
                     format!("its port {} doesn't lead to rqlite's HTTP port ({HTTP_PORT}, TCP)", port["port"]);
                 self.error_unless_extra(Code::DanglingReference, manifest, &message);
                 self.add_hint("write targetPort: http");
             }
         }
+    }
+
+    fn is_for_clients(&self, service: &Manifest) -> bool {
+        self.roles().get(service) == Some(ObjectRole::ClientService) && service.service_type() != "ExternalName"
+    }
+
+    /// Whether a Service's port is meant for clients of rqlite.
+    fn is_http_port(&self, service: &Manifest, port: &Value) -> bool {
+        let is_only_port = list(&service.object, "/spec/ports").count() == 1;
+        port["name"] == "http" || port["port"] == HTTP_PORT || is_only_port && self.is_for_clients(service)
     }
 
     /// Returns the objects whose pods a selector matches. If there are none, adds a finding.
@@ -93,24 +105,15 @@ pub fn selected_databases<'a>(
 ) -> Option<[&'a Manifest; 2]> {
     let selector = service.spec()["selector"].as_object().filter(|it| !it.is_empty())?;
     service.label("helm.sh/chart")?;
-    // Other charts have only the label.
-    let scripts = |set: &'a Manifest| set.as_set().template().volume("scripts").config_map_name();
-    let is_database = |set: &Manifest| set.has_rqlite_label() || set.as_set().rqlite_container().runs_start_script();
-    let mut selected =
-        sets.filter(|set| set.kind == "StatefulSet" && is_database(set) && has_labels(pod_labels(set), selector));
+    let mut selected = sets.filter(|set| is_database(set) && has_labels(pod_labels(set), selector));
     let first = selected.next()?;
-    Some([first, selected.find(|other| scripts(other) != scripts(first))?])
+    Some([first, selected.find(|other| scripts_of(other) != scripts_of(first))?])
 }
 
-fn is_for_clients(service: &Manifest) -> bool {
-    service.name.contains("-client") && service.text("/spec/type") != Some("ExternalName")
-}
-
-/// Returns whether a Service's port is meant for clients of rqlite, but leads elsewhere. A sidecar may be a proxy for them.
-fn misses_http(service: &Manifest, port: &Value, pod: PodView<'_>) -> bool {
+/// Returns whether a Service's port leads to a pod of rqlite, but not to its HTTP port. A sidecar may be a proxy for that.
+fn misses_http(port: &Value, pod: PodView<'_>) -> bool {
     let (rqlite, others): (Vec<_>, Vec<_>) = pod.all_containers().partition(|it| it.runs_start_script());
-    let is_only_port = is_for_clients(service) && list(&service.object, "/spec/ports").count() == 1;
-    if rqlite.is_empty() || !(port["name"] == "http" || port["port"] == HTTP_PORT || is_only_port) {
+    if rqlite.is_empty() {
         return false;
     }
     let target = port.get("targetPort").unwrap_or(&port["port"]);

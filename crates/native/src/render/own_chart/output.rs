@@ -28,6 +28,7 @@ pub(super) fn explain_invalid(
     trace: Option<&Trace<'_>>,
 ) -> Finding {
     let mut finding = Finding::from(error);
+    finding.subject = Some(document.template.clone());
     let read = values::document("", &document.text);
     let fault = read.diagnostics().first().filter(|_| document.path.is_empty());
     let Some((fault, line)) = fault.and_then(|fault| Some((fault, fault.location.as_ref()?.line))) else {
@@ -107,11 +108,12 @@ pub(super) fn check_fields<'t>(
     let located = |warning: Diagnostic| {
         let line = read.locate_key(&warning.path).filter(|_| document.path.is_empty()).map(|at| at.line);
         let location = line.and_then(|line| trace()?.origin(document, line)).map(|(part, _)| part.location());
-        let mut message = format!("{} {}: {}", manifest.kind, manifest.name, with_field(&warning));
+        let mut message = with_field(&warning);
         if location.is_none() {
             message.push_str(&format!(" ({})", document.template));
         }
         Finding::from(Diagnostic { path: String::new(), location, message, ..warning })
+            .about(&manifest.kind, &manifest.name)
     };
     warnings.into_iter().take(rqchart_core::diagnostic::MAX_FINDINGS).map(located).collect()
 }

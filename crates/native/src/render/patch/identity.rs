@@ -8,7 +8,7 @@ mod container;
 
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Severity, is_within};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Severity, is_within};
 use rqchart_core::settings::{Patch, Text};
 use rqchart_core::topology::Topology;
 use serde_json::Value;
@@ -93,7 +93,7 @@ pub(super) fn check(
     patch: &Patch,
     patch_path: &str,
     topology: &Topology,
-) -> Vec<Diagnostic> {
+) -> Vec<Finding> {
     let (kind, name) = (text(before, "/kind").unwrap_or_default(), StatefulSetView(before).name());
     let set = topology.sets().find(|set| kind == "StatefulSet" && name == set.name);
     let is_pruner = kind == "Deployment" && name == topology.names.prune;
@@ -120,9 +120,8 @@ pub(super) fn check(
         violations.extend(check_scripts_volume(before, after, topology));
     }
     let finding = |Violation { severity, field, message, hint }| {
-        let message = format!("{kind} {name}: {message}");
         let finding = Diagnostic::error(Code::PatchIdentity, source_path(patch, patch_path, field), message);
-        Diagnostic { severity, hint, ..finding }
+        Finding::from(Diagnostic { severity, hint, ..finding }).about(kind, name)
     };
     violations.into_iter().map(finding).collect()
 }

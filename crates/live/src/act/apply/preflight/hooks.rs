@@ -7,7 +7,7 @@ use crate::connect::guard::Guard;
 use crate::connect::kubernetes::reference;
 use crate::connect::refusal::Refusal;
 use crate::connect::sent_object::for_server;
-use crate::error::{Result, answered, permitted};
+use crate::error::{Error, Result, answered, permitted};
 use crate::judge::change::Change;
 use crate::judge::change::ids::{NAME_TAKEN, REJECTED};
 use crate::observe::revision::applied_by;
@@ -37,11 +37,11 @@ impl Cluster {
             }
             let refusal = answered(kind.dry_run().create(&for_server(hook)).await)?.err();
             // The ServiceAccount of a pod may be an earlier hook.
-            let is_early =
-                |text: &str| text.contains("serviceaccount") || lacks_namespace && text.contains("the namespace");
-            let refusal = refusal.filter(|it| {
-                !(Refusal::Taken.has_caused(it) || it.is_missing_permission() || is_early(&it.to_string()))
-            });
+            let is_early = |error: &Error| {
+                Refusal::MissingAccount.has_caused(error) || lacks_namespace && Refusal::NoPlace.has_caused(error)
+            };
+            let refusal =
+                refusal.filter(|it| !(Refusal::Taken.has_caused(it) || it.is_missing_permission() || is_early(it)));
             if let Some(error) = refusal {
                 found.add(REJECTED, format!("{}: {error}", reference(hook)));
             }

@@ -25,7 +25,7 @@ struct Unready {
 }
 
 pub(super) fn concerns<'a>(set: &RunningSet<'a>, observed: &Observation<'a>) -> Vec<Concern> {
-    if set.live.as_set().existing_replicas().is_none() || set.new_replicas() == 0 || set.old.is_application() {
+    if set.live.as_set().existing_replicas().is_none() || set.new_replicas() == 0 {
         return Vec::new();
     }
     match observed.pods(set.new_object) {

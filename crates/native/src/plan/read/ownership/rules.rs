@@ -10,6 +10,7 @@ use crate::plan::read::left_claims::has_note;
 use crate::plan::read::normalize::split_ordinal;
 use crate::plan::read::owners::{gitops, has_helm_mark};
 use crate::releases::parts::is_kept;
+use crate::releases::roles::Roles;
 
 pub(super) const NAME: &str = "app.kubernetes.io/name";
 pub(super) const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
@@ -17,8 +18,9 @@ pub(super) const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
 impl Ownership {
     /// Judges an object as the API server has it.
     pub fn judge(&self, object: &Manifest) -> Standing {
+        let role = || Roles::read(&[&self.applied, &self.live, std::slice::from_ref(object)].concat()).get(object);
         match self.judge_owner(object) {
-            Standing::Own if is_kept(object, self.applied.iter().chain(&self.live)) => {
+            Standing::Own if is_kept(object, role) => {
                 Standing::Shared("it has helm.sh/resource-policy: keep".to_owned())
             }
             Standing::Own => self.other_user(object).map_or(Standing::Own, Standing::Shared),
