@@ -149,7 +149,7 @@ fn programs_connect_with_tls() {
 fn curl_reads_a_row_and_fails_with_a_wrong_password() {
     let Some(nodes) = start_voters(1) else { return };
     // The first line forwards a port in Kubernetes. Without a password, curl asks for it.
-    let text = connect::snippets(&render(WITH_USERS)).remove(0).text;
+    let text = connect::snippets_for(&render(WITH_USERS), Some("app")).remove(0).text;
     let line = text.lines().last().unwrap().replace("localhost:4001", &nodes[0].address.to_string());
     let line = line.replace("--user app", r#"--user "app:$PASSWORD""#);
     let run = |password| Command::new("sh").args(["-c", &line]).env("PASSWORD", password).output().unwrap();

@@ -125,6 +125,35 @@ const UNORDERED: &[ObjectKind] = &[
     cluster_scoped("", "Node"),
 ];
 
+/// The API groups of Kubernetes itself that have a dot, without `.k8s.io`. That of a CustomResourceDefinition must have one.
+const DOTTED_GROUPS: &[&str] = &[
+    "admissionregistration",
+    "apiextensions",
+    "apiregistration",
+    "authentication",
+    "authorization",
+    "certificates",
+    "coordination",
+    "discovery",
+    "events",
+    "flowcontrol.apiserver",
+    "internal.apiserver",
+    "lifecycle",
+    "networking",
+    "node",
+    "rbac.authorization",
+    "resource",
+    "scheduling",
+    "storage",
+    "storagemigration",
+];
+
+/// Returns whether an API group comes from a CustomResourceDefinition.
+#[doc(hidden)] // for rqchart
+pub fn is_custom_group(group: &str) -> bool {
+    group.contains('.') && !group.strip_suffix(".k8s.io").is_some_and(|name| DOTTED_GROUPS.contains(&name))
+}
+
 const fn namespaced(group: &'static str, name: &'static str) -> ObjectKind {
     ObjectKind {
         name,

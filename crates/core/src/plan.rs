@@ -83,10 +83,10 @@ pub fn plan(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sour
 
 /// Plans a change as [`plan()`] does, with additional facts from the caller.
 pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: &Sources, context: &Context) -> Plan {
-    if objects.is_empty() && context.concerns.is_empty() {
+    if objects.is_empty() && context.concerns.iter().all(|it| it.kind == ConsequenceKind::OnlyLabelled) {
         return Plan {
             verdict: PlanVerdict::Safe,
-            consequences: Vec::new(),
+            consequences: context.concerns.iter().map(Concern::consequence).collect(),
             objects,
             restarts: Vec::new(),
             steps: Vec::new(),

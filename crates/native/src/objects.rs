@@ -27,7 +27,7 @@ use serde_json::Value;
 pub use crate::compat::{schedule, stream};
 pub use read::{is_manifests, parse, parse_files, parse_text};
 pub(crate) use read::{list_items, manifest, read_files};
-pub(crate) use references::{has_host, named_objects, needed_by, needed_objects, used_objects, visit};
+pub(crate) use references::{has_host, named_objects, needed_by, needed_objects, reads_key, used_objects, visit};
 use views::ObjectExt as _;
 pub(crate) use views::{list, text};
 
@@ -190,6 +190,10 @@ impl Manifest {
     /// Returns the string at a JSON pointer.
     pub fn text(&self, pointer: &str) -> Option<&str> {
         text(&self.object, pointer)
+    }
+
+    pub(crate) fn is_custom_resource(&self) -> bool {
+        kinds::is_custom_group(self.api_group())
     }
 
     /// Returns the group of its API, such as `apps` for `apps/v1`. Empty for the core group.

@@ -230,7 +230,7 @@ async fn report_success(
     revision: &Revision,
 ) -> Result<Verdict, Failure> {
     end_bar();
-    print(&summary(desired, revision))?;
+    print(&summary(desired, revision, cluster.query_user(desired.objects()).await.as_deref()))?;
     for check in Box::pin(cluster.check_backup_stores(desired, change)).await {
         if check.has_failed { report::warning(&check.message) } else { print(&check.message)? }
     }
@@ -260,7 +260,7 @@ async fn status(cluster: &Cluster, desired: &Desired) -> Status {
     status
 }
 
-fn summary(desired: &Desired, revision: &Revision) -> String {
+fn summary(desired: &Desired, revision: &Revision, user: Option<&str>) -> String {
     let (state, objects) = (format!("{} has revision {}", desired.release(), revision.number), desired.objects());
     if !revision.stranded_pods.is_empty() {
         let pods = revision.stranded_pods.join("\n  ");
@@ -277,7 +277,7 @@ fn summary(desired: &Desired, revision: &Revision) -> String {
             text.push_str(&format!("  {} {}\n", if line.is_risk { '!' } else { '-' }, line.text));
         }
     }
-    if let Some((address, snippet)) = connect::address(objects).zip(connect::snippets(objects).first()) {
+    if let Some((address, snippet)) = connect::address(objects).zip(connect::snippets_for(objects, user).first()) {
         let commands: String = snippet.text.lines().map(|line| format!("  {line}\n")).collect();
         text.push_str(&format!("\nPods reach it at {address}. {}:\n{commands}", snippet.title));
     }

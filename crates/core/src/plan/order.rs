@@ -5,6 +5,7 @@ pub(crate) mod application;
 mod apply;
 mod backup;
 mod gitops;
+mod late_deletions;
 mod preflight;
 
 use super::draft::Draft;

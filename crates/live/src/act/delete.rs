@@ -92,8 +92,11 @@ impl Cluster {
         let is_ephemeral = rqchart::plan::state(&deleted).sets.iter().any(has_no_disk);
         let awaited_backup = newest(&revisions).and_then(|it| it.awaited_backup().map(str::to_owned));
         let refusal = Box::pin(self.check_database_for(release, &hooks)).await?;
-        let [deleted, kept] = [[deleted, revisions].concat(), [kept, hooks.staying(), found.similar.clone()].concat()]
-            .map(|objects| objects.iter().map(|it| found.ownership.describe(it)).collect());
+        let [deleted, kept] = [
+            [deleted, revisions].concat(),
+            [kept, hooks.staying(), found.similar.clone(), found.only_labelled.clone()].concat(),
+        ]
+        .map(|objects| objects.iter().map(|it| found.ownership.describe(it)).collect());
         let (hooks, release) = (hooks.titles(), release.to_owned());
         Ok(Deletion { deleted, is_ephemeral, kept, shared, awaited_backup, hooks, refusal, release, scope })
     }
@@ -184,7 +187,8 @@ impl Cluster {
             "it has only some of the release's labels. If it is the release's, delete it yourself".to_owned(),
         );
         of_others.extend(found.similar.iter().map(|object| (object.clone(), unsure.clone())));
-        Ok(SortedObjects { deleted, kept, revisions, shared: found.explain_staying(&of_others), found, hooks })
+        let shared = [found.explain_staying(&of_others), found.explain_only_labelled(&self.commands(release))].concat();
+        Ok(SortedObjects { deleted, kept, revisions, shared, found, hooks })
     }
 
     /// Annotates those of a release's objects with their owner whose labels don't show it, if the user may.

@@ -9,6 +9,7 @@ use rqchart::plan::inventory::{self, is_claim_of, is_database};
 use rqchart_core::kinds::is_cluster_scoped;
 
 use crate::connect::cluster::Cluster;
+use crate::connect::commands::Commands;
 use crate::connect::gate::{self, Reason};
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::of_kind;
@@ -31,6 +32,8 @@ pub(crate) struct Inventory {
     pub(crate) foreign: Vec<(Manifest, Standing)>,
     /// Objects with its name and instance labels, which a person may have copied.
     pub(crate) similar: Vec<Manifest>,
+    /// Objects with all of its labels, which a hook or a controller may have created.
+    pub(crate) only_labelled: Vec<Manifest>,
     pub(crate) ownership: Ownership,
     /// Why Services are closed to clients. In `objects` they look open, because that is no part of any manifest.
     pub(crate) closed: Option<Reason>,
@@ -64,6 +67,15 @@ impl Inventory {
         groups.into_iter().map(sentence).collect()
     }
 
+    /// Returns a sentence for each object that stays because it has only the labels.
+    pub(crate) fn explain_only_labelled(&self, commands: &Commands) -> Vec<String> {
+        let sentence = |object: &Manifest| {
+            let delete = commands.kubectl(&inventory::delete_arguments(object));
+            format!("{} stays, because {} {delete}", object.reference(), inventory::ONLY_LABELLED)
+        };
+        self.only_labelled.iter().map(sentence).collect()
+    }
+
     #[cfg(test)]
     pub(crate) fn example(objects: Vec<Manifest>, claims: Vec<Manifest>) -> Self {
         let ownership = Ownership::new(("default", "rqlite"), &objects, &[], Vec::new());
@@ -74,6 +86,7 @@ impl Inventory {
             owner: None,
             foreign: Vec::new(),
             similar: Vec::new(),
+            only_labelled: Vec::new(),
             ownership,
             closed: None,
         }
@@ -102,6 +115,15 @@ impl Cluster {
         );
         let all = [named.into_iter().flatten().collect(), labelled.await?.concat()].concat();
         let (mut objects, mut similar) = candidates(&all, expected, &ownership);
+        let is_only_labelled = inventory::only_labelled(&all);
+        let lacks_proof = |object: &mut Manifest| {
+            !(expected.iter().any(|it| is_same(it, object))
+                || ownership.has_mark(object)
+                || ownership.is_left_claim(object))
+                && is_only_labelled(object)
+                && ownership.judge(object).is_part()
+        };
+        let mut only_labelled: Vec<_> = objects.extract_if(.., lacks_proof).collect();
 
         let sets = [of_kind(&objects, "StatefulSet"), of_kind(expected, "StatefulSet")].concat();
         let mut claims: Vec<_> = of_kind(ownership.live(), "PersistentVolumeClaim").into_iter().cloned().collect();
@@ -111,7 +133,9 @@ impl Cluster {
             claims.extract_if(.., |claim| !is_disk(claim)).filter(|it| ownership.has_mark(it)).collect();
         objects.retain(|object| !claims.iter().chain(&marked).any(|claim| claim.uid() == object.uid()));
         objects.extend(marked);
-        similar.retain(|object| objects.iter().chain(&claims).all(|it| it.uid() != object.uid()));
+        for list in [&mut similar, &mut only_labelled] {
+            list.retain(|object| objects.iter().chain(&claims).all(|it| it.uid() != object.uid()));
+        }
 
         let mut foreign = Vec::new();
         for list in [&mut objects, &mut claims] {
@@ -131,7 +155,7 @@ impl Cluster {
         .await?
         .concat();
         let closed = objects.iter_mut().filter_map(gate::hide).max();
-        Ok(Inventory { objects, pods, claims, owner, foreign, similar, ownership, closed })
+        Ok(Inventory { objects, pods, claims, owner, foreign, similar, only_labelled, ownership, closed })
     }
 
     /// Finds out which database of the namespace is the release, and who its neighbours are.

@@ -1,7 +1,7 @@
 //! Fetches the objects that a release should have: those of its last revision, and those that its StatefulSets refer to.
 
 use futures_util::future::join_all;
-use k8s_openapi::api::core::v1::Service;
+use k8s_openapi::api::core::v1::{Secret, Service};
 use rqchart::Manifest;
 use rqchart::internal::OtherAddress;
 use rqchart::internal::views::ObjectExt as _;
@@ -10,6 +10,7 @@ use rqchart::plan::inventory::named_by_scripts;
 use rqchart::requirements::{self, Requirement};
 use serde_json::{Value, json};
 
+use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{Api, is_readers, manifest, reference, runs_rqlite};
 use crate::error::Error;
 use crate::observe::inventory::is_same;
@@ -96,6 +97,14 @@ impl ReleaseObjects {
                 Err(error) => self.unread.push(error),
             }
         }
+    }
+}
+
+impl Cluster {
+    /// Returns a user of a release who may send a query, if its Secret can be read.
+    #[doc(hidden)] // for the CLI
+    pub async fn query_user(&self, objects: &[Manifest]) -> Option<String> {
+        rqchart::connect::query_user(&self.api.get::<Secret>(users_secret(objects)?).await.ok()??)
     }
 }
 

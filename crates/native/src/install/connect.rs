@@ -4,15 +4,18 @@ mod application;
 pub(crate) mod other_address;
 mod programs;
 
+use rqchart_core::internal::POD_USERS;
 use rqchart_core::plan::quoted;
 use schemars::JsonSchema;
 use serde::Serialize;
+use serde_json::Value;
 
 use crate::Manifest;
 use crate::objects::release_namespace;
-use crate::objects::views::{ContainerView, ObjectExt as _, PodView, list, text};
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, items, list, text};
 use crate::releases::database_workloads::is_backup_job;
 use crate::releases::roles::{ObjectRole, Roles};
+use crate::uploads::file_text;
 
 #[doc(hidden)] // for the page
 pub use application::{Application, application};
@@ -70,6 +73,8 @@ struct Client<'a> {
     https: bool,
     is_mutual: bool,
     has_users: bool,
+    /// The user that commands log in as, if one is known.
+    user: Option<&'a str>,
 }
 
 /// Returns how to connect to the cluster in the manifests. Empty if it has no Service for clients.
@@ -83,7 +88,14 @@ struct Client<'a> {
 /// # Ok::<(), rqchart::Findings>(())
 /// ```
 pub fn snippets(manifests: &[Manifest]) -> Vec<Snippet> {
+    snippets_for(manifests, None)
+}
+
+/// The same as [`snippets`], with a user for the case that the manifests don't have the Secret with the users.
+pub fn snippets_for(manifests: &[Manifest], user: Option<&str>) -> Vec<Snippet> {
     let Some(client) = Client::find(manifests) else { return Vec::new() };
+    let rendered = client.rendered_user(manifests);
+    let client = Client { user: rendered.as_deref().or(user), ..client };
     let forward = Snippet { title: "From your machine", text: client.port_forward() };
     [forward].into_iter().chain(client.programs(&client.address())).collect()
 }
@@ -91,7 +103,14 @@ pub fn snippets(manifests: &[Manifest]) -> Vec<Snippet> {
 /// Returns the ways to reach the cluster in the manifests, those from outside first. Routes of the Gateway API aren't
 /// included, because only the Gateway knows their protocol and port.
 pub fn routes(manifests: &[Manifest]) -> Vec<Route> {
+    routes_for(manifests, None)
+}
+
+/// The same as [`routes`], with a user for the case that the manifests don't have the Secret with the users.
+pub fn routes_for(manifests: &[Manifest], user: Option<&str>) -> Vec<Route> {
     let Some(client) = Client::find(manifests) else { return Vec::new() };
+    let rendered = client.rendered_user(manifests);
+    let client = Client { user: rendered.as_deref().or(user), ..client };
     let curl = |text| vec![Snippet { title: "curl", text }];
     let mut routes = Vec::new();
     if let Some(address) = ingress_address(manifests, client.service) {
@@ -153,6 +172,14 @@ pub fn service(manifests: &[Manifest]) -> Option<&str> {
     Client::find(manifests).map(|client| client.service)
 }
 
+/// Returns the first user in a Secret who may send a query, other than those of the pods. `*` needs no password.
+pub fn query_user(secret: &Manifest) -> Option<String> {
+    let users: Value = file_text(secret, "users.json")?.parse().ok()?;
+    let may_query = |user: &&Value| list(user, "/perms").any(|permission| permission == "query" || permission == "all");
+    let mut names = items(&users).filter(may_query).filter_map(|user| text(user, "/username"));
+    names.find(|name| !POD_USERS.contains(name)).map(str::to_owned)
+}
+
 impl<'a> Client<'a> {
     fn find(manifests: &'a [Manifest]) -> Option<Self> {
         let roles = Roles::read(manifests);
@@ -168,7 +195,13 @@ impl<'a> Client<'a> {
             https: has_flag("-http-cert"),
             is_mutual: has_flag("-http-verify-client"),
             has_users: pod.volume("auth").exists(),
+            user: None,
         })
+    }
+
+    fn rendered_user(&self, manifests: &[Manifest]) -> Option<String> {
+        let name = self.pod.volume("auth").secret_name()?;
+        query_user(manifests.iter().find(|it| it.kind == "Secret" && it.name == name)?)
     }
 
     fn scheme(&self) -> &'static str {
@@ -183,7 +216,11 @@ impl<'a> Client<'a> {
 
     /// Returns a query with curl. `options` begins with a space, or is empty.
     fn curl(&self, address: &str, options: &str) -> String {
-        let user = if self.has_users { " --user app" } else { "" }; // curl asks for the password
+        // curl asks for the password.
+        let user = match self.user.unwrap_or("USER") {
+            name if self.has_users && name != "*" => format!(" --user {}", quoted(name)),
+            _ => String::new(),
+        };
         let certificate = if self.is_mutual { " --cert tls.crt --key tls.key" } else { "" };
         let url = if address.contains('$') {
             format!("\"{address}/db/query?pretty\"")
@@ -290,7 +327,7 @@ mod tests {
         let secure = json!({ "auth": { "existingSecret": "people" }, "tls": { "client": { "secretName": "cert" } } });
         for text in texts(&secure) {
             assert!(
-                (text.contains("--user app") || text.contains("PASSWORD"))
+                (text.contains("--user USER") || text.contains("PASSWORD"))
                     && text.contains("ca.crt")
                     && text.contains("https://"),
                 "{text}"

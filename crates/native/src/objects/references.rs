@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::views::{ObjectExt as _, PodView, entries};
+use super::views::{ObjectExt as _, PodView, entries, items};
 use super::{Manifest, text};
 
 /// Fields of pods that name another object: the field, the key of the name in it, and the kind.
@@ -33,6 +33,17 @@ pub(crate) fn needed_by(part: &Value) -> Vec<(&'static str, &str)> {
     let mut references = Vec::new();
     collect_references("", part, false, &mut references);
     references
+}
+
+/// Whether the containers of a pod template get one key of a ConfigMap or Secret.
+pub(crate) fn reads_key(pod: &Value, (kind, name): (&str, &str), key: &str) -> bool {
+    let mut is_read = false;
+    visit("", &pod["spec"], &mut |field, source| {
+        let is_source = REFERENCES.iter().any(|known| (known.0, known.2) == (field, kind) && source[known.1] == name);
+        let chosen: Vec<_> = items(&source["items"]).chain([source]).filter_map(|it| it["key"].as_str()).collect();
+        is_read |= is_source && field != "imagePullSecrets" && (chosen.is_empty() || chosen.contains(&key));
+    });
+    is_read
 }
 
 fn references(pod: &Value, with_optional: bool) -> Vec<(&'static str, &str)> {

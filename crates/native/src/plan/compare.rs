@@ -6,13 +6,14 @@ pub(super) mod fields;
 mod immutable;
 pub(super) mod readers;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::slice::from_ref;
 
 use rqchart_core::plan::Fate;
 
 use super::read::{Sides, normalize, sets};
-use crate::objects::by_identity;
+use crate::Manifest;
+use crate::objects::{Identity, by_identity};
 use crate::releases::roles::Roles;
 use crate::releases::scope::Scope;
 use fields::{Changed, changed_objects};
@@ -21,6 +22,8 @@ pub(super) struct Changes<'a> {
     pub(super) sides: &'a Sides<'a>,
     pub(super) objects: Vec<Changed<'a>>,
     pub(super) scope: Scope<'a>,
+    /// The old objects that stay although the new ones lack them. They aren't among `objects`.
+    pub(super) only_labelled: Vec<&'a Manifest>,
     /// Those of the old and the new objects.
     pub(super) roles: [Roles<'a>; 2],
 }
@@ -29,9 +32,14 @@ pub(super) fn run<'a>(sides: &'a mut Sides<'_>) -> Changes<'a> {
     reveal_lost_fields(sides);
     let roles = sides.objects().map(Roles::read);
     let mut objects = changed_objects(&roles, sides.version);
-    objects.retain(|it| it.change.change != Fate::Removed || !sides.unowned.contains(&it.manifest.identity(None)));
+    let is_removed = |it: &Changed<'_>, among: &HashSet<Identity<'_>>| {
+        it.change.change == Fate::Removed && among.contains(&it.manifest.identity(None))
+    };
+    objects.retain(|it| !is_removed(it, &sides.protected.unowned));
+    let only_labelled =
+        objects.extract_if(.., |it| is_removed(it, &sides.protected.only_labelled)).map(|it| it.manifest).collect();
     let scope = if objects.is_empty() { Scope::default() } else { Scope::read(sides.objects()) };
-    Changes { sides, objects, scope, roles }
+    Changes { sides, objects, scope, only_labelled, roles }
 }
 
 /// An update keeps the fields of others. A replaced StatefulSet lacks them, so they are differences, and its pods restart.

@@ -2,6 +2,7 @@
 //!
 //! It looks up no field in JSON: it asks the facts of `read`, the differences of `compare`, or a view.
 
+mod application;
 pub(super) mod cluster;
 mod effects;
 mod hazards;
@@ -11,10 +12,11 @@ mod moves;
 pub(super) mod releases;
 mod shared_backups;
 
-use rqchart_core::plan::{Concern, ConsequenceKind, Fate, ObjectChange, Remedy};
+use rqchart_core::plan::{Concern, ConsequenceKind, Fate, ObjectChange, Remedy, quoted};
 
 use super::compare::Changes;
 use super::compare::fields::Changed;
+use super::read::inventory::{ONLY_LABELLED, delete_arguments};
 use crate::Manifest;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::running::is_database;
@@ -45,7 +47,15 @@ pub(super) fn run(mut changes: Changes<'_>) -> Judgement<'_> {
     }));
     concerns.extend(changes.objects.iter().filter_map(job_runs));
     concerns.extend(changes.objects.iter().filter_map(unknown_strategy));
+    concerns.extend(application::concerns(&changes));
+    concerns.extend(changes.only_labelled.iter().map(|object| (*object, stays(object))));
     releases::split(changes, concerns)
+}
+
+fn stays(object: &Manifest) -> Concern {
+    let namespace = object.namespace.as_deref().map_or_else(String::new, |name| format!(" -n {}", quoted(name)));
+    let message = format!("it stays, because {ONLY_LABELLED} kubectl {}{namespace}", delete_arguments(object));
+    Concern::new(ConsequenceKind::OnlyLabelled, object.reference().to_string(), message, Remedy::None)
 }
 
 fn job_runs<'a>(Changed { manifest, change, .. }: &Changed<'a>) -> Option<(&'a Manifest, Concern)> {

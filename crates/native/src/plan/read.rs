@@ -19,7 +19,7 @@ pub(super) mod scheduling;
 pub(super) mod sets;
 pub(super) mod users;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
 use rqchart_core::plan::State;
 use rqchart_core::release::KubeVersion;
@@ -28,6 +28,7 @@ use super::Options;
 use crate::Manifest;
 use crate::objects::{Identity, release_namespace};
 use cluster::Observation;
+use inventory::Protected;
 use left_claims::LeftClaims;
 use owners::Owners;
 
@@ -41,8 +42,7 @@ pub(super) struct Sides<'a> {
     /// The namespace of those without one.
     pub(super) namespace: Option<&'a str>,
     pub(super) owners: Owners<'a>,
-    /// The old objects that have the label of a release, but don't belong to it.
-    pub(super) unowned: HashSet<Identity<'a>>,
+    pub(super) protected: Protected<'a>,
     /// The pod at which the update of a StatefulSet has stopped.
     pub(super) stopped_updates: HashMap<Identity<'a>, String>,
     pub(super) version: KubeVersion,
@@ -61,7 +61,11 @@ pub(super) fn run<'a>(old: &'a [Manifest], new: &'a [Manifest], version: KubeVer
     let new = normalize::normalize_new(new, release_namespace(new).or(namespace));
     Sides {
         // rqchart-live has read only what belongs to the release.
-        unowned: if options.is_direct { HashSet::new() } else { inventory::unowned_objects(old, &new, namespace) },
+        protected: if options.is_direct {
+            Protected::default()
+        } else {
+            inventory::protected_objects(old, &new, namespace)
+        },
         old: side(normalize::normalize_old(old, &new, namespace)),
         new: side(new),
         cluster: Observation::read(old, namespace),

@@ -86,8 +86,10 @@ pub(super) fn installation(request: &InstallRequest) -> Result<Installation, Str
         wait.push_str(&format!("kubectl rollout status --namespace {namespace} statefulset/{}\n", set.name));
     }
     let apply = format!("kubectl apply -f {}\n{wait}", request.file);
-    let (routes, backup_test) = (connect::routes(&manifests), connect::backup_test(&manifests));
-    let (connect, application) = (connect::snippets(&manifests), connect::application(&manifests, &request.user));
+    let user = Some(request.user.as_str()).filter(|name| !name.is_empty());
+    let (routes, backup_test) = (connect::routes_for(&manifests, user), connect::backup_test(&manifests));
+    let (connect, application) =
+        (connect::snippets_for(&manifests, user), connect::application(&manifests, &request.user));
     Ok(Installation {
         requirements,
         check,

@@ -77,8 +77,9 @@ pub(super) fn autoscaler(draft: &mut Draft<'_>) {
             continue;
         }
         let Some(count) = old.replicas.filter(|count| *count > 1 && new.replicas.is_none()) else { continue };
+        let pods = if old.is_rqlite() { "readers" } else { "pods" };
         let message = format!(
-            "the manifest no longer has spec.replicas. kubectl apply would set it to 1, and delete {} of {count} readers until the \
+            "the manifest no longer has spec.replicas. kubectl apply would set it to 1, and delete {} of {count} {pods} until the \
              autoscaler changes it",
             count - 1
         );

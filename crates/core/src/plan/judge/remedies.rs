@@ -37,6 +37,10 @@ pub(super) fn add(draft: &mut Draft<'_>) {
     for concern in &concerns {
         draft.add_about(concern.kind, Some(concern.object.clone()), concern.message.clone());
         match &concern.remedy {
+            Remedy::KeepReplicas(workload) => {
+                let text = format!("Keep the replicas of {workload} for its autoscaler");
+                draft.step(Phase::Claims, text, vec![Action::ForgetReplicas { set: workload.clone() }]);
+            }
             Remedy::Stop(action) => draft.stop(action),
             Remedy::Confirm(text) => draft.confirm(Phase::Guard, text),
             Remedy::OnePodFirst if concern.kind.is_lost_protection() => {

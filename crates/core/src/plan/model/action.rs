@@ -82,7 +82,7 @@ pub enum Action {
     /// Removes `spec.replicas` from the manifest that was applied last, so that the next apply leaves the number of pods alone.
     #[non_exhaustive]
     ForgetReplicas {
-        /// The StatefulSet.
+        /// The StatefulSet, or a workload of the application.
         set: ObjectRef,
     },
     /// Deletes objects of one namespace. Succeeds when they are gone, also if they were gone before.

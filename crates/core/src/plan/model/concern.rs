@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use super::consequence::ConsequenceKind;
+use super::consequence::{Consequence, ConsequenceKind};
 use super::state::Set;
-use super::target::HelmRelease;
+use super::target::{HelmRelease, ObjectRef};
 
 /// Facts about a release that its states don't contain.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -108,6 +108,8 @@ pub enum Remedy {
         /// The key of the annotation.
         key: String,
     },
+    /// Keep the number of pods of a workload whose new manifest leaves it to an autoscaler.
+    KeepReplicas(ObjectRef),
 }
 
 impl Remedy {
@@ -138,6 +140,15 @@ impl Concern {
     #[must_use]
     pub fn leaving_disks_alone(self, leaves_disks_alone: bool) -> Self {
         Self { leaves_disks_alone, ..self }
+    }
+
+    pub(crate) fn consequence(&self) -> Consequence {
+        Consequence {
+            id: self.kind,
+            verdict: self.kind.verdict(),
+            object: Some(self.object.clone()),
+            message: self.message.clone(),
+        }
     }
 
     pub(crate) fn is_about(&self, set: &Set) -> bool {

@@ -178,6 +178,12 @@ kinds! {
     JobRuns "job-runs" Safe "A Job that isn't a hook is created, so it runs, even if it has run before."
     ObjectKept "object-kept" Safe "An object is no longer rendered, but stays, because it has the annotation helm.sh/resource-policy: keep."
     UnknownStrategy "unknown-strategy" NeedsSteps "A StatefulSet changes whose updateStrategy is neither RollingUpdate nor OnDelete. All of its pods may stop at once."
+    OnlyLabelled "only-labelled" Safe "An object has the release's labels, but nothing shows that it was rendered. A hook or a controller may have created it, so it stays."
+    ClaimAbandoned "claim-abandoned" NeedsSteps "A workload of the application no longer mounts its PVC, so its pods lack those files. This doesn't stop rqchart apply."
+    ConfigNotReloaded "config-not-reloaded" Safe "A Secret or ConfigMap changes, but the application's pods that use it don't restart."
+    RolloutSharesClaim "rollout-shares-claim" Safe "A rolling update starts a new pod while the old one still has a ReadWriteOnce PVC. The new pod may not get the volume."
+    ReplicasReset "replicas-reset" Safe "An autoscaler takes over a workload of the application. kubectl and Helm first scale it to 1; rqchart apply doesn't."
+    NewRoute "new-route" Safe "A new Ingress or route publishes the application."
 }
 
 impl ConsequenceKind {

@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 
 use super::apply::APPLY_TEXT;
+use super::late_deletions;
+use crate::plan::model::role::ObjectRole;
 use crate::plan::{Action, Condition, Consequence, ConsequenceKind, KubeContext, ObjectRef, Plan, Set, Step};
 
 /// A Helm hook that a change runs.
@@ -50,6 +52,12 @@ impl ApplicationSteps {
         plan.consequences.extend(self.consequences());
         let mut steps = self.preparation();
         let mut hooks = self.before.steps();
+        let mut deletions = Vec::new();
+        if self.held.is_some() || !self.awaited.is_empty() {
+            // The application may use a Secret of the database, too.
+            let shared = plan.objects.iter().filter(|it| it.role != Some(ObjectRole::DatabasePart));
+            deletions = late_deletions::take(&mut plan.steps, shared);
+        }
         if let Some(mut held) = self.held {
             let first_change = held.steps.iter().position(|step| step.actions.iter().any(Action::changes_cluster));
             let mut first: Vec<_> = held.steps.drain(..first_change.unwrap_or(held.steps.len())).collect();
@@ -69,8 +77,10 @@ impl ApplicationSteps {
         }
         steps.append(&mut hooks);
         if !self.awaited.is_empty() {
+            deletions.extend(late_deletions::take(&mut steps, &plan.objects));
             steps.push(Step::wait_for_workloads(self.awaited));
         }
+        steps.extend(late_deletions::as_step(deletions));
         steps.extend(self.after.steps());
         plan.consequences.sort_by_key(|it| Reverse((it.verdict, it.id.is_lost_protection())));
         let count = steps.len();

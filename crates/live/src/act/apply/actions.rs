@@ -46,7 +46,7 @@ impl Run<'_> {
             Action::RunHook { event, hook, .. } => self.run_hook(event, hook).await,
             Action::CleanUpHooks { event, .. } => self.clean_up_hooks(event).await,
             Action::Scale { set, replicas, .. } => self.scale(&set.name, *replicas).await,
-            Action::ForgetReplicas { set, .. } => self.hand_over_replicas(&set.name).await,
+            Action::ForgetReplicas { set, .. } => self.hand_over_replicas(set).await,
             Action::SetImage { set, container, image, .. } => self.set_image(&set.name, container, image).await,
             Action::Patch { objects, patch, .. } => self.patch(objects, patch).await,
             Action::PatchClaims { pods, claim, patch, .. } => self.patch_claims(pods, claim, patch).await,

@@ -36,6 +36,7 @@ impl Cluster {
         let (release, applied, mut warnings) = (desired.release.as_str(), applied_by(&history), Vec::new());
         let (mut found, version) = (self.inventory(release, &applied, &desired.objects).await?, self.version().await?);
         let planned = others::leave_alone(&mut found, desired, &applied, &mut warnings);
+        warnings.extend(found.explain_only_labelled(&self.commands(release)));
         if let Some(owner) = found.owner.as_ref().filter(|_| options.take_over) {
             warnings.push(format!(
                 "this removes the marks of {owner}. If it still knows the release, it can change or delete it"

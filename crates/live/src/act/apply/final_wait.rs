@@ -31,7 +31,7 @@ struct Unresolved {
 
 impl Run<'_> {
     /// Returns a sentence for each pod that can't run because of a node, and for a repair that has waited for room.
-    pub(super) async fn final_wait(&self) -> Result<Vec<String>> {
+    pub(super) async fn final_wait(&mut self) -> Result<Vec<String>> {
         let enlarges = self.journal.actions().any(|action| match action {
             Action::Patch { patch, .. } | Action::PatchClaims { patch, .. } => {
                 ClaimView(patch).requested_size().is_some()
@@ -44,6 +44,10 @@ impl Run<'_> {
         let options = &self.cluster.options;
         let originals = options.retry(|| self.uids()).await?;
         let Unresolved { pods, repair, failures } = options.retry(|| self.check_finished(&originals)).await?;
+        // A stranded pod returns with its old template, and needs the objects that the remaining steps delete.
+        if pods.is_empty() && failures.is_empty() {
+            self.run_steps_until(self.journal.database_steps()).await?;
+        }
         let pods: Vec<_> = pods.into_iter().map(|pod| pod.message).chain(repair).collect();
         if failures.is_empty() && (pods.is_empty() || self.options.accept_stranded_pods) {
             return Ok(pods);

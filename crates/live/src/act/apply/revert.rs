@@ -96,8 +96,10 @@ impl Run<'_> {
         found.objects.retain(|live| jobs.iter().all(|job| !is_same(job, live)));
         let mut plan = plan(&found, storage, (&previous, &Source::Unknown), version);
         plan.leave_out(&jobs.iter().map(Manifest::reference).collect::<Vec<_>>());
-        if self.journal.is_at_application() {
-            plan.steps.extend(wait_for_application(&previous, &plan.objects));
+        if self.journal.is_at_application()
+            && let Some(wait) = wait_for_application(&previous, &plan.objects)
+        {
+            plan.add_rollout(wait);
         }
         revert_steps(&plan)
     }

@@ -128,7 +128,7 @@ impl<'a> Run<'a> {
     /// Runs the remaining steps of the database. Then waits until all pods are members that have caught up, unless the end of the run
     /// waits itself.
     pub(super) async fn run_steps(&mut self) -> Result<()> {
-        self.run_steps_until(self.journal.database_steps()).await?;
+        self.run_steps_until(self.journal.steps_before_final_wait()).await?;
         if !self.skips_checks_of_nodes() && self.journal.unfinished_first_backup().is_none() {
             let sets = self.running_sets();
             for set in &sets {

@@ -87,8 +87,13 @@ pub(super) fn only_restarts(plan: &Plan, found: &Inventory) -> bool {
     let is_expected = |kind: ConsequenceKind| {
         BROKEN.contains(&kind) && !kind.may_lose_data()
             || kind.is_lost_protection()
-            || [ConsequenceKind::RestartByHand, ConsequenceKind::WritePause, ConsequenceKind::UnknownEffect]
-                .contains(&kind)
+            || [
+                ConsequenceKind::RestartByHand,
+                ConsequenceKind::WritePause,
+                ConsequenceKind::UnknownEffect,
+                ConsequenceKind::ClaimAbandoned,
+            ]
+            .contains(&kind)
     };
     !plan.objects.is_empty()
         && plan.objects.iter().all(keeps_set)
@@ -114,7 +119,7 @@ pub(crate) fn shorten(plan: &mut Plan, has_moved_volumes: bool) {
         ) || matches!(action, Action::Delete { objects, .. } if objects.iter().all(|it| it.kind != "Pod"))
     };
     plan.steps.retain(|step| step.actions.iter().all(is_kept));
-    plan.steps.push(final_step(if has_moved_volumes {
+    plan.add_rollout(final_step(if has_moved_volumes {
         "Restart all pods. They wait for a recovery, so they have no quorum to lose"
     } else {
         "Restart crash-looping pods. Wait until the pods on working nodes are Ready, and their volumes have their size"

@@ -2,7 +2,7 @@
 
 use rqchart::Manifest;
 use rqchart::internal::ownership::Standing;
-use rqchart::internal::parts::take_old_hooks;
+use rqchart::internal::parts::{has_hook_annotation, take_old_hooks};
 use rqchart::plan::differences;
 
 use super::desired::Desired;
@@ -18,6 +18,7 @@ pub(crate) fn leave_alone(
     warnings: &mut Vec<String>,
 ) -> Vec<Manifest> {
     take_old_hooks(&mut found.objects, (&desired.objects, &desired.hooks));
+    found.only_labelled.retain(|object| !has_hook_annotation(object));
     let (ownership, mut planned) = (&found.ownership, desired.objects.clone());
     let is_rendered = |live: &Manifest| desired.objects.iter().any(|new| is_same(new, live));
     let mut staying = found.foreign.clone();

@@ -148,6 +148,16 @@ impl Journal {
         self.application_from.unwrap_or(self.steps.len())
     }
 
+    /// Returns how many steps come before the final wait. During an outage, a step without actions stands for it, and deletions can follow.
+    pub(crate) fn steps_before_final_wait(&self) -> usize {
+        let all = self.database_steps();
+        let placeholder = self.steps.iter().take(all).rposition(|step| step.actions.is_empty());
+        match placeholder {
+            Some(index) if self.works_during_outage => index + 1,
+            _ => all,
+        }
+    }
+
     /// Whether the steps of the application have begun.
     pub(crate) fn is_at_application(&self) -> bool {
         self.application_from.is_some_and(|first| self.done > first || self.done == first && self.before.is_some())

@@ -36,6 +36,31 @@ impl Manifest {
         self.text("/spec/scaleTargetRef/name")
     }
 
+    /// Returns the kind of that workload. KEDA has a default for it.
+    pub(crate) fn scale_target_kind(&self) -> &str {
+        self.text("/spec/scaleTargetRef/kind").unwrap_or("Deployment")
+    }
+
+    /// Whether it is a Deployment whose update creates a pod before it deletes one.
+    pub(crate) fn starts_new_pods_first(&self) -> bool {
+        let strategy = &self.spec()["strategy"];
+        let surge = &strategy["rollingUpdate"]["maxSurge"];
+        self.kind == "Deployment" && strategy["type"] != "Recreate" && *surge != 0 && *surge != "0%"
+    }
+
+    /// Returns the hosts of an Ingress or a route of the Gateway API. `None` for other kinds.
+    pub(crate) fn route_hosts(&self) -> Option<Vec<&str>> {
+        let mut hosts: Vec<_> = match &*self.kind {
+            "Ingress" => items(&self.spec()["rules"]).map(|rule| rule["host"].as_str().unwrap_or("*")).collect(),
+            "HTTPRoute" | "GRPCRoute" | "TLSRoute" => {
+                items(&self.spec()["hostnames"]).filter_map(|it| it.as_str()).collect()
+            }
+            _ => return None,
+        };
+        hosts.dedup();
+        Some(hosts)
+    }
+
     pub(crate) fn cron_schedule(&self) -> Option<&str> {
         self.text("/spec/schedule")
     }

@@ -48,7 +48,24 @@ pub(crate) struct Changed<'a> {
     pub(crate) difference: Difference<'a>,
 }
 
-/// A value that differs. An empty value counts as missing.
+impl Changed<'_> {
+    /// Whether the pod template of a Deployment or a similar workload changes.
+    pub(crate) fn changes_pods(&self) -> bool {
+        self.keys_in(&["spec"]).any(|key| key == "template")
+    }
+
+    /// Returns the keys that change in a ConfigMap or Secret.
+    pub(crate) fn data_keys(&self) -> impl Iterator<Item = &str> {
+        self.keys_in(&["data", "stringData", "binaryData"])
+    }
+
+    fn keys_in(&self, fields: &'static [&str]) -> impl Iterator<Item = &str> {
+        let fields = self.difference.parts.iter().filter(|field| fields.contains(&&*field.key));
+        fields.flat_map(|field| &field.parts).map(|part| &*part.key)
+    }
+}
+
+/// A value that differs. An empty value counts as missing, except in a custom resource.
 #[derive(Default)]
 pub(crate) struct Difference<'a> {
     /// The last part of its path.
@@ -100,7 +117,14 @@ pub(crate) fn changed_objects<'a>([old_roles, new_roles]: &[Roles<'a>; 2], versi
             let Some(old) = existing.get(&new.identity(None)) else {
                 return Some(changed(new, Fate::Added, Difference { new: Some(&new.object), ..Difference::default() }));
             };
-            let mut comparison = Comparison { old, new, role: new_roles.get(new), version, changes: Vec::new() };
+            let mut comparison = Comparison {
+                old,
+                new,
+                role: new_roles.get(new),
+                is_custom: new.is_custom_resource(),
+                version,
+                changes: Vec::new(),
+            };
             let difference = comparison.compare(&mut Vec::new(), Some(&old.object), Some(&new.object))?;
             let fields = comparison.changes;
             let fate = if fields.iter().any(|field| field.refused) { Fate::Replaced } else { Fate::Changed };
@@ -121,6 +145,7 @@ struct Comparison<'a> {
     old: &'a Manifest,
     new: &'a Manifest,
     role: Option<ObjectRole>,
+    is_custom: bool,
     /// The cluster's version of Kubernetes.
     version: KubeVersion,
     changes: Vec<FieldChange>,
@@ -134,14 +159,18 @@ impl<'a> Comparison<'a> {
         let count = self.changes.len();
         // A mapping may differ from an empty one by empty fields only.
         let are_maps = old.zip(new).is_some_and(|(old, new)| old.is_object() && new.is_object());
-        let is_set = |value: &&Value| are_maps || !is_empty(path, value);
+        // The server stores a custom resource as it is, and `tls: {}` can turn a feature on.
+        let is_literal = self.is_custom && path.first().is_some_and(|key| key != "metadata");
+        let is_set = |value: &&Value| are_maps || if is_literal { !value.is_null() } else { !is_empty(path, value) };
+        let is_near_root =
+            |map: &Map<String, Value>| path.len() < 3 && !(is_literal && map.values().all(Value::is_null));
         let (old, new) = (old.filter(is_set), new.filter(is_set));
         let parts = match (old, new) {
             (None, None) => return None,
             (Some(Value::Object(old)), Some(Value::Object(new))) => self.compare_maps(path, Some(old), Some(new)),
             // A mapping near the root that is added or removed is listed field by field, because Kubernetes may refuse some.
-            (Some(Value::Object(old)), None) if path.len() < 3 => self.compare_maps(path, Some(old), None),
-            (None, Some(Value::Object(new))) if path.len() < 3 => self.compare_maps(path, None, Some(new)),
+            (Some(Value::Object(old)), None) if is_near_root(old) => self.compare_maps(path, Some(old), None),
+            (None, Some(Value::Object(new))) if is_near_root(new) => self.compare_maps(path, None, Some(new)),
             (Some(Value::Array(old)), Some(Value::Array(new))) => self.compare_lists(path, old, new),
             (Some(old), Some(new)) if is_equal(path, old, new) => return None,
             (old, new) => {

@@ -131,8 +131,7 @@ impl<'a> Field<'a> {
 /// Returns a concern for each difference that isn't harmless, with the object that it is about.
 pub(super) fn concerns<'a>(changes: &Changes<'a>) -> Vec<(&'a Manifest, Concern)> {
     let Changes { objects, scope, .. } = changes;
-    let has_template = |spec: &Difference<'_>| spec.key == "spec" && spec.parts.iter().any(|it| it.key == "template");
-    let restarting = objects.iter().filter(|changed| changed.difference.parts.iter().any(has_template));
+    let restarting = objects.iter().filter(|changed| changed.changes_pods());
     let restarting = &restarting.map(|changed| changed.manifest.identity(None)).collect();
     let mut concerns = Vec::new();
     let used = used_by_application(changes);

@@ -12,13 +12,14 @@ use crate::objects::views::{ObjectExt as _, StatefulSetView};
 use crate::objects::{Identity, by_identity, needed_objects};
 use crate::plan::compare::Changes;
 use crate::plan::compare::fields::Changed;
+use crate::plan::read::Sides;
 use crate::plan::read::pods::{Pods, Sqlite, publishes};
 use crate::releases::parts::is_kept;
 
 /// Returns the hazards of each changed object.
 pub(super) fn find(changes: &Changes<'_>) -> Vec<Vec<Hazard>> {
     let [old, new] = changes.sides.objects();
-    let used = LazyCell::new(|| used_objects(new));
+    let used = LazyCell::new(|| &used_objects(new) | &used_below_partitions(changes.sides));
     let (old, new) = (by_identity(old), by_identity(new));
     // The Services, or else the StatefulSets, whose change takes the DNS names from pods.
     let mut unpublished = HashSet::new();
@@ -59,6 +60,19 @@ fn used_objects(objects: &[Manifest]) -> HashSet<Identity<'_>> {
             used.insert(workload.identity(None).neighbor(kind, name));
         }
         used.extend(headless_service(workload));
+    }
+    used
+}
+
+/// Returns the objects that the pods below a partition need. These pods keep their old template.
+fn used_below_partitions<'a>(sides: &'a Sides<'_>) -> HashSet<Identity<'a>> {
+    let old = by_identity(&sides.old.objects);
+    let mut used = HashSet::new();
+    for set in sides.new.objects.iter().filter(|object| object.kind == "StatefulSet") {
+        let Some(partition @ 1..) = set.as_set().partition() else { continue };
+        let pods = sides.cluster.pods(set).into_iter().flat_map(|pods| pods.range(..partition)).map(|(_, pod)| *pod);
+        let needed = pods.chain(old.get(&set.identity(None)).copied()).flat_map(|it| needed_objects(it.pod()));
+        used.extend(needed.map(|(kind, name)| set.identity(None).neighbor(kind, name)));
     }
     used
 }

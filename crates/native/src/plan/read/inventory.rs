@@ -2,11 +2,13 @@
 //!
 //! These are pure queries. The CLI fetches the objects with kubectl, and `rqchart-live` through the API.
 
+use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 
 use rqchart_core::kinds;
-use rqchart_core::plan::GitOps;
+use rqchart_core::plan::{GitOps, quoted};
 use rqchart_core::topology::OPTIONAL_APIS;
+use serde_json::Value;
 
 use super::normalize::{claim_prefixes, split_ordinal};
 use super::owners::{gitops, has_helm_mark};
@@ -14,6 +16,7 @@ use crate::Manifest;
 use crate::objects::Identity;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::rendered_release::RenderedRelease;
+use crate::releases::roles::{ObjectRole, Roles};
 use crate::releases::running::{is_database, scripts_of};
 
 /// Returns the kinds to list, each with its API version: those that the chart can render, and those of `expected`.
@@ -91,19 +94,68 @@ fn marks(object: &Manifest) -> (Option<&str>, Option<GitOps>, bool) {
     (object.label("app.kubernetes.io/name"), gitops(object), has_helm_mark(object))
 }
 
-/// Returns the objects from a cluster that have the label of a release of this chart, but don't belong to it.
-pub(super) fn unowned_objects<'a>(
+/// Returns a test for live objects of an application that have nothing but labels to show that they were rendered.
+///
+/// Hooks and controllers create objects with the same labels, also with `kubectl apply`. `objects` must include the database.
+pub fn only_labelled(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
+    let roles = LazyCell::new(|| Roles::read(objects));
+    move |object| {
+        // rqchart also patches objects of others, but sets no labels then.
+        let is_ours = |entry: &Value| {
+            entry["manager"] == "rqchart"
+                && (entry["operation"] == "Apply" || entry["fieldsV1"]["f:metadata"]["f:labels"].is_object())
+        };
+        if object.managed_fields().any(is_ours) || has_helm_mark(object) || gitops(object).is_some() {
+            return false;
+        }
+        match roles.get(object) {
+            Some(ObjectRole::Dependency) => matches!(&*object.kind, "Secret" | "ConfigMap" | "PersistentVolumeClaim"),
+            role => role.is_some_and(|role| !role.is_database()),
+        }
+    }
+}
+
+/// Why an object that is [`only_labelled`] stays. The command that deletes it follows.
+pub const ONLY_LABELLED: &str =
+    "it has the release's labels, but nothing shows that it was rendered. If nobody needs it:";
+
+/// Returns the arguments with which kubectl deletes an object, without its namespace.
+pub fn delete_arguments(object: &Manifest) -> String {
+    let kind = object.kind.to_lowercase();
+    // Kinds of different groups can have the same name.
+    let resource = if object.is_custom_resource() { format!("{kind}.{}", object.api_group()) } else { kind };
+    format!("delete {} {}", quoted(&resource), quoted(&object.name))
+}
+
+/// The objects from a cluster that have the label of a release of this chart, but that a plan must not delete.
+#[derive(Default)]
+pub(crate) struct Protected<'a> {
+    /// They belong to somebody else.
+    pub(crate) unowned: HashSet<Identity<'a>>,
+    pub(crate) only_labelled: HashSet<Identity<'a>>,
+}
+
+pub(super) fn protected_objects<'a>(
     old: &'a [Manifest],
     new: &[Manifest],
     namespace: Option<&'a str>,
-) -> HashSet<Identity<'a>> {
+) -> Protected<'a> {
     let with_sets: HashSet<_> = old.iter().filter(|it| it.kind == "StatefulSet").map(Manifest::release).collect();
     let installed = new.iter().filter(|set| !with_sets.contains(&set.release()));
     let sets = old.iter().filter(|set| set.is_live()).chain(installed).filter(|set| scripts_of(set).is_some());
     let releases: HashSet<_> = sets.filter_map(Manifest::release).collect();
     let is_own = ownership(old);
     let labelled = old.iter().filter(|it| it.is_live() && it.release().is_some_and(|name| releases.contains(name)));
-    labelled.filter(|object| !is_own(object)).map(|object| object.identity(namespace)).collect()
+    let is_only_labelled = only_labelled(old);
+    let mut found = Protected::default();
+    for object in labelled {
+        if !is_own(object) {
+            found.unowned.insert(object.identity(namespace));
+        } else if is_only_labelled(object) {
+            found.only_labelled.insert(object.identity(namespace));
+        }
+    }
+    found
 }
 
 #[cfg(test)]

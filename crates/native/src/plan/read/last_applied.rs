@@ -5,7 +5,7 @@
 
 use std::collections::HashMap;
 
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::defaults;
 use crate::Manifest;
@@ -36,6 +36,38 @@ pub(super) fn last_applied(live: &Manifest, new: &Manifest) -> Vec<Value> {
         defaults::without(owned_part(&live.object, &fields, knows_defaults))
     });
     live.annotation(LAST_APPLIED).and_then(|text| serde_json::from_str(text).ok()).into_iter().chain(owned).collect()
+}
+
+/// Puts the empty values of a custom resource back that the server has dropped from its last apply, as a webhook can.
+///
+/// The applier then still owns the field. It doesn't if somebody has removed the field later.
+pub(super) fn restore_dropped(object: &mut Value, live: &Manifest) {
+    let Some(applied) = live.annotation(LAST_APPLIED).and_then(|text| text.parse::<Value>().ok()) else { return };
+    let annotation = format!("f:{LAST_APPLIED}");
+    let mut managers = live.managed_fields().map(|entry| &entry["fieldsV1"]);
+    if let Some(fields) = managers.find(|fields| fields["f:metadata"]["f:annotations"][&annotation].is_object()) {
+        restore_empty(object, &applied, fields);
+    }
+}
+
+fn restore_empty(live: &mut Value, applied: &Value, fields: &Value) {
+    match (live, applied) {
+        (Value::Object(live), Value::Object(applied)) => {
+            for (key, value) in applied {
+                let owned = if is_whole(fields) { Some(fields) } else { fields.get(format!("f:{key}")) };
+                let is_empty = *value == json!({}) || *value == json!([]);
+                match (owned, live.get_mut(key)) {
+                    (Some(fields), Some(live)) => restore_empty(live, value, fields),
+                    (Some(_), None) if is_empty => _ = live.insert(key.clone(), value.clone()),
+                    _ => {}
+                }
+            }
+        }
+        (Value::Array(live), Value::Array(applied)) if is_whole(fields) => {
+            live.iter_mut().zip(applied).for_each(|(live, applied)| restore_empty(live, applied, fields));
+        }
+        _ => {}
+    }
 }
 
 /// Returns the parts of a live object that anybody has set, once for each manager.

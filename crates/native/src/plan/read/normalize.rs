@@ -9,7 +9,7 @@ use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use serde_json::{Map, Value, json};
 
 use super::defaults;
-use super::last_applied::{LAST_APPLIED, last_applied, managed_parts, was_applied};
+use super::last_applied::{LAST_APPLIED, last_applied, managed_parts, restore_dropped, was_applied};
 use super::owners::has_helm_mark;
 use crate::Manifest;
 use crate::objects::views::{ObjectExt, StatefulSetView};
@@ -117,6 +117,9 @@ pub fn claim_prefixes(set: &Manifest) -> Vec<String> {
 fn without_defaults(manifest: &Manifest, new: Option<&Manifest>) -> Value {
     let mut object = without_server_metadata(manifest.object.clone());
     if let Some(new) = new {
+        if manifest.is_custom_resource() {
+            restore_dropped(&mut object, manifest);
+        }
         let references: Vec<Value> =
             std::iter::once(new.object.clone()).chain(last_applied(manifest, new)).map(with_data_keys).collect();
         object = retain_fields(object, &references.iter().collect::<Vec<_>>());

@@ -1,8 +1,8 @@
 //! Sets the number of pods, or leaves that to an autoscaler.
 
-use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
+use rqchart_core::plan::ObjectRef;
 use serde_json::json;
 
 use crate::act::apply::run::Run;
@@ -35,10 +35,19 @@ impl Run<'_> {
     }
 
     /// Gives `spec.replicas` a second field manager. Otherwise the server would reset it when the next apply leaves it out.
-    pub(super) async fn hand_over_replicas(&self, name: &str) -> Result<()> {
-        let Some(count) = self.set(name).await?.map(|set| set.as_set().replicas()) else { return Ok(()) };
-        let set = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": name }, "spec": { "replicas": count } });
-        let (sets, guard) = (self.cluster.api.all::<StatefulSet>(), self.guard().await?);
-        self.cluster.options.retry(|| guard.apply(&sets, "rqchart-for-autoscaler", &set)).await.map(drop)
+    pub(super) async fn hand_over_replicas(&self, workload: &ObjectRef) -> Result<()> {
+        let kind = self.kind_of(workload).await?;
+        let guard = self.guard().await?;
+        let hand_over = || async {
+            let Some(live) = kind.get(&workload.name).await? else { return Ok(()) };
+            let object = json!({
+                "apiVersion": live.object["apiVersion"],
+                "kind": live.kind,
+                "metadata": { "name": live.name },
+                "spec": { "replicas": live.as_set().replicas() },
+            });
+            guard.apply(&kind, "rqchart-for-autoscaler", &object).await.map(drop)
+        };
+        self.cluster.options.retry(hand_over).await
     }
 }

@@ -79,8 +79,8 @@ pub(in crate::act::apply) fn action_permissions(
             let applied = manifests.iter().filter_map(|object| ResourceAttributes::for_kind(&object.kind, "patch"));
             return Some(applied.chain([ResourceAttributes::new("", "pods", "delete")]).collect()); // for a revert
         }
-        Action::Scale { .. } | Action::SetImage { .. } | Action::ForgetReplicas { .. } => {
-            (vec!["StatefulSet"], "patch")
+        Action::Scale { set, .. } | Action::SetImage { set, .. } | Action::ForgetReplicas { set, .. } => {
+            (vec![set.kind.as_str()], "patch")
         }
         Action::Patch { objects, .. } => (objects.iter().map(|object| object.kind.as_str()).collect(), "patch"),
         Action::PatchClaims { .. } => (vec!["PersistentVolumeClaim"], "patch"),

@@ -90,8 +90,10 @@ pub(super) fn internal_balancer(field: &Field<'_>) -> Effect {
     Effect::Unknown
 }
 
-pub(super) fn new_route(_: &Field<'_>) -> Effect {
-    exposed("it makes the database reachable from outside the cluster")
+pub(super) fn new_route(field: &Field<'_>) -> Effect {
+    let hosts = field.manifest.route_hosts().unwrap_or_default();
+    let place = if hosts.is_empty() { String::new() } else { format!(", at {}", hosts.join(", ")) };
+    exposed(format!("it makes the database reachable from outside the cluster{place}"))
 }
 
 pub(super) fn route_ends(_: &Field<'_>) -> Effect {
