@@ -1,39 +1,23 @@
 //! Installs or changes a release in the cluster of the current context, as `rqchart apply --yes` does.
 //!
-//!     cargo run -p rqchart-examples --bin apply -- rqdb values.yaml
+//!     cargo run -p rqchart-examples --bin apply -- rqdb values.yaml [examples/shop-chart]
 
-use std::error::Error;
-use std::{env, fs};
-
-use rqchart_live::{ApplyOptions, Cluster, Desired, Options, Progress};
+use rqchart::{Chart, Renderer, values::Layer};
+use rqchart_live::{ApplyOptions, Cluster, Desired, Options};
 
 #[tokio::main(flavor = "current_thread")]
-async fn main() -> Result<(), Box<dyn Error>> {
-    let [_, name, file] =
-        <[String; 3]>::try_from(env::args().collect::<Vec<_>>()).map_err(|_| "usage: apply RELEASE FILE")?;
-    let text = fs::read(&file)?;
-    let values = rqchart::values::merge(&[rqchart::values::Layer::File { name: &file, text: &text }]);
+async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    let arguments: Vec<_> = std::env::args().collect();
+    let [_, name, file, chart @ ..] = &arguments[..] else { return Err("usage: apply RELEASE FILE [CHART]".into()) };
+    let chart = chart.first().map_or(Ok(Chart::embedded()), Chart::load)?;
+    let values = [Layer::File { name: file, text: &std::fs::read(file)? }];
 
-    let mut options = Options::default();
-    options.progress = |progress| {
-        if let Progress::Step(text) = progress {
-            eprintln!("{text}");
-        }
-    };
-    let cluster = Cluster::connect(options).await?;
-    let manifests = rqchart::render(values.clone(), &cluster.target(&name).await?)?;
-    let (desired, options) = (Desired::new(&name, &manifests, values.into_values()), ApplyOptions::default());
+    let cluster = Cluster::connect(Options::default()).await?;
+    let desired = Desired::render(&Renderer::new(chart)?, &cluster.target(name).await?, &values)?;
+    desired.warnings().iter().for_each(|warning| eprintln!("{warning}"));
 
-    // This program may have been killed the last time.
-    if let Some(unfinished) = cluster.unfinished(&desired).await? {
-        cluster.finish(&unfinished, &options).await?;
-    }
-    let change = cluster.prepare_apply(&desired, &options).await?;
-    for consequence in &change.plan.consequences {
-        println!("[{}] {}", consequence.id, consequence.message);
-    }
-    // This fails, and changes nothing, if a check has found an obstacle.
-    let revision = cluster.apply(&change).await?;
+    // This finishes an interrupted run first. It makes no new change if a preflight check fails.
+    let revision = cluster.deploy(&desired, &ApplyOptions::default()).await?;
     println!("{name} has revision {}", revision.number);
     Ok(())
 }

@@ -13,6 +13,7 @@
 //! Some changes begin with a backup, which is written to the current folder. In a pod, make that a persistent volume.
 
 use std::env;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -23,9 +24,10 @@ use kube::runtime::controller::Action;
 use kube::runtime::{Controller, PredicateConfig, WatchStreamExt, predicates, reflector, watcher};
 use kube::{Api, Client, CustomResource, ResourceExt};
 use rqchart::rqchart_core::plan;
-use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Progress, RevisionStatus, Timestamp};
+use rqchart_live::{ApplyOptions, Change, Cluster, Desired, Options, Progress, Proposal, RevisionStatus, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use tokio::sync::Mutex;
 
 /// The time between two checks of a cluster that is as it should be.
 const RESYNC: Duration = Duration::from_mins(5);
@@ -115,10 +117,6 @@ async fn converge(resource: &mut RqliteCluster, client: &Client) -> Result<(Reas
     // `allow` stays empty, so each risk of data loss is an obstacle. Nobody is here to confirm a manual step.
     let options = ApplyOptions::default().with_confirm(|_| false);
 
-    // The operator may have been killed in the middle of a change.
-    if let Some(unfinished) = cluster.unfinished(&desired).await? {
-        cluster.finish(&unfinished, &options).await?;
-    }
     // Trying the same values again would restart pods again and again.
     let last = cluster.history(&name).await?.pop();
     if let Some(last) = last.filter(|last| last.status == RevisionStatus::Reverted && last.values == values) {
@@ -126,16 +124,26 @@ async fn converge(resource: &mut RqliteCluster, client: &Client) -> Result<(Reas
         return Ok((Reason::Reverted, format!("{failure}\nTo try again, change the spec or run rqchart apply")));
     }
 
-    let change = cluster.prepare_apply(&desired, &options).await?;
-    if let Some(message) = blocker(&change) {
-        return Ok((Reason::Blocked, message));
+    // This also finishes a change in which the operator was killed.
+    let resource = &Mutex::new(resource);
+    let ask = |proposal| async move { approve(&proposal, &mut **resource.lock().await, client).await };
+    match cluster.deploy_with(&desired, &options, ask).await? {
+        ControlFlow::Continue(deployed) => health(&cluster, &name, deployed.revision.number).await,
+        ControlFlow::Break(message) => Ok((Reason::Blocked, message)),
+    }
+}
+
+/// Refuses a change that the operator must not make, and announces any other in the status.
+async fn approve(proposal: &Proposal, resource: &mut RqliteCluster, client: &Client) -> ControlFlow<String> {
+    let Proposal::Apply(change) = proposal else { return ControlFlow::Continue(()) };
+    if let Some(message) = blocker(change) {
+        return ControlFlow::Break(message);
     }
     if let count @ 1.. = change.plan.steps.len() {
         // The change doesn't depend on this write. If the error lasts, the write of the result reports it.
         _ = write_status(resource, client, Reason::Applying, format!("The plan has {count} steps")).await;
     }
-    let revision = cluster.apply(&change).await?;
-    health(&cluster, &name, revision.number).await
+    ControlFlow::Continue(())
 }
 
 /// Returns a handle for the namespace of a resource, which shares the operator's connection and logs each step.

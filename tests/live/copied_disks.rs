@@ -7,6 +7,8 @@ use rqchart_tests::workload::checks::require;
 use serde_json::{Value, json};
 
 use crate::release::Release;
+use crate::shared_uploads::copy as copy_objects;
+use crate::stores::serve_s3;
 
 const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/cli/released_charts/f7bfeea.tgz");
 const ALLOW_ALL: &str = "kubectl delete networkpolicy rqdb";
@@ -124,4 +126,24 @@ pub fn of_a_single_node(release: &Release) -> Outcome {
     check_apart(release, &copy)?;
     let logs = copy.ok("kubectl logs rqdb-1")?;
     require(!logs.contains(&format!(".{}.svc", release.namespace)), || logs.clone())
+}
+
+/// Follows the manual for a copy whose original uploads. Its first step ends the use of a ConfigMap, while no pod is Ready.
+pub fn with_uploads(release: &Release) -> Outcome {
+    let mut store = serve_s3(release)?;
+    store["endpoint"] = format!("http://store.{}:9000", release.namespace).into();
+    let uploads = format!("--set-json 'backup.automatic.s3={store}'");
+    release.ok(&format!("rqchart apply rqdb -f values.yaml {uploads} --yes"))?;
+    let copy = copy_disks(release, 3)?;
+    copy_objects(release, &copy, "secret keys rqchart.rqdb.v1")?;
+    copy.ok(&format!("rqchart template rqdb -n $NAMESPACE -f values.yaml {uploads} | kubectl apply -f -"))?;
+    copy.wait_for("kubectl logs rqdb-2", 0, &["Raft stays off"])?;
+    copy.wait_for("rqchart status", 1, &["[volumes-moved]"])?;
+
+    let suspend = "rqchart apply rqdb --reuse-values --set backup.suspendAutomatic=true --yes --timeout 120";
+    let output = copy.expect(suspend, 0, &["Restarting rqdb-0", "it still needs a recovery"])?;
+    require(output.rfind("Restarting ") < output.rfind(": Delete the objects"), || output.clone())?;
+    copy.expect("kubectl get configmap rqdb-backup", 1, &["NotFound"])?;
+    copy.ok("rqchart recover rqdb --yes")?;
+    check_apart(release, &copy)
 }

@@ -27,6 +27,7 @@ mod pause;
 mod planned;
 mod recovery;
 mod release;
+mod roles;
 mod shared_uploads;
 mod shipping;
 mod sql;
@@ -168,6 +169,13 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("apply-smaller", "{storage: {size: 1Gi}}", apply::smaller_disks)),
     ("open", ("operator", "{replicas: 5, storage: {size: 1Gi}}", operator::five_to_one)),
     ("open", ("shop-chart", "{replicas: 1}", own_chart::from_package_to_deletion)),
+    ("open", ("copied-uploads-ordered", "{}", copied_disks::with_uploads)),
+    ("open", ("copied-uploads-parallel", "{formation: parallel}", copied_disks::with_uploads)),
+    ("open", ("roles-clone", "{replicas: 1}", roles::clone_with_a_renamed_service)),
+    ("open", ("roles-label", "{replicas: 1}", roles::secret_of_a_hook)),
+    ("open", ("roles-volume", "{replicas: 1}", roles::application_with_scripts)),
+    ("open", ("roles-empty", "{replicas: 1}", roles::empty_values)),
+    ("open", ("roles-everyday", "{replicas: 1}", roles::autoscaler_and_claim)),
     ("open", ("shop-life", ON_A_VOLUME, shipping::life_of_the_example)),
     ("open", ("shop-test", "{replicas: 1}", shipping::test_of_a_chart)),
     ("open", ("hooks-helm", "{replicas: 1}", shipping::order_of_helm)),

@@ -34,7 +34,7 @@ fn with_uploads(release: &Release, interval: &str) -> Outcome<(Release, Value)> 
 }
 
 /// Copies objects as Velero does: only their own namespace changes.
-fn copy(from: &Release, to: &Release, objects: &str) -> Outcome {
+pub fn copy(from: &Release, to: &Release, objects: &str) -> Outcome {
     let found: Value = from.ok(&format!("kubectl get {objects} -o json"))?.parse().map_err(Failure::new)?;
     let mut objects = found["items"].as_array().cloned().unwrap_or_else(|| vec![found]);
     for object in &mut objects {

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::Duration;
 
-use rqchart::values::{Layer, merge};
-use rqchart_live::{ApplyOptions, Change, Cluster, Desired, ErrorKind, FirstCopy, Options, Problem, Progress, Source};
+use rqchart::values::Layer;
+use rqchart::{Renderer, Target};
+use rqchart_live::{ApplyOptions, Change, Cluster, Desired, FirstCopy, Options, Problem, Progress, Proposal, Source};
 use rqchart_tests::proxy::MockCluster;
 use tempfile::TempDir;
 
@@ -61,6 +63,8 @@ pub fn in_namespace(test: impl AsyncFnOnce(&Server, &Person)) {
 pub struct Person {
     pub cluster: Cluster,
     folder: PathBuf,
+    /// The warnings in the progress of the last change.
+    warnings: Arc<Mutex<Vec<String>>>,
 }
 
 /// Returns a folder with the backup `file.sqlite`.
@@ -73,13 +77,20 @@ pub fn folder(backup: &[u8]) -> TempDir {
 impl Person {
     /// `listener` gets the steps of the progress. Call this in a runtime.
     pub fn new(server: &Arc<Server>, folder: &TempDir, listener: impl Fn(&str) + Send + Sync + 'static) -> Self {
+        let warnings = Arc::<Mutex<Vec<_>>>::default();
+        let printed = Arc::clone(&warnings);
         let mut options = Options::default().with_progress(move |progress| {
             if let Progress::Step(text) = progress {
+                printed.lock().unwrap().extend(text.starts_with("warning: ").then(|| text.to_owned()));
                 listener(text);
             }
         });
         options.timeout = Duration::from_secs(10);
-        Self { cluster: Cluster::from_client(server.client(), options).unwrap(), folder: folder.path().to_owned() }
+        Self {
+            cluster: Cluster::from_client(server.client(), options).unwrap(),
+            folder: folder.path().to_owned(),
+            warnings,
+        }
     }
 
     /// Runs a line such as `apply --set replicas=1`. Each `apply` has the values for scheduled backups.
@@ -169,27 +180,19 @@ impl Person {
         options
     }
 
-    async fn change(
-        &self,
-        desired: &Desired,
-        options: ApplyOptions,
-        mut copy: Option<FirstCopy>,
-    ) -> Result<(), Failure> {
-        let cluster = &self.cluster;
-        let with_copy =
-            |copy: &Option<FirstCopy>| copy.iter().cloned().fold(options.clone(), ApplyOptions::with_first_copy);
-        let mut warning = String::new();
-        if let Some(unfinished) = cluster.unfinished(desired).await? {
-            match cluster.finish(&unfinished, &with_copy(&copy)).await {
-                Ok(_) if unfinished.is_desired => return Ok(()),
-                Ok(_) => copy = None,
-                Err(error) if unfinished.is_desired || error.kind() != ErrorKind::Failed => return Err(error.into()),
-                Err(error) => warning = format!("\nwarning: {error}"),
+    async fn change(&self, desired: &Desired, options: ApplyOptions, copy: Option<FirstCopy>) -> Result<(), Failure> {
+        let options = copy.into_iter().fold(options, ApplyOptions::with_first_copy);
+        let ask = async |proposal| match proposal {
+            Proposal::Apply(change) => check(&change).map_or_else(ControlFlow::Break, ControlFlow::Continue),
+            _ => ControlFlow::Continue(()),
+        };
+        self.warnings.lock().unwrap().clear();
+        match self.cluster.deploy_with(desired, &options, ask).await {
+            Ok(answer) => answer.break_value().map_or(Ok(()), Err),
+            Err(error) => {
+                Err(Failure(format!("{error}\n{}", self.warnings.lock().unwrap().join("\n")).trim_end().to_owned()))
             }
         }
-        let change = cluster.prepare_apply(desired, &with_copy(&copy)).await;
-        let change = checked(change.map_err(|error| Failure(format!("{error}{warning}")))?)?;
-        Ok(cluster.apply(&change).await.map(drop)?)
     }
 
     /// Installs from a backup with the calls that released programs have.
@@ -200,17 +203,18 @@ impl Person {
         if let Some(unfinished) = cluster.unfinished(&desired).await? {
             cluster.finish(&unfinished, &options).await?;
         }
-        let change = checked(cluster.prepare_apply(&desired, &options).await?)?;
+        let change = cluster.prepare_apply(&desired, &options).await?;
+        check(&change)?;
         Ok(cluster.install_from_copy(&change, copy).await.map(drop)?)
     }
 }
 
-fn checked(change: Change) -> Result<Change, Failure> {
+fn check(change: &Change) -> Result<(), Failure> {
     let describe = |it: &rqchart_live::Obstacle| {
         if it.can_be_allowed { format!("{it}\nto go on anyway, add --allow {}", it.id) } else { it.to_string() }
     };
     let lines: Vec<_> = change.obstacles.iter().map(describe).collect();
-    if lines.is_empty() { Ok(change) } else { Err(Failure(lines.join("\n"))) }
+    if lines.is_empty() { Ok(()) } else { Err(Failure(lines.join("\n"))) }
 }
 
 /// Renders the values of a line, each set of them once. `--app VERSION` adds an application, and `--object JSON` one object.
@@ -223,20 +227,8 @@ pub fn desired(line: &str) -> Desired {
     let render = || {
         let layers: Vec<_> =
             flags.iter().map(|flag| Layer::Set(flag)).chain(extra.as_deref().map(Layer::SetJson)).collect();
-        if line.contains("--chart") {
-            let renderer = rqchart::Renderer::new(chart()).unwrap();
-            let values = renderer.merge(&layers);
-            let input = rqchart::Input {
-                renderer: &renderer,
-                target: &rqchart::Target::new("rqdb", "default"),
-                values: &values,
-            };
-            let manifests = input.run(rqchart::Operation::Render).unwrap().into_manifests().unwrap();
-            return Desired::new("rqdb", &manifests, values.into_values())
-                .with_chart(&chart(), merge(&layers).values());
-        }
-        let manifests = rqchart::render(merge(&layers), &rqchart::Target::new("rqdb", "default")).unwrap();
-        Desired::new("rqdb", &manifests, merge(&layers).into_values())
+        let renderer = if line.contains("--chart") { Renderer::new(chart()).unwrap() } else { Renderer::built_in() };
+        Desired::render(&renderer, &Target::new("rqdb", "default"), &layers).unwrap()
     };
     RENDERED
         .lock()

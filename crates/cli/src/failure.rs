@@ -4,6 +4,7 @@ use std::fmt;
 use std::io;
 use std::path::Path;
 
+use rqchart::internal::files::{not_a_chart, without_os_code};
 use rqchart_core::diagnostic::Diagnostic;
 
 /// The reason for exit code 2.
@@ -27,12 +28,7 @@ impl Failure {
 
     /// A folder or archive that isn't a chart.
     pub(crate) fn chart(path: &Path, error: &rqchart::Error) -> Self {
-        let reason = match error {
-            rqchart::Error::Chart { file, reason } if file == "archive" => reason.clone(),
-            rqchart::Error::Chart { file, reason } => format!("{file}: {reason}"),
-            error => error.to_string(),
-        };
-        Self::new(format!("{} is not a chart: {reason}", path.display()))
+        not_a_chart(path, error).into()
     }
 
     /// Invalid arguments, found by the library.
@@ -47,12 +43,6 @@ impl Failure {
     pub(crate) fn stdout(error: &io::Error) -> Self {
         Self::new(format!("cannot write to standard output: {}", without_os_code(error)))
     }
-}
-
-/// Returns the system's message without Rust's ` (os error 2)`.
-fn without_os_code(error: &io::Error) -> String {
-    let text = error.to_string();
-    text.split_once(" (os error").map_or(text.clone(), |(text, _)| text.to_owned())
 }
 
 impl fmt::Display for Failure {

@@ -4,6 +4,7 @@ pub(crate) mod apply;
 pub(crate) mod backup;
 mod clients;
 pub(crate) mod delete;
+pub(crate) mod deploy;
 mod hooks;
 mod install_from_backup;
 mod recover;

@@ -17,15 +17,17 @@
 //! # }
 //! ```
 //!
-//! [`Cluster::apply`] needs a change to a [`Desired`] state, which you can make without a cluster:
+//! Each of these functions has an example:
 //!
-//! ```
-//! let values = serde_json::json!({ "replicas": 5 });
-//! let manifests = rqchart::render(values.clone(), &rqchart::Target::new("rqdb", "databases"))?;
-//! let desired = rqchart_live::Desired::new("rqdb", &manifests, values);
-//! assert!(desired.objects().iter().any(|object| object.kind == "StatefulSet"));
-//! # Ok::<(), rqchart::Findings>(())
-//! ```
+//! | to | call |
+//! | --- | --- |
+//! | install or upgrade a release, also with a chart of your own | [`Desired::render`], then [`Cluster::deploy`] |
+//! | see the plan first, or ask a person | [`Cluster::deploy_with`] |
+//! | roll back | [`Cluster::earlier_state`] |
+//! | delete a release | [`Cluster::delete`] |
+//! | find its problems | [`Release::status`] |
+//! | back up, restore, or recover a quorum | [`Release::back_up`], [`Release::restore`], [`Release::recover`] |
+//! | run SQL | [`Release::run_sql`] |
 //!
 //! Each request is an event of [`tracing`](https://docs.rs/tracing) at the level `DEBUG`, with the target `rqchart_live::request_log`. It has no
 //! query, header or body.
@@ -62,6 +64,7 @@ pub use kube;
 pub use act::apply::{CurrentValues, StoreCheck};
 pub use act::backup::NewestCopy;
 pub use act::delete::Deletion;
+pub use act::deploy::{Deployed, Proposal};
 pub use act::restore::Restore;
 pub use act::shell::Shell;
 pub use act::sql::{PipedInput, SqlAnswer, SqlOptions, StatementResult};
@@ -110,6 +113,7 @@ fn _changes_are_send(
     fn check(_: impl Send) {}
     let options = &ApplyOptions::default();
     check(async { cluster.install_from_copy(change.1, cluster.download_first_copy(change.0, None).await?).await });
+    check(cluster.deploy(change.0, options));
     check(cluster.check_backup_stores(change.0, Some(change.1)));
     check((cluster.prepare_apply(change.0, options), cluster.apply(change.1), cluster.finish(change.2, options)));
     check((

@@ -46,7 +46,7 @@ pub fn place(finding: Diagnostic, merged: &Merged<'_>) -> Diagnostic {
     crate::findings::locate(finding, merged)
 }
 
-/// The same as [`findings`](crate::check::findings), without the rules.
+/// Superseded by [`findings`](crate::check::findings), which also returns the rules.
 pub fn check(manifests: &[Manifest], topology: &Topology) -> Vec<Diagnostic> {
     diagnostics(&crate::check::findings(manifests, topology))
 }
@@ -88,7 +88,7 @@ impl From<&rqchart_core::settings::Values> for Merged<'_> {
 }
 
 impl Chart {
-    /// Returns the built-in chart without its examples and documentation. It renders the same.
+    /// Returns the built-in chart without its examples and documentation. It renders the same as [`Chart::embedded`](crate::Chart::embedded).
     ///
     /// ```
     /// # use rqchart::Chart;

@@ -20,12 +20,19 @@ pub enum Error {
         /// The template engine's report, with the file, line and column.
         reason: String,
     },
+    /// A folder or a package cannot be read, or isn't a chart.
+    #[non_exhaustive]
+    Load {
+        /// What is wrong, with the path.
+        message: String,
+    },
 }
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Chart { file, reason } => write!(f, "the chart's {file}: {reason}"),
+            Self::Load { message } => f.write_str(message),
             Self::Template { reason } => write!(f, "a template of the chart cannot be rendered\n{reason}"),
         }
     }

@@ -57,7 +57,7 @@
 //! | render the `spec` of a custom resource | [`render`]; [`cluster`] for functions of kustomize and similar tools |
 //! | change a setting in a file and keep its comments | [`values::edit()`] |
 //! | check manifests that another tool has changed | [`check::check_files`] |
-//! | render your own chart | [`Chart::from_files`], [`Renderer`], [`Rendered::into_manifests`] |
+//! | render your own chart | [`Chart::load`] or [`Chart::from_files`], [`Renderer`], [`Rendered::into_manifests`] |
 //! | run all checks of `rqchart lint` | [`Input::run`] |
 //! | simulate failures, or set values as Rust structs | [`rqchart_core`] |
 //!
@@ -67,13 +67,14 @@
 //!
 //! # Features
 //!
-//! `package`, which is on by default, adds archives of charts and links. `descriptions` and `finished` have no effect.
+//! `package` adds archives of charts and links, and `load` adds [`Chart::load`]. Both are on by default.
+//! `descriptions` and `finished` have no effect.
 //!
 //! This crate turns on `preserve_order` of `serde_json` for your whole program: its maps keep their keys in the order of insertion.
 //!
 //! # Limits
 //!
-//! - It never applies manifests. It uses no files, clock, environment, network or random numbers, so the same input gives the
+//! - It never applies manifests. Rendering uses no files, clock, environment, network or random numbers, so the same input gives the
 //!   same bytes.
 //! - It creates no passwords. Values contain them, or name Secrets that exist.
 //! - No values make it panic. Those that would exhaust memory are an error, such as more than 100 levels or a million values.
@@ -95,6 +96,8 @@ pub mod import;
 mod install;
 #[cfg(feature = "package")]
 pub mod link;
+#[cfg(feature = "load")]
+mod load;
 mod manifests;
 pub mod objects;
 pub mod plan;

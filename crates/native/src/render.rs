@@ -60,12 +60,14 @@ pub struct Rendered {
     pub findings: Vec<Finding>,
     /// The text of the chart's `templates/NOTES.txt`. Only [`Operation::Lint`] renders it.
     pub notes: Option<String>,
+    /// The chart, unless it is the built-in one.
+    pub(crate) chart: Option<Arc<Chart>>,
 }
 
 impl Rendered {
     /// Returns the result for invalid values: findings and no documents.
     pub fn failed(findings: Vec<Finding>) -> Self {
-        Self { topology: None, documents: Vec::new(), findings, notes: None }
+        Self { topology: None, documents: Vec::new(), findings, notes: None, chart: None }
     }
 }
 
@@ -166,7 +168,7 @@ impl Stages for BuiltIn {
 /// ```
 #[derive(Clone)]
 pub struct Renderer {
-    chart: Chart,
+    chart: Arc<Chart>,
     templates: templates::Templates,
     stages: Arc<dyn Stages>,
 }
@@ -191,15 +193,15 @@ impl Renderer {
     /// exist. When the schema of its own values can't be read.
     pub fn new(chart: Chart) -> Result<Self, Error> {
         if chart.is_built_in() {
-            return Ok(Self { chart, templates: templates::Templates::new(), stages: Arc::new(BuiltIn) });
+            return Ok(Self { chart: chart.into(), templates: templates::Templates::new(), stages: Arc::new(BuiltIn) });
         }
         let (stages, templates) = own_chart::OwnChart::prepare(&chart)?;
-        Ok(Self { chart, templates, stages: Arc::new(stages) })
+        Ok(Self { chart: chart.into(), templates, stages: Arc::new(stages) })
     }
 
     /// Prepares the built-in chart. A program that never calls [`new`](Self::new) is smaller, because it lacks the code for other charts.
     pub fn built_in() -> Self {
-        Self { chart: Chart::embedded(), templates: templates::Templates::new(), stages: Arc::new(BuiltIn) }
+        Self { chart: Chart::embedded().into(), templates: templates::Templates::new(), stages: Arc::new(BuiltIn) }
     }
 
     /// Lets a function run the templates of an edited chart, to limit their time and memory. The built-in ones need no limits.
@@ -256,7 +258,8 @@ impl Renderer {
             notes = self.stages.notes(job).map_err(|warning| findings.push(*warning)).unwrap_or_default();
             findings.extend(simulate::single_faults(&Simulator::of(&topology)));
         }
-        Ok(Rendered { topology: Some(topology), documents, findings, notes })
+        let chart = (!self.chart.is_built_in()).then(|| Arc::clone(&self.chart));
+        Ok(Rendered { topology: Some(topology), documents, findings, notes, chart })
     }
 
     /// Returns what the schemas alone find in values: that of the settings, and that of the chart's own values.

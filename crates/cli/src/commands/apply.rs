@@ -114,7 +114,7 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
                     drops_values = warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
                 }
             }
-            let Some((desired, notes)) = args.render(&cluster, &name, &renderer, &sources).await? else {
+            let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
                 return Ok(Verdict::Findings);
             };
             let verdict = match &args.from_copy {
@@ -124,8 +124,9 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
                 }
             };
             if let Some(verdict) = verdict {
-                if let Some(notes) =
-                    notes.filter(|_| verdict == Verdict::Fine && !args.change.is_dry_run() && !args.hide_notes)
+                if let Some(notes) = desired
+                    .notes()
+                    .filter(|_| verdict == Verdict::Fine && !args.change.is_dry_run() && !args.hide_notes)
                 {
                     live::print(&format!("\nNotes of the chart:\n{notes}"))?;
                 }
@@ -168,7 +169,7 @@ impl ApplyArgs {
         name: &str,
         renderer: &Renderer,
         sources: &Sources<'_>,
-    ) -> Result<Option<(Desired, Option<String>)>, Failure> {
+    ) -> Result<Option<Desired>, Failure> {
         let target = cluster.target(name).await?;
         let (namespace, kube_version) = (Some(target.namespace), target.kube_version);
         let place = PlaceArgs { namespace, kube_version, api_versions: Vec::new(), chart: self.chart.clone() };
@@ -180,21 +181,16 @@ impl ApplyArgs {
         let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_warnings(), show_values: false };
         let findings = rules.filter(rendered.findings.clone());
         report::findings(&findings);
-        let notes = rendered.notes.clone();
-        let (Ok(manifests), Verdict::Fine) = (rendered.into_manifests(), rules.verdict(&findings)) else {
+        if rules.verdict(&findings) != Verdict::Fine {
             return Ok(None);
-        };
+        }
         // The steps for another tool must keep the reused values, too.
         let all = sources.reuses().then(|| ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() });
         let source = template_command(&release, all.as_ref().unwrap_or(&self.values), SecretSearch::Wide);
         // No command can name the chart of a revision.
         let source =
             if self.chart.is_none() && *renderer.chart() != Chart::embedded() { Source::Unknown } else { source };
-        let given = rqchart::values::merge(&sources.layers()).into_values();
-        Ok(Some((
-            Desired::new(name, &manifests, values).with_source(source).with_chart(renderer.chart(), &given),
-            notes,
-        )))
+        Ok(Some(Desired::from_rendered(name, rendered, renderer, &sources.layers())?.with_source(source)))
     }
 }
 

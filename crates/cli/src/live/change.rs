@@ -1,13 +1,14 @@
 //! What `apply` and `rollback` share: show a change, ask, make it, and say how to connect.
 
 use std::io::{self, IsTerminal as _};
+use std::ops::ControlFlow::{self, Break, Continue};
 use std::path::PathBuf;
 
 use clap::Args;
 use rqchart::connect;
 use rqchart::plan::text;
 use rqchart_live::{
-    ApplyOptions, Change, Cluster, Desired, ErrorKind, FirstCopy, Obstacle, Problem, ProblemKind, Revision, Status,
+    ApplyOptions, Change, Cluster, Desired, FirstCopy, Obstacle, Problem, ProblemKind, Proposal, Revision, Status,
     Unfinished, WorkloadStatus,
 };
 
@@ -121,71 +122,74 @@ impl ChangeArgs {
         self.run(cluster, desired, self.options(create_namespace), None, offers_keep).await
     }
 
-    /// Finishes an interrupted run, and makes the change. The first of them that succeeds loads `backup`.
+    /// Deploys the release, and reports the result. `backup` is the one that a new release starts from.
     async fn run(
         &self,
         cluster: &Cluster,
         desired: &Desired,
         options: ApplyOptions,
-        mut backup: Option<FirstCopy>,
+        backup: Option<FirstCopy>,
         offers_keep: bool,
     ) -> Result<Option<Verdict>, Failure> {
-        let with_backup =
-            |backup: &Option<FirstCopy>| backup.iter().cloned().fold(options.clone(), ApplyOptions::with_first_copy);
-        if let Some(unfinished) = cluster.unfinished(desired).await? {
-            show_unfinished(&unfinished)?;
-            if self.dry_run {
-                return Ok(Some(Verdict::Fine));
-            }
-            confirm(self.yes).await?;
-            let result = cluster.finish(&unfinished, &with_backup(&backup)).await;
-            report_load(backup.take_if(|_| result.is_ok()))?;
-            match result {
-                Ok(revision) if unfinished.is_desired => {
-                    // The users can have changed since its steps were planned.
-                    if status(cluster, desired).await.problems.iter().all(|it| it.id != ProblemKind::RestartNeeded) {
-                        return report_success(cluster, desired, None, &revision).await.map(Some);
-                    }
-                }
-                Ok(_) => {}
-                // The new values may be the correction.
-                Err(error) if !unfinished.is_desired && error.kind() == ErrorKind::Failed => {
-                    report::warning(&error.to_string());
-                }
-                Err(error) => return Err(error.into()),
-            }
+        let options = backup.iter().cloned().fold(options, ApplyOptions::with_first_copy);
+        let ask = |proposal| async move {
+            let answer = match proposal {
+                Proposal::Finish(unfinished) => self.ask_to_finish(&unfinished).await,
+                Proposal::Apply(change) => self.ask_to_apply(cluster, desired, &change, offers_keep).await,
+                _ => unreachable!("the CLI and rqchart-live have the same version"),
+            };
+            answer.map_or_else(|failure| Break(Err(failure)), |answer| answer.map_break(Ok))
+        };
+        let deployed = match cluster.deploy_with(desired, &options, ask).await? {
+            Continue(deployed) => deployed,
+            Break(result) => return result,
+        };
+        end_bar();
+        if let Some(backup) = backup {
+            print(&format!("Restored: each node has the rows of {}.", backup.name))?;
         }
-        let mut change = cluster.prepare_apply(desired, &with_backup(&backup)).await?;
-        change.warnings.extend(backup.iter().flat_map(|backup| backup.warnings.clone()));
-        if let Some(verdict) = show(cluster, desired, &change)? {
-            return Ok(Some(verdict));
+        report_success(cluster, desired, deployed.change.as_deref(), &deployed.revision).await.map(Some)
+    }
+
+    async fn ask_to_finish(&self, unfinished: &Unfinished) -> Result<Answer, Failure> {
+        show_unfinished(unfinished)?;
+        if self.dry_run {
+            return Ok(Break(Some(Verdict::Fine)));
+        }
+        confirm(self.yes).await.map(Continue)
+    }
+
+    async fn ask_to_apply(
+        &self,
+        cluster: &Cluster,
+        desired: &Desired,
+        change: &Change,
+        offers_keep: bool,
+    ) -> Result<Answer, Failure> {
+        end_bar();
+        if let Some(verdict) = show(cluster, desired, change)? {
+            return Ok(Break(Some(verdict)));
         }
         if self.dry_run {
             print("\nAll preflight checks have passed. Nothing was changed, because this is a dry run.")?;
-            return Ok(Some(Verdict::Fine));
+            return Ok(Break(Some(Verdict::Fine)));
         }
         print("\n")?;
         let is_confirmed = self.yes || change.plan.steps.is_empty() && !self.take_over;
-        if offers_keep && !is_confirmed && io::stdin().is_terminal() {
-            let question = "Type keep to plan again with the stored values. Type yes to go on: ";
-            match tokio::task::spawn_blocking(|| prompt(question)).await.as_deref() {
-                Ok("yes") => {}
-                Ok("keep") => return Ok(None),
-                _ => return Err(Failure::new("nothing was changed")),
-            }
-        } else {
-            confirm(is_confirmed).await?;
+        if is_confirmed || !offers_keep || !io::stdin().is_terminal() {
+            return confirm(is_confirmed).await.map(Continue);
         }
-        let revision = cluster.apply(&change).await?;
-        report_load(backup)?;
-        report_success(cluster, desired, Some(&change), &revision).await.map(Some)
+        let question = "Type keep to plan again with the stored values. Type yes to go on: ";
+        match tokio::task::spawn_blocking(|| prompt(question)).await.as_deref() {
+            Ok("yes") => Ok(Continue(())),
+            Ok("keep") => Ok(Break(None)),
+            _ => Err(Failure::new("nothing was changed")),
+        }
     }
 }
 
-fn report_load(backup: Option<FirstCopy>) -> Result<(), Failure> {
-    end_bar();
-    backup.map_or(Ok(()), |backup| print(&format!("Restored: each node has the rows of {}.", backup.name)))
-}
+/// Whether to go on. A command that stops has a verdict, unless the person asks for the stored values.
+type Answer = ControlFlow<Option<Verdict>>;
 
 fn show_unfinished(unfinished: &Unfinished) -> Result<(), Failure> {
     let steps: String = unfinished.steps.iter().map(|step| format!("  - {step}\n")).collect();

@@ -10,12 +10,12 @@ pub(super) fn diagnostics(findings: Vec<Finding>) -> Vec<Diagnostic> {
     findings.into_iter().map(Into::into).collect()
 }
 
-/// The same as [`findings`](crate::rules::findings), without the rules.
+/// Superseded by [`findings`](crate::rules::findings), which also returns the rules.
 pub fn check(topology: &Topology) -> Vec<Diagnostic> {
     diagnostics(crate::rules::findings(topology))
 }
 
-/// The same as [`simulate::single_faults`], without the scenarios.
+/// Superseded by [`simulate::single_faults`], which also returns the scenarios.
 pub fn lint(simulator: &Simulator) -> Vec<Diagnostic> {
     diagnostics(simulate::single_faults(simulator))
 }

@@ -71,7 +71,7 @@ impl ValidPart {
     }
 }
 
-/// The same as [`check_parts`], without corrections.
+/// Superseded by [`check_parts`], which also returns corrections.
 pub fn lint(values: &Value) -> Vec<Diagnostic> {
     diagnostics(check_parts(values))
 }

@@ -54,7 +54,8 @@ impl Cluster {
     /// Runs the steps of a change, and returns the revision that the release has then. All its pods are Ready members, unless
     /// [`ApplyOptions::accept_stranded_pods`] is set.
     ///
-    /// If this is interrupted, [`unfinished`](Self::unfinished) and [`finish`](Self::finish) go on.
+    /// If this is interrupted, [`unfinished`](Self::unfinished) and [`finish`](Self::finish) go on. [`deploy`](Self::deploy) makes all of these
+    /// calls for you.
     ///
     /// # Errors
     /// If the change has an owner or an obstacle, or the release has changed since it was planned. If a step fails, the release

@@ -39,6 +39,16 @@ impl Release {
     ///
     /// # Errors
     /// If the file exists, there is no leader, or the backup is damaged.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(release: rqchart_live::Release) -> Result<(), rqchart_live::Error> {
+    /// let content = release.back_up("rqdb.sqlite".as_ref()).await?;
+    /// println!("the backup has {} rows", content.rows());
+    /// # Ok(())
+    /// # }
+    /// ```
     pub async fn back_up(&self, file: &Path) -> Result<Content> {
         let attempt = || async {
             let current = self.observe().await?;

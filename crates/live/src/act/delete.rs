@@ -105,6 +105,17 @@ impl Cluster {
     ///
     /// # Errors
     /// If another run is changing the release, a hook can't run or fails, or an object isn't gone within the time limit.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(cluster: rqchart_live::Cluster) -> Result<(), rqchart_live::Error> {
+    /// let deletion = cluster.prepare_delete("rqdb", false).await?;
+    /// println!("these stay: {}", deletion.kept.join(", "));
+    /// cluster.delete(&deletion).await?;
+    /// # Ok(())
+    /// # }
+    /// ```
     pub async fn delete(&self, deletion: &Deletion) -> Result<()> {
         if let Some(refusal) = &deletion.refusal {
             return Err(Error::refused(refusal));

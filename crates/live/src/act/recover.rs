@@ -92,6 +92,19 @@ impl Release {
     ///
     /// # Errors
     /// If another run is changing the release, the cluster has changed since the proposal, or a step fails.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(release: rqchart_live::Release) -> Result<(), rqchart_live::Error> {
+    /// let recovery = release.prepare_recovery(None).await?;
+    /// println!("{}", recovery.summary);
+    /// if recovery.risks.is_empty() {
+    ///     release.recover(&recovery, "before-recovery.sqlite".as_ref()).await?;
+    /// }
+    /// # Ok(())
+    /// # }
+    /// ```
     pub async fn recover(&self, recovery: &Recovery, save_as: &Path) -> Result<Comparison> {
         let work = async {
             self.remove_blockers().await?;

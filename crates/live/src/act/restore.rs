@@ -172,6 +172,17 @@ impl Release {
     ///
     /// # Errors
     /// If another run is changing the release, a step fails, or a node ends up with other rows.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(release: rqchart_live::Release) -> Result<(), rqchart_live::Error> {
+    /// let restore = release.prepare_restore(rqchart_live::Source::File("rqdb.sqlite".as_ref())).await?;
+    /// println!("{} rows will replace the data", restore.content.rows());
+    /// release.restore(&restore, "before-restore.sqlite".as_ref()).await?;
+    /// # Ok(())
+    /// # }
+    /// ```
     pub async fn restore(&self, restore: &Restore, save_as: &Path) -> Result<Content> {
         self.check_scripts().await?;
         let work = async { self.gate().open_after(Box::pin(self.replace_data(restore, save_as)).await).await };

@@ -49,6 +49,19 @@ impl Release {
     /// # Errors
     /// If there is no statement or no leader, a statement can't be replicated, a transaction is too large, or an answer doesn't arrive within
     /// [`Options::timeout`](crate::Options::timeout). No write is repeated. A statement that fails is no error, but a part of the answer.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(release: rqchart_live::Release) -> Result<(), rqchart_live::Error> {
+    /// let answer = release.run_sql("SELECT count(*) FROM orders").await?;
+    /// match answer.error {
+    ///     Some(error) => println!("{error}"),
+    ///     None => println!("{} orders", answer.results[0].rows[0][0]),
+    /// }
+    /// # Ok(())
+    /// # }
+    /// ```
     pub async fn run_sql(&self, sql: &str) -> Result<SqlAnswer> {
         self.run_sql_with(sql, &SqlOptions::default()).await
     }

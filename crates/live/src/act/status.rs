@@ -21,6 +21,17 @@ impl Release {
     ///
     /// # Errors
     /// If the state can't be read, such as without RBAC permissions. A broken cluster is no error.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(release: rqchart_live::Release) -> Result<(), rqchart_live::Error> {
+    /// for problem in release.status().await?.problems {
+    ///     println!("{}\n  next: {}", problem.message, problem.next);
+    /// }
+    /// # Ok(())
+    /// # }
+    /// ```
     pub async fn status(&self) -> Result<Status> {
         status::decide(Box::pin(self.status_facts()).await?)
     }

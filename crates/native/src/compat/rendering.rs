@@ -8,24 +8,24 @@ use serde_json::Value;
 use crate::values::Merged;
 use crate::{Document, Error, Input, Manifests, Operation, Rendered, Renderer, input};
 
-/// The same as [`Rendered`], without the rules and corrections of its findings.
+/// Superseded by [`Rendered`], whose findings also have their rules and corrections.
 #[derive(Debug, Clone)]
 pub struct Rendering {
-    /// See [`Rendered::topology`].
+    /// Superseded by [`Rendered::topology`].
     pub topology: Option<Box<Topology>>,
-    /// See [`Rendered::documents`].
+    /// Superseded by [`Rendered::documents`].
     pub documents: Vec<Document>,
-    /// See [`Rendered::findings`].
+    /// Superseded by [`Rendered::findings`].
     pub diagnostics: Vec<Diagnostic>,
 }
 
 impl Rendering {
-    /// See [`Rendered::failed`].
+    /// Superseded by [`Rendered::failed`].
     pub fn failed(diagnostics: Vec<Diagnostic>) -> Self {
         Self { topology: None, documents: Vec::new(), diagnostics }
     }
 
-    /// See [`Rendered::into_manifests`].
+    /// Superseded by [`Rendered::into_manifests`].
     ///
     /// # Errors
     ///
@@ -40,18 +40,18 @@ impl Rendering {
 
     fn widen(self) -> Rendered {
         let findings = self.diagnostics.into_iter().map(Finding::from).collect();
-        Rendered { topology: self.topology, documents: self.documents, findings, notes: None }
+        Rendered { topology: self.topology, documents: self.documents, findings, notes: None, chart: None }
     }
 }
 
 #[expect(clippy::missing_errors_doc, reason = "`run` has them")]
 impl Renderer {
-    /// The same as [`Renderer::run`] with [`Operation::Render`].
+    /// Superseded by [`Renderer::run`] with [`Operation::Render`], whose findings also have their rules and corrections.
     pub fn render(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
         self.run(Operation::Render, values, release).map(Rendering::narrow)
     }
 
-    /// The same as [`Renderer::run`] with [`Operation::Lint`].
+    /// Superseded by [`Renderer::run`] with [`Operation::Lint`], whose findings also have their rules and corrections.
     pub fn lint(&self, values: &Value, release: &Release) -> Result<Rendering, Error> {
         self.run(Operation::Lint, values, release).map(Rendering::narrow)
     }
@@ -59,12 +59,12 @@ impl Renderer {
 
 #[expect(clippy::missing_errors_doc, reason = "`run` has them")]
 impl Input<'_> {
-    /// The same as [`Input::run`] with [`Operation::Render`].
+    /// Superseded by [`Input::run`] with [`Operation::Render`], whose findings also have their rules and corrections.
     pub fn render(&self) -> Result<Rendering, Error> {
         self.run(Operation::Render).map(Rendering::narrow)
     }
 
-    /// The same as [`Input::run`] with [`Operation::Lint`].
+    /// Superseded by [`Input::run`] with [`Operation::Lint`], whose findings also have their rules and corrections.
     pub fn lint(&self) -> Result<Rendering, Error> {
         self.run(Operation::Lint).map(Rendering::narrow)
     }

@@ -10,6 +10,8 @@ use crate::observe::revision::{Journal, Revision, RevisionStatus, secret_name};
 impl Cluster {
     /// Returns the interrupted run that must be finished before the release can get another state.
     ///
+    /// [`deploy`](Self::deploy) finishes it by itself.
+    ///
     /// # Errors
     /// If the revisions can't be read, or that run is still running.
     pub async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {

@@ -10,6 +10,16 @@ impl Cluster {
     ///
     /// # Errors
     /// If there is no such revision, or it was copied from another namespace.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(cluster: rqchart_live::Cluster) -> Result<(), rqchart_live::Error> {
+    /// let earlier = cluster.earlier_state("rqdb", None).await?;
+    /// cluster.deploy(&earlier, &rqchart_live::ApplyOptions::default()).await?;
+    /// # Ok(())
+    /// # }
+    /// ```
     pub async fn earlier_state(&self, release: &str, number: Option<u32>) -> Result<Desired> {
         let history = self.own_history(release).await?;
         let Some(revision) = choose(&history, number) else {

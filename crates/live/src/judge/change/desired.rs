@@ -1,11 +1,13 @@
 //! The desired state of a release: rendered manifests, or those of an earlier revision.
 
 use rqchart::internal::parts::take_hooks;
-use rqchart::{Chart, Manifest, Manifests};
+use rqchart::values::{Layer, merge};
+use rqchart::{Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
 use rqchart_core::features::{self, Line};
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
+use crate::error::{Error, Result};
 use crate::observe::revision::{Revision, StoredChart};
 
 /// The desired state of a release. `Debug` doesn't show its values.
@@ -21,6 +23,8 @@ pub struct Desired {
     pub(crate) source: Source,
     pub(crate) rollback_to: Option<u32>,
     features: Vec<Line>,
+    warnings: Findings,
+    notes: Option<String>,
 }
 
 impl std::fmt::Debug for Desired {
@@ -30,10 +34,54 @@ impl std::fmt::Debug for Desired {
 }
 
 impl Desired {
+    /// Renders and checks a release as `rqchart apply` does. Its revision stores the values and the chart.
+    ///
+    /// # Errors
+    /// If the chart is broken, or the values are invalid. [`source`](std::error::Error::source) has the [`rqchart::Error`] or the [`Findings`].
+    ///
+    /// # Example
+    ///
+    /// ```
+    /// use rqchart::{Renderer, Target, values::Layer};
+    /// use rqchart_live::Desired;
+    ///
+    /// let renderer = Renderer::built_in(); // or Renderer::new(Chart::load("charts/shop")?)?
+    /// let desired = Desired::render(&renderer, &Target::new("rqdb", "db"), &[Layer::Set("replicas=4")])?;
+    /// assert!(desired.warnings().to_string().contains("even-voters"));
+    /// # Ok::<(), rqchart_live::Error>(())
+    /// ```
+    pub fn render(renderer: &Renderer, target: &Target, layers: &[Layer<'_>]) -> Result<Self> {
+        let rendered = Input { renderer, target, values: &renderer.merge(layers) }.run(Operation::Lint);
+        let rendered = rendered.map_err(|error| Error::refused(error.to_string()).with_source(error))?;
+        Self::from_rendered(&target.name, rendered, renderer, layers)
+    }
+
+    /// Takes the result of rendering some layers of values.
+    #[doc(hidden)] // for the CLI, which reports the findings itself
+    pub fn from_rendered(
+        release: &str,
+        mut rendered: Rendered,
+        renderer: &Renderer,
+        layers: &[Layer<'_>],
+    ) -> Result<Self> {
+        let notes = rendered.notes.take();
+        let manifests =
+            rendered.into_manifests().map_err(|findings| Error::refused(findings.to_string()).with_source(findings))?;
+        let desired = Self { notes, ..Self::new(release, &manifests, renderer.merge(layers).into_values()) };
+        Ok(desired.with_chart(renderer.chart(), merge(layers).values()))
+    }
+
     /// Takes the manifests that were rendered for a release. `values` are only stored in the revision.
+    ///
+    /// Prefer [`render`](Self::render). This function can't tell the user's values from the chart's, and stores a chart only up to
+    /// 256 KiB. [`with_chart`](Self::with_chart) corrects both.
     pub fn new(release: &str, manifests: &Manifests, values: Value) -> Self {
+        // A large chart may not fit into the Secret of a program that has worked without storing it.
+        let chart = manifests.own_chart().and_then(|chart| StoredChart::new(chart, &values, &values));
         Self {
+            chart: chart.filter(|chart| chart.bytes() <= 256 << 10),
             features: features::describe(&manifests.topology),
+            warnings: manifests.warnings.clone(),
             ..Self::from_objects(release, manifests.objects(), values)
         }
     }
@@ -50,6 +98,8 @@ impl Desired {
             source: Source::Unknown,
             rollback_to: None,
             features: Vec::new(),
+            warnings: Findings::default(),
+            notes: None,
         }
     }
 
@@ -96,6 +146,16 @@ impl Desired {
     /// Returns the manifests of the Helm hooks.
     pub fn hooks(&self) -> &[Manifest] {
         &self.hooks
+    }
+
+    /// Returns the warnings about its values. An earlier revision has none.
+    pub fn warnings(&self) -> &Findings {
+        &self.warnings
+    }
+
+    /// Returns the text of the chart's `NOTES.txt`, if [`render`](Self::render) has made it.
+    pub fn notes(&self) -> Option<&str> {
+        self.notes.as_deref()
     }
 
     /// Returns a line for each feature of the release. It is empty for an earlier revision.

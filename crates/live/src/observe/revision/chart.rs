@@ -53,6 +53,10 @@ impl StoredChart {
         values
     }
 
+    pub(crate) fn bytes(&self) -> usize {
+        self.files.values().map(String::len).sum()
+    }
+
     pub(crate) fn load(&self) -> Result<Chart> {
         Chart::from_files(self.files.clone()).map_err(|error| Error::cannot("read the chart of the revision", error))
     }

@@ -1,0 +1,135 @@
+//! Brings a release to a desired state, from any state that an earlier run has left.
+
+use std::convert::Infallible;
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use crate::connect::cluster::Cluster;
+use crate::error::{ErrorKind, Result};
+use crate::judge::change::{ApplyOptions, Change, Desired, Unfinished};
+use crate::judge::problems::ProblemKind;
+use crate::observe::revision::Revision;
+
+/// The next thing that [`Cluster::deploy_with`] will do, if its caller agrees.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub enum Proposal {
+    /// Run the remaining steps of an interrupted run.
+    Finish(Unfinished),
+    /// Make a change. If it has an owner or obstacles, agreeing only leads to an error.
+    Apply(Arc<Change>),
+}
+
+/// The result of [`Cluster::deploy_with`].
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Deployed {
+    /// The revision that the release has now.
+    pub revision: Revision,
+    /// The change that was made. `None` if it was enough to finish an interrupted run.
+    pub change: Option<Arc<Change>>,
+}
+
+impl Cluster {
+    /// Installs or changes a release, as `rqchart apply --yes` does. If this is interrupted, call it again.
+    ///
+    /// # Errors
+    /// As for [`prepare_apply`](Self::prepare_apply) and [`apply`](Self::apply).
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(cluster: rqchart_live::Cluster) -> Result<(), Box<dyn std::error::Error>> {
+    /// use rqchart::{Chart, Renderer, values::Layer};
+    /// use rqchart_live::{ApplyOptions, Desired};
+    ///
+    /// let renderer = Renderer::new(Chart::load("charts/shop")?)?;
+    /// let desired = Desired::render(&renderer, &cluster.target("shop").await?, &[Layer::Set("custom.replicas=2")])?;
+    /// let mut options = ApplyOptions::default();
+    /// options.atomic = true;
+    /// let revision = cluster.deploy(&desired, &options).await?;
+    /// println!("shop has revision {}", revision.number);
+    /// # Ok(())
+    /// # }
+    /// ```
+    #[doc(alias = "install", alias = "upgrade")]
+    pub async fn deploy(&self, desired: &Desired, options: &ApplyOptions) -> Result<Revision> {
+        let agree = |_| async { ControlFlow::<Infallible>::Continue(()) };
+        let ControlFlow::Continue(deployed) = self.deploy_with(desired, options, agree).await?;
+        Ok(deployed.revision)
+    }
+
+    /// Does the same as [`deploy`](Self::deploy), but asks before it finishes an interrupted run, and before the change.
+    ///
+    /// If `ask` answers with `Break`, this returns that answer and does nothing more.
+    ///
+    /// # Errors
+    /// As for that function.
+    ///
+    /// # Example
+    ///
+    /// ```no_run
+    /// # async fn example(cluster: rqchart_live::Cluster, desired: rqchart_live::Desired) -> Result<(), rqchart_live::Error> {
+    /// use std::ops::ControlFlow::{Break, Continue};
+    /// use rqchart_live::{ApplyOptions, Proposal};
+    ///
+    /// let ask = async |proposal| match proposal {
+    ///     Proposal::Apply(change) if !change.plan.restarts.is_empty() => Break("database pods would restart"),
+    ///     _ => Continue(()),
+    /// };
+    /// match cluster.deploy_with(&desired, &ApplyOptions::default(), ask).await? {
+    ///     Continue(deployed) => println!("revision {}", deployed.revision.number),
+    ///     Break(reason) => println!("not now: {reason}"),
+    /// }
+    /// # Ok(())
+    /// # }
+    /// ```
+    pub async fn deploy_with<Reason, Answer: Future<Output = ControlFlow<Reason>>>(
+        &self,
+        desired: &Desired,
+        options: &ApplyOptions,
+        mut ask: impl FnMut(Proposal) -> Answer,
+    ) -> Result<ControlFlow<Reason, Deployed>> {
+        let mut options = options.clone();
+        if let Some(unfinished) = self.unfinished(desired).await? {
+            if let ControlFlow::Break(reason) = ask(Proposal::Finish(unfinished.clone())).await {
+                return Ok(ControlFlow::Break(reason));
+            }
+            if let Some(revision) = Box::pin(self.finish_first(&unfinished, &mut options)).await? {
+                return Ok(ControlFlow::Continue(Deployed { revision, change: None }));
+            }
+        }
+
+        let mut change = Box::pin(self.prepare_apply(desired, &options)).await?;
+        change.warnings.extend(options.first_copy.iter().flat_map(|backup| backup.warnings.clone()));
+        let change = Arc::new(change);
+        if let ControlFlow::Break(reason) = ask(Proposal::Apply(Arc::clone(&change))).await {
+            return Ok(ControlFlow::Break(reason));
+        }
+        let revision = Box::pin(self.apply(&change)).await?;
+        Ok(ControlFlow::Continue(Deployed { revision, change: Some(change) }))
+    }
+
+    /// Finishes an interrupted run. Returns its revision if no change must follow.
+    async fn finish_first(&self, unfinished: &Unfinished, options: &mut ApplyOptions) -> Result<Option<Revision>> {
+        match self.finish(unfinished, options).await {
+            Ok(revision) => {
+                options.first_copy = None; // it is loaded now
+                let is_done = unfinished.is_desired && !self.needs_restart(&unfinished.release).await;
+                Ok(is_done.then_some(revision))
+            }
+            // The new values may be the correction.
+            Err(error) if !unfinished.is_desired && error.kind() == ErrorKind::Failed => {
+                self.options.step(&format!("warning: {error}"));
+                Ok(None)
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The users can have changed since the steps of an interrupted run were planned.
+    async fn needs_restart(&self, release: &str) -> bool {
+        let status = Box::pin(async { self.release(Some(release)).await?.status().await }).await;
+        status.is_ok_and(|status| status.problems.iter().any(|problem| problem.id == ProblemKind::RestartNeeded))
+    }
+}

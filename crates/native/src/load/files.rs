@@ -1,0 +1,71 @@
+//! Reads files within a limit, with errors that name them. The CLI reads its other input with these functions, too.
+
+#![expect(clippy::missing_errors_doc, reason = "each fails if it can't read")]
+
+use std::fs;
+use std::io::{self, Read};
+use std::path::Path;
+
+use crate::Error;
+
+/// Reads a file as it is.
+pub fn read(path: &Path) -> Result<Vec<u8>, Error> {
+    let file = fs::File::open(path).map_err(|error| cannot_read(path, &error))?;
+    read_to_limit(file, path)
+}
+
+/// Returns the entries of a folder, ordered by name.
+pub fn entries(dir: &Path) -> Result<Vec<fs::DirEntry>, Error> {
+    let entries = fs::read_dir(dir).and_then(Iterator::collect::<Result<Vec<_>, _>>);
+    let mut entries = entries.map_err(|error| cannot_read(dir, &error))?;
+    entries.sort_by_key(fs::DirEntry::file_name);
+    Ok(entries)
+}
+
+/// The largest input in bytes: 64 MiB. The exported objects of a whole cluster are smaller.
+const MAX_SIZE: u64 = 64 << 20;
+
+/// Reads a stream to its end. `name` is for errors.
+pub fn read_to_limit(input: impl Read, name: &Path) -> Result<Vec<u8>, Error> {
+    let mut bytes = Vec::new();
+    input.take(MAX_SIZE + 1).read_to_end(&mut bytes).map_err(|error| cannot_read(name, &error))?;
+    if bytes.len() as u64 > MAX_SIZE {
+        return Err(error(format!("{} is larger than {} MiB", name.display(), MAX_SIZE >> 20)));
+    }
+    Ok(bytes)
+}
+
+/// Returns the text of bytes that begin with a byte order mark of UTF-16. `None` for all others.
+pub fn utf16_text(bytes: &[u8]) -> Option<String> {
+    let unit: fn([u8; 2]) -> u16 = match bytes {
+        [0xff, 0xfe, ..] => u16::from_le_bytes,
+        [0xfe, 0xff, ..] => u16::from_be_bytes,
+        _ => return None,
+    };
+    let units = bytes[2..].chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
+    char::decode_utf16(units).collect::<Result<_, _>>().ok()
+}
+
+pub(super) fn error(message: String) -> Error {
+    Error::Load { message }
+}
+
+pub(super) fn cannot_read(path: &Path, cause: &io::Error) -> Error {
+    error(format!("cannot read {}: {}", path.display(), without_os_code(cause)))
+}
+
+/// Returns the error for a folder or archive that isn't a chart.
+pub fn not_a_chart(path: &Path, cause: &Error) -> Error {
+    let reason = match cause {
+        Error::Chart { file, reason } if file == "archive" => reason.clone(),
+        Error::Chart { file, reason } => format!("{file}: {reason}"),
+        other => other.to_string(),
+    };
+    error(format!("{} is not a chart: {reason}", path.display()))
+}
+
+/// Returns the system's message without Rust's ` (os error 2)`.
+pub fn without_os_code(error: &io::Error) -> String {
+    let text = error.to_string();
+    text.split_once(" (os error").map_or(text.clone(), |(text, _)| text.to_owned())
+}
