@@ -136,7 +136,8 @@ pub fn with_uploads(release: &Release) -> Outcome {
     release.ok(&format!("rqchart apply rqdb -f values.yaml {uploads} --yes"))?;
     let copy = copy_disks(release, 3)?;
     copy_objects(release, &copy, "secret keys rqchart.rqdb.v1")?;
-    copy.ok(&format!("rqchart template rqdb -n $NAMESPACE -f values.yaml {uploads} | kubectl apply -f -"))?;
+    // The tool that copies an object becomes the manager of all its fields.
+    copy.ok(&format!("rqchart template rqdb -n $NAMESPACE -f values.yaml {uploads} | kubectl create --save-config --field-manager copier -f -"))?;
     copy.wait_for("kubectl logs rqdb-2", 0, &["Raft stays off"])?;
     copy.wait_for("rqchart status", 1, &["[volumes-moved]"])?;
 

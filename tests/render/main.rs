@@ -18,6 +18,7 @@ mod monitoring;
 mod official_chart;
 mod plan;
 mod plan_accounted;
+mod plan_application;
 mod plan_edited;
 mod plan_everyday;
 mod plan_joining;

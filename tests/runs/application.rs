@@ -316,3 +316,36 @@ fn a_released_revision_runs_no_hooks() {
         }
     });
 }
+
+#[test]
+fn a_label_alone_deletes_nothing() {
+    with_application(async |server, person| {
+        let labels = &server.get("configmaps", "web").unwrap()["metadata"]["labels"];
+        server.create(
+            "secrets",
+            json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "made", "labels": labels } }),
+        );
+        let change = Box::pin(person.cluster.prepare_apply(&desired("--app 2"), &person.options(""))).await.unwrap();
+        let deletion = Box::pin(person.cluster.prepare_delete("rqdb", true)).await.unwrap();
+        for sentences in [&change.warnings, &deletion.shared] {
+            assert!(sentences.iter().any(|it| it.ends_with("kubectl delete secret made -n default")), "{sentences:?}");
+        }
+        person.ok("apply --app 2").await;
+        person.fails("apply --app broken --atomic", "last working state").await;
+        person.ok("delete --delete-volumes").await;
+        assert!(server.get("secrets", "made").is_some() && server.get("configmaps", "web").is_none());
+    });
+}
+
+#[test]
+fn old_pods_keep_their_files_until_the_wait_has_succeeded() {
+    for (flags, stays) in [("--wait", true), ("--wait --no-hooks", true), ("", false)] {
+        in_namespace(async |server, person| {
+            person.ok(&format!("apply --app 1 {}", object("ConfigMap", &json!({})))).await;
+            assert_eq!(Box::pin(person.run(&format!("apply --app broken {flags}"))).await.is_err(), stays);
+            assert_eq!(server.get("configmaps", "files").is_some(), stays, "{flags}");
+            person.ok("apply --app 2 --wait").await;
+            assert!(server.get("configmaps", "files").is_none(), "{flags}");
+        });
+    }
+}

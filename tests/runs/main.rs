@@ -6,6 +6,8 @@ mod application;
 mod decisions;
 mod first_backup;
 mod interrupted;
+mod library;
+mod names;
 mod neighbours;
 mod person;
 mod recording;

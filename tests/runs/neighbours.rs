@@ -50,6 +50,13 @@ fn an_address_of_another_release_is_named() {
             json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "users" }, "data": data }),
         );
         person.ok(&format!("apply {flags}")).await;
+        let other =
+            rqchart::render("services: {client: {name: sql}}", &rqchart::Target::new("other", "default")).unwrap();
+        server.create("services", other.objects().into_iter().find(|it| it.name == "sql").unwrap().object);
+        server.create(
+            "services",
+            json!({ "metadata": { "name": "proxy-client" }, "spec": { "selector": { "app": "proxy" } } }),
+        );
         for (address, is_foreign) in [
             ("http://rqdb-client.default.svc:4001", false),
             ("https://rqdb-client.default.svc.cluster.local/", false),
@@ -59,6 +66,10 @@ fn an_address_of_another_release_is_named() {
             ("http://rqdb-client.production.svc:4001", true),
             ("http://app:hidden@rqdb-client.production:4001\n", true),
             ("http://shop-client:4001", true),
+            ("http://sql.production.svc:80", true),
+            ("http://rqdb-0.rqdb-headless.production.svc:4001", true),
+            ("http://sql", true),
+            ("http://proxy-client:4001", false),
         ] {
             server.patch("secrets/users", json!({ "data": { "address": BASE64_STANDARD.encode(address) } }));
             let change = Box::pin(person.cluster.prepare_apply(&desired(flags), &person.options(""))).await.unwrap();

@@ -12,6 +12,7 @@ mod first_backup;
 mod foreign_fields;
 mod leftovers;
 mod preflight;
+mod removed_fields;
 mod resume;
 mod revert;
 mod rollback;

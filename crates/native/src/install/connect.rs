@@ -348,4 +348,12 @@ mod tests {
         assert!(texts(&values)[0].contains("service/rqdb-client 4001:4001"));
         assert!(texts(&json!({ "services": { "client": { "enabled": false } } })).is_empty());
     }
+
+    #[test]
+    fn curl_logs_in_as_a_user_who_may_query() {
+        let values = "auth: {probePassword: probe-secret, memberPassword: member-secret, users: [
+            {username: writer, password: first-secret, perms: [execute]}, {username: shop, password: second-secret, perms: [query]}]}";
+        let objects = crate::render(values, &crate::Target::default()).unwrap().objects();
+        assert!(snippets_for(&objects, Some("app"))[0].text.contains(" --user shop "));
+    }
 }

@@ -21,7 +21,7 @@ mod volume;
 
 pub use container::{ContainerStatus, ContainerView, VariableView};
 pub(crate) use json::item_set;
-pub use json::{Labels, entries, items, list, map, millis, named, quantity, text};
+pub use json::{Labels, entries, field_of, items, list, map, millis, named, quantity, text};
 pub use object::{ClaimView, ObjectExt, ObjectView, PodView, StatefulSetView};
 pub use probe::ProbeView;
 pub use resources::ResourcesView;

@@ -89,9 +89,7 @@ impl Run<'_> {
                 let is_original = originals.iter().any(|it| it == pod.uid()) && !pod.is_terminating();
                 if has_space && may_restart && is_original && (needs_update || restart_helps(&set, pod, &pods, &infra))
                 {
-                    if needs_update {
-                        self.open_partition(&set).await?;
-                    }
+                    self.prepare_restart(&set, needs_update).await?;
                     let reason = if restarts_all { "" } else { ", which is crash-looping" };
                     self.cluster.options.step(&format!("  Restarting {}{reason}", pod.name));
                     self.guard().await?.delete::<Pod>(&pod.name, pod.uid(), DeleteParams::background()).await?;
@@ -135,15 +133,21 @@ impl Run<'_> {
         Ok(())
     }
 
+    /// Fails until the controller would create a pod with the right template.
+    ///
     /// Without a partition, Kubernetes gives the old template to a pod that is deleted before its turn.
-    async fn open_partition(&self, set: &Manifest) -> Result<()> {
-        if set.as_set().is_rolling() && set.as_set().partition().is_none() {
+    async fn prepare_restart(&self, set: &Manifest, needs_update: bool) -> Result<()> {
+        let lacks_partition = needs_update && set.as_set().is_rolling() && set.as_set().partition().is_none();
+        if lacks_partition {
             self.patch_rolling_update(set, json!({ "partition": 0 })).await?;
+        }
+        if lacks_partition || !set.as_set().is_observed() {
+            return Err(Error::failed(format!("Kubernetes hasn't seen the change of StatefulSet/{} yet", set.name)));
         }
         Ok(())
     }
 
-    /// Undoes [`open_partition`](Self::open_partition) after the update. `wanted` is the manifest of the StatefulSet.
+    /// Removes the partition of [`prepare_restart`](Self::prepare_restart) after the update. `wanted` is the manifest of the StatefulSet.
     async fn close_partition(&self, set: &Manifest, wanted: &Manifest) -> Result<()> {
         if set.as_set().partition() == Some(0) && wanted.spec()["updateStrategy"]["rollingUpdate"].is_null() {
             self.patch_rolling_update(set, Value::Null).await?;

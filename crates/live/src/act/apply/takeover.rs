@@ -68,14 +68,19 @@ fn patch(live: &Value) -> Value {
     for entry in ours {
         add_fields(&mut fields, &entry["fieldsV1"]);
     }
-    let entry = json!({ "manager": MANAGER, "operation": "Apply", "apiVersion": live["apiVersion"], "fieldsType": "FieldsV1", "fieldsV1": fields });
+    let entry = own_entry(live, &fields);
     entries.push(&entry);
     let marks: Value = TOOL_MARKS.iter().map(|mark| (*mark, Value::Null)).collect();
     let version = ObjectView(live).resource_version();
     json!({ "metadata": { "resourceVersion": version, "managedFields": entries, "labels": marks, "annotations": marks } })
 }
 
-fn add_fields(all: &mut Value, more: &Value) {
+/// Returns rqchart's entry of `managedFields`.
+pub(super) fn own_entry(live: &Value, fields: &Value) -> Value {
+    json!({ "manager": MANAGER, "operation": "Apply", "apiVersion": live["apiVersion"], "fieldsType": "FieldsV1", "fieldsV1": fields })
+}
+
+pub(super) fn add_fields(all: &mut Value, more: &Value) {
     for (key, inner) in entries(more) {
         if !all[key].is_object() {
             all[key] = json!({});

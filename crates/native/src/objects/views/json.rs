@@ -38,6 +38,18 @@ pub fn text<'a>(value: &'a Value, pointer: &str) -> Option<&'a str> {
     value.pointer(pointer)?.as_str()
 }
 
+/// Returns the part of a value that a key of `managedFields` names, such as `f:spec` or `k:{"name":"data"}`.
+pub fn field_of<'a>(value: &'a Value, key: &str) -> Option<&'a Value> {
+    match key.split_once(':') {
+        Some(("f", name)) => value.get(name),
+        Some(("k", keys)) => serde_json::from_str::<Map<String, Value>>(keys).ok().and_then(|keys| {
+            // A manifest can leave out a key that has a default, such as a port's protocol.
+            items(value).find(|entry| keys.iter().all(|(key, wanted)| entry.get(key).is_none_or(|it| it == wanted)))
+        }),
+        _ => None,
+    }
+}
+
 /// Reads a quantity from a string or a number.
 pub fn quantity(value: &Value) -> Option<Quantity> {
     Quantity::deserialize(value).ok()

@@ -3,11 +3,11 @@
 use std::collections::{BTreeSet, HashMap};
 
 use rqchart_core::plan::{Context, GitOps, HelmRelease};
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use crate::Manifest;
 use crate::objects::Identity;
-use crate::objects::views::{ObjectExt as _, entries, items};
+use crate::objects::views::{ObjectExt as _, entries, field_of};
 
 /// The old objects as they were read, with the marks of their owners.
 pub(crate) struct Owners<'a>(HashMap<Identity<'a>, &'a Manifest>);
@@ -81,15 +81,7 @@ fn is_of_argo_cd(entry: &Value) -> bool {
 /// Returns whether a value sets one of the fields, which are in the format `FieldsV1`.
 fn sets_any(value: &Value, fields: &Value) -> bool {
     entries(fields).iter().any(|(key, inner)| {
-        let found = match key.split_once(':') {
-            Some(("f", name)) => value.get(name),
-            Some(("k", keys)) => serde_json::from_str::<Map<String, Value>>(keys).ok().and_then(|keys| {
-                // A manifest can leave out a key that has a default, such as a port's protocol.
-                items(value).find(|entry| keys.iter().all(|(key, wanted)| entry.get(key).is_none_or(|it| it == wanted)))
-            }),
-            _ => None,
-        };
-        found.is_some_and(|value| entries(inner).is_empty() || sets_any(value, inner))
+        field_of(value, key).is_some_and(|value| entries(inner).is_empty() || sets_any(value, inner))
     })
 }
 

@@ -10,6 +10,8 @@ use rqchart_core::plan::ObjectRef;
 use crate::act::apply::run::Run;
 use crate::connect::guard::{Guard, Owned, Removal};
 use crate::error::Result;
+use crate::observe::inventory::is_same;
+use crate::observe::release_objects::needed_by;
 
 impl Run<'_> {
     pub(super) async fn delete(&self, objects: &[ObjectRef]) -> Result<()> {
@@ -36,12 +38,17 @@ impl Run<'_> {
     /// Returns `None` if an object is gone, or stays for somebody else.
     async fn to_delete(&self, guard: &Guard, object: &ObjectRef) -> Result<Option<Owned>> {
         let (options, kind) = (&self.cluster.options, self.kind_of(object).await?);
-        let is_replaced = |new: &Manifest| {
-            (&new.kind, &new.name) == (&object.kind, &object.name)
-                && new.namespace.as_ref().zip(object.namespace.as_ref()).is_none_or(|(one, other)| one == other)
-        };
-        if self.objects().iter().any(is_replaced) {
+        let manifests = self.objects();
+        if manifests.iter().any(|new| new.is_named_by(object)) {
             return options.retry(|| guard.adopt(&kind, &object.name)).await;
+        }
+        // Somebody else can keep a volume in the pod template.
+        let is_rendered = |set: &&Manifest| manifests.iter().any(|new| is_same(new, set));
+        let sets: Vec<_> = guard.ownership.own_sets().filter(is_rendered).cloned().collect();
+        let is_near = object.namespace.as_deref().is_none_or(|name| name == self.cluster.namespace());
+        if is_near && needed_by(&sets).iter().any(|needed| needed.is_named_by(object)) {
+            options.step(&format!("  {object} stays, because the pod template of the database still needs it"));
+            return Ok(None);
         }
         Ok(match options.retry(|| guard.remove(&kind, &object.name)).await? {
             Removal::Allowed(owned) => Some(*owned),

@@ -8,7 +8,7 @@ use rqchart_core::plan::ObjectRef;
 use serde_json::{Value, json};
 
 use crate::act::apply::run::Run;
-use crate::act::apply::takeover;
+use crate::act::apply::{removed_fields, takeover};
 use crate::connect::gate::is_for_clients;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference};
@@ -76,6 +76,13 @@ impl Run<'_> {
         }
         if live.is_some() {
             takeover::take(guard, &objects, &object.name).await?;
+        }
+        // The takeover may have changed the managers, so the object is read again.
+        if live.as_ref().is_some_and(|live| removed_fields::patch(live, object).is_some())
+            && let Some(current) = guard.adopt(&objects, &object.name).await?
+            && let Some(patch) = removed_fields::patch(&current.object, object)
+        {
+            current.patch(&patch).await?;
         }
         let applied = guard.apply(&objects, MANAGER, sent).await?;
         if live.is_none() || guard.ownership.judge(&applied.object) == Standing::Own {

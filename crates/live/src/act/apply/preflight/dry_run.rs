@@ -9,6 +9,7 @@ use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::Report;
 use crate::act::apply::actions::renumbered_ports;
+use crate::act::apply::removed_fields;
 use crate::act::apply::takeover::has_other_appliers;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{MANAGER, of_kind, ordinal, reference};
@@ -79,6 +80,7 @@ impl Cluster {
         let is_prepared = change.change_of(object) == Some(Fate::Replaced)
             || change.leftovers.iter().any(|old| is_same(old, object))
             || change.found.find(object).is_some_and(has_other_appliers)
+            || change.found.find(object).is_some_and(|live| removed_fields::patch(live, object).is_some())
             || change.found.find(object).is_some_and(|live| renumbered_ports(live, object).is_some())
             || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
         if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {

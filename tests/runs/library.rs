@@ -1,0 +1,63 @@
+//! A program that ships a chart with the libraries.
+
+use std::fs;
+use std::ops::ControlFlow::{Break, Continue};
+
+use rqchart::values::Layer;
+use rqchart::{Chart, Input, Operation, Renderer, Target};
+use rqchart_live::{Desired, Proposal};
+use serde_json::json;
+
+use crate::person::{chart, desired, in_namespace};
+
+#[test]
+fn a_chart_from_a_folder_is_stored_with_the_given_values() {
+    let folder = tempfile::tempdir().unwrap();
+    for (path, text) in chart().files() {
+        fs::create_dir_all(folder.path().join(path).parent().unwrap()).unwrap();
+        fs::write(folder.path().join(path), text).unwrap();
+    }
+    let renderer = Renderer::new(Chart::load(&folder).unwrap()).unwrap();
+    let target = &Target::new("rqdb", "default");
+    let layers = [Layer::Set("revision=a")];
+
+    // Released programs render by themselves, and may not call `with_chart`.
+    let values = renderer.merge(&layers);
+    let rendered = Input { renderer: &renderer, target, values: &values }.run(Operation::Render).unwrap();
+    let released = Desired::new("rqdb", &rendered.into_manifests().unwrap(), values.into_values());
+
+    for (desired, given) in [
+        (Desired::render(&renderer, target, &layers).unwrap(), json!({ "revision": "a" })),
+        (released, json!({ "replicas": 1, "revision": "a" })),
+    ] {
+        in_namespace(async |server, person| {
+            let revision = Box::pin(person.cluster.deploy(&desired, &person.options(""))).await.unwrap();
+            assert_eq!(revision.given_values(), given);
+            assert_eq!(server.get("configmaps", "page").unwrap()["data"]["text"], "Welcome");
+            let current = Box::pin(person.cluster.current_values("rqdb")).await.unwrap();
+            assert_eq!(current.chart().unwrap(), Some(chart()));
+        });
+    }
+}
+
+#[test]
+fn nothing_happens_after_a_no() {
+    in_namespace(async |server, person| {
+        server.workloads.lock().unwrap().endless = Some("migrate");
+        person.fails("apply --app 1", "is unfinished").await;
+        server.workloads.lock().unwrap().endless = None;
+
+        for (may_finish, refused, events) in
+            [(false, "finish", "migrate 1"), (true, "apply", "migrate 1, web 1, notify 1")]
+        {
+            let ask = async |proposal| match proposal {
+                Proposal::Finish(_) if may_finish => Continue(()),
+                Proposal::Finish(_) => Break("finish"),
+                _ => Break("apply"),
+            };
+            let answer = Box::pin(person.cluster.deploy_with(&desired("--app 2"), &person.options(""), ask)).await;
+            assert_eq!(answer.unwrap().break_value(), Some(refused));
+            assert_eq!(server.events(), events);
+        }
+    });
+}
