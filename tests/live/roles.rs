@@ -149,7 +149,7 @@ pub fn autoscaler_and_claim(release: &Release) -> Outcome {
         "spec": { "scaleTargetRef": target, "minReplicas": 1, "maxReplicas": 5 },
     })];
     set_objects(release, &[with_claim("uploads"), autoscaler.clone()].concat())?;
-    release.expect(PLAN, 0, &["[replicas-reset] Deployment/web"])?;
+    release.expect(PLAN, 0, &["[scales-to-one] Deployment/web"])?;
     release.ok(APPLY)?;
     release.expect("kubectl get deployment web -o jsonpath='replicas: {.spec.replicas}'", 0, &["replicas: 3"])?;
     release.expect(APPLY, 0, &["Nothing is different"])?;

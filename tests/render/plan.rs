@@ -433,12 +433,16 @@ fn each_kind_of_consequence_has_a_test() {
     }
     let tested = CONSEQUENCES.iter().map(|(_, _, summary)| *summary).chain(whole.map(|(_, expected)| expected));
     let accounted = plan_accounted::ids();
-    let tested: Vec<&str> = tested.chain(plan_edited::summaries()).chain(plan_stopped::ids()).collect();
+    let tested: Vec<&str> = tested
+        .chain(plan_edited::summaries())
+        .chain(plan_stopped::ids())
+        .chain(crate::plan_application::expected_ids())
+        .collect();
     let tested = tested.into_iter().chain(accounted.iter().map(String::as_str));
     let tested: BTreeSet<_> = tested.flat_map(|summary| summary.split(' ')).collect();
     let untested: Vec<_> = Kind::ALL.iter().map(|kind| kind.name()).filter(|name| !tested.contains(name)).collect();
     // These need the status of a cluster. The unit tests of the modules `observed` and `owners` have them.
-    // The tests of the CLI have the last three.
+    // The tests of the CLI have hook-runs and unknown-strategy, and `plan_application` has the last.
     assert_eq!(
         untested,
         [
@@ -449,8 +453,8 @@ fn each_kind_of_consequence_has_a_test() {
             "partition-left",
             "other-manager",
             "hook-runs",
-            "job-runs",
-            "unknown-strategy"
+            "unknown-strategy",
+            "only-labelled"
         ]
     );
 }

@@ -54,23 +54,30 @@ fn ids(plan: &Plan) -> String {
     plan.consequences.iter().map(|it| it.id.name()).collect::<Vec<_>>().join(" ")
 }
 
+type Edits = &'static [(&'static str, &'static str)];
+
+/// Edits of the values, the ids of their plan, and a text in it.
+const CASES: &[(Edits, &str, &str)] = &[
+    (&[("uploads", "media")], "claim-abandoned volume-left", "the PVC uploads"),
+    (&[("uploads", "media"), ("web", "site")], "claim-abandoned volume-left objects-removed", "Deployment/web"),
+    (&[("web", "site")], "objects-removed", "Deployment/site"),
+    (&[("first", "second")], "config-not-reloaded", "from Secret/keys"),
+    (&[("unread", "second")], "", "Secret/keys"),
+    (&[("first", "second"), ("shop:1", "shop:2")], "rollout-shares-claim", "ReadWriteOnce PVC uploads"),
+    (&[("RollingUpdate", "Recreate"), ("shop:1", "shop:2")], "", "shop:2"),
+    (&[("replicas: 3", ""), ("# more", AUTOSCALER)], "scales-to-one", "3 replicas"),
+    (&[("replicas: 3", "")], "", "spec.replicas"),
+    (&[("# more", JOB)], "job-runs", "Job/seed"),
+    (&[("# more", INGRESS)], "new-route", "at shop.example.com"),
+];
+
+pub fn expected_ids() -> impl Iterator<Item = &'static str> {
+    CASES.iter().map(|(_, ids, _)| *ids)
+}
+
 #[test]
 fn each_change_has_its_line() {
-    type Edits = &'static [(&'static str, &'static str)];
-    let cases: &[(Edits, &str, &str)] = &[
-        (&[("uploads", "media")], "claim-abandoned volume-left", "the PVC uploads"),
-        (&[("uploads", "media"), ("web", "site")], "claim-abandoned volume-left objects-removed", "Deployment/web"),
-        (&[("web", "site")], "objects-removed", "Deployment/site"),
-        (&[("first", "second")], "config-not-reloaded", "from Secret/keys"),
-        (&[("unread", "second")], "", "Secret/keys"),
-        (&[("first", "second"), ("shop:1", "shop:2")], "rollout-shares-claim", "ReadWriteOnce PVC uploads"),
-        (&[("RollingUpdate", "Recreate"), ("shop:1", "shop:2")], "", "shop:2"),
-        (&[("replicas: 3", ""), ("# more", AUTOSCALER)], "replicas-reset", "3 replicas"),
-        (&[("# more", AUTOSCALER)], "", "HorizontalPodAutoscaler/web"),
-        (&[("# more", JOB)], "job-runs", "Job/seed"),
-        (&[("# more", INGRESS)], "new-route", "at shop.example.com"),
-    ];
-    for (edits, expected, text) in cases {
+    for (edits, expected, text) in CASES {
         let new = edits.iter().fold(APPLICATION.to_owned(), |values, (from, to)| values.replace(from, to));
         let plan = plan(&objects(APPLICATION), &objects(&new));
         let verdict = if expected.contains("abandoned") { PlanVerdict::NeedsSteps } else { PlanVerdict::Safe };

@@ -56,7 +56,7 @@ const CHANGES: [(&str, &str); 6] = [
     ("2", r#"revision="a""#),
     ("2", "replicas=3"),
     ("1", "extraObjects=[]"),
-    ("1", r#"services.client.annotations.unknown="a""#),
+    ("1", r#"services.client.annotations.inject="a""#),
     ("1", "services.client.port=80"),
     ("1", "replicas=5"),
 ];

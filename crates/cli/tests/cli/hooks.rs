@@ -42,8 +42,8 @@ fn a_plan_names_each_job_that_runs() {
     {
         let run = with_job(event).run("rqchart plan none.yaml values.yaml");
         let found = ["[job-runs]", "[hook-runs]"].map(|id| run.stdout().contains(id));
-        // The effect of an ordinary Job in `extraObjects` is unknown, so it needs steps.
-        assert_eq!((run.code, found), (if event.is_none() { 3 } else { 0 }, expected), "{run}");
+        assert_eq!((run.code, found), (0, expected), "{run}");
+        assert!(!run.stdout().contains("Restart"), "{run}");
     }
 }
 

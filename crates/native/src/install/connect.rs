@@ -352,7 +352,7 @@ mod tests {
     #[test]
     fn curl_logs_in_as_a_user_who_may_query() {
         let values = "auth: {probePassword: probe-secret, memberPassword: member-secret, users: [
-            {username: writer, password: first-secret, perms: [execute]}, {username: shop, password: second-secret, perms: [query]}]}";
+            {username: writer, password: first-secret, permissions: [execute]}, {username: shop, password: second-secret, permissions: [query]}]}";
         let objects = crate::render(values, &crate::Target::default()).unwrap().objects();
         assert!(snippets_for(&objects, Some("app"))[0].text.contains(" --user shop "));
     }

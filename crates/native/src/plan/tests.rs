@@ -533,7 +533,9 @@ fn objects_of_the_application_are_not_deleted_for_their_label() {
             "{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}, namespace: db, labels: {labels}}}}}"
         ))
     };
-    let mut old = [new.clone(), map("app", "kustomize"), map("left", "rqchart")].concat();
+    let mut old = [new.clone(), map("app", "kustomize"), map("copied", "rqchart"), map("left", "rqchart")].concat();
+    old.last_mut().unwrap().object["metadata"]["managedFields"] =
+        json!([{ "manager": "rqchart", "operation": "Apply" }]);
     for manifest in &mut old {
         manifest.object["metadata"]["uid"] = "1".into();
     }

@@ -182,7 +182,7 @@ kinds! {
     ClaimAbandoned "claim-abandoned" NeedsSteps "A workload of the application no longer mounts its PVC, so its pods lack those files. This doesn't stop rqchart apply."
     ConfigNotReloaded "config-not-reloaded" Safe "A Secret or ConfigMap changes, but the application's pods that use it don't restart."
     RolloutSharesClaim "rollout-shares-claim" Safe "A rolling update starts a new pod while the old one still has a ReadWriteOnce PVC. The new pod may not get the volume."
-    ReplicasReset "replicas-reset" Safe "An autoscaler takes over a workload of the application. kubectl and Helm first scale it to 1; rqchart apply doesn't."
+    ScalesToOne "scales-to-one" Safe "An autoscaler takes over a workload of the application. kubectl and Helm first scale it to 1; rqchart apply doesn't."
     NewRoute "new-route" Safe "A new Ingress or route publishes the application."
 }
 

@@ -155,7 +155,7 @@ impl<'a, 'c> Application<'a, 'c> {
         let message = format!(
             "an autoscaler takes over. rqchart apply keeps the {count} replicas, but with kubectl or Helm they first fall to 1"
         );
-        let mut concern = note(ConsequenceKind::ReplicasReset, new, message);
+        let mut concern = note(ConsequenceKind::ScalesToOne, new, message);
         if self.is_direct {
             concern.remedy = Remedy::KeepReplicas(new.reference());
         }

@@ -32,7 +32,7 @@ const FIXED_NAMES: &[(&str, &[&str])] = &[
     ("Secret", &["-auth"]),
     ("TLSRoute", &[""]),
 ];
-/// The dashboard, the alerts and the exporter's file have metrics with this prefix.
+/// The dashboard and the exporter's file have metrics with this prefix.
 const METRICS: &str = "rqlite_";
 
 /// What the scripts and the workloads of some databases say about the other objects.
@@ -181,7 +181,12 @@ impl<'a> Databases<'a> {
         match &*object.kind {
             "Secret" => false,
             "ConfigMap" => object.data().values().any(|it| it.as_str().is_some_and(|text| text.contains(METRICS))),
-            "PrometheusRule" => object.spec().to_string().contains(METRICS),
+            "PrometheusRule" => {
+                // A paused release has no rules, and some alerts use only Kubernetes' metrics.
+                let mut rules = list(&object.object, "/spec/groups/0/rules").peekable();
+                rules.peek().is_none()
+                    || rules.any(|rule| rule["alert"].as_str().is_some_and(|name| name.starts_with("Rqlite")))
+            }
             "PersistentVolumeClaim" => {
                 let is_kept = object.annotation("helm.sh/resource-policy").is_some();
                 self.use_object(object) || is_kept && !self.used_by_others.contains(&self.key(object))
