@@ -94,6 +94,12 @@ const EFFECTS: Readonly<Record<ConsequenceKind, string>> = {
   "job-runs": "runs a Job",
   "object-kept": "leaves an object behind",
   "unknown-strategy": "may stop all pods at once",
+  "only-labelled": "leaves an object that only has the labels",
+  "claim-abandoned": "leaves a workload’s disk behind",
+  "config-not-reloaded": "leaves pods with their old settings",
+  "rollout-shares-claim": "needs one disk for old and new pods",
+  "scales-to-one": "may scale a workload to one pod",
+  "new-route": "adds a route into the cluster",
 };
 
 const MAX_EFFECTS = 2;
