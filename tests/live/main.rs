@@ -2,6 +2,7 @@
 //!
 //! Most tests run with default values (`open`), and with users and mutual TLS (`secured`). See `../README.md`.
 
+mod after_failure;
 mod application;
 mod apply;
 mod capacity;
@@ -16,6 +17,7 @@ mod failures;
 mod first_backup;
 mod habits;
 mod health;
+mod like_helm;
 mod manual;
 mod moves;
 mod neighbours;
@@ -179,6 +181,15 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("shop-life", ON_A_VOLUME, shipping::life_of_the_example)),
     ("open", ("shop-test", "{replicas: 1}", shipping::test_of_a_chart)),
     ("open", ("hooks-helm", "{replicas: 1}", shipping::order_of_helm)),
+    ("open", ("like-helm-1", "{replicas: 1}", |it| like_helm::sequences(it, 0))),
+    ("open", ("like-helm-2", "{replicas: 1}", |it| like_helm::sequences(it, 1))),
+    ("open", ("like-helm-3", "{replicas: 1}", |it| like_helm::sequences(it, 2))),
+    ("open", ("like-helm-4", "{replicas: 1}", |it| like_helm::sequences(it, 3))),
+    ("open", ("after-stateful-set", "{replicas: 1}", after_failure::stateful_set)),
+    ("open", ("after-deployment", "{replicas: 1}", after_failure::deployment)),
+    ("open", ("after-jobs", "{replicas: 1}", after_failure::jobs)),
+    ("open", ("after-earlier-steps", "{replicas: 1}", after_failure::earlier_steps)),
+    ("open", ("after-new-password", "{replicas: 1}", after_failure::new_password)),
     ("open", ("planned-disks", "{replicas: 1}", planned::disks_that_fit_stay)),
     ("open", ("planned-script", "{replicas: 1}", planned::script_of_another_state)),
     ("open", ("upload-clones", "{replicas: 1}", shared_uploads::clones)),
@@ -276,6 +287,7 @@ fn main() -> ExitCode {
                 "fail-small-volume" | "fail-full-volume" => others::growing_class().err(),
                 _ if name.starts_with("room-") => others::growing_class().err(),
                 "others-helm" | "init-helm" | "hooks-helm" => programs::find("HELM", "helm").err(),
+                _ if name.starts_with("like-helm-") => programs::find("HELM", "helm").err(),
                 "client-library" => habits::client().err(),
                 "operator" => operator::program().err(),
                 _ => None,

@@ -79,7 +79,7 @@ pub fn life_of_the_example(release: &Release) -> Outcome {
 }
 
 /// Returns a Job that is a hook, and needs nothing.
-fn hook(name: &str, events: &str, weight: &str) -> Value {
+pub fn hook(name: &str, events: &str, weight: &str) -> Value {
     let security = json!({ "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } });
     let image = format!("rqlite/rqlite:{}", rqchart_tests::version::rqlite());
     let pod = json!({

@@ -12,7 +12,7 @@ use crate::server::{CLAIMS, Server};
 use crate::workloads::LOG;
 
 /// Runs a test with version 1 of the application.
-fn with_application(test: impl AsyncFnOnce(&Server, &Person)) {
+pub fn with_application(test: impl AsyncFnOnce(&Server, &Person)) {
     in_namespace(async |server, person| {
         person.ok("apply --app 1").await;
         assert_eq!(server.take_events(), "migrate 1, web 1, notify 1");
@@ -84,7 +84,7 @@ fn a_hook_that_still_runs_is_neither_stopped_nor_repeated() {
         }
         server.workloads.lock().unwrap().endless = None;
         person.ok("apply --app 3").await;
-        assert_eq!(server.events(), "migrate 2, web 2, notify 2, migrate 3, web 3, notify 3");
+        assert_eq!(server.events(), "migrate 2, migrate 3, web 3, notify 3");
     });
 }
 
@@ -139,6 +139,10 @@ fn a_backup_comes_before_the_hooks_if_it_is_asked_for() {
         server.workloads.lock().unwrap().failing = Some("migrate");
         let error = person.fails("apply --app 2 --backup-dir", "rqchart restore rqdb -n default --from ").await;
         assert!(server.pods.lock().unwrap().loads.is_empty(), "{error}");
+        for line in ["apply --app 2 --backup-dir", "apply --app 2"] {
+            assert_eq!(person.fails(line, "has failed").await.lines().last(), error.lines().last(), "{line}");
+        }
+        person.ok("apply --app 1").await;
         assert!(!person.fails("apply --app 2", "has failed").await.contains("restore"));
     });
 }

@@ -47,17 +47,14 @@ fn nothing_happens_after_a_no() {
         person.fails("apply --app 1", "is unfinished").await;
         server.workloads.lock().unwrap().endless = None;
 
-        for (may_finish, refused, events) in
-            [(false, "finish", "migrate 1"), (true, "apply", "migrate 1, web 1, notify 1")]
-        {
+        for (line, refused) in [("--app 1", "finish"), ("--app 2", "apply")] {
             let ask = async |proposal| match proposal {
-                Proposal::Finish(_) if may_finish => Continue(()),
                 Proposal::Finish(_) => Break("finish"),
                 _ => Break("apply"),
             };
-            let answer = Box::pin(person.cluster.deploy_with(&desired("--app 2"), &person.options(""), ask)).await;
+            let answer = Box::pin(person.cluster.deploy_with(&desired(line), &person.options(""), ask)).await;
             assert_eq!(answer.unwrap().break_value(), Some(refused));
-            assert_eq!(server.events(), events);
+            assert_eq!(server.events(), "migrate 1");
         }
     });
 }

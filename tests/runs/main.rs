@@ -2,6 +2,7 @@
 //!
 //! The API server is in memory, the pods are mocks, and the clock jumps over each wait.
 
+mod after_failure;
 mod application;
 mod decisions;
 mod first_backup;
@@ -12,5 +13,6 @@ mod neighbours;
 mod person;
 mod recording;
 mod released;
+mod sequences;
 mod server;
 mod workloads;

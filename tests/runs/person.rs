@@ -100,7 +100,9 @@ impl Person {
         match line.split(' ').next().unwrap() {
             "apply" if line.contains("--as-released") => Box::pin(self.install(line)).await,
             "apply" => {
-                let (desired, mut first) = (desired(line), None);
+                let desired =
+                    if line.contains("--run-hooks") { desired(line).with_upgrade_hooks() } else { desired(line) };
+                let mut first = None;
                 if let Some(name) = copy {
                     first = Some(
                         Box::pin(cluster.download_first_copy(&desired, (name != "latest").then_some(name))).await?,
@@ -161,6 +163,10 @@ impl Person {
         Box::pin(self.cluster.release(Some("rqdb")).await.unwrap().status()).await.unwrap().problems
     }
 
+    pub fn take_warnings(&self) -> String {
+        std::mem::take(&mut *self.warnings.lock().unwrap()).join("\n")
+    }
+
     /// Does what the CLI does after Ctrl-C.
     pub async fn clean_up(&self) {
         for release in self.cluster.locked_releases() {
@@ -176,6 +182,7 @@ impl Person {
         options.keep_clients_away = line.contains("--keep-clients-away");
         [options.wait, options.atomic, options.no_hooks, options.back_up_before_hooks] =
             ["--wait", "--atomic", "--no-hooks", "--backup-dir"].map(|flag| line.contains(flag));
+        options.wait_for_jobs = line.contains("--wait-for-jobs");
         options.backup_folder.clone_from(&self.folder);
         options
     }

@@ -218,7 +218,10 @@ impl Server {
                 merged((**old).clone(), json!({ "metadata": { "deletionTimestamp": "2100-01-01T00:00:00Z" } }))
             }
             ("DELETE", Some(old)) => {
-                self.note_deletion(old);
+                self.note_deletion(
+                    old,
+                    objects.live.get(&("pods".to_owned(), format!("{name}-of-job"))).map(Arc::as_ref),
+                );
                 if resource == "statefulsets" && body["propagationPolicy"] != "Orphan" {
                     objects.live.retain(|key, _| key.0 != "pods" || !self.stop_if_of(name, &key.1));
                 }

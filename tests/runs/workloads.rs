@@ -17,6 +17,10 @@ pub struct Workloads {
     pub failing: Option<&'static str>,
     /// The name of a Job that doesn't end.
     pub endless: Option<&'static str>,
+    /// The name of a Job whose container doesn't start, and the reason.
+    pub late: Option<(&'static str, &'static str)>,
+    /// The Jobs that have succeeded, such as `migrate 2`.
+    pub successes: Vec<String>,
 }
 
 /// Returns the `extraObjects` for a version of the application. The Deployment of the version `broken` can't start.
@@ -43,8 +47,15 @@ pub fn objects(version: &str) -> Vec<Value> {
     ]
 }
 
+/// Returns the flag for an ordinary Job with the name `seed`.
+pub fn ordinary_job(version: &str) -> String {
+    let mut job = objects(version).swap_remove(2);
+    job["metadata"] = json!({ "name": "seed" });
+    format!("--object {job}")
+}
+
 /// Returns the name and the version of a workload of the application.
-fn title(workload: &Value) -> Option<String> {
+pub fn title(workload: &Value) -> Option<String> {
     let version = workload["spec"]["template"]["spec"]["containers"][0]["image"].as_str()?.strip_prefix(IMAGES)?;
     Some(format!("{} {version}", ObjectView(workload).name()))
 }
@@ -67,13 +78,25 @@ impl Server {
                 json!([{ "kind": "Job", "name": name, "uid": job["metadata"]["uid"] }]);
             pod["metadata"]["labels"]["job-name"] = name.into();
             pod["status"] = json!({ "phase": "Running" });
-            if title(&job).is_some() {
-                pod["status"]["containerStatuses"] = json!([{ "name": "app", "state": { "running": {} } }]);
+            let Some(title) = title(&job) else {
+                self.answer("POST", "/api/v1/pods", pod);
+                continue;
+            };
+            if self.has_started(name) {
+                continue;
             }
-            if let ((200, _), Some(title)) = (self.answer("POST", "/api/v1/pods", pod), title(&job)) {
+            let late = self.workloads.lock().unwrap().late.filter(|(late, _)| *late == name);
+            let mut state = json!({ "running": {} });
+            if let Some((_, reason)) = late {
+                pod["status"]["phase"] = "Pending".into();
+                state = json!({ "waiting": { "reason": reason } });
+            } else {
                 let lacks_database = name != "forget" && self.database_of_clients().is_none();
                 self.record(title + if lacks_database { " without a database!" } else { "" });
             }
+            pod["status"]["containerStatuses"] = json!([{ "name": "app", "state": state }]);
+            self.answer("DELETE", &format!("/api/v1/pods/{name}-of-job?gracePeriodSeconds=0"), Value::Null);
+            self.answer("POST", "/api/v1/pods", pod);
         }
         for deployment in self.list("deployments") {
             let generation = &deployment["metadata"]["generation"];
@@ -98,9 +121,26 @@ impl Server {
         }
     }
 
+    fn has_started(&self, job: &str) -> bool {
+        self.get("pods", &format!("{job}-of-job")).is_some_and(|pod| pod["status"]["phase"] != "Pending")
+    }
+
+    /// Lets all Jobs start, end and succeed from now on.
+    pub fn remove_faults(&self) {
+        let mut workloads = self.workloads.lock().unwrap();
+        workloads.failing = None;
+        workloads.endless = None;
+        workloads.late = None;
+        drop(workloads);
+        self.run_workloads();
+    }
+
     /// A Job of the application ends when somebody has seen it run.
     pub(super) fn end_job(&self, name: &str) {
-        let Some(job) = self.get("jobs", name).filter(|job| title(job).is_some() && job["status"].is_null()) else {
+        let Some(job) = self
+            .get("jobs", name)
+            .filter(|job| title(job).is_some() && job["status"].is_null() && self.has_started(name))
+        else {
             return;
         };
         let Workloads { failing, endless, .. } = *self.workloads.lock().unwrap();
@@ -109,6 +149,9 @@ impl Server {
             name if name == failing => ("Failed", "Failed", 1),
             _ => ("Complete", "Succeeded", 0),
         };
+        if code == 0 {
+            self.workloads.lock().unwrap().successes.extend(title(&job));
+        }
         let conditions = json!([{ "type": condition, "status": "True", "reason": "BackoffLimitExceeded" }]);
         self.answer("PATCH", &format!("/api/v1/jobs/{name}"), json!({ "status": { "conditions": conditions } }));
         let containers = json!([{ "name": "app", "state": { "terminated": { "exitCode": code } } }]);
@@ -116,8 +159,10 @@ impl Server {
         self.answer("PATCH", &format!("/api/v1/pods/{name}-of-job"), json!({ "status": status }));
     }
 
-    pub(super) fn note_deletion(&self, object: &Value) {
-        if let Some(title) = title(object).filter(|_| object["kind"] == "Job" && object["status"].is_null()) {
+    pub(super) fn note_deletion(&self, object: &Value, pod: Option<&Value>) {
+        if pod.is_some_and(|pod| pod["status"]["phase"] == "Running")
+            && let Some(title) = title(object)
+        {
             self.record(format!("{title} is stopped halfway!"));
         }
     }

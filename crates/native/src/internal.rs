@@ -20,7 +20,10 @@ pub mod ownership {
 
 pub mod parts {
     pub use crate::objects::hook::Hook;
+    pub use crate::objects::references::{reads_key, used_objects};
+    pub use crate::objects::uses;
     pub use crate::plan::application::ApplicationChange;
+    pub use crate::plan::application::passwords::{PasswordChange, secret_texts};
     pub use crate::releases::database_workloads::{database_workload, is_backup_job};
     pub use crate::releases::parts::{Parts, take_hooks, take_old_hooks};
     pub use crate::releases::roles::{ObjectRole, Roles, has_hook_annotation, is_workload};

@@ -10,7 +10,7 @@ pub(crate) mod image;
 pub(crate) mod index;
 pub(crate) mod pattern;
 mod read;
-mod references;
+pub(crate) mod references;
 pub(crate) mod rqlite_cluster;
 pub(crate) mod views;
 pub(crate) mod workloads;
@@ -244,6 +244,6 @@ pub(crate) fn with_object(manifest: &Manifest, mut object: Value, namespace: Opt
 }
 
 /// Whether the pods of a workload refer to an object.
-pub(crate) fn uses(workload: &Manifest, object: &Manifest) -> bool {
+pub fn uses(workload: &Manifest, object: &Manifest) -> bool {
     used_objects(workload.pod()).contains(&(&object.kind, &object.name))
 }

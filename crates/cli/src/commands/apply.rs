@@ -35,6 +35,9 @@ pub(crate) struct ApplyArgs {
     /// Start with the defaults, and don't warn about stored values that are left out
     #[arg(long)]
     reset_values: bool,
+    /// Run the hooks of an upgrade although the application hasn't changed, as after the restore of an older backup
+    #[arg(long, conflicts_with = "no_hooks")]
+    run_hooks: bool,
     /// Create the namespace if it doesn't exist
     #[arg(long)]
     create_namespace: bool,
@@ -190,7 +193,8 @@ impl ApplyArgs {
         // No command can name the chart of a revision.
         let source =
             if self.chart.is_none() && *renderer.chart() != Chart::embedded() { Source::Unknown } else { source };
-        Ok(Some(Desired::from_rendered(name, rendered, renderer, &sources.layers())?.with_source(source)))
+        let desired = Desired::from_rendered(name, rendered, renderer, &sources.layers())?.with_source(source);
+        Ok(Some(if self.run_hooks { desired.with_upgrade_hooks() } else { desired }))
     }
 }
 

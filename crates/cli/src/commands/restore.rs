@@ -74,13 +74,17 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         }
         restore.content.warnings().iter().for_each(|warning| report::warning(warning));
         live::print(&lines.join("\n"))?;
-        live::confirm(args.yes).await?;
+        let migration = release.migration_command().await?;
+live::confirm(args.yes).await?;
         let saved = release.restore(&restore, &save_as).await?;
         live::end_bar();
         let mut done = "Restored: each node has the rows of the backup.".to_owned();
         if saved.bytes > 0 {
             done.push_str(&format!(" The earlier data is in {}: {}.", save_as.display(), text::content(&saved)));
         }
-        live::print(&done).map(|()| Verdict::Fine)
+        if let Some(command) = migration {
+done.push_str(&format!("\nNo hook has run. If the backup is older than the application's last migration, run the hooks of an upgrade:\n  {command}"));
+}
+live::print(&done).map(|()| Verdict::Fine)
     })
 }

@@ -231,7 +231,7 @@ pub(super) const WARNINGS: &[Row] = &[
     ),
     (
         "unfinished-revision",
-        "The newest revision is unfinished: `apply` or `rollback` is still running, or was interrupted.",
+        "The newest revision is unfinished: `apply` or `rollback` is still running, or was interrupted. Or a hook that it has created has no result yet.",
         "If it was interrupted, run the same command again. Its steps are idempotent: docs/apply.md#when-it-is-interrupted.",
     ),
     ("update-held", "A partition or OnDelete keeps pods on an older template.", NEXT),

@@ -35,10 +35,10 @@ pub(crate) struct ChangeArgs {
     /// Remove the marks of Helm, Argo CD or Flux, if that tool no longer manages the release
     #[arg(long)]
     take_over: bool,
-    /// Folder for the backups that steps take. With it, a backup is also saved before the hooks of an upgrade [default: .]
+    /// Folder for the backups that steps take. With it, a backup is also saved before the hooks, unless the database is new [default: .]
     #[arg(long, value_name = "DIR")]
     backup_dir: Option<PathBuf>,
-    /// Wait until the application's changed workloads are ready. rqchart always waits for the database
+    /// Wait until the application's workloads are ready. rqchart always waits for the database
     #[arg(long, overrides_with = "wait")]
     wait: bool,
     /// Like --wait, and also until its Jobs have completed

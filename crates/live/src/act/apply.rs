@@ -21,7 +21,6 @@ mod stranded_pods;
 mod takeover;
 
 use k8s_openapi::api::core::v1::Namespace;
-use k8s_openapi::jiff::Timestamp;
 use serde_json::json;
 
 use crate::connect::cluster::Cluster;
@@ -99,13 +98,16 @@ impl Cluster {
         }
         self.delete_leftovers(&desired.release, change).await?;
         self.mark_objects(found, &found.objects.iter().chain(&found.claims).collect::<Vec<_>>()).await?;
-        if !change.repairs {
+        if change.kind.needs_healthy_cluster() {
             self.remove_notes(found).await?;
         }
         if let Some(last) = change.same_revision() {
+            let mut awaited = desired.objects.clone();
+            awaited.retain(|object| change.application.awaited.iter().any(|it| object.is_named_by(it)));
+            self.wait_for_workloads(&awaited, &desired.objects).await?;
             return Ok(last.clone());
         }
-        Run::new(self, &desired.release, options, change.revision(Timestamp::now()), history.last()).run().await
+        Run::new(self, &desired.release, options, change.revision(), history.clone()).start().await
     }
 
     async fn plan_change(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {

@@ -124,8 +124,11 @@ impl Cluster {
     }
 
     pub(crate) async fn remove(&self, release: &str, scope: Scope) -> Result<()> {
+        if scope.with_hooks || !scope.with_volumes {
+            Box::pin(self.end_upgrade(release)).await?;
+        }
         let mut sorted = self.sort_objects(release, scope).await?;
-        // An interrupted run may have left a migration behind, and the volumes may stay.
+        // An earlier deletion or another tool may have started a hook, too.
         for hook in sorted.deleted.iter().filter(|it| scope.with_hooks && has_hook_annotation(it) && Hook(it).runs()) {
             self.wait_until_ended(release, hook).await?;
         }

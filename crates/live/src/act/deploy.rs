@@ -95,7 +95,7 @@ impl Cluster {
             if let ControlFlow::Break(reason) = ask(Proposal::Finish(unfinished.clone())).await {
                 return Ok(ControlFlow::Break(reason));
             }
-            if let Some(revision) = Box::pin(self.finish_first(&unfinished, &mut options)).await? {
+            if let Some(revision) = Box::pin(self.finish_first(&unfinished, desired, &mut options)).await? {
                 return Ok(ControlFlow::Continue(Deployed { revision, change: None }));
             }
         }
@@ -111,11 +111,18 @@ impl Cluster {
     }
 
     /// Finishes an interrupted run. Returns its revision if no change must follow.
-    async fn finish_first(&self, unfinished: &Unfinished, options: &mut ApplyOptions) -> Result<Option<Revision>> {
+    async fn finish_first(
+        &self,
+        unfinished: &Unfinished,
+        desired: &Desired,
+        options: &mut ApplyOptions,
+    ) -> Result<Option<Revision>> {
         match self.finish(unfinished, options).await {
             Ok(revision) => {
                 options.first_copy = None; // it is loaded now
-                let is_done = unfinished.is_desired && !self.needs_restart(&unfinished.release).await;
+                let is_done = unfinished.is_desired
+                    && !desired.is_missing_after(&revision)
+                    && !self.needs_restart(&unfinished.release).await;
                 Ok(is_done.then_some(revision))
             }
             // The new values may be the correction.

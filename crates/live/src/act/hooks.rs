@@ -3,6 +3,8 @@
 //! The object of a hook gets an annotation that names the run. So an interrupted run finds its own hook again, and no policy deletes an
 //! object that was applied as an ordinary one.
 
+mod ending;
+
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart::internal::ownership::{OWNER, Standing};
@@ -15,20 +17,37 @@ use crate::connect::guard::{Guard, Owned};
 use crate::connect::kubernetes::{MANAGER, Objects, reference};
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, Result, permitted};
-use crate::observe::workloads::SeenWorkload;
+use crate::observe::revision::Revision;
+pub(super) use ending::Patience;
 
 const RUN: &str = "rqchart/hook-run";
 const TIME_TO_LIVE: &str = "ttlSecondsAfterFinished";
 
 /// The hooks of one event in one run.
 pub(super) struct HookRun<'a> {
-    pub(super) cluster: &'a Cluster,
-    pub(super) release: &'a str,
-    pub(super) guard: Guard,
+    cluster: &'a Cluster,
+    release: &'a str,
+    guard: Guard,
     /// The hooks in their order.
-    pub(super) hooks: Vec<Hook<'a>>,
+    hooks: Vec<Manifest>,
+    /// All manifests of the revision.
+    objects: Vec<Manifest>,
     /// Tells this event of this run from all others.
     pub(super) id: String,
+}
+
+impl Cluster {
+    pub(super) async fn hook_run<'a>(
+        &'a self,
+        release: &'a str,
+        revision: &Revision,
+        event: &str,
+    ) -> Result<HookRun<'a>> {
+        let hooks = Hook::of_event(&revision.hooks(), event).into_iter().map(|hook| hook.0.clone()).collect();
+        let objects = [revision.objects(), revision.hooks()].concat();
+        let guard = self.options.retry(|| self.guard(release, &objects, &[])).await?;
+        Ok(HookRun { cluster: self, release, guard, hooks, objects, id: revision.hook_run_id(event) })
+    }
 }
 
 /// Fails if an object with the name of a hook belongs to somebody else.
@@ -81,23 +100,14 @@ impl HookRun<'_> {
 
     /// Waits until a Job or a pod has succeeded.
     pub(super) async fn wait(&self, hook: Hook<'_>) -> Result<()> {
-        if hook.runs() { self.cluster.wait_for_workload(hook.0, true).await } else { Ok(()) }
-    }
-
-    /// Returns how to give a hook up, if its container still runs.
-    pub(super) async fn way_to_stop(&self, hook: Hook<'_>) -> Option<String> {
-        if !hook.runs() {
-            return None;
-        }
-        let seen = SeenWorkload::read(&self.cluster.api, hook.0).await.ok().flatten()?;
-        seen.running_pod().filter(|_| !seen.object.has_condition("Failed"))?;
-        Some(self.cluster.way_to_stop(self.release, &seen.object))
+        if hook.runs() { self.cluster.wait_for_hook(hook.0, &self.objects).await } else { Ok(()) }
     }
 
     /// Follows the deletion policies after the last hook, or after the one that has failed.
     pub(super) async fn clean_up(&self, failed: Option<&Manifest>) -> Result<()> {
-        let last = self.hooks.iter().position(|hook| Some(hook.0) == failed).map_or(self.hooks.len(), |at| at + 1);
-        for &hook in self.hooks[..last].iter().rev() {
+        let last = self.hooks.iter().position(|hook| Some(hook) == failed).map_or(self.hooks.len(), |at| at + 1);
+        for hook in self.hooks[..last].iter().rev() {
+            let hook = Hook(hook);
             let policy = if Some(hook.0) == failed { "hook-failed" } else { "hook-succeeded" };
             let owned = self.owned(hook).await?.filter(|it| it.object.annotation(RUN) == Some(&self.id));
             match (owned, hook.time_to_live()) {

@@ -19,9 +19,12 @@ use crate::judge::room;
 use crate::observe::backup_file::{self, Checked, Source};
 use crate::observe::content::Content;
 use crate::observe::gather::{Depth, LiveObservation};
+use crate::observe::revision::application::{Event, applied_application};
 use crate::observe::revision::{self, Revision};
 use crate::observe::scheduled::{is_meant, newest};
+use crate::observe::workloads::SeenWorkload;
 use load::needs_scale_in;
+use rqchart::internal::parts::Hook;
 
 /// A checked backup, and what restoring it does. Nothing has changed yet.
 #[derive(Debug)]
@@ -74,6 +77,7 @@ impl Release {
 
     async fn fetch_backup(&self, source: Source<'_>) -> Result<(String, Checked, Content)> {
         self.check_not_stopped().await?;
+        Box::pin(self.warn_of_open_hook()).await?;
         let wanted = match source {
             Source::File(path) => {
                 backup_file::check_journal(path)?;
@@ -102,6 +106,42 @@ impl Release {
         let planned = last.as_ref().and_then(|it| backup_job(&it.objects()).cloned());
         let cron_job = self.required_cron_job().await.or_else(|error| planned.ok_or(error))?;
         Box::pin(newest::fetch(&self.jobs(), &cron_job, wanted)).await
+    }
+
+    async fn warn_of_open_hook(&self) -> Result<()> {
+        let Some(hook) =
+            self.readable_history().await?.iter().rev().find_map(Revision::open_hook).map(|hook| hook.manifest)
+        else {
+            return Ok(());
+        };
+        // Without the permission to read it, it may run.
+        let seen = permitted(SeenWorkload::read(&self.api, &hook).await)?;
+        if seen.is_none_or(|seen| seen.is_some_and(|seen| !seen.has_ended())) {
+            let stop = self.commands().way_to_stop(&hook);
+            self.options.step(&format!(
+                "warning: the hook {} hasn't ended, and can change the restored data. {stop}",
+                hook.reference()
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns the command that runs the hooks of an upgrade, if the release has such Jobs or pods. An older backup lacks their
+    /// migrations, and a restore never runs them.
+    ///
+    /// # Errors
+    /// If the API server doesn't answer.
+    pub async fn migration_command(&self) -> Result<Option<String>> {
+        let history = self.readable_history().await?;
+        let unfinished = history.last().filter(|last| last.is_at_application());
+        let hooks = unfinished.or(applied_application(&history)).map(Revision::hooks).unwrap_or_default();
+        let has_jobs = Event::UPGRADE.iter().flat_map(|event| Hook::of_event(&hooks, event.name())).any(Hook::runs);
+        Ok(has_jobs.then(|| self.commands().rqchart("apply", "--reuse-values --run-hooks")))
+    }
+
+    async fn readable_history(&self) -> Result<Vec<Revision>> {
+        let secrets = permitted(self.revision_secrets().await)?.unwrap_or_default();
+        Ok(revision::readable(&Vec::from_iter(&secrets)))
     }
 
     async fn last_revision(&self) -> Result<Option<Revision>> {

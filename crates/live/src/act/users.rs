@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::{ConfigMap, Secret, Service};
+use k8s_openapi::api::core::v1::{ConfigMap, Pod, Secret, Service};
 use rqchart::Manifest;
+use rqchart::internal::parts::reads_key;
 use rqchart::internal::views::{ObjectExt as _, entries, items};
 use rqchart::users::{ADDRESS_KEY, client_keys};
 use rqchart_core::internal::{POD_USERS, password_key};
@@ -56,6 +57,8 @@ pub struct UsersChange {
     pub restart: Option<String>,
     /// Whether the release is paused. Then `restart` resumes it.
     pub is_paused: bool,
+    /// The command that restarts the workloads that read a changed key. It must follow the restart of the database.
+    pub restart_clients: Option<String>,
     patch: Value,
 }
 
@@ -124,6 +127,7 @@ impl Release {
             client_keys,
             restart: (!pods.has_owner).then_some(restart),
             is_paused: set.is_paused(),
+            restart_clients: self.restart_clients(&secret, &data).await?,
             patch: json!({ "metadata": { "resourceVersion": version }, "data": data }),
         })
     }
@@ -134,6 +138,28 @@ impl Release {
     /// If the Secret has changed since the change was prepared.
     pub async fn change_users(&self, change: &UsersChange) -> Result<()> {
         self.guard().await?.mounted::<Secret>(&change.secret).await?.patch(&change.patch).await
+    }
+
+    /// Finds the workloads by their pods, so that those of other releases count, too. `data` is the patch of the Secret.
+    async fn restart_clients(&self, secret: &Manifest, data: &Map<String, Value>) -> Result<Option<String>> {
+        let is_changed = |(key, new): &(&String, &Value)| secret.object["data"].get(key).is_some_and(|old| old != *new);
+        let mut pods = permitted(self.api.list::<Pod>("").await)?.unwrap_or_default();
+        pods.retain(|pod| !pod.as_pod().rqlite_container().runs_start_script());
+        pods.retain(|pod| {
+            data.iter().filter(is_changed).any(|(key, _)| reads_key(&pod.object, ("Secret", &secret.name), key))
+        });
+        let workloads = pods.iter().flat_map(|pod| {
+            pod.owner_references().filter_map(move |owner| {
+                let name = owner["name"].as_str()?;
+                match owner["kind"].as_str()? {
+                    "ReplicaSet" => {
+                        Some(("Deployment", name.strip_suffix(pod.label("pod-template-hash")?)?.strip_suffix('-')?))
+                    }
+                    kind => Some((kind, name)),
+                }
+            })
+        });
+        Ok(self.commands().restart(workloads))
     }
 
     /// Returns the URL of the client Service, if there is one.

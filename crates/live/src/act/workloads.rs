@@ -1,85 +1,170 @@
 //! Waits for the workloads of the application, and says why one has failed.
 
+mod logs;
+
 use std::time::Duration;
 
 use rqchart::Manifest;
-use rqchart_core::plan::quoted;
+use rqchart::internal::views::ObjectExt as _;
+use rqchart_core::plan::ObjectRef;
+use serde_json::Value;
+use tokio::sync::Mutex;
 
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::reference;
 use crate::error::{Error, Result};
 use crate::judge::workloads::State;
-use crate::observe::workloads::SeenWorkload;
+use crate::observe::workloads::{SeenWorkload, newest_event};
+use logs::FailureLogs;
 
-/// How many lines of a failed container's log an error shows.
-const LOG_LINES: i64 = 10;
-const MAX_LINE: usize = 300;
 /// A container without a readiness probe is Ready until it exits. So workloads are looked at again after this time.
 const SETTLING: Duration = Duration::from_secs(3);
 
-impl Cluster {
-    /// Waits until some workloads are ready, and stay so for a moment.
-    pub(super) async fn wait_for_workloads(&self, workloads: &[Manifest]) -> Result<()> {
-        self.wait_until_done(workloads, false).await
+/// A wait that has failed.
+pub(super) struct Unready {
+    pub(super) error: Error,
+    /// Those that have failed, or else those that weren't done in time.
+    pub(super) workloads: Vec<ObjectRef>,
+}
+
+impl From<Unready> for Error {
+    fn from(unready: Unready) -> Self {
+        unready.error
+    }
+}
+
+/// What a wait remembers about a workload.
+struct Watch<'a> {
+    manifest: &'a Manifest,
+    /// Whether a pod must succeed, and not only be Ready.
+    must_end: bool,
+    state: State,
+    /// The condition `Progressing` at the first look. It may be about an earlier rollout.
+    first_progress: Option<Value>,
+    /// The most pods that a StatefulSet has updated.
+    updated: u64,
+    logs: FailureLogs,
+}
+
+impl<'a> Watch<'a> {
+    fn new(manifest: &'a Manifest, must_end: bool) -> Self {
+        Self {
+            manifest,
+            must_end,
+            state: State::Starting(String::new()),
+            first_progress: None,
+            updated: 0,
+            logs: FailureLogs::default(),
+        }
     }
 
-    /// Waits for one workload. With `must_end`, a pod must succeed.
-    pub(super) async fn wait_for_workload(&self, workload: &Manifest, must_end: bool) -> Result<()> {
-        self.wait_until_done(std::slice::from_ref(workload), must_end).await
+    fn ends(&self) -> bool {
+        self.must_end || self.manifest.kind == "Job"
     }
 
-    async fn wait_until_done(&self, workloads: &[Manifest], must_end: bool) -> Result<()> {
-        let attempt = || async {
-            if let Err(failure) = self.check_done(workloads, must_end).await? {
-                return Ok(Err(failure));
-            }
-            if must_end || workloads.iter().all(|it| it.kind == "Job") {
-                return Ok(Ok(()));
-            }
-            tokio::time::sleep(SETTLING).await;
-            self.check_done(workloads, must_end).await
+    fn has_failed(&self) -> bool {
+        matches!(self.state, State::Failed(_))
+    }
+
+    async fn look(&mut self, cluster: &Cluster) -> Result<()> {
+        if self.ends() && self.state == State::Done {
+            return Ok(());
+        }
+        let Some(mut seen) = SeenWorkload::read(&cluster.api, self.manifest).await? else {
+            self.state = self.state_after_deletion(cluster).await;
+            return Ok(());
         };
-        match self.options.retry(attempt).await.and_then(|result| result) {
-            Err(error) if !error.is_transport_error() => Err(self.with_log(workloads, error).await),
-            result => result,
+        let first = self.first_progress.get_or_insert_with(|| seen.object.condition("Progressing").clone());
+        if let Some(Value::Array(conditions)) = seen.object.object.pointer_mut("/status/conditions") {
+            conditions.retain(|condition| condition != first);
         }
+        if seen.object.kind == "StatefulSet" && seen.object.as_set().is_observed() {
+            self.updated = self.updated.max(seen.object.status()["updatedReplicas"].as_u64().unwrap_or(0));
+        }
+        self.state = seen.state(self.must_end);
+        if self.state != State::Done {
+            self.logs.collect(&cluster.api, &seen).await;
+        }
+        Ok(())
     }
 
-    /// The outer error is worth waiting for, and the inner one isn't.
-    async fn check_done(&self, workloads: &[Manifest], must_end: bool) -> Result<Result<()>> {
-        let mut waiting = None;
-        for workload in workloads {
-            let name = reference(workload);
-            match SeenWorkload::read(&self.api, workload).await?.map(|seen| seen.state(must_end)) {
-                // Kubernetes deletes a Job with a time to live, however it has ended.
-                None => return Ok(Err(Error::failed(format!("{name} was deleted, so its result is unknown")))),
-                Some(State::Done) => {}
-                Some(State::Failed(reason)) => return Ok(Err(Error::failed(format!("{name} has failed: {reason}")))),
-                Some(State::Starting(reason) | State::Troubled(reason)) => {
-                    let state = if must_end || workload.kind == "Job" { "hasn't completed" } else { "isn't ready" };
-                    waiting.get_or_insert(Error::failed(format!("{name} {state}: {reason}")));
+    /// Kubernetes deletes a Job with a time to live, however it has ended. Its last event says how.
+    async fn state_after_deletion(&self, cluster: &Cluster) -> State {
+        if !self.must_end && self.manifest.spec()["ttlSecondsAfterFinished"].is_number() {
+            tokio::time::sleep(SETTLING).await; // the event can come after the deletion
+            match newest_event(&cluster.api, self.manifest).await.map(|event| event.object) {
+                Some(event) if event["reason"] == "Completed" => return State::Done,
+                Some(event) if event["type"] == "Warning" => {
+                    return State::Failed(event["message"].as_str().unwrap_or_default().to_owned());
                 }
+                _ => {}
             }
         }
-        waiting.map_or(Ok(Ok(())), Err)
+        State::Failed("it was deleted, so its result is unknown".to_owned())
     }
 
-    /// Adds the last lines of the first container that has failed.
-    async fn with_log(&self, workloads: &[Manifest], error: Error) -> Error {
-        for workload in workloads {
-            let Ok(Some(seen)) = SeenWorkload::read(&self.api, workload).await else { continue };
-            let Some((pod, container)) = seen.failed_container() else { continue };
-            let (api, place) = (self.api.in_namespace(pod.namespace.as_deref()), (pod.name.as_str(), container.name()));
-            let title = format!("The log of {}/{}", place.0, place.1);
-            return match api.last_lines(place, container.is_running(), LOG_LINES).await {
-                Ok(log) if log.trim().is_empty() => error.and(&format!("{title} is empty")),
-                Ok(log) => log.lines().fold(error.and(&format!("{title} ends with:")), |error, line| {
-                    error.and(&format!("  {}", line.chars().take(MAX_LINE).collect::<String>()))
-                }),
-                Err(reason) => error.and(&format!("{title} can't be read: {reason}")),
-            };
+    fn error(&self) -> Option<Error> {
+        let state = match self.state {
+            State::Failed(_) => "has failed",
+            _ if self.ends() => "hasn't completed",
+            _ => "isn't ready",
+        };
+        Some(Error::failed(format!("{} {state}: {}", reference(self.manifest), self.state.reason()?)))
+    }
+}
+
+impl Cluster {
+    /// Waits until some workloads are ready, and stay so for a moment. `objects` have the Secrets that no error may show.
+    pub(super) async fn wait_for_workloads(&self, workloads: &[Manifest], objects: &[Manifest]) -> Result<(), Unready> {
+        Box::pin(self.wait_until_done(workloads.iter().map(|it| Watch::new(it, false)).collect(), objects)).await
+    }
+
+    /// Waits until a Job or a pod has succeeded.
+    pub(super) async fn wait_for_hook(&self, hook: &Manifest, objects: &[Manifest]) -> Result<()> {
+        Ok(Box::pin(self.wait_until_done(vec![Watch::new(hook, true)], objects)).await?)
+    }
+
+    async fn wait_until_done(&self, watches: Vec<Watch<'_>>, objects: &[Manifest]) -> Result<(), Unready> {
+        let watches = Mutex::new(watches);
+        let result = loop {
+            match self.options.retry(|| async { self.check_progress(&mut watches.lock().await).await }).await {
+                Ok(None) => {}
+                Ok(Some(result)) => break result,
+                Err(error) => break Err(error),
+            }
+        };
+        let Err(mut error) = result else { return Ok(()) };
+        let mut watches = watches.into_inner();
+        let has_failure = watches.iter().any(Watch::has_failed);
+        watches.retain(|it| it.state != State::Done && it.has_failed() == has_failure);
+        if !error.is_transport_error()
+            && let Some(watch) = watches.iter().find(|it| !it.logs.is_empty())
+        {
+            error = error.and(&watch.logs.describe(&self.api, objects).await);
         }
-        error
+        Err(Unready { error, workloads: watches.iter().map(|it| it.manifest.reference()).collect() })
+    }
+
+    /// Returns the result of the wait, or fails while waiting can help. `None` begins the time limit again, because a StatefulSet has
+    /// gone on to its next pod.
+    async fn check_progress(&self, watches: &mut [Watch<'_>]) -> Result<Option<Result<()>>> {
+        let updated = |watches: &[Watch<'_>]| watches.iter().map(|it| it.updated).sum::<u64>();
+        let before = updated(watches);
+        for is_second_look in [false, true] {
+            if is_second_look && !watches.iter().all(Watch::ends) {
+                tokio::time::sleep(SETTLING).await;
+            }
+            for watch in watches.iter_mut() {
+                watch.look(self).await?;
+            }
+            if let Some(error) = watches.iter().filter(|it| it.has_failed()).find_map(Watch::error) {
+                return Ok(Some(Err(error)));
+            }
+            if let Some(error) = watches.iter().find_map(Watch::error) {
+                return if updated(watches) > before { Ok(None) } else { Err(error) };
+            }
+        }
+        Ok(Some(Ok(())))
     }
 
     /// Waits until no container of a Job or a pod runs, so that deleting it stops no work halfway.
@@ -89,11 +174,6 @@ impl Cluster {
             let Some(pod) = seen.as_ref().and_then(SeenWorkload::running_pod) else { return Ok(()) };
             Err(Error::failed(format!("{} can't be deleted while {} runs", reference(workload), pod.name)))
         };
-        self.options.retry(check).await.map_err(|error| error.and(&self.way_to_stop(release, workload)))
-    }
-
-    pub(super) fn way_to_stop(&self, release: &str, workload: &Manifest) -> String {
-        let delete = format!("delete {} {}", workload.kind.to_lowercase(), quoted(&workload.name));
-        format!("To stop it halfway: {}", self.commands(release).kubectl_in(workload.namespace.as_deref(), &delete))
+        self.options.retry(check).await.map_err(|error| error.and(&self.commands(release).way_to_stop(workload)))
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use rqchart::Manifest;
 use rqchart_core::plan::{KubeContext, quoted};
 
 use crate::options::Options;
@@ -34,6 +35,20 @@ impl Commands {
     pub(crate) fn set_keys(&self, kind: &str, name: &str, keys: &[impl AsRef<str>]) -> String {
         let patch = self.kubectl(&format!("patch {} {} --patch-file /dev/stdin", kind.to_lowercase(), quoted(name)));
         format!("kubectl {} --dry-run=client -o json | {patch}", create_from_files(kind, name, keys))
+    }
+
+    /// Returns the command that restarts workloads, if Kubernetes can restart one of them. Each has a kind and a name.
+    pub(crate) fn restart<'a>(&self, workloads: impl Iterator<Item = (&'a str, &'a str)>) -> Option<String> {
+        let workloads = workloads.filter(|(kind, _)| ["Deployment", "StatefulSet", "DaemonSet"].contains(kind));
+        let names: BTreeSet<_> =
+            workloads.map(|(kind, name)| quoted(&format!("{}/{name}", kind.to_lowercase()))).collect();
+        (!names.is_empty()).then(|| self.kubectl(&format!("rollout restart {}", Vec::from_iter(names).join(" "))))
+    }
+
+    /// Returns the sentence with the command that stops a Job or a pod.
+    pub(crate) fn way_to_stop(&self, workload: &Manifest) -> String {
+        let delete = format!("delete {} {}", workload.kind.to_lowercase(), quoted(&workload.name));
+        format!("To stop it halfway: {}", self.kubectl_in(workload.namespace.as_deref(), &delete))
     }
 
     /// Returns the command that gives up some nodes.

@@ -18,6 +18,8 @@ pub(crate) enum Refusal<'a> {
     NoPlace,
     /// The ServiceAccount of a pod doesn't exist yet.
     MissingAccount,
+    /// A Role or a binding would grant permissions that the user lacks.
+    Escalation,
     /// Any quota is used up.
     Quota,
     /// The quota with this name is used up, and not its limit for one StorageClass.
@@ -45,6 +47,7 @@ impl Refusal<'_> {
             Self::Taken => status.reason == "AlreadyExists" || says("is already allocated"),
             Self::NoPlace => status.code == 404,
             Self::MissingAccount => says("looking up service account"),
+            Self::Escalation => says("attempting to grant RBAC permissions"),
             Self::Quota => says("exceeded quota"),
             Self::GeneralQuota(name) => says(&format!("exceeded quota: {name},")) && !says(".storageclass."),
             Self::MissingObject => [

@@ -153,7 +153,8 @@ pub(crate) fn decide(facts: StatusFacts) -> Result<Status> {
     problems.extend(unknown.iter().map(|(subject, error)| Problem::not_checked(subject, error)));
     let unread = workloads.unread.iter().map(|error| Problem::not_checked("the application's workloads", error));
     problems.extend(unread.map(Problem::hiding_workloads));
-    problems.extend(facts.last_revision.as_ref().and_then(unfinished_revision));
+    let open_hook = problems::workloads::open_hook(&seen.commands, &facts.history, &workloads.seen);
+    problems.extend(open_hook.or_else(|| unfinished_revision(facts.history.last()?)));
     problems.extend(Problem::random_in_schema(&hazards));
     let leader = seen.leader();
     let margin = seen.margin().map(|margin| if of_tls.leave_no_margin { 0 } else { margin });

@@ -2,12 +2,12 @@
 
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
-use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
+use rqchart::internal::views::{ContainerStatus, ObjectExt as _, PodView};
 use rqchart::plan::unready_reason;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::connect::kubernetes::reference;
+use crate::connect::kubernetes::{ordinal, reference};
 use crate::observe::workloads::SeenWorkload;
 
 /// A container that waits for one of these reasons is only starting.
@@ -81,15 +81,17 @@ impl SeenWorkload {
         }
         let pod = self.worst_pod();
         let cause = pod.map(|pod| format!("{}: {}", pod.name, unready_reason(pod, "").as_deref().unwrap_or("it runs")));
-        let has_reason = |reasons: &[&str]| pod.is_some_and(|pod| waiting_reasons(pod).any(|it| reasons.contains(&it)));
-        let (failure, refusal) = (self.failure(), message(object.condition("ReplicaFailure")));
+        let is_hopeless =
+            pod.is_some_and(|pod| self.has_new_images(pod) && waiting_reasons(pod).any(|it| HOPELESS.contains(&it)));
+        let failure = self.failure();
+        let refusal = self.refusal();
         let (ready, wanted) = self.counts();
         let text = [failure.clone(), refusal.clone(), cause].into_iter().flatten().collect::<Vec<_>>().join(". ");
         let text =
             if text.is_empty() { format!("{ready} of {wanted} pods are ready, or not all are new") } else { text };
-        if failure.is_some() || has_reason(&HOPELESS) || object.phase() == Some("Failed") {
+        if failure.is_some() || is_hopeless || object.phase() == Some("Failed") {
             State::Failed(text)
-        } else if refusal.is_some() || pod.is_some_and(is_troubled) {
+        } else if refusal.is_some() || pod.is_some_and(|pod| is_troubled(pod, self.time)) {
             State::Troubled(text)
         } else {
             State::Starting(text)
@@ -101,9 +103,9 @@ impl SeenWorkload {
         let ends = matches!(&*self.object.kind, "Job" | "Pod");
         let matters = |pod: &&Manifest| !pod.is_terminating() && (ends || !pod.has_condition("Ready"));
         // A Deployment keeps evicted pods, and their successors have the cause.
-        let rank = |pod: &&Manifest| (ends || pod.phase() != Some("Failed"), is_troubled(pod));
-        self.pods
-            .iter()
+        let rank = |pod: &&Manifest| (ends || pod.phase() != Some("Failed"), is_troubled(pod, self.time));
+        self.new_pods()
+            .into_iter()
             .filter(matters)
             .max_by(|one, other| (rank(one), one.creation_timestamp()).cmp(&(rank(other), other.creation_timestamp())))
     }
@@ -112,6 +114,85 @@ impl SeenWorkload {
     pub(crate) fn failed_container(&self) -> Option<(&Manifest, ContainerStatus<'_>)> {
         let pod = self.worst_pod()?;
         Some((pod, pod.as_pod().container_statuses().find(|status| has_failed(*status))?))
+    }
+
+    /// Returns the containers of the new pods that have exited with an error, the oldest first.
+    pub(crate) fn failed_containers(&self) -> Vec<(&Manifest, ContainerStatus<'_>)> {
+        let mut pods = self.new_pods();
+        pods.sort_by_key(|pod| pod.creation_timestamp());
+        pods.into_iter()
+            .filter_map(|pod| Some((pod, pod.as_pod().container_statuses().find(|status| has_failed(*status))?)))
+            .collect()
+    }
+
+    /// Returns the pods of the newest template. Those of an earlier one say nothing about a correction.
+    fn new_pods(&self) -> Vec<&Manifest> {
+        let updated = self.count("updatedReplicas") + self.count("updatedNumberScheduled");
+        let label = match &*self.object.kind {
+            "Deployment" => "pod-template-hash",
+            "StatefulSet" | "DaemonSet" => "controller-revision-hash",
+            _ => return self.pods.iter().collect(),
+        };
+        if !self.is_observed() {
+            return Vec::new();
+        }
+        if self.keeps_old_pods() {
+            return self.pods.iter().collect();
+        }
+        if updated == 0 {
+            return Vec::new();
+        }
+        // Only a StatefulSet names its newest template.
+        let pods = self.pods.iter().filter(|pod| !pod.is_terminating());
+        let newest = pods.max_by_key(|pod| (self.has_new_images(pod), pod.creation_timestamp()));
+        let hash = self.object.as_set().update_revision().or_else(|| newest?.label(label));
+        self.pods.iter().filter(|pod| pod.label(label) == hash).collect()
+    }
+
+    fn keeps_old_pods(&self) -> bool {
+        self.object.spec()["updateStrategy"]["type"] == "OnDelete" || self.object.spec()["paused"] == true
+    }
+
+    /// Whether a pod has the images of the template, and pulls them in the same way.
+    fn has_new_images(&self, pod: &Manifest) -> bool {
+        let is_same =
+            |one: &Value, other: &Value| ["name", "image", "imagePullPolicy"].iter().all(|key| one[key] == other[key]);
+        let mut wanted = PodView::template_of(&self.object).all_containers();
+        wanted.all(|wanted| pod.as_pod().all_containers().any(|it| is_same(it.json(), wanted.json())))
+    }
+
+    /// Returns the pods of an earlier template that aren't Ready. A StatefulSet waits for them forever.
+    pub(crate) fn stuck_pods(&self) -> Vec<&Manifest> {
+        let set = self.object.as_set();
+        let is_stuck = |pod: &&Manifest| {
+            let is_outdated = pod.as_pod().revision() != set.update_revision()
+                && ordinal(&self.object.name, &pod.name) >= set.partition();
+            set.is_rolling() && is_outdated && !pod.has_condition("Ready") && !pod.is_terminating()
+        };
+        self.pods.iter().filter(is_stuck).collect()
+    }
+
+    /// Whether a Job or a pod has its final result, so that none of its containers starts any more.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.object.has_condition("Complete")
+            || self.object.has_condition("Failed")
+            || matches!(self.object.phase(), Some("Succeeded" | "Failed"))
+    }
+
+    /// Whether the pods of a Job have done its work. Its status says that a moment later.
+    pub(crate) fn have_pods_succeeded(&self) -> bool {
+        let has_succeeded = |pod: &&Manifest| {
+            let mut codes =
+                pod.as_pod().container_statuses().map(|it| &it.json()["state"]["terminated"]["exitCode"]).peekable();
+            pod.phase() == Some("Succeeded") || codes.peek().is_some() && codes.all(|code| code == 0)
+        };
+        self.pods.iter().filter(has_succeeded).count() as u64 >= self.counts().1
+    }
+
+    /// Returns why its controller can't create a pod.
+    fn refusal(&self) -> Option<String> {
+        let event = self.event.as_ref().filter(|event| event.text("/reason") == Some("FailedCreate"));
+        message(self.object.condition("ReplicaFailure")).or_else(|| event?.text("/message").map(str::to_owned))
     }
 
     /// Returns a pod with a container that runs.
@@ -154,11 +235,14 @@ impl SeenWorkload {
         let (spec, (ready, wanted)) = (self.object.spec(), self.counts());
         let (strategy, updated) = (&spec["updateStrategy"], self.count("updatedReplicas"));
         let is_updated = match &*self.object.kind {
-            _ if strategy["type"] == "OnDelete" || spec["paused"] == true => true,
+            _ if self.keeps_old_pods() => true,
             "Deployment" => {
                 updated >= wanted && self.count("replicas") == updated && self.count("availableReplicas") >= wanted
             }
-            "StatefulSet" => updated + strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) >= wanted,
+            "StatefulSet" => {
+                updated + strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0) >= wanted
+                    && self.count("replicas") <= wanted
+            }
             "DaemonSet" => self.count("updatedNumberScheduled") >= wanted,
             _ => true,
         };
@@ -182,9 +266,9 @@ fn has_failed(status: ContainerStatus<'_>) -> bool {
     code("state").or(code("lastState")).is_some_and(|code| code != 0)
 }
 
-fn is_troubled(pod: &Manifest) -> bool {
+fn is_troubled(pod: &Manifest, now: Timestamp) -> bool {
     let created = pod.creation_timestamp().and_then(|time| time.parse::<Timestamp>().ok());
-    let is_late = created.is_some_and(|time| Timestamp::now().as_second() - time.as_second() > START_SECONDS);
+    let is_late = created.is_some_and(|time| now.as_second() - time.as_second() > START_SECONDS);
     let is_unready = !pod.has_condition("Ready") && pod.phase() != Some("Succeeded");
     is_unready
         && (is_late
@@ -212,7 +296,8 @@ mod tests {
                 let containers = json!([{ "name": "app", "state": { "waiting": { "reason": reason } } }]);
                 manifest(json!({ "metadata": { "name": "web-1" }, "status": { "containerStatuses": containers } }))
             });
-            SeenWorkload { object, pods: pod.into_iter().collect() }.state(false)
+            SeenWorkload { object, pods: pod.into_iter().collect(), event: None, time: Timestamp::UNIX_EPOCH }
+                .state(false)
         };
         let cause = |reason: &str| format!("web-1: container app: {reason}");
         assert_eq!(state((1, 1), None), State::Done);

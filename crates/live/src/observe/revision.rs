@@ -1,14 +1,17 @@
 //! The revisions of a release, each in a Secret. docs/apply.md has the format.
 
+pub(crate) mod application;
 pub(crate) mod chart;
 mod copied;
 mod format;
+mod kind;
+mod released;
 
 use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::jiff::Timestamp;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
-use rqchart::internal::parts::take_hooks;
+use rqchart::internal::parts::{Hook, take_hooks};
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::settings::DnsLabel;
 use serde::{Deserialize, Serialize};
@@ -20,11 +23,14 @@ use crate::connect::kubernetes::{Api, MANAGER, manifest, runs_rqlite};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 
+use application::{ApplicationRecord, applied_application};
 pub(crate) use chart::StoredChart;
 pub(crate) use copied::original;
-pub(crate) use format::{DeletionProgress, FirstBackup, Journal, PendingHooks, Task, secret_name};
+pub(crate) use format::{DeletionProgress, FirstBackup, Journal, Task, secret_name};
+pub(crate) use kind::{Repair, Revert, RunKind};
 pub(crate) use rqchart::internal::ownership::REVISION_OF as LABEL;
 
+pub(crate) const PRE_DELETE: &str = "pre-delete";
 /// How many revisions are kept.
 const KEPT: usize = 10;
 
@@ -56,8 +62,11 @@ pub struct Revision {
     pub(crate) objects: Vec<Value>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) hooks: Vec<Value>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) pending_hooks: Option<PendingHooks>,
+    /// Only a whole history has it for the revisions of commits up to e726374.
+    #[serde(default, skip_serializing_if = "ApplicationRecord::is_missing")]
+    pub(crate) application: ApplicationRecord,
+    #[serde(rename = "pendingHooks", default, skip_serializing_if = "Option::is_none")]
+    pub(crate) released_pending_hooks: Option<released::PendingHooks>,
     /// It is set while the release is being deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) deletion: Option<DeletionProgress>,
@@ -70,6 +79,13 @@ pub struct Revision {
     /// The namespace that it was made in, if its Secret was copied from there: see [`copied`].
     #[serde(skip)]
     pub(crate) copied_from: Option<String>,
+}
+
+/// A Job or a pod of a run or of a deletion that has no result yet.
+pub(crate) struct OpenHook {
+    pub(crate) manifest: Manifest,
+    pub(crate) event: &'static str,
+    pub(crate) run_id: String,
 }
 
 /// How a [`Revision`] has ended.
@@ -127,9 +143,47 @@ impl Revision {
         self.chart.as_ref().map_or_else(|| self.values.clone(), |chart| chart.without_defaults(&self.values, |_| true))
     }
 
+    /// Returns the target of a rollback that hasn't succeeded.
+    pub(crate) fn rollback_to(&self) -> Option<u32> {
+        self.journal.as_ref()?.rollback_to
+    }
+
+    pub(crate) fn has_finished_database(&self) -> bool {
+        let is_past = |journal: &Journal| journal.is_at_application() || journal.kind.reverts_only_application();
+        self.status == RevisionStatus::Succeeded || self.journal.as_ref().is_some_and(is_past)
+    }
+
+    /// Whether it is unfinished, and only steps of the application are left.
+    pub(crate) fn is_at_application(&self) -> bool {
+        self.status == RevisionStatus::Unfinished && self.journal.as_ref().is_some_and(Journal::is_at_application)
+    }
+
+    /// Returns the hook that may run, or may still start.
+    pub(crate) fn open_hook(&self) -> Option<OpenHook> {
+        let hooks = self.hooks();
+        if let Some(index) = self.application.open_hook() {
+            let record = &self.application.hooks[index];
+            let manifest = hooks.into_iter().find(|hook| hook.is_named_by(&record.hook) && Hook(hook).runs())?;
+            let event = record.event.name();
+            return Some(OpenHook { manifest, event, run_id: self.hook_run_id(event) });
+        }
+        let progress = self.deletion.as_ref()?;
+        let hook = Hook::of_event(&hooks, PRE_DELETE).into_iter().nth(progress.done).filter(|hook| hook.runs())?;
+        Some(OpenHook { manifest: hook.0.clone(), event: PRE_DELETE, run_id: progress.hook_run_id(PRE_DELETE) })
+    }
+
+    /// Returns the value of the annotation that tells its hooks of an event from those of all other runs.
+    pub(crate) fn hook_run_id(&self, event: &str) -> String {
+        format!("{event} of revision {} at {}", self.number, self.time)
+    }
+
     pub(crate) fn awaited_backup(&self) -> Option<&str> {
         self.journal.as_ref()?.awaited_backup()
     }
+}
+
+pub(crate) fn next_number(history: &[Revision]) -> u32 {
+    history.last().map_or(1, |last| last.number.saturating_add(1))
 }
 
 /// Returns the newest revision that has succeeded.
@@ -137,10 +191,15 @@ pub(crate) fn last_success(history: &[Revision]) -> Option<&Revision> {
     history.iter().rfind(|revision| revision.status == RevisionStatus::Succeeded)
 }
 
-/// Returns the newest revision whose application was applied. A failed hook keeps the one before it running.
-pub(crate) fn running_application(history: &[Revision]) -> Option<&Revision> {
-    let is_applied = |it: &&Revision| it.pending_hooks.is_none() || it.status == RevisionStatus::Succeeded;
-    applied_revisions(history).rfind(is_applied).or_else(|| applied_revisions(history).next_back())
+/// Returns the newest revision whose database has worked. Its application may have failed.
+pub(crate) fn last_working_database(history: &[Revision]) -> Option<&Revision> {
+    history.iter().rfind(|revision| revision.has_finished_database())
+}
+
+/// Returns the revision that a rollback has yet to reach.
+pub(crate) fn rollback_target(history: &[Revision]) -> Option<u32> {
+    let mut failures = history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);
+    failures.find_map(Revision::rollback_to)
 }
 
 /// Returns the objects that the last success and the runs after it have applied. Some of them have no label.
@@ -151,6 +210,7 @@ pub(crate) fn applied_by(history: &[Revision]) -> Vec<Manifest> {
 /// Returns the last success, and the later revisions that weren't reverted.
 pub(crate) fn applied_revisions(history: &[Revision]) -> impl DoubleEndedIterator<Item = &Revision> {
     let first = last_success(history).map_or(0, |revision| revision.number);
+    let first = applied_application(history).map_or(first, |revision| first.min(revision.number));
     history.iter().filter(move |revision| revision.number >= first && revision.status != RevisionStatus::Reverted)
 }
 
@@ -171,6 +231,7 @@ pub(crate) fn settled(secrets: &[Manifest]) -> Option<Revision> {
 pub(crate) fn readable(secrets: &[&Manifest]) -> Vec<Revision> {
     let mut history: Vec<_> = secrets.iter().filter_map(|secret| copied::read(secret).ok()).collect();
     history.sort_by_key(|revision| revision.number);
+    released::add_records(&mut history);
     history
 }
 
@@ -206,6 +267,7 @@ impl Cluster {
     async fn read_history(&self, release: &str, read: fn(&Manifest) -> Result<Revision>) -> Result<Vec<Revision>> {
         let mut history = self.revision_secrets(release).await?.iter().map(read).collect::<Result<Vec<_>>>()?;
         history.sort_by_key(|revision| revision.number);
+        released::add_records(&mut history);
         Ok(history)
     }
 
@@ -244,10 +306,11 @@ impl Cluster {
     }
 }
 
-/// Returns the revisions to delete. The last success stays, however many runs have failed since.
+/// Returns the revisions to delete. Those that the next command may need stay, however many runs have failed since.
 fn surplus(history: &[Revision]) -> Vec<u32> {
-    let needed = last_success(history).map(|revision| revision.number);
-    let numbers = history.iter().map(|revision| revision.number).filter(|number| Some(*number) != needed);
+    let needed = [last_success(history), applied_application(history)].map(|found| found.map(|it| it.number));
+    let is_needed = |number| needed.contains(&Some(number)) || rollback_target(history) == Some(number);
+    let numbers = history.iter().map(|revision| revision.number).filter(|number| !is_needed(*number));
     numbers.take(history.len().saturating_sub(KEPT)).collect()
 }
 
@@ -264,7 +327,8 @@ pub(crate) fn examples(statuses: &[RevisionStatus]) -> Vec<Revision> {
         values: Value::Null,
         objects: Vec::new(),
         hooks: Vec::new(),
-        pending_hooks: None,
+        application: ApplicationRecord::default(),
+        released_pending_hooks: None,
         deletion: None,
         chart: None,
         journal: None,

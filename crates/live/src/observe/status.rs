@@ -14,7 +14,7 @@ use crate::observe::gather::{Depth, LiveObservation};
 use crate::observe::observation::{BackupFault, Backups};
 use crate::observe::old_upload::OldUpload;
 use crate::observe::release_objects::{ForeignAddress, ReleaseObjects, stub};
-use crate::observe::revision::{Revision, newest, settled};
+use crate::observe::revision::{Revision, readable, settled};
 use crate::observe::schema;
 use crate::observe::start_files::OutdatedFile;
 use crate::observe::workloads::Workloads;
@@ -23,7 +23,7 @@ pub(crate) struct StatusFacts {
     pub(crate) namespace: String,
     pub(crate) current: LiveObservation,
     pub(crate) objects: ReleaseObjects,
-    pub(crate) last_revision: Option<Revision>,
+    pub(crate) history: Vec<Revision>,
     /// All StatefulSets of the namespace.
     pub(crate) sets: Vec<Manifest>,
     /// The Services that rqchart has closed.
@@ -43,10 +43,10 @@ pub(crate) struct StatusFacts {
 
 impl Release {
     pub(crate) async fn status_facts(&self) -> Result<StatusFacts> {
-        let (current, backups, (objects, last_revision), sets) = tokio::join!(
+        let (current, backups, (objects, history), sets) = tokio::join!(
             self.observe_at(Depth::AllDisks),
             Box::pin(self.scheduled_backups()),
-            Box::pin(self.objects_and_revision()),
+            Box::pin(self.objects_and_history()),
             self.api.list::<StatefulSet>("")
         );
         let (mut current, sets, namespace) = (current?, sets?, self.namespace().to_owned());
@@ -62,17 +62,17 @@ impl Release {
             Box::pin(self.client_load(&current)),
             Box::pin(self.closed_services(&objects)),
             Box::pin(objects.foreign_address(&self.api)),
-            Box::pin(self.workloads(last_revision.as_ref().filter(|_| objects.owner.is_none())))
+            Box::pin(self.workloads(if objects.owner.is_none() { &history } else { &[] }))
         );
         let hazards = schema::hazards(&current).await;
         if closed.iter().any(|service| Reason::of(service) == Some(Reason::AwaitingData)) {
-            current.seen.awaited_backup = last_revision.as_ref().and_then(Revision::awaited_backup).map(str::to_owned);
+            current.seen.awaited_backup = history.last().and_then(Revision::awaited_backup).map(str::to_owned);
         }
         Ok(StatusFacts {
             namespace,
             current,
             objects,
-            last_revision,
+            history,
             sets,
             closed,
             backups,
@@ -95,15 +95,15 @@ impl Release {
         if all.is_empty() { known } else { all }
     }
 
-    async fn objects_and_revision(&self) -> (ReleaseObjects, Option<Revision>) {
+    async fn objects_and_history(&self) -> (ReleaseObjects, Vec<Revision>) {
         let listed = self.revision_secrets().await;
         let secrets = listed.as_deref().unwrap_or_default();
         let known =
             self.sets.iter().map(|set| stub("StatefulSet", &set.name)).chain([stub("ConfigMap", &self.scripts)]);
         let (known, revision) = (known.collect(), settled(secrets));
         let mut objects = ReleaseObjects::read(&self.api, known, revision.as_ref()).await;
-        let last = revision.or_else(|| newest(secrets));
+        let history = readable(&Vec::from_iter(secrets));
         objects.unread.extend(listed.err().filter(|_| objects.owner.is_none()));
-        (objects, last)
+        (objects, history)
     }
 }

@@ -2,16 +2,19 @@
 
 use futures_util::future::join_all;
 use k8s_openapi::api::batch::v1::Job;
-use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::api::core::v1::{Event, Pod};
+use k8s_openapi::jiff::Timestamp;
+use kube::api::ListParams;
 use rqchart::Manifest;
-use rqchart::internal::parts::{Hook, Parts, has_hook_annotation};
+use rqchart::internal::parts::{Parts, has_hook_annotation};
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::{pod_selector, selector};
 
 use crate::connect::kubernetes::Api;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
-use crate::observe::revision::Revision;
+use crate::observe::revision::application::{HookState, applied_application};
+use crate::observe::revision::{Revision, RevisionStatus};
 
 /// The kinds that are searched if no revision names the workloads.
 const KINDS: [(&str, &str); 4] =
@@ -22,6 +25,9 @@ const KINDS: [(&str, &str); 4] =
 pub(crate) struct SeenWorkload {
     pub(crate) object: Manifest,
     pub(crate) pods: Vec<Manifest>,
+    /// Its newest event, if it lacks a pod.
+    pub(crate) event: Option<Manifest>,
+    pub(crate) time: Timestamp,
 }
 
 #[derive(Default)]
@@ -49,14 +55,31 @@ impl SeenWorkload {
 
     pub(crate) async fn with_pods(api: &Api, object: Manifest) -> Result<Self> {
         if object.kind == "Pod" {
-            return Ok(Self { pods: vec![object.clone()], object });
+            return Ok(Self { pods: vec![object.clone()], object, event: None, time: Timestamp::now() });
         }
         let labels = if object.kind == "Job" { format!("job-name={}", object.name) } else { pod_selector(&object) };
         let mut pods = api.in_namespace(object.namespace.as_deref()).list::<Pod>(&labels).await?;
         // The workloads of a chart often have the same labels.
         pods.retain(|pod| is_owned_by(pod, &object));
-        Ok(Self { object, pods })
+        let lacks_pod = match &*object.kind {
+            "Deployment" => false, // it has a condition for that
+            "StatefulSet" => pods.len() < object.as_set().replicas() as usize,
+            _ => pods.is_empty() && !object.has_condition("Complete"),
+        };
+        let event = if lacks_pod { newest_event(api, &object).await } else { None };
+        Ok(Self { object, pods, event, time: Timestamp::now() })
     }
+}
+
+/// Returns the newest event of an object, if it can be read. A manifest stands for all objects that have had its name.
+pub(crate) async fn newest_event(api: &Api, object: &Manifest) -> Option<Manifest> {
+    let fields = ListParams::default()
+        .fields(&format!("involvedObject.kind={},involvedObject.name={}", object.kind, object.name));
+    let api = api.in_namespace(object.namespace.as_deref().or(api.namespace()));
+    let mut events = api.all::<Event>().list_with(&fields).await.ok()?;
+    events.retain(|event| !object.is_live() || event.text("/involvedObject/uid") == Some(object.uid()));
+    // The name of an event ends with the nanoseconds of its first occurrence.
+    events.into_iter().max_by_key(|event| (event.text("/lastTimestamp").map(str::to_owned), event.name.clone()))
 }
 
 fn is_owned_by(object: &Manifest, workload: &Manifest) -> bool {
@@ -71,13 +94,11 @@ fn is_owned_by(object: &Manifest, workload: &Manifest) -> bool {
 }
 
 impl Release {
-    /// Reads the workloads and the unfinished hooks that a revision names. Without one, they are found by `chart.labels`.
-    pub(crate) async fn workloads(&self, revision: Option<&Revision>) -> Workloads {
+    /// Reads the workloads and the unfinished hooks that some revisions name. Without any, they are found by `chart.labels`.
+    pub(crate) async fn workloads(&self, history: &[Revision]) -> Workloads {
         let mut found = Workloads::default();
-        let wanted = match revision {
-            Some(revision) => named_by(revision),
-            None => self.labelled_workloads(&mut found.unread).await,
-        };
+        let wanted =
+            if history.is_empty() { self.labelled_workloads(&mut found.unread).await } else { named_by(history) };
         for result in join_all(wanted.iter().map(|manifest| SeenWorkload::read(&self.api, manifest))).await {
             match result {
                 Ok(seen) => found.seen.extend(seen.filter(|it| !is_finished_hook(&it.object))),
@@ -105,13 +126,19 @@ impl Release {
     }
 }
 
-fn named_by(revision: &Revision) -> Vec<Manifest> {
-    let (objects, hooks) = revision.objects_and_hooks();
-    let application = Parts::read(&objects).application.into_iter();
-    let workloads = application.filter(|it| it.kind == "Pod" || it.pod_template().is_some());
-    // The object of a hook that failed in an earlier revision says nothing about this one.
-    let hooks = hooks.iter().filter(|hook| revision.pending_hooks.is_some() && Hook(hook).runs());
-    workloads.chain(hooks).cloned().collect()
+fn named_by(history: &[Revision]) -> Vec<Manifest> {
+    let objects = applied_application(history).or(history.last()).map(Revision::objects).unwrap_or_default();
+    let mut found: Vec<_> = Parts::read(&objects).application.into_iter().cloned().collect();
+    found.retain(|it| it.kind == "Pod" || it.pod_template().is_some());
+    found.extend(history.iter().rev().find_map(Revision::open_hook).map(|hook| hook.manifest));
+    // A hook that has failed in an earlier or a reverted revision says nothing about the release now.
+    if let Some(last) = history.last().filter(|last| last.status != RevisionStatus::Reverted) {
+        let has_failed = |hook: &Manifest| {
+            last.application.hooks.iter().any(|it| it.state == HookState::Failed && hook.is_named_by(&it.hook))
+        };
+        found.extend(last.hooks().into_iter().filter(has_failed));
+    }
+    found
 }
 
 fn is_finished_hook(object: &Manifest) -> bool {

@@ -24,7 +24,7 @@ pub(crate) fn needed_objects(pod: &Value) -> Vec<(&'static str, &str)> {
 }
 
 /// Returns kind and name of each object that a pod template refers to, also the optional ones.
-pub(crate) fn used_objects(pod: &Value) -> Vec<(&'static str, &str)> {
+pub fn used_objects(pod: &Value) -> Vec<(&'static str, &str)> {
     references(pod, true)
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn needed_by(part: &Value) -> Vec<(&'static str, &str)> {
 }
 
 /// Whether the containers of a pod template get one key of a ConfigMap or Secret.
-pub(crate) fn reads_key(pod: &Value, (kind, name): (&str, &str), key: &str) -> bool {
+pub fn reads_key(pod: &Value, (kind, name): (&str, &str), key: &str) -> bool {
     let mut is_read = false;
     visit("", &pod["spec"], &mut |field, source| {
         let is_source = REFERENCES.iter().any(|known| (known.0, known.2) == (field, kind) && source[known.1] == name);

@@ -1,6 +1,9 @@
 //! Plans the application's part of a change: first the database, then the hooks, then the application.
 //!
-//! If hooks run before the application, the change is planned as two: one without the objects that wait, and one with only those.
+//! A change is planned as two: one without the objects that wait, and one with only those.
+
+pub(crate) mod passwords;
+mod waiting;
 
 use rqchart_core::internal::{ApplicationSteps, PlannedHook, PlannedHooks};
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan, SetRole};
@@ -11,21 +14,11 @@ use crate::Manifest;
 use crate::objects::hook::Hook;
 use crate::objects::uses;
 use crate::releases::parts::Parts;
-use crate::releases::roles::is_workload;
+
 use crate::releases::running::is_database;
 
-/// The kinds whose change reaches the running application. New objects of these kinds don't, and a hook may need them.
-const USED_BY_WORKLOADS: [&str; 9] = [
-    "ConfigMap",
-    "Secret",
-    "Service",
-    "Ingress",
-    "HTTPRoute",
-    "GRPCRoute",
-    "TLSRoute",
-    "TCPRoute",
-    "HorizontalPodAutoscaler",
-];
+/// Plans the change from old to new objects.
+type Planner<'a> = &'a dyn Fn(&[Manifest], &[Manifest]) -> Plan;
 
 /// The two sides of a change without their hooks, and the new hooks.
 #[derive(Debug, Clone, Copy)]
@@ -39,48 +32,73 @@ pub struct ApplicationChange<'a> {
 }
 
 impl ApplicationChange<'_> {
-    /// Returns the steps of the hooks for an operation, such as `upgrade`.
-    pub fn hook_steps(self, operation: &str) -> ApplicationSteps {
-        let [before, after] = ["pre", "post"].map(|time| {
-            let event = format!("{time}-{operation}");
-            let planned = |hook: Hook<'_>| PlannedHook {
-                object: hook.0.reference(),
-                runs: hook.runs(),
-                needs_clean_up: hook.has_policy("hook-succeeded") || hook.time_to_live().is_some(),
-                note: String::new(),
-            };
-            PlannedHooks { hooks: Hook::of_event(self.hooks, &event).into_iter().map(planned).collect(), event }
-        });
+    /// Returns the steps of the hooks for some events, such as `pre-upgrade` and `post-upgrade`.
+    pub fn hook_steps(self, events: &[&str]) -> ApplicationSteps {
+        let (before, after): (Vec<&str>, Vec<&str>) = events.iter().partition(|event| event.starts_with("pre-"));
+        let before = before.first().map(|event| self.planned_hooks(event, &[])).unwrap_or_default();
+        let after = (0..after.len()).map(|index| self.planned_hooks(after[index], &after[index + 1..])).collect();
         let voters = state(self.new).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
         let database = voters.map(|set| (set, crate::connect::service(self.new).map(str::to_owned)));
         ApplicationSteps { database, before, after, ..ApplicationSteps::default() }
     }
 
-    /// Moves the objects that wait for the first hooks from the plan into `steps`. Returns them.
-    pub fn hold_back(
-        self,
-        plan: &mut Plan,
-        steps: &mut ApplicationSteps,
-        planner: &dyn Fn(&[Manifest], &[Manifest]) -> Plan,
-    ) -> Vec<ObjectRef> {
-        let hooks = Hook::of_event(self.hooks, &steps.before.event);
-        let held = if hooks.is_empty() { Vec::new() } else { self.waiting_objects(&plan.objects, &hooks) };
-        if held.is_empty() {
-            return held;
-        }
+    /// A Job that also has one of the `next` events runs only once, at that one.
+    fn planned_hooks(self, event: &str, next: &[&str]) -> PlannedHooks {
+        let mut hooks = Hook::of_event(self.hooks, event);
+        hooks.retain(|hook| !(hook.runs() && next.iter().any(|event| hook.has_event(event))));
+        let planned = |hook: Hook<'_>| PlannedHook {
+            object: hook.0.reference(),
+            runs: hook.runs(),
+            needs_clean_up: hook.has_policy("hook-succeeded") || hook.time_to_live().is_some(),
+            note: String::new(),
+        };
+        PlannedHooks { event: event.to_owned(), hooks: hooks.into_iter().map(planned).collect() }
+    }
+
+    /// Returns the held objects and the others, for the old and the new side.
+    fn split(self, held: &[ObjectRef]) -> [(Vec<Manifest>, Vec<Manifest>); 2] {
         let is_held = |object: &Manifest| held.iter().any(|it| object.is_named_by(it));
-        let [(old_held, old_rest), (new_held, new_rest)]: [(Vec<_>, Vec<_>); 2] =
-            [self.old, self.new].map(|side| side.iter().cloned().partition(is_held));
+        [self.old, self.new].map(|side| side.iter().cloned().partition(is_held))
+    }
+
+    /// Plans the change without the objects that wait.
+    pub fn plan_database(self, held: &[ObjectRef], planner: Planner<'_>) -> Plan {
+        let [(_, old), (mut users, new)] = self.split(held);
+        // The plan must know who still needs an object that it would delete.
+        let removed: Vec<_> = old
+            .iter()
+            .filter(|it| !it.kind.starts_with("PersistentVolume") && !new.iter().any(|new| is_same(new, it)))
+            .collect();
+        users.retain(|workload| removed.iter().any(|object| uses(workload, object)));
+        let mut plan = planner(&[old, users.clone()].concat(), &[new, users].concat());
+        plan.leave_out(held);
+        plan
+    }
+
+    /// Adds the plan for the objects that wait to `steps`.
+    pub fn plan_application(self, held: &[ObjectRef], steps: &mut ApplicationSteps, planner: Planner<'_>) {
+        let held = [held, &steps.failed_jobs].concat();
+        if held.is_empty() {
+            return;
+        }
+        let [(mut old_held, old_rest), (new_held, new_rest)] = self.split(&held);
+        old_held.retain(|object| steps.failed_jobs.iter().all(|job| !object.is_named_by(job)));
+        let hooks = Hook::of_event(self.hooks, &steps.before.event);
+        let reason = if steps.before.event == waiting::PRE_ROLLBACK {
+            "it undoes that version"
+        } else {
+            "the application uses that, too"
+        };
         for (planned, hook) in steps.before.hooks.iter_mut().zip(&hooks) {
             let is_changed = |old: &&Manifest| uses(hook.0, old) && self.new.iter().any(|new| is_same(new, old));
             planned.note.extend(
-                old_held.iter().filter(is_changed).map(|old| {
-                    format!(". It gets the old {}, because the application uses that, too", old.reference())
-                }),
+                old_held
+                    .iter()
+                    .filter(is_changed)
+                    .map(|old| format!(". It gets the old {}, because {reason}", old.reference())),
             );
         }
-        *plan = planner(&old_rest, &new_rest);
-        plan.leave_out(&held);
+
         // The application's volumes need what the cluster says about storage.
         let mut storage = old_rest;
         storage.retain(|it| {
@@ -97,28 +115,6 @@ impl ApplicationChange<'_> {
         let mut later = planner(&[applied.as_slice(), &old_held, &storage].concat(), &[applied, new_held].concat());
         later.leave_out(&new_rest.iter().map(Manifest::reference).collect::<Vec<_>>());
         steps.held = Some(later);
-        held
-    }
-
-    /// Returns the changed objects of the application that the old application would notice.
-    fn waiting_objects(self, changes: &[ObjectChange], hooks: &[Hook<'_>]) -> Vec<ObjectRef> {
-        let [old, new] = [self.old, self.new].map(Parts::read);
-        let is_only_for_hooks = |object: &Manifest| {
-            hooks.iter().any(|hook| uses(hook.0, object)) && !old.application.iter().any(|it| uses(it, object))
-        };
-        let waits = |change: &ObjectChange| {
-            let side = if change.change == Fate::Removed { &old } else { &new };
-            let object = find(&side.application, change)?;
-            let waits = match change.change {
-                Fate::Removed => true,
-                Fate::Added => is_workload(object),
-                Fate::Changed | Fate::Replaced => {
-                    is_workload(object) || USED_BY_WORKLOADS.contains(&&*object.kind) && !is_only_for_hooks(object)
-                }
-            };
-            waits.then(|| object.reference())
-        };
-        changes.iter().filter_map(waits).collect()
     }
 
     /// Whether one of some changes is about the application.

@@ -35,14 +35,18 @@ pub(super) fn plan(change: ApplicationChange<'_>, old_hooks: &[Manifest], planne
         || change.changes_application(&plan.objects);
     let is_removed = plan.consequences.iter().any(|it| it.id == ConsequenceKind::ClusterRemoved);
     let mut steps = if is_due && !is_removed && (is_helm || !new.iter().any(Manifest::is_paused)) {
-        change.hook_steps(if is_install { "install" } else { "upgrade" })
+        change.hook_steps(if is_install { &["pre-install", "post-install"] } else { &["pre-upgrade", "post-upgrade"] })
     } else {
         ApplicationSteps::default()
     };
     if is_helm {
         plan.consequences.extend(steps.consequences());
     } else {
-        change.hold_back(&mut plan, &mut steps, &planner);
+        if steps.events().next().is_some() {
+            let held = change.waiting_objects(&plan.objects, &steps.before.event);
+            plan = change.plan_database(&held, &planner);
+            change.plan_application(&held, &mut steps, &planner);
+        }
         let has_hook_steps = steps.add_to(&mut plan) > 0;
         let applies_files = |action: &Action| matches!(action, Action::Apply { manifests, .. } if !matches!(manifests.source, Source::Rendered(_)));
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);

@@ -110,5 +110,9 @@ fn next_steps(change: &UsersChange) -> String {
     });
     let setting = if change.is_paused { "set paused to false" } else { "give the setting revision a new value" };
     let restart = change.restart.clone().unwrap_or_else(|| format!("{setting}, and deploy that with your tool"));
-    text + &format!("  {restart}\nThen restart the applications whose password has changed.")
+    text.push_str(&format!("  {restart}\nThen restart the applications whose password has changed."));
+    if let Some(command) = &change.restart_clients {
+        text.push_str(&format!(" These workloads read it from the Secret:\n  {command}"));
+    }
+    text
 }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use super::apply::APPLY_TEXT;
 use super::late_deletions;
 use crate::plan::model::role::ObjectRole;
-use crate::plan::{Action, Condition, Consequence, ConsequenceKind, KubeContext, ObjectRef, Plan, Set, Step};
+use crate::plan::{Action, Condition, Consequence, ConsequenceKind, Fate, KubeContext, ObjectRef, Plan, Set, Step};
 
 /// A Helm hook that a change runs.
 #[derive(Debug, Clone)]
@@ -38,60 +38,71 @@ pub struct ApplicationSteps {
     pub backs_up: bool,
     /// The hooks that run before the application changes.
     pub before: PlannedHooks,
-    /// The plan for the objects that wait for these hooks.
+    /// The plan for the objects that wait for the database and these hooks.
     pub held: Option<Plan>,
+    /// The ordinary Jobs that have failed, and run again. That plan takes them for new.
+    pub failed_jobs: Vec<ObjectRef>,
     /// The workloads that must become ready.
     pub awaited: Vec<ObjectRef>,
-    /// The hooks that run last.
-    pub after: PlannedHooks,
+    /// The hooks that run after that.
+    pub after: Vec<PlannedHooks>,
 }
 
 impl ApplicationSteps {
     /// Adds them to a plan. Returns how many of its last steps they are.
-    pub fn add_to(self, plan: &mut Plan) -> usize {
+    pub fn add_to(mut self, plan: &mut Plan) -> usize {
         plan.consequences.extend(self.consequences());
         let mut steps = self.preparation();
-        let mut hooks = self.before.steps();
         let mut deletions = Vec::new();
-        if self.held.is_some() || !self.awaited.is_empty() {
+        if self.held.as_ref().is_some_and(|held| !held.steps.is_empty()) || !self.awaited.is_empty() {
             // The application may use a Secret of the database, too.
             let shared = plan.objects.iter().filter(|it| it.role != Some(ObjectRole::DatabasePart));
             deletions = late_deletions::take(&mut plan.steps, shared);
         }
-        if let Some(mut held) = self.held {
-            let first_change = held.steps.iter().position(|step| step.actions.iter().any(Action::changes_cluster));
-            let mut first: Vec<_> = held.steps.drain(..first_change.unwrap_or(held.steps.len())).collect();
-            first.retain(|step| plan.steps.iter().all(|other| other.text != step.text));
-            // Questions come before the first change. Checks and backups are about the database as it is after its steps.
-            plan.steps.splice(..0, first.extract_if(.., |step| step.actions.iter().all(needs_no_database)));
-            steps.append(&mut first);
-            steps.append(&mut hooks);
-            steps.extend(held.steps.into_iter().map(|step| Step {
-                text: step.text.replace(APPLY_TEXT, "Apply the manifests of the application"),
-                ..step
-            }));
-            plan.consequences.append(&mut held.consequences);
-            plan.objects.append(&mut held.objects);
-            plan.restarts.append(&mut held.restarts);
-            plan.verdict = plan.verdict.max(held.verdict);
+        let mut changes = Vec::new();
+        let mut sets = Vec::new();
+        if let Some(mut held) = self.held.take() {
+            steps.extend(take_checks(&mut held, plan));
+            sets = take_rollouts(&mut held);
+            sets.retain(|set| !self.awaited.contains(set));
+            changes.extend(self.failed_jobs.iter().map(|job| replace_failed_job(&mut held, job)));
+            changes.extend(merge(held, plan));
         }
-        steps.append(&mut hooks);
+        if !(self.awaited.is_empty() && sets.is_empty()) {
+            deletions.extend(late_deletions::take(&mut changes, &plan.objects));
+        }
+        let mut deletion = late_deletions::as_step(deletions);
+
+        steps.extend(self.before.steps());
+        steps.extend(changes);
         if !self.awaited.is_empty() {
-            deletions.extend(late_deletions::take(&mut steps, &plan.objects));
             steps.push(Step::wait_for_workloads(self.awaited));
         }
-        steps.extend(late_deletions::as_step(deletions));
-        steps.extend(self.after.steps());
+        if sets.is_empty() {
+            steps.extend(deletion.take());
+        }
+        steps.extend(self.after.iter().flat_map(PlannedHooks::steps));
+        // The pods of a StatefulSet may wait for the last hook.
+        if !sets.is_empty() {
+            steps.push(Step::wait_for_workloads(sets));
+        }
+        steps.extend(deletion);
+
         plan.consequences.sort_by_key(|it| Reverse((it.verdict, it.id.is_lost_protection())));
         let count = steps.len();
         plan.steps.append(&mut steps);
         count
     }
 
+    /// Returns the hooks of each event, in their order.
+    pub fn events(&self) -> impl Iterator<Item = &PlannedHooks> {
+        [&self.before].into_iter().chain(&self.after).filter(|event| !event.hooks.is_empty())
+    }
+
     /// Returns a consequence for each hook that runs a pod.
     pub fn consequences(&self) -> Vec<Consequence> {
         let (id, mut found) = (ConsequenceKind::HookRuns, Vec::new());
-        for PlannedHooks { event, hooks } in [&self.before, &self.after] {
+        for PlannedHooks { event, hooks } in self.events() {
             for PlannedHook { object, note, .. } in hooks.iter().filter(|hook| hook.runs) {
                 let message = format!("it runs as a {event} hook{note}");
                 found.push(Consequence { id, verdict: id.verdict(), object: Some(object.to_string()), message });
@@ -115,7 +126,7 @@ impl ApplicationSteps {
     pub fn backup(&self) -> Option<Step> {
         let (voters, _) = self.database.as_ref()?;
         let back_up = Action::BackUp { cluster: voters.endpoint(), allows_writes: true };
-        let runs = self.before.hooks.iter().chain(&self.after.hooks).any(|hook| hook.runs);
+        let runs = self.events().flat_map(|event| &event.hooks).any(|hook| hook.runs);
         runs.then(|| step("Back up the data before the hooks, and verify the backup".to_owned(), back_up))
     }
 }
@@ -133,6 +144,61 @@ impl PlannedHooks {
             });
         self.hooks.iter().map(run).chain(clean_up).collect()
     }
+}
+
+/// Takes the steps before the first change out of the application's plan. Questions move to the start of the whole plan. Checks and
+/// backups are returned, because they are about the database as it is after its steps.
+fn take_checks(held: &mut Plan, plan: &mut Plan) -> Vec<Step> {
+    let first_change = held.steps.iter().position(|step| step.actions.iter().any(Action::changes_cluster));
+    let mut checks: Vec<_> = held.steps.drain(..first_change.unwrap_or(held.steps.len())).collect();
+    checks.retain(|step| plan.steps.iter().all(|other| other.text != step.text));
+    plan.steps.splice(..0, checks.extract_if(.., |step| step.actions.iter().all(needs_no_database)));
+    checks
+}
+
+/// Takes the last wait for StatefulSets out of the application's plan, and returns these.
+fn take_rollouts(held: &mut Plan) -> Vec<ObjectRef> {
+    let awaited_set = |action: &Action| {
+        let Action::Wait { condition } = action else { return None };
+        let set = match condition {
+            Condition::RolledOut { set } | Condition::Field { object: set, .. } => set,
+            Condition::SetReady { pods } => &pods.set,
+            _ => return None,
+        };
+        (set.kind == "StatefulSet").then(|| set.clone())
+    };
+    let is_wait = |step: &Step| !step.actions.is_empty() && step.actions.iter().all(|it| awaited_set(it).is_some());
+    let Some(index) = held.steps.iter().rposition(is_wait) else { return Vec::new() };
+    let mut sets: Vec<_> = held.steps.remove(index).actions.iter().filter_map(awaited_set).collect();
+    sets.dedup();
+    sets
+}
+
+/// Says in the application's plan why a Job runs, and returns the step that deletes its last run.
+fn replace_failed_job(held: &mut Plan, job: &ObjectRef) -> Step {
+    let name = job.to_string();
+    for consequence in &mut held.consequences {
+        if consequence.id == ConsequenceKind::JobRuns && consequence.object.as_ref() == Some(&name) {
+            "it has failed, so it runs again".clone_into(&mut consequence.message);
+        }
+    }
+    for change in held.objects.iter_mut().filter(|change| change.reference() == name) {
+        change.change = Fate::Replaced;
+    }
+    step(format!("Delete {job}, which has failed"), Action::Delete { objects: vec![job.clone()] })
+}
+
+/// Adds the findings of the application's plan to the whole plan, and returns its steps.
+fn merge(mut held: Plan, plan: &mut Plan) -> Vec<Step> {
+    held.consequences.retain(|consequence| !plan.consequences.contains(consequence));
+    plan.consequences.append(&mut held.consequences);
+    plan.objects.append(&mut held.objects);
+    plan.restarts.append(&mut held.restarts);
+    plan.verdict = plan.verdict.max(held.verdict);
+    for step in &mut held.steps {
+        step.text = step.text.replace(APPLY_TEXT, "Apply the manifests of the application");
+    }
+    held.steps
 }
 
 fn needs_no_database(action: &Action) -> bool {

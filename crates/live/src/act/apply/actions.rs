@@ -24,7 +24,7 @@ use crate::connect::kubernetes::{Objects, is_readers, ordinal};
 use crate::error::{Error, Result};
 use crate::judge::quorum::check_pods;
 
-pub(super) use manifests::renumbered_ports;
+pub(super) use manifests::{defines, preparing_patch};
 
 const UNKNOWN_ACTION: &str = "this version of rqchart can't run the step";
 
@@ -117,7 +117,10 @@ impl Run<'_> {
 
     /// Waits until the pods of a running StatefulSet can take a restart. Those from the ordinal `end` on don't matter.
     async fn wait_before_restart(&self, set: &Manifest, end: Option<u32>) -> Result<()> {
-        if self.journal.repairs || set.as_set().replicas() == 0 || rqchart::plan::scripts_of(set).is_none() {
+        if !self.journal.kind.needs_healthy_cluster()
+            || set.as_set().replicas() == 0
+            || rqchart::plan::scripts_of(set).is_none()
+        {
             return Ok(());
         }
         // An earlier step may have deleted it, and pods can't be Ready until it is applied again.

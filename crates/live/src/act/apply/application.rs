@@ -1,137 +1,197 @@
-//! Runs the steps of the application, when the database works and clients reach it. Their failure doesn't undo the database's steps.
+//! Runs the second part of a run, when the database works and clients reach it. Each step moves the
+//! [record of the application](crate::observe::revision::application) on.
 
 use rqchart::Manifest;
 use rqchart::internal::parts::Hook;
 use rqchart_core::plan::{Action, ObjectRef};
 
 use super::run::Run;
-use crate::act::hooks::HookRun;
+use crate::act::hooks::Patience;
 use crate::error::{Error, Result};
-use crate::judge::change::application::{is_hook, is_hook_of, waiting_warning};
-use crate::observe::revision::{PendingHooks, Revision, RevisionStatus};
+use crate::judge::change::application::failure::Attempt;
+use crate::judge::change::application::waiting_warning;
+use crate::judge::change::during_repair::next_repair;
+use crate::observe::revision::application::HookState;
+use crate::observe::revision::{Revision, RevisionStatus};
 
-impl<'a> Run<'a> {
+impl Run<'_> {
     /// Runs the remaining steps, and ends the run.
     pub(super) async fn finish_application(mut self) -> Result<Revision> {
-        let obstacle = match &self.journal {
-            journal if journal.application_from.is_none() => None,
-            _ if self.options.keep_clients_away => Some("clients are kept away"),
-            _ => (!self.revision.stranded_pods.is_empty()).then_some("the database isn't healthy"),
-        };
-        if let Some(reason) = obstacle {
-            if self.journal.remaining().any(is_hook) {
-                self.cluster.options.step(&format!("warning: {}", waiting_warning(reason, &self.held_objects())));
-            }
-        } else if let Err(error) = self.run_steps_until(self.journal.steps.len()).await {
+        if let Err(error) = Box::pin(self.run_application()).await {
             return Err(Box::pin(self.fail_application(error)).await);
-        } else if self.journal.actions().any(is_hook) && !self.options.no_hooks {
-            self.revision.pending_hooks = None;
         }
         self.end(RevisionStatus::Succeeded).await.map(|()| self.revision)
     }
 
-    pub(super) async fn run_hook(&mut self, event: &str, hook: &ObjectRef) -> Result<()> {
-        if self.options.no_hooks {
-            self.cluster.options.step("  Skipped");
-            self.revision.pending_hooks = self.revision.pending_hooks.take().map(PendingHooks::skipped);
+    /// Ends the run without the remaining steps, because another state is desired.
+    pub(super) async fn end_before_application(mut self) -> Result<Revision> {
+        self.journal.end_database();
+        let status = if self.journal.remaining().any(Action::changes_cluster) {
+            self.revision.failure =
+                Some("it was interrupted, and another command has ended it after the database".to_owned());
+            self.journal.enter_application();
+            RevisionStatus::Failed
         } else {
-            let hooks = self.revision.hooks();
-            let unknown = || Error::refused(format!("the revision lacks the hook {hook}"));
-            let hook = Hook(hooks.iter().find(|it| it.is_named_by(hook)).ok_or_else(unknown)?);
-            let run = self.hook_run(&hooks, event).await?;
-            if !self.journal.has_started_hook {
-                run.start(hook).await?;
-                self.journal.has_started_hook = hook.runs();
-                self.save_revision().await?;
+            self.revision.application.switch();
+            RevisionStatus::Succeeded
+        };
+        self.end(status).await.map(|()| self.revision)
+    }
+
+    async fn run_application(&mut self) -> Result<()> {
+        self.journal.end_database();
+        if let Some(reason) = self.check_database().await? {
+            if !self.revision.application.hooks.is_empty() {
+                self.cluster.options.step(&format!("warning: {}", waiting_warning(reason)));
             }
-            self.has_run_hooks |= hook.runs();
-            run.wait(hook).await?;
-            // A revert undoes the application, so the next attempt must run its hooks again.
-            let may_revert = self.journal.is_atomic && !self.journal.previous.is_empty();
-            if self.journal.remaining().filter(|it| is_hook(it)).count() == 1 && !may_revert {
-                self.revision.pending_hooks = None;
+            if self.journal.has_first_hooks() {
+                return Ok(());
             }
+            self.journal.skip_hooks_and_waits();
         }
-        self.journal.has_started_hook = false;
+        if self.revision.application.is_upgrade() || !self.revision.application.hooks.is_empty() {
+            self.cluster.end_hooks(self.release, &mut self.earlier, Patience::UntilEnded).await?;
+        }
+        while self.journal.done < self.journal.steps.len() {
+            if !self.journal.is_before_application() {
+                self.revision.application.switch();
+            }
+            self.run_steps_until(self.journal.done + 1).await?;
+        }
+        self.revision.application.switch();
         Ok(())
     }
 
+    /// Returns why no hook can run now. Fails if the run must bring another application then.
+    async fn check_database(&self) -> Result<Option<&'static str>> {
+        if self.journal.application_from.is_none() {
+            return Ok(None);
+        }
+        if self.options.keep_clients_away {
+            return Ok(Some("clients are kept away"));
+        }
+        let mut problems = self.revision.stranded_pods.clone();
+        if problems.is_empty()
+            && !self.journal.kind.needs_healthy_cluster()
+            && let Some(set) = self.running_sets().first()
+        {
+            problems.extend(next_repair(&self.cluster.options.retry(|| self.observe(&set.name)).await?.seen));
+        }
+        if !problems.is_empty() && self.revision.application.is_upgrade() {
+            let error = Error::failed(format!("the application needs a healthy database: {}", problems.join("\n")));
+            return Err(
+                error.and(&format!("This says what to do next: {}", self.cluster.commands(self.release).status()))
+            );
+        }
+        Ok((!problems.is_empty()).then_some("the database isn't healthy"))
+    }
+
+    pub(super) async fn run_hook(&mut self, event: &str, hook: &ObjectRef) -> Result<()> {
+        let manifests = self.revision.hooks();
+        let found =
+            self.revision.application.position(event, hook).zip(manifests.iter().find(|it| it.is_named_by(hook)));
+        let (index, manifest) = found.ok_or_else(|| Error::refused(format!("the revision lacks the hook {hook}")))?;
+        let state = if self.options.no_hooks {
+            Box::pin(self.cluster.end_hook(self.release, &mut self.revision, Patience::UntilEnded)).await?;
+            self.cluster.options.step("  Skipped");
+            if self.revision.application.hooks[index].state == HookState::Succeeded {
+                HookState::Succeeded
+            } else {
+                HookState::Skipped
+            }
+        } else if Hook(manifest).runs()
+            && let Some(number) = self.earlier_success(event, hook)
+        {
+            self.cluster.options.step(&format!("  It has succeeded in revision {number}"));
+            HookState::Succeeded
+        } else {
+            Box::pin(self.complete_hook(index, Hook(manifest))).await?;
+            HookState::Succeeded
+        };
+        self.revision.application.set_hook(index, state);
+        Ok(())
+    }
+
+    /// Returns the number of this revision or of the one that it continues, if a hook has succeeded there.
+    fn earlier_success(&self, event: &str, hook: &ObjectRef) -> Option<u32> {
+        let continued = self.earlier.iter().find(|it| Some(it.number) == self.revision.application.continues);
+        let has_succeeded = |Revision { application, .. }: &&Revision| {
+            application
+                .position(event, hook)
+                .is_some_and(|index| application.hooks[index].state == HookState::Succeeded)
+        };
+        continued.into_iter().chain([&self.revision]).find(has_succeeded).map(|revision| revision.number)
+    }
+
+    async fn complete_hook(&mut self, index: usize, hook: Hook<'_>) -> Result<()> {
+        let record = self.revision.application.hooks[index].clone();
+        let run = self.cluster.hook_run(self.release, &self.revision, record.event.name()).await?;
+        if !hook.runs() {
+            return run.start(hook).await;
+        }
+        if record.state != HookState::Started {
+            self.save_hook(index, HookState::Starting).await?;
+            run.start(hook).await?;
+            self.save_hook(index, HookState::Started).await?;
+        }
+        run.wait(hook).await
+    }
+
+    async fn save_hook(&mut self, index: usize, state: HookState) -> Result<()> {
+        self.revision.application.set_hook(index, state);
+        self.save_revision().await
+    }
+
     pub(super) async fn clean_up_hooks(&self, event: &str) -> Result<()> {
-        self.hook_run(&self.revision.hooks(), event).await?.clean_up(None).await
+        self.cluster.hook_run(self.release, &self.revision, event).await?.clean_up(None).await
     }
 
-    pub(super) async fn wait_for_workloads(&self, workloads: &[ObjectRef]) -> Result<()> {
-        let mut objects = self.objects();
-        objects.retain(|object| workloads.iter().any(|it| object.is_named_by(it)));
-        self.cluster.wait_for_workloads(&objects).await
-    }
-
-    async fn hook_run<'h>(&self, hooks: &'h [Manifest], event: &str) -> Result<HookRun<'h>>
-    where
-        'a: 'h,
-    {
-        let (cluster, release, applied) = (self.cluster, self.release, [&self.all_manifests(), hooks].concat());
-        let guard = cluster.options.retry(|| cluster.guard(release, &applied, &[])).await?;
-        let id = format!("{event} of revision {} at {}", self.revision.number, self.revision.time);
-        Ok(HookRun { cluster, release, guard, hooks: Hook::of_event(hooks, event), id })
+    /// Waits first for the workloads whose failure counts against this run, so that another one hides none of them.
+    pub(super) async fn wait_for_workloads(&mut self, workloads: &[ObjectRef]) -> Result<()> {
+        let objects = self.objects();
+        let own = if self.journal.kind.is_revert() { Vec::new() } else { self.attempt().own_workloads() };
+        let is_among = |object: &Manifest, all: &[ObjectRef]| all.iter().any(|it| object.is_named_by(it));
+        let awaited = objects.iter().filter(|object| is_among(object, workloads)).cloned();
+        let (own, others): (Vec<_>, Vec<_>) = awaited.partition(|object| is_among(object, &own));
+        for group in [own, others] {
+            if let Err(failure) = self.cluster.wait_for_workloads(&group, &objects).await {
+                self.unready = failure.workloads;
+                return Err(failure.error);
+            }
+        }
+        Ok(())
     }
 
     /// Returns the error to report, with the state that the release ends in.
-    async fn fail_application(&mut self, error: Error) -> Error {
+    async fn fail_application(&mut self, mut error: Error) -> Error {
         if error.is_transport_error() {
             return self.leave_unfinished(error);
         }
-        let (hooks, action) = (self.revision.hooks(), self.journal.remaining().next().cloned());
-        let mut failed = None;
-        if let Some(Action::RunHook { event, hook, .. }) = &action
-            && let Some(hook) = hooks.iter().find(|it| it.is_named_by(hook))
+        self.journal.enter_application();
+        if self.revision.application.next.is_some()
+            && let Some(advice) = self.password_advice()
         {
-            let Ok(run) = self.hook_run(&hooks, event).await else { return self.leave_unfinished(error) };
-            // A failed revision would run it a second time.
-            if let Some(stop) = run.way_to_stop(Hook(hook)).await.filter(|_| self.journal.has_started_hook) {
-                return self.leave_unfinished(error.and(&format!("It still runs. {stop}")));
-            }
-            failed = Some((run, hook));
+            error = error.and(&advice);
         }
-        let is_before_application = self.journal.remaining().any(|action| is_hook_of(action, "pre-"))
-            || self.journal.remaining().skip(1).any(|action| matches!(action, Action::Apply { .. }));
-        let error = if self.journal.is_atomic && !is_before_application && !self.journal.previous.is_empty() {
-            Box::pin(self.revert(error)).await
-        } else {
-            let result = self.describe_failure(is_before_application, failed.is_some());
-            self.end_after(error, RevisionStatus::Failed, &result).await
-        };
-        let Some((run, hook)) = failed.filter(|_| self.revision.status != RevisionStatus::Unfinished) else {
-            return error;
-        };
-        match run.clean_up(Some(hook)).await {
-            Ok(()) => error,
-            Err(other) => error.and(&format!("The hooks weren't deleted: {other}")),
+        // A failed revision has no hook that could still change the data.
+        match Box::pin(self.cluster.end_hook(self.release, &mut self.revision, Patience::WhileStarting)).await {
+            Err(reason) => return self.leave_unfinished(error.and(&reason.to_string())),
+            Ok(Some(HookState::Succeeded)) => return self.leave_unfinished(error.and("It has succeeded since")),
+            Ok(Some(HookState::Removed)) => error = error.and("The hook is gone, so it can't start later"),
+            Ok(_) => {}
         }
+        if let Some(fallback) = self.attempt().revert_after(&self.unready) {
+            return Box::pin(self.revert(error, fallback)).await;
+        }
+        let result = self.attempt().describe_failure(&self.cluster.commands(self.release));
+        self.end_after(error, RevisionStatus::Failed, &result).await
     }
 
-    fn describe_failure(&self, is_before_application: bool, is_hook: bool) -> String {
-        let is_install = self.journal.previous.is_empty();
-        let state = match (is_before_application, is_install) {
-            (true, true) => "The database runs, and the application wasn't installed",
-            (true, false) => "The application goes on as it was, and the database keeps its finished steps",
-            (false, _) => "The new manifests stay",
-        };
-        let next = if is_hook {
-            "The same command tries again. To go on without hooks, add --no-hooks".to_owned()
-        } else if is_install || is_before_application {
-            "Correct the cause, and run the command again".to_owned()
-        } else {
-            format!("To go back: {}", self.cluster.commands(self.release).rqchart("rollback", ""))
-        };
-        format!("{state}. {next}")
+    pub(super) fn password_advice(&self) -> Option<String> {
+        self.attempt().password_advice(&self.cluster.commands(self.release))
     }
 
-    /// Returns the objects that the steps of the database have left out.
-    fn held_objects(&self) -> Vec<ObjectRef> {
-        let mut database = self.journal.steps.iter().take(self.journal.database_steps()).flat_map(|step| &step.actions);
-        let except =
-            |action: &Action| if let Action::Apply { except, .. } = action { Some(except.clone()) } else { None };
-        database.find_map(except).unwrap_or_default()
+    fn attempt(&self) -> Attempt<'_> {
+        Attempt { revision: &self.revision, journal: &self.journal, earlier: &self.earlier }
     }
 }

@@ -19,7 +19,7 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) const UNKNOWN_CONDITION: &str = "rqchart can't check this itself";
 
 impl Run<'_> {
-    pub(super) async fn check(&self, condition: &Condition) -> Result<()> {
+    pub(super) async fn check(&mut self, condition: &Condition) -> Result<()> {
         let options = &self.cluster.options;
         match condition {
             // The preflight checks have done this before the plan was shown.
@@ -38,7 +38,7 @@ impl Run<'_> {
         }
     }
 
-    pub(super) async fn wait(&self, condition: &Condition) -> Result<()> {
+    pub(super) async fn wait(&mut self, condition: &Condition) -> Result<()> {
         match condition {
             Condition::Field { object, path, value, .. } if object.kind == "StatefulSet" => {
                 self.wait_for_set(&object.name, || self.check_field(object, path, value)).await

@@ -1,5 +1,7 @@
 //! Finds the values that a release has now. They count only if applying them would change nothing about the database.
 
+mod application;
+
 use rqchart::import::manifests::convert;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::ObjectRole;
@@ -18,7 +20,10 @@ use crate::judge::damage::{is_vital, lost_keys};
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::observation::replicas_before_restore;
 use crate::observe::release_objects::was_applied_as;
-use crate::observe::revision::{Revision, RevisionStatus, StoredChart, applied_by, applied_revisions, last_success};
+use crate::observe::revision::application::applied_application;
+use crate::observe::revision::{
+    Revision, RevisionStatus, StoredChart, applied_by, applied_revisions, last_success, last_working_database,
+};
 
 /// The values that a release has now. `Debug` doesn't show them.
 #[derive(Clone)]
@@ -64,9 +69,10 @@ impl Cluster {
     /// # Errors
     /// If there is no such release, or no values were found that render its objects.
     pub async fn current_values(&self, release: &str) -> Result<CurrentValues> {
-        let (history, commands) = (self.own_history(release).await?, self.commands(release));
+        let mut history = self.own_history(release).await?;
+        let commands = self.commands(release);
         let (applied, version) = (applied_by(&history), self.version().await?);
-        let Inventory { objects: mut live, ownership, .. } = self.inventory(release, &applied, &[]).await?;
+        let Inventory { objects: mut live, pods, ownership, .. } = self.inventory(release, &applied, &[]).await?;
         // An earlier change has left these, because others use them.
         let is_left =
             |it: &Manifest| !applied.iter().any(|known| is_same(known, it)) && ownership.judge(it) != Standing::Own;
@@ -77,6 +83,12 @@ impl Cluster {
         if history.is_empty() && of_kind(&live, "StatefulSet").is_empty() {
             let problem = format!("there is no release {release} in {}", self.namespace());
             return Err(Error::refused(format!("{problem}, so there are no values to reuse")));
+        }
+        // A repair doesn't ask for the application of an unfinished upgrade, whose hook may hang.
+        if let Some(last) =
+            history.last_mut().filter(|last| last.is_at_application() && application::needs_repair(last, &live, &pods))
+        {
+            last.status = RevisionStatus::Failed;
         }
         choose(&history, &live, &self.target(release).await?, version).map_err(|reason| {
             let (state, print) = match last_success(&history) {
@@ -110,7 +122,7 @@ fn choose(
     let mut candidates = Vec::new();
     for revision in applied_revisions(history).rev().filter(|revision| revision.values.is_object()) {
         let will_resume =
-            revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.goes_back);
+            revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.kind.is_revert());
         let objects = revision.objects();
         let mut changes = if will_resume { Vec::new() } else { changes(&objects) };
         // The plan shows what it puts back in the application.
@@ -121,8 +133,12 @@ fn choose(
             change.change == Fate::Removed && may_stay || change.is_application()
         };
         let differs = changes.extract_if(.., is_unrelated).filter(|it| it.change != Fate::Added).count() > 0;
-        let was_stopped = revision.status == RevisionStatus::Failed && revision.pending_hooks.is_some();
-        candidates.extend(with_changes(revision, &changes, live).map(|current| ((was_stopped, differs), current)));
+        let undoes_steps = last_working_database(history).is_some_and(|it| it.number > revision.number);
+        let mut current = with_changes(revision, &changes, live);
+        if !will_resume && let Some(applied) = applied_application(history) {
+            current = current.and_then(|current| application::keep_applied(current, revision, applied, target));
+        }
+        candidates.extend(current.map(|current| ((undoes_steps, differs), current)));
     }
     if let Some((_, current)) = candidates.into_iter().min_by_key(|(rank, _)| *rank) {
         return Ok(current);

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{PersistentVolume, Secret};
 use k8s_openapi::api::storage::v1::StorageClass;
+use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::parts::Hook;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::inventory::{needs_classes, needs_volumes};
 
@@ -18,7 +20,7 @@ use crate::observe::gather::Depth;
 use crate::observe::gather::objects::was_made_for;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::release_objects::{foreign_address, requirements_of, stub, users_secret};
-use crate::observe::revision::{Revision, applied_by, last_success};
+use crate::observe::revision::{Revision, applied_by, last_working_database};
 use crate::observe::start_files::OutdatedFile;
 
 /// How long an election may take, or a failing container until it answers or exits.
@@ -61,7 +63,10 @@ impl Cluster {
             }
         }
         let (namespace, commands) = (self.namespace().to_owned(), self.commands(release));
+        let hook_objects = if found.owner.is_none() { self.read_hook_objects(desired).await? } else { Vec::new() };
         Ok(Facts {
+            time: Timestamp::now(),
+            hook_objects,
             namespace,
             commands,
             version,
@@ -76,6 +81,18 @@ impl Cluster {
             foreign_address: address,
             warnings,
         })
+    }
+
+    async fn read_hook_objects(&self, desired: &Desired) -> Result<Vec<(Manifest, Option<Manifest>)>> {
+        let mut found = Vec::new();
+        for hook in &desired.hooks {
+            if !Hook(hook).runs()
+                && let Some(kind) = self.api.like(hook).await?
+            {
+                found.extend(permitted(kind.get(&hook.name).await)?.map(|live| (hook.clone(), live)));
+            }
+        }
+        Ok(found)
     }
 
     pub(super) async fn read_storage(
@@ -115,7 +132,8 @@ impl Cluster {
             return Ok(None);
         }
         // A pod also finds no data in a folder that it may not read.
-        let is_first = history.first().is_some_and(|first| first.is_install) && last_success(history).is_none()
+        let is_first = history.first().is_some_and(|first| first.is_install)
+            && last_working_database(history).is_none()
             || found.claims.iter().all(|claim| found.pods.iter().any(|pod| was_made_for(claim, pod)));
         let attempt = || async { reinstall::explain_start(&release.observe_at(Depth::Causes).await?.seen, is_first) };
         Ok(answered(self.options.retry_for(PATIENCE, attempt).await)?.unwrap_or_default())

@@ -38,7 +38,7 @@ impl Run<'_> {
             }
             _ => false,
         });
-        if !(enlarges || self.journal.works_during_outage) {
+        if !(enlarges || self.journal.kind.works_during_outage()) {
             return Ok(Vec::new());
         }
         let options = &self.cluster.options;
@@ -60,7 +60,7 @@ impl Run<'_> {
         let (api, sets) = (&self.cluster.api, self.running_sets());
         let claims = api.list::<PersistentVolumeClaim>("").await?;
         let (mut rest, mut pending, mut starting) = (Unresolved::default(), None, None);
-        let restarts_all = self.journal.has_moved_volumes;
+        let restarts_all = self.journal.kind.has_moved_volumes();
         for wanted in &sets {
             let (set, pods) = self.set_with_pods(&wanted.name).await?;
             self.adopt_terminating(&set, &pods).await?;

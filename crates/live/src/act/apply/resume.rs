@@ -10,20 +10,30 @@ use crate::observe::revision::{Journal, Revision, RevisionStatus, secret_name};
 impl Cluster {
     /// Returns the interrupted run that must be finished before the release can get another state.
     ///
-    /// [`deploy`](Self::deploy) finishes it by itself.
+    /// [`deploy`](Self::deploy) finishes it by itself. Another state doesn't finish the steps of the application: [`apply`](Self::apply) ends them.
     ///
     /// # Errors
     /// If the revisions can't be read, or that run is still running.
     pub async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
-        let unfinished = Unfinished::find(&self.own_history(&desired.release).await?, desired);
-        if unfinished.is_some() {
-            self.lock(&desired.release).check().await?;
-        }
-        Ok(unfinished)
+        let history = self.own_history(&desired.release).await?;
+        let Some((unfinished, last)) = Unfinished::find(&history, desired).zip(history.last()) else { return Ok(None) };
+        self.lock(&desired.release).check().await?;
+        // A hook may hang because the database is damaged. A new run repairs that, and then continues this one.
+        let needs_repair = last.is_at_application() && Box::pin(self.database_differs(&desired.release, last)).await?;
+        Ok((!needs_repair).then_some(unfinished))
+    }
+
+    async fn database_differs(&self, release: &str, revision: &Revision) -> Result<bool> {
+        let objects = revision.objects();
+        let mut found = self.inventory(release, &objects, &[]).await?;
+        self.hide_fields_of_others(&mut found.objects, &objects, self.version().await?).await?;
+        Ok(resume::database_differs(&found.objects, revision))
     }
 
     /// Runs the remaining steps of an interrupted run, with the manifests that its revision has stored. If the release waits for a scheduled
     /// backup, this loads it, unless the options allow `backup-not-loaded` or [name one](ApplyOptions::with_first_copy).
+    ///
+    /// Unless the run [is desired](Unfinished::is_desired), it stops after the database. Its revision has failed then, if it had more to do.
     ///
     /// # Errors
     /// As for [`apply`](Self::apply). Also if it must load a backup that is neither at its old place nor in the folder for backups.
@@ -32,7 +42,8 @@ impl Cluster {
         let work = async {
             let is_expected =
                 |last: &Revision| last.number == unfinished.revision && last.status == RevisionStatus::Unfinished;
-            let revision = self.own_history(release).await?.pop().filter(is_expected);
+            let mut earlier = self.own_history(release).await?;
+            let revision = earlier.pop().filter(is_expected);
             let mut revision =
                 revision.ok_or_else(|| Error::conflict("another run has finished it meanwhile. Try again"))?;
             let found = self.inventory(release, &revision.objects(), &[]).await?;
@@ -45,9 +56,9 @@ impl Cluster {
             resume::decide(&mut revision, data, options, &self.commands(release))?;
             if unfinished.is_desired {
                 resume::add_wait(&mut revision, options);
-            }
-            if let Some(warning) = resume::add_backup(&mut revision, options) {
-                self.options.step(&format!("warning: {warning}"));
+                if let Some(warning) = resume::add_backup(&mut revision, options) {
+                    self.options.step(&format!("warning: {warning}"));
+                }
             }
             let delete =
                 self.commands(release).kubectl(&format!("delete secret {}", secret_name(release, revision.number)));
@@ -60,7 +71,11 @@ impl Cluster {
             if let Some(reason) = found.closed.filter(|_| !loads_backup && !options.keep_clients_away) {
                 self.options.step(&format!("warning: {}", opening_warning(reason, &self.commands(release))));
             }
-            let run = Box::pin(Run::new(self, release, options, revision, None).resume());
+            let run = Box::pin(async {
+                let mut run = Run::new(self, release, options, revision, earlier);
+                run.resume().await?;
+                if unfinished.is_desired { run.finish_application().await } else { run.end_before_application().await }
+            });
             self.with_clients((release, options), loads_backup, run).await
         };
         self.lock(release).hold(work).await

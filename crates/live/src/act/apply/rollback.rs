@@ -3,10 +3,11 @@
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::judge::change::Desired;
-use crate::observe::revision::{Revision, RevisionStatus, last_success};
+use crate::observe::revision::{Revision, last_success, rollback_target};
 
 impl Cluster {
-    /// Returns the state of an earlier revision, for a rollback. Without a number, that is the last success before the newest one.
+    /// Returns the state of an earlier revision, for a rollback. Without a number, that is the last success before the newest one,
+    /// or the target of a rollback that hasn't succeeded yet.
     ///
     /// # Errors
     /// If there is no such revision, or it was copied from another namespace.
@@ -47,10 +48,8 @@ impl Cluster {
 }
 
 fn choose(history: &[Revision], number: Option<u32>) -> Option<&Revision> {
-    let (newest, earlier) = history.split_last()?;
-    // An interrupted rollback is run again with the same command.
-    let interrupted = newest.journal.as_ref().filter(|_| newest.status == RevisionStatus::Unfinished);
-    match number.or_else(|| interrupted?.rollback_to) {
+    let (_, earlier) = history.split_last()?;
+    match number.or_else(|| rollback_target(history)) {
         Some(number) => history.iter().find(|revision| revision.number == number),
         None => last_success(earlier),
     }
@@ -58,8 +57,8 @@ fn choose(history: &[Revision], number: Option<u32>) -> Option<&Revision> {
 
 #[cfg(test)]
 mod tests {
-    use super::RevisionStatus::{Failed, Succeeded, Unfinished};
     use super::*;
+    use crate::observe::revision::RevisionStatus::{Failed, Succeeded, Unfinished};
     use crate::observe::revision::{Journal, examples};
 
     #[test]

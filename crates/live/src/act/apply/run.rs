@@ -7,16 +7,16 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use rqchart::Manifest;
 use rqchart::internal::parts::{Hook, take_hooks};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart_core::plan::Action;
+use rqchart_core::plan::{Action, ObjectRef};
 
 use crate::act::clients::Position;
+use crate::act::hooks::Patience;
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{manifest, runs_rqlite};
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::judge::change::ApplyOptions;
-use crate::judge::change::application::is_hook;
 use crate::observe::gather::LiveObservation;
 use crate::observe::observation::Observation;
 use crate::observe::revision::{Journal, Revision, RevisionStatus};
@@ -30,26 +30,22 @@ pub(super) struct Run<'a> {
     pub(super) journal: Journal,
     /// The cluster and its position at a backup that must have all rows, until a step changes the cluster.
     pub(super) backed_up: Option<(Release, Position)>,
-    /// An interrupted revision that this one replaces.
-    replaced: Option<Revision>,
+    /// The revisions before this one.
+    pub(super) earlier: Vec<Revision>,
     is_stored: bool,
-    /// Whether a hook may have changed the data.
-    pub(super) has_run_hooks: bool,
+    /// The workloads that the last step has waited for in vain.
+    pub(super) unready: Vec<ObjectRef>,
 }
 
 impl<'a> Run<'a> {
-    /// `last` is the revision before a new one.
     pub(super) fn new(
         cluster: &'a Cluster,
         release: &'a str,
         options: &'a ApplyOptions,
         mut revision: Revision,
-        last: Option<&Revision>,
+        earlier: Vec<Revision>,
     ) -> Self {
         let journal = revision.journal.take().unwrap_or_default();
-        let replaced = last.filter(|last| last.status == RevisionStatus::Unfinished).cloned();
-        let has_run_hooks = journal.steps.iter().take(journal.done).flat_map(|step| &step.actions).any(is_hook)
-            || journal.goes_back && revision.pending_hooks.is_some() && journal.is_atomic;
         Self {
             cluster,
             release,
@@ -57,44 +53,54 @@ impl<'a> Run<'a> {
             revision,
             journal,
             backed_up: None,
-            replaced,
+            earlier,
             is_stored: false,
-            has_run_hooks,
+            unready: Vec::new(),
         }
     }
 
-    pub(super) async fn resume(mut self) -> Result<Revision> {
+    /// Runs a new revision. The database doesn't change under the hook of an earlier one, unless it needs a repair.
+    pub(super) async fn start(mut self) -> Result<Revision> {
+        let patience = if self.journal.kind.needs_healthy_cluster() { Patience::UntilEnded } else { Patience::None };
+        let ended = self.cluster.end_hooks(self.release, &mut self.earlier, patience).await;
+        ended.map_err(|error| error.and("Nothing was changed"))?;
+        self.finish_database().await?;
+        Box::pin(self.finish_application()).await
+    }
+
+    /// Runs the remaining steps of the database in a stored revision.
+    pub(super) async fn resume(&mut self) -> Result<()> {
         self.is_stored = true;
         self.close_services_again().await?;
         if let Err(error) = self.check_backup_is_current().await {
             return Err(self.end_after(error, RevisionStatus::Failed, "The remaining steps weren't run").await);
         }
-        self.run().await
+        self.finish_database().await
     }
 
-    pub(super) async fn run(mut self) -> Result<Revision> {
-        if self.journal.goes_back {
-            let error = Error::failed(self.revision.failure.clone().unwrap_or_default());
-            return Err(self.revert(error).await);
+    /// Runs the first part. If that fails, the run has ended.
+    async fn finish_database(&mut self) -> Result<()> {
+        if self.journal.kind.is_revert() {
+            return Err(Box::pin(self.resume_revert()).await);
         }
         if self.journal.is_at_application() {
-            return Box::pin(self.finish_application()).await;
+            return Ok(());
         }
         match self.run_steps().await {
             Ok(()) => Box::pin(self.conclude()).await,
-            Err(error) if self.is_stored => Err(self.revert(error).await),
+            Err(error) if self.is_stored => Err(Box::pin(self.revert_database(error)).await),
             Err(error) => Err(error.and("Nothing was changed")),
         }
     }
 
     /// Goes on after the steps of the database. Going back would help neither a volume that doesn't grow nor a pod that was down before.
-    async fn conclude(mut self) -> Result<Revision> {
+    async fn conclude(&mut self) -> Result<()> {
         match self.final_wait().await {
             Ok(pods) => {
                 self.revision.stranded_pods = pods;
                 self.report_init_warnings().await;
                 match Box::pin(self.load_first_backup()).await {
-                    Ok(()) => Box::pin(self.finish_application()).await,
+                    Ok(()) => Ok(()),
                     // The load may have scaled the cluster in, and only this revision can go on from there.
                     Err(error) if self.journal.awaited_backup().is_some() => Err(self.leave_unfinished(error)),
                     Err(error) => Err(self.end_after(error, RevisionStatus::Failed, "The new manifests stay").await),
@@ -140,7 +146,7 @@ impl<'a> Run<'a> {
     }
 
     fn skips_checks_of_nodes(&self) -> bool {
-        self.journal.works_during_outage && !self.journal.goes_back
+        self.journal.kind.works_during_outage() && !self.journal.kind.is_revert()
     }
 
     /// Runs the remaining steps before the one with the index `end`.
@@ -154,7 +160,7 @@ impl<'a> Run<'a> {
             if changes_cluster {
                 self.leave_backed_up_state().await?;
             }
-            if self.journal.before.is_none() && (self.is_stored || changes_cluster) {
+            if self.journal.before.is_none() && (self.is_stored || changes_cluster || is_of_application) {
                 self.journal.before = Some(self.cluster.options.retry(|| self.uids()).await?);
                 self.save_revision().await?;
             }
@@ -167,7 +173,7 @@ impl<'a> Run<'a> {
                     if needs_no_node { work.await } else { cluster.while_nodes_are_up(release, &sets, work).await };
                 result.map_err(|error| error.after(&format!("step {number} failed")))?;
             }
-            (self.journal.done, self.journal.before) = (self.journal.done + 1, None);
+            self.journal.end_step();
         }
         Ok(())
     }
@@ -186,7 +192,7 @@ impl<'a> Run<'a> {
 
     /// Returns the manifests that the steps lead to.
     pub(super) fn objects(&self) -> Vec<Manifest> {
-        let objects = if self.journal.goes_back { &self.journal.previous } else { &self.revision.objects };
+        let objects = if self.journal.kind.is_revert() { &self.journal.previous } else { &self.revision.objects };
         let mut objects = objects.iter().cloned().map(manifest).collect();
         // The run of an older rqchart has its hooks among the objects.
         let hooks = take_hooks(&mut objects);
@@ -233,10 +239,11 @@ impl<'a> Run<'a> {
         let journal = (self.revision.status != RevisionStatus::Succeeded).then(|| self.journal.clone());
         self.cluster.save_revision(self.release, &Revision { journal, ..self.revision.clone() }).await?;
         self.is_stored = true;
-        if let Some(replaced) = self.replaced.take() {
-            let failure = Some(format!("it was interrupted, and revision {} has replaced it", self.revision.number));
-            let replaced = Revision { status: RevisionStatus::Failed, failure, ..replaced };
-            self.cluster.save_revision(self.release, &replaced).await?;
+        if let Some(replaced) = self.earlier.last_mut().filter(|last| last.status == RevisionStatus::Unfinished) {
+            replaced.status = RevisionStatus::Failed;
+            replaced.failure =
+                Some(format!("it was interrupted, and revision {} has replaced it", self.revision.number));
+            self.cluster.save_revision(self.release, replaced).await?;
         }
         Ok(())
     }
@@ -268,17 +275,32 @@ impl<'a> Run<'a> {
             error =
                 error.and(&format!("The data from before the change is in {}, and may be only there", file.display()));
             error = error.and(&self.cluster.commands(self.release).load_advice(file));
-        } else if let Some(file) = &self.journal.backup {
-            error = error.and(&format!("A backup from before the change is in {}", file.display()));
-            if self.has_run_hooks {
-                let restore = self.cluster.commands(self.release).restore_file(file);
-                error = error.and(&format!("This undoes the hooks, and all writes since that backup: {restore}"));
-            }
+        } else {
+            error = self.with_backups(error);
         }
         match self.end(status).await {
             Ok(()) => error,
             Err(other) => error.and(&format!("The revision still counts as unfinished: {other}")),
         }
+    }
+
+    /// Names the backups from before this run and from before the failures that precede it.
+    fn with_backups(&self, mut error: Error) -> Error {
+        let record = &self.revision.application;
+        if let Some(file) = &record.earlier_backup {
+            error = error.and(&format!("A backup from before the first failed attempt is in {}", file.display()));
+        }
+        if let Some(file) = &self.journal.backup {
+            let time = if record.earlier_backup.is_some() { "this attempt" } else { "the change" };
+            error = error.and(&format!("A backup from before {time} is in {}", file.display()));
+        }
+        if record.has_run_hooks()
+            && let Some(file) = record.earlier_backup.as_ref().or(self.journal.backup.as_ref())
+        {
+            let restore = self.cluster.commands(self.release).restore_file(file);
+            error = error.and(&format!("This undoes the hooks, and all writes since its backup: {restore}"));
+        }
+        error
     }
 
     /// Returns the cluster that a StatefulSet belongs to, as it is now.

@@ -6,14 +6,16 @@ use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::parts::Hook;
 
-use crate::act::hooks::HookRun;
+use crate::act::hooks::Patience;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::reference;
 use crate::error::{Error, Result, answered};
 use crate::observe::inventory::is_same;
-use crate::observe::revision::{DeletionProgress, Revision, running_application, secret_name};
+use crate::observe::revision::application::{HookState, applied_application};
+use crate::observe::revision::{DeletionProgress, Revision, RevisionStatus, applied_revisions, secret_name};
 
-pub(super) const PRE_DELETE: &str = "pre-delete";
+pub(super) use crate::observe::revision::PRE_DELETE;
+
 pub(super) const POST_DELETE: &str = "post-delete";
 /// How long an election may take.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -27,7 +29,11 @@ pub(super) struct DeleteHooks {
 
 impl DeleteHooks {
     pub(super) fn new(history: &[Revision]) -> Self {
-        let revision = running_application(history).cloned();
+        let mut revision = applied_application(history).or_else(|| applied_revisions(history).next_back()).cloned();
+        if let Some((revision, last)) = revision.as_mut().zip(history.last()) {
+            // The data may have changed since a deletion that was given up.
+            revision.deletion.take_if(|progress| revision.number < last.number && progress.time < last.time);
+        }
         Self { manifests: revision.as_ref().map(Revision::hooks).unwrap_or_default(), revision }
     }
 
@@ -79,20 +85,28 @@ impl Cluster {
         }))
     }
 
+    /// Ends an unfinished upgrade of the application, so that nothing of it starts any more.
+    pub(super) async fn end_upgrade(&self, release: &str) -> Result<()> {
+        let mut history = self.own_history(release).await?;
+        history.retain(|revision| revision.deletion.is_none()); // this deletion goes on with its own hook
+        self.end_hooks(release, &mut history, Patience::UntilEnded).await?;
+        let Some(mut last) = history.pop().filter(Revision::is_at_application) else { return Ok(()) };
+        last.status = RevisionStatus::Failed;
+        last.failure = Some("it was interrupted, and a deletion has ended it".to_owned());
+        self.save_revision(release, &last).await
+    }
+
     /// Runs the remaining hooks of an event. Returns whether the event has any.
     pub(super) async fn run_delete_hooks(&self, release: &str, hooks: &mut DeleteHooks, event: &str) -> Result<bool> {
         let is_due = |(other, hook): (&str, Hook<'_>)| (other == event).then(|| hook.0.clone());
         let remaining: Vec<_> = hooks.remaining().into_iter().filter_map(is_due).collect();
         let DeleteHooks { revision: Some(revision), manifests } = hooks else { return Ok(false) };
-        let ordered = Hook::of_event(manifests, event);
-        if ordered.is_empty() {
+        if Hook::of_event(manifests, event).is_empty() {
             return Ok(false);
         }
         let mut progress = revision.deletion.clone().unwrap_or(DeletionProgress { time: Timestamp::now(), done: 0 });
-        let applied = [revision.objects(), manifests.clone()].concat();
-        let guard = self.options.retry(|| self.guard(release, &applied, &[])).await?;
-        let run =
-            HookRun { cluster: self, release, guard, hooks: ordered, id: format!("{event} at {}", progress.time) };
+        let mut run = self.hook_run(release, revision, event).await?;
+        run.id = progress.hook_run_id(event);
         for hook in remaining.iter().map(Hook) {
             self.options.step(&format!("Running the {event} hook {}", reference(hook.0)));
             self.save_progress(release, revision, Some(progress.clone())).await?;
@@ -108,8 +122,13 @@ impl Cluster {
             if error.is_transport_error() {
                 return Err(error);
             }
-            if let Some(stop) = run.way_to_stop(hook).await {
-                return Err(error.and(&format!("It still runs, and the same command waits for it. {stop}")));
+            match run.end(hook, Patience::WhileStarting).await {
+                Err(reason) => return Err(error.and(&format!("The same command waits for it, because {reason}"))),
+                Ok(HookState::Succeeded) => {
+                    progress.done += 1;
+                    continue;
+                }
+                Ok(_) => {}
             }
             // The next attempt begins with the first hook of this event.
             let done = Hook::of_event(manifests, PRE_DELETE).len();

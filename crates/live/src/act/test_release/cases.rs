@@ -88,7 +88,7 @@ impl Cases<'_> {
                     return skipped(&format!("the application isn't tested, because {reason}"));
                 }
                 let workloads = Parts::read(&three.objects).application.into_iter().filter(|it| can_be_awaited(it));
-                self.cluster.wait_for_workloads(&workloads.cloned().collect::<Vec<_>>()).await?;
+                self.cluster.wait_for_workloads(&workloads.cloned().collect::<Vec<_>>(), &three.objects).await?;
             }
             Case::FollowerFails => self.fail(false).await?,
             Case::LeaderFails => self.fail(true).await?,

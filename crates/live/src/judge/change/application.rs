@@ -1,176 +1,223 @@
-//! Decides which hooks a run has, and which workloads of the application it waits for.
+//! Decides the second part of a run: the hooks, the manifests of the application, and the wait for its workloads.
+
+mod events;
+pub(crate) mod failure;
+
+use std::path::PathBuf;
 
 use rqchart::Manifest;
-use rqchart::internal::parts::{ApplicationChange, Parts};
+use rqchart::internal::parts::{Hook, Parts, PasswordChange};
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ApplicationSteps;
-use rqchart_core::plan::{Action, ConsequenceKind, Fate, ObjectChange, ObjectRef, Plan};
-use rqchart_core::topology::checksum;
+use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan};
 
-use super::desired::Desired;
+use super::Request;
 use super::differences::change_of;
 use super::options::ApplyOptions;
-use crate::connect::kubernetes::runs_rqlite;
+use crate::connect::kubernetes::ordinal;
 use crate::judge::workloads::can_be_awaited;
-use crate::observe::inventory::is_same;
-use crate::observe::revision::{PendingHooks, Revision, RevisionStatus, last_success};
+use crate::observe::inventory::{Inventory, is_same};
+use crate::observe::revision::application::{ApplicationRecord, Applied, Event, HookRecord, applied_application};
+use crate::observe::revision::{Revision, RevisionStatus, next_number};
+use events::Events;
 
-/// The hooks that are due.
-pub(super) struct DueHooks {
-    /// `install`, `upgrade` or `rollback`.
-    operation: &'static str,
-    /// What the revision stores until they have succeeded.
-    pending: PendingHooks,
+/// What the application needs, before it is known whether the run is a repair.
+pub(super) struct ApplicationPart<'a> {
+    request: &'a Request<'a>,
+    applied: Applied,
+    /// The checksum of the desired application.
+    checksum: String,
+    events: Events,
+    /// The changes of all objects.
+    changes: Vec<ObjectChange>,
+    /// The objects that wait for this part.
+    pub(super) held: Vec<ObjectRef>,
 }
 
-impl DueHooks {
-    /// `plan` is that of the whole change.
-    pub(super) fn find(
-        desired: &Desired,
-        history: &[Revision],
-        change: ApplicationChange<'_>,
-        plan: &Plan,
-    ) -> Option<Self> {
-        if desired.hooks.is_empty() || desired.skips_hooks {
-            return None;
-        }
-        let is_new = plan.consequences.iter().any(|it| it.id == ConsequenceKind::FirstInstall);
-        let has_database = change.old.iter().any(runs_rqlite);
-        let is_install = history.first().map_or(!has_database, |first| first.is_install);
-        let pending = match last_hooks(history) {
-            Some(last) if !is_new => last,
-            _ if is_new || is_install => PendingHooks { is_install: true, ..PendingHooks::default() },
-            // Another tool has applied the release.
-            _ if change.changes_application(&plan.objects) => PendingHooks::default(),
-            _ => return None,
+/// The second part as a run gets it.
+#[derive(Default)]
+pub(crate) struct ApplicationRun {
+    /// How many of the plan's last steps it has.
+    pub(super) steps: usize,
+    pub(super) record: ApplicationRecord,
+    /// The workloads to wait for if the plan has no steps. That alone needs no confirmation and no revision.
+    pub(crate) awaited: Vec<ObjectRef>,
+}
+
+impl<'a> ApplicationPart<'a> {
+    /// `whole` is the plan for all objects.
+    pub(super) fn find(request: &'a Request<'a>, whole: &Plan) -> Self {
+        let checksum = request.desired.application_checksum();
+        let applied = events::applied_version(request, whole, &checksum);
+        let is_changed = checksum != applied.checksum;
+        let events = events::find(request, &applied, is_changed);
+        let only_puts_back = !is_changed && events.now.is_empty() && request.only_puts_back(whole);
+        // In a pause, the application stops together with the database.
+        let held = if request.desired.is_paused() || only_puts_back {
+            Vec::new()
+        } else {
+            let first = events.now.iter().find(|event| event.is_before_application());
+            request.sides().waiting_objects(&whole.objects, first.map_or("", |event| event.name()))
         };
-        let is_current =
-            history.last().is_some_and(|it| it.status == RevisionStatus::Succeeded && desired.is_stored_in(it));
-        let operation = match desired.rollback_to {
-            _ if pending.is_install => "install",
-            Some(_) if !is_current => "rollback",
-            None if pending.last_checksum != application_checksum(&desired.objects, &desired.hooks) => "upgrade",
-            _ => return None,
-        };
-        Some(Self { operation, pending })
+        Self { request, applied, checksum, events, changes: whole.objects.clone(), held }
     }
 
-    /// Returns their steps. There are none in a pause, and with `no_hooks`.
-    pub(super) fn steps(&self, change: ApplicationChange<'_>, options: &ApplyOptions) -> ApplicationSteps {
-        if options.no_hooks || change.new.iter().any(Manifest::is_paused) {
-            return ApplicationSteps::default();
+    /// Adds its steps after those of the database.
+    pub(super) fn add_to(self, plan: &mut Plan, is_repair: bool, warnings: &mut Vec<String>) -> ApplicationRun {
+        let Request { desired, facts, .. } = self.request;
+        let is_mere_repair = is_repair && self.checksum == self.applied.checksum && !desired.forces_hooks;
+        let mut next = Applied { revision: Some(next_number(&facts.history)), ..self.applied.clone() };
+        let mut steps = ApplicationSteps::default();
+        if desired.is_paused() {
+            warnings.extend(self.pause_warning());
+            if desired.forces_hooks && !next.needs_install() {
+                next.due.extend(&self.events.now);
+            }
+        } else if is_mere_repair {
+            warnings.extend(self.repair_warning());
+        } else {
+            warnings.extend(self.rollback_warnings());
+            next.checksum.clone_from(&self.checksum);
+            next.due.clone_from(&self.events.later);
+            steps = self.steps();
         }
-        let backs_up = options.back_up_before_hooks && !self.pending.is_install;
-        ApplicationSteps { backs_up, ..change.hook_steps(self.operation) }
+        let sides = self.request.sides();
+        sides.plan_application(&self.held, &mut steps, &|old, new| self.request.plan(old, new));
+        let has_changes = steps.held.iter().chain([&*plan]).any(|plan| !plan.steps.is_empty());
+        let only_waits = !has_changes && steps.events().next().is_none();
+        let awaited = if only_waits { std::mem::take(&mut steps.awaited) } else { Vec::new() };
+        let steps = steps.add_to(plan);
+        if !desired.hooks.is_empty() {
+            let old = applied_application(&facts.history).map(|revision| revision.objects_and_hooks().1);
+            plan.objects.extend(sides.hook_changes(&old.unwrap_or_default()));
+        }
+        ApplicationRun { steps, record: self.record(plan, next), awaited }
     }
 
-    /// Returns a warning if a pause changes the application ahead of its hooks. Templates may scale it for the pause.
-    pub(super) fn pause_warning(&self, change: ApplicationChange<'_>, plan: &Plan) -> Option<String> {
-        if !change.new.iter().any(Manifest::is_paused) || change.hook_steps(self.operation).before.hooks.is_empty() {
-            return None;
+    fn steps(&self) -> ApplicationSteps {
+        let Request { desired, options, facts, starts_over, .. } = self.request;
+        let is_job_with = |object: &Manifest, condition| {
+            let is_kept = change_of(&self.changes, object) != Some(Fate::Replaced);
+            object.kind == "Job"
+                && is_kept
+                && facts.found.find(object).is_some_and(|live| live.has_condition(condition))
+        };
+        let mut failed_jobs = Parts::read(&facts.planned).application;
+        failed_jobs.retain(|object| is_job_with(object, "Failed"));
+        let mut awaited = awaited(&desired.objects, options);
+        awaited.retain(|object| !is_job_with(object, "Complete"));
+        let has_data = !self.applied.needs_install() || !starts_over && !facts.found.claims.is_empty();
+        let events: Vec<_> = self.events.now.iter().map(|event| event.name()).collect();
+        ApplicationSteps {
+            backs_up: options.back_up_before_hooks && has_data,
+            failed_jobs: failed_jobs.into_iter().map(Manifest::reference).collect(),
+            awaited: awaited.into_iter().map(Manifest::reference).collect(),
+            ..self.request.sides().hook_steps(&events)
         }
+    }
+
+    fn record(self, plan: &Plan, next: Applied) -> ApplicationRecord {
+        let Request { desired, facts, .. } = self.request;
+        let hooks = plan.steps.iter().flat_map(|step| &step.actions).filter_map(HookRecord::new).collect();
+        let is_continued = |last: &&Revision| {
+            let has_same_data = !facts.found.claims.is_empty() && !desired.forces_hooks;
+            has_same_data && last.is_at_application() && last.application.wanted_checksum() == self.checksum
+        };
+        ApplicationRecord {
+            forces_hooks: desired.forces_hooks,
+            continues: facts.history.last().filter(is_continued).map(|last| last.number),
+            earlier_backup: facts.history.last().and_then(backup_before_failure),
+            ..ApplicationRecord::begin(self.applied, next, hooks)
+        }
+    }
+
+    /// Warns if a pause changes the application ahead of its hooks. Templates may scale it for the pause.
+    fn pause_warning(&self) -> Option<String> {
+        if self.request.desired.forces_hooks {
+            return Some("no hooks run during a pause. They run when it ends".to_owned());
+        }
+        self.events.now.iter().find(|event| event.is_before_application())?;
         let is_scaled = |it: &ObjectChange| matches!(&it.fields[..], [field] if field.path == "spec.replicas");
-        let others: Vec<_> = plan.objects.iter().filter(|it| !is_scaled(it)).cloned().collect();
-        change.changes_application(&others).then(|| {
+        let others: Vec<_> = self.changes.iter().filter(|it| !is_scaled(it)).cloned().collect();
+        self.request.sides().changes_application(&others).then(|| {
             "the application changes, but no hooks run during a pause. So it can reach the database before its migration. \
              If this is an upgrade, do it when you end the pause"
                 .to_owned()
         })
     }
 
-    /// Returns what the new revision stores. `are_left` says whether this run or a later one has hooks to run.
-    pub(super) fn into_pending(self, are_left: bool, options: &ApplyOptions) -> Option<PendingHooks> {
-        if options.no_hooks {
-            return (self.operation != "rollback").then_some(self.pending.skipped());
+    fn repair_warning(&self) -> Option<String> {
+        let has_due_hooks = self.events.now.iter().any(|event| !Event::ROLLBACK.contains(event));
+        has_due_hooks.then(|| waiting_warning("this is a repair"))
+    }
+
+    /// As in Helm, a rollback doesn't bring back the objects that are hooks of an upgrade.
+    fn rollback_warnings(&self) -> Vec<String> {
+        if self.request.desired.rollback_to.is_none() {
+            return Vec::new();
         }
-        are_left.then_some(self.pending)
+        let apply = self.request.facts.commands.rqchart("apply", "--reuse-values");
+        let mut hooks = events::changed_hook_objects(self.request);
+        hooks.retain(|hook| self.events.now.iter().all(|event| !Hook(hook).has_event(event.name())));
+        let warning = |hook: &Manifest| {
+            let hook = hook.reference();
+            format!(
+                "{hook} isn't rolled back, because it is a hook. This runs the hooks of an upgrade afterwards: {apply}"
+            )
+        };
+        hooks.into_iter().map(warning).collect()
     }
 }
 
-impl PendingHooks {
-    /// As in Helm, an install without its hooks is over, and the next change is an upgrade.
-    pub(crate) fn skipped(self) -> Self {
-        Self { is_install: false, ..self }
+/// Returns the backup from before the hooks of a revision and of the failures before it, unless it has succeeded.
+fn backup_before_failure(revision: &Revision) -> Option<PathBuf> {
+    if revision.status == RevisionStatus::Succeeded {
+        return None;
     }
+    let record = &revision.application;
+    let own = if record.has_run_hooks() { revision.journal.as_ref()?.backup.as_ref() } else { None };
+    record.earlier_backup.as_ref().or(own).cloned()
 }
 
-/// Returns what is known about the last revision whose hooks ran.
-fn last_hooks(history: &[Revision]) -> Option<PendingHooks> {
-    let counts = |revision: &&Revision| match revision.status {
-        RevisionStatus::Succeeded => true,
-        RevisionStatus::Reverted => false,
-        RevisionStatus::Unfinished | RevisionStatus::Failed => !revision.hooks.is_empty(),
-    };
-    let last = history.iter().rfind(counts)?;
-    let (objects, hooks) = last.objects_and_hooks();
-    let own = || PendingHooks { is_install: false, last_checksum: application_checksum(&objects, &hooks) };
-    Some(last.pending_hooks.clone().unwrap_or_else(own))
-}
-
-/// The order of objects and of their keys doesn't count.
-fn application_checksum(objects: &[Manifest], hooks: &[Manifest]) -> String {
-    let text = |manifest: &Manifest| {
-        let mut object = manifest.object.clone();
-        object.sort_all_objects();
-        object.to_string()
-    };
-    let mut texts: Vec<_> = Parts::read(objects).application.into_iter().chain(hooks).map(text).collect();
-    texts.sort();
-    checksum(texts.iter().map(String::as_str))
-}
-
-pub(super) fn has_hooks(steps: &ApplicationSteps) -> bool {
-    !(steps.before.hooks.is_empty() && steps.after.hooks.is_empty())
-}
-
-/// Returns the workloads that a run waits for: those that it changes, and those that a failed run has changed.
-pub(super) fn awaited(
-    objects: &[Manifest],
-    history: &[Revision],
-    changes: &[ObjectChange],
-    options: &ApplyOptions,
-) -> Vec<ObjectRef> {
+/// Returns the workloads that the options want to be ready.
+pub(super) fn awaited<'a>(objects: &'a [Manifest], options: &ApplyOptions) -> Vec<&'a Manifest> {
     if !(options.wait || options.wait_for_jobs || options.atomic) || objects.iter().any(Manifest::is_paused) {
         return Vec::new();
     }
-    let has_failed =
-        history.last().is_some_and(|it| matches!(it.status, RevisionStatus::Failed | RevisionStatus::Unfinished));
-    let working = last_success(history).map(Revision::objects).unwrap_or_default();
-    let is_new = |workload: &Manifest| has_failed && working.iter().all(|old| old.object != workload.object);
-    let is_awaited = |workload: &&Manifest| {
-        can_be_awaited(workload)
-            && (workload.kind != "Job" || options.wait_for_jobs)
-            && (change_of(changes, workload).is_some() || is_new(workload))
-    };
-    Parts::read(objects).application.into_iter().filter(is_awaited).map(Manifest::reference).collect()
+    let mut workloads = Parts::read(objects).application;
+    workloads.retain(|workload| can_be_awaited(workload) && (workload.kind != "Job" || options.wait_for_jobs));
+    workloads
 }
 
-/// Whether one of some changes is about a new object of the database.
-pub(super) fn changes_database(changes: &[ObjectChange]) -> bool {
-    changes.iter().any(|change| change.change != Fate::Removed && !change.is_application())
-}
-
-/// Returns the objects of the database from one state, with those of the application from another.
-pub(crate) fn with_application_of(state: &[Manifest], other: &[Manifest]) -> Vec<Manifest> {
-    let database = Parts::read(state).database;
-    let mut application = Parts::read(other).application;
-    application.retain(|object| database.iter().all(|it| !is_same(it, object)));
-    let mut objects: Vec<_> = database.into_iter().chain(application).cloned().collect();
-    objects.sort_by_key(|object| rqchart_core::kinds::install_rank(&object.kind));
+/// Returns the live objects and pods, without the health of the application's StatefulSets. A plan would take a broken one for a
+/// broken database.
+pub(super) fn without_health(found: &Inventory) -> Vec<Manifest> {
+    let mut sets = Parts::read(&found.objects).application;
+    sets.retain(|object| object.kind == "StatefulSet");
+    let mut objects = found.objects.clone();
+    for object in objects.iter_mut().filter(|object| sets.iter().any(|set| is_same(set, object))) {
+        object.object["status"].take();
+    }
+    objects.extend(
+        found.pods.iter().filter(|pod| sets.iter().all(|set| ordinal(&set.name, &pod.name).is_none())).cloned(),
+    );
     objects
 }
 
+/// Returns the objects of the database from one state, with those of the application from another. Passwords follow the database.
+pub(super) fn with_application_of(state: &[Manifest], other: &[Manifest]) -> Vec<Manifest> {
+    let passwords = PasswordChange::read(other, state);
+    let mut objects = Parts::read(state).database;
+    for object in Parts::read(other).application {
+        if objects.iter().all(|it| !is_same(it, object)) {
+            objects.push(state.iter().find(|it| is_same(it, object) && passwords.needs(object, it)).unwrap_or(object));
+        }
+    }
+    objects.sort_by_key(|object| rqchart_core::kinds::install_rank(&object.kind));
+    objects.into_iter().cloned().collect()
+}
+
 /// Returns the warning of a run that leaves its hooks to the next one. `reason` follows "because".
-pub(crate) fn waiting_warning(reason: &str, held: &[ObjectRef]) -> String {
-    let names: Vec<_> = held.iter().map(ToString::to_string).collect();
-    let objects = if names.is_empty() { String::new() } else { format!(", and changes {}", names.join(", ")) };
-    format!("no hooks run, because {reason}. The next apply runs them{objects}")
-}
-
-pub(crate) fn is_hook(action: &Action) -> bool {
-    is_hook_of(action, "")
-}
-
-/// Whether it runs a hook of an event with this prefix.
-pub(crate) fn is_hook_of(action: &Action, prefix: &str) -> bool {
-    matches!(action, Action::RunHook { event, .. } if event.starts_with(prefix))
+pub(crate) fn waiting_warning(reason: &str) -> String {
+    format!("no hooks run, because {reason}. The next apply runs them, and changes the objects that wait for them")
 }

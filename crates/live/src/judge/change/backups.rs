@@ -10,7 +10,7 @@ use rqchart::internal::{restored_object, uploaders};
 use rqchart_core::plan::{Action, Condition, Plan};
 
 use super::differences::final_step;
-use super::facts::Data;
+use super::facts::{Data, Facts};
 use super::ids::{BACKUP_NOT_LOADED, UPLOAD_LOST};
 use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
@@ -93,15 +93,12 @@ pub(crate) fn unloaded_backup(history: &[Revision]) -> Option<(u32, &Path)> {
 }
 
 /// Returns a warning about such a backup, or an obstacle if the database may be empty.
-pub(super) fn check_unloaded(
-    (number, file): (u32, &Path),
-    data: Data,
-    commands: &Commands,
-) -> Result<String, Obstacle> {
+pub(super) fn check_unloaded(Facts { history, data, commands, .. }: &Facts) -> Result<Option<String>, Obstacle> {
+    let Some(((number, file), data)) = unloaded_backup(history).zip(*data) else { return Ok(None) };
     let failure = format!("revision {number} has failed before it loaded its backup {}", file.display());
     let restore = commands.restore_file(file);
     let advice = match data {
-        Data::Written => return Ok(format!("{failure}. This change doesn't load it")),
+        Data::Written => return Ok(Some(format!("{failure}. This change doesn't load it"))),
         Data::Empty => format!(", and the database is empty. This loads it: {restore}"),
         Data::InitialRows => {
             format!(", and the database has only the rows of initSql or restore. This loads it: {restore}")

@@ -7,9 +7,10 @@ use rqchart::plan::as_applied;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate, Plan, Step};
 use serde_json::Value;
 
-use super::application::with_application_of;
+use super::application::{ApplicationRun, with_application_of};
 use super::desired::Desired;
 use super::differences::change_of;
+use super::facts::Facts;
 use super::ids::{BACKUP_NOT_LOADED, UNHEALTHY, UPLOAD_LOST};
 use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
@@ -17,7 +18,9 @@ use crate::connect::kubernetes::{of_kind, ordinal};
 use crate::error::{Error, Result};
 use crate::observe::inventory::Inventory;
 use crate::observe::owner::Owner;
-use crate::observe::revision::{FirstBackup, Journal, PendingHooks, Revision, RevisionStatus, Task, last_success};
+use crate::observe::revision::{
+    FirstBackup, Journal, Repair, Revision, RevisionStatus, RunKind, Task, last_working_database, next_number,
+};
 
 /// A planned and checked change. Nothing has changed yet.
 #[non_exhaustive]
@@ -38,18 +41,11 @@ pub struct Change {
     pub(crate) leftovers: Vec<Manifest>,
     /// See [`Journal::kept`].
     pub(super) kept: Vec<Value>,
-    /// Whether the cluster is broken before the change.
-    pub(crate) repairs: bool,
-    /// Whether it needs no healthy cluster: see [`during_outage`](super::during_outage).
-    pub(crate) works_during_outage: bool,
-    /// See [`Journal::has_moved_volumes`].
-    pub(super) has_moved_volumes: bool,
+    pub(crate) time: Timestamp,
+    pub(crate) kind: RunKind,
     /// The backup that the last step of the database loads.
     pub(super) first_backup: Option<FirstBackup>,
-    /// How many of the plan's last steps are those of the application.
-    pub(super) application_steps: usize,
-    /// See [`Revision::pending_hooks`].
-    pub(super) pending_hooks: Option<PendingHooks>,
+    pub(crate) application: ApplicationRun,
 }
 
 impl std::fmt::Debug for Change {
@@ -59,6 +55,26 @@ impl std::fmt::Debug for Change {
 }
 
 impl Change {
+    /// Returns a change of a healthy release with only the steps of a plan.
+    pub(super) fn new(plan: Plan, desired: &Desired, options: &ApplyOptions, facts: Facts) -> Self {
+        Self {
+            plan,
+            owner: facts.found.owner.clone(),
+            obstacles: Vec::new(),
+            warnings: facts.warnings,
+            desired: desired.clone(),
+            options: options.clone(),
+            history: facts.history,
+            found: facts.found,
+            leftovers: Vec::new(),
+            kept: facts.kept,
+            time: facts.time,
+            kind: RunKind::Change,
+            first_backup: None,
+            application: ApplicationRun::default(),
+        }
+    }
+
     /// Returns whether the release has no StatefulSet yet.
     pub fn is_install(&self) -> bool {
         of_kind(&self.found.objects, "StatefulSet").is_empty()
@@ -90,7 +106,9 @@ impl Change {
     /// Adds the obstacles that the options don't allow.
     pub(crate) fn refuse(&mut self, obstacles: impl IntoIterator<Item = Obstacle>) {
         for obstacle in obstacles {
-            self.repairs |= obstacle.id == UNHEALTHY;
+            if obstacle.id == UNHEALTHY && self.kind.needs_healthy_cluster() {
+                self.kind = RunKind::Repair(Repair::Pods);
+            }
             if !(obstacle.can_be_allowed && self.options.allows(obstacle.id) || self.obstacles.contains(&obstacle)) {
                 self.obstacles.push(obstacle);
             }
@@ -119,21 +137,19 @@ impl Change {
         let is_new =
             now.first_backup != self.first_backup || now.options.first_copy.is_some() && now.first_backup.is_none();
         now.obstacles.retain(|it| is_new && [BACKUP_NOT_LOADED, UPLOAD_LOST].contains(&it.id));
-        now.check_allowed().map(|()| Self { repairs: self.repairs, ..now })
+        now.check_allowed().map(|()| Self { kind: self.kind, ..now })
     }
 
     /// Returns the steps without the load of the first backup.
     fn steps(&self) -> Vec<&Step> {
-        let (database, application) = self.plan.steps.split_at(self.plan.steps.len() - self.application_steps);
+        let (database, application) = self.plan.steps.split_at(self.plan.steps.len() - self.application.steps);
         database[..database.len() - self.first_backup.iter().len()].iter().chain(application).collect()
     }
 
-    /// Returns the hooks that its steps run.
+    /// Returns the hooks that its steps run, in their order.
     pub(crate) fn hooks(&self) -> Vec<&Manifest> {
-        let runs = |object: &&Manifest| {
-            self.actions().any(|action| matches!(action, Action::RunHook { hook, .. } if object.is_named_by(hook)))
-        };
-        self.desired.hooks.iter().filter(runs).collect()
+        let records = self.application.record.hooks.iter();
+        records.filter_map(|record| self.desired.hooks.iter().find(|hook| hook.is_named_by(&record.hook))).collect()
     }
 
     /// Returns the newest revision, if this changes nothing about it.
@@ -143,28 +159,37 @@ impl Change {
                 && last.stranded_pods.is_empty()
                 && last.copied_from.is_none()
                 && last.deletion.is_none()
+                && self
+                    .application
+                    .record
+                    .next
+                    .as_ref()
+                    .is_some_and(|next| next.has_same_hooks(&last.application.applied))
                 && self.plan.steps.is_empty()
                 && self.desired.is_stored_in(last)
                 && last.chart == self.desired.chart
         })
     }
 
+    /// Returns the state that a revert of the database leads to. It leaves the application as it is.
+    fn previous(&self) -> Vec<Manifest> {
+        let live = as_applied(&self.found.all(), &self.desired.objects);
+        if self.kind != RunKind::Repair(Repair::Pods) && !self.is_install() {
+            return live;
+        }
+        let working = last_working_database(&self.history).filter(|revision| revision.copied_from.is_none());
+        working.map(|revision| with_application_of(&revision.objects_and_hooks().0, &live)).unwrap_or_default()
+    }
+
     /// Returns the new revision, before its first step.
-    pub(crate) fn revision(&self, time: Timestamp) -> Revision {
+    pub(crate) fn revision(&self) -> Revision {
         let is_new = self.is_install();
-        let is_atomic = self.options.atomic && self.application_steps > 0;
-        let last = last_success(&self.history).filter(|revision| revision.copied_from.is_none());
-        let working = || last.map(|revision| revision.objects_and_hooks().0).unwrap_or_default();
-        let live = || as_applied(&self.found.all(), &self.desired.objects);
-        let previous = match self.history.last().map(|newest| newest.status) {
-            _ if self.repairs && !self.works_during_outage || is_new => working(),
-            // The application of a failed run is no state to go back to.
-            Some(RevisionStatus::Failed | RevisionStatus::Unfinished) if is_atomic && last.is_some() => {
-                with_application_of(&live(), &working())
-            }
-            _ => live(),
-        };
-        let steps: Vec<_> = self.steps().into_iter().map(Task::from).collect();
+        let mut steps: Vec<_> = self.steps().into_iter().map(Task::from).collect();
+        let database_steps = steps.len() - self.application.steps;
+        if !self.application.awaited.is_empty() {
+            steps.push(Task::from(&Step::wait_for_workloads(self.application.awaited.clone())));
+        }
+        let has_application = steps.len() > database_steps;
         let description = match self.desired.rollback_to {
             Some(number) => format!("rollback to {number}"),
             None if is_new => "install".to_owned(),
@@ -172,8 +197,8 @@ impl Change {
             None => "change".to_owned(),
         };
         Revision {
-            number: self.history.last().map_or(1, |last| last.number.saturating_add(1)),
-            time,
+            number: next_number(&self.history),
+            time: self.time,
             status: RevisionStatus::Unfinished,
             description,
             is_install: is_new,
@@ -182,20 +207,20 @@ impl Change {
             values: self.desired.values.clone(),
             objects: self.desired.objects.iter().map(|manifest| manifest.object.clone()).collect(),
             hooks: self.desired.hooks.iter().map(|manifest| manifest.object.clone()).collect(),
-            pending_hooks: self.pending_hooks.clone(),
+            application: self.application.record.clone(),
+            released_pending_hooks: None,
             deletion: None,
             chart: self.desired.chart.clone(),
             journal: Some(Journal {
-                application_from: (self.application_steps > 0).then(|| steps.len() - self.application_steps),
-                is_atomic,
+                application_from: has_application.then_some(database_steps),
+                is_atomic: self.options.atomic && has_application,
                 steps,
-                repairs: self.repairs,
-                works_during_outage: self.works_during_outage,
-                previous: previous.into_iter().map(|manifest| manifest.object).collect(),
+                kind: self.kind,
+                previous: self.previous().into_iter().map(|manifest| manifest.object).collect(),
                 keeps_data: keeps_data(&self.plan),
                 kept: self.kept.clone(),
                 rollback_to: self.desired.rollback_to,
-                has_moved_volumes: self.has_moved_volumes,
+
                 first_backup: self.first_backup.clone(),
                 ..Journal::default()
             }),

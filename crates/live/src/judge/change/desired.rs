@@ -8,6 +8,7 @@ use rqchart_core::plan::Source;
 use serde_json::Value;
 
 use crate::error::{Error, Result};
+use crate::observe::revision::application;
 use crate::observe::revision::{Revision, StoredChart};
 
 /// The desired state of a release. `Debug` doesn't show its values.
@@ -19,6 +20,7 @@ pub struct Desired {
     pub(crate) hooks: Vec<Manifest>,
     /// Whether it is a revision of an rqchart that knew no hooks, so that none may run.
     pub(super) skips_hooks: bool,
+    pub(super) forces_hooks: bool,
     pub(crate) chart: Option<StoredChart>,
     pub(crate) source: Source,
     pub(crate) rollback_to: Option<u32>,
@@ -93,6 +95,7 @@ impl Desired {
             values,
             hooks: take_hooks(&mut objects),
             skips_hooks: false,
+            forces_hooks: false,
             objects,
             chart: None,
             source: Source::Unknown,
@@ -117,6 +120,27 @@ impl Desired {
             one.iter().map(|it| &it.object).eq(other.iter().map(|it| &it.object))
         };
         revision.values == self.values && are_equal(&objects, &self.objects) && are_equal(&hooks, &self.hooks)
+    }
+
+    pub(super) fn is_paused(&self) -> bool {
+        self.objects.iter().any(Manifest::is_paused)
+    }
+
+    pub(super) fn application_checksum(&self) -> String {
+        application::checksum(&self.objects, &self.hooks)
+    }
+
+    /// Whether a revision has left this application to a later run, as the repairs of e726374 do.
+    pub(crate) fn is_missing_after(&self, revision: &Revision) -> bool {
+        !self.is_paused() && revision.application.applied.checksum != self.application_checksum()
+    }
+
+    /// Makes the hooks of an upgrade run although the application hasn't changed, as after the restore of an older backup. A rollback
+    /// runs only its own hooks.
+    #[must_use]
+    #[doc(alias = "run-hooks")]
+    pub fn with_upgrade_hooks(self) -> Self {
+        Self { forces_hooks: self.rollback_to.is_none(), ..self }
     }
 
     /// Says how a shell gets the same manifests, for the steps of another [owner](crate::Owner).

@@ -3,6 +3,7 @@
 //!
 //! Their steps neither check nor delete pods. `final_wait` then waits for the pods that can run.
 
+use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt;
 use rqchart_core::plan::{Action, Condition, ConsequenceKind, Fate, FieldChange, ObjectChange, Plan, PlanVerdict};
@@ -23,7 +24,7 @@ const EXPECTED: [ConsequenceKind; 4] = [
     ConsequenceKind::WritePause,
 ];
 
-pub(crate) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Value]) -> bool {
+pub(crate) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Value], time: Timestamp) -> bool {
     let sets = of_kind(&found.objects, "StatefulSet");
     let has = |kind| plan.consequences.iter().any(|it| it.id == kind);
     let forgets_repair = |set: &&Manifest| {
@@ -42,7 +43,7 @@ pub(crate) fn is_possible(plan: &Plan, found: &Inventory, kept: &[serde_json::Va
             && sets.iter().filter(|set| set.name == object.name).all(keeps_data)
             && object.fields.iter().any(is_parallel)
     };
-    let raises_memory = |field: &FieldChange| BROKEN.into_iter().any(has) && helps_pods(field, &found.pods);
+    let raises_memory = |field: &FieldChange| BROKEN.into_iter().any(has) && helps_pods(field, &found.pods, time);
     let lacks_memory = plan.objects.iter().flat_map(|object| &object.fields).any(raises_memory);
     let adds_memory = |object: &ObjectChange| {
         let may_restart = |set: &&Manifest| is_readers(set) || !set.as_set().template().volume("data").exists();
@@ -187,7 +188,7 @@ mod tests {
             }
             let mut plan = plan_direct(&objects, &wanted, KubeVersion::DEFAULT);
             let found = Inventory::example(objects, Vec::new());
-            assert_eq!(is_possible(&plan, &found, &[]), expected, "{old} to {new}: {plan:#?}");
+            assert_eq!(is_possible(&plan, &found, &[], Timestamp::UNIX_EPOCH), expected, "{old} to {new}: {plan:#?}");
             shorten(&mut plan, false);
             let applies = plan.steps.iter().flat_map(|step| &step.actions).any(|it| matches!(it, Action::Apply { .. }));
             assert!(applies || !expected, "{new}");

@@ -1,5 +1,6 @@
 //! What is known about a release before a change, as plain data.
 
+use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart_core::release::KubeVersion;
 use serde_json::Value;
@@ -11,6 +12,7 @@ use crate::observe::revision::Revision;
 use crate::observe::start_files::OutdatedFile;
 
 pub(crate) struct Facts {
+    pub(crate) time: Timestamp,
     pub(crate) namespace: String,
     pub(crate) commands: Commands,
     pub(crate) version: KubeVersion,
@@ -19,6 +21,8 @@ pub(crate) struct Facts {
     pub(crate) found: Inventory,
     /// The desired manifests, without those that another release has applied too.
     pub(crate) planned: Vec<Manifest>,
+    /// The desired hooks that run no pod and can be read, each with its live object.
+    pub(crate) hook_objects: Vec<(Manifest, Option<Manifest>)>,
     /// See [`Journal::kept`](crate::observe::revision::Journal::kept).
     pub(crate) kept: Vec<Value>,
     /// The StorageClasses, and the volumes of others. `None` if the manifests need none, or they can't be read.

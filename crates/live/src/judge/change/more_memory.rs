@@ -11,12 +11,12 @@ use serde_json::{Value, json};
 use crate::observe::exits::{has_crashed, lacks_memory};
 
 /// Whether a change of a field removes the cause for which one of some pods has ended.
-pub(super) fn helps_pods(field: &FieldChange, pods: &[Manifest]) -> bool {
+pub(super) fn helps_pods(field: &FieldChange, pods: &[Manifest], time: Timestamp) -> bool {
     let mut statuses = pods.iter().map(|pod| pod.as_pod().rqlite_status());
     if adds_large_stacks(field) {
         return statuses.any(has_crashed);
     }
-    raises_memory(field) && statuses.any(|status| lacks_memory(status, Timestamp::now()))
+    raises_memory(field) && statuses.any(|status| lacks_memory(status, time))
 }
 
 /// The first variable of a container adds its whole list.
@@ -72,8 +72,9 @@ mod tests {
         ] {
             let [old, new] = [old, new].map(|values| render(values, &Target::default()).unwrap().objects());
             let plan = plan_direct(&old, &new, KubeVersion::DEFAULT);
-            let helps =
-                |pods: &[Manifest; 1]| plan.objects.iter().flat_map(|it| &it.fields).all(|it| helps_pods(it, pods));
+            let helps = |pods: &[Manifest; 1]| {
+                plan.objects.iter().flat_map(|it| &it.fields).all(|it| helps_pods(it, pods, Timestamp::UNIX_EPOCH))
+            };
             assert_eq!((pods.each_ref().map(helps), plan.verdict), (expected, PlanVerdict::Safe), "{plan:#?}");
         }
     }

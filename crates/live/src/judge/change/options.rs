@@ -25,15 +25,15 @@ pub struct ApplyOptions {
     pub keep_clients_away: bool,
     /// The folder for the backups that steps take. The default is the current one.
     pub backup_folder: PathBuf,
-    /// Whether to save a backup there before the hooks of an upgrade or a rollback.
+    /// Whether to save a backup there before the hooks, unless the database is new.
     pub back_up_before_hooks: bool,
     /// Whether to run no Helm hooks.
     pub no_hooks: bool,
-    /// Whether to wait until the workloads of the application that change are ready, as Helm's `--wait` does.
+    /// Whether to wait until all workloads of the application are ready, as Helm's `--wait` does.
     pub wait: bool,
     /// Whether to wait also until its Jobs have completed. It includes `wait`.
     pub wait_for_jobs: bool,
-    /// Whether to revert the change if those workloads or later hooks fail. It includes `wait`.
+    /// Whether to revert the change if changed workloads or later hooks fail. It includes `wait`.
     pub atomic: bool,
     /// Is called for each manual step, and returns whether it is done. It may block. The default says yes.
     pub confirm: fn(&str) -> bool,

@@ -13,10 +13,10 @@ use super::differences::is_harmless_drift;
 use crate::connect::kubernetes::{is_readers, ordinal, reference, runs_rqlite};
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::release_objects::{has_same_spec_and_data, needed_by, was_applied_as};
-use crate::observe::revision::{Revision, last_success};
+use crate::observe::revision::{Revision, last_working_database};
 
 pub(super) fn only_puts_back(plan: &Plan, found: &Inventory, history: &[Revision], new: &[Manifest]) -> bool {
-    let earlier = last_success(history).map(Revision::objects).unwrap_or_default();
+    let earlier = last_working_database(history).map(Revision::objects).unwrap_or_default();
     let needed = needed_by(&found.objects.iter().filter(|it| runs_rqlite(it)).cloned().collect::<Vec<_>>());
     let manifest_of = |change: &ObjectChange| new.iter().find(|it| reference(it) == change.reference());
     let is_put_back = |change: &&ObjectChange| {

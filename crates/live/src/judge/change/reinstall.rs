@@ -6,6 +6,7 @@
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
+use rqchart::plan::plan_direct;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use super::differences::change_of;
@@ -15,13 +16,13 @@ use crate::error::{Error, Result};
 use crate::judge::outage::{self, Outage};
 use crate::observe::inventory::Inventory;
 use crate::observe::observation::{Fault, Observation, Phase, SeenPod};
-use crate::observe::revision::{Revision, last_success};
+use crate::observe::revision::{Revision, last_working_database};
 
 /// Takes the StatefulSets and their PVCs if no PVC has a volume.
 fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
     let sets = of_kind(&found.objects, "StatefulSet");
     let needs_claim = |set: &&Manifest| runs_rqlite(set) && !set.as_set().template().volume("data").exists();
-    let has_never_run = last_success(history).is_none()
+    let has_never_run = last_working_database(history).is_none()
         && sets.iter().all(needs_claim)
         && found.claims.iter().all(is_unbound)
         && found.pods.iter().all(|pod| pod.phase() == Some("Pending"));
@@ -53,8 +54,22 @@ pub(crate) fn is_empty(seen: &Observation) -> bool {
     !seen.pods.iter().any(|pod| pod.has_data() || pod.state.is_none() && must_answer(pod) && !is_unused(pod))
 }
 
-/// Takes the objects out of the inventory that are deleted before the install. Returns them, and why there is no data.
-pub(super) fn take_leftovers(facts: &mut Facts, changes: &[ObjectChange]) -> Result<(Vec<Manifest>, &'static str)> {
+/// Takes the objects out of the inventory that are deleted before the install, and returns them.
+pub(super) fn start_over(facts: &mut Facts) -> Result<Vec<Manifest>> {
+    let changes = plan_direct(&facts.found.objects, &facts.planned, facts.version).objects;
+    let (leftovers, reason) = take_leftovers(facts, &changes)?;
+    if !leftovers.is_empty() {
+        let names = leftovers.iter().map(|it| it.reference().to_string()).collect::<Vec<_>>().join(", ");
+        facts
+            .warnings
+            .push(format!("{reason}, so there is no data. The install starts over, and first deletes {names}"));
+        facts.kept.clear();
+    }
+    Ok(leftovers)
+}
+
+/// Also returns why there is no data.
+fn take_leftovers(facts: &mut Facts, changes: &[ObjectChange]) -> Result<(Vec<Manifest>, &'static str)> {
     let Facts { found, history, start, commands, .. } = facts;
     let is_stopped_by_sql = *start == Some(Start::InitSqlFails);
     if found.owner.is_some() {

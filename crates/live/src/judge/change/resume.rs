@@ -1,8 +1,9 @@
 //! Decides whether an interrupted run must be finished, and what is left of it.
 
+use rqchart::Manifest;
 use rqchart::internal::parts::ApplicationChange;
 use rqchart::plan::differences;
-use rqchart_core::plan::{Action, Condition, Step};
+use rqchart_core::plan::{Action, Condition, Fate, Step};
 
 use super::application::awaited;
 use super::backups::first_backup;
@@ -10,8 +11,9 @@ use super::desired::Desired;
 use super::facts::Data;
 use super::options::ApplyOptions;
 use crate::connect::commands::Commands;
-use crate::connect::kubernetes::{manifest, runs_rqlite};
+use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{Error, Result};
+use crate::observe::revision::application::HookRecord;
 use crate::observe::revision::{FirstBackup, Journal, Revision, RevisionStatus, Task};
 
 /// An interrupted run that must be finished before another change.
@@ -20,7 +22,7 @@ use crate::observe::revision::{FirstBackup, Journal, Revision, RevisionStatus, T
 pub struct Unfinished {
     /// The number of its revision.
     pub revision: u32,
-    /// The steps that are left.
+    /// The steps that are left. Unless it [is desired](Self::is_desired), these are only the database's.
     pub steps: Vec<String>,
     /// Whether it has the desired values and manifests, so that nothing else is to do after it.
     pub is_desired: bool,
@@ -31,10 +33,20 @@ impl Unfinished {
     pub(crate) fn find(history: &[Revision], desired: &Desired) -> Option<Self> {
         let last = history.last().filter(|last| last.status == RevisionStatus::Unfinished)?;
         let journal = last.journal.as_ref()?;
-        let is_desired = desired.is_stored_in(last);
+        // A rollback or `--run-hooks` can ask for the same manifests, but with other hooks.
+        let is_other_command =
+            desired.rollback_to.is_some() && journal.rollback_to.is_none() && !desired.hooks.is_empty()
+                || desired.forces_hooks && !last.application.forces_hooks;
+        let is_desired = desired.is_stored_in(last) && !is_other_command;
+        let end = if is_desired { journal.steps.len() } else { journal.database_steps() };
         let namespace = last.objects().into_iter().find(runs_rqlite).and_then(|set| set.namespace);
-        let mut steps: Vec<_> =
-            journal.steps.iter().skip(journal.done).map(|step| describe(step, last, namespace.as_deref())).collect();
+        let mut steps: Vec<_> = journal
+            .steps
+            .iter()
+            .take(end)
+            .skip(journal.done)
+            .map(|step| describe(step, last, namespace.as_deref()))
+            .collect();
         let load = journal.database_steps().saturating_sub(journal.done).min(steps.len());
         steps.splice(load..load, journal.unfinished_first_backup().map(FirstBackup::step_text));
         (is_desired || !can_be_abandoned(journal)).then(|| Self {
@@ -67,15 +79,19 @@ fn can_be_abandoned(journal: &Journal) -> bool {
         Action::Delete { .. } | Action::RemoveMembers { .. } => true,
         other => !other.changes_cluster(),
     };
-    // A new plan has the application's steps again. But it doesn't know of a hook that runs.
+    // The next run ends the application's part.
     let remaining =
         || journal.steps.iter().take(journal.database_steps()).skip(journal.done).flat_map(|it| &it.actions);
     let is_applied = !remaining().any(|action| matches!(action, Action::Apply { .. } | Action::Scale { .. }));
-    let is_at_hook = journal.is_at_application() && matches!(journal.remaining().next(), Some(Action::RunHook { .. }));
-    is_applied
-        && remaining().all(is_visible)
-        && !is_at_hook
-        && journal.unfinished_first_backup().is_none_or(|it| !it.is_loaded)
+
+    is_applied && remaining().all(is_visible) && journal.unfinished_first_backup().is_none_or(|it| !it.is_loaded)
+}
+
+/// Whether somebody has changed or deleted an object of the database since a revision has applied it.
+pub(crate) fn database_differs(live: &[Manifest], revision: &Revision) -> bool {
+    differences(live, &revision.objects_and_hooks().0)
+        .iter()
+        .any(|it| it.change != Fate::Removed && !it.is_application())
 }
 
 /// Gives an interrupted run the first backup that it loads now, by the same rules as for a new run.
@@ -101,11 +117,12 @@ pub(crate) fn end_wait(mut revision: Revision) -> Option<Revision> {
     let journal = revision.journal.as_mut()?;
     journal.first_backup.take_if(|it| !it.is_done)?;
     if revision.status == RevisionStatus::Unfinished
-        && !journal.goes_back
+        && !journal.kind.is_revert()
         && journal.application_from.is_none()
         && !journal.remaining().any(Action::changes_cluster)
     {
         (revision.status, revision.journal) = (RevisionStatus::Succeeded, None);
+        revision.application.switch();
     }
     Some(revision)
 }
@@ -113,19 +130,26 @@ pub(crate) fn end_wait(mut revision: Revision) -> Option<Revision> {
 /// Adds a step for the workloads that the options want to wait for, if the interrupted run had other options.
 pub(crate) fn add_wait(revision: &mut Revision, options: &ApplyOptions) {
     let (objects, _) = revision.objects_and_hooks();
-    let is_ordinary =
-        |journal: &&mut Journal| !journal.goes_back && (!journal.repairs || journal.application_from.is_some());
+    let is_ordinary = |journal: &&mut Journal| {
+        !journal.kind.is_revert() && (journal.kind.needs_healthy_cluster() || journal.application_from.is_some())
+    };
     let Some(journal) = revision.journal.as_mut().filter(is_ordinary) else { return };
-    let previous: Vec<_> = journal.previous.iter().cloned().map(manifest).collect();
-    let mut workloads = awaited(&objects, &[], &differences(&previous, &objects), options);
-    for action in journal.actions() {
-        if let Action::Wait { condition: Condition::WorkloadsReady { workloads: known, .. }, .. } = action {
-            workloads.retain(|workload| !known.contains(workload));
+    let mut workloads: Vec<_> = awaited(&objects, options).into_iter().map(Manifest::reference).collect();
+    for (index, step) in journal.steps.iter().enumerate() {
+        if let [Action::Wait { condition: Condition::WorkloadsReady { workloads: known, .. }, .. }] = &step.actions[..]
+        {
+            // A Job stays complete, while other workloads can have failed since.
+            workloads.retain(|workload| !known.contains(workload) || index < journal.done && workload.kind != "Job");
         }
     }
     if !workloads.is_empty() {
+        let is_last_hook =
+            |step: &Task| step.actions.iter().filter_map(HookRecord::new).any(|it| !it.event.is_before_application());
+        let last_hooks = journal.steps.iter().position(is_last_hook).filter(|index| *index > journal.done);
         journal.application_from.get_or_insert(journal.steps.len());
-        journal.steps.push(Task::from(&Step::wait_for_workloads(workloads)));
+        journal
+            .steps
+            .insert(last_hooks.unwrap_or(journal.steps.len()), Task::from(&Step::wait_for_workloads(workloads)));
     }
     journal.is_atomic |= options.atomic && journal.application_from.is_some();
 }
@@ -136,16 +160,13 @@ pub(crate) fn add_backup(revision: &mut Revision, options: &ApplyOptions) -> Opt
         return None;
     }
     let (objects, hooks) = revision.objects_and_hooks();
-    let journal = revision.journal.as_mut().filter(|it| !it.goes_back)?;
-    let (first_hook, operation) =
-        journal.steps.iter().enumerate().find_map(|(index, step)| match &step.actions[..] {
-            [Action::RunHook { event, .. }] => Some((index, event.split_once('-')?.1)),
-            _ => None,
-        })?;
-    let backup = ApplicationChange { old: &objects, new: &objects, hooks: &hooks }.hook_steps(operation).backup()?;
+    let journal = revision.journal.as_mut().filter(|it| !it.kind.is_revert())?;
+    let first_hook = journal.steps.iter().position(|step| matches!(step.actions[..], [Action::RunHook { .. }]))?;
+    let events: Vec<_> = revision.application.hooks.iter().map(|hook| hook.event.name()).collect();
+    let backup = ApplicationChange { old: &objects, new: &objects, hooks: &hooks }.hook_steps(&events).backup()?;
     let before_hooks = journal.steps.iter().take(first_hook).skip(journal.database_steps());
     let has_backup = before_hooks.flat_map(|step| &step.actions).any(|action| matches!(action, Action::BackUp { .. }));
-    if operation == "install" || has_backup {
+    if has_backup {
         return None;
     }
     if journal.done >= first_hook {

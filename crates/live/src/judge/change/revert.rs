@@ -2,14 +2,72 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::Parts;
-use rqchart_core::plan::{Action, Condition, ObjectChange, Plan, Step};
+use rqchart::plan::{Options, plan_with};
+use rqchart_core::plan::{Action, Condition, ObjectChange, Plan, Sources, Step};
+use rqchart_core::release::KubeVersion;
 
+use super::application::{with_application_of, without_health};
 use super::differences::change_of;
 use crate::connect::kubernetes::ordinal;
 use crate::error::{Error, Result};
 use crate::judge::workloads::can_be_awaited;
+use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::observation::Observation;
-use crate::observe::revision::Task;
+use crate::observe::revision::application::Applied;
+use crate::observe::revision::{Journal, Revert, Task};
+
+/// The state that a revert leads to.
+pub(crate) struct Fallback {
+    pub(crate) objects: Vec<Manifest>,
+    pub(crate) application: Applied,
+}
+
+/// What is known about a release before its revert.
+pub(crate) struct RevertFacts {
+    pub(crate) found: Inventory,
+    /// As in [`Facts`](super::facts::Facts).
+    pub(crate) storage: Option<Vec<Manifest>>,
+    pub(crate) version: KubeVersion,
+}
+
+impl Fallback {
+    /// Returns the same with the database of a run's manifests.
+    pub(crate) fn with_database_of(self, objects: &[Manifest]) -> Self {
+        Self { objects: with_application_of(objects, &self.objects), ..self }
+    }
+}
+
+/// Returns how a run's database is reverted, or why it can't be.
+pub(crate) fn database_revert(journal: &Journal) -> Result<Revert> {
+    if journal.previous.is_empty() {
+        Err(Error::refused("it has no earlier state"))
+    } else if journal.actions().any(|action| matches!(action, Action::Load { .. })) {
+        Err(Error::refused("going back would replace its data again"))
+    } else if journal.is_at_application() && !journal.kind.needs_healthy_cluster() {
+        Err(Error::refused("going back would undo a repair or a volume expansion"))
+    } else if journal.kind.works_during_outage() {
+        Ok(Revert::DuringOutage)
+    } else {
+        Ok(Revert::Release)
+    }
+}
+
+/// Returns the steps that lead from the live objects back to earlier ones. None of them runs a hook.
+pub(crate) fn plan(mut facts: RevertFacts, earlier: &[Manifest], journal: &Journal) -> Result<Vec<Task>> {
+    // An old Job would run again, and nobody has seen a plan that says so.
+    let (jobs, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.kind == "Job");
+    facts.found.objects.retain(|live| jobs.iter().all(|job| !is_same(job, live)));
+    let options = Options { is_direct: true, has_all_classes: facts.storage.is_some() };
+    let live = [without_health(&facts.found), facts.found.claims, facts.storage.unwrap_or_default()].concat();
+    let mut plan = plan_with(&live, &earlier, facts.version, options, |_| Sources::default());
+    plan.leave_out(&jobs.iter().map(Manifest::reference).collect::<Vec<_>>());
+    if journal.is_at_application()
+        && let Some(wait) = wait_for_application(&earlier, &plan.objects)
+    {
+        plan.add_rollout(wait);
+    }
+    revert_steps(&plan)
+}
 
 /// Returns the ordinal after the last member of a StatefulSet. `None` without a leader.
 pub(crate) fn members_end(seen: &Observation, set: &str) -> Option<u32> {
@@ -18,7 +76,7 @@ pub(crate) fn members_end(seen: &Observation, set: &str) -> Option<u32> {
 }
 
 /// Returns the step that waits for the workloads of the application that a revert changes.
-pub(crate) fn wait_for_application(previous: &[Manifest], changes: &[ObjectChange]) -> Option<Step> {
+fn wait_for_application(previous: &[Manifest], changes: &[ObjectChange]) -> Option<Step> {
     let mut workloads = Parts::read(previous).application;
     workloads.retain(|workload| can_be_awaited(workload) && change_of(changes, workload).is_some());
     (!workloads.is_empty()).then(|| Step::wait_for_workloads(workloads.into_iter().map(Manifest::reference).collect()))
@@ -27,7 +85,7 @@ pub(crate) fn wait_for_application(previous: &[Manifest], changes: &[ObjectChang
 /// Returns the steps that revert a change, unless they need a person's decision.
 ///
 /// That state has worked, so it needs no backup and no canary. Disks that work aren't replaced.
-pub(crate) fn revert_steps(plan: &Plan) -> Result<Vec<Task>> {
+fn revert_steps(plan: &Plan) -> Result<Vec<Task>> {
     let unsafe_because = |text: &str| Err(Error::refused(format!("going back isn't safe: {text}")));
     if let Some(loss) = plan.consequences.iter().find(|consequence| consequence.id.may_lose_data()) {
         return unsafe_because(&loss.message);
@@ -58,7 +116,6 @@ pub(crate) fn revert_steps(plan: &Plan) -> Result<Vec<Task>> {
 mod tests {
     use rqchart::plan::plan_direct;
     use rqchart::{Target, render};
-    use rqchart_core::release::KubeVersion;
 
     use super::*;
     use crate::observe::observation::examples::healthy;

@@ -5,6 +5,8 @@ use rqchart_core::plan::quoted;
 use super::{Problem, ProblemKind};
 use crate::connect::commands::Commands;
 use crate::judge::workloads::State;
+use crate::observe::inventory::is_same;
+use crate::observe::revision::Revision;
 use crate::observe::workloads::SeenWorkload;
 
 pub(crate) fn find(commands: &Commands, workloads: &[SeenWorkload]) -> Vec<Problem> {
@@ -21,4 +23,15 @@ pub(crate) fn find(commands: &Commands, workloads: &[SeenWorkload]) -> Vec<Probl
         Some(Problem::warning(ProblemKind::ApplicationFailing, message, next))
     };
     workloads.iter().filter_map(problem).collect()
+}
+
+/// Returns the problem of a hook that runs, or can still start.
+pub(crate) fn open_hook(commands: &Commands, history: &[Revision], workloads: &[SeenWorkload]) -> Option<Problem> {
+    let (revision, hook) =
+        history.iter().rev().find_map(|revision| Some((revision, revision.open_hook()?.manifest)))?;
+    let seen = workloads.iter().find(|seen| is_same(&seen.object, &hook) && !seen.has_ended())?;
+    let state = if seen.running_pod().is_some() { "still runs" } else { "can still start" };
+    let message = format!("the hook {} of revision {} {state}", seen.title(), revision.number);
+    let next = format!("if its command has ended, run that again to wait for it. {}", commands.way_to_stop(&hook));
+    Some(Problem::warning(ProblemKind::UnfinishedRevision, message, next))
 }

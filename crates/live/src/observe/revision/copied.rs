@@ -20,6 +20,7 @@ pub(super) fn read(secret: &Manifest) -> Result<Revision> {
         revision.status = RevisionStatus::Failed;
     }
     // Its hooks have the address of the original's database.
+    revision.application.hooks.clear();
     Ok(Revision { journal: None, hooks: Vec::new(), deletion: None, copied_from: Some(origin), ..revision })
 }
 

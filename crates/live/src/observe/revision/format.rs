@@ -14,7 +14,10 @@ use rqchart_core::plan::{Action, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::application::HookRecord;
+use super::kind::{Revert, RunKind};
 use super::{LABEL, Revision};
+use crate::connect::kubernetes::manifest;
 use crate::error::{Error, Result};
 
 const TYPE: &str = "rqchart.github.io/revision.v1";
@@ -35,18 +38,13 @@ pub(crate) struct Journal {
     pub(crate) done: usize,
     /// The UIDs of the StatefulSets, pods and claims when the next step began. Those with another one have been replaced by it.
     pub(crate) before: Option<Vec<String>>,
-    /// Whether the cluster was broken before, so that the steps can't wait for it to be healthy.
-    pub(crate) repairs: bool,
-    /// Whether the steps leave it to the end of the run to wait for the pods that can run.
-    #[serde(rename = "rescues", default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) works_during_outage: bool,
+    #[serde(flatten)]
+    pub(crate) kind: RunKind,
     /// The last working state. Empty if there is none.
     pub(crate) previous: Vec<Value>,
     /// The metadata and pod templates of StatefulSets that are replaced while their pods stay as they are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) kept: Vec<Value>,
-    /// Whether the steps lead back to it.
-    pub(crate) goes_back: bool,
     /// The backup that a step has taken.
     pub(crate) backup: Option<PathBuf>,
     /// The leader's last log index at that backup, if a step loads it.
@@ -61,9 +59,6 @@ pub(crate) struct Journal {
     /// The revision that a rollback returns to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) rollback_to: Option<u32>,
-    /// Whether the pods wait on volumes from another release, so that all can restart at once.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) has_moved_volumes: bool,
     /// The backup to load after the steps. Until it is loaded, each later revision inherits it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_backup: Option<FirstBackup>,
@@ -73,22 +68,9 @@ pub(crate) struct Journal {
     /// Whether a failure after the first hooks reverts the change.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_atomic: bool,
-    /// Whether the next step has created its hook. If that is missing later, somebody has deleted it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) has_started_hook: bool,
-    /// Whether the steps that go back leave the database as the change has made it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) keeps_database: bool,
-}
-
-/// Says that a revision's hooks were due, and haven't all succeeded.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct PendingHooks {
-    /// Whether they are those of the install.
-    pub(crate) is_install: bool,
-    /// The checksum of the application and its hooks in the last revision whose hooks ran. Empty if there is none.
-    pub(crate) last_checksum: String,
+    /// Only e726374 sets it: see [`released`](super::released).
+    #[serde(rename = "hasStartedHook", default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) released_has_started_hook: bool,
 }
 
 /// How far a deletion has come with its hooks.
@@ -99,6 +81,13 @@ pub(crate) struct DeletionProgress {
     pub(crate) time: Timestamp,
     /// How many hooks have succeeded, first those of `pre-delete`.
     pub(crate) done: usize,
+}
+
+impl DeletionProgress {
+    /// See [`Revision::hook_run_id`].
+    pub(crate) fn hook_run_id(&self, event: &str) -> String {
+        format!("{event} at {}", self.time)
+    }
 }
 
 /// The scheduled backup that a new release starts from.
@@ -153,7 +142,7 @@ impl Journal {
         let all = self.database_steps();
         let placeholder = self.steps.iter().take(all).rposition(|step| step.actions.is_empty());
         match placeholder {
-            Some(index) if self.works_during_outage => index + 1,
+            Some(index) if self.kind.works_during_outage() => index + 1,
             _ => all,
         }
     }
@@ -161,6 +150,55 @@ impl Journal {
     /// Whether the steps of the application have begun.
     pub(crate) fn is_at_application(&self) -> bool {
         self.application_from.is_some_and(|first| self.done > first || self.done == first && self.before.is_some())
+    }
+
+    /// Whether the next step leaves the old application as it is.
+    pub(crate) fn is_before_application(&self) -> bool {
+        let mut later = self.steps.iter().skip(self.done + 1).flat_map(|step| &step.actions);
+        self.has_first_hooks() || later.any(|action| matches!(action, Action::Apply { .. }))
+    }
+
+    /// Whether hooks are left that run before the application.
+    pub(crate) fn has_first_hooks(&self) -> bool {
+        self.remaining().filter_map(HookRecord::new).any(|hook| hook.event.is_before_application())
+    }
+
+    pub(crate) fn previous(&self) -> Vec<Manifest> {
+        self.previous.iter().cloned().map(manifest).collect()
+    }
+
+    /// Skips the deletions that the database has left for its stranded pods.
+    pub(crate) fn end_database(&mut self) {
+        self.done = self.done.max(self.database_steps());
+    }
+
+    /// Records that the database is done, although no step of the application may have begun.
+    pub(crate) fn enter_application(&mut self) {
+        self.before.get_or_insert_default();
+    }
+
+    /// Keeps only those of the remaining steps that change the objects of the application.
+    pub(crate) fn skip_hooks_and_waits(&mut self) {
+        let changes_objects = |action: &Action| {
+            action.changes_cluster() && !matches!(action, Action::RunHook { .. } | Action::CleanUpHooks { .. })
+        };
+        let remaining = self.steps.split_off(self.done);
+        self.steps.extend(remaining.into_iter().filter(|step| step.actions.iter().any(changes_objects)));
+    }
+
+    pub(crate) fn end_step(&mut self) {
+        self.done += 1;
+        self.before = None;
+    }
+
+    /// Replaces the steps by those that lead back to some manifests.
+    pub(crate) fn begin_revert(&mut self, kind: Revert, previous: Vec<Manifest>, steps: Vec<Task>) {
+        self.kind = RunKind::Revert(kind);
+        self.previous = previous.into_iter().map(|manifest| manifest.object).collect();
+        self.steps = steps;
+        self.done = 0;
+        self.before = None;
+        self.application_from = None;
     }
 
     /// Returns the first backup, unless clients have it already.
@@ -240,7 +278,7 @@ fn complete(mut revision: Revision) -> Revision {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::connect::kubernetes::manifest;
+
     use crate::observe::revision::RevisionStatus;
 
     /// Never change this text: clusters have stored such revisions.

@@ -1,7 +1,12 @@
 //! Applies the manifests with server-side apply.
 
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart::internal::ownership::Standing;
+use rqchart::internal::parts::Parts;
 use rqchart::internal::views::{ObjectExt as _, ObjectView, named};
 use rqchart::plan::LAST_APPLIED;
 use rqchart_core::plan::ObjectRef;
@@ -11,17 +16,21 @@ use crate::act::apply::run::Run;
 use crate::act::apply::{removed_fields, takeover};
 use crate::connect::gate::is_for_clients;
 use crate::connect::guard::Guard;
-use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference};
+use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference, runs_rqlite};
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, Result};
 use crate::judge::change::{during_repair, others};
 use crate::observe::release_objects::was_applied_as;
+use crate::observe::workloads::SeenWorkload;
+
+/// How long the API server may take to use a changed CustomResourceDefinition.
+const NEW_DEFINITION: Duration = Duration::from_secs(5);
 
 impl Run<'_> {
     pub(super) async fn apply(&self, except: &[ObjectRef]) -> Result<()> {
         let mut objects = self.objects();
         objects.retain(|object| except.iter().all(|it| !object.is_named_by(it)));
-        for set in objects.iter_mut().filter(|it| it.kind == "StatefulSet" && self.journal.works_during_outage) {
+        for set in objects.iter_mut().filter(|it| it.kind == "StatefulSet" && self.journal.kind.works_during_outage()) {
             let live = self.set(&set.name).await?.map(|live| live.object);
             if let Some(old) = live.as_ref().or(self.kept(set)) {
                 during_repair::keep_scaled_in(set, old);
@@ -49,8 +58,36 @@ impl Run<'_> {
             if let Some(reason) = closure.filter(|_| is_for_clients(object, &sets)) {
                 gate.close_in(&mut sent, reason);
             }
-            let applied = self.cluster.options.retry(|| self.apply_object(&guard, object, &sent)).await;
+            let apply = || self.cluster.options.retry(|| self.apply_object(&guard, object, &sent));
+            let mut applied = apply().await;
+            if applied.is_err() && self.objects().iter().any(|it| defines(it, object)) {
+                tokio::time::sleep(NEW_DEFINITION).await;
+                applied = apply().await;
+            }
             applied.map_err(|error| error.after(&reference(object)))?;
+        }
+        for set in Parts::read(&self.objects()).application {
+            if set.kind == "StatefulSet" && objects.contains(set) {
+                self.cluster.options.retry(|| self.replace_stuck_pods(&guard, set)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Lets a correction reach the pod at which a StatefulSet of the application has stopped.
+    async fn replace_stuck_pods(&self, guard: &Guard, set: &Manifest) -> Result<()> {
+        let Some(seen) = SeenWorkload::read(&self.cluster.api, set).await? else { return Ok(()) };
+        if !seen.pods.is_empty() && !seen.object.as_set().is_observed() {
+            return Err(Error::failed(format!("Kubernetes hasn't seen the change of {} yet", reference(set))));
+        }
+        let pods = self.cluster.api.in_namespace(seen.object.namespace.as_deref()).all::<Pod>();
+        for pod in seen.stuck_pods() {
+            if let Some(owned) = guard.adopt(&pods, &pod.name).await?.filter(|it| it.object.uid() == pod.uid()) {
+                self.cluster
+                    .options
+                    .step(&format!("  Restarting {}, which isn't Ready and has an earlier template", pod.name));
+                owned.delete(DeleteParams::background()).await?;
+            }
         }
         Ok(())
     }
@@ -71,8 +108,10 @@ impl Run<'_> {
         if let Some(kept) = self.kept(object) {
             create_as_before(guard, &objects, object, kept).await?;
         }
-        if object.kind == "Service" {
-            reset_ports(guard, &objects, object).await?;
+        if let Some(patch) = live.as_ref().and_then(|live| preparing_patch(live, object))
+            && let Some(current) = guard.adopt(&objects, &object.name).await?
+        {
+            current.patch(&patch).await?;
         }
         if live.is_some() {
             takeover::take(guard, &objects, &object.name).await?;
@@ -92,16 +131,27 @@ impl Run<'_> {
     }
 }
 
-/// Gives the ports of a Service their numbers again. An apply would add a port beside one that somebody has renumbered, and
-/// Kubernetes refuses two with one name.
-async fn reset_ports(guard: &Guard, services: &Objects, new: &Manifest) -> Result<()> {
-    let Some(live) = guard.adopt(services, &new.name).await? else { return Ok(()) };
-    let Some(ports) = renumbered_ports(&live.object, new) else { return Ok(()) };
-    live.patch(&json!({ "spec": { "ports": ports } })).await
+/// Whether an object is the CustomResourceDefinition of another.
+pub(in crate::act::apply) fn defines(definition: &Manifest, object: &Manifest) -> bool {
+    definition.kind == "CustomResourceDefinition" && definition.text("/spec/names/kind") == Some(&object.kind)
+}
+
+/// Returns the patch without which Kubernetes would refuse the result of an apply.
+pub(in crate::act::apply) fn preparing_patch(live: &Manifest, new: &Manifest) -> Option<Value> {
+    let (field, strategy) = match &*new.kind {
+        // An apply would add a second port with the same name.
+        "Service" => return Some(json!({ "spec": { "ports": renumbered_ports(live, new)? } })),
+        "Deployment" => ("strategy", "Recreate"),
+        "StatefulSet" if !runs_rqlite(new) => ("updateStrategy", "OnDelete"),
+        _ => return None,
+    };
+    // An apply would keep the server's defaults for a rolling update.
+    let keeps_defaults = new.spec()[field]["type"] == strategy && live.spec()[field]["rollingUpdate"].is_object();
+    keeps_defaults.then(|| json!({ "spec": { field: { "type": strategy, "rollingUpdate": null } } }))
 }
 
 /// Returns the ports of a Service with the numbers that were applied, if somebody has changed one.
-pub(in crate::act::apply) fn renumbered_ports(live: &Manifest, new: &Manifest) -> Option<Value> {
+fn renumbered_ports(live: &Manifest, new: &Manifest) -> Option<Value> {
     let mut ports = live.spec()["ports"].clone();
     for port in ports.as_array_mut().filter(|_| was_applied_as(live, new) == Some(true))? {
         if let Some(number) = named(&new.spec()["ports"], port["name"].as_str()?).get("port") {

@@ -14,7 +14,7 @@ impl Run<'_> {
     pub(super) async fn replace_pod(&self, name: &str) -> Result<()> {
         let (set, _) = name.rsplit_once('-').unwrap_or_default();
         // A recovery restarts its survivor because there is no leader.
-        if !self.journal.repairs {
+        if self.journal.kind.needs_healthy_cluster() {
             self.wait_until(set, |seen| check_stop(seen, &[name.to_owned()], true)).await?;
         }
         self.restart(name).await

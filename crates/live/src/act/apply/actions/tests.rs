@@ -39,7 +39,7 @@ async fn each_action_and_condition_is_run_and_has_its_rbac_permissions() {
     no_retries.timeout = std::time::Duration::ZERO;
     let cluster = crate::connect::kubernetes::tests::cluster(no_retries, |_, _, _| Some((403, Value::Null)));
     let options = ApplyOptions::default();
-    let mut run = Run::new(&cluster, "a", &options, examples(&[RevisionStatus::Unfinished]).remove(0), None);
+    let mut run = Run::new(&cluster, "a", &options, examples(&[RevisionStatus::Unfinished]).remove(0), Vec::new());
     let mut is_run = async |action: &Value| {
         let action: Action = serde_json::from_value(action.clone()).unwrap();
         assert!(action_permissions(&action, &[]).is_some(), "the RBAC permissions of {action:?} are unknown");

@@ -179,7 +179,8 @@ impl Run<'_> {
         if let Some(cause) = first_cause(&seen) {
             let error = error.and(&format!("Cause: {}", cause.message));
             // A change is reverted next, which outdates other advice.
-            let is_useful = is_install || self.journal.works_during_outage || cause.id == ProblemKind::StartFailed;
+            let is_useful =
+                is_install || self.journal.kind.works_during_outage() || cause.id == ProblemKind::StartFailed;
             return if is_useful { error.and(&format!("Next: {}", cause.next)) } else { error };
         }
         let Some(pod) = pods.iter().find(|pod| is_install && unready(pod).is_some()) else { return error };

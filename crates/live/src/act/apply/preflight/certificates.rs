@@ -50,7 +50,7 @@ impl Cluster {
             for Flaw { kind, message, next } in all.filter(|flaw| reported.insert(flaw.message.clone())) {
                 match kind {
                     // A repair during an outage must not wait for another one.
-                    FlawKind::Expired | FlawKind::Name if !change.works_during_outage => {
+                    FlawKind::Expired | FlawKind::Name if !change.kind.works_during_outage() => {
                         found.add(CERTIFICATE_INVALID, format!("{message}.\n  next: {next}"));
                     }
                     FlawKind::Domain => found.warnings.push(format!(
@@ -112,7 +112,7 @@ impl Cluster {
             .filter(|it| it.id == ProblemKind::CaReplaced)
         {
             let message = format!("{}.\n  next: {}", problem.message, problem.next);
-            if problem.is_error && !change.works_during_outage {
+            if problem.is_error && !change.kind.works_during_outage() {
                 found.add(UNHEALTHY, message);
             } else {
                 found.warnings.push(message);

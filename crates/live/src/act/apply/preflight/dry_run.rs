@@ -2,20 +2,20 @@
 
 use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim};
-use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
+use rqchart::internal::parts::uses;
 use rqchart_core::plan::{Action, Fate};
 use rqchart_core::topology::OPTIONAL_APIS;
 
 use super::Report;
-use crate::act::apply::actions::renumbered_ports;
+use crate::act::apply::actions::{defines, preparing_patch};
 use crate::act::apply::removed_fields;
 use crate::act::apply::takeover::has_other_appliers;
 use crate::connect::cluster::Cluster;
 use crate::connect::kubernetes::{MANAGER, of_kind, ordinal, reference};
 use crate::connect::refusal::Refusal;
 use crate::connect::sent_object::for_server;
-use crate::error::{ErrorKind, Result, answered};
+use crate::error::{Error, ErrorKind, Result, answered};
 use crate::judge::change::Change;
 use crate::judge::change::ids::{MISSING_NAMESPACE, REJECTED};
 use crate::judge::change::volume_sizes::needs_patch;
@@ -47,9 +47,7 @@ impl Cluster {
             }
         }
         if !change.plan.steps.is_empty() || change.history.is_empty() {
-            let stored = answered(
-                self.try_revision(&change.desired.release, &change.revision(Timestamp::now()), has_namespace).await,
-            )?;
+            let stored = answered(self.try_revision(&change.desired.release, &change.revision(), has_namespace).await)?;
             if let Some(error) = stored.err().filter(|error| !error.is_missing_permission()) {
                 found.add(REJECTED, format!("the revision can't be stored: {error}"));
             }
@@ -61,8 +59,7 @@ impl Cluster {
     async fn try_object(&self, change: &Change, object: &Manifest, has_namespace: bool) -> Result<Option<String>> {
         let all = &change.desired.objects;
         let Some(kind) = self.api.like(object).await? else {
-            let definitions = of_kind(all, "CustomResourceDefinition");
-            let is_defined = definitions.iter().any(|it| it.text("/spec/names/kind") == Some(&object.kind));
+            let is_defined = all.iter().any(|it| defines(it, object));
             let api = OPTIONAL_APIS.iter().find(|api| api.kind == object.kind);
             let source = api.map_or("its CustomResourceDefinition", |api| api.from);
             let version = object.text("/apiVersion").unwrap_or_default();
@@ -76,17 +73,34 @@ impl Cluster {
         }
         let (kind, sent) = (kind.dry_run(), for_server(object));
         let mut result = kind.apply(MANAGER, &object.name, &sent).await.map(drop);
+        let is_patched_first = |live: &Manifest| {
+            has_other_appliers(live)
+                || removed_fields::patch(live, object).is_some()
+                || preparing_patch(live, object).is_some()
+        };
         // The real apply comes after a deletion, a takeover or the removal of a partition. So only the object by itself must be valid.
         let is_prepared = change.change_of(object) == Some(Fate::Replaced)
             || change.leftovers.iter().any(|old| is_same(old, object))
-            || change.found.find(object).is_some_and(has_other_appliers)
-            || change.found.find(object).is_some_and(|live| removed_fields::patch(live, object).is_some())
-            || change.found.find(object).is_some_and(|live| renumbered_ports(live, object).is_some())
+            || change.found.find(object).is_some_and(is_patched_first)
             || object.kind == "StatefulSet" && change.actions().any(|action| matches!(action, Action::Patch { .. }));
         if is_prepared && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::Refused) {
             let created = kind.create(&sent).await.map(drop);
             result = created.or_else(|error| if Refusal::Taken.has_caused(&error) { Ok(()) } else { Err(error) });
         }
-        Ok(answered(result)?.err().map(|error| error.to_string()))
+        Ok(answered(result)?.err().filter(|error| !is_too_early(change, object, error)).map(|error| error.to_string()))
     }
+}
+
+/// Whether an earlier step removes the cause for which the server refuses an object now.
+pub(super) fn is_too_early(change: &Change, object: &Manifest, error: &Error) -> bool {
+    let changed = change.desired.objects.iter().filter(|it| change.change_of(it).is_some());
+    changed.chain(change.hooks()).any(|other| match &*other.kind {
+        "Role" | "ClusterRole" => {
+            let role = &object.object["roleRef"];
+            let is_bound = role["kind"] == other.kind && role["name"] == other.name;
+            is_bound && (Refusal::NoPlace.has_caused(error) || Refusal::Escalation.has_caused(error))
+        }
+        "ServiceAccount" => uses(object, other) && Refusal::MissingAccount.has_caused(error),
+        _ => defines(other, object) && !error.is_missing_permission(),
+    })
 }

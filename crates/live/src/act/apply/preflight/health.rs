@@ -30,7 +30,7 @@ impl Cluster {
         let Some(set) = sets.first() else { return Ok(found) };
         let Some(release) = self.release_of(&set.name).await? else { return Ok(found) };
         // The plan reports pods that Kubernetes knows to be broken.
-        if !change.repairs {
+        if change.kind.needs_healthy_cluster() {
             let check = || async { check_members(&release.observe_settled().await?.seen, &change.desired.objects) };
             if let Err(error) = answered(self.options.retry_for(TIMEOUT, check).await)? {
                 let status = release.commands().rqchart("status", "");

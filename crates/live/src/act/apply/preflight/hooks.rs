@@ -1,6 +1,7 @@
 //! Checks that the API server accepts the hooks that will run, and that their names are free.
 
 use super::Report;
+use super::dry_run::is_too_early;
 use crate::act::hooks::check_owner;
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Guard;
@@ -38,7 +39,9 @@ impl Cluster {
             let refusal = answered(kind.dry_run().create(&for_server(hook)).await)?.err();
             // The ServiceAccount of a pod may be an earlier hook.
             let is_early = |error: &Error| {
-                Refusal::MissingAccount.has_caused(error) || lacks_namespace && Refusal::NoPlace.has_caused(error)
+                is_too_early(change, hook, error)
+                    || Refusal::MissingAccount.has_caused(error)
+                    || lacks_namespace && Refusal::NoPlace.has_caused(error)
             };
             let refusal =
                 refusal.filter(|it| !(Refusal::Taken.has_caused(it) || it.is_missing_permission() || is_early(it)));

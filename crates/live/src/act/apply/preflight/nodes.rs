@@ -43,7 +43,7 @@ impl Cluster {
                 let advice = if is_new { "set formation: parallel" } else { &format!("run this afterwards: {apply}") };
                 found.warnings.push(format!("{ORDERED_WARNING}. To avoid that, {advice}"));
             }
-            if change.works_during_outage || !change.starts_pods(set) {
+            if change.kind.works_during_outage() || !change.starts_pods(set) {
                 continue;
             }
             found.warnings.append(&mut unchecked);

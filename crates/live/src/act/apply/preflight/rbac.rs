@@ -60,7 +60,7 @@ fn permissions(change: &Change) -> BTreeSet<ResourceAttributes> {
         needed.insert(ResourceAttributes::new("coordination.k8s.io", "leases", verb));
         needed.insert(ResourceAttributes::new("", "secrets", verb));
     }
-    if change.works_during_outage && change.found.pods.iter().any(ObjectExt::is_terminating) {
+    if change.kind.works_during_outage() && change.found.pods.iter().any(ObjectExt::is_terminating) {
         needed.insert(ResourceAttributes::new("", "pods", "patch")); // so that the new StatefulSet adopts them
     }
     needed.extend(change.leftovers.iter().filter_map(|object| ResourceAttributes::for_kind(&object.kind, "delete")));

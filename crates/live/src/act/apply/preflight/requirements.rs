@@ -2,6 +2,8 @@
 
 use futures_util::future::join_all;
 use rqchart::Manifest;
+use rqchart::internal::parts::{Hook, Parts, uses};
+use rqchart::internal::views::PodView;
 use rqchart::plan::inventory::api_version;
 use rqchart::requirements::{self, Requirement};
 use rqchart_core::kinds;
@@ -12,6 +14,7 @@ use crate::connect::cluster::Cluster;
 use crate::error::Result;
 use crate::judge::change::Change;
 use crate::judge::change::ids::MISSING_OBJECT;
+use crate::observe::release_objects::stub;
 
 /// Without one of these, no pod starts. The plan checks StorageClasses.
 const KINDS: [&str; 8] = [
@@ -48,11 +51,30 @@ impl Cluster {
         for (requirement, object) in needed.iter().zip(read.await) {
             let object = optional(&format!("{} objects", requirement.kind), object, &mut found.warnings)?;
             if let Some(message) = object.and_then(|object| describe_missing(requirement, object.as_ref())) {
-                found.add(MISSING_OBJECT, message);
+                match possible_creator(change, &stub(&requirement.kind, &requirement.name)) {
+                    Some(hook) => {
+                        found.warnings.push(format!("unless the hook {} creates it: {message}", hook.reference()));
+                    }
+                    None => found.add(MISSING_OBJECT, message),
+                }
             }
         }
         Ok(found)
     }
+}
+
+/// Returns a hook that may create a Secret or a ConfigMap, before the database or another hook needs it.
+fn possible_creator<'a>(change: &'a Change, object: &Manifest) -> Option<&'a Manifest> {
+    let desired = &change.desired;
+    let is_for_database = Parts::read(&desired.objects).database.iter().any(|it| uses(it, object));
+    if is_for_database || !["Secret", "ConfigMap"].contains(&&*object.kind) {
+        return None;
+    }
+    let has_bindings = desired.objects.iter().chain(&desired.hooks).any(|it| it.kind.ends_with("RoleBinding"));
+    let has_account =
+        |hook: &Manifest| PodView(hook.pod_template().unwrap_or(&hook.object)).service_account().is_some();
+    let mut earlier = change.hooks().into_iter().take_while(|hook| !uses(hook, object));
+    earlier.find(|hook| Hook(hook).runs() && (has_bindings || has_account(hook)))
 }
 
 fn describe_missing(requirement: &Requirement, object: Option<&Manifest>) -> Option<String> {

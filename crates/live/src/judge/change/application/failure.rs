@@ -1,0 +1,112 @@
+//! Decides what follows when a step of the application has failed: a revert, or advice.
+
+use rqchart::Manifest;
+use rqchart::internal::parts::{Parts, PasswordChange, uses};
+use rqchart::plan::differences;
+use rqchart_core::plan::{Action, ObjectRef};
+
+use super::with_application_of;
+use crate::connect::commands::Commands;
+use crate::judge::change::differences::change_of;
+use crate::judge::change::revert::Fallback;
+use crate::observe::inventory::is_same;
+use crate::observe::revision::{Journal, Revision, last_success};
+
+/// A run in its second part.
+#[derive(Clone, Copy)]
+pub(crate) struct Attempt<'a> {
+    pub(crate) revision: &'a Revision,
+    pub(crate) journal: &'a Journal,
+    /// The revisions before it.
+    pub(crate) earlier: &'a [Revision],
+}
+
+impl Attempt<'_> {
+    /// Returns the state that a revert leads to. A failed install has none.
+    fn fallback(self) -> Option<Fallback> {
+        let success = last_success(self.earlier);
+        let has_never_worked = success.is_none() && self.earlier.first().is_some_and(|first| first.is_install);
+        if self.journal.previous.is_empty() || has_never_worked {
+            return None;
+        }
+        let before = self.earlier.last().map(|last| last.application.applied.clone()).unwrap_or_default();
+        let is_changed = before.checksum != self.revision.application.wanted_checksum();
+        // As in Helm, the application of a failed run is no state to go back to.
+        let is_better = |it: &&Revision| {
+            is_changed && it.copied_from.is_none() && it.application.applied.checksum != before.checksum
+        };
+        Some(match success.filter(is_better) {
+            Some(success) => Fallback {
+                objects: with_application_of(&self.journal.previous(), &success.objects_and_hooks().0),
+                application: success.application.applied.clone(),
+            },
+            None => Fallback { objects: self.journal.previous(), application: before },
+        })
+    }
+
+    /// Returns the workloads whose failure counts against this run: those that a revert would change, and Jobs.
+    pub(crate) fn own_workloads(self) -> Vec<ObjectRef> {
+        let objects = self.revision.objects();
+        let changes = self.fallback().map(|fallback| differences(&fallback.objects, &objects));
+        let is_own = |it: &&Manifest| {
+            it.kind == "Job" || changes.as_ref().is_none_or(|changes| change_of(changes, it).is_some())
+        };
+        objects.iter().filter(is_own).map(Manifest::reference).collect()
+    }
+
+    /// Returns the state to revert to, if a failure of the next step calls for that. `unready` are the workloads that it has waited for in vain.
+    pub(crate) fn revert_after(self, unready: &[ObjectRef]) -> Option<Fallback> {
+        if self.revision.application.next.is_some() {
+            return None;
+        }
+        let fallback = self.fallback()?;
+        let own = self.own_workloads();
+        let culprits: Vec<_> = unready.iter().filter(|it| own.contains(it)).collect();
+        let is_known_set =
+            |it: &&ObjectRef| it.kind == "StatefulSet" && fallback.objects.iter().any(|old| old.is_named_by(it));
+        let is_new_version = fallback.application.checksum != self.revision.application.wanted_checksum();
+        let helps = match culprits[..] {
+            [] => unready.is_empty() && is_new_version,
+            _ => is_new_version || culprits.iter().any(|it| it.kind != "Job"),
+        };
+        (helps && (self.journal.is_atomic || culprits.iter().any(is_known_set))).then_some(fallback)
+    }
+
+    /// Says what the release is like after a failure of the next step, and what to do.
+    pub(crate) fn describe_failure(self, commands: &Commands) -> String {
+        let record = &self.revision.application;
+        let is_before = record.next.is_some();
+        let state = match (is_before, record.applied.needs_install()) {
+            (true, true) => "The database runs, and the application wasn't installed",
+            (true, false) => "The application goes on as it was, and the database keeps its finished steps",
+            (false, _) => "The new manifests stay",
+        };
+        let is_other =
+            |it: &&Revision| it.copied_from.is_none() && it.application.applied.checksum != record.applied.checksum;
+        let next = match last_success(self.earlier).filter(is_other) {
+            _ if matches!(self.journal.remaining().next(), Some(Action::RunHook { .. })) => {
+                let flag = if record.forces_hooks { "replace --run-hooks by" } else { "add" };
+                format!("The same command tries again. To go on without hooks, {flag} --no-hooks")
+            }
+            Some(success) if !is_before => {
+                format!("To go back: {}", commands.rqchart("rollback", &success.number.to_string()))
+            }
+            _ => "Correct the cause, and run the command again".to_owned(),
+        };
+        format!("{state}. {next}")
+    }
+
+    /// Returns the advice for old pods that have read a password which the database no longer accepts.
+    pub(crate) fn password_advice(self, commands: &Commands) -> Option<String> {
+        let applied = self.earlier.iter().find(|it| Some(it.number) == self.revision.application.applied.revision);
+        let old = applied.map_or_else(|| self.journal.previous(), Revision::objects);
+        let new = self.revision.objects();
+        let passwords = PasswordChange::read(&old, &new);
+        let is_outdated = |it: &&Manifest| new.iter().any(|new| is_same(new, it) && passwords.needs(it, new));
+        let outdated: Vec<_> = old.iter().filter(is_outdated).collect();
+        let mut users = Parts::read(&old).application;
+        users.retain(|workload| outdated.iter().any(|object| uses(workload, object)));
+        let restart = commands.restart(users.into_iter().map(|it| (it.kind.as_str(), it.name.as_str())))?;
+        Some(format!("The database has a new password, and the old pods get it only at a restart: {restart}"))
+    }
+}

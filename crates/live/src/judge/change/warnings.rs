@@ -1,0 +1,33 @@
+//! The warnings of a change that no other decision has.
+
+use rqchart::Target;
+use rqchart_core::plan::{ConsequenceKind, Plan};
+
+use super::facts::Start;
+use super::{Request, backups, dropped_chart};
+use crate::judge::problems::neighbours::foreign_address;
+use crate::observe::revision::RunKind;
+
+pub(super) fn about_managers(plan: &Plan) -> Vec<String> {
+    let others = plan.consequences.iter().filter(|it| it.id == ConsequenceKind::OtherManager);
+    others.map(|other| format!("{}: {}", other.object.as_deref().unwrap_or_default(), other.message)).collect()
+}
+
+pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup: bool) -> Vec<String> {
+    let Request { desired, options, facts, .. } = request;
+    let mut warnings = Vec::new();
+    let opens_services = !awaits_backup && !options.keep_clients_away;
+    if opens_services && let Some(reason) = facts.found.closed {
+        warnings.push(backups::opening_warning(reason, &facts.commands));
+    }
+    if facts.start == Some(Start::MovedVolumes) && !kind.works_during_outage() {
+        let recover = facts.commands.rqchart("recover", "");
+        warnings.push(format!("the volumes come from another release, so this change can't succeed before: {recover}"));
+    }
+    warnings.extend(dropped_chart::warning(&facts.history, desired, &Target::new(&desired.release, &facts.namespace)));
+    if let Some(address) = &facts.foreign_address {
+        let problem = foreign_address(&facts.commands, address);
+        warnings.push(format!("{}. To correct it: {}", problem.message, problem.next));
+    }
+    warnings
+}
