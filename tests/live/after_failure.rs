@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use rqchart_core::settings::UploaderImage;
 use rqchart_tests::advice::line_after;
 use rqchart_tests::drill::Outcome;
 use rqchart_tests::workload::checks::require;
@@ -35,6 +36,9 @@ fn workload(kind: &str, program: &str) -> Value {
     pod["metadata"] = json!({ "labels": { "app": "web" } });
     pod["spec"]["restartPolicy"] = "Always".into();
     pod["spec"]["terminationGracePeriodSeconds"] = 1.into();
+    // A StatefulSet with the image of rqlite would count as a database.
+    let image = UploaderImage::default();
+    pod["spec"]["containers"][0]["image"] = format!("{}:{}", image.repository, image.tag).into();
     pod["spec"]["containers"][0]["command"] = json!([program, "9000"]);
     let spec = json!({ "replicas": 1, "selector": { "matchLabels": { "app": "web" } }, "template": pod });
     json!({ "apiVersion": "apps/v1", "kind": kind, "metadata": { "name": "web" }, "spec": spec })
@@ -105,10 +109,11 @@ pub fn earlier_steps(release: &Release) -> Outcome {
     container(&mut web)["envFrom"] = json!([{ "secretRef": { "name": "generated" } }]);
     let mut generator = job("pre-upgrade", "true");
     apply(release, &[&web, &generator], "--dry-run", 1, &["missing-object"])?;
-    generator["spec"]["template"]["spec"]["serviceAccountName"] = "default".into();
+    release.ok("kubectl create serviceaccount ci")?;
+    generator["spec"]["template"]["spec"]["serviceAccountName"] = "ci".into();
     apply(release, &[&web, &generator], "--dry-run", 0, &["unless the hook Job/task creates it"])?;
 
-    release.ok("kubectl create serviceaccount ci; kubectl create rolebinding ci --clusterrole admin --serviceaccount $NAMESPACE:ci
+    release.ok("kubectl create rolebinding ci --clusterrole admin --serviceaccount $NAMESPACE:ci
                 cp kubeconfig ci; export KUBECONFIG=ci
                 kubectl config set-credentials ci --token $(kubectl create token ci); kubectl config set-context --current --user ci")?;
     let object = |kind: &str| json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": kind, "metadata": { "name": "web" } });

@@ -162,10 +162,11 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
     let commands = sequence(seed);
     let mut own = Vec::new();
     for &command in &commands {
+        // The preflight checks would find the hook that can't start.
         let flags = match command.verb {
-            "rollback" => "",
+            "rollback" => "--allow missing-object",
             "uninstall" => "--delete-volumes",
-            _ => "-f values.yaml -f app.yaml",
+            _ => "-f values.yaml -f app.yaml --allow missing-object",
         };
         own.push(play(release, command, &format!("rqchart {} rqdb --yes {flags}", command.verb))?);
     }
@@ -176,6 +177,8 @@ fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {
             "uninstall" => "",
             _ => "./chart",
         };
+        // Otherwise Helm refuses each upgrade after the failed hook of a rollback.
+        release.ok("kubectl delete secrets -l owner=helm,status=pending-rollback")?;
         let (mut expected, output) = play(release, command, &format!("{helm} {} rqdb {argument}", command.verb))?;
         if expected.has_succeeded && command.verb != "uninstall" {
             let number = release.ok(&format!("{helm} status rqdb | sed -n 's/^REVISION: //p'"))?;

@@ -1,7 +1,7 @@
 //! A program that ships a chart with the libraries.
 
 use std::fs;
-use std::ops::ControlFlow::{Break, Continue};
+use std::ops::ControlFlow::Break;
 
 use rqchart::values::Layer;
 use rqchart::{Chart, Input, Operation, Renderer, Target};

@@ -1,4 +1,4 @@
-//! Decides what one run of `apply` does. [`decide`] is the only place where a plan is changed.
+//! Decides what one run of `apply` does. Only this module changes a plan, and [`decide`] is its table of contents.
 
 pub(crate) mod application;
 pub(crate) mod backups;

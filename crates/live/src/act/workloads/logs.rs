@@ -99,7 +99,8 @@ impl Log {
             Ok(text) if text.trim().is_empty() => format!("{title} is empty"),
             Ok(text) => {
                 let text = secrets.iter().fold(text.clone(), |text, secret| text.replace(secret, "***"));
-                let lines: Vec<String> = text.lines().map(|line| line.chars().take(MAX_LINE).collect()).collect();
+                let lines: Vec<String> =
+                    text.trim_end().lines().map(|line| line.chars().take(MAX_LINE).collect()).collect();
                 format!("{title} ends with:\n  {}", lines.join("\n  "))
             }
         }
