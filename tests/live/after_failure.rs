@@ -119,7 +119,7 @@ pub fn earlier_steps(release: &Release) -> Outcome {
     let object = |kind: &str| json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": kind, "metadata": { "name": "web" } });
     let mut binding = object("RoleBinding");
     binding["roleRef"] = json!({ "apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "web" });
-    apply(release, &[&binding], "--kubeconfig ci", 1, &["RoleBinding/web", "not found"])?;
+    apply(release, &[&binding], "--kubeconfig ci", 1, &["RoleBinding/web", "Role/web doesn't exist"])?;
     apply(release, &[&object("Role"), &binding], "--kubeconfig ci", 0, &["Done"])?;
 
     let result = change("old").and_then(|_| change("new"));

@@ -38,6 +38,8 @@ struct Command {
     fault: Fault,
     /// The fault of the command that it repeats.
     after: Option<Fault>,
+    /// Whether the release has this version already.
+    is_unchanged: bool,
 }
 
 #[derive(Debug, PartialEq)]
@@ -49,7 +51,8 @@ struct Played {
 
 fn sequence(seed: u64) -> Vec<Command> {
     let mut random = Random(seed);
-    let plain = |verb, version| Command { verb, version, flag: "", fault: Fault::None, after: None };
+    let plain =
+        |verb, version| Command { verb, version, flag: "", fault: Fault::None, after: None, is_unchanged: false };
     let mut commands = vec![plain("install", 1)];
     // The version that a rollback returns to, and that of the last success.
     let mut target = None;
@@ -65,6 +68,9 @@ fn sequence(seed: u64) -> Vec<Command> {
         let command = match (random.below(7), target) {
             (0 | 1, _) if matches!(last.fault, Fault::Hook(..)) => {
                 Command { fault: Fault::None, after: Some(last.fault), ..last }
+            }
+            (2 | 3, Some(target)) if target == success && last.fault == Fault::None => {
+                Command { is_unchanged: true, ..plain("rollback", target) }
             }
             (2 | 3, Some(target)) if !is_rolling_back => Command { fault, ..plain("rollback", target) },
             (4, _) => Command {
@@ -155,7 +161,7 @@ fn is_expected(command: Command, hook: &str) -> bool {
         Some(Fault::Hook("post", _) | Fault::Hook("pre", HANGS)) => hook.starts_with("pre"),
         _ => false,
     };
-    !(is_in_revert || is_removed || has_succeeded_before)
+    !(is_in_revert || is_removed || has_succeeded_before || command.is_unchanged)
 }
 
 fn compare(release: &Release, helm: &str, seed: u64) -> Outcome {

@@ -119,6 +119,25 @@ fn the_same_command_finishes_a_released_run() {
     }
 }
 
+#[test]
+fn a_rollback_ends_a_released_upgrade() {
+    let folder = folder(&[]);
+    for commit in RECORDINGS {
+        let mut states = recording::read(&std::fs::read(path(commit)).unwrap());
+        states.retain(|(name, _)| name == "upgrade");
+        assert!(states.len() > 5, "{commit}");
+        for (_, server) in &states[1..] {
+            let before = server.take_events();
+            block_on(async { Person::new(server, &folder, |_| {}).ok("rollback").await });
+            assert_eq!(
+                server.events(),
+                if before.contains("web 2") { "undo 1, web 1" } else { "undo 1" },
+                "{commit}: {before}"
+            );
+        }
+    }
+}
+
 async fn states_of(case: &Case) -> Vec<Arc<Server>> {
     let server = namespace(1);
     let folder = folder(&[]);

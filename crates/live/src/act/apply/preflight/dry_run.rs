@@ -87,7 +87,20 @@ impl Cluster {
             let created = kind.create(&sent).await.map(drop);
             result = created.or_else(|error| if Refusal::Taken.has_caused(&error) { Ok(()) } else { Err(error) });
         }
-        Ok(answered(result)?.err().filter(|error| !is_too_early(change, object, error)).map(|error| error.to_string()))
+        Ok(answered(result)?
+            .err()
+            .filter(|error| !is_too_early(change, object, error))
+            .map(|error| describe(object, &error)))
+    }
+}
+
+/// The server has the same code for the missing Role of a binding as for a missing namespace.
+pub(super) fn describe(object: &Manifest, error: &Error) -> String {
+    match object.text("/roleRef/kind").zip(object.text("/roleRef/name")) {
+        Some((kind, name)) if Refusal::NoPlace.has_caused(error) => {
+            format!("{kind}/{name} doesn't exist. Create it, or correct roleRef")
+        }
+        _ => error.to_string(),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Checks that the API server accepts the hooks that will run, and that their names are free.
 
 use super::Report;
-use super::dry_run::is_too_early;
+use super::dry_run::{describe, is_too_early};
 use crate::act::hooks::check_owner;
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Guard;
@@ -46,7 +46,7 @@ impl Cluster {
             let refusal =
                 refusal.filter(|it| !(Refusal::Taken.has_caused(it) || it.is_missing_permission() || is_early(it)));
             if let Some(error) = refusal {
-                found.add(REJECTED, format!("{}: {error}", reference(hook)));
+                found.add(REJECTED, format!("{}: {}", reference(hook), describe(hook, &error)));
             }
         }
         Ok(found)
