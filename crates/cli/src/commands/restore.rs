@@ -75,7 +75,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         restore.content.warnings().iter().for_each(|warning| report::warning(warning));
         live::print(&lines.join("\n"))?;
         let migration = release.migration_command().await?;
-live::confirm(args.yes).await?;
+        live::confirm(args.yes).await?;
         let saved = release.restore(&restore, &save_as).await?;
         live::end_bar();
         let mut done = "Restored: each node has the rows of the backup.".to_owned();
@@ -83,8 +83,9 @@ live::confirm(args.yes).await?;
             done.push_str(&format!(" The earlier data is in {}: {}.", save_as.display(), text::content(&saved)));
         }
         if let Some(command) = migration {
-done.push_str(&format!("\nNo hook has run. If the backup is older than the application's last migration, run the hooks of an upgrade:\n  {command}"));
-}
-live::print(&done).map(|()| Verdict::Fine)
+            done.push_str("\nNo hook has run. If the backup is older than the application's last migration, ");
+            done.push_str(&format!("run the hooks of an upgrade:\n  {command}"));
+        }
+        live::print(&done).map(|()| Verdict::Fine)
     })
 }

@@ -7,7 +7,8 @@ use rqchart::internal::views::{ObjectExt as _, ObjectView};
 use super::run::Run;
 use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{Error, Result};
-use crate::judge::change::revert::{self, Fallback, RevertFacts, members_end};
+use crate::judge::change::application::failure::Fallback;
+use crate::judge::change::revert::{self, RevertFacts, members_end};
 use crate::observe::revision::{Revert, RevisionStatus};
 
 impl Run<'_> {

@@ -38,7 +38,7 @@ impl Cluster {
             match answered(Box::pin(self.end_hook(release, revision, patience)).await)? {
                 Ok(_) => self.save_revision(release, revision).await?,
                 Err(_) if patience == Patience::None => {
-                    self.options.step("  It goes on, because a repair waits for no hook")
+                    self.options.step("  It goes on, because a repair waits for no hook");
                 }
                 Err(error) => return Err(error.after(&format!("{title} must end first"))),
             }

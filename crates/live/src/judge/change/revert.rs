@@ -6,21 +6,14 @@ use rqchart::plan::{Options, plan_with};
 use rqchart_core::plan::{Action, Condition, ObjectChange, Plan, Sources, Step};
 use rqchart_core::release::KubeVersion;
 
-use super::application::{with_application_of, without_health};
+use super::application::without_health;
 use super::differences::change_of;
 use crate::connect::kubernetes::ordinal;
 use crate::error::{Error, Result};
 use crate::judge::workloads::can_be_awaited;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::observation::Observation;
-use crate::observe::revision::application::Applied;
 use crate::observe::revision::{Journal, Revert, Task};
-
-/// The state that a revert leads to.
-pub(crate) struct Fallback {
-    pub(crate) objects: Vec<Manifest>,
-    pub(crate) application: Applied,
-}
 
 /// What is known about a release before its revert.
 pub(crate) struct RevertFacts {
@@ -28,13 +21,6 @@ pub(crate) struct RevertFacts {
     /// As in [`Facts`](super::facts::Facts).
     pub(crate) storage: Option<Vec<Manifest>>,
     pub(crate) version: KubeVersion,
-}
-
-impl Fallback {
-    /// Returns the same with the database of a run's manifests.
-    pub(crate) fn with_database_of(self, objects: &[Manifest]) -> Self {
-        Self { objects: with_application_of(objects, &self.objects), ..self }
-    }
 }
 
 /// Returns how a run's database is reverted, or why it can't be.

@@ -8,9 +8,22 @@ use rqchart_core::plan::{Action, ObjectRef};
 use super::with_application_of;
 use crate::connect::commands::Commands;
 use crate::judge::change::differences::change_of;
-use crate::judge::change::revert::Fallback;
 use crate::observe::inventory::is_same;
+use crate::observe::revision::application::Applied;
 use crate::observe::revision::{Journal, Revision, last_success};
+
+/// The state that a revert leads to.
+pub(crate) struct Fallback {
+    pub(crate) objects: Vec<Manifest>,
+    pub(crate) application: Applied,
+}
+
+impl Fallback {
+    /// Returns the same with the database of a run's manifests.
+    pub(crate) fn with_database_of(self, objects: &[Manifest]) -> Self {
+        Self { objects: with_application_of(objects, &self.objects), ..self }
+    }
+}
 
 /// A run in its second part.
 #[derive(Clone, Copy)]
