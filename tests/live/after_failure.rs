@@ -139,7 +139,7 @@ pub fn new_password(release: &Release) -> Outcome {
         apply(release, &[&secret, &web, &job("pre-upgrade", "false")], "-f auth.yaml --atomic", code, &[])
     };
     change("the-first-password", 0)?;
-    release.ok(&line_after(&change("the-second-password", 2)?, "only at a restart: ")?)?;
+    release.ok(line_after(&change("the-second-password", 2)?, "only at a restart: ")?)?;
     release.wait_for("kubectl exec deployment/web -- env", 0, &["the-second-password"])?;
 
     release.ok(
