@@ -109,9 +109,7 @@ impl Release {
     }
 
     async fn warn_of_open_hook(&self) -> Result<()> {
-        let Some(hook) =
-            self.readable_history().await?.iter().rev().find_map(Revision::open_hook).map(|hook| hook.manifest)
-        else {
+        let Some((_, hook)) = revision::last_open_hook(&self.readable_history().await?) else {
             return Ok(());
         };
         // Without the permission to read it, it may run.

@@ -110,19 +110,11 @@ impl SeenWorkload {
             .max_by(|one, other| (rank(one), one.creation_timestamp()).cmp(&(rank(other), other.creation_timestamp())))
     }
 
-    /// Returns the worst pod and its container, if one has exited with an error.
-    pub(crate) fn failed_container(&self) -> Option<(&Manifest, ContainerStatus<'_>)> {
-        let pod = self.worst_pod()?;
-        Some((pod, pod.as_pod().container_statuses().find(|status| has_failed(*status))?))
-    }
-
     /// Returns the containers of the new pods that have exited with an error, the oldest first.
     pub(crate) fn failed_containers(&self) -> Vec<(&Manifest, ContainerStatus<'_>)> {
         let mut pods = self.new_pods();
         pods.sort_by_key(|pod| pod.creation_timestamp());
-        pods.into_iter()
-            .filter_map(|pod| Some((pod, pod.as_pod().container_statuses().find(|status| has_failed(*status))?)))
-            .collect()
+        pods.into_iter().filter_map(|pod| Some((pod, failed_container(pod)?))).collect()
     }
 
     /// Returns the pods of the newest template. Those of an earlier one say nothing about a correction.
@@ -258,6 +250,10 @@ fn message(condition: &Value) -> Option<String> {
 
 fn waiting_reasons(pod: &Manifest) -> impl Iterator<Item = &str> {
     pod.as_pod().container_statuses().filter_map(ContainerStatus::waiting_reason)
+}
+
+pub(crate) fn failed_container(pod: &Manifest) -> Option<ContainerStatus<'_>> {
+    pod.as_pod().container_statuses().find(|status| has_failed(*status))
 }
 
 /// Whether a container has exited with an error, now or before its last start.

@@ -196,6 +196,11 @@ pub(crate) fn last_working_database(history: &[Revision]) -> Option<&Revision> {
     history.iter().rfind(|revision| revision.has_finished_database())
 }
 
+/// Returns the newest hook that may run or may still start, with the number of its revision.
+pub(crate) fn last_open_hook(history: &[Revision]) -> Option<(u32, Manifest)> {
+    history.iter().rev().find_map(|revision| Some((revision.number, revision.open_hook()?.manifest)))
+}
+
 /// Returns the revision that a rollback has yet to reach.
 pub(crate) fn rollback_target(history: &[Revision]) -> Option<u32> {
     let mut failures = history.iter().rev().take_while(|revision| revision.status != RevisionStatus::Succeeded);

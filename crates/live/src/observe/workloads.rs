@@ -14,7 +14,7 @@ use crate::connect::kubernetes::Api;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
 use crate::observe::revision::application::{HookState, applied_application};
-use crate::observe::revision::{Revision, RevisionStatus};
+use crate::observe::revision::{Revision, RevisionStatus, last_open_hook};
 
 /// The kinds that are searched if no revision names the workloads.
 const KINDS: [(&str, &str); 4] =
@@ -130,7 +130,7 @@ fn named_by(history: &[Revision]) -> Vec<Manifest> {
     let objects = applied_application(history).or(history.last()).map(Revision::objects).unwrap_or_default();
     let mut found: Vec<_> = Parts::read(&objects).application.into_iter().cloned().collect();
     found.retain(|it| it.kind == "Pod" || it.pod_template().is_some());
-    found.extend(history.iter().rev().find_map(Revision::open_hook).map(|hook| hook.manifest));
+    found.extend(last_open_hook(history).map(|(_, hook)| hook));
     // A hook that has failed in an earlier or a reverted revision says nothing about the release now.
     if let Some(last) = history.last().filter(|last| last.status != RevisionStatus::Reverted) {
         let has_failed = |hook: &Manifest| {

@@ -4,9 +4,9 @@ use rqchart_core::plan::quoted;
 
 use super::{Problem, ProblemKind};
 use crate::connect::commands::Commands;
-use crate::judge::workloads::State;
+use crate::judge::workloads::{State, failed_container};
 use crate::observe::inventory::is_same;
-use crate::observe::revision::Revision;
+use crate::observe::revision::{Revision, last_open_hook};
 use crate::observe::workloads::SeenWorkload;
 
 pub(crate) fn find(commands: &Commands, workloads: &[SeenWorkload]) -> Vec<Problem> {
@@ -18,7 +18,11 @@ pub(crate) fn find(commands: &Commands, workloads: &[SeenWorkload]) -> Vec<Probl
         };
         let object = workload.worst_pod().unwrap_or(&workload.object);
         let name = quoted(&format!("{}/{}", object.kind.to_lowercase(), object.name));
-        let verb = if workload.failed_container().is_some() { "logs --all-containers" } else { "describe" };
+        let verb = if workload.worst_pod().and_then(failed_container).is_some() {
+            "logs --all-containers"
+        } else {
+            "describe"
+        };
         let next = commands.kubectl_in(object.namespace.as_deref(), &format!("{verb} {name}"));
         Some(Problem::warning(ProblemKind::ApplicationFailing, message, next))
     };
@@ -27,11 +31,10 @@ pub(crate) fn find(commands: &Commands, workloads: &[SeenWorkload]) -> Vec<Probl
 
 /// Returns the problem of a hook that runs, or can still start.
 pub(crate) fn open_hook(commands: &Commands, history: &[Revision], workloads: &[SeenWorkload]) -> Option<Problem> {
-    let (revision, hook) =
-        history.iter().rev().find_map(|revision| Some((revision, revision.open_hook()?.manifest)))?;
+    let (number, hook) = last_open_hook(history)?;
     let seen = workloads.iter().find(|seen| is_same(&seen.object, &hook) && !seen.has_ended())?;
     let state = if seen.running_pod().is_some() { "still runs" } else { "can still start" };
-    let message = format!("the hook {} of revision {} {state}", seen.title(), revision.number);
+    let message = format!("the hook {} of revision {number} {state}", seen.title());
     let next = format!("if its command has ended, run that again to wait for it. {}", commands.way_to_stop(&hook));
     Some(Problem::warning(ProblemKind::UnfinishedRevision, message, next))
 }
