@@ -7,6 +7,7 @@ mod code;
 mod codes;
 mod finding;
 mod findings;
+pub(crate) mod hide;
 mod report;
 
 use std::fmt;

@@ -6,6 +6,7 @@ pub use crate::capacity::volume::{
     GROWTH, Operation, REPAIR_COPIES, RaftLog, largest_load, largest_transaction, parts as volume_parts,
     size_with as volume_size_with,
 };
+pub use crate::diagnostic::hide::hide_texts;
 pub use crate::plan::model::role::ObjectRole;
 pub use crate::plan::order::application::{ApplicationSteps, PlannedHook, PlannedHooks};
 pub use crate::plan::shell::planned_sets::PlannedSet;

@@ -5,6 +5,7 @@ mod unfinished_values;
 
 use rqchart_core::diagnostic::{Diagnostic, Finding};
 use rqchart_core::release::{ChartInfo, Release};
+use rqchart_core::rules::elsewhere::REMOVED_DEFAULTS;
 use rqchart_core::simulate::{self, Scenario, Simulator};
 use serde_json::Value;
 
@@ -53,9 +54,22 @@ impl Input<'_> {
     pub fn run(&self, operation: Operation) -> Result<Rendered, Error> {
         let chart = self.renderer.chart().info();
         run(self.values, self.target.check(chart), chart, |values, release| {
-            self.renderer.run(operation, values, release)
+            let warnings = || self.renderer.lint_values(self.values);
+            let mut rendered =
+                self.renderer.run(operation, values, release).map_err(|error| with_cause(error, &warnings()))?;
+            if operation == Operation::Lint {
+                rendered.findings.extend(warnings());
+            }
+            Ok(rendered)
         })
     }
+}
+
+/// A template that fails without the chart's defaults has no mistake itself, so its error names the key that has removed them.
+fn with_cause(error: Error, warnings: &[Finding]) -> Error {
+    let Some(cause) = warnings.iter().find(|warning| warning.has_id(REMOVED_DEFAULTS.id)) else { return error };
+    let (Error::Template { reason }, Some(at)) = (&error, &cause.location) else { return error };
+    Error::Template { reason: format!("{reason}\n\n{}:{}:{}: {cause}", at.source, at.line, at.column) }
 }
 
 impl Renderer {
@@ -93,7 +107,8 @@ pub fn run(
     let ambiguous: Vec<_> = findings.iter().map(|finding| finding.path.clone()).collect();
     let is_new = |finding: &Finding| finding.path.is_empty() || !ambiguous.contains(&finding.path);
     let found = release_findings.into_iter().map(Finding::from).chain(limited(std::mem::take(&mut rendered.findings)));
-    findings.extend(found.filter(is_new).map(|finding| locate(finding, merged)));
+    let with_location = |finding: Finding| if finding.location.is_some() { finding } else { locate(finding, merged) };
+    findings.extend(found.filter(is_new).map(with_location));
     findings.extend(global_values::check(merged.values()).into_iter().map(|finding| locate(finding, merged)));
     unfinished_values::explain(&mut findings, merged);
     let mut findings = limited(findings);

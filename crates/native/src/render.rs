@@ -28,6 +28,7 @@ use serde_json::Value;
 use crate::chart::Chart;
 use crate::document::{self, Document};
 use crate::findings::has_error;
+use crate::values::Merged;
 use crate::{Error, objects};
 
 pub use templates::TemplateJob;
@@ -84,8 +85,16 @@ trait Stages: Send + Sync {
     /// Checks the documents and the chart's files. `earlier` are the findings of the stages before.
     fn check(&self, job: Job<'_>, operation: Operation, documents: &[Document], earlier: &[Finding]) -> Vec<Finding>;
 
+    /// Checks how the chart's own values are written. The findings have their locations.
+    fn lint_values(&self, _chart: &Chart, _values: &Merged<'_>) -> Vec<Finding> {
+        Vec::new()
+    }
+
+    /// Corrects the hints for unknown settings that are values of the chart.
+    fn suggest_own_values(&self, _mistakes: &mut [Finding], _values: &Value) {}
+
     /// Fills in the parts of documents that depend on other documents.
-    fn complete(&self, _documents: &mut [Document]) {}
+    fn complete(&self, _job: Job<'_>, _documents: &mut [Document]) {}
 
     /// Renders the notes, or returns the warning that says why it can't.
     fn notes(&self, _job: Job<'_>) -> Result<Option<String>, Box<Finding>> {
@@ -114,6 +123,8 @@ struct Job<'a> {
     renderer: &'a Renderer,
     topology: &'a Topology,
     custom: &'a Value,
+    /// All values, as they were merged. Templates don't get them.
+    values: &'a Value,
 }
 
 struct BuiltIn;
@@ -124,7 +135,9 @@ impl Stages for BuiltIn {
     }
 
     fn render(&self, Job { renderer, topology, .. }: Job<'_>) -> Result<Vec<Document>, Error> {
-        renderer.templates.render(&renderer.chart, templates::variables(&context::build(topology, &renderer.chart))?)
+        renderer
+            .templates
+            .render_built_in(&renderer.chart, &templates::variables(&context::build(topology, &renderer.chart))?)
     }
 
     fn check(&self, job: Job<'_>, operation: Operation, documents: &[Document], _: &[Finding]) -> Vec<Finding> {
@@ -223,13 +236,14 @@ impl Renderer {
     ///
     /// # Errors
     ///
-    /// When a template uses a field that the context doesn't have, or writes a value without the filter `yaml`. Mistakes
+    /// When a template uses a field that the context doesn't have, or writes a list or mapping into a text. Mistakes
     /// in values are not errors here but findings of the result.
     pub fn run(&self, operation: Operation, values: &Value, release: &Release) -> Result<Rendered, Error> {
         let SplitValues { settings, custom, mut findings } = self.stages.split(self, values)?;
         let topology = match schema::read(&settings) {
             Ok(typed) => Box::new(self.resolve(typed, release)),
-            Err(mistakes) => {
+            Err(mut mistakes) => {
+                self.stages.suggest_own_values(&mut mistakes, values);
                 findings.extend(self.with_other_findings(mistakes, &settings, release));
                 return Ok(Rendered::failed(findings));
             }
@@ -237,7 +251,7 @@ impl Renderer {
         findings.extend(rules::findings(&topology));
         findings.extend(schema::check_parts(&settings));
         findings.extend(schema::lint_version(&settings, release.kube_version).into_iter().map(Finding::from));
-        let job = Job { renderer: self, topology: &topology, custom: &custom };
+        let job = Job { renderer: self, topology: &topology, custom: &custom, values };
         let mut documents = if has_error(&findings) { Vec::new() } else { self.stages.render(job)? };
         if !(documents.is_empty() || topology.patches.is_empty()) {
             findings.extend(patch::apply(&mut documents, &topology));
@@ -252,7 +266,7 @@ impl Renderer {
         if has_error(&findings) {
             documents.clear();
         }
-        self.stages.complete(&mut documents);
+        self.stages.complete(job, &mut documents);
         let mut notes = None;
         if operation == Operation::Lint && !documents.is_empty() {
             notes = self.stages.notes(job).map_err(|warning| findings.push(*warning)).unwrap_or_default();
@@ -268,6 +282,11 @@ impl Renderer {
         let SplitValues { settings, mut findings, .. } = self.stages.split(self, values)?;
         findings.extend(schema::read(&settings).err().unwrap_or_default());
         Ok(findings)
+    }
+
+    /// Returns the warnings of `lint` that need the text of the values.
+    pub(crate) fn lint_values(&self, values: &Merged<'_>) -> Vec<Finding> {
+        self.stages.lint_values(&self.chart, values)
     }
 
     /// Resolves the settings. A chart that extends the built-in one gives the database the labels of that one. They are in its
@@ -295,18 +314,24 @@ impl Renderer {
     /// Renders values as [`render_topology`](Self::render_topology) does. Returns `None` if a schema refuses them.
     pub(crate) fn render_if_valid(&self, values: &Value, release: &Release) -> Result<Option<Vec<Document>>, Error> {
         let resolved = self.resolve_if_valid(values, release)?;
-        resolved.map(|(topology, custom)| self.render_topology(&topology, &custom)).transpose()
+        resolved.map(|(topology, custom)| self.render_topology(&topology, &custom, values)).transpose()
     }
 
     /// Renders a topology without judging it: rules are skipped, and findings of patches are ignored.
-    pub(crate) fn render_topology(&self, topology: &Topology, custom: &Value) -> Result<Vec<Document>, Error> {
-        let mut documents = self.stages.render(Job { renderer: self, topology, custom })?;
+    pub(crate) fn render_topology(
+        &self,
+        topology: &Topology,
+        custom: &Value,
+        values: &Value,
+    ) -> Result<Vec<Document>, Error> {
+        let job = Job { renderer: self, topology, custom, values };
+        let mut documents = self.stages.render(job)?;
         if !topology.patches.is_empty() {
             patch::apply(&mut documents, topology);
         }
         binder::complete(&mut documents);
         add_extra_objects(&mut documents, topology);
-        self.stages.complete(&mut documents);
+        self.stages.complete(job, &mut documents);
         Ok(documents)
     }
 

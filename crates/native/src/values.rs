@@ -117,10 +117,10 @@ fn merge_sources<'a>(sources: Vec<Source<'a>>, merge: impl FnOnce(&mut Merger<'_
     let mut merger = Merger::new(&sources, &mut findings);
     merge(&mut merger, &sources);
     merger.report_gaps();
-    let mut root = merger.root;
+    let Merger { mut root, removed, .. } = merger;
     let values = root.take_value();
     let diagnostics = findings.locate(&sources);
-    Merged { values, diagnostics, root, sources }
+    Merged { values, diagnostics, root, removed, sources }
 }
 
 /// Merges one layer into the values so far. `text` is the layer's text, and `source` the index of its source.

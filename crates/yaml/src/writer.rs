@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use serde_json::{Number, Value};
 
 /// The longest key that may have its `:` on the same line (YAML 1.2, section 7.4.3).
-const MAX_KEY: usize = 1024;
+pub const MAX_KEY: usize = 1024;
 
 /// Writes JSON as a YAML document, formatted like the rendered manifests. Ends with a line break.
 pub fn document(object: &Value) -> String {
@@ -63,6 +63,30 @@ pub fn write_block(out: &mut String, value: &Value, indent: usize, lead: bool) {
     }
 }
 
+/// Writes any value in one line, with `[…]` and `{…}`.
+pub fn flow(value: &Value) -> String {
+    let mut out = String::new();
+    write_flow(&mut out, value);
+    out
+}
+
+fn write_flow(out: &mut String, value: &Value) {
+    if !has_children(value) {
+        return write_scalar(out, value);
+    }
+    for (index, entry) in value.as_array().into_iter().flatten().enumerate() {
+        out.push_str(if index == 0 { "[" } else { ", " });
+        write_flow(out, entry);
+    }
+    for (index, (key, field)) in value.as_object().into_iter().flatten().enumerate() {
+        let key = string(key);
+        out.push_str(if index == 0 { "{" } else { ", " });
+        out.extend([if key.len() > MAX_KEY { "? " } else { "" }, &key, ": "]);
+        write_flow(out, field);
+    }
+    out.push(if value.is_array() { ']' } else { '}' });
+}
+
 fn new_line(out: &mut String, indent: usize) {
     out.push('\n');
     for _ in 0..indent {
@@ -102,6 +126,18 @@ pub fn write_text(out: &mut String, value: &Value, indent: usize) {
 pub fn typed_block(text: &str, indent: usize) -> Option<String> {
     let body = text.strip_suffix('\n').unwrap_or(text);
     is_literal(&(body.replace(char::is_alphanumeric, "a") + "\n")).then(|| {
+        let mut out = String::new();
+        write_literal(&mut out, text, indent);
+        out
+    })
+}
+
+/// Returns a literal block for the text of a file, if that keeps every character. It may have a single line, and tabs.
+pub fn exact_block(text: &str, indent: usize) -> Option<String> {
+    let body = text.strip_suffix('\n').unwrap_or(text);
+    let has_plain_ends = !body.is_empty() && body.trim() == body && !body.contains(" \n");
+    let is_printable = body.chars().all(|c| matches!(c, '\n' | '\t') || !needs_escape(c));
+    (has_plain_ends && is_printable).then(|| {
         let mut out = String::new();
         write_literal(&mut out, text, indent);
         out
@@ -176,13 +212,18 @@ fn write_quoted(out: &mut String, text: &str) {
             '\n' => out.push_str("\\n"),
             '\r' => out.push_str("\\r"),
             '\t' => out.push_str("\\t"),
-            '\0'..='\x1f' | '\x7f'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}' => {
+            _ if needs_escape(c) => {
                 let _ = write!(out, "\\u{:04x}", u32::from(c));
             }
             _ => out.push(c),
         }
     }
     out.push('"');
+}
+
+/// Whether YAML forbids a character, or some reader takes it for a line break.
+fn needs_escape(c: char) -> bool {
+    matches!(c, '\0'..='\x1f' | '\x7f'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
 }
 
 /// Whether text needs no quotes.

@@ -154,9 +154,7 @@ command:
     !   hint: write the whole value as {{ (custom.name ~ ":" ~ (custom.tag | default(value='v1'))) | yaml }}
     exit 1
     "#);
-    let hint =
-        workdir.run(template).to_string().split_once("whole value as ").unwrap().1.lines().next().unwrap().to_owned();
-    workdir.write("shop/templates/_container.tera", format!("image: {hint}"));
+    workdir.write("shop/templates/_container.tera", container.replace(" | yaml", ""));
     let deployment = rendered(&workdir, "--chart shop --set custom.tag=1.4.0", "Deployment");
     assert_eq!(deployment["spec"]["template"]["spec"]["containers"][0]["image"], "shop:1.4.0");
 }
@@ -225,7 +223,7 @@ fn the_checksum_follows_only_what_the_pods_use() {
 #[test]
 fn a_function_of_helm_gets_a_hint() {
     for (expression, hint) in [
-        ("custom.greeting | quote", "the filter yaml adds quotes"),
+        ("custom.greeting | quote", "text stays text"),
         ("randAlphaNum 16 | b64enc", "the same values must give the same manifests"),
         ("randAlphaNum(length=16) | yaml", "Create a Secret once"),
         (r#"lookup "v1" "Secret" .Release.Namespace "a""#, "rendering reads no cluster"),

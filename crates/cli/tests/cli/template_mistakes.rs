@@ -13,38 +13,6 @@ fn session(files: &[(&str, &str)]) -> String {
 }
 
 #[test]
-fn each_value_without_the_filter_is_named() {
-    let text = format!(
-        "{HEAD}data:\n  a: {{{{ release }}}}\n  {{%- if false %}}{{{{ release }}}}{{% endif %}}\n  b: \"{{{{ release }}}}-app\"\n  {{% include \"_c.tera\" %}}\n"
-    );
-    assert_snapshot!(session(&[(FILE, &text), ("templates/_c.tera", "c: {{ custom.greeting | upper }}")]), @r#"
-    $ rqchart template --chart shop -s app.yaml >/dev/null
-    ! error: a template of the chart cannot be rendered
-    ! error: a value is written without the filter `yaml`
-    !  --> _c.tera:1:4
-    !   |
-    ! 1 | c: {{ custom.greeting | upper }}
-    !   |    ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
-    ! hint: write {{ (custom.greeting | upper) | yaml }}
-    ! 
-    ! error: a value is written without the filter `yaml`
-    !  --> app.yaml.tera:7:6
-    !   |
-    ! 7 |   a: {{ release }}
-    !   |      ^^^^^^^^^^^^^
-    ! hint: write {{ release | yaml }}
-    ! 
-    ! error: a value is written without the filter `yaml`
-    !  --> app.yaml.tera:9:7
-    !   |
-    ! 9 |   b: "{{ release }}-app"
-    !   |       ^^^^^^^^^^^^^
-    ! hint: write {{ (release ~ "-app") | yaml }}, without quotes around it
-    exit 2
-    "#);
-}
-
-#[test]
 fn the_syntax_of_helm_is_translated() {
     let text = format!("{HEAD}data:\n  a: {{{{ .Values.image.tag | quote }}}}\n  b: {{{{ .Release.Name }}}}\n");
     assert_snapshot!(session(&[(FILE, &text)]), @"
@@ -173,7 +141,7 @@ spec:
 #[test]
 fn package_warns_of_a_chart_that_does_not_render() {
     let sessions =
-        ["a: {{ release }}\n", "a: b\n"].map(|text| shop(&[(FILE, text)]).session(&["rqchart package --chart shop"]));
+        ["a: {{ relase }}\n", "a: b\n"].map(|text| shop(&[(FILE, text)]).session(&["rqchart package --chart shop"]));
     assert_snapshot!(sessions.concat(), @"
     $ rqchart package --chart shop
     ./shop-0.1.0.tgz

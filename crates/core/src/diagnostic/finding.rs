@@ -47,6 +47,9 @@ pub struct Finding {
     #[doc(hidden)] // the name of the object or template in its message, which `masked` doesn't hide
     #[serde(skip)]
     pub subject: Option<String>,
+    #[doc(hidden)] // if not, `masked` leaves its message and its hint alone
+    #[serde(skip)]
+    pub may_quote_values: bool,
 }
 
 /// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
@@ -91,11 +94,18 @@ impl Finding {
     #[must_use]
     pub fn masked(&self) -> Self {
         let mut masked = Self { free_text: Vec::new(), free_text_in_lines: Vec::new(), ..self.clone() };
-        masked.hide(&self.free_text);
-        let sentences = (masked.message.clone(), masked.hint.clone());
-        masked.hide(&self.free_text_in_lines);
-        (masked.diagnostic.message, masked.diagnostic.hint) = sentences;
+        masked.hide_in_lines(&[&self.free_text[..], &self.free_text_in_lines].concat());
+        if self.may_quote_values {
+            masked.hide_in_sentences(&self.free_text);
+        }
         masked
+    }
+
+    /// Says that its message and its hint have only the words of rqchart and of the chart.
+    #[doc(hidden)] // for rqchart
+    #[must_use]
+    pub fn without_values(self) -> Self {
+        Self { may_quote_values: false, ..self }
     }
 
     /// Begins the message with the kind and the name of an object.
@@ -144,28 +154,6 @@ fn move_hint(place: &str) -> String {
     }
 }
 
-impl Diagnostic {
-    /// Replaces texts by as many asterisks, except where they are a part of a longer word.
-    #[doc(hidden)] // for the other crates
-    pub fn hide(&mut self, texts: &[String]) {
-        let mut texts: Vec<_> = texts.iter().filter(|text| !text.is_empty()).collect();
-        texts.sort_by_key(|text| std::cmp::Reverse(text.len()));
-        let lines = self.location.iter_mut().chain(&mut self.overrides).map(|at| &mut at.text);
-        let joins =
-            |one: &str, next: &str| one.ends_with(char::is_alphanumeric) && next.starts_with(char::is_alphanumeric);
-        for shown in lines.chain(&mut self.hint).chain([&mut self.message]) {
-            for text in &texts {
-                let places = shown.rmatch_indices(text.as_str()).map(|(at, _)| at..at + text.len());
-                let places: Vec<_> =
-                    places.filter(|at| !joins(&shown[..at.start], text) && !joins(text, &shown[at.end..])).collect();
-                for place in places {
-                    shown.replace_range(place, &"*".repeat(text.chars().count()));
-                }
-            }
-        }
-    }
-}
-
 impl From<Diagnostic> for Finding {
     fn from(diagnostic: Diagnostic) -> Self {
         Self {
@@ -177,6 +165,7 @@ impl From<Diagnostic> for Finding {
             free_text: Vec::new(),
             free_text_in_lines: Vec::new(),
             subject: None,
+            may_quote_values: true,
         }
     }
 }

@@ -384,9 +384,21 @@ pub mod elsewhere {
         UNUSED_FILE "unused-file" [UnusedValue]
             "A chart of your own has a file that nothing uses, or notes that can't be rendered."
         UNUSED_CONDITION "unused-condition" [UnusedValue]
-            "A template has a comment `when:` that has no effect, so its objects are always rendered."
+            "A comment `when:` in a template has no effect, or has more than the name of one variable."
         QUOTES_IN_TEXT "quotes-in-text" [InvalidManifest]
-            "A template has the filter `yaml` in the middle of a value, so its quotes become a part of the text."
+            "A template has the filter `yaml` in the middle of a value, or in a file that isn't YAML, so its quotes become a part of the text."
+        MISSING_VALUE "missing-value" [InvalidManifest]
+            "A template joins or converts a value that is null or doesn't exist, and gets empty text. Its name may be misspelled."
+        JOINED_VALUE "joined-value" [InvalidManifest]
+            "YAML reads a value together with the text beside it: after `{{-` with its key, or two numbers as one."
+        VALUE_IN_FILE "value-in-file" [InvalidManifest]
+            "A template writes a value into a file of YAML or JSON, and the value changes the structure of that file."
+        REMOVED_DEFAULTS "removed-defaults" [InvalidValue]
+            "A key without a value, such as an empty `custom:`, removes defaults of the chart that Helm would keep."
+        DROPPED_KEY "dropped-key" [InvalidValue]
+            "A key below `custom` has no value and overrides no default. Helm would pass it to the templates, but rqchart removes it."
+        LOST_DIGITS "lost-digits" [InvalidValue]
+            "A value below `custom` is read as a number and loses digits, as in `tag: 1.10`."
         HOOK_ANNOTATION "hook-annotation" [InvalidManifest]
             "The annotations of a Helm hook have an unknown event, weight or policy, or the object can't be a hook."
         HOOK_IN_OTHER_TOOL "hook-in-other-tool" [InvalidManifest]

@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 use jsonschema::{PatternOptions, Validator};
 use serde_json::{Map, Value};
 
-use crate::diagnostic::{Finding, MAX_FINDINGS};
+use crate::diagnostic::{Finding, MAX_FINDINGS, pointer_keys};
 
 /// The key of a chart's own values.
 pub const CUSTOM: &str = "custom";
@@ -64,7 +64,7 @@ impl CustomSchema {
         }
         complete(&mut values, &self.schema);
         let errors = validator.iter_errors(&values).flat_map(|error| findings::explain(&error, &self.schema));
-        let findings = errors.take(MAX_FINDINGS + 1).collect();
+        let findings = errors.take(MAX_FINDINGS + 1).map(Finding::without_values).collect();
         Ok((values, findings))
     }
 
@@ -78,6 +78,32 @@ impl CustomSchema {
             }
         }
         true
+    }
+
+    /// Returns the paths of all values that it describes, with dots, such as `custom.image.tag`. `*` is any entry.
+    pub fn paths(&self) -> Vec<String> {
+        let mut paths = Vec::new();
+        add_paths(&self.schema, CUSTOM, &mut paths);
+        paths
+    }
+
+    /// Whether a null at a JSON pointer is kept, or removes a default of the schema.
+    pub fn gives_null_a_meaning(&self, pointer: &str) -> bool {
+        let field = self.field(pointer);
+        allows_null(field) || field.get("default").is_some()
+    }
+
+    /// Whether the keyword `type` allows text at a JSON pointer.
+    pub fn allows_text(&self, pointer: &str) -> bool {
+        let types = types(self.field(pointer));
+        types.is_empty() || types.contains(&"string")
+    }
+
+    /// Returns the schema at a JSON pointer that begins with [`CUSTOM`], or null.
+    fn field(&self, pointer: &str) -> &Value {
+        pointer_keys(pointer).skip(1).fold(&self.schema, |schema, key| {
+            schema["properties"].get(key).or(schema.get("items")).unwrap_or(&schema["additionalProperties"])
+        })
     }
 
     /// Returns it as a part of the schema of all values. `defaults` are the chart's values below [`CUSTOM`].
@@ -112,10 +138,28 @@ fn complete(value: &mut Value, schema: &Value) {
     }
 }
 
+fn add_paths(schema: &Value, path: &str, paths: &mut Vec<String>) {
+    let fields = schema["properties"].as_object().into_iter().flatten().map(|(key, field)| (key.as_str(), field));
+    let entries = ["items", "additionalProperties"].into_iter().filter_map(|keyword| Some(("*", schema.get(keyword)?)));
+    for (key, field) in fields.chain(entries) {
+        let path = format!("{path}.{key}");
+        add_paths(field, &path, paths);
+        paths.push(path);
+    }
+    for part in ["allOf", "anyOf", "oneOf"].into_iter().filter_map(|keyword| schema[keyword].as_array()).flatten() {
+        add_paths(part, path, paths);
+    }
+}
+
+/// Returns the names in the keyword `type`.
+fn types(schema: &Value) -> Vec<&str> {
+    let types = schema["type"].as_array().map_or(std::slice::from_ref(&schema["type"]), Vec::as_slice);
+    types.iter().filter_map(Value::as_str).collect()
+}
+
 fn allows_null(schema: &Value) -> bool {
     let list = |keyword: &str| schema[keyword].as_array().into_iter().flatten();
-    schema["type"] == "null"
-        || list("type").any(|name| name == "null")
+    types(schema).contains(&"null")
         || list("enum").any(Value::is_null)
         || list("anyOf").chain(list("oneOf")).any(allows_null)
 }

@@ -82,10 +82,12 @@ pub struct ExtraMetadata {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub namespace: Option<Option<DnsLabel>>,
     /// Its labels. They take precedence over the release's labels.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "empty_if_null")]
+    #[schemars(with = "Option<Labels>")]
     pub labels: Labels,
     /// Its annotations. They take precedence over the release's annotations.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "empty_if_null")]
+    #[schemars(with = "Option<Annotations>")]
     pub annotations: Annotations,
     /// Other metadata.
     #[serde(flatten)]
@@ -95,4 +97,9 @@ pub struct ExtraMetadata {
 /// Reads a value that is present, so that null differs from a missing key.
 fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
     T::deserialize(deserializer).map(Some)
+}
+
+/// Kubernetes takes a key without entries for an empty mapping.
+fn empty_if_null<'de, T: Deserialize<'de> + Default, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
+    Option::deserialize(deserializer).map(Option::unwrap_or_default)
 }

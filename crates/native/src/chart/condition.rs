@@ -12,7 +12,12 @@ pub(crate) fn subject(comment: &str) -> Option<&str> {
     Some(comment.trim_matches('-').trim().strip_prefix("when")?.trim_start().strip_prefix(':')?.trim())
 }
 
-fn is_path(text: &str) -> bool {
+/// Returns what to write for a condition that is more than the name of a variable.
+pub(crate) fn hint_for_expression(condition: &str) -> String {
+    format!("write {{% if {} %}} instead, and {{% endif %}} at the end of the file", condition.trim())
+}
+
+pub(crate) fn is_path(text: &str) -> bool {
     !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "._-".contains(c))
 }
 

@@ -92,14 +92,14 @@ pub fn origins(renderer: &Renderer, values: &Value, release: &Release) -> Result
     if !custom.is_null() {
         values[CUSTOM] = custom.clone(); // with the defaults of its schema
     }
-    let documents = renderer.render_topology(topology, custom)?;
+    let documents = renderer.render_topology(topology, custom, &values)?;
 
     let mut found: Vec<(String, LineSet)> = extra_objects(&documents);
     for Variations { path, alternatives } in settings(reference, &values) {
         let renderings = alternatives.iter().filter_map(|alternative| {
             let values = with_setting(&values, &path, alternative.as_ref());
             let other = renderer.resolve_if_valid(&values, release).ok()??;
-            Some(if other == resolved { None } else { renderer.render_topology(&other.0, &other.1).ok() })
+            Some(if other == resolved { None } else { renderer.render_topology(&other.0, &other.1, &values).ok() })
         });
         let changed: LineSet =
             renderings.take(MAX_TRIES).flatten().flat_map(|others| changed_lines(&documents, &others)).collect();

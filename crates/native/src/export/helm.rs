@@ -7,6 +7,7 @@ use rqchart_core::diagnostic::{Code, Diagnostic};
 use rqchart_core::release::ChartInfo;
 use rqchart_core::topology::Topology;
 
+use crate::values;
 use crate::{Document, yaml_string};
 
 /// The longest release name that Helm accepts.
@@ -156,16 +157,15 @@ fn protected(text: &str) -> String {
     const NO_VALUE: &str = "<no value>";
     // This parser keeps to the text, as Helm's does. The one in `objects` adds a missing line break at the end of a block.
     let read = |text: &str| serde_yaml::from_str::<serde_json::Value>(text).ok();
-    let object = read(text);
-    match &object {
-        Some(object) if text.contains(NO_VALUE) => {
+    match text.contains(NO_VALUE).then(|| values::document("", text).into_values()) {
+        Some(object) => {
             let json = format!("{object:#}").replace(NO_VALUE, r"\u003cno value>");
             format!("# This is JSON, because Helm would remove some of the text from YAML.\n{json}\n")
         }
-        _ if object != read(text.trim_end()) => {
+        None if read(text) != read(text.trim_end()) => {
             format!("{text}# Without this line, Helm 3 would remove the line break above, which is part of the text.\n")
         }
-        _ => text.to_owned(),
+        None => text.to_owned(),
     }
 }
 

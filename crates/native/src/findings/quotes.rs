@@ -35,10 +35,8 @@ pub fn mark_free_text(findings: &mut [Finding], merged: &Merged<'_>) {
                 shown.extend(in_line(at, lines));
             }
         }
-        if finding.code == Code::AmbiguousScalar && !shown.is_empty() {
-            // The message has the numbers that readers make of it.
-            let words = finding.hint.iter().chain([&finding.message]).flat_map(|text| text.split([' ', ',']));
-            shown.extend(words.filter(|word| word.parse::<i128>().is_ok()).map(str::to_owned));
+        if finding.code == Code::AmbiguousScalar && is_file_mode(&finding.path) {
+            finding.may_quote_values = false;
         }
         finding.free_text = shown;
     }
@@ -71,8 +69,15 @@ fn in_line(at: &Location, lines: &[&str]) -> Vec<String> {
     text.into_iter().chain(words.filter(|word| word.len() > 3)).map(str::to_owned).collect()
 }
 
+/// A mode is no secret, and only the hint has its decimal number.
+fn is_file_mode(path: &str) -> bool {
+    path.ends_with("Mode") || path.ends_with("/mode")
+}
+
+/// A finding about a whole object is compared with all values. Its hint has one of them only if its message has it too.
 fn quoted_parts(finding: &Diagnostic, free: &FreeText) -> Vec<String> {
-    free.parts.iter().flat_map(|part| quotes(finding, part)).collect()
+    let parts = free.parts.iter().flat_map(|part| quotes(finding, part));
+    parts.filter(|part| finding.path.starts_with('/') || finding.message.contains(part)).collect()
 }
 
 /// Returns the forms in which a message or hint has a text: as it is, escaped, or cut before a `…`.

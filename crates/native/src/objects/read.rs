@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS, dotted};
+use rqchart_core::kinds;
 use serde_json::Value;
 
 use super::{Manifest, documents, release_namespace, text};
@@ -159,14 +160,22 @@ pub(crate) fn manifest(source: &str, object: Value) -> Result<Manifest, String> 
         None => Err(format!("{} is missing", dotted(pointer))),
     };
     required("/apiVersion")?;
-    Ok(Manifest {
+    let mut manifest = Manifest {
         template: source.to_owned(),
         path: String::new(),
         kind: required("/kind")?,
         name: required("/metadata/name")?,
         namespace: text(&object, "/metadata/namespace").map(str::to_owned),
         object,
-    })
+    };
+    // The API server ignores the namespace of a cluster-scoped object.
+    if kinds::find(&manifest.kind).is_some_and(|kind| !kind.is_namespaced && kind.group == manifest.api_group()) {
+        manifest.namespace = None;
+        if let Some(metadata) = manifest.object["metadata"].as_object_mut() {
+            metadata.shift_remove("namespace");
+        }
+    }
+    Ok(manifest)
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
-//! The template filter `yaml`, the only way to write a value into a document.
+//! The template filter `yaml`, with which the built-in templates write each value.
 //!
 //! The engine passes every value that went through no such filter to its escape function, which is [`refuse_unfiltered`].
-//! So a template with a forgotten `| yaml` fails instead of writing broken YAML.
+//! So a forgotten `| yaml` fails instead of writing broken YAML. A chart's own templates get another filter when they are parsed.
 
 use std::io;
 
@@ -12,7 +12,7 @@ use tera::{Error, Kwargs, State, Tera, TeraResult, Value};
 const MAX_INDENT: u64 = 1000;
 
 /// The error for a forgotten `| yaml`.
-pub(super) const UNFILTERED: &str = "a value is written without the filter `yaml`";
+const UNFILTERED: &str = "a value is written without the filter `yaml`";
 
 /// Returns an engine that writes values only through the filter `yaml`.
 pub(super) fn engine() -> Tera {
@@ -32,7 +32,7 @@ fn refuse_unfiltered(_: &str, _: &mut dyn io::Write) -> io::Result<()> {
 
 /// Replaces Tera's filter `safe`, which would write text unescaped.
 fn refuse_safe(_: &Value, _: Kwargs, _: &State) -> TeraResult<Value> {
-    Err(Error::message("`safe` would write the value unescaped: use `yaml`"))
+    Err(Error::message("`safe` would write the value unescaped: remove this filter"))
 }
 
 /// Writes a value as YAML: `{{ scalar | yaml }}` or `key: {{ map_or_list | yaml(indent=4) }}`.
@@ -57,7 +57,9 @@ fn yaml(value: &Value, kwargs: Kwargs, _: &State) -> TeraResult<Value> {
         Some(indent) if has_children(value) => write_block(&mut out, value, indent, lead),
         Some(indent) => write_text(&mut out, value, indent),
         None if has_children(value) => {
-            return Err(Error::message("a map or list needs an indentation: yaml(indent=…)"));
+            return Err(Error::message(
+                "a map or list needs an indentation: remove this filter, or write yaml(indent=…)",
+            ));
         }
         None => write_scalar(&mut out, value),
     }

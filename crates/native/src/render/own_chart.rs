@@ -5,13 +5,15 @@ mod files;
 mod functions;
 mod helm;
 mod includes;
-mod inline;
+mod lint;
+mod misplaced;
 mod notes;
 mod output;
 mod syntax;
 mod tags;
 mod trace;
 mod variables;
+mod writing;
 
 use std::borrow::Cow;
 use std::cell::LazyCell;
@@ -21,13 +23,15 @@ use rqchart_core::diagnostic::Finding;
 use rqchart_core::internal::{CUSTOM, CustomSchema};
 use serde_json::Value;
 
-use super::filter::UNFILTERED;
 use super::templates::{self, Templates};
 use super::{Job, Operation, Renderer, SplitValues, Stages, check};
 use crate::chart::{CUSTOM_SCHEMA, Chart, condition, embedded_file};
+use crate::findings::has_error;
+use crate::values::Merged;
 use crate::{Document, Error, document, objects};
 use includes::WrongInclude;
 use trace::Trace;
+use writing::rewrite::Rewriting;
 
 /// What is known about a chart before any release.
 pub(super) struct OwnChart {
@@ -37,13 +41,14 @@ pub(super) struct OwnChart {
     warnings: Vec<Finding>,
     /// `template` has no such warnings, because pipelines that have pinned a chart must keep working with `--strict`.
     lint_warnings: Vec<Finding>,
-    has_inline_expressions: bool,
+    rewriting: Arc<Rewriting>,
+    /// Whether `template` must look for the quotes of the filter `yaml` too.
+    may_quote_in_text: bool,
 }
 
 impl OwnChart {
     pub(super) fn prepare(chart: &Chart) -> Result<(Self, Templates), Error> {
-        let templates =
-            Templates::parse(chart, functions::engine(chart)).map_err(|error| syntax::explain(chart, error))?;
+        let (rewriting, templates) = writing::parse(chart)?;
         let schema = chart.custom_schema()?;
         for (name, text) in chart.templates() {
             let Some((path, schema)) = condition::find(text).zip(schema.as_ref()) else { continue };
@@ -62,7 +67,8 @@ impl OwnChart {
                 files::conditions(chart),
             ]
             .concat(),
-            has_inline_expressions: inline::is_possible(chart),
+            may_quote_in_text: lint::can_be_an_error(&rewriting, chart),
+            rewriting,
         };
         Ok((own, templates))
     }
@@ -81,15 +87,8 @@ impl Stages for OwnChart {
     }
 
     fn render(&self, job: Job<'_>) -> Result<Vec<Document>, Error> {
-        let Renderer { chart, templates, .. } = job.renderer;
-        let mut documents = templates.render(chart, variables::build(job)?).map_err(|error| match &error {
-            // The engine doesn't say where.
-            Error::Template { reason } if reason.contains(UNFILTERED) => {
-                trace(job).and_then(|trace| syntax::explain_unfiltered(&trace)).unwrap_or(error)
-            }
-            _ => error,
-        })?;
-        if chart.extends_built_in() {
+        let mut documents = writing::render(job, &self.rewriting)?;
+        if job.renderer.chart.extends_built_in() {
             // As with `extraObjects`, the database's objects come first in each kind. Readers take the first StatefulSet for it.
             documents.sort_by_cached_key(|document| embedded_file(&format!("{}.tera", document.template)).is_none());
             document::sort(&mut documents);
@@ -98,15 +97,20 @@ impl Stages for OwnChart {
     }
 
     fn check(&self, job: Job<'_>, operation: Operation, documents: &[Document], earlier: &[Finding]) -> Vec<Finding> {
-        let (chart, trace) = (&job.renderer.chart, LazyCell::new(|| trace(job)));
-        let (mut manifests, mut findings) = (Vec::new(), Vec::new());
-        let variables = self.has_inline_expressions.then(|| variables::build(job).ok()).flatten();
-        let mut inline = variables.map(|it| inline::find(chart, &job.renderer.templates, it)).unwrap_or_default();
-        inline.retain(|finding| finding.is_error() || operation == Operation::Lint);
-        // The other checks would only find its effects.
-        if inline.iter().any(|finding| finding.is_error()) {
-            return inline;
+        let is_lint = operation == Operation::Lint;
+        let mut in_expressions = Vec::new();
+        if is_lint || self.may_quote_in_text {
+            in_expressions = lint::findings(job, &self.rewriting, self.schema.as_deref());
+            in_expressions.retain(|finding| finding.is_error() || is_lint);
         }
+        // The other checks would only find its effects.
+        if has_error(&in_expressions) {
+            return in_expressions;
+        }
+        let chart = &job.renderer.chart;
+        let trace = LazyCell::new(|| Trace::record(job, &self.rewriting));
+        let mut manifests = Vec::new();
+        let mut findings = Vec::new();
         for document in documents {
             match objects::parse(std::slice::from_ref(document)) {
                 Ok(parsed) => manifests.extend(parsed),
@@ -124,25 +128,27 @@ impl Stages for OwnChart {
             }
             findings.extend(self.includes.iter().map(WrongInclude::warning));
         }
-        findings.extend(self.warnings.iter().cloned());
-        findings.extend(
-            inline.into_iter().chain(self.lint_warnings.iter().filter(|_| operation == Operation::Lint).cloned()),
-        );
+        findings.extend(in_expressions);
+        let lint_warnings = if is_lint { &self.lint_warnings[..] } else { &[] };
+        findings.extend(self.warnings.iter().chain(lint_warnings).cloned().map(Finding::without_values));
         findings
     }
 
-    fn complete(&self, documents: &mut [Document]) {
-        checksum::complete(documents);
+    fn lint_values(&self, chart: &Chart, values: &Merged<'_>) -> Vec<Finding> {
+        self.schema.as_ref().map_or_else(Vec::new, |schema| lint::values::findings(values, chart, schema))
+    }
+
+    fn suggest_own_values(&self, mistakes: &mut [Finding], values: &Value) {
+        if let Some(schema) = &self.schema {
+            misplaced::correct(mistakes, values, schema);
+        }
+    }
+
+    fn complete(&self, job: Job<'_>, documents: &mut [Document]) {
+        checksum::complete(documents, &checksum::marker(job));
     }
 
     fn notes(&self, job: Job<'_>) -> Result<Option<String>, Box<Finding>> {
-        let Renderer { chart, templates, .. } = job.renderer;
-        let variables = chart.notes().and_then(|_| variables::build(job).ok());
-        variables.map_or(Ok(None), |variables| notes::render(chart, templates, variables))
+        notes::render(job, &self.rewriting)
     }
-}
-
-/// Renders the templates a second time, to learn where their output comes from.
-fn trace(job: Job<'_>) -> Option<Trace<'_>> {
-    Trace::record(&job.renderer.chart, &job.renderer.templates, variables::build(job).ok()?)
 }

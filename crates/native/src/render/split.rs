@@ -83,7 +83,7 @@ fn trim_outside_blocks(text: &str) -> String {
     out
 }
 
-fn indent(line: &str) -> usize {
+pub(super) fn indent(line: &str) -> usize {
     line.len() - line.trim_start_matches(' ').len()
 }
 

@@ -23,10 +23,7 @@ pub(super) struct Output(pub(super) Vec<u8>);
 impl io::Write for Output {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.0.len() + bytes.len() > MAX_OUTPUT {
-            let limit = MAX_OUTPUT >> 20;
-            return Err(io::Error::other(format!(
-                "the output is larger than {limit} MiB: does a template loop for ever?"
-            )));
+            return Err(io::Error::other(too_large()));
         }
         self.0.write(bytes)
     }
@@ -34,6 +31,11 @@ impl io::Write for Output {
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
     }
+}
+
+/// Returns the message for more output than [`MAX_OUTPUT`].
+pub(super) fn too_large() -> String {
+    format!("the output is larger than {} MiB: does a template loop for ever?", MAX_OUTPUT >> 20)
 }
 
 /// Renders the templates for one release. Tera can't be interrupted, so it may never return.
@@ -59,13 +61,13 @@ impl Templates {
         Self { engine: Arc::new(RwLock::new(engine)), runner: |job| job() }
     }
 
-    /// Parses all templates of a chart.
-    pub(super) fn parse(chart: &Chart, engine: Tera) -> Result<Self, Error> {
-        let templates = Self::with_engine(engine);
-        templates.parse_missing(&chart.templates().collect::<Vec<_>>()).map(|()| templates)
+    /// Parses all templates of a chart. Each has a name and a text.
+    pub(super) fn parse<'c>(texts: impl Iterator<Item = (&'c str, String)>, mut engine: Tera) -> Result<Self, Error> {
+        engine.add_raw_templates(texts).map_err(|error| template_error(&error))?;
+        Ok(Self::with_engine(engine))
     }
 
-    /// Runs other work on a chart's files with the same limits as its templates.
+    /// Runs work on a chart's own files within the limits of the runner.
     pub(super) fn limited<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
         let (sender, result) = mpsc::channel();
         (self.runner)(Box::new(move || {
@@ -75,12 +77,7 @@ impl Templates {
         result.try_recv().map_err(|_| Error::Template { reason: "the runner has skipped its job".to_owned() })
     }
 
-    /// Returns an engine with the same templates and functions.
-    pub(super) fn copy_engine(&self) -> Tera {
-        self.engine().clone()
-    }
-
-    fn engine(&self) -> RwLockReadGuard<'_, Tera> {
+    pub(super) fn engine(&self) -> RwLockReadGuard<'_, Tera> {
         self.engine.read().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -94,34 +91,33 @@ impl Templates {
         engine.add_raw_templates(missing).map_err(|error| template_error(&error))
     }
 
-    /// Renders the templates whose condition is true, in the order in which Helm installs kinds.
-    pub(super) fn render(&self, chart: &Chart, context: tera::Context) -> Result<Vec<Document>, Error> {
-        check_conditions(chart, &context)?;
-        let rendered = selected(chart, &context);
-        self.parse_missing(&rendered)?;
-        let names: Vec<_> =
-            rendered.into_iter().map(|(name, _)| (name.to_owned(), chart.is_own_template(name))).collect();
-        let templates = self.clone();
-        (self.runner)(Box::new(move || templates.render_named(&names, &context)))
-    }
-
-    fn render_named(&self, names: &[(String, bool)], context: &tera::Context) -> Result<Vec<Document>, Error> {
-        let (mut documents, mut output) = (Vec::new(), Output::default());
-        for (name, is_own) in names {
+    /// Renders the built-in templates whose condition is true, in the order in which Helm installs kinds.
+    pub(super) fn render_built_in(&self, chart: &Chart, context: &tera::Context) -> Result<Vec<Document>, Error> {
+        let selected = select(chart, context)?;
+        self.parse_missing(&selected)?;
+        let mut documents = Vec::new();
+        let mut output = Output::default();
+        for (name, _) in selected {
             let start = output.0.len();
-            self.engine().render_to(name, context, &mut output).map_err(|error| match template_error(&error) {
-                // Most of the engine's errors name the template, but not the one for a missing filter `yaml`.
-                Error::Template { reason } if !reason.contains(name) => {
-                    Error::Template { reason: format!("templates/{name}: {reason}") }
-                }
-                error => error,
-            })?;
+            self.engine()
+                .render_to(name, context, &mut output)
+                .map_err(|error| with_name(template_error(&error), name))?;
             let text = str::from_utf8(&output.0[start..]).expect("the engine writes nothing but text");
             let template = source_name(name);
-            documents.extend(split(text, *is_own).into_iter().map(|text| Document::from_template(&template, text)));
+            documents.extend(split(text, false).into_iter().map(|text| Document::from_template(&template, text)));
         }
         document::sort(&mut documents);
         Ok(documents)
+    }
+}
+
+/// Adds the name of the template to an error that lacks it, such as the one for too much output.
+pub(super) fn with_name(error: Error, name: &str) -> Error {
+    match error {
+        Error::Template { reason } if !reason.contains(name) => {
+            Error::Template { reason: format!("templates/{name}: {reason}") }
+        }
+        error => error,
     }
 }
 
@@ -131,11 +127,12 @@ pub(super) fn variables(context: &Context<'_>) -> Result<tera::Context, Error> {
 }
 
 /// Returns the names and texts of the templates that are rendered with these variables.
-pub(super) fn selected<'c>(chart: &'c Chart, context: &tera::Context) -> Vec<(&'c str, &'c str)> {
+pub(super) fn select<'c>(chart: &'c Chart, context: &tera::Context) -> Result<Vec<(&'c str, &'c str)>, Error> {
+    check_conditions(chart, context)?;
     let is_rendered = |(name, text): &(&str, &str)| {
         !is_partial(name) && condition::find(text).is_none_or(|path| is_truthy(context, path))
     };
-    chart.templates().filter(is_rendered).collect()
+    Ok(chart.templates().filter(is_rendered).collect())
 }
 
 /// Whether a template is rendered only if another one includes it.
@@ -150,7 +147,11 @@ pub(super) fn source_name(name: &str) -> String {
 
 /// Returns the error for a `when:` that names no field.
 pub(super) fn unknown_condition(name: &str, path: &str) -> Error {
-    Error::Template { reason: format!("templates/{name}: `when: {path}` names a field that templates don't have") }
+    let mut reason = format!("templates/{name}: `when: {path}` names a field that templates don't have");
+    if !condition::is_path(path) {
+        reason.push_str(&format!("\nhint: {}", condition::hint_for_expression(path)));
+    }
+    Error::Template { reason }
 }
 
 /// Checks that each `when:` names a field of the context. Otherwise a misspelt one would silently never be rendered.

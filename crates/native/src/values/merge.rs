@@ -19,6 +19,8 @@ pub(super) struct Merger<'m, 'a> {
     pub sources: &'m [Source<'a>],
     pub findings: &'m mut Findings,
     pub root: Node,
+    /// The JSON pointer of each mapping of the first layer that a null has removed, and the span of that null.
+    pub removed: Vec<(String, SourceSpan)>,
     gaps: usize,
 }
 
@@ -26,7 +28,13 @@ impl<'m, 'a> Merger<'m, 'a> {
     pub(super) fn new(sources: &'m [Source<'a>], findings: &'m mut Findings) -> Self {
         // The empty root is in no source. The first document gives it a span.
         let span = SourceSpan { source: u32::MAX, line: 1, column: 1, length: 1 };
-        Self { sources, findings, root: Node::new(NodeKind::Mapping(Mapping::default()), span), gaps: 0 }
+        Self {
+            sources,
+            findings,
+            root: Node::new(NodeKind::Mapping(Mapping::default()), span),
+            removed: Vec::new(),
+            gaps: 0,
+        }
     }
 
     /// Merges a document into the values: mappings are merged key by key, everything else replaces the old value.
@@ -67,6 +75,10 @@ impl<'m, 'a> Merger<'m, 'a> {
     fn replace(&mut self, old: &mut Node, mut new: Node, path: &str) {
         if old.is_mapping() != new.is_mapping() && !old.is_null() && !new.is_null() {
             self.report_clash(old, &new, path);
+        }
+        let has_entries = matches!(&old.kind, NodeKind::Mapping(mapping) if !mapping.entries().is_empty());
+        if new.is_null() && has_entries && old.span.source == 0 {
+            self.removed.push((path.to_owned(), new.span));
         }
         if !matches!(old.kind, NodeKind::Gap) {
             new.overridden = std::mem::take(&mut old.overridden);

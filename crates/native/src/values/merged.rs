@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::mask::SecretMask;
 use super::node::{self, Node};
-use super::source::{Source, locate};
+use super::source::{Source, SourceSpan, locate};
 
 /// Merged values. Each can be located in the text that it comes from.
 #[derive(Debug, Clone)]
@@ -14,6 +14,7 @@ pub struct Merged<'a> {
     pub(super) diagnostics: Vec<Diagnostic>,
     /// The spans of the values. The values themselves were moved out of it.
     pub(super) root: Node,
+    pub(super) removed: Vec<(String, SourceSpan)>,
     pub(super) sources: Vec<Source<'a>>,
 }
 
@@ -31,8 +32,8 @@ impl Merged<'_> {
     }
 
     pub(crate) fn into_owned(self) -> Merged<'static> {
-        let Self { values, diagnostics, root, sources } = self;
-        Merged { values, diagnostics, root, sources: sources.into_iter().map(Source::into_owned).collect() }
+        let Self { values, diagnostics, root, removed, sources } = self;
+        Merged { values, diagnostics, root, removed, sources: sources.into_iter().map(Source::into_owned).collect() }
     }
 
     /// Returns the name and the text of each layer.
@@ -67,6 +68,28 @@ impl Merged<'_> {
         let found = node::find(&self.root, pointer);
         let spans = if found.is_exact { found.node.overridden.as_slice() } else { &[] };
         spans.iter().rev().filter_map(|span| locate(&self.sources, *span)).collect()
+    }
+
+    /// Whether the value at a JSON pointer has replaced another one.
+    pub(crate) fn overrides(&self, pointer: &str) -> bool {
+        let found = node::find(&self.root, pointer);
+        found.is_exact && !found.node.overridden.is_empty()
+    }
+
+    pub(crate) fn is_from_first_layer(&self, pointer: &str) -> bool {
+        node::find(&self.root, pointer).node.span.source == 0
+    }
+
+    /// Returns the JSON pointer of each mapping of the first layer that a null has removed, and the location of that null.
+    pub(crate) fn removed_from_first_layer(&self) -> impl Iterator<Item = (&str, Location)> {
+        self.removed.iter().filter_map(|(path, span)| Some((path.as_str(), locate(&self.sources, *span)?)))
+    }
+
+    /// Returns a scalar as it was written, if that has more than some number of characters.
+    pub(crate) fn text_if_longer(&self, pointer: &str, length: usize) -> Option<String> {
+        let span = Some(node::find(&self.root, pointer).node.span).filter(|span| span.length as usize > length)?;
+        let at = locate(&self.sources, span)?;
+        Some(at.text.chars().skip(at.column - at.text_start).take(at.length).collect())
     }
 
     /// Returns a mask that hides the values at JSON pointers, and the values that they replaced.

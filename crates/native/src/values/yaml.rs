@@ -5,6 +5,7 @@
 
 pub(super) mod brackets;
 mod characters;
+mod file_mode;
 pub(super) mod syntax_error;
 pub(super) mod tag;
 
@@ -147,7 +148,11 @@ impl Builder<'_> {
         };
         let (value, finding) = scalar::read(text);
         if let Some(finding) = finding {
-            self.findings.add(Diagnostic { path: self.pointer(), ..finding }, span);
+            let path = self.pointer();
+            if let Some(mode) = file_mode::read(text, &path) {
+                return mode.into();
+            }
+            self.findings.add(Diagnostic { path, ..finding }, span);
             return value;
         }
         match (tag_name, value) {
@@ -163,7 +168,7 @@ impl Builder<'_> {
 
     fn report_tag(&mut self, tag: &Tag, span: SourceSpan) {
         let name = tag::describe(tag);
-        let message = format!("the tag {} is not supported", abridge(&name));
+        let message = format!("the tag `{}` is not supported", abridge(&name));
         let finding = Diagnostic::error(Code::UnsupportedYaml, self.pointer(), message);
         self.findings.add(finding.with_hint("remove the tag"), span);
     }

@@ -164,9 +164,6 @@ impl Finished {
         self.has_release |= !cluster.releases.is_empty();
         let mut checker = Checker::new(manifests, Outside::Cluster(cluster));
         for manifest in manifests {
-            if manifest.is_cluster_scoped() && manifest.namespace.is_some() {
-                checker.error(Code::InvalidManifest, manifest, "objects of this kind can't have a namespace");
-            }
             let version = text(&manifest.object, "/apiVersion").unwrap_or_default();
             let is_optional = OPTIONAL_APIS.iter().any(|api| api.kind == manifest.kind);
             if is_optional && !api_versions.has(version, &manifest.kind) {
@@ -271,11 +268,6 @@ spec: { rules: [{ backendRefs: [{ name: web, port: 80 }, { name: other, namespac
                 "image: web",
                 "imag: web",
                 "7: warning[kubernetes-field]: Deployment web: spec.template.spec.containers[0].imag:",
-            ),
-            (
-                "kind: HTTPRoute\nmetadata: { name",
-                "kind: ClusterRole\nmetadata: { namespace: a, name",
-                "25: error[invalid-manifest]",
             ),
         ] {
             assert_eq!(CORRECT.matches(from).count(), 1, "{from}");

@@ -79,14 +79,13 @@ impl<'a> Checker<'a> {
 
     pub(super) fn check_namespace(&mut self, manifest: &Manifest, release_namespace: &str) {
         let message = match (manifest.is_cluster_scoped(), manifest.namespace.as_deref()) {
-            (true, Some(_)) => "objects of this kind can't have a namespace",
             // Users can put their own objects anywhere.
             (false, _) if manifest.is_extra() => return,
             (false, None) => "metadata.namespace is missing",
             (false, Some(other)) if other != release_namespace && manifest.is_from_built_in_template() => {
                 &format!("is in the namespace {other:?}, not in that of the release, {release_namespace:?}")
             }
-            (true, None) | (false, Some(_)) => return,
+            (true, _) | (false, Some(_)) => return,
         };
         self.error(Code::InvalidManifest, manifest, message);
     }

@@ -1,33 +1,48 @@
 //! Fills in `config_checksum()`: a hash of the rendered ConfigMaps and Secrets that a workload's pods use.
 //!
-//! Other templates, patches and `extraObjects` have a part in these, so the function itself only writes a placeholder.
+//! Other templates, patches and `extraObjects` have a part in these, so the function itself only writes a marker.
 
 use std::collections::BTreeMap;
 use std::slice::from_ref;
 
-use serde_json::json;
+use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
 use crate::objects::{self, used_objects};
+use crate::render::Job;
 use crate::{Document, Manifest};
 
-pub(super) const PLACEHOLDER: &str = "rqchart-config-checksum";
+pub(super) const MARKER: &str = "rqchart-config-checksum";
 
-pub(super) fn complete(documents: &mut [Document]) {
-    if !documents.iter().any(|document| document.text.contains(PLACEHOLDER)) {
+/// Returns a marker that no value and no file of a release has. No text can contain its own hash.
+pub(super) fn marker(job: Job<'_>) -> String {
+    let files = job.renderer.chart.files().map(|(_, text)| text);
+    let values = [job.values, job.custom].map(Value::to_string);
+    let names = [&job.topology.release, &job.topology.namespace];
+    let texts: Vec<_> = values.iter().chain(names).map(String::as_str).chain(files).collect();
+    if texts.iter().any(|text| text.contains(MARKER)) {
+        format!("rqchart-{}", &sha256(&texts.concat())[..32])
+    } else {
+        MARKER.to_owned()
+    }
+}
+
+pub(super) fn complete(documents: &mut [Document], marker: &str) {
+    if !documents.iter().any(|document| document.text.contains(marker)) {
         return;
     }
     let parse = |document: &Document| objects::parse(from_ref(document)).ok()?.pop();
     let manifests: Vec<_> = documents.iter().map(parse).collect();
     let configs = manifests.iter().flatten().filter(|it| matches!(&*it.kind, "ConfigMap" | "Secret"));
     let hashes: BTreeMap<_, _> = configs.map(|it| ((&it.namespace, &*it.kind, &*it.name), content_hash(it))).collect();
-    for (document, workload) in documents.iter_mut().zip(&manifests) {
-        let Some(workload) = workload.as_ref().filter(|_| document.text.contains(PLACEHOLDER)) else { continue };
+    let marked = documents.iter_mut().zip(&manifests).filter(|(document, _)| document.text.contains(marker));
+    for (document, workload) in marked {
+        let Some(workload) = workload else { continue };
         let used = used_objects(workload.pod()).into_iter();
         let used = used.filter_map(|(kind, name)| hashes.get(&(&workload.namespace, kind, name)));
         // Without the prefix, it could look like a number.
         let checksum = format!("sha256-{}", sha256(&used.map(String::as_str).collect::<String>()));
-        document.text = document.text.replace(PLACEHOLDER, &checksum);
+        document.text = document.text.replace(marker, &checksum);
     }
 }
 

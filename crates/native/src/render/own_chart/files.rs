@@ -109,17 +109,33 @@ pub(super) fn conditions(chart: &Chart) -> Vec<Finding> {
             // A comment of YAML can be a part of a file in a ConfigMap.
             let is_meant = |subject: &&str| text[..at].ends_with('{') || subject.starts_with("custom.");
             let subject = condition::subject(comment).filter(is_meant);
-            let is_used = |subject: &str| used.is_some_and(|used| std::ptr::eq(used.as_ptr(), subject.as_ptr()));
-            if subject.is_some_and(|subject| !is_used(subject)) && findings.len() < MAX_NAMED {
+            let is_used = |subject: &str| used.is_some_and(|used| std::ptr::eq(used.trim().as_ptr(), subject.as_ptr()));
+            let warning =
+                subject.and_then(|subject| condition_warning(subject, if is_used(subject) { used } else { None }));
+            let Some(warning) = warning else { continue };
+            if findings.len() < MAX_NAMED {
                 let location =
                     values::locate_bytes(&format!("{CHART_FILE}templates/{name}"), text, at..at + 1 + comment.len());
-                let hint = "write {# when: VARIABLE #} once, before the first object of a template that isn't included. For \
-                            anything else, write {% if … %} and {% endif %}";
-                let warning =
-                    Diagnostic::warning(Code::UnusedValue, "", "this condition has no effect").with_hint(hint);
                 findings.push(Finding::from(warning.with_location(location)).with_rule(&UNUSED_CONDITION));
             }
         }
     }
     findings
+}
+
+/// `used` is the exact text that rendering looks up, if this comment is the template's condition.
+fn condition_warning(subject: &str, used: Option<&str>) -> Option<Diagnostic> {
+    let message = match used {
+        Some(path) if condition::is_path(path) => return None,
+        Some(_) => "`when:` takes one name and no expression, so this template is never rendered",
+        None => "this condition has no effect",
+    };
+    let hint = if used.is_none() && condition::is_path(subject) {
+        "write {# when: VARIABLE #} once, before the first object of a template that isn't included. For anything else, \
+         write {% if … %} and {% endif %}"
+            .to_owned()
+    } else {
+        condition::hint_for_expression(&printable(subject))
+    };
+    Some(Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint))
 }

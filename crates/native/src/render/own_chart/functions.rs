@@ -8,6 +8,7 @@ use rqchart_core::diagnostic::closest;
 use tera::{Error, Kwargs, State, Tera, TeraResult, Value};
 
 use super::checksum;
+use super::writing::placeholders::Recording;
 use crate::Chart;
 use crate::chart::FILES;
 use crate::render::filter;
@@ -17,7 +18,10 @@ pub(super) fn engine(chart: &Chart) -> Tera {
     engine.register_filter("sha256sum", |text: &str, _: Kwargs, _: &State| checksum::sha256(text));
     engine.register_filter("b64enc", |text: &str, _: Kwargs, _: &State| BASE64_STANDARD.encode(text));
     engine.register_filter("toJson", |value: &Value, _: Kwargs, _: &State| to_json(value));
-    engine.register_function("config_checksum", |_: Kwargs, _: &State| Value::safe_string(checksum::PLACEHOLDER));
+    engine.register_function("config_checksum", |_: Kwargs, _: &State| {
+        let marker = Recording::with_current(|recording| recording.checksum_marker.clone());
+        Value::safe_string(marker.as_deref().unwrap_or(checksum::MARKER))
+    });
 
     let below = |(path, text): (&str, &str)| Some((path.strip_prefix(FILES)?.to_owned(), text.to_owned()));
     let files = Arc::new(Files(chart.files().filter_map(below).collect()));

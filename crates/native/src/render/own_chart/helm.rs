@@ -8,11 +8,8 @@ const RANDOM: &str = "can't exist, because the same values must give the same ma
 
 /// Functions of Helm that Tera lacks or writes differently, and what follows their name in a hint.
 const FUNCTIONS: &[(&str, &str)] = &[
-    (
-        "quote squote toYaml toYamlPretty",
-        "isn't needed: the filter yaml adds quotes, and yaml(indent=COLUMN) writes a mapping or list",
-    ),
-    ("nindent", "isn't needed: write yaml(indent=COLUMN)"),
+    ("quote squote", r#"isn't needed: text stays text. To make text of a number, write "{{ VALUE }}""#),
+    ("toYaml toYamlPretty nindent", "isn't needed: write the value after its key, as in `labels: {{ chart.labels }}`"),
     ("toString", "is the filter str"),
     ("atoi int64", "is the filter int"),
     ("float64", "is the filter float"),
@@ -22,11 +19,11 @@ const FUNCTIONS: &[(&str, &str)] = &[
     ("splitList", r#"is the filter split(pat=",")"#),
     ("sortAlpha", "is the filter sort"),
     ("uniq", "is the filter unique"),
-    ("printf print cat", r#"is the operator ~, as in (release ~ "-web")"#),
+    ("printf print cat", "is text with expressions, as in {{ release }}-web, or the operator ~"),
     ("required fail", r#"is "required" in custom.schema.json, or {{ throw(message="…") }}"#),
     ("coalesce default", r#"is the operator or, as in (custom.a or "x")"#),
     ("and or", "stands between its operands"),
-    ("b64enc", "takes text. For a mapping, write VALUE | yaml(indent=0, lead=false) | b64enc | yaml"),
+    ("b64enc", "takes text. For a mapping, write VALUE | yaml(indent=0, lead=false) | b64enc"),
     ("ternary", "is written as A if CONDITION else B"),
     ("eq ne lt le gt ge add sub mul div mod", "is an operator, such as ==, < or +"),
     ("empty", "is the operator not"),
@@ -132,9 +129,10 @@ fn instead_of_object(expression: &str, words: &[&str]) -> Option<String> {
         "range" if has_only("range") => format!("{{% for item in {variable} %}} … {{% endfor %}}"),
         "range" => "{% for item in LIST %} or {% for key, value in MAPPING %}".to_owned(),
         _ if words.contains(&":=") => "{% set NAME = VALUE %}".to_owned(),
-        _ if has_only("quote squote") => format!("{{{{ {variable} | yaml }}}}"),
-        _ if has_only(r#"toYaml nindent indent """#) => format!("{{{{ {variable} | yaml(indent=COLUMN) }}}}"),
-        _ => "{{ VALUE | yaml }}".to_owned(),
+        _ if has_only("") => format!("{{{{ {variable} }}}}"),
+        _ if has_only("quote squote") => format!("\"{{{{ {variable} }}}}\""),
+        _ if has_only(r#"toYaml nindent indent """#) => format!("{{{{ {variable} }}}} after its key"),
+        _ => "{{ VALUE }}".to_owned(),
     };
     let rest = if form.contains(&variable) { String::new() } else { format!(", with {variable} for {}", object?) };
     Some(format!("write {form}{rest}{note}"))
@@ -151,9 +149,9 @@ mod tests {
             ("if and .Values.a (not .Values.b)", &["{% if CONDITION %}", "and stands between"]),
             ("range $key, $value := .Values.a", &["for key, value in"]),
             ("$port := .Values.a", &["{% set NAME"]),
-            (r#".Values.a | default "x""#, &["{{ VALUE | yaml }}", "default is the operator or"]),
-            (".Values.a | toYaml | b64enc | quote", &["{{ VALUE | yaml }}", "yaml(indent=0, lead=false) | b64enc"]),
-            ("toYaml .Values.a | nindent 4", &["{{ custom.a | yaml(indent=COLUMN) }}"]),
+            (r#".Values.a | default "x""#, &["{{ VALUE }}", "default is the operator or"]),
+            (".Values.a | toYaml | b64enc | quote", &["{{ VALUE }}", "yaml(indent=0, lead=false) | b64enc"]),
+            ("toYaml .Values.a | nindent 4", &["{{ custom.a }} after its key"]),
             ("toYaml . | nindent 4", &["name the value"]),
             (".host | quote", &["name the value"]),
             ("end", &["{% endif %}"]),

@@ -26,7 +26,7 @@ impl WrongInclude {
     pub(super) fn warning(&self) -> Finding {
         let message = format!("the lines of {} don't get the indentation of this place", self.included);
         let warning = Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(&self.hint);
-        Finding::from(warning.with_location(self.location.clone())).with_rule(&INCLUDE_INDENT)
+        Finding::from(warning.with_location(self.location.clone())).with_rule(&INCLUDE_INDENT).without_values()
     }
 }
 

@@ -1,31 +1,32 @@
-//! Renders `templates/NOTES.txt`. It is text for people, so it needs no filter `yaml`, and a mistake in it is only a warning.
+//! Renders `templates/NOTES.txt`. It is text for people, so its values are written as they are, and a mistake in it is only a warning.
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding, printable};
 use rqchart_core::rules::elsewhere::UNUSED_FILE;
 
-use super::helm;
-use crate::Chart;
-use crate::render::templates::{Output, Templates, template_error};
+use super::writing::explain_error;
+use super::writing::rewrite::Rewriting;
+use super::{helm, variables};
+use crate::render::Job;
+use crate::render::templates::Output;
 
 /// The most bytes that the notes can have.
 const MAX_NOTES: usize = 64 << 10;
 
 /// Returns the text, unless it is empty.
-pub(super) fn render(
-    chart: &Chart,
-    templates: &Templates,
-    variables: tera::Context,
-) -> Result<Option<String>, Box<Finding>> {
-    let Some((name, text)) = chart.notes() else { return Ok(None) };
-    let (mut engine, template) = (templates.copy_engine(), (name.to_owned(), text.to_owned()));
+pub(super) fn render(job: Job<'_>, rewriting: &Rewriting) -> Result<Option<String>, Box<Finding>> {
+    let Some((name, text)) = job.renderer.chart.notes() else { return Ok(None) };
+    let Ok(variables) = variables::build(job) else { return Ok(None) };
+    let mut engine = job.renderer.templates.engine().clone();
+    let template = (name.to_owned(), text.to_owned());
     let render = move || {
         let mut output = Output::default();
         engine.set_escape_fn(|text, output| output.write_all(text.as_bytes()));
-        engine.add_raw_template(&template.0, &template.1).map_err(|error| template_error(&error))?;
-        engine.render_to(&template.0, &variables, &mut output).map_err(|error| template_error(&error))?;
+        engine.add_raw_template(&template.0, &template.1)?;
+        engine.render_to(&template.0, &variables, &mut output)?;
         Ok(String::from_utf8_lossy(&output.0).into_owned())
     };
-    let (reason, mistake) = match templates.limited(render).and_then(|result| result) {
+    let explain = |error| explain_error(&error, job, rewriting);
+    let (reason, mistake) = match job.renderer.templates.limited(render).and_then(|result| result.map_err(explain)) {
         Ok(notes) if notes.len() <= MAX_NOTES => {
             let lines: Vec<_> = notes
                 .trim_end()
@@ -45,5 +46,5 @@ pub(super) fn render(
     if let Some((part, hint)) = mistake {
         warning = warning.with_location(part.location()).with_hint(hint);
     }
-    Err(Box::new(Finding::from(warning).with_rule(&UNUSED_FILE)))
+    Err(Box::new(Finding::from(warning).with_rule(&UNUSED_FILE).without_values()))
 }

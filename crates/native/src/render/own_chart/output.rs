@@ -6,7 +6,6 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::schema;
 
 use super::includes::{self, WrongInclude};
-use super::tags::PartKind;
 use super::trace::Trace;
 use crate::chart::embedded_file;
 use crate::findings::with_field;
@@ -48,11 +47,8 @@ pub(super) fn explain_invalid(
             let (at, hint) = (include.location(), includes::hint(part.name, "N").replace("here", "there"));
             format!("line {} of {} includes this. If its indentation is wrong, {hint}", at.line, include.name)
         }
-        None if part.kind == PartKind::Expression => {
-            "a mapping or list needs the column of its entries, as in `  labels: {{ chart.labels | yaml(indent=4) }}`".to_owned()
-        }
-        None => "check the indentation of this line and the one before it. The filter `yaml` adds quotes itself, so write no \
-                 quotes or other text around it"
+        None => "check the indentation of this line and the one before it. Text that begins with a sign such as *, or has `: `, \
+                 needs quotes"
             .to_owned(),
     })
 }

@@ -1,4 +1,4 @@
-//! Explains two mistakes for which the engine's own error is of little help: the syntax of Helm, and a missing filter `yaml`.
+//! Explains the syntax of Helm, for which the engine's own error is of little help.
 
 use std::collections::BTreeSet;
 
@@ -7,8 +7,6 @@ use rqchart_core::manual::MANUAL;
 
 use super::helm;
 use super::tags::Part;
-use super::trace::Trace;
-use crate::render::filter::UNFILTERED;
 use crate::{Chart, Error};
 
 const FOR_HELM: &str =
@@ -24,7 +22,7 @@ pub(super) fn explain(chart: &Chart, error: Error) -> Error {
         return Error::Template { reason: FOR_HELM.to_owned() };
     }
     let message = "this is the syntax of Helm, but the templates are written for Tera";
-    match (report(message, mistakes.iter().map(|(part, hint)| (part, hint.clone()))), error) {
+    match (report(mistakes.into_iter().map(|(part, hint)| (part, message.to_owned(), hint))), error) {
         (None, Error::Template { reason }) => Error::Template { reason: with_function_hints(reason) },
         (better, error) => better.unwrap_or(error),
     }
@@ -41,36 +39,9 @@ fn with_function_hints(reason: String) -> String {
     reason + &String::from_iter(hints)
 }
 
-/// Returns an error about the expressions that lack the filter `yaml`, if there are any.
-pub(super) fn explain_unfiltered(trace: &Trace<'_>) -> Option<Error> {
-    report(UNFILTERED, trace.unfiltered().into_iter().map(|part| (part, with_filter(part))))
-}
-
-/// Returns what to write for such an expression. The filter may add quotes, so it must get all of a text at once.
-fn with_filter(part: &Part<'_>) -> String {
-    let ((before, after), content) = (part.surroundings(), part.content());
-    let is_delimiter = |c: char| c.is_whitespace() || ",[]".contains(c);
-    let [before, after] =
-        [before.rsplit(is_delimiter).next(), after.split(is_delimiter).next()].map(Option::unwrap_or_default);
-    let is_quoted = before.starts_with(['"', '\'']) || after.ends_with(['"', '\'']);
-    let [before, after] = [before, after.trim_end_matches(':')].map(|text| text.trim_matches(['"', '\'']));
-    let expression = if [before, after].iter().any(|text| text.contains(['{', '}'])) {
-        return r#"join the parts of the text first, as in {{ (release ~ "-" ~ namespace) | yaml }}"#.to_owned();
-    } else if !(before.is_empty() && after.is_empty()) {
-        let [before, after] = [before, after].map(|text| (!text.is_empty()).then(|| format!("{text:?}")));
-        format!("({})", [before, Some(content.to_owned()), after].into_iter().flatten().collect::<Vec<_>>().join(" ~ "))
-    } else if content.contains(' ') {
-        format!("({content})")
-    } else {
-        content.to_owned()
-    };
-    let quotes = if is_quoted { ", without quotes around it" } else { "" };
-    format!("write {{{{ {expression} | yaml }}}}{quotes}")
-}
-
-/// Returns an error with the place and the hint of each mistake, in the layout of the engine's own errors.
-fn report<'p>(message: &str, mut mistakes: impl Iterator<Item = (&'p Part<'p>, String)>) -> Option<Error> {
-    let describe = |(part, hint): (&Part<'_>, String)| {
+/// Returns an error with the place, the message and the hint of each mistake, in the layout of the engine's own errors.
+pub(super) fn report<'p>(mut mistakes: impl Iterator<Item = (Part<'p>, String, String)>) -> Option<Error> {
+    let describe = |(part, message, hint): (Part<'_>, String, String)| {
         let Location { line, column, length, text, text_start, .. } = part.location();
         let (gutter, indent) = (" ".repeat(line.to_string().len()), " ".repeat(column - text_start));
         let (name, carets) = (part.name, "^".repeat(length));

@@ -1,6 +1,6 @@
 //! Finds the parts of a template's text. Tera's own lexer isn't public.
 //!
-//! Only the search for mistakes uses this, so a text that it misreads gets a less exact message, and no other output.
+//! Rendering adds filters to these parts, so the rules here must be those of Tera.
 
 use std::ops::Range;
 
@@ -21,7 +21,7 @@ pub(super) enum PartKind {
 
 /// A part of a template.
 #[derive(Debug, Clone)]
-pub(super) struct Part<'c> {
+pub(crate) struct Part<'c> {
     pub(super) kind: PartKind,
     /// The name of the template, and all of its text.
     pub(super) name: &'c str,
@@ -30,14 +30,43 @@ pub(super) struct Part<'c> {
 }
 
 impl<'c> Part<'c> {
+    /// The hint for [`removes_needed_space`](Self::removes_needed_space).
+    pub(super) const KEEP_SPACE: &'static str = "write {{ without the dash";
+
     pub(super) fn text(&self) -> &'c str {
         &self.template[self.bytes.clone()]
     }
 
     /// Returns a tag without its delimiters.
     pub(super) fn content(&self) -> &'c str {
+        &self.template[self.content_bytes()]
+    }
+
+    pub(super) fn content_bytes(&self) -> Range<usize> {
         let text = self.text();
-        text.get(2..text.len().saturating_sub(2)).unwrap_or_default().trim_matches('-').trim()
+        let Some(inner) = text.get(2..text.len().saturating_sub(2)) else { return self.bytes.end..self.bytes.end };
+        let rest = inner.strip_prefix('-').unwrap_or(inner).trim_start();
+        let start = self.bytes.end - 2 - rest.len();
+        start..start + rest.strip_suffix('-').unwrap_or(rest).trim_end().len()
+    }
+
+    pub(super) fn is_statement(&self) -> bool {
+        self.kind == PartKind::Statement
+    }
+
+    /// Whether it removes the whitespace after a key or after the dash of a list.
+    pub(super) fn removes_needed_space(&self) -> bool {
+        let before = &self.template[..self.bytes.start];
+        let follows_indicator = [":", " -", "\n-"].iter().any(|end| before.trim_end().ends_with(end));
+        self.trims_before() && before.ends_with(char::is_whitespace) && follows_indicator
+    }
+
+    /// Whether its line has nothing else but a key or a dash.
+    pub(super) fn is_whole_value(&self) -> bool {
+        let (before, after) = self.surroundings();
+        let key = before.trim_start_matches([' ', '-']);
+        let is_simple_key = key.strip_suffix(": ").is_some_and(|key| !key.contains([' ', '"', '\'']));
+        after.trim().is_empty() && (key.is_empty() || is_simple_key)
     }
 
     /// Whether it is a tag that removes the whitespace before it.
@@ -47,8 +76,8 @@ impl<'c> Part<'c> {
 
     /// Returns the name of the template that it includes.
     pub(super) fn included(&self) -> Option<&'c str> {
-        let name = self.content().strip_prefix("include ").filter(|_| self.kind == PartKind::Statement)?;
-        Some(name.trim().trim_matches(['"', '\'', '`']))
+        let name = self.content().strip_prefix("include ")?;
+        self.is_statement().then(|| name.trim().trim_matches(['"', '\'', '`']))
     }
 
     /// Returns its line before it and after it.
@@ -69,7 +98,7 @@ pub(super) fn parts<'c>(name: &'c str, template: &'c str) -> Vec<Part<'c>> {
     while at < template.len() {
         let rest = &template[at..];
         let length = match rest.get(..2) {
-            Some("{#") => rest.find("#}").map_or(rest.len(), |end| end + 2),
+            Some("{#") => rest[2..].find("#}").map_or(rest.len(), |end| end + 4),
             Some("{{") => {
                 let length = tag_length(rest, b"}}");
                 parts.push(part(PartKind::Expression, at..at + length));
@@ -77,8 +106,7 @@ pub(super) fn parts<'c>(name: &'c str, template: &'c str) -> Vec<Part<'c>> {
             }
             Some("{%") => {
                 let tag = part(PartKind::Statement, at..at + tag_length(rest, b"%}"));
-                let raw_end = (tag.content() == "raw").then(|| rest.find("endraw")).flatten();
-                let length = raw_end.map_or(tag.bytes.len(), |end| end + tag_length(&rest[end..], b"%}"));
+                let length = if tag.content() == "raw" { raw_length(rest) } else { tag.bytes.len() };
                 parts.push(tag);
                 length
             }
@@ -99,18 +127,32 @@ pub(super) fn parts<'c>(name: &'c str, template: &'c str) -> Vec<Part<'c>> {
 
 /// Returns the length of the tag at the start of a text. Its end doesn't count inside of quotes.
 fn tag_length(text: &str, end: &[u8]) -> usize {
-    let (bytes, mut quote, mut at) = (text.as_bytes(), None, 2);
-    while at < bytes.len() {
-        match (quote, bytes[at]) {
-            (None, _) if bytes[at..].starts_with(end) => return at + 2,
-            (None, byte @ (b'"' | b'\'' | b'`')) => quote = Some(byte),
-            (Some(_), b'\\') => at += 1,
-            (Some(open), byte) if open == byte => quote = None,
-            _ => {}
-        }
-        at += 1;
+    let bytes = text.as_bytes();
+    let mut at = 2;
+    while at < bytes.len() && !bytes[at..].starts_with(end) {
+        at += if b"\"'`".contains(&bytes[at]) { string_length(&bytes[at..]) } else { 1 };
     }
-    text.len()
+    text.len().min(at + end.len())
+}
+
+/// Returns the length of a string with its quotes, which begins a text. A backslash escapes the next character.
+pub(super) fn string_length(text: &[u8]) -> usize {
+    let mut at = 1;
+    while at < text.len() && text[at] != text[0] {
+        at += if text[at] == b'\\' { 2 } else { 1 };
+    }
+    text.len().min(at + 1)
+}
+
+/// Returns the length of a text up to the end of its first `{% endraw %}`.
+fn raw_length(text: &str) -> usize {
+    let after_tag = |(start, _): (usize, &str)| {
+        let rest = &text[start + 2..];
+        let rest = rest.strip_prefix('-').unwrap_or(rest).trim_ascii_start();
+        let rest = rest.strip_prefix("endraw")?.trim_ascii_start();
+        rest.strip_prefix('-').unwrap_or(rest).strip_prefix("%}")
+    };
+    text.len() - text.match_indices("{%").find_map(after_tag).map_or(0, str::len)
 }
 
 #[cfg(test)]

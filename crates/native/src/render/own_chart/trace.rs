@@ -1,154 +1,114 @@
 //! Finds the part of a template that has written a line of the output. Tera doesn't record that.
 //!
-//! The templates are rendered a second time, with a call in front of each part. The call writes nothing, and notes how long the output is.
+//! The templates are rendered a second time, with a mark in front of each part. A mark is a placeholder without a value.
 
-use std::cell::RefCell;
-use std::collections::BTreeSet;
-use std::io;
-
-use tera::{Kwargs, State, Tera, TeraResult, Value};
+use tera::{Kwargs, State, TeraResult, Value};
 
 use super::tags::{self, Part, PartKind};
-use crate::render::templates::{self, MAX_OUTPUT, Templates};
-use crate::{Chart, Document};
+use super::writing::placeholders::{Purpose, Recording};
+use super::writing::rewrite::{Insertion, Rewriting};
+use super::writing::{Filled, Pass, fill};
+use crate::Document;
+use crate::render::Job;
+use crate::render::split::split;
+use crate::render::templates::{self, MAX_OUTPUT};
 
 /// The function that the templates call with the index of a part.
 const MARK: &str = "rqchart_mark";
 
-thread_local! {
-    /// The engine's escape function can't have any other state.
-    static RECORD: RefCell<Record> = RefCell::default();
-}
-
 /// What one template has written, with those that it includes.
-#[derive(Default)]
 struct Record {
-    output: Vec<u8>,
+    name: String,
+    /// The output with its placeholders, but without the marks.
+    output: String,
     /// Where in the output each part begins, with the index of that part.
     marks: Vec<(usize, usize)>,
-    /// The indices of the parts that have written a value without the filter `yaml`.
-    unfiltered: BTreeSet<usize>,
+    /// Each document before and after it has got its values.
+    documents: Vec<(String, Filled)>,
 }
 
 /// The origins of all output of a release.
 pub(super) struct Trace<'c> {
     parts: Vec<Part<'c>>,
-    /// The names of the templates that are rendered, each with its record.
-    records: Vec<(String, Record)>,
+    records: Vec<Record>,
 }
 
 impl<'c> Trace<'c> {
     /// Renders the templates. Returns `None` if that exceeds a limit, or the calls break a template.
-    pub(super) fn record(chart: &'c Chart, templates: &Templates, variables: tera::Context) -> Option<Self> {
+    pub(super) fn record(job: Job<'c>, rewriting: &Rewriting) -> Option<Self> {
         let mut parts = Vec::new();
-        let marked = chart.templates().map(|(name, text)| (name.to_owned(), with_marks(name, text, &mut parts)));
-        let marked: Vec<_> = marked.collect();
-        let names = templates::selected(chart, &variables).into_iter().map(|(name, _)| name.to_owned()).collect();
-        let engine = templates.copy_engine();
-        let records = templates.limited(move || render(engine, marked, names, &variables)).ok()??;
-        Some(Self { parts, records })
+        let with_marks =
+            |(name, text)| (String::from(name), rewriting.apply(name, text, marks(name, text, &mut parts)));
+        let marked: Vec<_> = job.renderer.chart.templates().map(with_marks).collect();
+        let pass = Pass::new(job).ok()?;
+        let mut engine = job.renderer.templates.engine().clone();
+        let render = move || {
+            engine.register_function(MARK, mark);
+            engine.add_raw_templates(marked).ok()?;
+            let drafts = pass.run(&engine, Purpose::Render);
+            let record = |(name, text): &(String, String)| Record::new(name, text, &drafts.recording, &pass);
+            Some(drafts.texts.iter().map(record).collect())
+        };
+        Some(Self { parts, records: job.renderer.templates.limited(render).ok()?? })
     }
 
-    /// Returns the expressions that have written a value without the filter `yaml`.
-    pub(super) fn unfiltered(&self) -> Vec<&Part<'c>> {
-        let indices: BTreeSet<_> = self.records.iter().flat_map(|(_, record)| &record.unfiltered).collect();
-        indices.into_iter().filter_map(|index| self.parts.get(*index)).collect()
-    }
-
-    /// Returns the part that has begun a line of a document, counted from 1. If that part is in an included template, also returns the
-    /// `include`.
+    /// Returns the part that has begun a line of a document, counted from 1. If that part is in a template that is included without a
+    /// filter, also returns the `include`.
     pub(super) fn origin(&self, document: &Document, line: usize) -> Option<(&Part<'c>, Option<&Part<'c>>)> {
-        self.records.iter().filter(|(name, _)| templates::source_name(name) == document.template).find_map(
-            |(name, record)| {
-                let offset = offset_of(str::from_utf8(&record.output).ok()?, &document.text, line)?;
-                let earlier = &record.marks[..record.marks.partition_point(|(start, _)| *start <= offset)];
-                let mut earlier = earlier.iter().rev().filter_map(|(_, index)| self.parts.get(*index));
-                let part = earlier.next()?;
-                let include =
-                    earlier.find(|it| it.name == name).filter(|it| part.name != name && it.included().is_some());
-                Some((part, include))
-            },
-        )
+        let mut records = self.records.iter().filter(|it| templates::source_name(&it.name) == document.template);
+        let (record, offset) = records.find_map(|record| Some((record, record.offset(document, line)?)))?;
+        let earlier = &record.marks[..record.marks.partition_point(|(start, _)| *start <= offset)];
+        let mut earlier = earlier.iter().rev().filter_map(|(_, index)| self.parts.get(*index));
+        let part = earlier.next()?;
+        let outer = earlier.find(|it| it.name == record.name);
+        Some((part, outer.filter(|it| part.name != record.name && it.included().is_some())))
     }
 }
 
-/// Returns a template with a call of [`MARK`] in front of each part that writes, and adds these parts to a list.
-fn with_marks<'c>(name: &'c str, text: &'c str, parts: &mut Vec<Part<'c>>) -> String {
-    let (mut marked, mut copied) = (String::new(), 0);
-    for part in
-        tags::parts(name, text).into_iter().filter(|it| it.kind != PartKind::Statement || it.included().is_some())
+impl Record {
+    fn new(name: &str, marked: &str, recording: &Recording, pass: &Pass) -> Self {
+        let mut marks = Vec::new();
+        let mut removed = 0;
+        let output = recording.replace(marked, &mut |bytes, written| {
+            written.value.is_undefined().then(|| {
+                marks.push((bytes.start - removed, written.site));
+                removed += bytes.len();
+                String::new()
+            })
+        });
+        let drafts = split(&output, pass.chart.is_own_template(name));
+        let documents = drafts.iter().map(|draft| (draft.clone(), fill(draft, recording, MAX_OUTPUT))).collect();
+        Self { name: name.to_owned(), output, marks, documents }
+    }
+
+    /// Returns where the content of a document's line begins in the output. Most of its lines have lost the spaces at their ends.
+    fn offset(&self, document: &Document, line: usize) -> Option<usize> {
+        let (draft, filled) = self.documents.iter().find(|(_, filled)| filled.text == document.text)?;
+        let line = filled.line_in_draft(line, draft).clamp(1, draft.lines().count().max(1));
+        let trim = |text: &str| text.lines().flat_map(|line| [line.trim_end_matches(' '), "\n"]).collect::<String>();
+        let trimmed = trim(&self.output);
+        let first = trimmed[..trimmed.find(&trim(draft))?].matches('\n').count();
+        let start: usize = self.output.split_inclusive('\n').take(first + line - 1).map(str::len).sum();
+        Some(self.output.len() - self.output[start..].trim_start_matches([' ', '\t']).len())
+    }
+}
+
+/// Returns a call of [`MARK`] for each part that writes, and adds these parts to a list.
+fn marks<'c>(name: &'c str, text: &'c str, parts: &mut Vec<Part<'c>>) -> Vec<Insertion> {
+    // In `filter trim`, a mark would keep the whitespace at the start of the included text.
+    let is_plain_include = |part: &Part<'_>| part.included().is_some() && !part.surroundings().0.contains("filter ");
+    let mut insertions = Vec::new();
+    for part in tags::parts(name, text).into_iter().filter(|it| it.kind != PartKind::Statement || is_plain_include(it))
     {
         let trim = if part.trims_before() { "-" } else { "" };
-        marked.push_str(&text[copied..part.bytes.start]);
-        marked.push_str(&format!("{{{{{trim} {MARK}(part={}) }}}}", parts.len()));
-        copied = part.bytes.start;
+        insertions.push((part.bytes.start, format!("{{{{{trim} {MARK}(part={}) }}}}", parts.len())));
         parts.push(part);
     }
-    marked + &text[copied..]
-}
-
-fn render(
-    mut engine: Tera,
-    marked: Vec<(String, String)>,
-    names: Vec<String>,
-    variables: &tera::Context,
-) -> Option<Vec<(String, Record)>> {
-    engine.register_function(MARK, mark);
-    engine.set_escape_fn(note_unfiltered);
-    engine.add_raw_templates(marked).ok()?;
-    let mut output = Output { length: 0 };
-    let record = |name: String| {
-        let _ = engine.render_to(&name, variables, &mut output); // what it has written until an error is enough
-        (name, RECORD.take())
-    };
-    Some(names.into_iter().map(record).collect())
+    insertions
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "the engine defines the signature")]
 fn mark(arguments: Kwargs, _: &State) -> TeraResult<Value> {
     let part = arguments.must_get::<usize>("part")?;
-    RECORD.with_borrow_mut(|record| {
-        let offset = record.output.len();
-        // An include stays, although its first part begins at the same place. A loop that writes nothing adds no more.
-        if !record.marks.iter().rev().take_while(|(start, _)| *start == offset).any(|(_, known)| *known == part) {
-            record.marks.push((offset, part));
-        }
-    });
-    Ok(Value::safe_string(""))
-}
-
-/// The escape function. It lets the template go on, so that one run finds all such mistakes.
-#[expect(clippy::unnecessary_wraps, reason = "the engine defines the signature")]
-fn note_unfiltered(_: &str, _: &mut dyn io::Write) -> io::Result<()> {
-    RECORD.with_borrow_mut(|record| record.unfiltered.extend(record.marks.last().map(|(_, part)| *part)));
-    Ok(())
-}
-
-/// Writes into [`RECORD`].
-struct Output {
-    length: usize,
-}
-
-impl io::Write for Output {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.length += bytes.len();
-        if self.length > MAX_OUTPUT {
-            return Err(io::ErrorKind::OutOfMemory.into());
-        }
-        RECORD.with_borrow_mut(|record| record.output.write(bytes))
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
-}
-
-/// Returns where the content of a document's line begins in the output. Most of its lines have lost the spaces at their ends.
-fn offset_of(output: &str, document: &str, line: usize) -> Option<usize> {
-    let trim = |text: &str| text.lines().flat_map(|line| [line.trim_end_matches(' '), "\n"]).collect::<String>();
-    let trimmed = trim(output);
-    let first = trimmed[..trimmed.find(&trim(document))?].matches('\n').count();
-    let index = first + line.clamp(1, document.lines().count().max(1)) - 1;
-    let start: usize = output.split_inclusive('\n').take(index).map(str::len).sum();
-    Some(output.len() - output[start..].trim_start_matches([' ', '\t']).len())
+    Ok(Recording::with_current(|recording| recording.add(part, Value::undefined())).unwrap_or_else(Value::none))
 }

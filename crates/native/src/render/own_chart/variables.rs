@@ -37,7 +37,7 @@ struct Database<'a> {
     passwords: BTreeMap<&'a str, &'a str>,
 }
 
-pub(super) fn build(Job { renderer, topology, custom }: Job<'_>) -> Result<tera::Context, Error> {
+pub(super) fn build(Job { renderer, topology, custom, .. }: Job<'_>) -> Result<tera::Context, Error> {
     let mut variables = templates::variables(&context::build(topology, &renderer.chart))?;
     variables.insert("chart", &chart(renderer.chart.info(), topology));
     variables.insert("database", &database(topology));

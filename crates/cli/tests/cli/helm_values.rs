@@ -1,0 +1,108 @@
+//! Values as the users of Helm write them: they mean the same, or a message that can be read says why not.
+
+use insta::assert_snapshot;
+
+use crate::expressions::with_data;
+use crate::workdir::Workdir;
+
+const LINT: &str = "rqchart lint --chart shop -f v.yaml";
+
+fn lint(workdir: &Workdir, values: &str) -> String {
+    workdir.write("v.yaml", values);
+    workdir.session(&[LINT])
+}
+
+#[test]
+fn lost_keys_and_digits_get_a_warning() {
+    let workdir = with_data("a: {{ custom | toJson }}{{ custom.map?.tested or '' }}");
+    workdir.run("rm shop/templates/app-config.yaml.tera").success();
+    let sessions = [
+        "custom:\n  # port: 2\n",
+        "custom:\n---\ncustom: { port: 2 }\n",
+        "custom:\n  map:\n    grpc:\n  tag: 1.10\n",
+        "custom: { map: { a: null, tested: null }, prefix: null, tag: 1.0, port: &a 10, list: [null] }",
+    ];
+    assert_snapshot!(sessions.map(|values| lint(&workdir, values)).concat(), @"");
+    workdir.run("rqchart template --chart shop --strict --set custom=null").success();
+}
+
+#[test]
+fn the_schema_can_say_that_null_or_a_number_is_meant() {
+    let workdir = with_data("a: b");
+    let schema = r#"{ "properties": { "a": { "type": "null" }, "b": { "default": 1 }, "c": { "type": "number" } } }"#;
+    workdir.write("shop/custom.schema.json", schema);
+    assert!(!lint(&workdir, "custom: { a: null, b: null, c: 0.50 }").contains("warning"));
+}
+
+#[test]
+fn a_template_that_fails_without_its_defaults_names_the_cause() {
+    let report = lint(&with_data("a: {{ custom.host }}"), "custom:\n");
+    assert!(report.contains("is not defined") && report.contains("v.yaml:1:1: "), "{report}");
+}
+
+#[test]
+fn ordinary_objects_are_accepted() {
+    let workdir = Workdir::with_values(
+        "extraVolumes: [{ name: a, configMap: { name: a, defaultMode: 0755, items: [{ key: a, path: a, mode: 0400 }] } }]
+extraObjects:
+  - apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
+    metadata:
+      name: a
+      namespace: other
+      labels:
+      annotations:
+",
+    );
+    let run = workdir.run("rqchart template --strict -f values.yaml | tee all.yaml");
+    assert!(run.success().contains("defaultMode: 493") && run.success().contains("mode: 256"), "{run}");
+    assert_eq!(workdir.run("rqchart lint --strict all.yaml").code, 0);
+}
+
+#[test]
+fn a_mode_is_ambiguous_outside_of_a_volume() {
+    let report = lint(&with_data("a: b"), "custom: { secret: { defaultMode: 0755 } }");
+    assert!(report.contains("error[ambiguous-scalar]"), "{report}");
+    assert!(lint(&with_data("a: b"), "custom: { mode: 0755 }").contains("write 493 or 755"));
+    assert!(lint(&with_data("mode: 0755"), "{}").contains("493 in YAML 1.1"));
+}
+
+#[test]
+fn values_hide_no_word_of_rqchart() {
+    let workdir = with_data("a: {{ custom.port }}\nb: x{{ release | yaml }}");
+    workdir.write("shop/notes.md", "a");
+    let plain = lint(&workdir, "{}");
+    assert!(plain.contains("files/") && plain.contains("put it in quotes") && !plain.contains('*'), "{plain}");
+    assert_eq!(lint(&workdir, "custom: { words: [/, ., a, it, text, quotes, files/, expected, yaml] }"), plain);
+    assert_snapshot!(lint(&with_data("a: b"), "custom: { pin: 012345 }"), @"");
+}
+
+#[test]
+fn a_value_without_the_prefix_leads_to_the_chart_first() {
+    assert_snapshot!(lint(&with_data("a: b"), "replicaCount: 2\ncustom: { replicaCount: 1 }"), @"");
+}
+
+#[test]
+fn the_nearest_alternative_names_the_mistake() {
+    let workdir = with_data("a: b");
+    let store = |kind: &str, key: &str| {
+        serde_json::json!({
+            "type": "object", "required": ["type", key], "additionalProperties": false,
+            "properties": { "type": { "const": kind }, key: { "type": "string" } },
+        })
+    };
+    let alternatives = serde_json::json!([{ "type": "boolean" }, store("disk", "path"), store("s3", "bucket")]);
+    workdir.write(
+        "shop/custom.schema.json",
+        format!(r#"{{ "properties": {{ "store": {{ "oneOf": {alternatives} }} }} }}"#),
+    );
+    for (value, expected) in [
+        ("{ type: s3, buckte: a }", r#"did you mean "bucket"?"#),
+        ("{ type: s3, bucket: 1 }", "custom.store.bucket: expected text"),
+        ("{ type: tape, path: a }", r#"write one of "disk", "s3""#),
+        ("a", "expected true or false or a mapping"),
+    ] {
+        let report = lint(&workdir, &format!("custom: {{ store: {value} }}"));
+        assert!(report.contains(expected), "{report}");
+    }
+}

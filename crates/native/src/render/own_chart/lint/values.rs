@@ -1,0 +1,102 @@
+//! Finds a chart's own values that don't reach its templates as they are written, or as Helm would pass them.
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, Rule, pointer, pointer_keys};
+use rqchart_core::internal::{CUSTOM, CustomSchema};
+use rqchart_core::rules::elsewhere::{DROPPED_KEY, LOST_DIGITS, REMOVED_DEFAULTS};
+use serde_json::Value;
+
+use super::MAX_FINDINGS;
+use crate::Chart;
+use crate::values::Merged;
+
+pub(crate) fn findings(merged: &Merged<'_>, chart: &Chart, schema: &CustomSchema) -> Vec<Finding> {
+    let mut findings = if chart.own_values().is_some() { removed_defaults(merged) } else { Vec::new() };
+    let read_paths = LazyCell::new(|| read_paths(chart));
+    visit(merged.values(), &mut |path, value| match value {
+        _ if findings.len() >= MAX_FINDINGS => {}
+        Value::Null if is_dropped(path, merged, schema) && !is_read(path, &read_paths) => {
+            let message = "this key has no value and overrides no default, so templates don't get it, unlike in Helm";
+            let hint =
+                r#"write {} or "" after it, or delete it. To pass null, give it "type": "null" in custom.schema.json"#;
+            findings.push(warning(&DROPPED_KEY, path, merged.locate_key(path), message, hint));
+        }
+        Value::Number(_) if loses_digits(path, value, merged) && schema.allows_text(path) => {
+            let message = "YAML reads this as a number, so templates don't get all of its digits: 1.10 becomes 1.1";
+            let hint = "put it in quotes. If it is a number, leave out the digits that don't count";
+            findings.push(warning(&LOST_DIGITS, path, merged.locate(path), message, hint));
+        }
+        _ => {}
+    });
+    findings
+}
+
+fn warning(rule: &'static Rule, path: &str, location: Option<Location>, message: &str, hint: &str) -> Finding {
+    let warning = Diagnostic { location, ..Diagnostic::warning(Code::InvalidValue, path, message).with_hint(hint) };
+    Finding::from(warning).with_rule(rule).without_values()
+}
+
+/// Calls a function for each value below `custom`, with its JSON pointer. A null in a list is left out, because it stays there.
+pub(super) fn visit(values: &Value, visitor: &mut dyn FnMut(&str, &Value)) {
+    visit_below(&values[CUSTOM], &pointer("", CUSTOM), visitor);
+}
+
+fn visit_below(parent: &Value, path: &str, visitor: &mut dyn FnMut(&str, &Value)) {
+    let fields = parent.as_object().into_iter().flatten().map(|(key, value)| (pointer(path, key), value));
+    let items = parent.as_array().into_iter().flatten().enumerate().filter(|(_, item)| !item.is_null());
+    for (path, value) in fields.chain(items.map(|(index, item)| (format!("{path}/{index}"), item))) {
+        visitor(&path, value);
+        visit_below(value, &path, visitor);
+    }
+}
+
+/// Helm keeps a chart's defaults for an empty file. It also keeps those of a mapping that one layer empties, and a later one fills.
+fn removed_defaults(merged: &Merged<'_>) -> Vec<Finding> {
+    let finding = |(path, location): (&str, Location)| {
+        let rest = path.strip_prefix('/')?.strip_prefix(CUSTOM)?;
+        let is_filled_again = rest.starts_with('/') && merged.values().pointer(path).is_some_and(Value::is_object);
+        let message = "this key has no value, so it removes all of the chart's defaults below it";
+        let hint = "to keep them, delete the key, or write {} after it";
+        (rest.is_empty() || is_filled_again).then(|| warning(&REMOVED_DEFAULTS, path, Some(location), message, hint))
+    };
+    merged.removed_from_first_layer().filter_map(finding).take(MAX_FINDINGS).collect()
+}
+
+/// A key directly below `custom` is a part of no mapping that a template would write as a whole.
+fn is_dropped(path: &str, merged: &Merged<'_>, schema: &CustomSchema) -> bool {
+    let is_nested = pointer_keys(path).count() > 2;
+    (is_nested || !merged.is_from_first_layer(path)) && !merged.overrides(path) && !schema.gives_null_a_meaning(path)
+}
+
+/// Returns each key that the templates read by its name, after the name before it.
+fn read_paths(chart: &Chart) -> BTreeSet<(&str, &str)> {
+    let is_delimiter = |c: char| !(c.is_alphanumeric() || "_.?".contains(c));
+    let words = chart.own_templates().flat_map(|(_, text)| text.split(is_delimiter));
+    let mut paths = BTreeSet::new();
+    for word in words {
+        let names = word.split('.').map(|name| name.trim_end_matches('?'));
+        for (parent, key) in names.clone().zip(names.skip(1)) {
+            paths.extend([(parent, key), ("", key)]);
+        }
+    }
+    paths
+}
+
+/// A template that tests a key makes no difference between null and a missing key. The entry of a list can have any name there.
+fn is_read(path: &str, read_paths: &BTreeSet<(&str, &str)>) -> bool {
+    let mut keys = path.rsplit('/');
+    let key = keys.next().unwrap_or_default();
+    let parent = keys.next().filter(|parent| parent.parse::<usize>().is_err());
+    read_paths.contains(&(parent.unwrap_or_default(), key))
+}
+
+fn loses_digits(path: &str, number: &Value, merged: &Merged<'_>) -> bool {
+    let read = tera::Value::from_serializable(number).to_string();
+    let Some(text) = merged.text_if_longer(path, read.len()) else { return false };
+    // An anchor may come first.
+    let written = text.rsplit(' ').next().unwrap_or_default();
+    let is_decimal = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit() || b"+-.".contains(&byte));
+    is_decimal(written) && is_decimal(&read) && written.len() > read.len()
+}

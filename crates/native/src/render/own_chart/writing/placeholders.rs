@@ -1,0 +1,129 @@
+//! Keeps the values that placeholders stand for.
+//!
+//! A placeholder is an index between two characters that YAML forbids, and that the filter `yaml` escapes. Only the output of
+//! templates is searched for placeholders, and never a value.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use tera::Value;
+
+use super::mistake::{Missing, Mistake};
+use crate::render::templates::MAX_OUTPUT;
+
+pub(super) const START: char = '\u{fffe}';
+const END: char = '\u{ffff}';
+
+thread_local! {
+    /// Threads share the engine, so its filters can't have a state of their own.
+    static CURRENT: RefCell<Option<Recording>> = const { RefCell::new(None) };
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Render,
+    /// Numbers and the scalars of the filter `yaml` get placeholders too, which show where they stand.
+    Inspect,
+}
+
+/// The value of a placeholder.
+pub(crate) struct Written {
+    /// The index of its expression's site. For a mark of the trace, which has an undefined value, that of its part.
+    pub(crate) site: usize,
+    pub(crate) value: Value,
+}
+
+impl Written {
+    pub(crate) fn is_collection(&self) -> bool {
+        self.value.is_array() || self.value.is_map()
+    }
+}
+
+/// All that the filters have noted in one pass. The keys are indices of sites.
+pub(crate) struct Recording {
+    pub(super) purpose: Purpose,
+    pub(crate) checksum_marker: String,
+    pub(super) mistakes: BTreeMap<usize, Mistake>,
+    /// The values that have become empty text.
+    pub(crate) missing: BTreeMap<usize, Missing>,
+    values: Vec<Written>,
+    /// The bytes of all texts among the values.
+    pub(super) size: usize,
+}
+
+impl Recording {
+    pub(super) fn new(purpose: Purpose, checksum_marker: String) -> Self {
+        Self {
+            purpose,
+            checksum_marker,
+            mistakes: BTreeMap::new(),
+            missing: BTreeMap::new(),
+            values: Vec::new(),
+            size: 0,
+        }
+    }
+
+    /// Makes it this thread's recording while a function runs.
+    pub(super) fn during<T>(self, work: impl FnOnce() -> T) -> (T, Self) {
+        CURRENT.set(Some(self));
+        let result = work();
+        (result, CURRENT.take().expect("passes aren't nested"))
+    }
+
+    /// Calls a function with this thread's recording. The notes of a chart are rendered without one.
+    pub(crate) fn with_current<T>(work: impl FnOnce(&mut Self) -> T) -> Option<T> {
+        CURRENT.with_borrow_mut(|current| current.as_mut().map(work))
+    }
+
+    /// Keeps a value, and returns its placeholder.
+    pub(crate) fn add(&mut self, site: usize, value: Value) -> Value {
+        let placeholder = format!("{START}{}{END}", self.values.len());
+        self.size += value.as_str().map_or(0, str::len);
+        self.values.push(Written { site, value });
+        Value::safe_string(&placeholder)
+    }
+
+    /// Returns the placeholders in the output of a template: the bytes and the value of each.
+    pub(crate) fn find(&self, output: &str) -> Vec<(Range<usize>, &Written)> {
+        let placeholder = |(start, _): (usize, &str)| {
+            let rest = &output[start + START.len_utf8()..];
+            let (digits, rest) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit())?);
+            let end = output.len() - rest.strip_prefix(END)?.len();
+            Some((start..end, self.values.get(digits.parse::<usize>().ok()?)?))
+        };
+        output.match_indices(START).filter_map(placeholder).collect()
+    }
+
+    /// Replaces the placeholders for which a function returns a text. Stops when the result is longer than [`MAX_OUTPUT`].
+    pub(crate) fn replace(
+        &self,
+        output: &str,
+        replacement: &mut dyn FnMut(Range<usize>, &Written) -> Option<String>,
+    ) -> String {
+        let mut replaced = String::new();
+        let mut copied = 0;
+        for (bytes, written) in self.find(output) {
+            let Some(text) = replacement(bytes.clone(), written) else { continue };
+            replaced.extend([&output[copied..bytes.start], &text]);
+            copied = bytes.end;
+            if replaced.len() > MAX_OUTPUT {
+                return replaced;
+            }
+        }
+        replaced + &output[copied..]
+    }
+
+    /// Returns an output with the exact text of its values, and a mistake for each list or mapping.
+    pub(crate) fn exact_text(&self, output: &str) -> (String, Vec<(usize, Mistake)>) {
+        let mut mistakes = Vec::new();
+        let text = self.replace(output, &mut |_, written| {
+            if written.is_collection() {
+                mistakes.push((written.site, Mistake::CollectionInText));
+                return Some(String::new());
+            }
+            Some(written.value.to_string())
+        });
+        (text, mistakes)
+    }
+}
