@@ -142,9 +142,9 @@ pub fn test_of_a_chart(release: &Release) -> Outcome {
     ];
     let template = objects.map(|object| serde_yaml::to_string(&object).unwrap()).join("---\n");
     let template = template
-        .replace("NAMESPACE", "{{ namespace | yaml }}")
-        .replace("NAME", r#"{{ (release ~ "-web") | yaml }}"#)
-        .replace("LABELS", "{{ chart.labels | yaml(indent=4) }}");
+        .replace("NAMESPACE", "{{ namespace }}")
+        .replace("NAME", "{{ release }}-web")
+        .replace("LABELS", "{{ chart.labels }}");
     release.ok(&format!("cp -r {CHART} chart"))?;
     fs::write(release.path("chart/templates/app-more.yaml.tera"), template)?;
     let output =

@@ -29,12 +29,14 @@ const FIELDS = {
   labels: { type: "object", additionalProperties: { type: "string" } },
   web: { type: "object", properties: { 'a"b': { type: "string" } } },
 };
-const HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: all, namespace: {{ namespace | yaml }} }\n";
+const HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: all, namespace: {{ namespace }} }\n";
 const ALL_FIELDS = {
   "Chart.yaml": "{ name: all, version: 2.0.0, extends: rqlite }",
   "values.yaml": "replicas: 5\nauth: { existingSecret: people }\ncustom: { count: 1, labels: { a: b, c: d } }\n",
   "custom.schema.json": JSON.stringify({ type: "object", additionalProperties: false, properties: FIELDS }),
-  "templates/app-all.yaml.tera": `${HEAD}datum: {}\ndata:\n  all: {{ custom | toJson | yaml }}
+  "templates/app-all.yaml.tera": `${HEAD}datum: {}\ndata:\n  all: {{ custom | toJson }}
+  {{ release }}.conf: | # é
+    text={{ custom.text or "" }};
 {% if custom.count == 7 %}{% for a in range(end=90000) %}{% for b in range(end=90000) %}{% endfor %}{% endfor %}{% endif %}`,
   "templates/NOTES.txt": MARKUP,
 };

@@ -10,10 +10,11 @@ const SCALES: [usize; 3] = [1, 10, 100];
 const ROUNDS: usize = 5;
 
 /// What is measured, and its arguments. `@` stands for the folder with the input.
-const CASES: [(&str, &str); 7] = [
+const CASES: [(&str, &str); 8] = [
     ("template, 60 lines of values", "template a -f @/values.yaml"),
     ("lint, the same", "lint a -f @/values.yaml"),
     ("plan, the same", "plan @/values.yaml @/changed.yaml --fail-on never"),
+    ("template, the example chart with 60 values", "template a --chart examples/shop-chart -f @/custom.yaml"),
     ("lint, manifests of 3 releases", "lint @/manifests.yaml"),
     ("plan, the same", "plan @/manifests.yaml @/manifests.yaml"),
     ("--output-dir, 3 unchanged releases", "template --fleet @/fleet --output-dir @/out"),
@@ -63,6 +64,7 @@ fn write_input(program: &str, scale: usize) -> Result<String, String> {
         lines(3, "- {apiVersion: v1, kind: ConfigMap, metadata: {name: note-@}, data: {note: old}}\n"),
     );
     write("values.yaml", &values)?;
+    write("custom.yaml", &format!("custom:\n  command:\n{}", lines(60, "  - --note=@\n")))?;
     write("changed.yaml", &values.replace("old", "new"))?;
     write("scenario.yaml", &format!("name: a\nsteps:\n{}", lines(10, "- {at: @m, what: kill, which: a-1}\n")))?;
     (0..3 * scale).try_for_each(|number| write(&format!("fleet/db/r{number}.yaml"), "replicas: 3\n"))?;

@@ -63,21 +63,22 @@ fn template_errors_name_file_and_line() {
       |                       ^^^^
 
     error: a template of the chart cannot be rendered
-    error: Variable `release_name` is not defined. Available variables: access, autoscalers, backup, backup_files, budgets, cdc, certificates, chart, clients, copier, dashboard_text, database, gateway, ingress, local_volumes, meta, metadata, monitoring, names, namespace, network_policy, paused, per_pod, ports, pruner, release, replicas_text, scripts, service_account, sets, start_script
-     --> serviceaccount.yaml.tera:1:7
+    error: `release_name` is not defined
+     --> serviceaccount.yaml.tera:1:4
       |
     1 | a: {{ release_name }}
-      |       ^^^^^^^^^^^^
+      |    ^^^^^^^^^^^^^^^^^^
+    hint: did you mean release?
 
     error: a template of the chart cannot be rendered
-    error: `safe` would write the value unescaped: use `yaml`
+    error: `safe` would write the value unescaped: remove this filter
      --> serviceaccount.yaml.tera:1:19
       |
     1 | a: {{ namespace | safe }}
       |                   ^^^^
 
     error: a template of the chart cannot be rendered
-    error: a map or list needs an indentation: yaml(indent=…)
+    error: a map or list needs an indentation: remove this filter, or write yaml(indent=…)
      --> serviceaccount.yaml.tera:1:15
       |
     1 | a: {{ names | yaml }}
@@ -140,7 +141,7 @@ fn documents_that_are_not_objects_are_findings() {
        | ^^^^
       note: it renders these lines, with *** for values
       > 1 | a: [
-      hint: check the indentation of this line and the one before it. The filter `yaml` adds quotes itself, so write no quotes or other text around it
+      hint: check the indentation of this line and the one before it. Text that begins with a sign such as *, or has `: `, needs quotes
 
     the chart's templates/serviceaccount.yaml.tera:1:1: error[invalid-manifest]: templates/serviceaccount.yaml: line 1: the file holds a list, not a mapping
      1 | - a

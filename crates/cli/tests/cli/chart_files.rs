@@ -64,7 +64,7 @@ fn each_file_is_used_or_named() {
     ! the chart's templates/NOTES.txt:1:6: warning[unused-value]: templates/NOTES.txt isn't printed: it has the syntax of Helm
     !  1 | Open {{ .Release.Name }}
     !    |      ^^^^^^^^^^^^^^^^^^^
-    !   hint: write {{ release | yaml }}
+    !   hint: write {{ release }}
     !   rule: unused-file
     ! warning[unused-value]: nothing uses these files of the chart: templates/web/plain.yaml
     !   hint: give each template the ending .tera
@@ -140,18 +140,23 @@ command:
     ! the chart's templates/_container.tera:1:8: warning[invalid-manifest]: for other values, the filter `yaml` adds quotes here, which become a part of the text
     !  1 | image: {{ custom.name | yaml }}:{{ custom.tag | default(value='v1') | yaml }}
     !    |        ^^^^^^^^^^^^^^^^^^^^^^^^
-    !   hint: write the whole value as {{ (custom.name ~ ":" ~ (custom.tag | default(value='v1'))) | yaml }}
+    !   hint: remove the filter
+    !   rule: quotes-in-text
+    ! the chart's templates/_container.tera:1:33: warning[invalid-manifest]: for other values, the filter `yaml` adds quotes here, which become a part of the text
+    !  1 | image: {{ custom.name | yaml }}:{{ custom.tag | default(value='v1') | yaml }}
+    !    |                                 ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+    !   hint: remove the filter
     !   rule: quotes-in-text
     ! the chart's templates/_container.tera:2:19: warning[invalid-manifest]: for other values, the filter `yaml` adds quotes here, which become a part of the text
     !  2 | workingDir: "/srv/{{ custom.name | yaml }}"
     !    |                   ^^^^^^^^^^^^^^^^^^^^^^^^
-    !   hint: write the whole value as {{ ("/srv/" ~ custom.name) | yaml }}, without quotes around it
+    !   hint: remove the filter
     !   rule: quotes-in-text
     $ rqchart template --chart shop --strict --set custom.tag=1.4.0
     ! the chart's templates/_container.tera:1:33: error[invalid-manifest]: the filter `yaml` adds quotes here, which become a part of the text
     !  1 | image: {{ custom.name | yaml }}:{{ custom.tag | default(value='v1') | yaml }}
     !    |                                 ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
-    !   hint: write the whole value as {{ (custom.name ~ ":" ~ (custom.tag | default(value='v1'))) | yaml }}
+    !   hint: remove the filter
     exit 1
     "#);
     workdir.write("shop/templates/_container.tera", container.replace(" | yaml", ""));

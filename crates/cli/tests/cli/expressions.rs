@@ -27,14 +27,106 @@ site.conf: | # a file
 encoded: {% filter b64enc %}{{ custom.host }}{% endfilter %}
 html: {{ "<" | escape }}"#,
     );
-    assert_snapshot!(workdir.session(&[TEMPLATE, LINT]), @"");
+    assert_snapshot!(workdir.session(&[TEMPLATE, LINT]), @r#"
+    $ rqchart template --chart shop --strict -s app.yaml
+    ---
+    # Source: shop/templates/app.yaml
+    apiVersion: v1
+    kind: ConfigMap
+    metadata: { name: web, namespace: default }
+    data:
+      image: "a.example/shop:1.10" # for rqlite
+      port: "80"
+      a.example: |
+        a
+        b
+      site.conf: | # a file
+        server_name a.example;
+      encoded: YS5leGFtcGxl
+      html: "&lt;"
+    $ rqchart lint --chart shop
+    "#);
 }
 
 #[test]
 fn all_values_that_cannot_be_written_are_named_at_once() {
     let data = "a: é{{ custom.hots }} {{ relase }} {{ port }}\nb: x{{ custom.map }}\nc: |\n  {{ custom.map }}\nd: &{{ release }} a";
     let others = ["a: b\n{{ custom.map }}", "a:\n  {{- custom.map }}\nb: c", "a: *.{{ custom.host }}"];
-    assert_snapshot!([data].iter().chain(&others).map(|data| with_data(data).session(&[TEMPLATE])).collect::<String>(), @"");
+    assert_snapshot!([data].iter().chain(&others).map(|data| with_data(data).session(&[TEMPLATE])).collect::<String>(), @r#"
+    $ rqchart template --chart shop --strict -s app.yaml
+    ! error: a template of the chart cannot be rendered
+    ! error: `custom.hots` is not defined
+    !  --> app.yaml.tera:5:7
+    !   |
+    ! 5 |   a: é{{ custom.hots }} {{ relase }} {{ port }}
+    !   |       ^^^^^^^^^^^^^^^^^
+    ! hint: did you mean custom.host?
+    ! 
+    ! error: `relase` is not defined
+    !  --> app.yaml.tera:5:25
+    !   |
+    ! 5 |   a: é{{ custom.hots }} {{ relase }} {{ port }}
+    !   |                         ^^^^^^^^^^^^
+    ! hint: did you mean release?
+    ! 
+    ! error: `port` is not defined
+    !  --> app.yaml.tera:5:38
+    !   |
+    ! 5 |   a: é{{ custom.hots }} {{ relase }} {{ port }}
+    !   |                                      ^^^^^^^^^^
+    ! hint: did you mean custom.port?
+    ! 
+    ! error: a list or mapping can't be a part of a text or a key
+    !  --> app.yaml.tera:6:7
+    !   |
+    ! 6 |   b: x{{ custom.map }}
+    !   |       ^^^^^^^^^^^^^^^^
+    ! hint: remove the quotes and the text around it, or add | toJson or | join(sep=",")
+    ! 
+    ! error: a list or mapping can't be a part of a text or a key
+    !  --> app.yaml.tera:8:5
+    !   |
+    ! 8 |     {{ custom.map }}
+    !   |     ^^^^^^^^^^^^^^^^
+    ! hint: in a block, add | yaml(indent=4, lead=false) or | toJson. Otherwise, to join entries, write {{ {...a, ...b, "key": value} }} or {{ [...a, ...b, item] }} after the key
+    ! 
+    ! error: a value can't be a part of an anchor or an alias
+    !  --> app.yaml.tera:9:7
+    !   |
+    ! 9 |   d: &{{ release }} a
+    !   |       ^^^^^^^^^^^^^
+    ! hint: if the & or * is text, put the whole text in quotes
+    exit 2
+    $ rqchart template --chart shop --strict -s app.yaml
+    ! error: a template of the chart cannot be rendered
+    ! error: a list or mapping must be the whole value of a key
+    !  --> app.yaml.tera:6:3
+    !   |
+    ! 6 |   {{ custom.map }}
+    !   |   ^^^^^^^^^^^^^^^^
+    ! hint: write it after its key, as in `labels: {{ chart.labels }}`; to join entries, write {{ {...a, ...b, "key": value} }} or {{ [...a, ...b, item] }} after the key
+    exit 2
+    $ rqchart template --chart shop --strict -s app.yaml
+    ! error: a template of the chart cannot be rendered
+    ! error: a list or mapping can't be a part of a text or a key
+    !  --> app.yaml.tera:6:5
+    !   |
+    ! 6 |     {{- custom.map }}
+    !   |     ^^^^^^^^^^^^^^^^^
+    ! hint: write {{ without the dash
+    exit 2
+    $ rqchart template --chart shop --strict -s app.yaml
+    ! the chart's templates/app.yaml.tera:5:3: error[invalid-manifest]: templates/app.yaml: line 5: while parsing node, found unknown anchor
+    !  5 |   a: *.{{ custom.host }}
+    !    |   ^^^^^
+    !   note: it renders these lines, with *** for values
+    !     2 | kind: ConfigMap
+    !     3 | metadata: { name: web, namespace: *** }
+    !     4 | data:
+    !   > 5 |   a: ***
+    !   hint: check the indentation of this line and the one before it. Text that begins with a sign such as *, or has `: `, needs quotes
+    exit 1
+    "#);
 }
 
 #[test]
@@ -46,7 +138,34 @@ fn an_error_of_the_engine_has_the_authors_columns_and_no_value() {
     };
     let mistakes =
         ["{{ release }}é{{ (custom.host ~ 1) | upper | int }}", "{{ throw(message='hello, not ' ~ custom.host) }}"];
-    assert_snapshot!(mistakes.map(session).concat(), @"");
+    assert_snapshot!(mistakes.map(session).concat(), @"
+    $ rqchart template --chart shop --strict -s app.yaml
+    ! error: a template of the chart cannot be rendered
+    ! error: The string `***` cannot be converted to an int in base 10
+    !  --> _a.tera:1:46
+    !   |
+    ! 1 | {{ release }}é{{ (custom.host ~ 1) | upper | int }}
+    !   |                                              ^^^
+    ! 
+    ! note: called from app.yaml.tera:5:31
+    !   |
+    ! 5 |   a: é{{ release }}{% include '_a.tera' %}
+    !   |                               ^^^^^^^^^
+    exit 2
+    $ rqchart template --chart shop --strict -s app.yaml
+    ! error: a template of the chart cannot be rendered
+    ! error: hello, not *********
+    !  --> _a.tera:1:4
+    !   |
+    ! 1 | {{ throw(message='hello, not ' ~ custom.host) }}
+    !   |    ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+    ! 
+    ! note: called from app.yaml.tera:5:31
+    !   |
+    ! 5 |   a: é{{ release }}{% include '_a.tera' %}
+    !   |                               ^^^^^^^^^
+    exit 2
+    ");
 }
 
 #[test]
@@ -68,6 +187,9 @@ fn lint_warns_of_text_that_its_author_does_not_expect() {
         ("a: {{ (custom.prefix or custom.hots) ~ 'a' }}", "missing-value"),
         ("a: {{ custom.prefx ~ 'a' }}", "did you mean custom.prefix?"),
         ("a: x-{{ database.users_secret }}", "is null"),
+        ("{% set prefix = custom.prefx %}a: {{ prefix ~ 'a' }}", "`prefix` is not defined"),
+        ("a.yaml: |\n  a: {{ custom.tag }}", "value-in-file"),
+        ("a.json: |\n  [{{ custom.host }}]", "value-in-file"),
         ("a: {{ 1 }}.{{ 10 }}", "joined-value"),
         ("a: {{- release }}", "without the dash"),
         ("a.properties: |\n  url: {{ database.url | yaml }}", "quotes-in-text"),
@@ -141,4 +263,14 @@ fn all_forms_of_expressions_keep_their_meaning() {
         let run = workdir.run(TEMPLATE);
         assert!(run.success().ends_with(&format!("a: '{expected}'\n")), "{run}");
     }
+}
+
+#[test]
+fn a_mapping_can_be_a_whole_object() {
+    let workdir = with_data("a: b");
+    let template = "{{ {'apiVersion': 'v1', 'kind': 'Namespace', 'metadata': {'name': release}} }}\n# the end";
+    workdir.write("shop/templates/app.yaml.tera", template);
+    assert!(workdir.run(TEMPLATE).failure(2).contains("write `} }`"));
+    workdir.write("shop/templates/app.yaml.tera", template.replacen("}}", "} }", 1));
+    assert!(workdir.run(TEMPLATE).success().contains("\nkind: Namespace\nmetadata:\n  name: rqlite\n"));
 }

@@ -22,7 +22,32 @@ fn lost_keys_and_digits_get_a_warning() {
         "custom:\n  map:\n    grpc:\n  tag: 1.10\n",
         "custom: { map: { a: null, tested: null }, prefix: null, tag: 1.0, port: &a 10, list: [null] }",
     ];
-    assert_snapshot!(sessions.map(|values| lint(&workdir, values)).concat(), @"");
+    assert_snapshot!(sessions.map(|values| lint(&workdir, values)).concat(), @r#"
+    $ rqchart lint --chart shop -f v.yaml
+    ! v.yaml:1:1: warning[invalid-value]: custom: this key has no value, so it removes all of the chart's defaults below it
+    !  1 | custom:
+    !    | ^^^^^^
+    !   hint: to keep them, delete the key, or write {} after it
+    !   rule: removed-defaults
+    $ rqchart lint --chart shop -f v.yaml
+    ! v.yaml:1:1: warning[invalid-value]: custom: this key has no value, so it removes all of the chart's defaults below it
+    !  1 | custom:
+    !    | ^^^^^^
+    !   hint: to keep them, delete the key, or write {} after it
+    !   rule: removed-defaults
+    $ rqchart lint --chart shop -f v.yaml
+    ! v.yaml:3:5: warning[invalid-value]: custom.map.grpc: this key has no value and overrides no default, so templates don't get it, unlike in Helm
+    !  3 |     grpc:
+    !    |     ^^^^
+    !   hint: write {} or "" after it, or delete it. To pass null, give it "type": "null" in custom.schema.json
+    !   rule: dropped-key
+    ! v.yaml:4:8: warning[invalid-value]: custom.tag: YAML reads this as a number, so templates don't get all of its digits: 1.10 becomes 1.1
+    !  4 |   tag: 1.10
+    !    |        ^^^^
+    !   hint: put it in quotes. If it is a number, leave out the digits that don't count
+    !   rule: lost-digits
+    $ rqchart lint --chart shop -f v.yaml
+    "#);
     workdir.run("rqchart template --chart shop --strict --set custom=null").success();
 }
 
@@ -74,12 +99,26 @@ fn values_hide_no_word_of_rqchart() {
     let plain = lint(&workdir, "{}");
     assert!(plain.contains("files/") && plain.contains("put it in quotes") && !plain.contains('*'), "{plain}");
     assert_eq!(lint(&workdir, "custom: { words: [/, ., a, it, text, quotes, files/, expected, yaml] }"), plain);
-    assert_snapshot!(lint(&with_data("a: b"), "custom: { pin: 012345 }"), @"");
+    assert_snapshot!(lint(&with_data("a: b"), "custom: { pin: 012345 }"), @"
+    $ rqchart lint --chart shop -f v.yaml
+    ! v.yaml:1:16: error[ambiguous-scalar]: custom.pin: YAML 1.1 and YAML 1.2 read this differently
+    !  1 | custom: ***************
+    !    |                ^^^^^^
+    !   hint: put it in quotes if it is text. Otherwise write true, false, or a decimal number without a leading zero
+    exit 1
+    ");
 }
 
 #[test]
 fn a_value_without_the_prefix_leads_to_the_chart_first() {
-    assert_snapshot!(lint(&with_data("a: b"), "replicaCount: 2\ncustom: { replicaCount: 1 }"), @"");
+    assert_snapshot!(lint(&with_data("a: b"), "replicaCount: 2\ncustom: { replicaCount: 1 }"), @r#"
+    $ rqchart lint --chart shop -f v.yaml
+    ! v.yaml:1:1: error[unknown-key]: replicaCount: there is no setting "replicaCount" here
+    !  1 | replicaCount: 2
+    !    | ^^^^^^^^^^^^
+    !   hint: did you mean "custom.replicaCount"? The chart's own values are below `custom:`. For the database, use replicas
+    exit 1
+    "#);
 }
 
 #[test]

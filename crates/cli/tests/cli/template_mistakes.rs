@@ -15,7 +15,7 @@ fn session(files: &[(&str, &str)]) -> String {
 #[test]
 fn the_syntax_of_helm_is_translated() {
     let text = format!("{HEAD}data:\n  a: {{{{ .Values.image.tag | quote }}}}\n  b: {{{{ .Release.Name }}}}\n");
-    assert_snapshot!(session(&[(FILE, &text)]), @"
+    assert_snapshot!(session(&[(FILE, &text)]), @r#"
     $ rqchart template --chart shop -s app.yaml >/dev/null
     ! error: a template of the chart cannot be rendered
     ! error: this is the syntax of Helm, but the templates are written for Tera
@@ -23,16 +23,16 @@ fn the_syntax_of_helm_is_translated() {
     !   |
     ! 7 |   a: {{ .Values.image.tag | quote }}
     !   |      ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
-    ! hint: write {{ custom.image.tag | yaml }}. The chart's own values are below the key custom, and custom.schema.json describes them
+    ! hint: write "{{ custom.image.tag }}". The chart's own values are below the key custom, and custom.schema.json describes them
     ! 
     ! error: this is the syntax of Helm, but the templates are written for Tera
     !  --> app.yaml.tera:8:6
     !   |
     ! 8 |   b: {{ .Release.Name }}
     !   |      ^^^^^^^^^^^^^^^^^^^
-    ! hint: write {{ release | yaml }}
+    ! hint: write {{ release }}
     exit 2
-    ");
+    "#);
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn text_that_is_not_yaml_shows_the_rendered_lines_without_values() {
     !     11 |   a: ***
     !   > 12 |    b: c
     !     13 |   d: e
-    !   hint: check the indentation of this line and the one before it. The filter `yaml` adds quotes itself, so write no quotes or other text around it
+    !   hint: check the indentation of this line and the one before it. Text that begins with a sign such as *, or has `: `, needs quotes
     exit 1
     $ rqchart template --chart shop -s app.yaml >/dev/null
     ! the chart's templates/_c.tera:1:4: error[invalid-manifest]: templates/app.yaml: line 8: mapping values are not allowed in this context
@@ -146,12 +146,12 @@ fn package_warns_of_a_chart_that_does_not_render() {
     $ rqchart package --chart shop
     ./shop-0.1.0.tgz
     ! warning: the chart is packed, but doesn't render: a template of the chart cannot be rendered
-    ! error: a value is written without the filter `yaml`
+    ! error: `relase` is not defined
     !  --> app.yaml.tera:1:4
     !   |
-    ! 1 | a: {{ release }}
-    !   |    ^^^^^^^^^^^^^
-    ! hint: write {{ release | yaml }}
+    ! 1 | a: {{ relase }}
+    !   |    ^^^^^^^^^^^^
+    ! hint: did you mean release?
     $ rqchart package --chart shop
     ./shop-0.1.0.tgz
     ! warning: the chart is packed, but doesn't render with its own values:

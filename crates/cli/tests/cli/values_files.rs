@@ -137,7 +137,7 @@ fn yaml_syntax_errors_have_their_position() {
       hint: put text that begins with `*` or `&` in quotes
 
     "a: !!nonsense 1\n"
-    v.yaml:1:4: error[unsupported-yaml]: a: the tag !!nonsense is not supported
+    v.yaml:1:4: error[unsupported-yaml]: a: the tag `!!nonsense` is not supported
      1 | a: !!nonsense 1
        |    ^^^^^^^^^^^^
       hint: remove the tag

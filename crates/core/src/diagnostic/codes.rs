@@ -301,8 +301,8 @@ codes! {
         Error Values "extraObjects:\n  - apiVersion: v1\n    kind: Service\n    metadata: { name: rqlite-client }\n    spec: { type: ExternalName, externalName: db.example.com }\n"
     }
     InvalidManifest "invalid-manifest" {
-        because "A rendered document isn't a Kubernetes object: it isn't YAML, lacks apiVersion, kind, metadata.name or its namespace, has a namespace although its kind has none, or is larger than Kubernetes allows."
-        fix "Correct the object in extraObjects, or the template of your own chart."
-        Error Values "extraObjects:\n  - apiVersion: v1\n    kind: Namespace\n    metadata: { name: databases, namespace: databases }\n"
+        because "A rendered document isn't a Kubernetes object: it isn't YAML, lacks apiVersion, kind, metadata.name or its namespace, or is larger than Kubernetes allows."
+        fix "Correct the object in its file, in extraObjects, or in the template of your own chart."
+        Error Command "echo '{ apiVersion: v1, kind: Service }' > service.yaml && rqchart lint service.yaml"
     }
 }

@@ -392,7 +392,7 @@ pub mod elsewhere {
         JOINED_VALUE "joined-value" [InvalidManifest]
             "YAML reads a value together with the text beside it: after `{{-` with its key, or two numbers as one."
         VALUE_IN_FILE "value-in-file" [InvalidManifest]
-            "A template writes a value into a file of YAML or JSON, and the value changes the structure of that file."
+            "A template writes a value into a file of YAML or JSON, where it would need quotes or escapes."
         REMOVED_DEFAULTS "removed-defaults" [InvalidValue]
             "A key without a value, such as an empty `custom:`, removes defaults of the chart that Helm would keep."
         DROPPED_KEY "dropped-key" [InvalidValue]

@@ -196,5 +196,7 @@ mod tests {
         }
         let text = "kind: Service\nspec: {}\n";
         assert_eq!(protected(text), text);
+        let with_mode = protected("a: <no value>\nsecret: { defaultMode: 0755 }\n");
+        assert_eq!(through_helm(&with_mode)["secret"]["defaultMode"], 0o755);
     }
 }

@@ -75,9 +75,17 @@ fn is_file_mode(path: &str) -> bool {
 }
 
 /// A finding about a whole object is compared with all values. Its hint has one of them only if its message has it too.
-fn quoted_parts(finding: &Diagnostic, free: &FreeText) -> Vec<String> {
+fn quoted_parts(finding: &Finding, free: &FreeText) -> Vec<String> {
+    if !finding.may_quote_values {
+        return Vec::new();
+    }
+    let is_in_message = |part: &String| {
+        let mut hidden = finding.diagnostic.clone();
+        hidden.hide(std::slice::from_ref(part));
+        hidden.message != finding.message
+    };
     let parts = free.parts.iter().flat_map(|part| quotes(finding, part));
-    parts.filter(|part| finding.path.starts_with('/') || finding.message.contains(part)).collect()
+    parts.filter(|part| finding.path.starts_with('/') || is_in_message(part)).collect()
 }
 
 /// Returns the forms in which a message or hint has a text: as it is, escaped, or cut before a `…`.

@@ -43,6 +43,8 @@ impl<'a> SecretMask<'a> {
             (end > 0 && start < at.text.len() && self.sources.get(span.source as usize)?.name == at.source)
                 .then_some(start..end)
         };
-        in_line.filter_map(range).collect()
+        // An omitted value has the span of its key.
+        let is_key = |range: &Range<usize>| at.text.chars().nth(range.end) == Some(':');
+        in_line.filter_map(range).filter(|range| !is_key(range)).collect()
     }
 }

@@ -23,19 +23,22 @@ pub(super) fn explain(chart: &Chart, error: Error) -> Error {
     }
     let message = "this is the syntax of Helm, but the templates are written for Tera";
     match (report(mistakes.into_iter().map(|(part, hint)| (part, message.to_owned(), hint))), error) {
-        (None, Error::Template { reason }) => Error::Template { reason: with_function_hints(reason) },
+        (None, Error::Template { reason }) => Error::Template { reason: with_hints(reason) },
         (better, error) => better.unwrap_or(error),
     }
 }
 
-/// Adds a hint for each filter or function that the engine doesn't know.
-fn with_function_hints(reason: String) -> String {
+/// Adds a hint for each filter or function that the engine doesn't know, and for nested mappings.
+fn with_hints(reason: String) -> String {
     let names = ["Unknown filter `", "Unknown function `"].into_iter().flat_map(|start| reason.split(start).skip(1));
     let hint = |rest: &str| {
         let known = rest.split('`').next().and_then(helm::instead_of_function);
         format!("\nhint: {}", known.unwrap_or_else(|| format!("{MANUAL}/charts.md#filters-and-functions lists all")))
     };
-    let hints: BTreeSet<_> = names.map(hint).collect();
+    let mut hints: BTreeSet<_> = names.map(hint).collect();
+    if reason.contains("Found `}}` but expected `,`") {
+        hints.insert("\nhint: `}}` ends the expression. If it closes a mapping, write `} }`".to_owned());
+    }
     reason + &String::from_iter(hints)
 }
 

@@ -55,7 +55,7 @@ impl Declared {
     fn contains(&self, path: &str) -> bool {
         match path.split_once('.') {
             Some((CUSTOM, _)) => self.0.iter().any(|known| known == path),
-            Some(("chart" | "database" | "names" | "ports", _)) => false,
+            Some(("chart" | "database" | "names" | "ports", _)) | None => false,
             _ => self.0.iter().any(|known| known.rsplit('.').next() == path.rsplit('.').next()),
         }
     }

@@ -9,6 +9,7 @@ use saphyr_parser::{Event, ScalarStyle};
 use super::{Remark, Scalar};
 use crate::render::own_chart::tags::Part;
 use crate::render::own_chart::writing::placeholders::Written;
+use crate::values;
 
 pub(super) fn check(scalar: &Scalar<'_>) -> Option<Remark> {
     if scalar.slot.style == ScalarStyle::Plain {
@@ -50,13 +51,16 @@ fn changed_file(scalar: &Scalar<'_>) -> Option<Remark> {
     let intended: Vec<_> = scanner::events(&intended).collect::<Result<_, _>>().ok()?;
     let is_kept = |(event, _): &(Event<'_>, _)| {
         let found = actual.next().map(|(event, _)| event);
-        let Event::Scalar(text, ..) = event else { return found.as_ref() == Some(event) };
-        suspect = recording.find(text).first().map_or(suspect, |(_, written)| written.site);
-        matches!(found, Some(Event::Scalar(found, ..)) if found == recording.exact_text(text).0)
+        let Event::Scalar(text, style, ..) = event else { return found.as_ref() == Some(event) };
+        let site = recording.find(text).first().map(|(_, written)| written.site);
+        suspect = site.unwrap_or(suspect);
+        let exact = recording.exact_text(text).0;
+        let is_misread = site.is_some() && *style == ScalarStyle::Plain && needs_quotes(&exact, scalar);
+        !is_misread && matches!(found, Some(Event::Scalar(found, ..)) if found == exact)
     };
     let is_unchanged = intended.iter().all(is_kept);
     let message =
-        "this value has characters with a meaning in the file's own YAML or JSON, so its reader gets something else";
+        "the file's own YAML or JSON needs quotes or escapes for this value, so its reader gets something else";
     let hint = "write the whole value as {{ VALUE | toJson }}, without quotes around it. That is valid YAML too";
     (!is_unchanged).then(|| Remark::warning(suspect, &VALUE_IN_FILE, message, hint))
 }
@@ -67,4 +71,16 @@ fn is_syntax(scalar: &Scalar<'_>, bytes: Range<usize>, written: &Written) -> boo
     let after = &scalar.slot.text[bytes.end..];
     let has_own_line = (before.is_empty() || before.ends_with('\n')) && (after.is_empty() || after.starts_with('\n'));
     has_own_line || written.value.is_safe() || scalar.rewriting.sites[written.site].last_filter == "toJson"
+}
+
+/// Whether the reader of the file changes a text without quotes, such as `1.10` or `no`. The text `80` may be meant as a number.
+fn needs_quotes(text: &str, scalar: &Scalar<'_>) -> bool {
+    if scalar.has_extension(&["json"]) {
+        return text.parse::<serde_json::Value>().is_err();
+    }
+    let entry = format!("key: {text}");
+    let read = values::document("", &entry);
+    let value = &read.values()["key"];
+    let read_text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    !read.diagnostics().is_empty() || read_text != text
 }

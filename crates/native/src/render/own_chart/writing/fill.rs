@@ -133,7 +133,7 @@ impl Filler<'_> {
         // An indented comment after a literal block would become a part of its text.
         let mut later_lines = self.draft[line_end(self.draft, slot.end)..].lines();
         let next = later_lines.find(|line| !line.is_empty());
-        if next.is_some_and(|line| indent(line) >= column) {
+        if next.is_some_and(|line| indent(line) >= column.max(1)) {
             return None;
         }
         if let Some(text) = value.as_str() {
