@@ -274,3 +274,9 @@ fn a_mapping_can_be_a_whole_object() {
     workdir.write("shop/templates/app.yaml.tera", template.replacen("}}", "} }", 1));
     assert!(workdir.run(TEMPLATE).success().contains("\nkind: Namespace\nmetadata:\n  name: rqlite\n"));
 }
+
+#[test]
+fn a_value_cannot_bring_its_own_indentation() {
+    let run = with_data("a: |\n{{ custom.sql | indent(first=true) }}\nb: c").run(TEMPLATE);
+    assert!(run.failure(1).contains("tera:6:3: ") && run.failure(1).contains("like the text of its block"), "{run}");
+}

@@ -50,24 +50,41 @@ proptest! {
 
     #[test]
     fn no_report_has_the_marker(word in "[a-z]{4}[A-Z0-9]{4}", end in "[-+/_.]{1,2}[a-z]") {
-        let workdir = Workdir::new();
-        let write = |name: &str, text: &str, more: &str| workdir.write(name, text.replace("MARK", &format!("{word}{end}{more}")));
-        write("none.yaml", "{}", "");
-        write("old.yaml", VALID, "");
-        write("new.yaml", VALID, "x");
-        WRONG.iter().enumerate().for_each(|(index, text)| write(&format!("wrong/{index}.yaml"), text, ""));
-        let plans = ["none.yaml old.yaml", "old.yaml new.yaml", "old.yaml new.yaml -o markdown", "old.yaml none.yaml -o markdown", "wrong/18.yaml none.yaml"];
-        let lints = ["text", "github", "gitlab", "sarif", "junit"].map(|format| format!("lint wrong/*.yaml -o {format}"));
-        for line in plans.map(|sides| format!("plan {sides}")).into_iter().chain(lints) {
-            let report = workdir.run(&format!("rqchart {line}")).to_string();
-            let leaks: Vec<_> = report.lines().filter(|line| line.contains(&word)).collect();
-            assert!(leaks.is_empty() && report.contains("***"), "{line}: {leaks:#?}\n{report}");
-        }
-        assert!(!workdir.run("rqchart fn < wrong/19.yaml >/dev/null").failure(1).contains(&word));
-        for flag in ["--show-values", "-o json"] {
-            assert!(workdir.run(&format!("rqchart plan old.yaml new.yaml {flag}")).stdout().contains(&word));
-            assert!(workdir.run(&format!("rqchart lint wrong/0.yaml {flag}")).to_string().contains(&word));
-        }
+        assert_hidden(&word, &end);
+    }
+}
+
+/// Messages hide a plain word only in quotes.
+#[test]
+fn no_report_has_a_plain_word() {
+    assert_hidden("pearwood", "");
+}
+
+fn assert_hidden(word: &str, end: &str) {
+    let workdir = Workdir::new();
+    let write =
+        |name: &str, text: &str, more: &str| workdir.write(name, text.replace("MARK", &format!("{word}{end}{more}")));
+    write("none.yaml", "{}", "");
+    write("old.yaml", VALID, "");
+    write("new.yaml", VALID, "x");
+    WRONG.iter().enumerate().for_each(|(index, text)| write(&format!("wrong/{index}.yaml"), text, ""));
+    let plans = [
+        "none.yaml old.yaml",
+        "old.yaml new.yaml",
+        "old.yaml new.yaml -o markdown",
+        "old.yaml none.yaml -o markdown",
+        "wrong/18.yaml none.yaml",
+    ];
+    let lints = ["text", "github", "gitlab", "sarif", "junit"].map(|format| format!("lint wrong/*.yaml -o {format}"));
+    for line in plans.map(|sides| format!("plan {sides}")).into_iter().chain(lints) {
+        let report = workdir.run(&format!("rqchart {line}")).to_string();
+        let leaks: Vec<_> = report.lines().filter(|line| line.contains(word)).collect();
+        assert!(leaks.is_empty() && report.contains("***"), "{line}: {leaks:#?}\n{report}");
+    }
+    assert!(!workdir.run("rqchart fn < wrong/19.yaml >/dev/null").failure(1).contains(word));
+    for flag in ["--show-values", "-o json"] {
+        assert!(workdir.run(&format!("rqchart plan old.yaml new.yaml {flag}")).stdout().contains(word));
+        assert!(workdir.run(&format!("rqchart lint wrong/0.yaml {flag}")).to_string().contains(word));
     }
 }
 

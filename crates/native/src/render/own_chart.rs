@@ -72,6 +72,34 @@ impl OwnChart {
         };
         Ok((own, templates))
     }
+
+    fn check_documents(
+        &self,
+        job: Job<'_>,
+        operation: Operation,
+        documents: &[Document],
+        earlier: &[Finding],
+    ) -> Vec<Finding> {
+        let chart = &job.renderer.chart;
+        let trace = LazyCell::new(|| Trace::record(job, &self.rewriting));
+        let mut manifests = Vec::new();
+        let mut findings = Vec::new();
+        for document in documents {
+            let explain = |error| output::explain_invalid(error, document, chart, &self.includes, (*trace).as_ref());
+            match objects::parse(std::slice::from_ref(document)) {
+                Ok(parsed) => manifests.extend(parsed),
+                Err(errors) => findings.extend(errors.into_iter().map(explain)),
+            }
+        }
+        if findings.is_empty() {
+            findings = check::findings_with(&manifests, job.topology, job.custom, operation);
+            for object in manifests.iter().zip(documents) {
+                findings.extend(output::check_fields(object, chart, operation, earlier, || (*trace).as_ref()));
+            }
+            findings.extend(self.includes.iter().map(WrongInclude::warning));
+        }
+        findings
+    }
 }
 
 impl Stages for OwnChart {
@@ -101,34 +129,17 @@ impl Stages for OwnChart {
         let mut in_expressions = Vec::new();
         if is_lint || self.may_quote_in_text {
             in_expressions = lint::findings(job, &self.rewriting, self.schema.as_deref());
-            in_expressions.retain(|finding| finding.is_error() || is_lint);
         }
         // The other checks would only find its effects.
         if has_error(&in_expressions) {
+            in_expressions.retain(|finding| finding.is_error() || is_lint);
             return in_expressions;
         }
-        let chart = &job.renderer.chart;
-        let trace = LazyCell::new(|| Trace::record(job, &self.rewriting));
-        let mut manifests = Vec::new();
-        let mut findings = Vec::new();
-        for document in documents {
-            match objects::parse(std::slice::from_ref(document)) {
-                Ok(parsed) => manifests.extend(parsed),
-                Err(errors) => {
-                    let explain =
-                        |error| output::explain_invalid(error, document, chart, &self.includes, (*trace).as_ref());
-                    findings.extend(errors.into_iter().map(explain));
-                }
-            }
+        let mut findings = self.check_documents(job, operation, documents, earlier);
+        // A warning can be the cause of an error.
+        if is_lint || has_error(&findings) {
+            findings.extend(in_expressions);
         }
-        if findings.is_empty() {
-            findings = check::findings_with(&manifests, job.topology, job.custom, operation);
-            for object in manifests.iter().zip(documents) {
-                findings.extend(output::check_fields(object, chart, operation, earlier, || (*trace).as_ref()));
-            }
-            findings.extend(self.includes.iter().map(WrongInclude::warning));
-        }
-        findings.extend(in_expressions);
         let lint_warnings = if is_lint { &self.lint_warnings[..] } else { &[] };
         findings.extend(self.warnings.iter().chain(lint_warnings).cloned().map(Finding::without_values));
         findings

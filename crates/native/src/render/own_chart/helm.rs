@@ -131,6 +131,7 @@ fn instead_of_object(expression: &str, words: &[&str]) -> Option<String> {
         _ if words.contains(&":=") => "{% set NAME = VALUE %}".to_owned(),
         _ if has_only("") => format!("{{{{ {variable} }}}}"),
         _ if has_only("quote squote") => format!("\"{{{{ {variable} }}}}\""),
+        _ if has_only("nindent indent") => format!("{{{{ {variable} }}}}, indented like the text of its block"),
         _ if has_only(r#"toYaml nindent indent """#) => format!("{{{{ {variable} }}}} after its key"),
         _ => "{{ VALUE }}".to_owned(),
     };

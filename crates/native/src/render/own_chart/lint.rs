@@ -52,6 +52,7 @@ impl Remark {
 /// A scalar of the output, with its values.
 struct Scalar<'a> {
     slot: &'a Slot,
+    is_in_valid_document: bool,
     /// The placeholders in its text.
     values: Vec<(Range<usize>, &'a Written)>,
     recording: &'a Recording,
@@ -97,8 +98,10 @@ fn check_scalars(
 ) -> Vec<Remark> {
     let mut remarks = BTreeMap::<usize, Remark>::new();
     let documents = texts.iter().flat_map(|(_, text)| split(text, true));
-    for slot in documents.flat_map(|document| slots::layout(&document).slots) {
-        let scalar = Scalar { slot: &slot, values: recording.find(&slot.text), recording, rewriting, chart };
+    let layouts: Vec<_> = documents.map(|document| slots::layout(&document)).collect();
+    for (slot, is_in_valid_document) in layouts.iter().flat_map(|it| it.slots.iter().map(|slot| (slot, it.is_valid))) {
+        let scalar =
+            Scalar { slot, is_in_valid_document, values: recording.find(&slot.text), recording, rewriting, chart };
         for remark in quotes::check(&scalar).into_iter().chain(text::check(&scalar)) {
             if remarks.get(&remark.site).is_none_or(|known| known.severity != Severity::Error) {
                 remarks.insert(remark.site, remark);

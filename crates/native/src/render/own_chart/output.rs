@@ -6,9 +6,11 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::schema;
 
 use super::includes::{self, WrongInclude};
+use super::tags::{Part, PartKind};
 use super::trace::Trace;
 use crate::chart::embedded_file;
 use crate::findings::with_field;
+use crate::render::split::indent;
 use crate::{Chart, Document, Manifest, Operation, values};
 
 /// How many rendered lines are shown before and after a fault.
@@ -39,6 +41,16 @@ pub(super) fn explain_invalid(
         return finding.with_hint(&include.hint);
     }
     let Some((part, include)) = trace.and_then(|trace| trace.origin(document, line)) else { return finding };
+    // The parser notices a line without a key only in the next line.
+    let previous = trace.and_then(|trace| trace.origin(document, line.saturating_sub(1))).map(|(part, _)| part);
+    if fault.code == Code::YamlSyntax
+        && let Some(part) = previous.into_iter().chain([part]).find(|it| is_stray_value(it))
+    {
+        finding.location = Some(part.location());
+        return finding.with_hint(
+            "a value can't add keys or indent itself: write it after a key, or indent it like the text of its block",
+        );
+    }
     finding.location = Some(part.location());
     finding.with_hint(match include {
         _ if fault.code == Code::NotAMapping => "write a Kubernetes object, with apiVersion, kind and metadata".to_owned(),
@@ -51,6 +63,17 @@ pub(super) fn explain_invalid(
                  needs quotes"
             .to_owned(),
     })
+}
+
+/// Whether an expression has its own line outside of a block.
+fn is_stray_value(part: &Part<'_>) -> bool {
+    let (before, after) = part.surroundings();
+    let is_alone = part.kind == PartKind::Expression && before.trim().is_empty() && after.trim().is_empty();
+    let writes_lines = part.content().contains("yaml") || part.content().starts_with('<');
+    let mut earlier = part.template[..part.bytes.start].lines().rev().map(str::trim_end);
+    let parent = earlier.find(|line| !line.is_empty() && indent(line) < before.len());
+    let is_in_block = parent.is_some_and(|line| line.trim_end_matches(['-', '+']).ends_with(['|', '>']));
+    is_alone && !writes_lines && !is_in_block
 }
 
 /// Returns the lines around a fault, with their numbers. Values may be passwords, so only keys and the words of templates are shown.

@@ -36,7 +36,7 @@ fn with_hints(reason: String) -> String {
         format!("\nhint: {}", known.unwrap_or_else(|| format!("{MANUAL}/charts.md#filters-and-functions lists all")))
     };
     let mut hints: BTreeSet<_> = names.map(hint).collect();
-    if reason.contains("Found `}}` but expected `,`") {
+    if reason.contains("Found `}}` but expected ,") {
         hints.insert("\nhint: `}}` ends the expression. If it closes a mapping, write `} }`".to_owned());
     }
     reason + &String::from_iter(hints)

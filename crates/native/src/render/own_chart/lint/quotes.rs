@@ -23,6 +23,9 @@ pub(crate) fn can_be_an_error(rewriting: &Rewriting, chart: &Chart) -> bool {
 
 pub(super) fn check(scalar: &Scalar<'_>) -> Vec<Remark> {
     let filtered = scalar.values.iter().filter(|(_, written)| written.value.is_safe());
+    // A line with a wrong indentation joins the value before it, and has an error of its own.
+    let filtered =
+        filtered.filter(|(_, written)| scalar.is_in_valid_document || !scalar.part(written).is_whole_value());
     let texts = filtered.filter_map(|(bytes, written)| Some((bytes, written.site, written.value.as_str()?)));
     let texts: Vec<_> = texts.filter(|(_, _, yaml)| is_text(yaml)).collect();
     let whole_values = if texts.is_empty() { BTreeSet::new() } else { whole_values(scalar) };
