@@ -108,7 +108,9 @@ impl Manifest {
 
     /// Returns whether objects of this kind belong to no namespace.
     pub fn is_cluster_scoped(&self) -> bool {
-        kinds::is_cluster_scoped(&self.kind)
+        // A custom resource can have the kind of a built-in one, and a namespace.
+        let is_built_in = || kinds::find(&self.kind).is_some_and(|kind| kind.group == self.api_group());
+        kinds::is_cluster_scoped(&self.kind) && (self.namespace.is_none() || is_built_in())
     }
 
     /// Returns whether it is an entry of `extraObjects`.

@@ -4,7 +4,6 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, MAX_FINDINGS, dotted};
-use rqchart_core::kinds;
 use serde_json::Value;
 
 use super::{Manifest, documents, release_namespace, text};
@@ -169,7 +168,7 @@ pub(crate) fn manifest(source: &str, object: Value) -> Result<Manifest, String> 
         object,
     };
     // The API server ignores the namespace of a cluster-scoped object.
-    if kinds::find(&manifest.kind).is_some_and(|kind| !kind.is_namespaced && kind.group == manifest.api_group()) {
+    if manifest.is_cluster_scoped() {
         manifest.namespace = None;
         if let Some(metadata) = manifest.object["metadata"].as_object_mut() {
             metadata.shift_remove("namespace");
@@ -208,6 +207,13 @@ mod tests {
         assert!(!service.is_cluster_scoped());
         let volume = parsed("apiVersion: v1\nkind: PersistentVolume\nmetadata: {name: a}\n").unwrap();
         assert!(volume.is_cluster_scoped() && volume.namespace.is_none());
+        for (version, expected) in [("v1", None), ("example.com/v1", Some("b"))] {
+            let object =
+                parsed(&format!("apiVersion: {version}\nkind: Namespace\nmetadata: {{name: a, namespace: b}}\n"))
+                    .unwrap();
+            assert_eq!(object.text("/metadata/namespace"), expected);
+            assert_eq!(object.identity(None).namespace, expected);
+        }
     }
 
     #[test]
