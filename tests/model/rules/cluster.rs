@@ -200,6 +200,10 @@ pub(super) fn cases() -> Vec<Case> {
         ),
         (json!({ "readers": { "replicas": 2, "podDisruptionBudget": { "minAvailable": "50%" } } }), vec![]),
         (
+            json!({ "readers": { "replicas": 2, "podDisruptionBudget": { "maxUnavailable": 1_u32 << 31 } } }),
+            vec!["error out-of-range /readers/podDisruptionBudget/maxUnavailable"],
+        ),
+        (
             json!({ "readers": {
                 "autoscaling": { "minReplicas": 2, "maxReplicas": 4, "targetCPUUtilizationPercentage": 80 },
                 "podDisruptionBudget": { "minAvailable": 3 },

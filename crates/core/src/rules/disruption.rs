@@ -1,7 +1,7 @@
 //! Rules about disruption budgets.
 
 use crate::diagnostic::{Code, Diagnostic, Report};
-use crate::topology::{Budget, Limit, Topology};
+use crate::topology::{Amount, Budget, Limit, Topology};
 
 const VOTERS: &str = "/podDisruptionBudget";
 const READERS: &str = "/readers/podDisruptionBudget";
@@ -20,6 +20,19 @@ pub(super) fn both_limits(topology: &Topology, findings: &mut Vec<Diagnostic>) {
         if budget.is_some_and(|budget| budget.limits.len() > 1) {
             let message = "minAvailable can't be combined with maxUnavailable";
             findings.error(Code::DisruptionUnsafe, format!("{path}/minAvailable"), message).hint("keep one of them");
+        }
+    }
+}
+
+/// Kubernetes keeps a number of pods in 32 bits. The schema already limits that of the voters.
+pub(super) fn range(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+    let budget = topology.readers.as_ref().and_then(|set| set.budget.as_ref());
+    for limit in budget.iter().flat_map(|budget| &budget.limits) {
+        if matches!(limit.pods, Amount::Pods(pods) if pods > i64::from(i32::MAX)) {
+            let path = format!("{READERS}/{}", limit.field);
+            findings
+                .error(Code::OutOfRange, path, "Kubernetes refuses such a large number")
+                .hint("write a number of pods, or a percentage");
         }
     }
 }

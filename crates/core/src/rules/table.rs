@@ -58,6 +58,8 @@ rules! {
         "Kubernetes rejects a condition in the selector of volumes."
     disruption::both_limits "budget-limits" [DisruptionUnsafe]
         "A PodDisruptionBudget has both minAvailable and maxUnavailable."
+    disruption::range "budget-range" [OutOfRange]
+        "The readers' PodDisruptionBudget has a number that is too large for Kubernetes."
     disruption::quorum "budget-quorum" [DisruptionUnsafe]
         "The PodDisruptionBudget lets a node drain stop the cluster."
     disruption::blocked_drains "budget-drains" [DrainBlocked]
