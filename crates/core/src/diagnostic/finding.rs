@@ -47,9 +47,9 @@ pub struct Finding {
     #[doc(hidden)] // the name of the object or template in its message, which `masked` doesn't hide
     #[serde(skip)]
     pub subject: Option<String>,
-    #[doc(hidden)] // if not, `masked` leaves its message and its hint alone
+    #[doc(hidden)] // then `masked` leaves its message and its hint alone
     #[serde(skip)]
-    pub may_quote_values: bool,
+    pub quotes_no_value: bool,
 }
 
 /// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
@@ -95,7 +95,7 @@ impl Finding {
     pub fn masked(&self) -> Self {
         let mut masked = Self { free_text: Vec::new(), free_text_in_lines: Vec::new(), ..self.clone() };
         masked.hide_in_lines(&[&self.free_text[..], &self.free_text_in_lines].concat());
-        if self.may_quote_values {
+        if !self.quotes_no_value {
             masked.hide_in_sentences(&self.free_text);
         }
         masked
@@ -105,7 +105,7 @@ impl Finding {
     #[doc(hidden)] // for rqchart
     #[must_use]
     pub fn without_values(self) -> Self {
-        Self { may_quote_values: false, ..self }
+        Self { quotes_no_value: true, ..self }
     }
 
     /// Begins the message with the kind and the name of an object.
@@ -165,7 +165,7 @@ impl From<Diagnostic> for Finding {
             free_text: Vec::new(),
             free_text_in_lines: Vec::new(),
             subject: None,
-            may_quote_values: true,
+            quotes_no_value: false,
         }
     }
 }

@@ -36,7 +36,7 @@ pub fn mark_free_text(findings: &mut [Finding], merged: &Merged<'_>) {
             }
         }
         if finding.code == Code::AmbiguousScalar && is_file_mode(&finding.path) {
-            finding.may_quote_values = false;
+            finding.quotes_no_value = true;
         }
         finding.free_text = shown;
     }
@@ -76,7 +76,7 @@ fn is_file_mode(path: &str) -> bool {
 
 /// A finding about a whole object is compared with all values. Its hint has one of them only if its message has it too.
 fn quoted_parts(finding: &Finding, free: &FreeText) -> Vec<String> {
-    if !finding.may_quote_values {
+    if finding.quotes_no_value {
         return Vec::new();
     }
     let is_in_message = |part: &String| {

@@ -48,7 +48,7 @@ pub(super) struct OwnChart {
 
 impl OwnChart {
     pub(super) fn prepare(chart: &Chart) -> Result<(Self, Templates), Error> {
-        let (rewriting, templates) = writing::parse(chart)?;
+        let (rewriting, templates) = writing::parse(chart, functions::engine)?;
         let schema = chart.custom_schema()?;
         for (name, text) in chart.templates() {
             let Some((path, schema)) = condition::find(text).zip(schema.as_ref()) else { continue };

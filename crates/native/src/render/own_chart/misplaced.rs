@@ -20,6 +20,6 @@ pub(super) fn correct(mistakes: &mut [Finding], values: &Value, schema: &CustomS
         }
         mistake.hint = Some(hint);
         mistake.correction = Some(Correction::Move(place));
-        mistake.may_quote_values = false;
+        mistake.quotes_no_value = true;
     }
 }

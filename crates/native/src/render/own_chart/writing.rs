@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 use tera::Tera;
 
-use super::{checksum, functions, syntax, variables};
+use super::{checksum, syntax, variables};
 use crate::render::Job;
 use crate::render::split::split;
 use crate::render::templates::{self, Output, Templates};
@@ -34,10 +34,10 @@ use placeholders::{Purpose, Recording};
 use rewrite::Rewriting;
 
 /// Rewrites and parses the templates of a chart.
-pub(super) fn parse(chart: &Chart) -> Result<(Arc<Rewriting>, Templates), Error> {
+pub(super) fn parse(chart: &Chart, new_engine: fn(&Chart) -> Tera) -> Result<(Arc<Rewriting>, Templates), Error> {
     let parse_with = |rewriting: Rewriting| {
         let rewriting = Arc::new(rewriting);
-        let mut engine = functions::engine(chart);
+        let mut engine = new_engine(chart);
         filters::register(&mut engine, &rewriting);
         let texts = chart.templates().map(|(name, text)| (name, rewriting.apply(name, text, Vec::new())));
         let templates = Templates::parse(texts, engine)?;
