@@ -12,6 +12,7 @@ mod split;
 mod templates;
 
 use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::fmt;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
@@ -125,6 +126,8 @@ struct Job<'a> {
     custom: &'a Value,
     /// All values, as they were merged. Templates don't get them.
     values: &'a Value,
+    /// What `config_checksum()` writes. Each pass needs it, and choosing it reads all values and files.
+    checksum_marker: &'a OnceCell<String>,
 }
 
 struct BuiltIn;
@@ -221,9 +224,7 @@ impl Renderer {
     #[doc(hidden)] // for the program
     #[must_use]
     pub fn with_runner(mut self, runner: fn(TemplateJob) -> Result<Vec<Document>, Error>) -> Self {
-        if !self.chart.is_built_in() {
-            self.templates.runner = runner;
-        }
+        self.templates.runner = runner;
         self
     }
 
@@ -251,7 +252,8 @@ impl Renderer {
         findings.extend(rules::findings(&topology));
         findings.extend(schema::check_parts(&settings));
         findings.extend(schema::lint_version(&settings, release.kube_version).into_iter().map(Finding::from));
-        let job = Job { renderer: self, topology: &topology, custom: &custom, values };
+        let job =
+            Job { renderer: self, topology: &topology, custom: &custom, values, checksum_marker: &OnceCell::new() };
         let mut documents = if has_error(&findings) { Vec::new() } else { self.stages.render(job)? };
         if !(documents.is_empty() || topology.patches.is_empty()) {
             findings.extend(patch::apply(&mut documents, &topology));
@@ -324,7 +326,7 @@ impl Renderer {
         custom: &Value,
         values: &Value,
     ) -> Result<Vec<Document>, Error> {
-        let job = Job { renderer: self, topology, custom, values };
+        let job = Job { renderer: self, topology, custom, values, checksum_marker: &OnceCell::new() };
         let mut documents = self.stages.render(job)?;
         if !topology.patches.is_empty() {
             patch::apply(&mut documents, topology);

@@ -50,6 +50,7 @@ pub(crate) use findings::too_many_findings;
 pub use layer::Layer;
 pub use merged::Merged;
 pub use set_file::set_file_paths;
+pub(crate) use text::quoted_length;
 
 use cursor::Cursor;
 use findings::{Findings, ParseError};

@@ -10,6 +10,7 @@ use std::sync::OnceLock;
 use jsonschema::{PatternOptions, Validator};
 use serde_json::{Map, Value};
 
+use super::findings::types;
 use crate::diagnostic::{Finding, MAX_FINDINGS, pointer_keys};
 
 /// The key of a chart's own values.
@@ -149,12 +150,6 @@ fn add_paths(schema: &Value, path: &str, paths: &mut Vec<String>) {
     for part in ["allOf", "anyOf", "oneOf"].into_iter().filter_map(|keyword| schema[keyword].as_array()).flatten() {
         add_paths(part, path, paths);
     }
-}
-
-/// Returns the names in the keyword `type`.
-fn types(schema: &Value) -> Vec<&str> {
-    let types = schema["type"].as_array().map_or(std::slice::from_ref(&schema["type"]), Vec::as_slice);
-    types.iter().filter_map(Value::as_str).collect()
 }
 
 fn allows_null(schema: &Value) -> bool {

@@ -142,6 +142,12 @@ fn find_in_section(mut group: &str, key: &str) -> Vec<String> {
     Vec::new()
 }
 
+/// Returns the names in the keyword `type`.
+pub(super) fn types(schema: &Value) -> Vec<&str> {
+    let types = schema["type"].as_array().map_or(std::slice::from_ref(&schema["type"]), Vec::as_slice);
+    types.iter().filter_map(Value::as_str).collect()
+}
+
 /// Returns the names of a mapping's properties.
 pub(super) fn properties(schema: &Value) -> Vec<&str> {
     schema.get("properties").and_then(Value::as_object).into_iter().flatten().map(|(name, _)| name.as_str()).collect()
@@ -161,8 +167,7 @@ fn find_elsewhere(key: &str) -> Option<String> {
 
 fn wrong_type(mistake: &Mistake<'_>) -> Finding {
     let Mistake { path, value, schema, .. } = mistake;
-    let types = schema["type"].as_array().map_or(std::slice::from_ref(&schema["type"]), Vec::as_slice);
-    let types: Vec<&str> = types.iter().filter_map(Value::as_str).filter(|name| *name != "null").collect();
+    let types: Vec<&str> = types(schema).into_iter().filter(|name| *name != "null").collect();
     let expected = types.iter().map(|name| type_in_words(name)).collect::<Vec<_>>().join(" or ");
     let message = format!("expected {expected}, got {}", describe(mistake));
     let finding = error(Code::WrongType, path, message);

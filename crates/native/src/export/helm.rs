@@ -157,15 +157,14 @@ fn protected(text: &str) -> String {
     const NO_VALUE: &str = "<no value>";
     // This parser keeps to the text, as Helm's does. The one in `objects` adds a missing line break at the end of a block.
     let read = |text: &str| serde_yaml::from_str::<serde_json::Value>(text).ok();
-    match text.contains(NO_VALUE).then(|| values::document("", text).into_values()) {
-        Some(object) => {
-            let json = format!("{object:#}").replace(NO_VALUE, r"\u003cno value>");
-            format!("# This is JSON, because Helm would remove some of the text from YAML.\n{json}\n")
-        }
-        None if read(text) != read(text.trim_end()) => {
-            format!("{text}# Without this line, Helm 3 would remove the line break above, which is part of the text.\n")
-        }
-        None => text.to_owned(),
+    if text.contains(NO_VALUE) {
+        let object = values::document("", text).into_values();
+        let json = format!("{object:#}").replace(NO_VALUE, r"\u003cno value>");
+        format!("# This is JSON, because Helm would remove some of the text from YAML.\n{json}\n")
+    } else if read(text) != read(text.trim_end()) {
+        format!("{text}# Without this line, Helm 3 would remove the line break above, which is part of the text.\n")
+    } else {
+        text.to_owned()
     }
 }
 

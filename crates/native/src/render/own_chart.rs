@@ -156,7 +156,7 @@ impl Stages for OwnChart {
     }
 
     fn complete(&self, job: Job<'_>, documents: &mut [Document]) {
-        checksum::complete(documents, &checksum::marker(job));
+        checksum::complete(documents, checksum::marker(job));
     }
 
     fn notes(&self, job: Job<'_>) -> Result<Option<String>, Box<Finding>> {

@@ -18,7 +18,7 @@ pub(super) fn split(text: &str, has_own_text: bool) -> Vec<String> {
         }
     }
     parts.push(&text[start..]);
-    parts.retain(|part| part.lines().any(|line| !matches!(line.trim_start().chars().next(), None | Some('#'))));
+    parts.retain(|part| part.lines().any(has_content));
     parts.into_iter().map(without_empty_lines).map(if has_own_text { trim_outside_blocks } else { trim }).collect()
 }
 
@@ -81,6 +81,11 @@ fn trim_outside_blocks(text: &str) -> String {
         out.push('\n');
     }
     out
+}
+
+/// Whether a line has more than whitespace and a comment.
+pub(super) fn has_content(line: &str) -> bool {
+    !matches!(line.trim_start().chars().next(), None | Some('#'))
 }
 
 pub(super) fn indent(line: &str) -> usize {

@@ -17,7 +17,7 @@ pub(super) fn abridge(text: &str) -> Cow<'_, str> {
 ///
 /// `None` if the text doesn't start with a quote, or the quote isn't closed. The parser's span can't tell: it includes the
 /// spaces and the comment after the scalar.
-pub(super) fn quoted_length(text: impl IntoIterator<Item = char>) -> Option<usize> {
+pub(crate) fn quoted_length(text: impl IntoIterator<Item = char>) -> Option<usize> {
     let mut characters = text.into_iter().enumerate().peekable();
     let (_, quote) = characters.next().filter(|(_, character)| matches!(character, '"' | '\''))?;
     while let Some((index, character)) = characters.next() {

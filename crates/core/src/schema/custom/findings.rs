@@ -4,9 +4,9 @@ use jsonschema::ValidationError;
 use jsonschema::error::ValidationErrorKind as Kind;
 use serde_json::Value;
 
-use super::{CUSTOM, types};
+use super::CUSTOM;
 use crate::diagnostic::{Code, Correction, Diagnostic, Finding, closest, dotted, pointer};
-use crate::schema::findings::{properties, type_in_words};
+use crate::schema::findings::{properties, type_in_words, types};
 
 /// Returns the findings for an error. `root` is the whole schema, without references.
 pub(super) fn explain(error: &ValidationError<'_>, root: &Value) -> Vec<Finding> {

@@ -15,7 +15,11 @@ use crate::{Document, Manifest};
 pub(super) const MARKER: &str = "rqchart-config-checksum";
 
 /// Returns a marker that no value and no file of a release has. No text can contain its own hash.
-pub(super) fn marker(job: Job<'_>) -> String {
+pub(super) fn marker(job: Job<'_>) -> &str {
+    job.checksum_marker.get_or_init(|| choose_marker(job))
+}
+
+fn choose_marker(job: Job<'_>) -> String {
     let files = job.renderer.chart.files().map(|(_, text)| text);
     let values = [job.values, job.custom].map(Value::to_string);
     let names = [&job.topology.release, &job.topology.namespace];

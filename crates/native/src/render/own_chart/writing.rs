@@ -70,7 +70,7 @@ impl Pass {
         let chart = Arc::clone(&job.renderer.chart);
         let variables = variables::build(job)?;
         let names = templates::select(&chart, &variables)?.into_iter().map(|(name, _)| name.to_owned()).collect();
-        Ok(Self { chart, names, variables, checksum_marker: checksum::marker(job) })
+        Ok(Self { chart, names, variables, checksum_marker: checksum::marker(job).to_owned() })
     }
 
     pub(super) fn run(&self, engine: &Tera, purpose: Purpose) -> Drafts {

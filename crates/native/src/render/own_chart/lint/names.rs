@@ -30,11 +30,14 @@ pub(super) fn check(
             Some(path) => declared.contains(path),
             None => missing.is_null || part.text().contains('?'),
         };
+        if is_intended {
+            return None;
+        }
         let state = if missing.is_null { "null" } else { "not defined" };
         let message = format!("`{}` is {state}, so it leaves a gap here", printable(path.unwrap_or(part.text())));
         let similar = missing.similar.clone().or_else(|| declared.similar(path?));
         let hint = Missing { similar, ..*missing }.hint();
-        (!is_intended).then(|| Remark::warning(*site, &MISSING_VALUE, &message, &hint))
+        Some(Remark::warning(*site, &MISSING_VALUE, &message, &hint))
     };
     missing.iter().filter_map(remark).collect()
 }

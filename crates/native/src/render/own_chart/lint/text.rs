@@ -45,14 +45,14 @@ fn changed_file(scalar: &Scalar<'_>) -> Option<Remark> {
     let intended = recording.replace(&scalar.slot.text, &mut |bytes, written| {
         is_syntax(scalar, bytes, written).then(|| written.value.to_string())
     });
-    let mut suspect = recording.find(&intended).first()?.1.site;
+    let mut suspect = recording.first_site(&intended)?;
     let actual = recording.exact_text(&intended).0;
     let mut actual = scanner::events(&actual).map_while(Result::ok);
     let intended: Vec<_> = scanner::events(&intended).collect::<Result<_, _>>().ok()?;
     let is_kept = |(event, _): &(Event<'_>, _)| {
         let found = actual.next().map(|(event, _)| event);
         let Event::Scalar(text, style, ..) = event else { return found.as_ref() == Some(event) };
-        let site = recording.find(text).first().map(|(_, written)| written.site);
+        let site = recording.first_site(text);
         suspect = site.unwrap_or(suspect);
         let exact = recording.exact_text(text).0;
         let is_misread = site.is_some() && *style == ScalarStyle::Plain && needs_quotes(&exact, scalar);

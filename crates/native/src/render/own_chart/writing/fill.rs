@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::mistake::Mistake;
 use super::placeholders::{Recording, START, Written};
 use super::slots::{self, Slot};
-use crate::render::split::indent;
+use crate::render::split::{has_content, indent};
 use crate::values;
 
 /// A document with its values.
@@ -73,7 +73,7 @@ struct Filler<'a> {
 impl Filler<'_> {
     /// Adds a mistake for the first placeholder of a text, if it has one.
     fn report(&mut self, text: &str, mistake: Mistake) {
-        self.filled.mistakes.extend(self.recording.find(text).first().map(|(_, written)| (written.site, mistake)));
+        self.filled.mistakes.extend(self.recording.first_site(text).map(|site| (site, mistake)));
     }
 
     /// Copies the text between scalars, where only comments have placeholders.
@@ -177,15 +177,14 @@ fn without_values(draft: &str, recording: &Recording) -> Filled {
     });
     let mut mistakes = misplaced_collections(draft, recording);
     if values::document("", &text).diagnostics().is_empty() {
-        mistakes.extend(recording.find(draft).first().map(|(_, written)| (written.site, Mistake::NotInScalar)));
+        mistakes.extend(recording.first_site(draft).map(|site| (site, Mistake::NotInScalar)));
     }
     Filled { text, mistakes, edits: Vec::new() }
 }
 
 /// Finds the lists and mappings that cause a syntax error, as those of Helm's `{{- toYaml … }}` would.
 fn misplaced_collections(draft: &str, recording: &Recording) -> Vec<(usize, Mistake)> {
-    let has_content = |line: &&str| !matches!(line.trim_start().chars().next(), None | Some('#'));
-    let lines: Vec<_> = draft.lines().filter(has_content).collect();
+    let lines: Vec<_> = draft.lines().filter(|line| has_content(line)).collect();
     let mut mistakes = Vec::new();
     for (number, line) in lines.iter().enumerate() {
         let mut neighbours = [lines[..number].last(), lines.get(number + 1)].into_iter().flatten();

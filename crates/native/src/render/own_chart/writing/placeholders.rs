@@ -95,6 +95,11 @@ impl Recording {
         output.match_indices(START).filter_map(placeholder).collect()
     }
 
+    /// Returns the site of the first placeholder in an output.
+    pub(crate) fn first_site(&self, output: &str) -> Option<usize> {
+        self.find(output).first().map(|(_, written)| written.site)
+    }
+
     /// Replaces the placeholders for which a function returns a text. Stops when the result is longer than [`MAX_OUTPUT`].
     pub(crate) fn replace(
         &self,

@@ -6,7 +6,7 @@ use rqchart_yaml::scanner;
 use saphyr_parser::{Event, ScalarStyle};
 
 use super::placeholders::START;
-use crate::render::own_chart::tags::string_length;
+use crate::values::quoted_length;
 
 /// A scalar with a placeholder.
 pub(crate) struct Slot {
@@ -157,8 +157,10 @@ impl Reader<'_> {
         let source = &self.document[start..span.end];
         let length = match style {
             ScalarStyle::Plain => source.len(),
-            ScalarStyle::DoubleQuoted => string_length(source.as_bytes()),
-            ScalarStyle::SingleQuoted => single_quoted_length(source),
+            // Quotes and escapes are ASCII, so each byte can count as a character.
+            ScalarStyle::DoubleQuoted | ScalarStyle::SingleQuoted => {
+                quoted_length(source.bytes().map(char::from)).unwrap_or(source.len())
+            }
             ScalarStyle::Literal | ScalarStyle::Folded => word_length(source),
         };
         let last_line_end = if is_block { source.rfind('\n') } else { None };
@@ -185,10 +187,4 @@ impl Reader<'_> {
 
 fn word_length(text: &str) -> usize {
     text.find(|c: char| c.is_ascii_whitespace()).unwrap_or(text.len())
-}
-
-/// In single quotes, two quotes stand for one.
-fn single_quoted_length(source: &str) -> usize {
-    let mut closing = source.match_indices('\'').skip(1).step_by(2).map(|(at, _)| at + 1);
-    closing.find(|end| !source[*end..].starts_with('\'')).unwrap_or(source.len())
 }

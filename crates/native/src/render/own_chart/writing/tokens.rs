@@ -71,7 +71,7 @@ fn token_length(code: &str) -> usize {
     }
 }
 
-pub(super) fn is_in_name(c: char) -> bool {
+fn is_in_name(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
