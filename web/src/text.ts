@@ -1,5 +1,5 @@
 // The texts of the page. What settings mean, findings, summaries and commands come from the engine.
-import type { Access, Action, Backup, OwnChart, PlanVerdict, Standing, Until, Verdict } from "./engine/types.ts";
+import type { Access, Action, Backup, Entrance, OwnChart, PlanVerdict, Standing, Until, Verdict } from "./engine/types.ts";
 
 /** Returns a number with its noun: `1 error`, `2 errors`. */
 export const plural = (count: number, one: string, several: string): string => `${count} ${count === 1 ? one : several}`;
@@ -37,6 +37,8 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   "majority-lost": "Most disks are lost",
   recovery: "Recovery after most disks are lost",
 };
+
+const listed = (objects: readonly Entrance[]): string => objects.map(({ kind, name }) => `the ${kind} ${name}`).join(" and ");
 
 const REPOSITORY = "https://github.com/rqchart/rqchart";
 const INSTALL_DOCS = `${REPOSITORY}/blob/main/docs/install.md`;
@@ -96,6 +98,10 @@ export const TEXT = {
     nextIfRunning: "Next: review the change",
     nextIfUndecided: "Next",
     more: "Show all settings",
+    exposed: {
+      application: (objects: readonly Entrance[]): string => `The application is exposed by ${listed(objects)}.`,
+      database: (objects: readonly Entrance[]): string => `But the database is exposed by ${listed(objects)}.`,
+    },
     data: {
       title: "How much data?",
       amount: "Size of the database, as a SQLite file",
@@ -132,6 +138,7 @@ export const TEXT = {
     },
     size: {
       title: "How many pods?",
+      titleBesideChart: "How many database pods?",
       one: { title: "1 pod", about: "Each restart is a short outage." },
       three: { title: "3 pods", about: "Keeps working if one pod fails.", onSeparateNodes: "Keeps working if one pod or node fails." },
       five: { title: "5 pods", about: "Keeps working if two pods fail.", onSeparateNodes: "Keeps working if two pods or nodes fail." },
@@ -140,6 +147,7 @@ export const TEXT = {
     },
     users: {
       title: "Do clients need a password?",
+      titleBesideChart: "Does the database need a password?",
       none: { title: "No", about: "Anyone who can reach the database can change it." },
       password: { title: "Yes", about: "Users and their passwords are in a Secret." },
     },
@@ -169,10 +177,11 @@ export const TEXT = {
     },
     clients: {
       title: "Where do clients run?",
-      inside: { title: "In this cluster", about: "Nothing is exposed." },
-      laptop: { title: "On my laptop", about: "Through kubectl port-forward. Nothing is exposed." },
-      host: { title: "Elsewhere, by host name", about: "Through an Ingress, with HTTPS." },
-      loadBalancer: { title: "Elsewhere, by IP address", about: "Through a load balancer, with HTTPS." },
+      titleBesideChart: "Where do the database’s clients run?",
+      inside: { title: "In this cluster", about: "The database isn’t exposed." },
+      laptop: { title: "On my laptop", about: "Through kubectl port-forward. The database isn’t exposed." },
+      host: { title: "Elsewhere, by host name", about: "An Ingress exposes the database, with HTTPS." },
+      loadBalancer: { title: "Elsewhere, by IP address", about: "A load balancer exposes the database, with HTTPS." },
       hostName: "Host name",
       hostAddresses: "Annotations of the Ingress. Everybody may connect, unless you add your controller’s annotation for allowed addresses",
       addresses: "Addresses that may connect",
@@ -268,6 +277,9 @@ export const TEXT = {
     generate: "Generate",
     show: "Show",
     hide: "Hide",
+    hidden: "(hidden)",
+    hiddenLines: (count: number): string => `${plural(count, "line", "lines")}. Press Show to edit.`,
+    roundedNumber: "This value has a number with too many digits for the form. Write it in values.yaml.",
     anyFields: "Takes any Kubernetes fields. Write them in values.yaml.",
     otherFields: "Other Kubernetes fields are possible in values.yaml.",
     openText: "Open in values.yaml",
@@ -328,6 +340,7 @@ export const TEXT = {
     empty: (field: string): string => `Fill in: ${field}`,
     wrong: (field: string, line: number | null): string => `Correct: ${field || (line === null ? "the release" : `values.yaml, line ${line}`)}`,
     sample: (field: string): string => `Replace the sample: ${field}`,
+    password: "Require a password: the database is exposed",
     amount: "Enter the size of your database",
     store: "Choose the store that has your backup",
     tooSmall: (size: string, setting: string, limit: string): string => `${size} needs more room: ${setting} allows at most ${limit}`,
@@ -372,6 +385,7 @@ export const TEXT = {
   },
   readiness: {
     ready: "Ready to apply",
+    unchecked: "The objects could not be checked",
     once: (kinds: readonly string[]): string => {
       const groups = [...Map.groupBy(kinds, (kind) => kind)].map(([kind, { length }]) => plural(length, kind, kind.endsWith("s") ? `${kind}es` : `${kind}s`));
       return `once ${groups.length > 2 ? `${kinds.length} prerequisites` : groups.join(" and ")} ${kinds.length === 1 ? "exists" : "exist"}`;
@@ -401,8 +415,11 @@ export const TEXT = {
     inLink: "The link names the chart, but doesn’t contain it. Send its package too, unless this page’s host has it.",
     omitted: "Links also lack the texts among the chart’s own values, because any of them may be a password. Without them, the chart’s defaults apply.",
     setLater: "Set these in the form:",
-    anyValue: "Write it in values.yaml.",
-    hiddenDefault: "(hidden)",
+    otherKeys: "Other keys:",
+    noValues: "This chart has no values of its own.",
+    allValues: (count: number, name: string): string => `Show all ${plural(count, "value", "values")} of ${name}`,
+    database: "Database",
+    aboutDatabase: ({ name }: OwnChart): string => `These questions are about rqlite, not about ${name}.`,
     file: "Chart package",
     aboutFile: "The chart, for the flag --chart.",
     notes: "Read the chart’s notes",
@@ -534,6 +551,7 @@ export const TEXT = {
     files: "Files",
     all: "All files",
     overview: "Overview",
+    objects: (count: number): string => plural(count, "object", "objects"),
     settings: "Shaped by",
     fold: (count: number, name: string): string => `${plural(count, "line", "lines")} of ${name}`,
     search: "Search the manifests",

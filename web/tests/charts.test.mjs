@@ -1,11 +1,11 @@
 // A chart of the user's own: imported, hosted, linked, and written by a stranger.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { importChart, pack, SHOP } from "./charts.mjs";
 import {
-  checked, DIST, downloadBy, eventually, expectCount, expectNoBarriers, expectText, expectValues, fieldOf, findings, linked, open, openFindings, RQCHART, show,
+  DIST, downloadBy, eventually, expectCount, expectNoBarriers, expectText, expectValues, fieldOf, findings, linked, open, openFindings, RQCHART, show,
   showOtherFiles, skipWithoutProgram, test, useBrowser,
 } from "./page.mjs";
 import { serve, serveByProgram } from "./serve.mjs";
@@ -13,7 +13,6 @@ import { temporaryFolder } from "./temporary.mjs";
 
 useBrowser();
 const options = { skip: skipWithoutProgram, isNew: true };
-const SHOP = fileURLToPath(new URL("../../examples/shop-chart", import.meta.url));
 const MARKUP = "<img src=x onerror=alert(1)>";
 
 const FIELDS = {
@@ -41,29 +40,11 @@ const ALL_FIELDS = {
   "templates/NOTES.txt": MARKUP,
 };
 
-/** Packs a chart's folder, or its files. Returns the path of the package. */
-function pack(chart) {
-  const folder = temporaryFolder();
-  for (const [path, text] of Object.entries(typeof chart === "string" ? {} : chart)) {
-    mkdirSync(dirname(join(folder, "chart", path)), { recursive: true });
-    writeFileSync(join(folder, "chart", path), text);
-  }
-  spawnSync(RQCHART, ["package", "--chart", typeof chart === "string" ? chart : "chart"], { cwd: folder });
-  return join(folder, chart === SHOP ? "shop-1.0.0.tgz" : "all-2.0.0.tgz");
-}
-
-async function importChart(page, archive) {
-  await page.getByRole("button", { name: "Import", exact: true }).click();
-  await page.getByLabel("Choose a file").setInputFiles(archive);
-  await page.getByText("Your values are now for the chart").waitFor();
-  await checked(page);
-}
-
 /** Compares the page's manifests and findings with those of the program, and returns the manifests. */
 async function expectSameAsProgram(page, archive) {
   await showOtherFiles(page);
   const [values, manifests] = [await (await downloadBy(page, "values.yaml")).path(), await (await downloadBy(page, "Manifests, one file")).path()];
-  const flags = ["rqlite", "--chart", archive, "--values", values];
+  const flags = [await page.getByLabel("Release name").inputValue(), "--chart", archive, "--values", values];
   const expected = execFileSync(RQCHART, ["template", ...flags], { encoding: "utf8", stdio: "pipe" });
   assert.equal(readFileSync(manifests, "utf8"), expected);
   const { diagnostics } = JSON.parse(spawnSync(RQCHART, ["lint", "--output", "json", ...flags]).stdout);
@@ -79,11 +60,12 @@ test("the example chart has a form, the program's result, and its own steps", as
   await page.getByLabel("shop › Interval", { exact: true }).fill("7");
   await page.getByRole("radio", { name: "1 pod" }).check();
   await expectNoBarriers(page);
-  await page.getByRole("tab", { name: /^ConfigMap rqlite-app/ }).click();
+  await page.getByRole("tab", { name: "shop 3 objects" }).click();
+  await page.getByRole("tab", { name: /^ConfigMap shop-app/ }).click();
   await page.locator(".line", { hasText: 'INTERVAL: "7"' }).click();
   await page.locator(".origins").getByRole("button", { name: "custom.interval" }).waitFor();
   await expectSameAsProgram(page, archive);
-  for (const text of ["rqchart apply rqlite --namespace default --chart shop-1.0.0.tgz", "pre-install: Job/rqlite-migration", "kubectl logs deployment/rqlite-app"]) {
+  for (const text of ["rqchart apply shop --namespace default --chart shop-1.0.0.tgz", "pre-install: Job/shop-migration", "kubectl logs deployment/shop-rqlite-app"]) {
     await page.locator(".install").getByText(text).waitFor();
   }
   assert.equal(await page.getByLabel("Application’s user").inputValue(), "shop");
@@ -95,6 +77,7 @@ test("the example chart has a form, the program's result, and its own steps", as
 test("each kind of field is edited, and the chart's texts stay text", async (page) => {
   const archive = pack(ALL_FIELDS);
   await importChart(page, archive);
+  await show(page, "All settings");
   await fieldOf(page, "/custom/text").fill("no");
   await fieldOf(page, "/custom/ratio").pressSequentially("1.05");
   await page.getByLabel('all › Web › A"b', { exact: true }).fill("x");
@@ -103,7 +86,7 @@ test("each kind of field is edited, and the chart's texts stay text", async (pag
   await page.getByRole("button", { name: "Add to all › Hosts" }).click();
   await page.getByLabel("all › Hosts 1", { exact: true }).fill("h");
   await page.getByRole("button", { name: "Remove a", exact: true }).click();
-  await page.locator('[data-path="/custom/either"]').getByText("Write it in values.yaml.").waitFor();
+  await page.locator('[data-path="/custom/either"]').getByRole("button", { name: "Open in values.yaml" }).waitFor();
   await page.locator('[data-path="/custom/text"]').getByText(MARKUP).click();
   await page.locator(".facts").waitFor();
   await expectCount(page.locator('img, a[href^="javascript"]'), 0);
@@ -115,7 +98,7 @@ test("each kind of field is edited, and the chart's texts stay text", async (pag
 
 test("the quick start begins with the chart's values, and can take them back", async (page) => {
   await importChart(page, pack(ALL_FIELDS));
-  const password = page.getByRole("group", { name: "Do clients need a password?" });
+  const password = page.getByRole("group", { name: "Does the database need a password?" });
   for (const name of ["5 pods", "Yes"]) await page.getByRole("radio", { name, checked: true }).waitFor();
   await page.getByRole("radio", { name: "3 pods" }).check();
   await password.getByRole("radio", { name: "No" }).check();
@@ -144,8 +127,8 @@ test("a link names the chart, has none of its texts, and says what is missing", 
   await importChart(other.page, archive);
   await expectValues(other.page, "formation: parallel\ncustom:\n  port: 8080\n");
   await other.page.reload();
-  await other.page.getByRole("tab", { name: /^ConfigMap all/ }).waitFor();
-  await other.context.close();
+  await other.page.getByRole("tab", { name: "all 1 object" }).waitFor();
+  await other.close();
 }, options);
 
 test("an endless template is stopped, and the values stay", async (page) => {
@@ -154,7 +137,7 @@ test("an endless template is stopped, and the values stay", async (page) => {
   await fieldOf(page, "/custom/count").fill("7");
   await findings(page).getByText("the chart was stopped").waitFor({ timeout: 120_000 });
   await fieldOf(page, "/custom/count").fill("8");
-  await expectText(findings(page), /^Ready to apply/);
+  await expectText(findings(page), /^Not ready to apply 1 warning.*no field "datum"/);
   await expectValues(page, /text: mine\n {2}count: 8\n/);
 }, options);
 
@@ -173,8 +156,11 @@ test("a host and the program make the page that of their chart", async (page) =>
     for (const { url } of servers) {
       await page.goto(url);
       await page.getByRole("heading", { name: "shop 1.0.0" }).waitFor();
-      await page.getByRole("tab", { name: /^Deployment rqlite-app/ }).waitFor();
+      await page.getByRole("tab", { name: /^Deployment shop-app/, selected: true }).waitFor();
     }
+    // A link keeps the name of its release.
+    await page.goto(`${servers[0].url}#v=1`);
+    await page.getByRole("tab", { name: /^Deployment rqlite-app/ }).waitFor();
     // The service worker doesn't keep an old chart.
     await page.goto(servers[0].url);
     await page.evaluate(() => navigator.serviceWorker.ready);
@@ -186,4 +172,4 @@ test("a host and the program make the page that of their chart", async (page) =>
     await page.goto("about:blank");
     await Promise.all(servers.map((server) => server.close()));
   }
-}, { ...options, expectedProblems: /^request to http:\/\/127\.0\.0\.1:/ });
+}, { ...options, expectedProblems: /^request to http:\/\/127\.0\.0\.1:/, serviceWorkers: "allow" });

@@ -137,7 +137,7 @@ describe("a link", () => {
     await findings(other.page).getByText("No problems found").waitFor();
     await expectValues(other.page, /replicas: 5/);
     assert.doesNotMatch((await stored(other.page, "document")).text, /s3cret|p1|p2/);
-    await other.context.close();
+    await other.close();
   });
 
   test("opens after a chat program has encoded it, and only its own cluster can be downloaded", async (page, { context, url }) => {
@@ -155,7 +155,7 @@ describe("a link", () => {
     await other.locator(".line", { hasText: "  replicas: 5" }).waitFor();
     const download = await downloadBy(other, "Download");
     assert.match(readFileSync(await download.path(), "utf8"), /\n {2}replicas: 5\n/);
-  }, { serviceWorkers: "block" });
+  });
 
   test("is read by the command-line program, which renders the same bytes", async (page) => {
     await importValues(page, "replicas: 5\nlabels: { team: storage }\n");

@@ -79,7 +79,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await other.page.getByRole("button", { name: "Install it as a new cluster" }).click();
       await other.page.getByText("kubectl apply -f prod.yaml").waitFor();
       assert.deepEqual(other.problems, []);
-      await other.context.close();
+      await other.close();
     }, { ...device, isNew: true, skip: skipWithoutProgram });
 
     test("values of the official chart are converted, and their passwords are only in a download", async (page) => {

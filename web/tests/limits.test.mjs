@@ -9,7 +9,7 @@ import {
 useBrowser();
 
 /** Without a service worker the page loads every file from the network. The test opens the page itself. */
-const FROM_NETWORK = { serviceWorkers: "block", isReady: false };
+const FROM_NETWORK = { isReady: false };
 
 describe("the network", () => {
   test("isn't needed after the first visit", async (page, { context }) => {
@@ -24,7 +24,7 @@ describe("the network", () => {
     await show(page, "values.yaml");
     await page.locator(".cm-content").waitFor();
     await context.setOffline(false);
-  });
+  }, { serviceWorkers: "allow" });
 
   test("can deliver the engine late: the form works before", async (page, { context, url }) => {
     const release = await holdRequests(context, /engine_bg/);

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { AxeBuilder } from "@axe-core/playwright";
 import { chromium } from "playwright-core";
 import { serve } from "./serve.mjs";
+import { borrowTab } from "./tab-pool.mjs";
 
 const pathOf = (path) => fileURLToPath(new URL(path, import.meta.url));
 // Chromium without windows needs two thirds of the time. Debian has it as a package of its own.
@@ -81,23 +82,22 @@ function watch(tab, problems) {
 /**
  * Opens the page as a new user sees it. `hash` is the part of the address from the # on, `before` a script that runs before the page's
  * own, `isReady: false` doesn't wait for the page. `isNew: true` stays in the quick start; otherwise the values are empty, and all
- * settings are open. All other options are Playwright's for a context.
+ * settings are open. All other options are Playwright's for a context. With `serviceWorkers: "allow"` the context is new.
  */
 export async function open({ hash = "", before: script, isReady = true, isNew = false, ...options } = {}) {
-  const empty = { name: "rqchart.document", value: JSON.stringify({ release: { name: "rqlite", namespace: "default" }, text: "" }) };
-  const storageState = isNew || !isReady ? undefined : { cookies: [], origins: [{ origin: new URL(server.url).origin, localStorage: [empty] }] };
-  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, acceptDownloads: true, storageState, ...options });
+  const empty = { "rqchart.document": JSON.stringify({ release: { name: "rqlite", namespace: "default" }, text: "" }) };
+  const usual = { viewport: { width: 1280, height: 800 }, serviceWorkers: "block" };
+  const { context, page, giveBack } = await borrowTab(browser, server.url, isNew || !isReady ? {} : empty, { ...usual, ...options });
   context.setDefaultTimeout(LIMIT);
-  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   const problems = [];
   context.on("page", (tab) => watch(tab, problems));
-  const page = await context.newPage();
+  watch(page, problems);
   if (script !== undefined) await page.addInitScript(script);
   if (isReady) {
     await page.goto(server.url + hash);
     await (isNew ? loaded(page) : ready(page));
   }
-  return { page, context, url: server.url, problems };
+  return { page, context, url: server.url, problems, close: giveBack };
 }
 
 /**
@@ -113,9 +113,11 @@ export function test(name, run, options = {}) {
       const isExpected = (text) => expectedProblems?.test(text) === true;
       assert.deepEqual(opened.problems.filter((text) => !isExpected(text)), []);
       if (expectedProblems !== undefined) assert.ok(opened.problems.some(isExpected), `nothing matches ${expectedProblems}`);
-    } finally {
-      await opened.context.close();
+    } catch (error) {
+      await opened.close({ hasFailed: true });
+      throw error;
     }
+    await opened.close();
   });
 }
 
@@ -350,7 +352,8 @@ export async function expectNoBarriers(page) {
   // axe only checks these if it is asked to.
   const rules = { "target-size": { enabled: true }, "label-content-name-mismatch": { enabled: true } };
   const resultTypes = ["violations", "incomplete"]; // the details of passed checks take long
-  const { violations, incomplete } = await new AxeBuilder({ page }).options({ runOnly, rules, resultTypes }).analyze();
+  // The other mode opens a tab for each check, which only pages with frames need.
+  const { violations, incomplete } = await new AxeBuilder({ page }).setLegacyMode().options({ runOnly, rules, resultTypes }).analyze();
   // axe isn't sure about small targets beside others. Here they count as barriers, unless something covers them until the user scrolls.
   const isCovered = ({ any, all }) => [...any, ...all].some(({ data }) => /obscured/i.test(data?.messageKey ?? ""));
   const barriers = [...violations, ...incomplete.filter(({ id }) => id === "target-size")]

@@ -42,7 +42,7 @@ test("a link opens its cluster", async (page) => {
   await other.page.locator('[data-path="/replicas"].changed').waitFor();
   await expectValues(other.page, /^replicas: 7$/m);
   assert.deepEqual(other.problems, []);
-  await other.context.close();
+  await other.close();
 }, options);
 
 // The last test, because it ends the program.
@@ -57,4 +57,4 @@ test("a visited page still works when the program has ended", async (page) => {
   await expectCount(page.locator(".pod"), 5);
   await show(page, "Simulate");
   await page.locator(".simulate .outcome").waitFor();
-}, options);
+}, { ...options, serviceWorkers: "allow" });

@@ -164,7 +164,7 @@ describe("a run", () => {
     await ready(page);
     await simulate(page);
     await outcome(page).getByText("No data was lost").waitFor();
-  });
+  }, { serviceWorkers: "allow" });
 
   test("starts without a second download of the engine", async (page, { context, url }) => {
     let requests = 0;
@@ -174,7 +174,7 @@ describe("a run", () => {
     await show(page, "Simulate");
     await outcome(page).getByText("No data was lost").waitFor();
     assert.equal(requests, 1);
-  }, { serviceWorkers: "block", isReady: false });
+  }, { isReady: false });
 
   test("starts when its files could be loaded at last", async (page, { context, url }) => {
     // Only the first worker gets its script.
@@ -188,7 +188,7 @@ describe("a run", () => {
     await show(page, "Diagram");
     await simulate(page);
     await page.getByText("The simulation failed:").waitFor({ state: "detached" });
-  }, { serviceWorkers: "block", isReady: false });
+  }, { isReady: false });
 });
 
 describe("the clock", () => {
@@ -454,7 +454,7 @@ describe("a link", () => {
     await other.page.goto(`${url}#v=1,p=x-x`);
     await other.page.getByText("The simulation failed:").waitFor();
     await other.page.locator(".steps li", { hasText: "freeze rqlite-2" }).waitFor();
-    await other.context.close();
+    await other.close();
   });
 
   test("keeps its scenario in the address until it is open, also if the user has another one for the same values", async (page, { context }) => {

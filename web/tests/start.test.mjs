@@ -176,7 +176,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await expectNoBarriers(other.page);
       await screenshot(other.page, `shared-${place}`);
       assert.deepEqual(other.problems, []);
-      await other.context.close();
+      await other.close();
       for (const link of [href, hash.slice(1)]) {
         const printed = execFileSync(RQCHART, ["template", "--from-link", link], { stdio: ["ignore", "pipe", "ignore"] });
         assert.ok(printed.equals(render("rqlite", "replicas: 2")), link);
@@ -208,7 +208,7 @@ test("Install has only the steps of the chosen tool, and a link keeps the tool a
     await other.page.getByRole("button", { name: "Fill in: Path" }).waitFor();
   }
   assert.deepEqual(other.problems, []);
-  await other.context.close();
+  await other.close();
 }, { isNew: true, skip: skipWithoutProgram });
 
 test("answers that expose the database begin with HTTPS, and Install has their address", async (page) => {

@@ -32,7 +32,8 @@ before(async () => {
   vite = await createServer({ root, configFile: false, logLevel: "error", server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true } });
   const modules = `engine/client state/about state/data state/draft state/edits state/features state/json state/notice state/results state/samples state/unfinished
     state/comparison state/existing state/plan state/size-warnings state/tool state/visits share/choices share/import changes/method
-    changes/open form/corrections form/visible install/load-command manifests/purposes start/answering start/names start/questions start/sizes start/switches`;
+    changes/open form/corrections form/visible install/load-command manifests/purposes start/answering start/names start/questions start/sizes start/switches
+    form/field-value form/own/descriptions form/schema form/secrets form/typed start/essentials state/charts state/lint state/readiness state/views`;
   for (const path of modules.split(/\s+/)) Object.assign(page, await vite.ssrLoadModule(`/src/${path}.ts`));
   page.about.value = (await import("../src/engine/about.json", { with: { type: "json" } })).default;
   page.startEngine();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
   allAnswered, checked, drawn, dropFile, expectCount, expectFocus, expectText, expectValue, expectValues, fieldOf, findings, holdAnswers,
-  holdRequests, importValues, openFindings, ready, replicas, searchField, show, test, useBrowser,
+  holdRequests, importValues, openFindings, replicas, searchField, show, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();
@@ -136,20 +136,11 @@ describe("the buttons of a number", () => {
   });
 });
 
-/** Loads the page without its service worker, which would have the editor at once. */
-async function loadWithoutCache(page) {
-  await page.evaluate(async () => (await navigator.serviceWorker.ready).unregister());
-  await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
-  await page.reload();
-  await ready(page);
-}
-
 const editorHasFocus = (page) =>
   page.waitForFunction(() => document.querySelector(".codemirror").shadowRoot?.activeElement?.matches(".cm-content"));
 
 describe("an editor that loads slowly", () => {
   test("goes on where the user types", async (page) => {
-    await loadWithoutCache(page);
     const release = await holdRequests(page, /codemirror/);
     await show(page, "values.yaml");
     await page.locator(".plain-text").click();
@@ -163,7 +154,6 @@ describe("an editor that loads slowly", () => {
   });
 
   test("goes on at the line that the user was led to", async (page) => {
-    await loadWithoutCache(page);
     await importValues(page, "replicas: 3\naffinity: {}\n");
     const release = await holdRequests(page, /codemirror/);
     await searchField(page).fill("affinity");

@@ -28,14 +28,14 @@ function replaceIn(file, from, to) {
 test("the first visit requests no file twice whose name has a hash", async (page) => {
   await page.evaluate(() => navigator.serviceWorker.ready);
   server.requested.length = 0;
-  const first = await open();
+  const first = await open({ serviceWorkers: "allow" });
   await first.page.evaluate(() => navigator.serviceWorker.ready);
   const { requested } = server;
   assert.equal(requested.filter((name) => /engine_bg-.*\.wasm$/.test(name)).length, 1);
   assert.ok(requested.includes("icon.svg"));
   assert.deepEqual(requested.filter((name, index) => name.startsWith("assets/") && requested.indexOf(name) !== index), []);
-  await first.context.close();
-});
+  await first.close();
+}, { serviceWorkers: "allow" });
 
 test("a new version is used by the tabs whose users switch to it, and by no other", async (page, { context, url }) => {
   const update = (tab) => tab.getByRole("button", { name: "Update now" });
@@ -57,4 +57,4 @@ test("a new version is used by the tabs whose users switch to it, and by no othe
   await update(other).click();
   await hasReloaded(other);
   assert.match(await other.title(), /^New /);
-});
+}, { serviceWorkers: "allow" });

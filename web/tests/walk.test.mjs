@@ -3,21 +3,13 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { asRunning, contentOf, fileWith, paste, render, run } from "./clusters.mjs";
 import { checked, confirmRunning, downloadBy, expectText, importValues, linked, RQCHART, skipWithoutProgram, stored, test, useBrowser } from "./page.mjs";
+import { picker } from "./picker.mjs";
 
 useBrowser();
 
 const SEEDS = (process.env.WALK_SEEDS ?? "1,2").split(",").map(Number);
 const ROUNDS = 2;
 const STEPS = 5;
-
-/** Returns a function that picks one of some things. */
-function picker(seed) {
-  let state = seed * 7919;
-  return (all) => {
-    state = (state * 48_271) % 2_147_483_647;
-    return all[state % all.length];
-  };
-}
 
 /** Clicks without waiting for a pointer to get there, which would take most of the time. */
 async function press(locator) {

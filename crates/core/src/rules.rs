@@ -3,7 +3,7 @@
 //! [`findings`] takes a resolved [`Topology`] and returns findings. If one of them is an error, nothing is rendered. Each rule
 //! is a function in one of the modules below, and reports the JSON pointer of the setting to change. `table.rs` gives it its id.
 
-mod access;
+pub(crate) mod access;
 mod advertised;
 mod backup;
 mod bytes;
@@ -11,7 +11,7 @@ mod cdc;
 mod cluster;
 mod container;
 mod disruption;
-mod exposure;
+pub(crate) mod exposure;
 mod extensions;
 mod go_regex;
 mod health_checks;

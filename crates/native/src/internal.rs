@@ -12,6 +12,7 @@ pub use crate::render::check::policies::has_port;
 pub use crate::render::check::selectors::selected_databases;
 pub use crate::uploads::job_with_same_names;
 pub use crate::uploads::objects::{BucketObject, Uploader, restored_object, upload_config_maps, uploaders};
+pub use crate::values::comments::{KeyComments, key_comments};
 pub use crate::values::secrets::{Search as SecretSearch, mask_secrets};
 
 pub mod ownership {

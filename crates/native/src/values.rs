@@ -44,7 +44,7 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Location};
 
 #[doc(hidden)]
 pub use crate::compat::open_file::OpenFile;
-pub(crate) use edit::{Outline, clear, keep, remove_value, set_value};
+pub(crate) use edit::{Outline, clear, comments, keep, remove_value, set_value};
 pub use edit::{Refusal, edit, edit_then, move_then};
 pub(crate) use findings::too_many_findings;
 pub use layer::Layer;

@@ -21,6 +21,7 @@ mod request;
 mod settings;
 mod simulations;
 mod sizes;
+mod written_value;
 
 use rqchart::values;
 use serde::Serialize;

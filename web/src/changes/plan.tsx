@@ -64,7 +64,7 @@ function Outcome({ planned, hasOldValues }: { planned: Planned; hasOldValues: bo
 }
 
 /** The engine hides the secrets among the settings, and a chart's schema marks its own. */
-const describe = (path: string, value: string | null): string => (value === null ? TEXT.form.unset : settingAt(path)?.isSecret === true ? TEXT.chart.hiddenDefault : value);
+const describe = (path: string, value: string | null): string => (value === null ? TEXT.form.unset : settingAt(path)?.isSecret === true ? TEXT.form.hidden : value);
 
 export function ChangedSettings({ settings }: { settings: readonly ChangedSetting[] }) {
   if (settings.length === 0) return null;

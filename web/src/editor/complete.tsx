@@ -3,17 +3,18 @@ import { autocompletion, type Completion, type CompletionContext, type Completio
 import type { Extension } from "@codemirror/state";
 import { type EditorView, hoverTooltip, type Tooltip } from "@codemirror/view";
 import { render } from "preact";
-import { formatValue, type Setting, type ValueType } from "../form/schema.ts";
+import { formatPublic, type Setting, type ValueType } from "../form/schema.ts";
 import { typeAt } from "../form/visible.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { type Place, placeAt } from "./place.ts";
 
 /** Shows a description. */
-function describe({ description = "", default: value }: Partial<ValueType>, title = ""): HTMLElement {
+function describe(type: Partial<ValueType>, title = ""): HTMLElement {
+  const { description = "", default: value } = type;
   const box = document.createElement("div");
   box.className = "cm-setting";
-  const usual = value === undefined || value === null ? "" : `${TEXT.form.default} \`${formatValue(value)}\``;
+  const usual = value === undefined || value === null ? "" : `${TEXT.form.default} \`${formatPublic(value, type)}\``;
   const texts = [title && `\`${title}\``, description, usual].filter(Boolean);
   render(texts.map((text) => <p key={text}><Prose text={text} /></p>), box);
   return box;

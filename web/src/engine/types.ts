@@ -272,6 +272,13 @@ export type Effect = "none" | "roll" | "immutable" | "data";
 /** The expected state of the cluster at the end of a scenario. Lost rows and a split brain are never expected. */
 export type Ends = "serving" | "waiting" | "either";
 
+/** An object through which clients outside of Kubernetes connect. */
+export interface Entrance {
+  kind: string;
+  name: string;
+  leadsToDatabase: boolean;
+}
+
 /** A file of an archive. */
 export interface Entry {
   path: string;
@@ -374,6 +381,8 @@ export interface Finding {
   hint?: string | null;
   /** The correction that the hint proposes. */
   correction?: Correction | null;
+  /** Whether Kubernetes would refuse an object, as far as rqchart knows its fields. */
+  isRefusal?: boolean;
   /** The built-in scenario that shows the problem. */
   scenario?: string | null;
   /** The file and line of the chart, if the mistake is there. */
@@ -458,6 +467,18 @@ export interface Installation {
   hooks: HookLine[];
 }
 
+/** The comments around a key. Each line begins with its `#`. */
+export interface KeyComments {
+  /** JSON pointer to the key. */
+  path: string;
+  /** The lines directly above it, unless they are indented more than the key. */
+  above: string[];
+  /** The comment at the end of its line, or empty text. */
+  beside: string;
+  /** The next line if that is a comment, or empty text. */
+  below: string;
+}
+
 export type Level = "warning" | "error";
 
 /** A line of a hunk. */
@@ -479,6 +500,7 @@ export interface Linted {
   findings: Finding[];
   /** The chart's notes. */
   notes: string | null;
+  entrances: Entrance[];
 }
 
 /** The package of a chart. */
@@ -589,6 +611,8 @@ export interface OwnChart {
   schema: Json;
   /** Its `values.yaml`. */
   values: Json;
+  /** The comments in that file. */
+  comments: KeyComments[];
 }
 
 /** The text of values. */

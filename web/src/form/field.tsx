@@ -2,21 +2,18 @@
 import { computed, useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { ask } from "../engine/client.ts";
 import type { Finding } from "../engine/types.ts";
-import { text } from "../state/draft.ts";
-import { edit } from "../state/edits.ts";
-import { dotted, type Edit, isWithin, keysOf, parentOf, pointer, valueAt } from "../state/json.ts";
+import { dotted, type Edit, isWithin, keysOf, pointer, valueAt } from "../state/json.ts";
 import { latestOrigins } from "../state/origins.ts";
-import { allValues, findings, values } from "../state/results.ts";
+import { findings, values } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
-import { highlightedSetting, needsOrigins, resultTab, showLine, showLinesOf } from "../state/views.ts";
+import { highlightedSetting, needsOrigins, resultTab, showFinding, showLinesOf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Prose, splitFirstSentence } from "../ui/prose.tsx";
+import { changeField, fieldValue, openText } from "./field-value.ts";
 import { FindingAction } from "./finding-action.tsx";
-import { overChart } from "./over-chart.ts";
-import { formatValue, type Setting } from "./schema.ts";
+import { formatPublic, type Setting } from "./schema.ts";
 import { ValueEditor } from "./value.tsx";
 import type { Change } from "./value-props.ts";
 import { focusedSettings } from "./visible.ts";
@@ -52,25 +49,17 @@ function FindingItem({ finding, path }: { finding: Finding; path: string }) {
   return (
     <li class={finding.severity}>
       <strong>{TEXT.findings[finding.severity]}</strong>{" "}
-      {finding.path !== path && <code>{dotted(finding.path.slice(path.length))} </code>}
+      {finding.path !== path && path !== "" && <code>{dotted(finding.path.slice(path.length))} </code>}
+      {path === "" && (
+        <button type="button" class="quiet" onClick={() => showFinding(finding)}>
+          <code>{dotted(finding.path)}</code>
+        </button>
+      )}{" "}
       <Prose text={finding.message} />
       {finding.hint && <span class="hint"> — <Prose text={finding.hint} /></span>}
       <FindingAction finding={finding} />
     </li>
   );
-}
-
-/** Shows a setting in values.yaml. If it isn't there: the closest parent that is, or the end of the text. */
-async function openText(path: string): Promise<void> {
-  const now = text.peek();
-  for (let place = path; place !== ""; place = parentOf(place)) {
-    const line = await ask("locate", { text: now, path: place }).catch(() => null);
-    if (line !== null) {
-      showLine(line);
-      return;
-    }
-  }
-  showLine(now.split("\n").length);
 }
 
 /**
@@ -112,16 +101,14 @@ export function Field({ setting, title, isRequired = false, onEdit }: FieldProps
   const name = title ?? setting.name;
   const element = useRef<HTMLDivElement>(null);
   const focusHandlers = useFocus(setting);
-  // The chart's value is the default of a field. But its maps are merged with the user's, and an entry of a list has no default.
-  const isMerged = setting.kind === "map" || /\/\d+\//.test(path);
-  const value = useComputed(() => valueAt((isMerged ? allValues : values).value, path));
+  const value = useComputed(() => fieldValue(setting));
   const isChanged = useComputed(() => valueAt(values.value, path) !== undefined).value;
   const hasFindings = useComputed(() => findings.value.some((finding) => isWithin(finding.path, path)));
   const hasErrors = useComputed(() => findings.value.some((finding) => finding.severity === "error" && isWithin(finding.path, path)));
   const hasSample = useComputed(() => samples.value.some((sample) => isWithin(sample, path)));
   const change: Change = (below, to, from) => {
     const own = { path: path + below, value: isRequired ? (to ?? "") : to, from };
-    edit(isMerged && (below !== "" || setting.kind !== "map") ? overChart(own) : own);
+    changeField(setting, own);
     onEdit?.(own, `form:${own.path}`);
   };
   const isMissing = isRequired && value.value === "";
@@ -149,7 +136,7 @@ export function Field({ setting, title, isRequired = false, onEdit }: FieldProps
         label={name}
         describedBy={[title === undefined && `${id}.about`, (isMissing || hasFindings.value) && `${id}.found`].filter(Boolean).join(" ")}
         isInvalid={isMissing || hasErrors.value}
-        openText={(valueId) => void openText(valueId.slice("set".length))}
+        openText={(valueId) => void openText(setting, valueId.slice("set".length))}
       />
       {hasSample.value && <p class="sample">{TEXT.form.sample}</p>}
       {isMissing ? <p class="problem" id={`${id}.found`}>{TEXT.form.required}</p> : <FindingsAt path={path} withChildren id={`${id}.found`} />}
@@ -166,7 +153,7 @@ function Help({ setting, id }: { setting: Setting; id: string }) {
     <details class="about help" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
         <span id={id}>
-          <Prose text={first} />
+          {first === "" ? <code>{dotted(setting.path)}</code> : <Prose text={first} />}
         </span>
       </summary>
       {isOpen && (
@@ -190,8 +177,9 @@ const fact = (label: string, content: ComponentChildren) => (
   </>
 );
 
-function Facts({ setting: { path, unit, example, flag, effect, docs, default: defaultValue } }: { setting: Setting }) {
-  const usual = formatValue(defaultValue);
+function Facts({ setting }: { setting: Setting }) {
+  const { path, unit, example, flag, effect, docs } = setting;
+  const usual = formatPublic(setting.default, setting);
   const hasDefault = usual !== "" && usual !== "null";
   return (
     <>

@@ -1,20 +1,18 @@
 // The form: all settings in groups.
-import { computed, signal, useComputed } from "@preact/signals";
+import { computed } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { CUSTOM } from "../state/chart.ts";
-import { edit, editError } from "../state/edits.ts";
-import { isWithin, parentOf, valueAt } from "../state/json.ts";
-import { errors, hasSyntaxError, values } from "../state/results.ts";
+import { chart } from "../state/chart.ts";
+import { editError } from "../state/edits.ts";
+import { isWithin, parentOf } from "../state/json.ts";
+import { hasSyntaxError } from "../state/results.ts";
 import { settingsQuery, showLine, targetSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
-import { Prose } from "../ui/prose.tsx";
 import { Examples } from "./examples.tsx";
-import { Field, FindingsAt } from "./field.tsx";
-import type { Setting } from "./schema.ts";
-import { changedOnly, changedSettings, fields, type Group, groups, isSearchingManifests, showAll, sortBySearch, visibleSettings } from "./visible.ts";
+import { GroupSection, openGroupsOf, OwnValues } from "./groups.tsx";
+import { changedOnly, fields, groups, isFiltered, isSearchingManifests, ownGroup, showAll, sortBySearch, visibleSettings } from "./visible.ts";
 
-const isFiltered = computed(() => settingsQuery.value.trim() !== "" || changedOnly.value);
+const hasDatabaseSettings = computed(() => [...visibleSettings.value].some(({ isOwn }) => !isOwn));
 
 /** How far the form was scrolled when it was last closed. */
 let lastScroll = 0;
@@ -35,7 +33,10 @@ export function Form() {
   return (
     <div class="form" ref={form}>
       <Tools scrollToTop={() => scroller.current?.scrollTo(0, 0)} />
-      {isFiltered.value ? <ResultCount /> : <ExamplesSection />}
+      {isFiltered.value && <ResultCount />}
+      {ownGroup.value !== null && <OwnValues group={ownGroup.value} />}
+      {hasDatabaseSettings.value && <h2 class={chart.value === null ? "unseen" : "part"}>{TEXT.chart.database}</h2>}
+      {!isFiltered.value && <ExamplesSection />}
       {sortBySearch(groups.value).map((group) => (
         <GroupSection key={group.id} group={group} />
       ))}
@@ -110,97 +111,10 @@ function ExamplesSection() {
   return (
     <details class="group" aria-label={TEXT.examples.title} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <h2>{TEXT.examples.title}</h2>
+        <h3>{TEXT.examples.title}</h3>
       </summary>
       {isOpen && <Examples />}
     </details>
-  );
-}
-
-const OPEN_AT_START: ReadonlySet<string> = new Set([CUSTOM, "cluster", "storage"]);
-/** The groups that the user has opened or closed. */
-const toggledGroups = signal<ReadonlySet<string>>(new Set());
-const isGroupOpen = ({ id }: Pick<Group, "id">): boolean => toggledGroups.value.has(id) !== OPEN_AT_START.has(id);
-
-function toggleGroup(id: string): void {
-  const next = new Set(toggledGroups.peek());
-  if (!next.delete(id)) next.add(id);
-  toggledGroups.value = next;
-}
-
-function GroupSection({ group }: { group: Group }) {
-  const isVisible = useComputed(() => group.fields.some((setting) => visibleSettings.value.has(setting)));
-  const changedCount = useComputed(() => group.fields.filter((setting) => changedSettings.value.has(setting)).length);
-  const errorCount = useComputed(() => errors.value.filter((finding) => group.settings.some(({ path }) => isWithin(finding.path, path))).length);
-  const isOpen = useComputed(() => isFiltered.value || isGroupOpen(group));
-  if (!isVisible.value) return null;
-  // If the group is a single object, its fields are shown directly.
-  const [first, ...others] = group.settings;
-  const object = others.length === 0 && first?.kind === "object" ? first : undefined;
-  return (
-    <details
-      class="group"
-      id={object && idOf(object)}
-      aria-label={group.title}
-      open={isOpen.value}
-      onToggle={(event) => {
-        if (isFiltered.peek() || event.currentTarget.open === isOpen.peek()) return;
-        toggleGroup(group.id);
-      }}
-    >
-      <summary>
-        <h2>{group.title}</h2>
-        {changedCount.value > 0 && <span class="count">{TEXT.form.changedCount(changedCount.value)}</span>}
-        {errorCount.value > 0 && <span class="count error">{TEXT.findings.errors(errorCount.value)}</span>}
-      </summary>
-      {isOpen.value && object !== undefined && <ObjectHead setting={object} />}
-      {isOpen.value && sortBySearch(object?.children ?? group.settings).map((setting) => <SettingNode key={setting.path} setting={setting} />)}
-    </details>
-  );
-}
-
-const isVisible = (setting: Setting): boolean =>
-  setting.kind === "object" ? setting.children.some(isVisible) : visibleSettings.value.has(setting);
-
-/** A field, or the fields of an object. */
-function SettingNode({ setting }: { setting: Setting }) {
-  const isShown = useComputed(() => isVisible(setting));
-  const isNull = useComputed(() => valueAt(values.value, setting.path) === null).value;
-  if (!isShown.value) return null;
-  if (setting.kind !== "object") return <Field setting={setting} />;
-  const canBeNull = setting.nullable && (setting.default ?? null) !== null;
-  return (
-    <fieldset class="object" id={idOf(setting)} tabIndex={-1}>
-      <legend>{setting.title}</legend>
-      <ObjectHead setting={setting} />
-      {(canBeNull || isNull) && (
-        <p>
-          {isNull && TEXT.form.null}{" "}
-          <button
-            type="button"
-            class="quiet"
-            aria-label={isNull ? TEXT.form.reset(setting.name) : `${TEXT.form.setNull}: ${setting.name}`}
-            onClick={() => edit({ path: setting.path, value: isNull ? undefined : null })}
-          >
-            {isNull ? TEXT.form.resetShort : TEXT.form.setNull}
-          </button>
-        </p>
-      )}
-      {!isNull && sortBySearch(setting.children).map((child) => <SettingNode key={child.path} setting={child} />)}
-    </fieldset>
-  );
-}
-
-const idOf = ({ path }: Setting): string => `set${path}`;
-
-function ObjectHead({ setting: { path, description } }: { setting: Setting }) {
-  return (
-    <>
-      <p class="about">
-        <Prose text={description} />
-      </p>
-      <FindingsAt path={path} withChildren={false} id={`set${path}.found`} />
-    </>
   );
 }
 
@@ -220,7 +134,7 @@ function useTargetSetting(): void {
     settingsQuery.value = "";
     changedOnly.value = false;
     if (!visibleSettings.peek().has(field)) showAll.value = true;
-    if (!isGroupOpen({ id: field.group })) toggleGroup(field.group);
+    openGroupsOf(field, [...(ownGroup.peek()?.parts ?? []), ...groups.peek()]);
     // The field exists after the next drawing.
     setTimeout(() => focusSetting(path, field.path));
   }, [target]);

@@ -3,14 +3,16 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Json } from "../engine/types.ts";
 import { fieldResets } from "../state/draft.ts";
-import { applyEdit, isObject, type JsonObject, pointer } from "../state/json.ts";
+import { applyEdit, isObject, type JsonObject, objectOf, pointer, valueAt } from "../state/json.ts";
 import { newEntry } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Choice, Switch } from "./choice.tsx";
 import type { Setting, ValueType } from "./schema.ts";
+import { isSecretName } from "./secrets.ts";
 import { TextField } from "./text-field.tsx";
 import { AnyFields, TextOnly, type TextPlace, WrongType } from "./text-only.tsx";
+import { fitsTextField, shownValue } from "./typed.ts";
 import type { Change, ValueProps } from "./value-props.ts";
 
 export function ValueEditor(props: ValueProps): ComponentChildren {
@@ -20,8 +22,10 @@ export function ValueEditor(props: ValueProps): ComponentChildren {
     case "enum":
       return <Choice {...props} />;
     case "integer":
-    case "text":
-      return <TextField {...props} />;
+    case "text": {
+      const shown = shownValue(props.value, props.type);
+      return fitsTextField(shown) ? <TextField {...props} /> : <WrongType {...props} value={shown} />;
+    }
     case "list":
       return <ListEditor {...props} />;
     case "map":
@@ -118,7 +122,7 @@ function ListEditor(props: ValueProps) {
   const { item } = type;
   if (item === undefined) return null;
   if (value !== undefined && value !== null && !Array.isArray(value)) return <WrongType {...props} />;
-  const list = value ?? (Array.isArray(type.default) ? type.default : []);
+  const list = value ?? (value !== null && Array.isArray(type.default) ? type.default : []);
   const entries = { value: list, isSet: Array.isArray(value), change };
   const add = (): void => {
     focusWhenAdded(`${id}/${list.length}`);
@@ -195,7 +199,7 @@ function MapEditor(props: ValueProps) {
   const order = useRef<readonly string[]>([]);
   if (item === undefined) return null;
   if (value !== undefined && value !== null && !isObject(value)) return <WrongType {...props} />;
-  const map = value ?? (isObject(type.default) ? type.default : {});
+  const map = value ?? (value !== null && isObject(type.default) ? type.default : {});
   const entries = { value: map, isSet: isObject(value), change };
   // The order in which the keys first appeared. JavaScript sorts keys of digits first, which would move an entry while its key is typed.
   const keys = [...new Set([...order.current.filter((key) => Object.hasOwn(map, key)), ...Object.keys(map)])];
@@ -253,7 +257,7 @@ function MapEntry({ mapProps, entryKey, map, type, change, rename }: MapEntryPro
         }}
       />
       <ValueEditor
-        type={type}
+        type={isSecretName(entryKey) ? { ...type, isSecret: true } : type}
         value={map[entryKey]}
         change={keepEmptied(change, type)}
         id={mapProps.id + pointer([entryKey])}
@@ -321,15 +325,17 @@ function NewMapEntry({ id, label, map, add }: { id: string; label: string; map: 
 function ObjectEditor(props: ValueProps) {
   const { type, value, change, id, label, openText } = props;
   if (value !== undefined && value !== null && !isObject(value)) return <WrongType {...props} />;
-  const object = isObject(value) ? value : {};
+  const object = objectOf(value);
+  const isSecretVariable = typeof object["name"] === "string" && isSecretName(object["name"]);
+  const children = type.children.map((child) => (isSecretVariable && child.key === "value" ? { ...child, isSecret: true } : child));
   return (
     <div class="members" role="group" aria-label={label} id={id} tabIndex={-1}>
-      {type.children.map((child) => (
-        <Member key={child.key} {...{ child, id, openText, change }} value={object[child.key]} label={label} />
+      {children.map((child) => (
+        <Member key={child.key} {...{ child, id, openText, change }} value={valueAt(object, pointer([child.key]))} label={label} />
       ))}
       {type.isOpen && (
         <TextOnly id={id} openText={openText}>
-          {TEXT.form.otherFields}
+          {type.isOwn ? TEXT.chart.otherKeys : TEXT.form.otherFields}
         </TextOnly>
       )}
     </div>

@@ -3,14 +3,16 @@ import { computed, type ReadonlySignal, signal } from "@preact/signals";
 import { hasNoEngine } from "../engine/status.ts";
 import { about } from "../state/about.ts";
 import { chart, chartValues, CUSTOM } from "../state/chart.ts";
-import { isObject, isSet, isWithin, keysOf } from "../state/json.ts";
+import { isObject, isSet, isWithin, keysOf, parentOf } from "../state/json.ts";
 import { areOriginsCurrent, origins } from "../state/origins.ts";
 import { fileKey, files, findings, values } from "../state/results.ts";
 import { needsOrigins, settingsQuery } from "../state/views.ts";
+import { type Group, sectionOf } from "./own/sections.ts";
 import { leaves, readOwnSettings, readSettings, type Setting, type ValueType } from "./schema.ts";
 
 export const showAll = signal(false);
 export const changedOnly = signal(false);
+export const isFiltered = computed(() => settingsQuery.value.trim() !== "" || changedOnly.value);
 /** The settings whose fields have the focus. They stay visible, whatever happens to their values. */
 export const focusedSettings = signal<ReadonlySet<Setting>>(new Set());
 
@@ -33,19 +35,14 @@ export function settingAt(path: string): Setting | undefined {
 }
 const fieldsByFirstKey = computed(() => Map.groupBy(fields.value, ({ path }) => keysOf(path)[0]));
 
-export interface Group {
-  id: string;
-  title: string;
-  settings: Setting[];
-  /** The settings and their children that have a field. */
-  fields: Setting[];
-}
+/** The group with all of the chart's own values. */
+export const ownGroup = computed(() => (ownSettings.value.length === 0 ? null : sectionOf(ownSettings.value)));
 
-/** All groups, that of the chart first. A setting without a group isn't shown: that is Helm's `global`, which the chart ignores. */
+/** The groups of the database. A setting without a group isn't shown: that is Helm's `global`, which the chart ignores. */
 export const groups = computed<Group[]>(() =>
-  [{ id: CUSTOM, title: chart.value?.name ?? "" }, ...(about.value?.groups ?? [])].flatMap(({ id, title }) => {
+  (about.value?.groups ?? []).flatMap(({ id, title }) => {
     const members = settings.value.filter((setting) => setting.group === id);
-    return members.length === 0 ? [] : [{ id, title, settings: members, fields: leaves(members) }];
+    return members.length === 0 ? [] : [{ id, title, settings: members, fields: leaves(members), parts: [] }];
   }),
 );
 
@@ -71,11 +68,19 @@ export const visibleSettings = computedSet(() => [...filterSettings(), ...focuse
 function filterSettings(): Iterable<Setting> {
   if (searchWords.value.length > 0) {
     const found = fields.value.filter((setting) => matches(setting.allWords));
-    return found.length > 0 ? found : findInManifests(settingsQuery.value);
+    return found.length > 0 ? withSwitches(found) : findInManifests(settingsQuery.value);
   }
   if (changedOnly.value) return changedSettings.value;
   if (showAll.value) return fields.value;
-  return fields.value.filter((setting) => setting.level === "essential" || changedSettings.value.has(setting) || hasFinding(setting));
+  return fields.value.filter((setting) => isCommon(setting) || changedSettings.value.has(setting) || hasFinding(setting));
+}
+
+const isCommon = ({ isOwn, level }: Setting): boolean => (isOwn ? level !== "expert" : level === "essential");
+
+/** Adds the switch `enabled` beside each of a chart's values, which would have no effect without it. */
+function withSwitches(found: readonly Setting[]): Setting[] {
+  const switches = new Set(found.filter(({ isOwn }) => isOwn).map(({ path }) => `${parentOf(path)}/enabled`));
+  return [...found, ...fields.value.filter(({ path }) => switches.has(path))];
 }
 
 const hasFinding = (setting: Setting): boolean => findings.value.some((finding) => isWithin(finding.path, setting.path));

@@ -5,17 +5,24 @@ import type { File as Manifest } from "../engine/types.ts";
 import { afterPause } from "../state/pause.ts";
 import { fileKey, files, isBusy, isLastChangeAnEdit, previousFiles, touchedLines } from "../state/results.ts";
 import { highlightedSetting } from "../state/views.ts";
+import { mainWorkload } from "./purposes.ts";
 import { ALL, openFile, OVERVIEW, selectedFile } from "./selection.ts";
+
+/** A checksum only says that another object has changed. */
+function hasMoreThanChecksum(file: Manifest): boolean {
+  const lines = file.text.split("\n");
+  return [...(touchedLines.peek().get(fileKey(file))?.peek() ?? [])].some((line) => !/^ *[^\s:]*checksum/.test(lines[line] ?? ""));
+}
 
 /** Returns the file that says most about the edit: a new object, or else the open one if it has changed. */
 function fileToShow(open: string): string | undefined {
   const touched = files.peek().filter((file) => touchedLines.peek().has(fileKey(file)));
   const known = new Set(previousFiles.peek().map(fileKey));
   const added = touched.filter((file) => !known.has(fileKey(file)));
-  const candidates = added.length > 0 ? added : touched;
+  const candidates = [added, touched.filter(hasMoreThanChecksum)].find((some) => some.length > 0) ?? touched;
   const best =
     candidates.find((file) => fileKey(file) === open) ??
-    candidates.find(({ kind }) => kind === "StatefulSet") ??
+    mainWorkload(candidates) ??
     candidates.findLast(({ kind }) => kind !== "ConfigMap") ??
     candidates[0];
   return best && fileKey(best);

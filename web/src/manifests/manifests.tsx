@@ -6,12 +6,13 @@ import { about } from "../state/about.ts";
 import { chart } from "../state/chart.ts";
 import { dotted } from "../state/json.ts";
 import { origins } from "../state/origins.ts";
-import { fileKey, files, touchedLines } from "../state/results.ts";
+import { fileKey, files } from "../state/results.ts";
 import { highlightedSetting, showSetting, showsOrigins } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Tabs } from "../ui/tabs.tsx";
+import { fileTabs } from "./file-tabs.tsx";
 import { FileText } from "./file-text.tsx";
 import { stayAtFile, useLastChange } from "./last-change.ts";
 import { Objects, Purpose } from "./objects.tsx";
@@ -48,7 +49,7 @@ export function Manifests() {
   if (all.length === 0) return <p class="empty">{TEXT.manifests.empty}</p>;
   const tabs = [
     { id: OVERVIEW, text: <>{TEXT.manifests.overview}</> },
-    ...all.map((file) => ({ id: fileKey(file), text: <FileTitle file={file} /> })),
+    ...fileTabs(all, single),
     { id: ALL, text: <>{TEXT.manifests.all}</> },
   ];
   const openByButton = (file: string): void => {
@@ -97,20 +98,6 @@ export function Manifests() {
         {open !== OVERVIEW && <LineOrigins />}
       </div>
     </div>
-  );
-}
-
-/** Shows the kind. If several objects have it, also the end of the name. */
-function FileTitle({ file }: { file: Manifest }) {
-  const hasTwin = files.value.some((other) => other.kind === file.kind && other !== file);
-  return (
-    <>
-      <b>{file.kind}</b>{" "}
-      <span class={hasTwin ? "file-name" : "unseen"} data-end={file.name.split("-").at(-1)}>
-        <span class="unseen">{file.name}</span>
-      </span>
-      {touchedLines.value.has(fileKey(file)) && <i class="dot" role="img" aria-label={TEXT.manifests.touched} />}
-    </>
   );
 }
 

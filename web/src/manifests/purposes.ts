@@ -41,8 +41,21 @@ const OF_READERS: Readonly<Record<string, Purpose>> = {
 const EXTRA: Purpose = ["Is one of your own objects.", "/extraObjects"];
 const OF_CHART: Purpose = ["Is an object of your chart.", "/custom"];
 
+const nameOf = (template: string): string => /^templates\/([a-z-]+)\./.exec(template)?.[1] ?? "";
+
+/** Whether an object is a part of a chart's application. */
+export const isOfChart = ({ template }: Manifest): boolean => template.startsWith("templates/") && !Object.hasOwn(PURPOSES, nameOf(template));
+
+const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet"];
+
+/** Returns the workload that matters most: that of the application with the shortest name, or else the voters. */
+export function mainWorkload(files: readonly Manifest[]): Manifest | undefined {
+  const own = files.filter(isOfChart).toSorted((one, other) => one.name.length - other.name.length);
+  return own.find(({ kind }) => WORKLOADS.includes(kind)) ?? own.find(({ kind }) => kind === "CronJob") ?? files.find(({ kind }) => kind === "StatefulSet");
+}
+
 export function purposeOf({ template, text }: Manifest): { sentence: string; settings: string[] } {
-  const [, name = ""] = /^templates\/([a-z-]+)/.exec(template) ?? [];
+  const name = nameOf(template);
   const isOfReaders = text.includes("app.kubernetes.io/component: reader\n");
   const [sentence, settings] = (isOfReaders && Object.hasOwn(OF_READERS, name) ? OF_READERS[name] : undefined) ?? (Object.hasOwn(PURPOSES, name) ? PURPOSES[name] : undefined) ?? (template.startsWith("templates/") ? OF_CHART : EXTRA);
   return { sentence, settings: settings.split(" ") };

@@ -1,9 +1,12 @@
 // Which file and which line of the manifests are selected, and which lines are highlighted.
 import { computed, signal } from "@preact/signals";
+import { chart } from "../state/chart.ts";
 import { isWithin } from "../state/json.ts";
 import { origins } from "../state/origins.ts";
 import { fileKey, files } from "../state/results.ts";
+import { onChange } from "../state/store.ts";
 import { highlightedSetting } from "../state/views.ts";
+import { mainWorkload } from "./purposes.ts";
 
 /** Stands for all files in one view. */
 export const ALL = "all";
@@ -12,8 +15,11 @@ export const OVERVIEW = "overview";
 
 /** The key of the file that the user has selected. */
 export const selectedFile = signal<string>("");
+onChange(chart, () => {
+  selectedFile.value = "";
+});
 
-/** The key of the file to show: the selected one, or the StatefulSet. */
+/** The key of the file to show: the selected one, or the main workload. */
 export const openFile = computed<string>(() => {
   const selected = selectedFile.value;
   if (selected === ALL || selected === OVERVIEW) return selected;
@@ -22,7 +28,7 @@ export const openFile = computed<string>(() => {
   const file =
     files.value.find((one) => fileKey(one) === selected) ??
     files.value.find((one) => templateAndKind !== "" && fileKey(one).startsWith(templateAndKind)) ??
-    files.value.find((one) => one.kind === "StatefulSet") ??
+    mainWorkload(files.value) ??
     files.value[0];
   return file === undefined ? ALL : fileKey(file);
 });

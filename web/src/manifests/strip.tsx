@@ -1,5 +1,6 @@
 // What the user gets, as a few words for each feature. Each leads to its setting. The tab Diagram has the whole sentences.
 import type { FeatureLine } from "../engine/types.ts";
+import { chart } from "../state/chart.ts";
 import { capacity, featureLines, summary } from "../state/results.ts";
 import { showSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -14,7 +15,7 @@ function shortText({ feature, isOn }: FeatureLine): string {
 
 export const Strip = () => (
   <section class="strip" aria-label={title}>
-    <b>{title}</b>
+    <b>{chart.value === null ? title : TEXT.chart.database}</b>
     {featureLines.value.map((line) => (
       <button type="button" key={line.feature} class={line.isRisk ? "quiet risk" : "quiet"} title={line.text} onClick={() => showSetting(line.setting)}>
         {shortText(line)}

@@ -3,10 +3,11 @@ import { batch } from "@preact/signals";
 import { openRunning } from "../changes/open.ts";
 import { messageOf } from "../engine/errors.ts";
 import type { Json } from "../engine/types.ts";
+import { chart as presentChart, missingChart } from "../state/chart.ts";
 import { importChart, isGzip } from "../state/charts.ts";
 import { hasPastedManifests, imported, usedExample } from "../state/comparison.ts";
-import { draft, release, replaceDraft, setDraft, withChart } from "../state/draft.ts";
-import { openAsRunning } from "../state/existing.ts";
+import { draft, isBlank, isLinked, release, releaseNameFor, replaceDraft, setDraft, withChart } from "../state/draft.ts";
+import { mayRun, openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
 import { readRunningNote } from "../state/running-note.ts";
 import { dialog } from "../state/views.ts";
@@ -60,9 +61,12 @@ function closeDialog(): void {
 
 /** Makes a chart that of the draft, which keeps its values. */
 async function importPackage(bytes: Uint8Array, name: string): Promise<void> {
+  // Values, a link or a cluster may stand for a release that exists.
+  const isNew = isBlank(draft.peek().text) && !isLinked && !mayRun.peek() && missingChart.peek() === null;
+  const isUnnamed = isNew && release.peek().name === releaseNameFor(presentChart.peek());
   try {
     const chart = await importChart(bytes);
-    setDraft(withChart(draft.peek(), chart));
+    setDraft(withChart(draft.peek(), chart, isUnnamed));
     notify(TEXT.chart.imported(chart), draft.peek());
   } catch (error) {
     notify(TEXT.chart.unreadable(name, messageOf(error) ?? ""));

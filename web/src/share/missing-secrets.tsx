@@ -8,6 +8,7 @@ import { dotted, isWithin } from "../state/json.ts";
 import { randomPassword } from "../state/password.ts";
 import { dialog } from "../state/views.ts";
 import { TEXT } from "../text.ts";
+import { TextInput } from "../ui/text-input.tsx";
 import { Dialog } from "./dialog.tsx";
 import { missingSecrets } from "./link.ts";
 
@@ -49,13 +50,11 @@ export function MissingSecrets() {
           <span>
             {settingAt(path)?.title} <code>{dotted(path)}</code>
           </span>
-          <input
-            type="text"
-            autocomplete="off"
-            spellcheck={false}
+          <TextInput
+            id={`missing${path}`}
             value={typed.value[path] ?? ""}
-            onInput={(event) => {
-              typed.value = { ...typed.value, [path]: event.currentTarget.value };
+            setText={(text) => {
+              typed.value = { ...typed.value, [path]: text };
             }}
           />
         </label>

@@ -10,13 +10,17 @@ const isFromHelm = (text: string): boolean => /^(USER-SUPPLIED VALUES|COMPUTED V
 
 const isField = (target: EventTarget | undefined): boolean => target instanceof HTMLElement && target.matches("input, textarea, [contenteditable=true], [contenteditable=true] *");
 
-/** Takes over the output of `kubectl get` and of `helm get values` wherever the focus is, and other objects and values outside of fields. */
+/** The value of such a field can be a file of YAML. */
+const takesAnyText = (target: EventTarget | undefined): boolean =>
+  target instanceof HTMLElement && target.matches('.field textarea, .field[data-path^="/custom"] input.text, [id^="missing/"]');
+
+/** Takes over the output of `kubectl get` and of `helm get values` nearly everywhere, and other objects and values outside of fields. */
 export function acceptPastedText(): void {
   addEventListener("paste", (event) => {
     const text = event.clipboardData?.getData("text") ?? "";
     const [target] = event.composedPath();
     const isMeant = isRunning(text) || isFromHelm(text) || (!isField(target) && (looksLikeManifests(text) || looksLikeValues(text)));
-    if (!isMeant) return;
+    if (!isMeant || takesAnyText(target)) return;
     event.preventDefault();
     event.stopPropagation();
     void importPasted(text);

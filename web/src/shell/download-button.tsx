@@ -1,9 +1,10 @@
 // The most important button: it downloads the file that the chosen tool needs, and shows the steps. A release that may run gets only its values.
 import { draft, isOpeningLink } from "../state/draft.ts";
 import { isRunning, mayRun } from "../state/existing.ts";
-import { notify } from "../state/notice.ts";
+import { lint, lintState } from "../state/lint.ts";
+import { notifyWhile } from "../state/notice.ts";
 import { findRequirements, readiness } from "../state/readiness.ts";
-import { errors, newEntry, whenChecked } from "../state/results.ts";
+import { checkedDraft, errors, isOutdated, newEntry, whenChecked } from "../state/results.ts";
 import { usesManifests } from "../state/tool.ts";
 import { tasks } from "../state/unfinished.ts";
 import { showFinding, showResult } from "../state/views.ts";
@@ -14,15 +15,20 @@ import { showTask } from "./unfinished.tsx";
 
 async function download(): Promise<void> {
   await whenChecked();
+  // The user may go on typing meanwhile.
+  while (lintState.peek() === "pending" && !isOutdated.peek() && checkedDraft.peek() === draft.peek()) {
+    await lint(draft.peek());
+    await whenChecked();
+  }
   newEntry.value = null;
   const [[error], [task]] = [errors.peek(), tasks.peek()];
   if (error !== undefined) {
-    notify(TEXT.download.hasErrors);
+    notifyWhile(TEXT.download.hasErrors, () => errors.value.length > 0);
     showFinding(error);
     return;
   }
   if (task !== undefined) {
-    notify(`${TEXT.unfinished.title}. ${task.text}`);
+    notifyWhile(`${TEXT.unfinished.title}. ${task.text}`, () => tasks.value.some(({ text }) => text === task.text));
     showTask(task);
     return;
   }
@@ -32,7 +38,8 @@ async function download(): Promise<void> {
   await findRequirements(draft.peek()).catch(() => null);
   const done = isRunning.peek() ? TEXT.install.downloadedForRunning : TEXT.install.downloaded(isValues ? "values.yaml" : `${draft.peek().release.name}.yaml`);
   const { text } = readiness.peek();
-  notify(text === "" ? done : `${done} ${text.replace(/[^…]$/, "$&.")}`);
+  const downloaded = draft.peek();
+  notifyWhile(text === "" ? done : `${done} ${text.replace(/[^…]$/, "$&.")}`, () => draft.value === downloaded);
 }
 
 export function DownloadButton() {

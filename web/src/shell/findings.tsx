@@ -9,7 +9,7 @@ import { verdict } from "../state/plan.ts";
 import { readiness } from "../state/readiness.ts";
 import { checkedDraft, errors, findings, isBusy } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
-import { tasks } from "../state/unfinished.ts";
+import { refusals, tasks } from "../state/unfinished.ts";
 import { settingsTab, showFinding } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
@@ -83,7 +83,7 @@ function Total() {
   const counts = [errorCount > 0 ? TEXT.findings.errors(errorCount) : "", warningCount > 0 ? TEXT.findings.warnings(warningCount) : ""];
   const sampleCount = samples.value.length;
   if (sampleCount > 0) counts.push(TEXT.findings.samples(sampleCount));
-  const openCount = tasks.value.length - errorCount - sampleCount + Number(isUndecided.value && errorCount === 0);
+  const openCount = tasks.value.length - errorCount - refusals.value.length - sampleCount + Number(isUndecided.value && errorCount === 0);
   if (openCount > 0) counts.push(TEXT.findings.open(openCount));
   const change = verdict.value;
   if (change === "dangerous" || change === "needs-steps") counts.push(TEXT.findings.change[change]);
@@ -91,7 +91,9 @@ function Total() {
   const look = errorCount > 0 || change === "dangerous" ? "error" : counts.some(Boolean) ? "warning" : isChecked && readiness.value.look !== "warning" ? "fine" : "";
   return (
     <span class="totals" role="status">
-      <span class={`readiness ${readiness.value.look}`}>{readiness.value.text}</span>{" "}
+      <span class={`readiness ${readiness.value.look}`} data-expected={readiness.value.expected} data-checking={TEXT.findings.checking}>
+        {readiness.value.text}
+      </span>{" "}
       <span class={`total ${look}`}>{counts.filter(Boolean).join(", ") || (isChecked ? TEXT.findings.none : TEXT.findings.checking)}</span>
     </span>
   );

@@ -23,7 +23,9 @@ export function Header() {
         </svg>
         <span class="chart-name">{chart.value?.name ?? TEXT.title}</span> <small>{(chart.value ?? about.value)?.version}</small>
       </h1>
-      <p class="tagline">{chart.value === null ? TEXT.tagline : TEXT.chart.tagline}</p>
+      <p class="tagline">
+        <span>{chart.value === null ? TEXT.tagline : TEXT.chart.tagline}</span>
+      </p>
       <ReleaseFields />
       <div class="actions">
         <button type="button" aria-disabled={!canUndo.value} onClick={undo} aria-label={TEXT.menu.undo} title={TEXT.menu.undo}>

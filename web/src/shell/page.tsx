@@ -20,7 +20,7 @@ import { chart, missingChart } from "../state/chart.ts";
 import { areChartsLoaded, hostedChart, hostedChartError } from "../state/charts.ts";
 import { isStored, setRelease, startsEmpty } from "../state/draft.ts";
 import { notice } from "../state/notice.ts";
-import { checkedDraft, errors, failure, isOutdated, renderedDraft } from "../state/results.ts";
+import { checkedDraft, errors, failure, hasEarlierResult, isOutdated } from "../state/results.ts";
 import { isUnfinished } from "../state/unfinished.ts";
 import { dialog, isWide, RESULT_TABS, type ResultTab, resultTab, SETTINGS_TABS, settingsTab, showResult, showSettings, visibleHalf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -115,7 +115,7 @@ function FormWhenReady({ isShort }: { isShort: boolean }) {
 }
 
 /** Whether there is a cluster to show. After a reload with errors in the values there was none without. */
-const hasResult = computed(() => !isOutdated.value || renderedDraft.value !== null);
+const hasResult = computed(() => !isOutdated.value || hasEarlierResult.value);
 /** The tabs that show the last cluster without errors. */
 const RENDERED: Partial<Record<ResultTab, () => ComponentChild>> = {
   diagram: () => <Diagram />,

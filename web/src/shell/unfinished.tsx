@@ -1,5 +1,5 @@
 // The note above an unfinished result. Each of its entries leads to the field that needs an answer.
-import { isOutdated, renderedDraft } from "../state/results.ts";
+import { hasEarlierResult, isOutdated } from "../state/results.ts";
 import { type Task, tasks } from "../state/unfinished.ts";
 import { resultTab, settingsTab, showFinding, showSetting, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -25,7 +25,7 @@ export function showTask(task: Task): void {
 
 export function Unfinished() {
   const all = tasks.value;
-  const showsEarlier = isOutdated.value && renderedDraft.value !== null && ["diagram", "manifests"].includes(resultTab.value);
+  const showsEarlier = isOutdated.value && hasEarlierResult.value && ["diagram", "manifests"].includes(resultTab.value);
   return (
     <section class="to-do" aria-label={TEXT.unfinished.title}>
       <strong>{TEXT.unfinished.title}.</strong> {showsEarlier && TEXT.outdated}

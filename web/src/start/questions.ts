@@ -5,6 +5,7 @@ import type { Json, ReleaseTarget } from "../engine/types.ts";
 import { isForLaptop } from "../state/access.ts";
 import { has, isFilled, signsOf } from "../state/features.ts";
 import { parentOf, valueAt } from "../state/json.ts";
+import { databaseEntrances } from "../state/lint.ts";
 import { SAMPLE_ACCOUNT, SAMPLE_ADDRESSES, SAMPLE_BUCKET, SAMPLE_HOST, SAMPLE_SERVER } from "../state/samples.ts";
 import { TEXT } from "../text.ts";
 import { type Change, provide, remove } from "./changes.ts";
@@ -86,6 +87,7 @@ const withoutHost = (values: Json): Change[] => (has(values, "ingress") ? remove
 /** An answer that exposes nothing. */
 const unexposed = (text: { title: string; about: string }, isLaptop: boolean): Answer => ({
   ...text,
+  aboutFor: () => (databaseEntrances.value.length > 0 ? TEXT.start.exposed.database(databaseEntrances.value) : undefined),
   isGiven: (values) => !has(values, "ingress", "gateway", "external-service") && isForLaptop.value === isLaptop,
   changes: (values, release) => [...withoutHost(values), ...remove(values, "/gateway"), ...withoutExternalServices(values, release)],
   onGiven: () => {
@@ -153,6 +155,7 @@ export const PURPOSE: Question = {
 export const QUESTIONS: readonly Question[] = [
   {
     title: sizeText.title,
+    titleBesideChart: sizeText.titleBesideChart,
     paths: ["/replicas", "/maxVoters"],
     writtenPaths: () => ["/replicas", "/maxVoters"],
     answers: [size(1, sizeText.one), THREE_PODS, size(5, sizeText.five)],
@@ -160,6 +163,7 @@ export const QUESTIONS: readonly Question[] = [
   },
   {
     title: users.title,
+    titleBesideChart: users.titleBesideChart,
     paths: ["/auth"],
     writtenPaths: () => ["/auth"],
     answers: [
@@ -202,6 +206,7 @@ export const QUESTIONS: readonly Question[] = [
   },
   {
     title: clients.title,
+    titleBesideChart: clients.titleBesideChart,
     paths: ["/ingress", "/gateway", "/services"],
     writtenPaths: (values, release) => [
       "/ingress",

@@ -1,10 +1,8 @@
 // The quick start: a few questions and switches for those who don't know the settings yet.
 import { useComputed } from "@preact/signals";
-import { useMemo } from "preact/hooks";
 import { showRunningCluster } from "../changes/open.ts";
 import { Field, FindingList } from "../form/field.tsx";
-import { leaves, type Setting } from "../form/schema.ts";
-import { focusedSettings, ownSettings, settingAt } from "../form/visible.ts";
+import { focusedSettings, settingAt } from "../form/visible.ts";
 import { chart } from "../state/chart.ts";
 import { isNewCluster } from "../state/data.ts";
 import { fieldResets, release } from "../state/draft.ts";
@@ -18,6 +16,7 @@ import { goToResult, showSetting, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { FeatureLines } from "../ui/feature-lines.tsx";
 import { give, givenAnswer, isOn, offeredAnswers, turn, unsaidLines } from "./answering.ts";
+import { Application } from "./application.tsx";
 import { Card } from "./card.tsx";
 import { SizeQuestion, SourceQuestion } from "./data.tsx";
 import { PURPOSE, QUESTIONS } from "./questions.ts";
@@ -32,7 +31,13 @@ export function Start() {
   return (
     <div class="start">
       <Introduction />
-      <OwnValues />
+      {chart.value !== null && (
+        <>
+          <Application name={chart.value.name} />
+          <h2 class="part">{TEXT.chart.database}</h2>
+          <p class="about">{TEXT.chart.aboutDatabase(chart.value)}</p>
+        </>
+      )}
       {isNewCluster.value && <QuestionFields question={PURPOSE} />}
       {QUESTIONS.map((question) => (
         <QuestionFields key={question.title} question={question} />
@@ -55,27 +60,6 @@ export function Start() {
         </button>
       </p>
     </div>
-  );
-}
-
-/** With more fields than this, the chart's own values are closed at first, so that the questions stay in reach. */
-const MAX_OPEN_FIELDS = 12;
-
-function OwnValues() {
-  const [root] = ownSettings.value;
-  const withParents = (field: Setting): Setting => ({ ...field, title: field.name.replace(`${root?.name} › `, "") });
-  const fields = useMemo(() => leaves(ownSettings.value).map(withParents), [root]);
-  if (root === undefined) return null;
-  return (
-    <details class="group" open={fields.length <= MAX_OPEN_FIELDS}>
-      <summary>
-        <h2>{root.name}</h2>
-      </summary>
-      <FindingList findings={findings.value.filter(({ path }) => isWithin(path, root.path) && !fields.some((field) => isWithin(path, field.path)))} path="" />
-      {fields.map((field) => (
-        <Field key={field.path} setting={field} />
-      ))}
-    </details>
   );
 }
 
@@ -135,7 +119,7 @@ function QuestionFields({ question }: { question: Question }) {
   const shown = { ...(isRunning.value && settingsIfRunning), ...given?.settings };
   return (
     <fieldset class="question">
-      <legend>{title}</legend>
+      <legend>{chart.value === null ? title : (question.titleBesideChart ?? title)}</legend>
       <Answers question={question} />
       {given === undefined && (
         <p class="about">

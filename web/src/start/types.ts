@@ -24,6 +24,8 @@ export interface Answer {
 
 export interface Question {
   title: string;
+  /** The title where the page also has an application. */
+  titleBesideChart?: string;
   /** The settings that it is about, the most important one first. */
   paths: readonly [string, ...string[]];
   answers: readonly Answer[];

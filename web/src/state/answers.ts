@@ -3,7 +3,7 @@ import { ask } from "../engine/client.ts";
 import type { Calls } from "../engine/types.ts";
 import type { Draft } from "./draft.ts";
 
-function oncePerDraft<C extends "commands" | "manifests" | "simulator">(call: C): (draft: Draft) => Promise<Calls[C][1]> {
+function oncePerDraft<C extends "commands" | "lint" | "manifests" | "simulator">(call: C): (draft: Draft) => Promise<Calls[C][1]> {
   let last: { draft: Draft; answer: Promise<Calls[C][1]> } | null = null;
   return async (draft) => {
     if (last?.draft !== draft) {
@@ -23,3 +23,5 @@ export const simulatorOf = oncePerDraft("simulator");
 export const manifestsOf = oncePerDraft("manifests");
 /** Returns the commands that render and install the release. */
 export const commandsOf = oncePerDraft("commands");
+/** Returns the findings that only `rqchart lint` has. */
+export const lintOf = oncePerDraft("lint");

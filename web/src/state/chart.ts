@@ -18,15 +18,16 @@ export const archiveOf = (id: string): string => `${id.replace("@", "-")}.tgz`;
 /** Returns the flag that a command needs for the chart of a release, after a space. */
 export const chartFlag = ({ chart: id }: ReleaseTarget): string => (id === undefined ? "" : ` --chart ${archiveOf(id)}`);
 
-function merge(below: Json | undefined, above: Json | undefined): Json | undefined {
+/** A mapping of settings disappears with its last key. One of the chart's own values stays. */
+function merge(below: Json | undefined, above: Json | undefined, isOwn = false): Json | undefined {
   if (below === undefined || above === undefined) return above === undefined ? below : above;
   if (!isObject(below) || !isObject(above)) return above ?? undefined;
   const keys = Object.keys({ ...below, ...above });
   const entries = keys.flatMap((key) => {
-    const value = merge(valueAt(below, pointer([key])), valueAt(above, pointer([key])));
+    const value = merge(valueAt(below, pointer([key])), valueAt(above, pointer([key])), isOwn || key === CUSTOM);
     return value === undefined ? [] : [[key, value] as const];
   });
-  return entries.length === 0 && keys.length > 0 ? undefined : Object.fromEntries(entries);
+  return entries.length === 0 && keys.length > 0 && !isOwn ? undefined : Object.fromEntries(entries);
 }
 
 /** Returns values over those of the chart. A null removes a value of the chart. */

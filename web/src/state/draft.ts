@@ -20,10 +20,17 @@ export const NEW_CLUSTER: Draft = { release: { name: "rqlite", namespace: "defau
 /** Whether a text of values has no work of the user. */
 export const isBlank = (values: string): boolean => values.trim() === "" || values === NEW_CLUSTER.text;
 
+/** Returns the name of a chart's new release. It must leave room for the names of the objects, and rqlited refuses one that begins like a URL. */
+export function releaseNameFor(chart: OwnChart | null): string {
+  const name = chart?.name.toLowerCase().replace(/[._]/g, "-") ?? "";
+  return /^(?!http)[a-z]([a-z\d-]{0,28}[a-z\d])?$/.test(name) ? name : NEW_CLUSTER.release.name;
+}
+
 /** Returns a draft for another chart. The page doesn't propose a formation if the chart has one. */
-export function withChart({ release: target, text: values }: Draft, chart: OwnChart): Draft {
+export function withChart({ release: target, text: values }: Draft, chart: OwnChart, isUnnamed = target === NEW_CLUSTER.release): Draft {
+  const name = isUnnamed ? releaseNameFor(chart) : target.name;
   const isOverruled = values === NEW_CLUSTER.text && valueAt(chart.values, "/formation") !== undefined;
-  return { release: { ...target, chart: chart.id }, text: isOverruled ? "" : values };
+  return { release: { ...target, name, chart: chart.id }, text: isOverruled ? "" : values };
 }
 
 export const isText = (value: unknown): value is string => typeof value === "string";

@@ -3,8 +3,9 @@ import { batch, computed, signal } from "@preact/signals";
 import { ask } from "../engine/client.ts";
 import { Crashed, messageOf } from "../engine/errors.ts";
 import type { Edited, Preview } from "../engine/types.ts";
+import { TEXT } from "../text.ts";
 import { type Draft, draft, fieldResets, replacements, setDraft } from "./draft.ts";
-import type { Edit } from "./json.ts";
+import { type Edit, hasRoundedNumber } from "./json.ts";
 
 /** Edits that the engine hasn't written into the text yet. */
 export const pendingEdits = signal<readonly Edit[]>([]);
@@ -97,6 +98,7 @@ function enqueue(change: Edit, time: number): void {
 }
 
 async function askEdit(now: Draft, change: Edit): Promise<Edited> {
+  if (change.from === undefined && hasRoundedNumber(change.value)) throw new Error(TEXT.form.roundedNumber);
   const before = draftToEdit(now, change);
   try {
     return await ask("edit", { ...before, ...requestOf(change) });

@@ -6,6 +6,8 @@ export type JsonObject = { [key: string]: Json };
 export const isObject = (value: unknown): value is JsonObject =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
+export const objectOf = (value: Json | undefined): JsonObject => (isObject(value) ? value : {});
+
 const escape = (key: string): string => key.replaceAll("~", "~0").replaceAll("/", "~1");
 const unescape = (key: string): string => key.replaceAll("~1", "/").replaceAll("~0", "~");
 
@@ -119,4 +121,10 @@ export function isEqual(one: Json | undefined, other: Json | undefined): boolean
   const keys = Object.keys(one);
   const isSameAt = (key: string): boolean => isEqual(valueAt(one, pointer([key])), valueAt(other, pointer([key])));
   return Array.isArray(one) === Array.isArray(other) && keys.length === Object.keys(other).length && keys.every(isSameAt);
+}
+
+/** Whether a value has an integer that JavaScript has rounded, such as an ID of 64 bits. */
+export function hasRoundedNumber(value: Json | undefined): boolean {
+  if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  return typeof value === "object" && value !== null && Object.values(value).some(hasRoundedNumber);
 }

@@ -1,25 +1,36 @@
 // What `rqchart lint` adds to a preview, and the chart's notes. It simulates each single fault, so it runs when the user pauses.
-import { batch, effect, signal } from "@preact/signals";
-import { ask } from "../engine/client.ts";
+import { batch, computed, effect, signal } from "@preact/signals";
+import type { Entrance } from "../engine/types.ts";
+import { lintOf } from "./answers.ts";
+import type { Draft } from "./draft.ts";
 import { reuse } from "./json.ts";
 import { afterPause } from "./pause.ts";
 import { checkedDraft, isOutdated, lintFindings } from "./results.ts";
 
 export const notes = signal<string | null>(null);
+export const entrances = signal<readonly Entrance[]>([]);
+export const databaseEntrances = computed(() => entrances.value.filter(({ leadsToDatabase }) => leadsToDatabase));
+
+const lastLint = signal<{ draft: Draft; hasFailed: boolean } | null>(null);
+/** Until it is done, the draft may have an object that Kubernetes refuses, or that exposes the database. */
+export const lintState = computed(() => (lastLint.value?.draft !== checkedDraft.value ? "pending" : lastLint.value.hasFailed ? "failed" : "done"));
+
+export async function lint(now: Draft): Promise<void> {
+  // The tab Simulate reports why the second worker can't be started. The other findings don't depend on it.
+  const linted = await lintOf(now).catch(() => null);
+  if (checkedDraft.peek() !== now) return;
+  batch(() => {
+    lastLint.value = { draft: now, hasFailed: linted === null };
+    if (linted === null) return;
+    lintFindings.value = reuse(lintFindings.value, linted.findings);
+    entrances.value = reuse(entrances.value, linted.entrances);
+    notes.value = linted.notes;
+  });
+}
 
 export function followLint(): void {
   effect(() => {
     const now = checkedDraft.value;
-    if (now === null || isOutdated.value) return undefined;
-    const work = async (): Promise<void> => {
-      // The tab Simulate reports why the second worker can't be started. The other findings don't depend on it.
-      const linted = await ask("lint", now).catch(() => null);
-      if (linted === null || checkedDraft.peek() !== now) return;
-      batch(() => {
-        lintFindings.value = reuse(lintFindings.value, linted.findings);
-        notes.value = linted.notes;
-      });
-    };
-    return afterPause(() => void work(), { isLong: true });
+    return now === null || isOutdated.value ? undefined : afterPause(() => void lint(now), { isLong: true });
   });
 }

@@ -6,6 +6,7 @@ interface Notice {
   message: string;
   /** The draft that the message is about. The number of its errors is added to the message. */
   draft: Draft | undefined;
+  isTrue?: () => boolean;
 }
 export const notice = signal<Notice | null>(null);
 
@@ -13,6 +14,14 @@ export const notice = signal<Notice | null>(null);
 export function notify(message: string, draft?: Draft): void {
   notice.value = { message, draft };
 }
+
+/** Shows a message that disappears as soon as it is no longer true. */
+export function notifyWhile(message: string, isTrue: () => boolean): void {
+  notice.value = { message, draft: undefined, isTrue };
+}
+effect(() => {
+  if (notice.value?.isTrue?.() === false) notice.value = null;
+});
 
 /** How long a message is shown, in milliseconds: long enough to read it twice. */
 const DURATION = 10_000;

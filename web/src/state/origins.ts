@@ -4,8 +4,9 @@ import { ask } from "../engine/client.ts";
 import { Superseded } from "../engine/errors.ts";
 import type { Origins } from "../engine/types.ts";
 import type { Draft } from "./draft.ts";
+import { lintState } from "./lint.ts";
 import { afterPause } from "./pause.ts";
-import { renderedDraft } from "./results.ts";
+import { isOutdated, renderedDraft } from "./results.ts";
 
 const latest = signal<{ draft: Draft; origins: Origins | null } | null>(null);
 /** The origins that were determined last, maybe for an earlier draft. They are good enough to count lines. */
@@ -20,6 +21,8 @@ export function followOrigins(areNeeded: ReadonlySignal<boolean>): void {
   effect(() => {
     const now = renderedDraft.value;
     if (!areNeeded.value || now === null || now === latest.peek()?.draft) return undefined;
+    // Both use the same worker, and the findings matter more.
+    if (lintState.value === "pending" && !isOutdated.value) return undefined;
     const work = (): void => {
       ask("origins", now).then(
         (answer) => {
@@ -30,6 +33,6 @@ export function followOrigins(areNeeded: ReadonlySignal<boolean>): void {
         },
       );
     };
-    return afterPause(work, { isLong: true });
+    return afterPause(work);
   });
 }

@@ -7,6 +7,7 @@ import { manifestsOf } from "./answers.ts";
 import type { Draft } from "./draft.ts";
 import { effectsOf } from "./effects.ts";
 import { isRunning, isUndecided } from "./existing.ts";
+import { lintState } from "./lint.ts";
 import { afterPause } from "./pause.ts";
 import { baseline, type ChangeVerdict, planning, runningObjects, verdict } from "./plan.ts";
 import { checkedDraft, isOutdated } from "./results.ts";
@@ -38,6 +39,8 @@ interface Readiness {
   text: string;
   /** What the change does to the running cluster, in a few words. */
   effects: string;
+  /** The text that will probably follow the last checks. */
+  expected?: string;
 }
 
 const { readiness: TEXTS } = TEXT;
@@ -52,8 +55,11 @@ export const readiness = computed<Readiness>(() => {
     return isAlarming ? { look: LOOKS[change], text: `${title}. ${TEXTS.verdicts[change]}`, effects } : { look: "warning", text: title, effects: "" };
   }
   if (change !== null && change !== "safe") return { look: LOOKS[change], text: TEXTS.verdicts[change], effects };
-  if (needed === null) return { look: "", text: "", effects: "" };
-  const text = change === null ? TEXTS.ready : TEXTS.verdicts.safe;
-  if (needed.length === 0) return { look: "fine", text, effects };
-  return { look: "warning", text: `${text} ${TEXTS.once(needed.map(({ kind }) => kind))}`, effects };
+  if (lintState.value === "failed") return { look: "warning", text: TEXTS.unchecked, effects: "" };
+  const checking = { look: "", text: change === null ? "" : TEXTS.verdicts.planning, effects: "" };
+  if (needed === null) return checking;
+  const ready = change === null ? TEXTS.ready : TEXTS.verdicts.safe;
+  const text = needed.length === 0 ? ready : `${ready} ${TEXTS.once(needed.map(({ kind }) => kind))}`;
+  if (lintState.value === "pending") return { ...checking, expected: text };
+  return { look: needed.length === 0 ? "fine" : "warning", text, effects };
 });

@@ -50,6 +50,8 @@ export const checkedDraft = signal<Draft | null>(null);
 export const renderedDraft = signal<Draft | null>(null);
 /** Whether that is an earlier draft, because the present one has errors. */
 export const isOutdated = signal(false);
+/** Whether that draft is for the present chart. */
+export const hasEarlierResult = computed(() => renderedDraft.value !== null && renderedDraft.value.release.chart === draft.value.release.chart);
 /** Why the engine couldn't check the draft. */
 export const failure = signal<string | null>(null);
 /** Whether an answer is still to come. */
@@ -129,6 +131,8 @@ function accept(of: Draft, answer: Preview): void {
 }
 
 function setResult(of: Draft, answer: Preview): void {
+  // The lines of another chart are no change.
+  if (!hasEarlierResult.peek()) previousFiles.value = files.value = [];
   renderedDraft.value = of;
   setFiles(answer.files);
   picture.value = reuse(picture.value, answer.topology);

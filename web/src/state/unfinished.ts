@@ -1,13 +1,14 @@
 // The answers that are missing or wrong. While there are any, the result is a draft.
 import { computed } from "@preact/signals";
-import type { Finding } from "../engine/types.ts";
+import type { Finding, Json } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { imported } from "./comparison.ts";
 import { data, dataBytes, dataText, source } from "./data.ts";
 import { isPreparingEdits } from "./edits.ts";
 import { has, isFilled } from "./features.ts";
 import { dotted, valueAt } from "./json.ts";
-import { allValues, capacity, errors, isOutdated } from "./results.ts";
+import { databaseEntrances } from "./lint.ts";
+import { allValues, capacity, errors, findings, isOutdated } from "./results.ts";
 import { samples } from "./samples.ts";
 
 const { backup, clients, switches } = TEXT.start;
@@ -33,7 +34,7 @@ export const REQUIRED: Readonly<Record<string, string>> = {
 };
 
 /** The IDs of the quick start's inputs that are no settings. */
-export const INPUTS = { amount: "data-amount", name: "data-name", backups: "question/backup" };
+export const INPUTS = { amount: "data-amount", name: "data-name", backups: "question/backup", password: "question/auth" };
 
 /** Something to do, and where: at a setting, or at one of those inputs. */
 export type Task = { text: string } & ({ path: string; finding?: Finding } | { input: string });
@@ -58,16 +59,29 @@ function dataTasks(): Task[] {
   ].filter((task) => task !== false);
 }
 
+/** With these permissions a client can neither read nor change the data. */
+const HARMLESS: readonly Json[] = ["ready", "status", "ui"];
+
+function isPublishedWithoutPassword(values: Json): boolean {
+  const anonymous = [valueAt(values, "/auth/anonymous") ?? []].flat();
+  const isOpen = !has(values, "users") || anonymous.some((permission) => !HARMLESS.includes(permission));
+  return isOpen && (has(values, "ingress", "gateway", "external-service") || databaseEntrances.value.length > 0);
+}
+
 const titleOf = (path: string): string => REQUIRED[path] ?? dotted(path);
+
+/** The warnings about objects that Kubernetes would refuse. */
+export const refusals = computed(() => findings.value.filter(({ isRefusal, severity }) => isRefusal === true && severity === "warning"));
 
 export const tasks = computed<readonly Task[]>(() => {
   const empty = Object.keys(REQUIRED).filter((path) => valueAt(allValues.value, path) === "");
-  const wrong = errors.value.filter(({ path }) => !empty.includes(path));
+  const wrong = [...errors.value, ...refusals.value].filter(({ path }) => !empty.includes(path));
   return [
     ...empty.map((path) => ({ text: TEXTS.empty(titleOf(path)), path })),
     ...wrong.map((finding) => ({ text: TEXTS.wrong(titleOf(finding.path) || (finding.inChart ?? ""), finding.line ?? null), path: finding.path, finding })),
     ...dataTasks(),
     ...samples.value.map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
+    ...(isPublishedWithoutPassword(allValues.value) ? [{ text: TEXTS.password, input: INPUTS.password }] : []),
   ];
 });
 

@@ -8,6 +8,6 @@ export function Prose({ text }: { text: string }) {
 
 /** Returns the first sentence of a text, and the rest. */
 export function splitFirstSentence(text: string): [string, string] {
-  const [first = text] = /^.*?[.!?](?= |$)/s.exec(text) ?? [];
+  const [first = text] = /^.*?((?<!\be\.g|\bi\.e)[.!?](?= )|$)/im.exec(text) ?? [];
   return [first, text.slice(first.length).trim()];
 }

@@ -50,6 +50,9 @@ pub struct Finding {
     #[doc(hidden)] // then `masked` leaves its message and its hint alone
     #[serde(skip)]
     pub quotes_no_value: bool,
+    #[doc(hidden)] // for the page: JSON pointer to the field of the rendered object
+    #[serde(skip)]
+    pub field: Option<String>,
 }
 
 /// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
@@ -165,6 +168,7 @@ impl From<Diagnostic> for Finding {
             free_text: Vec::new(),
             free_text_in_lines: Vec::new(),
             subject: None,
+            field: None,
             quotes_no_value: false,
         }
     }

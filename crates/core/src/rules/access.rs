@@ -96,7 +96,7 @@ pub(super) fn open_access(topology: &Topology, findings: &mut Vec<Diagnostic>) {
 }
 
 /// Returns the warning about a way from the outside into a cluster without users.
-pub(super) fn open_entrance(path: String, entrance: &str) -> Diagnostic {
+pub fn open_entrance(path: String, entrance: &str) -> Diagnostic {
     let message = format!("{entrance} lets anyone who can reach it read and change all data");
     Diagnostic::warning(Code::OpenAccess, path, message).with_hint("set auth.users or auth.existingSecret")
 }

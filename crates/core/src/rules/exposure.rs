@@ -14,7 +14,7 @@ pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Diagnostic>)
     if topology.access.authenticates {
         return;
     }
-    let objects = topology.extra_objects.iter().enumerate().filter(|(_, object)| opens(object, topology));
+    let objects = topology.extra_objects.iter().enumerate().filter(|(_, object)| exposes_database(object, topology));
     let objects =
         objects.map(|(index, object)| (format!("/extraObjects/{index}"), object["kind"].as_str().unwrap_or_default()));
     let patches = topology.patches.iter().enumerate().filter(|(_, patch)| {
@@ -30,9 +30,21 @@ pub(super) fn without_users(topology: &Topology, findings: &mut Vec<Diagnostic>)
     }
 }
 
-fn opens(object: &Value, topology: &Topology) -> bool {
-    let (kind, spec) = (object["kind"].as_str().unwrap_or_default(), &object["spec"]);
-    if kind == "Service" {
+/// Whether an object lets clients outside of Kubernetes connect: an Ingress, a route or an external Service.
+pub fn is_entrance(object: &Value) -> bool {
+    match object["kind"].as_str().unwrap_or_default() {
+        "Service" => is_external(&object["spec"]),
+        kind => kind.contains("Route") || ENTRANCES.contains(&kind),
+    }
+}
+
+/// Whether an object lets clients outside of Kubernetes connect to the database.
+pub fn exposes_database(object: &Value, topology: &Topology) -> bool {
+    if !is_entrance(object) {
+        return false;
+    }
+    let spec = &object["spec"];
+    if object["kind"] == "Service" {
         let Some(selector) = spec["selector"].as_object().filter(|selector| !selector.is_empty()) else { return false };
         let selects = |set: &crate::topology::PodSet| {
             let is_pod =
@@ -41,26 +53,29 @@ fn opens(object: &Value, topology: &Topology) -> bool {
                 .iter()
                 .all(|(key, value)| set.pod_labels.get(key).is_some_and(|label| value == label) || is_pod(key, value))
         };
-        return is_external(spec) && topology.sets().any(selects);
+        return topology.sets().any(selects);
     }
     let clients = services(topology).map(|(service, _)| service.name.as_str());
     let names: Vec<_> = clients.chain(topology.sets().map(|set| set.headless.name.as_str())).collect();
-    (kind.contains("Route") || ENTRANCES.contains(&kind)) && names_service(spec, "", &names)
+    // The `host` of an Ingress or of OpenShift's Route is a public name.
+    let keys: &[_] =
+        if object["kind"] == "Ingress" || object["kind"] == "Route" { &["name"] } else { &["name", "host", "service"] };
+    names_service(spec, keys, &names)
 }
 
 fn is_external(spec: &Value) -> bool {
     ["LoadBalancer", "NodePort"].iter().any(|kind| spec["type"] == *kind) || !spec["externalIPs"][0].is_null()
 }
 
-/// Whether a field names one of some Services, also as `NAME.NAMESPACE` or `NAME:PORT`.
-fn names_service(value: &Value, key: &str, names: &[&str]) -> bool {
+/// Whether a field with one of some keys names one of some Services, also as `NAME.NAMESPACE` or `NAME:PORT`.
+fn names_service(value: &Value, keys: &[&str], names: &[&str]) -> bool {
+    let is_name = |text: &str| text.split(['.', ':']).next().is_some_and(|name| names.contains(&name));
     match value {
-        Value::Object(map) => map.iter().any(|(key, inner)| names_service(inner, key, names)),
-        Value::Array(list) => list.iter().any(|inner| names_service(inner, key, names)),
-        Value::String(text) => {
-            ["name", "host", "service"].contains(&key)
-                && text.split(['.', ':']).next().is_some_and(|name| names.contains(&name))
-        }
+        // The Gateway of a route may have the same name as a Service.
+        Value::Object(map) => map.iter().filter(|(key, _)| *key != "parentRefs").any(|(key, inner)| {
+            keys.contains(&key.as_str()) && inner.as_str().is_some_and(is_name) || names_service(inner, keys, names)
+        }),
+        Value::Array(list) => list.iter().any(|inner| names_service(inner, keys, names)),
         _ => false,
     }
 }

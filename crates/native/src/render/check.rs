@@ -55,6 +55,10 @@ pub(super) fn findings_with(
         for manifest in manifests.iter().filter(|it| !it.is_from_built_in_template()) {
             checker.check_environment(manifest);
             checker.check_extra_fields(manifest);
+            checker.check_exposure(manifest, topology);
+        }
+        for manifest in manifests.iter().filter(|it| it.is_from_built_in_template() && !it.path.is_empty()) {
+            checker.check_patched_fields(manifest);
         }
         if topology.network_policy.as_ref().is_some_and(|policy| !policy.clients.is_empty()) {
             checker.check_own_clients(manifests);

@@ -21,6 +21,7 @@
 //!    edit if none is left. This happens, for example, if an alias repeats the edited value elsewhere.
 
 mod change;
+pub(crate) mod comments;
 mod editor;
 mod format;
 mod move_entry;

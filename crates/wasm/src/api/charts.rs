@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use rqchart::{Renderer, archive, link};
+use rqchart::internal::{KeyComments, key_comments};
+use rqchart::{Renderer, archive, input, link};
 use rqchart_core::internal::CUSTOM;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -43,6 +44,8 @@ pub(super) struct OwnChart {
     schema: Value,
     /// Its `values.yaml`.
     values: Value,
+    /// The comments in that file.
+    comments: Vec<KeyComments>,
 }
 
 /// Loads a chart. It replaces one with the same name and version.
@@ -51,13 +54,16 @@ pub(super) fn load(request: &LoadRequest) -> Result<OwnChart, String> {
     let renderer = archive::unpack(&bytes).and_then(Renderer::new).map_err(|error| error.to_string())?;
     let (chart, info) = (renderer.chart(), renderer.chart().info().clone());
     let mut schema = chart.values_schema().map_err(|error| error.to_string())?;
+    let defaults = renderer.merge(&[]);
+    let text = if input::is_readable(&defaults) { chart.own_values() } else { None };
     let loaded = OwnChart {
         id: link::chart_id(chart),
         name: info.name,
         version: info.version,
         rqlite: info.app_version,
         schema: schema["properties"][CUSTOM].take(),
-        values: renderer.merge(&[]).values().clone(),
+        values: defaults.into_values(),
+        comments: text.map(key_comments).unwrap_or_default(),
     };
     RENDERERS.with_borrow_mut(|all| all.insert(Some(loaded.id.clone()), Rc::new(renderer)));
     Ok(loaded)

@@ -4,6 +4,7 @@ use rqchart::values::{Layer, Merged};
 use rqchart::{Document, Operation, Rendered, Renderer, input};
 use rqchart_core::diagnostic::{self, Code, Correction, Diagnostic, Severity};
 use rqchart_core::features::{self, Line};
+use rqchart_core::internal::{CUSTOM, exposes_database, is_entrance};
 use rqchart_core::picture::Picture;
 use rqchart_core::summary::Summary;
 use schemars::JsonSchema;
@@ -12,6 +13,7 @@ use serde_json::Value;
 
 use super::request::{Input, ReleaseTarget};
 use super::sizes::Capacity;
+use super::written_value;
 
 /// Name of the text in findings.
 pub(super) const FILE: &str = "values.yaml";
@@ -52,6 +54,9 @@ pub(super) struct Finding {
     /// The correction that the hint proposes.
     #[serde(skip_serializing_if = "Option::is_none")]
     correction: Option<Correction>,
+    /// Whether Kubernetes would refuse an object, as far as rqchart knows its fields.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_refusal: bool,
     /// The built-in scenario that shows the problem.
     #[serde(skip_serializing_if = "Option::is_none")]
     scenario: Option<&'static str>,
@@ -110,9 +115,10 @@ fn run_merged(
     values: &Merged<'_>,
     operation: Operation,
 ) -> Result<Rendered, String> {
-    rqchart::Input { renderer, target: &release.clone().into(), values }
-        .run(operation)
-        .map_err(|error| error.to_string())
+    let input = rqchart::Input { renderer, target: &release.clone().into(), values };
+    let mut rendered = input.run(operation).map_err(|error| error.to_string())?;
+    written_value::add_paths(&mut rendered.findings, &rendered.documents, &values.values()[CUSTOM]);
+    Ok(rendered)
 }
 
 impl Preview {
@@ -143,13 +149,36 @@ pub(super) struct Linted {
     findings: Vec<Finding>,
     /// The chart's notes.
     notes: Option<String>,
+    entrances: Vec<Entrance>,
+}
+
+/// An object through which clients outside of Kubernetes connect.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+struct Entrance {
+    kind: String,
+    name: String,
+    leads_to_database: bool,
+}
+
+fn entrances(rendered: &Rendered) -> Vec<Entrance> {
+    let Some(topology) = &rendered.topology else { return Vec::new() };
+    let objects = rqchart::objects::parse(&rendered.documents).unwrap_or_default();
+    let entrance = |it: rqchart::Manifest| Entrance {
+        leads_to_database: exposes_database(&it.object, topology),
+        kind: it.kind,
+        name: it.name,
+    };
+    objects.into_iter().filter(|it| is_entrance(&it.object)).map(entrance).collect()
 }
 
 pub(super) fn lint(Input { release, text }: &Input) -> Result<Linted, String> {
     let known = render(release, text)?.findings;
-    let Rendered { findings, notes, .. } = run(release, text, Operation::Lint)?;
+    let linted = run(release, text, Operation::Lint)?;
+    let entrances = entrances(&linted);
+    let Rendered { findings, notes, .. } = linted;
     let added = findings.into_iter().filter(|finding| !known.iter().any(|it| it.diagnostic == finding.diagnostic));
-    Ok(Linted { findings: added.map(Finding::from).collect(), notes })
+    Ok(Linted { findings: added.map(Finding::from).collect(), notes, entrances })
 }
 
 impl From<Diagnostic> for Finding {
@@ -165,6 +194,9 @@ impl From<diagnostic::Finding> for Finding {
         Self {
             in_chart: finding.location.as_ref().filter(is_in_chart).map(|at| format!("{}:{}", at.source, at.line)),
             code: finding.code.name(),
+            // Kubernetes only drops a field whose feature gate is off.
+            is_refusal: finding.code == Code::KubernetesField
+                || finding.code == Code::KubernetesTooOld && !finding.message.contains("feature gate"),
             severity: match finding.severity {
                 Severity::Warning => Level::Warning,
                 Severity::Error => Level::Error,

@@ -2,11 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::internal::{exposes_database, open_entrance};
 use rqchart_core::schema;
+use rqchart_core::topology::Topology;
 use serde_json::Value;
 
 use super::checker::{Checker, ObjectFinding};
+use crate::findings::with_field;
 use crate::objects::Manifest;
 use crate::objects::views::{PodView, map};
 
@@ -35,6 +38,22 @@ impl<'a> Checker<'a> {
         for warning in warnings.into_iter().flatten() {
             let path = format!("{}{}", manifest.path, warning.path);
             self.findings.push(ObjectFinding::complete(Diagnostic { path, ..warning }.into()));
+        }
+    }
+
+    /// Compares a patched object of the database with Kubernetes' schema.
+    pub(super) fn check_patched_fields(&mut self, manifest: &Manifest) {
+        for warning in schema::lint_object(&manifest.kind, &manifest.object) {
+            let warning = Diagnostic { path: manifest.path.clone(), message: with_field(&warning), ..warning };
+            self.findings.push(ObjectFinding::complete(Finding::from(warning).about(&manifest.kind, &manifest.name)));
+        }
+    }
+
+    /// Warns if an object of a chart opens a database without users. A rule about values checks extra and patched objects.
+    pub(super) fn check_exposure(&mut self, manifest: &Manifest, topology: &Topology) {
+        if manifest.path.is_empty() && !topology.access.authenticates && exposes_database(&manifest.object, topology) {
+            let warning = open_entrance("/auth".to_owned(), &format!("the {} {}", manifest.kind, manifest.name));
+            self.findings.push(ObjectFinding::complete(warning.into()));
         }
     }
 

@@ -131,8 +131,9 @@ pub(super) fn check_fields<'t>(
         if location.is_none() {
             message.push_str(&format!(" ({})", document.template));
         }
-        Finding::from(Diagnostic { path: String::new(), location, message, ..warning })
-            .about(&manifest.kind, &manifest.name)
+        let mut finding = Finding::from(Diagnostic { path: String::new(), location, message, ..warning });
+        finding.field = Some(warning.path);
+        finding.about(&manifest.kind, &manifest.name)
     };
     warnings.into_iter().take(rqchart_core::diagnostic::MAX_FINDINGS).map(located).collect()
 }

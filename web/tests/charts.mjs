@@ -1,0 +1,86 @@
+// Charts for tests.
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { checked, RQCHART } from "./page.mjs";
+import { temporaryFolder } from "./temporary.mjs";
+
+export const SHOP = fileURLToPath(new URL("../../examples/shop-chart", import.meta.url));
+
+const head = (apiVersion, kind) => `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: { name: {{ release }}-web, namespace: {{ namespace }} }\n`;
+
+/** A chart without a schema. Its ConfigMap has all of its values. */
+export const BOOKKEEPING = {
+  "Chart.yaml": "{ name: bookkeepings, version: 10.20.30, extends: rqlite }",
+  "custom.schema.json": "{}",
+  "values.yaml": `podLabels: { team: books }
+custom:
+  nameOverride: ""
+  # -- (int) Number of **pods**, see [scaling](https://books.test/scale).
+  # @default -- one
+  replicas: 1
+  debug: false # Logs each request
+  image:
+    ## @param image.repository Name of the image
+    ##
+    repository: books/web
+    tag: 1.2
+  podLabels: { tier: web, zone: a }
+  resources: {}
+  #  limits:
+  #    cpu: 100m
+  greeting: hello
+  adminPassword: change-me
+  existingSecret: ""
+  nodePort:
+  aliases: []
+    # - books.test
+  env:
+    - { name: API_TOKEN, value: t0ken }
+  mixed: [a, { b: c }]
+  ids: [12345678901234567891]
+  ingress:
+    enabled: false
+    backend: web
+    hosts: [books.test]
+`,
+  "templates/app-config.yaml.tera": `${head("v1", "ConfigMap")}data:\n  all: {{ custom | toJson | b64enc }}\n`,
+  "templates/app-service.yaml.tera": `${head("v1", "Service")}spec: { selector: {{ chart.selector }}, ports: [{ name: http, port: 80 }] }\n`,
+  "templates/app-deployment.yaml.tera": `${head("apps/v1", "Deployment")}spec:
+  replicas: {{ custom.replicas | default(value=1) }}
+  selector: { matchLabels: {{ chart.selector }} }
+  template:
+    metadata: { labels: {{ chart.labels }} }
+    spec:
+      containers:
+        - name: web
+          image: {{ custom.image.repository }}:{{ custom.image.tag }}
+          ports: [{ containerPort: 80 }]
+`,
+  "templates/app-ingress.yaml.tera": `{#- when: custom.ingress.enabled -#}\n${head("networking.k8s.io/v1", "Ingress")}spec:
+  defaultBackend: { service: { name: {{ names.client if custom.ingress.backend == "db" else release ~ "-web" }}, port: { name: http } } }
+  rules:
+  {%- for host in custom.ingress.hosts %}
+    - host: {{ host }}
+  {%- endfor %}
+`,
+};
+
+/** Packs a chart's folder, or its files. Returns the path of the package. */
+export function pack(chart) {
+  const folder = temporaryFolder();
+  for (const [path, text] of Object.entries(typeof chart === "string" ? {} : chart)) {
+    mkdirSync(dirname(join(folder, "chart", path)), { recursive: true });
+    writeFileSync(join(folder, "chart", path), text);
+  }
+  spawnSync(RQCHART, ["package", "--chart", typeof chart === "string" ? chart : "chart"], { cwd: folder });
+  return join(folder, readdirSync(folder).find((name) => name.endsWith(".tgz")));
+}
+
+export async function importChart(page, archive) {
+  await page.getByRole("button", { name: "Import", exact: true }).click();
+  await page.getByLabel("Choose a file").setInputFiles(archive);
+  await page.getByText("Your values are now for the chart").waitFor();
+  await checked(page);
+}
