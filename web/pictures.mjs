@@ -1,5 +1,6 @@
 // Takes the screenshots in docs/ of the built page. Usage: npm --prefix web run pictures
 import { fileURLToPath } from "node:url";
+import { importChart, pack, SHOP } from "./tests/charts.mjs";
 import { begin, confirmRunning, DEVICES, end, importValues, open, show, skip } from "./tests/page.mjs";
 
 const SCENARIO = `name: mine
@@ -16,6 +17,11 @@ const PICTURES = {
     await page.getByRole("radio", { name: "Production" }).check();
     await page.getByLabel("Bucket", { exact: true }).fill("company-backups");
     await page.locator("#settings-panel").evaluate((panel) => panel.scrollTo(0, 0));
+  },
+  chart: async (page) => {
+    await importChart(page, pack(SHOP));
+    await page.getByRole("button", { name: "Close" }).click();
+    await page.getByLabel("shop › Image", { exact: true }).fill("registry.company.test/shop:1.4.0");
   },
   install: async (page) => {
     await PICTURES.page(page);
@@ -53,7 +59,7 @@ const PICTURES = {
     await page.getByRole("button", { name: "Result" }).click();
   },
 };
-const HOW = { page: { isNew: true }, install: { isNew: true }, change: { isNew: true }, manifests: { colorScheme: "dark" }, phone: { ...PHONE, isNew: true } };
+const HOW = { page: { isNew: true }, chart: { isNew: true }, install: { isNew: true }, change: { isNew: true }, manifests: { colorScheme: "dark" }, phone: { ...PHONE, isNew: true } };
 
 if (skip) throw new Error(skip);
 await begin();
@@ -62,7 +68,7 @@ for (const [name, take] of Object.entries(PICTURES)) {
   await take(page);
   // On a phone the findings are hidden while the result is open.
   await page.locator('.findings[aria-busy="false"]').waitFor({ state: "attached" });
-  await page.waitForTimeout(500);
+  await page.waitForTimeout(2500);
   await page.screenshot({ path: fileURLToPath(new URL(`../docs/${name}.png`, import.meta.url)) });
   await context.close();
 }

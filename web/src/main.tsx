@@ -1,5 +1,6 @@
 import { render } from "preact";
 import { startEngine } from "./engine/client.ts";
+import { needsOrigins } from "./form/visible.ts";
 import { keepOffline } from "./offline/register.ts";
 import { acceptDroppedFiles } from "./share/drop.ts";
 import { followAddress } from "./share/link.ts";
@@ -13,14 +14,13 @@ import { followOrigins } from "./state/origins.ts";
 import { followPlan } from "./state/plan.ts";
 import { followRequirements } from "./state/readiness.ts";
 import { followDraft } from "./state/results.ts";
-import { needsOrigins } from "./state/views.ts";
 
 startEngine();
 void loadAbout();
 void loadCharts();
 followDraft();
-followOrigins(needsOrigins);
 followLint();
+followOrigins(needsOrigins);
 followRequirements();
 followPlan();
 followAddress();

@@ -415,6 +415,7 @@ export const TEXT = {
     inLink: "The link names the chart, but doesn’t contain it. Send its package too, unless this page’s host has it.",
     omitted: "Links also lack the texts among the chart’s own values, because any of them may be a password. Without them, the chart’s defaults apply.",
     setLater: "Set these in the form:",
+    fixedKey: "The chart sets this key of the database. You can change its value, but only the chart can remove or rename it.",
     otherKeys: "Other keys:",
     noValues: "This chart has no values of its own.",
     allValues: (count: number, name: string): string => `Show all ${plural(count, "value", "values")} of ${name}`,

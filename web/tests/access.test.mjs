@@ -18,8 +18,8 @@ const open = async (page, tab) => {
 };
 const openAllSettings = async (page) => {
   await page.getByRole("radio", { name: "All", exact: true }).check();
-  const closed = page.locator(".group:not([open]) > summary");
-  while ((await closed.count()) > 0) await closed.first().click();
+  await page.locator(".group:not([open]) > summary").evaluateAll((all) => all.forEach((summary) => summary.click()));
+  await expectCount(page.locator(".group > summary:only-child"), 0);
 };
 
 test("the keyboard reaches everything", async (page) => {

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { BOOKKEEPING, pack } from "./charts.mjs";
 import { RQCHART } from "./page.mjs";
-import { page, skip as withoutEngine } from "./state.mjs";
+import { call, page, skip as withoutEngine } from "./state.mjs";
 
 const skip = withoutEngine || (RQCHART === undefined && "skipped: the program is not built");
 const pathsOf = (settings) => settings.map(({ path }) => path.replace("/custom/", ""));
@@ -45,6 +45,14 @@ describe("the form", { skip }, () => {
     assert.deepEqual(pathsOf(page.essentialsOf(root)), ["c", "b"]);
   });
 
+  it("asks for a required key without a value, and doesn't divide a default that only the schema has", async () => {
+    const schema = { required: ["nodePort"], properties: { nodePort: { type: "integer" }, probe: { default: { a: 1, b: 2 } } } };
+    const chart = await page.importChart(readFileSync(pack({ ...BOOKKEEPING, "custom.schema.json": JSON.stringify(schema) })));
+    const [root] = page.readOwnSettings(chart, "custom");
+    assert.equal(page.essentialsOf(root)[0].key, "nodePort");
+    assert.equal(root.children.at(-1).kind, "any");
+  });
+
   it("finds a value together with its switch", async () => {
     await open();
     page.settingsQuery.value = "custom.ingress.hosts";
@@ -68,19 +76,34 @@ describe("the form", { skip }, () => {
 });
 
 describe("an edit", { skip }, () => {
-  it("renames a default's key and back, also of a setting", async () => {
+  it("renames a default's key and back", async () => {
     await open("custom:\n  podLabels:\n    tier: mine # why\n");
     assert.deepEqual(await change("/custom/podLabels", "/role", "mine", "tier"), { role: "mine", zone: "a" });
     assert.equal(page.text.value, "custom:\n  podLabels:\n    role: mine # why\n    tier: null\n");
     assert.deepEqual(await change("/custom/podLabels", "/tier", "mine", "role"), { tier: "mine", zone: "a" });
-    assert.deepEqual(await change("/podLabels", "/0", "books", "team"), { 0: "books" });
-    assert.ok(!page.files.value.some(({ text }) => text.includes("team:")));
+    await open();
+    assert.deepEqual(await change("/custom/podLabels", "/0", "web", "tier"), { 0: "web", zone: "a" });
+  });
+
+  it("is refused if only the chart can make it", async () => {
+    await open();
+    assert.deepEqual(await change("/podLabels", "/squad", "books", "team"), { team: "books" });
+    assert.match(page.editError.value, /only the chart can remove or rename it/);
   });
 
   it("removes the last key of a default, and a reset restores it", async () => {
     await open();
-    assert.deepEqual(await change("/podLabels", "/team", undefined), {});
-    assert.deepEqual(await change("/podLabels", "", undefined), { team: "books" });
+    await change("/custom/podLabels", "/tier", undefined);
+    assert.deepEqual(await change("/custom/podLabels", "/zone", undefined), {});
+    assert.deepEqual(await change("/custom/podLabels", "", undefined), { tier: "web", zone: "a" });
+  });
+
+  it("that is refused ends its step, so that a moved value isn't lost", async () => {
+    await open("custom: { a: &a { b: 1 }, c: *a, d: 2 }");
+    page.editTogether([{ path: "/custom/a/d", value: 2 }, { path: "/custom/d", value: undefined }]);
+    await page.whenChecked();
+    assert.equal(page.values.value.custom.d, 2);
+    assert.match(page.editError.value, /alias/);
   });
 
   it("is refused if it would round a number", async () => {
@@ -97,6 +120,12 @@ it("only a new release gets the chart's name", { skip }, async () => {
     assert.equal(page.release.value.name, name);
   }
   assert.deepEqual(["My.Shop", "httpbin", "2fa"].map((name) => page.releaseNameFor({ name })), ["my-shop", "rqlite", "rqlite"]);
+});
+
+it("a field that Kubernetes doesn't have yet is refused, but not one behind a feature gate", { skip }, () => {
+  const text = "extraContainers: [{ name: a, image: a, lifecycle: { stopSignal: SIGINT } }]";
+  const findingFor = (kubeVersion) => call("preview", { release: { name: "a", namespace: "a", kubeVersion }, text }).findings.find(({ code }) => code === "kubernetes-too-old");
+  assert.deepEqual(["1.32", "1.33"].map((version) => findingFor(version).isRefusal), [true, undefined]);
 });
 
 const HOST = { hosts: [{ host: "db.company.test" }] };

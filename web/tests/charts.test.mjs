@@ -42,7 +42,10 @@ const ALL_FIELDS = {
 
 /** Compares the page's manifests and findings with those of the program, and returns the manifests. */
 async function expectSameAsProgram(page, archive) {
+  // The findings of `lint` and the notes move the buttons.
+  await expectText(page.locator(".readiness"), /ready/i);
   await showOtherFiles(page);
+  await page.locator('.install[aria-busy="false"]').waitFor();
   const [values, manifests] = [await (await downloadBy(page, "values.yaml")).path(), await (await downloadBy(page, "Manifests, one file")).path()];
   const flags = [await page.getByLabel("Release name").inputValue(), "--chart", archive, "--values", values];
   const expected = execFileSync(RQCHART, ["template", ...flags], { encoding: "utf8", stdio: "pipe" });
@@ -65,7 +68,7 @@ test("the example chart has a form, the program's result, and its own steps", as
   await page.locator(".line", { hasText: 'INTERVAL: "7"' }).click();
   await page.locator(".origins").getByRole("button", { name: "custom.interval" }).waitFor();
   await expectSameAsProgram(page, archive);
-  for (const text of ["rqchart apply shop --namespace default --chart shop-1.0.0.tgz", "pre-install: Job/shop-migration", "kubectl logs deployment/shop-rqlite-app"]) {
+  for (const text of ["rqchart apply shop --namespace default --chart shop-1.0.0.tgz", "pre-install: Job/shop-migration", "kubectl logs deployment/shop-app"]) {
     await page.locator(".install").getByText(text).waitFor();
   }
   assert.equal(await page.getByLabel("Application’s user").inputValue(), "shop");
@@ -79,6 +82,7 @@ test("each kind of field is edited, and the chart's texts stay text", async (pag
   await importChart(page, archive);
   await show(page, "All settings");
   await fieldOf(page, "/custom/text").fill("no");
+  await fieldOf(page, "/custom/ratio").clear();
   await fieldOf(page, "/custom/ratio").pressSequentially("1.05");
   await page.getByLabel('all › Web › A"b', { exact: true }).fill("x");
   await page.getByRole("switch", { name: "all › On" }).check();

@@ -159,10 +159,13 @@ describe("values", () => {
     const warning = page.getByText("This browser can’t store your values");
     await show(page, "values.yaml");
     await page.locator(".cm-content").click();
-    await page.keyboard.insertText(`# ${"x".repeat(10_000_000)}\n`);
+    // A paste into the empty editor would be an import.
+    await page.keyboard.type("#");
+    await page.evaluate(() => navigator.clipboard.writeText(`# ${"x".repeat(10_000_000)}\n`));
+    await page.keyboard.press("Control+v");
     await warning.waitFor();
     await page.keyboard.press("Control+z");
     await warning.waitFor({ state: "detached" });
-    await expectValues(page, "");
+    await expectValues(page, "#");
   });
 });

@@ -6,8 +6,6 @@ import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { after, before, it } from "node:test";
 import { fileURLToPath } from "node:url";
-import { AxeBuilder } from "@axe-core/playwright";
-import { chromium } from "playwright-core";
 import { serve } from "./serve.mjs";
 import { borrowTab } from "./tab-pool.mjs";
 
@@ -49,6 +47,7 @@ let server;
 export async function begin({ host = () => serve(DIST) } = {}) {
   if (skip) return;
   server = await host();
+  const { chromium } = await import("playwright-core");
   browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox"] });
 }
 
@@ -94,7 +93,9 @@ export async function open({ hash = "", before: script, isReady = true, isNew = 
   watch(page, problems);
   if (script !== undefined) await page.addInitScript(script);
   if (isReady) {
-    await page.goto(server.url + hash);
+    // `ready` would click its way there.
+    const view = isNew ? "" : options.viewport === undefined ? "?view=form,diagram" : "?view=form";
+    await page.goto(server.url + (hash || view));
     await (isNew ? loaded(page) : ready(page));
   }
   return { page, context, url: server.url, problems, close: giveBack };
@@ -114,6 +115,7 @@ export function test(name, run, options = {}) {
       assert.deepEqual(opened.problems.filter((text) => !isExpected(text)), []);
       if (expectedProblems !== undefined) assert.ok(opened.problems.some(isExpected), `nothing matches ${expectedProblems}`);
     } catch (error) {
+      await screenshot(opened.page, `failed-${name.replace(/\W+/g, "-")}`).catch(() => null);
       await opened.close({ hasFailed: true });
       throw error;
     }
@@ -172,7 +174,7 @@ export async function openTab(context, url) {
 }
 
 /** Opens a tab of the page. */
-export const show = (page, tab) => page.getByRole("tab", { name: tab, exact: true }).click();
+export const show = (page, tab) => page.locator(".tabs").getByRole("tab", { name: tab, exact: true }).click();
 
 export const expectTab = (page, tab) => page.getByRole("tab", { name: tab, exact: true, selected: true }).waitFor();
 /** Opens a half of the page, where only one is visible. */
@@ -235,15 +237,21 @@ export async function expectValues(page, expected) {
 
 /** Imports values through the dialog, and says that they are for a new cluster, unless `isNew` is false. */
 export async function importValues(page, text, { isNew = true } = {}) {
-  await page.getByRole("button", { name: "Import" }).click();
-  // Playwright's `fill` inserts the text like typing, which takes minutes for 2,000 lines. Pasting is as fast as this.
-  await page.getByRole("textbox", { name: "Text", exact: true }).evaluate((field, value) => {
+  // Most tests begin with this, so all steps run in the page. Playwright's `fill` would take minutes for 2,000 lines.
+  await page.locator('header [aria-label="Import"]').evaluate(async (opener, [value, answers]) => {
+    const buttons = document.getElementsByTagName("button");
+    const press = (name) => [...buttons].find((button) => button.textContent === name)?.click();
+    opener.focus();
+    opener.click();
+    while (document.querySelector("dialog[open]") === null) await new Promise(requestAnimationFrame);
+    const field = document.querySelector("dialog textarea");
     field.value = value;
     field.dispatchEvent(new Event("input", { bubbles: true }));
-  }, text);
-  await page.getByRole("button", { name: "Use these values" }).click();
-  await page.getByRole("dialog").waitFor({ state: "detached" });
-  if (isNew) await page.locator(".cluster-bar button", { hasText: "No, it is new" }).evaluateAll(([button]) => button?.click());
+    await new Promise(requestAnimationFrame);
+    press("Use these values");
+    while (document.querySelector("dialog") !== null) await new Promise(requestAnimationFrame);
+    if (answers) press("No, it is new");
+  }, [text, isNew]);
   await checked(page);
 }
 
@@ -348,6 +356,7 @@ export async function screenshot(page, name) {
 
 /** Checks the visible page with axe for barriers that the WCAG name. */
 export async function expectNoBarriers(page) {
+  const { AxeBuilder } = await import("@axe-core/playwright");
   const runOnly = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
   // axe only checks these if it is asked to.
   const rules = { "target-size": { enabled: true }, "label-content-name-mismatch": { enabled: true } };

@@ -1,4 +1,5 @@
 // Tabs that tests use again, because a new context needs new processes, which load and compile the engine again.
+import { readdirSync } from "node:fs";
 
 /** The methods whose effects outlast a visit, by their owners. After a call of one, the context is closed. */
 const lastingMethods = ({ context, page }) => [
@@ -9,6 +10,18 @@ const lastingMethods = ({ context, page }) => [
 
 /** The tabs that no test uses now, by the options of their contexts. */
 const idle = new Map();
+
+const ENGINE = /^engine_bg.*\.wasm$/;
+
+/** Opens a window in the tab's process that holds the engine. V8 then keeps its machine code from one visit to the next. */
+async function keepEngine({ page }) {
+  const engine = readdirSync(new URL("../dist/assets", import.meta.url)).find((name) => ENGINE.test(name));
+  const [keeper] = await Promise.all([page.waitForEvent("popup"), page.evaluate(() => void open(location.href))]);
+  await keeper.evaluate(async (name) => {
+    globalThis.engine = await WebAssembly.compileStreaming(fetch(`assets/${name}`));
+  }, engine);
+  return keeper;
+}
 
 async function create(browser, options) {
   const context = await browser.newContext(options);
@@ -36,6 +49,7 @@ export async function borrowTab(browser, url, items, { viewport, ...options }) {
   // The page stores its state when it is left. This file has the same storage, and no script.
   const restUrl = `${url}icon.svg`;
   if (page.url() !== restUrl) await page.goto(restUrl);
+  if (tab.isReusable) tab.keeper ??= await keepEngine(tab);
   await page.setViewportSize(viewport);
   await page.mouse.move(0, 0);
   await devtools.send("Page.resetNavigationHistory");
@@ -49,7 +63,7 @@ export async function borrowTab(browser, url, items, { viewport, ...options }) {
       await context.close();
       return;
     }
-    await Promise.all(context.pages().filter((other) => other !== page).map((other) => other.close()));
+    await Promise.all(context.pages().filter((other) => other !== page && other !== tab.keeper).map((other) => other.close()));
     for (const event of ["console", "pageerror", "request", "dialog"]) page.removeAllListeners(event);
     context.removeAllListeners("page");
     await page.goto(restUrl);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe } from "node:test";
 import {
   allAnswered, checked, drawn, dropFile, expectCount, expectFocus, expectText, expectValue, expectValues, fieldOf, findings, holdAnswers,
-  holdRequests, importValues, openFindings, replicas, searchField, show, test, useBrowser,
+  holdRequests, importValues, openFindings, ready, replicas, searchField, show, test, useBrowser,
 } from "./page.mjs";
 
 useBrowser();

@@ -1,6 +1,6 @@
 // Calls to the engine: the only way in which the page reaches the Rust code.
 //
-// Two workers run the same wasm file, so that typing never waits for a simulation, a plan or a download.
+// Several workers run the same wasm file, so that typing never waits for a simulation, a plan or a download.
 import type { Call, CallReply, Calls, Start } from "./calls.ts";
 import { Unavailable } from "./errors.ts";
 import { crash, engineState, hasNoEngine } from "./status.ts";
@@ -35,6 +35,13 @@ const fastQueue = new WorkerQueue(
   },
 );
 const slowQueue = new WorkerQueue(createWorker);
+/** For a chart with hundreds of values, origins take many seconds. Findings and downloads must not wait for them. */
+const originsQueue = new WorkerQueue(createWorker);
+
+function queueFor(call: Call): WorkerQueue {
+  if (call === "origins" && chartRequests.length > 0) return originsQueue;
+  return FAST.has(call) ? fastQueue : slowQueue;
+}
 
 export function startEngine(): void {
   if (typeof WebAssembly !== "object" || typeof Worker !== "function") engineState.value = "unsupported";
@@ -44,7 +51,7 @@ export function startEngine(): void {
 /** Calls the engine in a worker. */
 export async function ask<C extends Call>(call: C, request: Calls[C][0]): Promise<Calls[C][1]> {
   if (hasNoEngine.value) throw new Unavailable();
-  return (FAST.has(call) ? fastQueue : slowQueue).ask(call, JSON.stringify(request));
+  return queueFor(call).ask(call, JSON.stringify(request));
 }
 
 /** Loads the package of a chart, given as base64, into all workers. */

@@ -67,17 +67,15 @@ export class WorkerQueue {
     if (LATEST_ONLY.has(pending.call)) {
       for (const earlier of this.#waiting) if (earlier.call === pending.call) earlier.reject(new Superseded());
       this.#waiting = this.#waiting.filter((other) => other.call !== pending.call);
-      if (this.#current?.call === pending.call) this.#limitWait(this.#current, MAX_WAIT);
+      if (this.#current?.call === pending.call) this.#limitWait(this.#current);
     }
-    // Each draft is linted first, so these origins are those of an earlier one. For a large chart they take many seconds.
-    if (pending.call === "lint" && this.#current?.call === "origins") this.#limitWait(this.#current, runsChart(pending) ? 0 : MAX_WAIT);
     this.#waiting.push(pending);
     this.#sendNext();
   }
 
   /** Restarts the worker if a superseded call takes too long. */
-  #limitWait(superseded: PendingCall, limit: number): void {
-    const remaining = superseded.sentAt + limit - performance.now();
+  #limitWait(superseded: PendingCall): void {
+    const remaining = superseded.sentAt + MAX_WAIT - performance.now();
     setTimeout(() => {
       if (this.#current === superseded) this.#restart(new Superseded());
     }, remaining);

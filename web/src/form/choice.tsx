@@ -41,7 +41,7 @@ export function Choice(props: ValueProps) {
   const isKnown = selected === "" || options.some((option) => option.value === selected);
   /** "Not set" removes the setting, unless its default isn't null: then only null means "not set". */
   const unset = type.nullable && (type.default ?? null) !== null ? null : undefined;
-  const select = (option: string): void => change("", option === "" ? unset : (options.find((one) => one.value === option)?.json ?? option));
+  const select = (option: string): void => change("", options.find((one) => one.value === option)?.json ?? (option === "" ? unset : option));
   const description = options.find((option) => option.value === selected)?.description;
   // As in `Switch`.
   void fieldResets.value;
@@ -57,7 +57,7 @@ export function Choice(props: ValueProps) {
           {options.map((option) => (
             <label key={option.value} title={option.description}>
               <input type="radio" name={id} checked={option.value === selected} onChange={() => select(option.value)} />
-              <span>{option.value}</span>
+              <span>{option.value || TEXT.form.unset}</span>
             </label>
           ))}
         </div>

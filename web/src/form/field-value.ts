@@ -2,10 +2,11 @@
 import { ask } from "../engine/client.ts";
 import type { Json } from "../engine/types.ts";
 import { text } from "../state/draft.ts";
-import { edit, editTogether } from "../state/edits.ts";
+import { edit, editTogether, refuse } from "../state/edits.ts";
 import { type Edit, isSet, parentOf, valueAt } from "../state/json.ts";
 import { allValues, values, whenChecked } from "../state/results.ts";
 import { showLine } from "../state/views.ts";
+import { TEXT } from "../text.ts";
 import { editsOverChart } from "./over-chart.ts";
 import type { Setting } from "./schema.ts";
 
@@ -27,7 +28,10 @@ export function changeField(setting: Setting, change: Edit): void {
   const isReset = change.path === setting.path && change.value === undefined;
   const isMerged = setting.kind === "map" ? !isReset : isInList(setting);
   const edits = isMerged ? editsOverChart(change) : [change];
-  if (edits.length > 1) editTogether(edits);
+  // Only null could remove a key of the chart, and most maps of settings don't take it.
+  const isImpossible = setting.kind === "map" && !setting.isOwn && setting.item?.nullable === false && edits.some(({ value }) => value === null);
+  if (isImpossible) refuse(new Error(TEXT.chart.fixedKey));
+  else if (edits.length > 1) editTogether(edits);
   else edits.forEach(edit);
 }
 

@@ -7,7 +7,7 @@ import { dotted, type Edit, isWithin, keysOf, pointer, valueAt } from "../state/
 import { latestOrigins } from "../state/origins.ts";
 import { findings, values } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
-import { highlightedSetting, needsOrigins, resultTab, showFinding, showLinesOf } from "../state/views.ts";
+import { highlightedSetting, resultTab, showFinding, showLinesOf } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Prose, splitFirstSentence } from "../ui/prose.tsx";
@@ -16,7 +16,7 @@ import { FindingAction } from "./finding-action.tsx";
 import { formatPublic, type Setting } from "./schema.ts";
 import { ValueEditor } from "./value.tsx";
 import type { Change } from "./value-props.ts";
-import { focusedSettings } from "./visible.ts";
+import { focusedSettings, lineCounters, needsOrigins } from "./visible.ts";
 
 interface FindingsAtProps {
   path: string;
@@ -216,6 +216,12 @@ const lineCounts = computed<ReadonlyMap<string, number>>(() => {
 /** A button that shows the lines that a setting makes. */
 function LineCount({ path }: { path: string }) {
   const count = useComputed(() => lineCounts.value.get(path) ?? 0);
+  useEffect(() => {
+    lineCounters.value += 1;
+    return () => {
+      lineCounters.value -= 1;
+    };
+  }, []);
   if (count.value === 0) return null;
   return (
     <button type="button" class="quiet" onClick={() => showLinesOf(path)}>

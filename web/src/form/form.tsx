@@ -2,12 +2,12 @@
 import { computed } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { chart } from "../state/chart.ts";
-import { editError } from "../state/edits.ts";
 import { isWithin, parentOf } from "../state/json.ts";
 import { hasSyntaxError } from "../state/results.ts";
 import { settingsQuery, showLine, targetSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
+import { EditError } from "./edit-error.tsx";
 import { Examples } from "./examples.tsx";
 import { GroupSection, openGroupsOf, OwnValues } from "./groups.tsx";
 import { changedOnly, fields, groups, isFiltered, isSearchingManifests, ownGroup, showAll, sortBySearch, visibleSettings } from "./visible.ts";
@@ -88,11 +88,7 @@ function Tools({ scrollToTop }: { scrollToTop: () => void }) {
         {TEXT.form.changedOnly}
       </label>
       {hasSyntaxError.value && <p class="banner warning">{TEXT.form.syntaxError}</p>}
-      {editError.value !== null && (
-        <p class="banner error" role="alert">
-          {editError.value}
-        </p>
-      )}
+      <EditError />
     </div>
   );
 }

@@ -59,7 +59,7 @@ export function editsOverChart(change: Edit): Edit[] {
   if (chartListAround(path) !== "") return [overChart(change)];
   const edits = typeof from === "string" ? renaming(change, from) : [{ ...change, value: replacing(path, value) }];
   const parent = parentOf(path);
-  const isNewMap = isObject(valueAt(chartValues.peek(), parent)) && !isObject(valueAt(values.peek(), parent));
   // For the key `0` the engine would begin a list.
-  return isNewMap && path.endsWith("/0") ? [{ path: parent, value: {} }, ...edits] : edits;
+  const isFirstZero = path.endsWith("/0") && isEqual(valueAt(values.peek(), parent) ?? {}, {});
+  return isFirstZero ? edits.with(0, { path: parent, value: { 0: edits[0]?.value ?? null } }) : edits;
 }

@@ -6,7 +6,7 @@ import { chart, chartValues, CUSTOM } from "../state/chart.ts";
 import { isObject, isSet, isWithin, keysOf, parentOf } from "../state/json.ts";
 import { areOriginsCurrent, origins } from "../state/origins.ts";
 import { fileKey, files, findings, values } from "../state/results.ts";
-import { needsOrigins, settingsQuery } from "../state/views.ts";
+import { isTracingLines, settingsQuery } from "../state/views.ts";
 import { type Group, sectionOf } from "./own/sections.ts";
 import { leaves, readOwnSettings, readSettings, type Setting, type ValueType } from "./schema.ts";
 
@@ -67,7 +67,7 @@ export const visibleSettings = computedSet(() => [...filterSettings(), ...focuse
 
 function filterSettings(): Iterable<Setting> {
   if (searchWords.value.length > 0) {
-    const found = fields.value.filter((setting) => matches(setting.allWords));
+    const found = foundByWords.value;
     return found.length > 0 ? withSwitches(found) : findInManifests(settingsQuery.value);
   }
   if (changedOnly.value) return changedSettings.value;
@@ -93,6 +93,12 @@ const contains = (text: string, word: string): boolean =>
 /** Whether a text contains all words of the search. Flags are also found without their hyphens. */
 const matches = (text: string): boolean =>
   searchWords.value.every((word) => [word, word.replaceAll("-", "")].some((spelling) => contains(text, spelling)));
+
+const foundByWords = computed(() => fields.value.filter((setting) => matches(setting.allWords)));
+/** How many fields show the number of their lines. */
+export const lineCounters = signal(0);
+/** Whether the page needs to know which setting made which line. That takes about a second of work after each change. */
+export const needsOrigins = computed(() => isTracingLines.value || (searchWords.value.length > 0 && (foundByWords.value.length === 0 || lineCounters.value > 0)));
 
 /** Whether the search must wait until the engine knows which setting makes which line. */
 export const isSearchingManifests = computed(() => needsOrigins.value && !areOriginsCurrent.value && !hasNoEngine.value);

@@ -1,6 +1,7 @@
 // The quick start: a few questions and switches for those who don't know the settings yet.
 import { useComputed } from "@preact/signals";
 import { showRunningCluster } from "../changes/open.ts";
+import { EditError } from "../form/edit-error.tsx";
 import { Field, FindingList } from "../form/field.tsx";
 import { focusedSettings, settingAt } from "../form/visible.ts";
 import { chart } from "../state/chart.ts";
@@ -30,6 +31,7 @@ const DISK = { [DISK_SIZE]: TEXT.start.data.disk };
 export function Start() {
   return (
     <div class="start">
+      <EditError />
       <Introduction />
       {chart.value !== null && (
         <>

@@ -36,7 +36,8 @@ function accept(before: Draft, { text, preview }: Edited, { path, value, from, u
   setDraft(after, { field: undoStep ?? (from === undefined ? `form:${path}` : ""), time });
 }
 
-function refuse(error: unknown): void {
+/** Reports an edit that can't be made, and shows the values again. */
+export function refuse(error: unknown): void {
   refusal.value = { draft: draft.peek(), message: messageOf(error) };
   fieldResets.value += 1;
 }
@@ -81,7 +82,7 @@ function enqueue(change: Edit, time: number): void {
     });
   const work = async (): Promise<void> => {
     try {
-      for (;;) {
+      while (pendingEdits.peek().includes(change)) {
         const before = draft.peek();
         const answer = await askEdit(before, change);
         // If the user changed the text meanwhile, the edit is made again in the new text.
@@ -90,7 +91,11 @@ function enqueue(change: Edit, time: number): void {
         return;
       }
     } catch (error) {
-      finish(() => refuse(error));
+      finish(() => {
+        refuse(error);
+        // The rest of the step could remove a value that this edit should have moved.
+        if (change.undoStep !== undefined) pendingEdits.value = pendingEdits.value.filter(({ undoStep }) => undoStep !== change.undoStep);
+      });
     }
   };
   pendingEdits.value = [...pendingEdits.value, change];

@@ -31,6 +31,8 @@ export async function lint(now: Draft): Promise<void> {
 export function followLint(): void {
   effect(() => {
     const now = checkedDraft.value;
+    // Errors remove the findings, so a draft that undo brings back needs them again.
+    if (isOutdated.value) lastLint.value = null;
     return now === null || isOutdated.value ? undefined : afterPause(() => void lint(now), { isLong: true });
   });
 }

@@ -4,9 +4,8 @@ import { ask } from "../engine/client.ts";
 import { Superseded } from "../engine/errors.ts";
 import type { Origins } from "../engine/types.ts";
 import type { Draft } from "./draft.ts";
-import { lintState } from "./lint.ts";
 import { afterPause } from "./pause.ts";
-import { isOutdated, renderedDraft } from "./results.ts";
+import { renderedDraft } from "./results.ts";
 
 const latest = signal<{ draft: Draft; origins: Origins | null } | null>(null);
 /** The origins that were determined last, maybe for an earlier draft. They are good enough to count lines. */
@@ -21,8 +20,6 @@ export function followOrigins(areNeeded: ReadonlySignal<boolean>): void {
   effect(() => {
     const now = renderedDraft.value;
     if (!areNeeded.value || now === null || now === latest.peek()?.draft) return undefined;
-    // Both use the same worker, and the findings matter more.
-    if (lintState.value === "pending" && !isOutdated.value) return undefined;
     const work = (): void => {
       ask("origins", now).then(
         (answer) => {
@@ -33,6 +30,6 @@ export function followOrigins(areNeeded: ReadonlySignal<boolean>): void {
         },
       );
     };
-    return afterPause(work);
+    return afterPause(work, { isLong: true });
   });
 }

@@ -35,10 +35,8 @@ export const targetSetting = signal<Target | null>(null);
 export const highlightedSetting = signal<string | null>(null);
 /** Whether the manifests show the settings of a line or an object. */
 export const showsOrigins = signal(false);
-/** Whether the page needs to know which setting made which line. That takes about a second of work after each change. */
-export const needsOrigins = computed(
-  () => (resultTab.value === "manifests" && (showsOrigins.value || highlightedSetting.value !== null)) || settingsQuery.value.trim() !== "",
-);
+/** Whether the manifests need to know which setting made which line. */
+export const isTracingLines = computed(() => resultTab.value === "manifests" && (showsOrigins.value || highlightedSetting.value !== null));
 
 /** Opens a tab of the settings. This is one step in the browser's history. */
 export function showSettings(tab: SettingsTab): void {

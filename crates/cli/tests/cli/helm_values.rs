@@ -145,3 +145,17 @@ fn the_nearest_alternative_names_the_mistake() {
         assert!(report.contains(expected), "{report}");
     }
 }
+
+#[test]
+fn only_lint_warns_of_a_refused_patch_and_of_a_chart_that_exposes_the_database() {
+    let workdir = with_data("a: b");
+    let ingress = "apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: { name: web, namespace: {{ namespace }} }
+spec: { defaultBackend: { service: { name: {{ names.client }}, port: { name: http } } } }";
+    workdir.write("shop/templates/app-config.yaml.tera", ingress);
+    let values = "patches: [{ kind: StatefulSet, merge: { spec: { minReadySecond: 1 } } }]";
+    assert_snapshot!(lint(&workdir, values), @"");
+    workdir.run("rqchart template --strict --chart shop -f v.yaml").success();
+    assert_snapshot!(lint(&workdir, "auth: { existingSecret: users }"), @"");
+}

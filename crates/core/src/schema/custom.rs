@@ -164,7 +164,9 @@ fn add_defaults(schema: &mut Value, default: Option<&Value>, is_partial: bool) {
     let mut optional = Vec::new();
     for (key, field) in keywords.get_mut("properties").and_then(Value::as_object_mut).into_iter().flatten() {
         add_defaults(field, default.and_then(|it| it.get(key)), is_partial);
-        optional.extend(field.get("default").map(|_| Value::from(key.as_str())));
+        if field.get("default").is_some_and(|default| !default.is_null() || allows_null(field)) {
+            optional.push(Value::from(key.as_str()));
+        }
     }
     if let Some(Value::Array(required)) = keywords.get_mut("required") {
         required.retain(|key| !is_partial && !optional.contains(key));

@@ -75,6 +75,8 @@ export function completionFor(chart: OwnChart): Completion {
   return (schema, path) => {
     const key = path.at(-1) ?? "";
     const samples = samplesAt(chart.values, path);
+    // The schema's default isn't merged with the values, so a field for one of its keys would remove the others.
+    const isIndivisible = path.length > 1 && samples.length === 0 && Object.keys(objectOf(schema["default"])).length > 0;
     if (samples.length === 0 && schema["default"] !== undefined && schema["default"] !== null) samples.push(schema["default"]);
     const comments = allComments.get(pointer(path));
     const isMapping = path.length === 1 || ["properties", "additionalProperties", "patternProperties"].some((keyword) => keyword in schema);
@@ -88,6 +90,7 @@ export function completionFor(chart: OwnChart): Completion {
       writeOnly: schema["writeOnly"] ?? (types.includes("string") && isSecretName(path.slice(1).join("."))),
       ...(types.includes("array") && completeList(schema, samples, comments)),
       ...(types.includes("object") && completeObject(schema, samples.filter(isObject), path)),
+      ...(isIndivisible && { properties: {} }),
     };
   };
 }
