@@ -50,6 +50,8 @@ describe("the form", { skip }, () => {
     const chart = await page.importChart(readFileSync(pack({ ...BOOKKEEPING, "custom.schema.json": JSON.stringify(schema) })));
     const [root] = page.readOwnSettings(chart, "custom");
     assert.equal(page.essentialsOf(root)[0].key, "nodePort");
+    const { findings } = call("preview", { release: { name: "a", namespace: "a", chart: chart.id }, text: "" });
+    assert.deepEqual(findings.map(({ path }) => path), ["/custom/nodePort"]);
     assert.equal(root.children.at(-1).kind, "any");
   });
 

@@ -155,7 +155,13 @@ metadata: { name: web, namespace: {{ namespace }} }
 spec: { defaultBackend: { service: { name: {{ names.client }}, port: { name: http } } } }";
     workdir.write("shop/templates/app-config.yaml.tera", ingress);
     let values = "patches: [{ kind: StatefulSet, merge: { spec: { minReadySecond: 1 } } }]";
-    assert_snapshot!(lint(&workdir, values), @"");
+    let report = lint(&workdir, values);
+    for expected in [
+        "warning[open-access]: Ingress web: it lets anyone who can reach it read and change all data (templates/app-config.yaml)",
+        "warning[kubernetes-field]: patches[0]: StatefulSet rqlite: spec.minReadySecond: Kubernetes has no field",
+    ] {
+        assert!(report.contains(expected), "{report}");
+    }
     workdir.run("rqchart template --strict --chart shop -f v.yaml").success();
-    assert_snapshot!(lint(&workdir, "auth: { existingSecret: users }"), @"");
+    assert_snapshot!(lint(&workdir, "auth: { existingSecret: users }"), @"$ rqchart lint --chart shop -f v.yaml");
 }

@@ -50,7 +50,7 @@ pub struct Finding {
     #[doc(hidden)] // then `masked` leaves its message and its hint alone
     #[serde(skip)]
     pub quotes_no_value: bool,
-    #[doc(hidden)] // for the page: JSON pointer to the field of the rendered object
+    #[doc(hidden)] // for the page: JSON pointer to a field of the object in `subject`, or else to a missing value
     #[serde(skip)]
     pub field: Option<String>,
 }

@@ -8,9 +8,13 @@ use serde_json::Value;
 /// Each guess reads all values, so only this many findings get one.
 const MAX_FINDINGS: usize = 20;
 
-/// Gives the findings about fields of rendered objects the path of their value.
+/// Gives the findings about missing keys and about fields of rendered objects the path of their value.
 pub(super) fn add_paths(findings: &mut [Finding], documents: &[Document], custom: &Value) {
     for finding in findings.iter_mut().filter(|it| it.field.is_some()).take(MAX_FINDINGS) {
+        if finding.subject.is_none() {
+            finding.diagnostic.path = finding.field.take().unwrap_or_default();
+            continue;
+        }
         let mut subjects = documents.iter().filter(|it| Some(it.name()) == finding.subject.as_deref());
         let text = subjects.find_map(|document| {
             let parsed = rqchart::objects::parse(std::slice::from_ref(document)).ok()?;

@@ -21,8 +21,12 @@ pub(super) fn explain(error: &ValidationError<'_>, root: &Value) -> Vec<Finding>
             return unexpected.iter().map(|key| unknown_key(&path, key, schema)).collect();
         }
         Kind::Required { property } => {
-            let key = dotted(&pointer(&path, property.as_str().unwrap_or_default()));
-            finding(Code::MissingKey, format!("the key {property} is missing")).with_hint(format!("set {key}"))
+            let field = pointer(&path, property.as_str().unwrap_or_default());
+            let hint = format!("set {}", dotted(&field));
+            Finding {
+                field: Some(field),
+                ..finding(Code::MissingKey, format!("the key {property} is missing")).with_hint(hint)
+            }
         }
         Kind::Type { .. } => wrong_type(&path, value, &types(schema)),
         Kind::Enum { .. } | Kind::Constant { .. } => not_allowed(&path, value, &allowed_values(error)),
