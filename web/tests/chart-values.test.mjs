@@ -46,10 +46,10 @@ describe("the form", { skip }, () => {
   });
 
   it("asks for a required key without a value, and doesn't divide a default that only the schema has", async () => {
-    const schema = { required: ["nodePort"], properties: { nodePort: { type: "integer" }, probe: { default: { a: 1, b: 2 } } } };
+    const schema = { required: ["nodePort"], properties: { nodePort: { type: "integer" }, probe: { default: { a: 1, b: 2 }, "x-rqchart": { level: "essential" } } } };
     const chart = await page.importChart(readFileSync(pack({ ...BOOKKEEPING, "custom.schema.json": JSON.stringify(schema) })));
     const [root] = page.readOwnSettings(chart, "custom");
-    assert.equal(page.essentialsOf(root)[0].key, "nodePort");
+    assert.deepEqual(pathsOf(page.essentialsOf(root)), ["nodePort", "probe"]);
     const { findings } = call("preview", { release: { name: "a", namespace: "a", chart: chart.id }, text: "" });
     assert.deepEqual(findings.map(({ path }) => path), ["/custom/nodePort"]);
     assert.equal(root.children.at(-1).kind, "any");

@@ -34,7 +34,7 @@ export function openGroupsOf(field: Setting, candidates: readonly Group[]): void
 const useIsVisible = (group: Group): boolean => useComputed(() => group.fields.some((setting) => visibleSettings.value.has(setting))).value;
 
 /** If a group is a single object, its fields are shown directly. */
-const objectOf = ({ settings: [first, ...others] }: Group): Setting | undefined => (others.length === 0 && first?.kind === "object" ? first : undefined);
+const soleObject = ({ settings: [first, ...others] }: Group): Setting | undefined => (others.length === 0 && first?.kind === "object" ? first : undefined);
 
 export function OwnValues({ group }: { group: Group }) {
   if (!useIsVisible(group)) return null;
@@ -47,7 +47,7 @@ export function OwnValues({ group }: { group: Group }) {
 }
 
 function GroupContent({ group }: { group: Group }) {
-  const object = objectOf(group);
+  const object = soleObject(group);
   const isNull = useComputed(() => object?.isOwn === true && valueAt(values.value, object.path) === null).value;
   if (object === undefined || isNull) return <SettingNodes settings={group.settings} />;
   const hasParts = group.parts.length > 0 && !isFiltered.value;
@@ -71,7 +71,7 @@ export function GroupSection({ group }: { group: Group }) {
   const errorCount = useComputed(() => errors.value.filter((finding) => group.settings.some(({ path }) => isWithin(finding.path, path))).length);
   const isOpen = useComputed(() => isFiltered.value || isGroupOpen(group));
   if (!useIsVisible(group)) return null;
-  const object = objectOf(group);
+  const object = soleObject(group);
   return (
     <details
       class="group"

@@ -89,7 +89,7 @@ export function TextField(props: ValueProps) {
     </button>
   );
   const stepButton = (by: 1 | -1) => {
-    if (type.kind !== "integer" || type.nullable || type.takesDecimals || text.includes(".")) return null;
+    if (type.kind !== "integer" || type.nullable || type.takesDecimals || String(type.default).includes(".")) return null;
     const next = nextNumber(props, by);
     return (
       <button
