@@ -11,8 +11,6 @@ pub use crate::plan::model::role::ObjectRole;
 pub use crate::plan::order::application::{ApplicationSteps, PlannedHook, PlannedHooks};
 pub use crate::plan::shell::planned_sets::PlannedSet;
 pub use crate::plan::shell::script::script_for_sets;
-pub use crate::rules::access::open_entrance;
-pub use crate::rules::exposure::{exposes_database, is_entrance};
 pub use crate::schedule::{DAY, longest_gap};
 pub use crate::schema::custom::{CUSTOM, CustomSchema};
 pub use crate::topology::access::{helper_mount, is_harmful_without_password, password_key};

@@ -3,7 +3,7 @@
 //! [`findings`] takes a resolved [`Topology`] and returns findings. If one of them is an error, nothing is rendered. Each rule
 //! is a function in one of the modules below, and reports the JSON pointer of the setting to change. `table.rs` gives it its id.
 
-pub(crate) mod access;
+mod access;
 mod advertised;
 mod backup;
 mod bytes;
@@ -11,7 +11,7 @@ mod cdc;
 mod cluster;
 mod container;
 mod disruption;
-pub(crate) mod exposure;
+mod exposure;
 mod extensions;
 mod go_regex;
 mod health_checks;
@@ -45,7 +45,11 @@ pub use rqlited::{check_command_line, is_reserved_argument, is_tuning_argument};
 
 pub use crate::compat::findings::check;
 #[doc(hidden)] // for the other crates
-pub use table::elsewhere;
+pub use {
+    access::open_entrance,
+    exposure::{exposes_database, is_entrance},
+    table::elsewhere,
+};
 
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
-use rqchart_core::internal::{exposes_database, open_entrance};
+use rqchart_core::rules::{exposes_database, open_entrance};
 use rqchart_core::schema;
 use rqchart_core::topology::Topology;
 use serde_json::Value;
