@@ -67,8 +67,15 @@ custom:
 `,
 };
 
+const packages = new Map();
+
 /** Packs a chart's folder, or its files. Returns the path of the package. */
 export function pack(chart) {
+  if (!packages.has(chart)) packages.set(chart, writePackage(chart));
+  return packages.get(chart);
+}
+
+function writePackage(chart) {
   const folder = temporaryFolder();
   for (const [path, text] of Object.entries(typeof chart === "string" ? {} : chart)) {
     mkdirSync(dirname(join(folder, "chart", path)), { recursive: true });

@@ -63,6 +63,9 @@ test("the example chart has a form, the program's result, and its own steps", as
   await page.getByLabel("shop › Interval", { exact: true }).fill("7");
   await page.getByRole("radio", { name: "1 pod" }).check();
   await expectNoBarriers(page);
+  // The lines of the field can arrive at any time and open their file, until the user opens a tab.
+  await show(page, "Overview");
+  await page.getByRole("tab", { name: /^Database \d+ objects/ }).click();
   await page.getByRole("tab", { name: "shop 3 objects" }).click();
   await page.getByRole("tab", { name: /^ConfigMap shop-app/ }).click();
   await page.locator(".line", { hasText: 'INTERVAL: "7"' }).click();

@@ -112,7 +112,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       assert.equal(manifests.toString().match(/release: stack$/gm).length, 2);
       await page.getByText("kubectl get secret rqlite-client-tls").waitFor();
 
-      const { page: other, context, problems } = await open({ ...device, isNew: true });
+      const { page: other, close, problems } = await open({ ...device, isNew: true });
       await paste(other, `${asRunning(manifests)}# rqchart: all kinds were read\n`);
       await other.getByText("Nothing changes.").waitFor();
       await expectCount(other.locator(".running .banner"), 0);
@@ -129,7 +129,7 @@ for (const [place, device] of Object.entries(DEVICES)) {
       await expectNoBarriers(other);
       await screenshot(other, `paused-${place}`);
       assert.deepEqual(problems, []);
-      await context.close();
+      await close();
     }, { ...device, isNew: true });
 
     test("a SQLite file gets sizes for its data, and the command that brings it in", async (page) => {

@@ -3,7 +3,7 @@ import { computed, useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Finding } from "../engine/types.ts";
-import { dotted, type Edit, isWithin, keysOf, pointer, valueAt } from "../state/json.ts";
+import { dotted, type Edit, isWithin, pathsTo, valueAt } from "../state/json.ts";
 import { latestOrigins } from "../state/origins.ts";
 import { findings, values } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
@@ -206,7 +206,7 @@ const lineCounts = computed<ReadonlyMap<string, number>>(() => {
   const counts = new Map<string, number>();
   const origins = needsOrigins.value ? latestOrigins.value : null;
   if (origins === null) return counts;
-  const withParents = origins.settings.map((path) => keysOf(path).map((_, index, keys) => pointer(keys.slice(0, index + 1))));
+  const withParents = origins.settings.map(pathsTo);
   for (const line of origins.documents.flatMap(({ lines }) => lines)) {
     for (const path of new Set(line.flatMap((index) => withParents[index] ?? []))) counts.set(path, (counts.get(path) ?? 0) + 1);
   }

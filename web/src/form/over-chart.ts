@@ -2,7 +2,7 @@
 import type { Json } from "../engine/types.ts";
 import { about } from "../state/about.ts";
 import { chartValues, CUSTOM } from "../state/chart.ts";
-import { applyEdit, type Edit, isEqual, isObject, isWithin, keysOf, parentOf, pointer, valueAt } from "../state/json.ts";
+import { applyEdit, type Edit, isEqual, isObject, isWithin, keysOf, parentOf, pathsTo, pointer, valueAt } from "../state/json.ts";
 import { values } from "../state/results.ts";
 import { typeAt } from "./visible.ts";
 
@@ -18,8 +18,7 @@ function cancelling(path: string, value: Json): Json {
 
 /** Returns the path of the chart's outermost list that contains a path, or empty text. */
 function chartListAround(path: string): string {
-  const parents = keysOf(path).map((_, index, keys) => pointer(keys.slice(0, index)));
-  return parents.find((parent) => Array.isArray(valueAt(chartValues.peek(), parent))) ?? "";
+  return pathsTo(parentOf(path)).find((parent) => Array.isArray(valueAt(chartValues.peek(), parent))) ?? "";
 }
 
 export function overChart(change: Edit): Edit {

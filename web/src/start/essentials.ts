@@ -1,6 +1,6 @@
 // Chooses the few of a chart's own values that the quick start has.
 import { leaves, type Setting } from "../form/schema.ts";
-import { isObject } from "../state/json.ts";
+import { isObject, keysOf } from "../state/json.ts";
 
 /** Without marks, the quick start has this many values besides the required ones. */
 const FEW = 5;
@@ -21,7 +21,7 @@ function requiredIn({ children }: Setting): Setting[] {
 }
 
 function firstFew(fields: readonly Setting[]): Setting[] {
-  const byDepth = fields.toSorted((one, other) => one.path.split("/").length - other.path.split("/").length);
+  const byDepth = fields.toSorted((one, other) => keysOf(one.path).length - keysOf(other.path).length);
   const usual = USUAL.flatMap((pattern) => byDepth.find(({ path }) => pattern.test(path)) ?? []);
   return [...new Set([...usual, ...fields.filter(isSimple)])].slice(0, FEW);
 }

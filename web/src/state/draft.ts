@@ -27,7 +27,7 @@ export function releaseNameFor(chart: OwnChart | null): string {
 }
 
 /** Returns a draft for another chart. The page doesn't propose a formation if the chart has one. */
-export function withChart({ release: target, text: values }: Draft, chart: OwnChart, isUnnamed = target === NEW_CLUSTER.release): Draft {
+export function withChart({ release: target, text: values }: Draft, chart: OwnChart, isUnnamed: boolean): Draft {
   const name = isUnnamed ? releaseNameFor(chart) : target.name;
   const isOverruled = values === NEW_CLUSTER.text && valueAt(chart.values, "/formation") !== undefined;
   return { release: { ...target, name, chart: chart.id }, text: isOverruled ? "" : values };
@@ -63,7 +63,12 @@ const stored: Draft & LinkState = load("document", isDraft) ?? NEW_CLUSTER;
 const storedContext = load("context", isContext) ?? { data: load("data", isData) ?? NO_DATA, import: null };
 const history = signal(newHistory<Snapshot>({ draft: { release: stored.release, text: stored.text }, context: storedContext }));
 const present = computed(() => history.value.present.draft);
-export const draft = computed(() => (hostedChart.value === null || present.value.release.chart !== undefined ? present.value : withChart(present.value, hostedChart.value)));
+export const draft = computed(() => {
+  const now = present.value;
+  if (hostedChart.value === null || now.release.chart !== undefined) return now;
+  // A link or a stored draft has a release of its own, and keeps its name.
+  return withChart(now, hostedChart.value, now.release === NEW_CLUSTER.release);
+});
 /** Identifies the last undo step. */
 export const undoStep = computed(() => history.value.past.at(-1));
 export const context = computed(() => history.value.present.context);

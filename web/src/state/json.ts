@@ -37,6 +37,9 @@ export const dotted = (path: string): string =>
 /** Returns the pointer to the object or list that contains a value. */
 export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/"));
 
+/** Returns the pointers on the way to a value: `/a` and `/a/b` for `/a/b`. */
+export const pathsTo = (path: string): string[] => keysOf(path).map((_, index, keys) => pointer(keys.slice(0, index + 1)));
+
 /** Whether `path` is `parent` or lies below it. */
 export const isWithin = (path: string, parent: string): boolean => path === parent || path.startsWith(`${parent}/`);
 
@@ -90,7 +93,7 @@ function applyBelow(parent: Json | undefined, [key, ...rest]: readonly string[],
     const entry = applyBelow(parent[index], rest, edit);
     return parent.toSpliced(index, 1, ...(entry === undefined ? [] : [entry]));
   }
-  const entries = Object.entries(isObject(parent) ? parent : {});
+  const entries = Object.entries(objectOf(parent));
   if (isMove) return Object.fromEntries(entries.map(([name, value]) => [name === from ? key : name, value]));
   const value = applyBelow(valueAt(parent, pointer([key])), rest, edit);
   return Object.fromEntries(value === undefined ? entries.filter(([name]) => name !== key) : [...entries, [key, value]]);
