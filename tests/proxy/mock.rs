@@ -4,6 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+
+/// The last argument of the command that hashes a database.
+pub const DATABASE_FILE: &str = "db.sqlite";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -74,6 +78,11 @@ impl MockCluster {
         if self.failing == Some(argument) {
             return None;
         }
+        if argument == DATABASE_FILE {
+            let hash = Sha256::digest(self.disks.get(pod)?.get(100..)?);
+            let digits: Vec<_> = hash.iter().map(|byte| format!("{byte:02x}")).collect();
+            return Some(format!("{}  -\n", digits.concat()).into_bytes());
+        }
         if argument == "list" {
             let backups = self.store.iter().map(|(name, bytes)| format!("{};{name}\n", bytes.len()));
             return Some(format!("rqdb\n{}", backups.collect::<Vec<_>>().concat()).into_bytes());
@@ -105,7 +114,8 @@ impl MockCluster {
                 });
                 json!({ "build": { "version": format!("v{}", crate::version::rqlite()) }, "store": {
                     "addr": address(pod), "raft": raft, "nodes": nodes, "fsm_index": index, "db_applied_index": index,
-                    "leader": { "node_id": leader, "addr": leader.map(|it| address(it)) }, "sqlite3": { "db_size": disk.map(Vec::len) },
+                    "leader": { "node_id": leader, "addr": leader.map(|it| address(it)) },
+                    "sqlite3": { "db_size": disk.map(Vec::len), "wal_size": 0, "path": DATABASE_FILE },
                 } })
             }
             "/nodes" => json!({ "nodes": nodes }),

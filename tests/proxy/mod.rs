@@ -24,7 +24,7 @@ use tokio::sync::oneshot;
 
 use crate::rqlited::{Process, wait};
 use certificates::Authority;
-pub use mock::MockCluster;
+pub use mock::{DATABASE_FILE, MockCluster};
 
 /// How a request fails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -13,6 +13,7 @@ mod neighbours;
 mod person;
 mod recording;
 mod released;
+mod requests;
 mod sequences;
 mod server;
 mod workloads;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use http_body_util::{BodyExt as _, Empty};
@@ -39,6 +40,10 @@ pub struct Server {
     pub workloads: Mutex<Workloads>,
     /// Is called after each change, except those of the Lease.
     pub observer: Mutex<Option<Observer>>,
+    /// The requests of its clients, such as `GET /version`. A request for metadata has the verb `METADATA`.
+    pub requests: Mutex<Vec<String>>,
+    /// How long each answer takes.
+    pub latency: Mutex<Duration>,
 }
 
 impl Server {
@@ -136,12 +141,25 @@ impl Server {
             let server = Arc::clone(&server);
             async move {
                 let (head, body) = request.into_parts();
+                let wants_metadata =
+                    head.headers.get("accept").is_some_and(|it| it.to_str().unwrap().contains("Metadata"));
+                let verb = if wants_metadata { "METADATA" } else { head.method.as_str() };
+                server.requests.lock().unwrap().push(format!("{verb} {}", head.uri));
+                let latency = *server.latency.lock().unwrap();
+                if !latency.is_zero() {
+                    tokio::time::sleep(latency).await;
+                }
                 if head.headers.contains_key("upgrade") {
                     return Ok(server.upgrade(Request::from_parts(head, Empty::new())).await);
                 }
                 tokio::task::yield_now().await; // a run can be dropped before each request
                 let body = serde_json::from_slice(&body.collect().await.unwrap().to_bytes()).unwrap_or_default();
-                let (code, answer) = server.send(head.method.as_str(), &head.uri.to_string(), body);
+                let (code, mut answer) = server.send(head.method.as_str(), &head.uri.to_string(), body);
+                if wants_metadata {
+                    for item in answer["items"].as_array_mut().into_iter().flatten() {
+                        *item = json!({ "metadata": item["metadata"] });
+                    }
+                }
                 let text = answer.as_str().map_or_else(|| answer.to_string(), str::to_owned);
                 Response::builder().status(code).body(Body::from(text.into_bytes()))
             }
@@ -298,7 +316,10 @@ fn is_selected(object: &Value, query: &str) -> bool {
     let selector = query.split('&').find_map(|field| field.strip_prefix("labelSelector=")).unwrap_or_default();
     let selector = selector.replace("%2F", "/");
     selector.split("%2C").filter(|it| !it.is_empty()).all(|label| match label.split_once("%3D") {
-        Some((key, value)) => ObjectView(object).label(key) == Some(value),
+        Some((key, value)) => match key.strip_suffix("%21") {
+            Some(key) => ObjectView(object).label(key) != Some(value),
+            None => ObjectView(object).label(key) == Some(value),
+        },
         None => ObjectView(object).label(label).is_some(),
     })
 }

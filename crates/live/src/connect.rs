@@ -2,11 +2,13 @@
 //!
 //! `cluster` and `release` are the handles, to which the other floors add their methods.
 
+mod cache;
 mod client;
 pub(crate) mod cluster;
 pub(crate) mod commands;
 mod connection;
 mod credentials;
+mod databases;
 pub(crate) mod gate;
 pub(crate) mod guard;
 mod kubeconfig;

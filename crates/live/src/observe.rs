@@ -19,6 +19,7 @@ mod neighbours;
 pub(crate) mod observation;
 pub(crate) mod old_upload;
 pub(crate) mod owner;
+pub(crate) mod page_hash;
 pub(crate) mod release_objects;
 pub(crate) mod revision;
 pub(crate) mod rows;

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use rqchart::internal::SecretSearch;
-use rqchart::{Chart, Renderer};
+use rqchart::{Chart, Renderer, Target};
 use rqchart_core::plan::Source;
 use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 use serde_json::Value;
@@ -98,7 +98,10 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
     connection.run(async |cluster| {
-        let mut reuses_values = Box::pin(args.check_verb(verb, &cluster, &name, &sources)).await?;
+        let (reuses_values, target) =
+            tokio::join!(Box::pin(args.check_verb(verb, &cluster, &name, &sources)), cluster.target(&name));
+        let mut reuses_values = reuses_values?;
+        let target = target?;
         // This runs a second time if the user asks to keep the stored values.
         loop {
             let mut drops_values = false;
@@ -117,7 +120,7 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
                     drops_values = warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
                 }
             }
-            let Some(desired) = args.render(&cluster, &name, &renderer, &sources).await? else {
+            let Some(desired) = args.render(&target, &renderer, &sources)? else {
                 return Ok(Verdict::Findings);
             };
             let verdict = match &args.from_copy {
@@ -166,15 +169,10 @@ impl ApplyArgs {
     }
 
     /// Renders the release and its notes, and prints the findings. Returns `None` if they forbid the change.
-    async fn render(
-        &self,
-        cluster: &Cluster,
-        name: &str,
-        renderer: &Renderer,
-        sources: &Sources<'_>,
-    ) -> Result<Option<Desired>, Failure> {
-        let target = cluster.target(name).await?;
-        let (namespace, kube_version) = (Some(target.namespace), target.kube_version);
+    fn render(&self, target: &Target, renderer: &Renderer, sources: &Sources<'_>) -> Result<Option<Desired>, Failure> {
+        let name = target.name.as_str();
+        let namespace = Some(target.namespace.clone());
+        let kube_version = target.kube_version.clone();
         let place = PlaceArgs { namespace, kube_version, api_versions: Vec::new(), chart: self.chart.clone() };
         let (release, mut values) = (ReleaseArgs { name: Some(name.to_owned()), place }, Value::Null);
         let rendered = render::run_prepared(&release, renderer, sources, &[], |input| {

@@ -59,6 +59,7 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
                 save_as.display()
             ),
             "Clients are kept away until it has ended, so their requests fail. If they go on writing over open connections, the pods restart.".to_owned(),
+            transfers(restore.content.bytes, restore.replaced_bytes, restore.pods_to_download),
         ];
         if restore.starts_over {
             lines.push("All pods and their disks are DELETED, and a new cluster starts. Writes that are only in the Raft log are lost.".to_owned());
@@ -88,4 +89,36 @@ pub(crate) fn run(args: &RestoreArgs) -> Result<Verdict, Failure> {
         }
         live::print(&done).map(|()| Verdict::Fine)
     })
+}
+
+/// Describes the data that passes through this machine while clients wait. An upload's speed can't be known before it.
+fn transfers(backup_bytes: u64, replaced_bytes: u64, pods_to_download: u64) -> String {
+    const BYTES_PER_SECOND: u64 = 40_000_000 / 8;
+    let downloaded = replaced_bytes.saturating_add(backup_bytes.saturating_mul(pods_to_download));
+    let time = match downloaded.saturating_add(backup_bytes).div_ceil(BYTES_PER_SECOND) {
+        seconds @ ..120 => format!("{seconds} s"),
+        seconds => format!("{} minutes", seconds.div_ceil(60)),
+    };
+    let [upload, download] = [backup_bytes, downloaded].map(text::size);
+    let mut text = format!(
+        "Meanwhile, this machine uploads {upload} and downloads {download}. At 40 Mbit/s and without compression, that alone takes {time}."
+    );
+    if pods_to_download > 0 {
+        text.push_str("\nWith the RBAC permission pods/exec, the pods could be compared without a download from each.");
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_time_includes_each_copy_that_passes() {
+        assert!(transfers(55_000_000, 45_000_000, 0).ends_with("takes 20 s."));
+        assert!(
+            transfers(1_000_000_000, 1_000_000_000, 3)
+                .contains("takes 17 minutes.\nWith the RBAC permission pods/exec")
+        );
+    }
 }

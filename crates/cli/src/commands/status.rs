@@ -17,7 +17,7 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(2);
 #[derive(Debug, Args)]
 #[command(after_help = "Exit codes: 0 healthy, 1 not healthy or rows differ, 2 could not run or compare.")]
 pub(crate) struct StatusArgs {
-    /// Also compare the rows of all nodes; that downloads a backup from each
+    /// Also compare the rows of all nodes; that downloads backups if their hashes differ
     #[arg(long)]
     rows: bool,
     /// Show the status again every two seconds, until Ctrl-C

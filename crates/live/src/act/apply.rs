@@ -43,7 +43,22 @@ impl Cluster {
     #[doc(alias = "preflight", alias = "dry run")]
     pub async fn prepare_apply(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         Obstacle::check_ids(&options.allow)?;
-        self.lock(&desired.release).check().await?;
+        self.begin_planning(desired).await?.plan_and_check(desired, options).await
+    }
+
+    /// Returns the stage for a plan without the lock. Fails if another run is at work.
+    pub(super) async fn begin_planning(&self, desired: &Desired) -> Result<Self> {
+        let lock = self.lock(&desired.release);
+        let (stage, is_free) = tokio::join!(Box::pin(self.read_ahead(desired)), lock.is_free());
+        stage.revision_secrets(&desired.release).await?; // its errors explain more than those of the Lease
+        if is_free? {
+            return Ok(stage);
+        }
+        lock.check().await?;
+        Ok(Box::pin(self.read_ahead(desired)).await)
+    }
+
+    pub(super) async fn plan_and_check(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
         let mut change = self.plan_change(desired, options).await?;
         if change.owner.is_none() {
             Box::pin(self.run_preflight_checks(&mut change)).await?; // a large future
@@ -78,7 +93,10 @@ impl Cluster {
     }
 
     async fn apply_locked(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
-        let now = change.confirm(self.plan_change(&change.desired, options).await?)?;
+        // This stage begins under the lock, so it has no answer from the first plan.
+        let stage = Box::pin(self.read_ahead(&change.desired)).await;
+        let now = change.confirm(stage.plan_change(&change.desired, options).await?)?;
+        drop(stage);
         self.with_clients((&now.desired.release, options), now.loads_backup(), Box::pin(self.run_change(&now))).await
     }
 

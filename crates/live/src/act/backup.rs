@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::act::volume::Volume;
 use crate::connect::release::Release;
-use crate::connect::rqlite::{Node, NodeState, SNAPSHOT_FAILED};
+use crate::connect::rqlite::{Download, Encoding, Node, NodeState, SNAPSHOT_FAILED};
 use crate::error::{Error, Result};
 use crate::judge::outage;
 use crate::observe::content::Content;
@@ -148,7 +148,7 @@ impl Release {
     pub(crate) async fn download(&self, node: &Node, state: &NodeState, must_lead: bool, file: &Path) -> Result<()> {
         let progress =
             |bytes: u64| self.options.report(Progress::Copied { bytes, total: bytes.max(state.database_bytes) });
-        let download = match node.connect().await?.back_up(must_lead).await {
+        let download = match Box::pin(self.begin_download(node, state, must_lead)).await {
             // A long read or an open transaction prevents the snapshot. A busy node only needs time.
             Err(error) if !error.is_busy() && error.to_string().contains(SNAPSHOT_FAILED) => {
                 self.check_room_for_copy(&node.pod, state).await.map_err(|full| error.and(&full.to_string()))?;
@@ -157,6 +157,17 @@ impl Release {
             download => download?,
         };
         download.save(file, progress).await
+    }
+
+    async fn begin_download<'n>(&self, node: &'n Node, state: &NodeState, must_lead: bool) -> Result<Download<'n>> {
+        let mut plain = node.connect().await?.back_up(must_lead, Encoding::Plain).await?;
+        if !plain.is_slow(state.database_bytes).await? {
+            return Ok(plain);
+        }
+        drop(plain);
+        // The node is busy until it notices the end of the first download.
+        let compressed = || async { node.connect().await?.back_up(must_lead, Encoding::Gzip).await };
+        self.options.retry_while_busy(Duration::ZERO, compressed).await
     }
 }
 

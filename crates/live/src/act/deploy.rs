@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::connect::cluster::Cluster;
 use crate::error::{ErrorKind, Result};
-use crate::judge::change::{ApplyOptions, Change, Desired, Unfinished};
+use crate::judge::change::{ApplyOptions, Change, Desired, Obstacle, Unfinished};
 use crate::judge::problems::ProblemKind;
 use crate::observe::revision::Revision;
 
@@ -91,16 +91,20 @@ impl Cluster {
         mut ask: impl FnMut(Proposal) -> Answer,
     ) -> Result<ControlFlow<Reason, Deployed>> {
         let mut options = options.clone();
-        if let Some(unfinished) = self.unfinished(desired).await? {
+        Obstacle::check_ids(&options.allow)?;
+        let mut stage = self.begin_planning(desired).await?;
+        if let Some(unfinished) = stage.find_unfinished(desired).await? {
             if let ControlFlow::Break(reason) = ask(Proposal::Finish(unfinished.clone())).await {
                 return Ok(ControlFlow::Break(reason));
             }
             if let Some(revision) = Box::pin(self.finish_first(&unfinished, desired, &mut options)).await? {
                 return Ok(ControlFlow::Continue(Deployed { revision, change: None }));
             }
+            stage = self.begin_planning(desired).await?;
         }
 
-        let mut change = Box::pin(self.prepare_apply(desired, &options)).await?;
+        let mut change = Box::pin(stage.plan_and_check(desired, &options)).await?;
+        drop(stage);
         change.warnings.extend(options.first_copy.iter().flat_map(|backup| backup.warnings.clone()));
         let change = Arc::new(change);
         if let ControlFlow::Break(reason) = ask(Proposal::Apply(Arc::clone(&change))).await {

@@ -19,6 +19,7 @@ use crate::judge::room;
 use crate::observe::backup_file::{self, Checked, Source};
 use crate::observe::content::Content;
 use crate::observe::gather::{Depth, LiveObservation};
+use crate::observe::page_hash::PageHash;
 use crate::observe::revision::application::{Event, applied_application};
 use crate::observe::revision::{self, Revision};
 use crate::observe::scheduled::{is_meant, newest};
@@ -42,9 +43,12 @@ pub struct Restore {
     pub starts_empty: bool,
     /// Whether all pods and their disks are deleted first: see [`Release::prepare_start_over`].
     pub starts_over: bool,
+    /// How many pods must send their whole database for the comparison after the load. That is none, unless the user lacks the
+    /// RBAC permission `pods/exec`.
+    pub pods_to_download: u64,
     file: Checked,
     /// The hash of the pages that were checked.
-    pages: u128,
+    pages: PageHash,
 }
 
 impl Release {
@@ -70,9 +74,20 @@ impl Release {
             return self.prepare_checked(name, file, content).await;
         };
         let (pages, scales_in) =
-            (compare::hash_pages(file.path()).await?, needs_scale_in(&current.seen, content.bytes));
+            (PageHash::read_file(file.path()).await?, needs_scale_in(&current.seen, content.bytes));
         let replaced_bytes = room::database_bytes(&current.seen);
-        Ok(Restore { name, content, replaced_bytes, scales_in, starts_empty: false, starts_over: true, file, pages })
+        let pods_to_download = self.pods_to_download(&current).await;
+        Ok(Restore {
+            name,
+            content,
+            replaced_bytes,
+            scales_in,
+            pods_to_download,
+            starts_empty: false,
+            starts_over: true,
+            file,
+            pages,
+        })
     }
 
     async fn fetch_backup(&self, source: Source<'_>) -> Result<(String, Checked, Content)> {
@@ -158,7 +173,7 @@ impl Release {
     }
 
     pub(super) async fn prepare_checked(&self, name: String, file: Checked, content: Content) -> Result<Restore> {
-        let (pages, current) = tokio::try_join!(compare::hash_pages(file.path()), self.observe_before_restore())?;
+        let (pages, current) = tokio::try_join!(PageHash::read_file(file.path()), self.observe_before_restore())?;
         let restore = Restore {
             name,
             content,
@@ -166,6 +181,7 @@ impl Release {
             scales_in: false,
             starts_empty: false,
             starts_over: false,
+            pods_to_download: self.pods_to_download(&current).await,
             file,
             pages,
         };

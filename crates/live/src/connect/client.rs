@@ -15,6 +15,7 @@ use rustls::ClientConfig;
 use tokio::net::TcpStream;
 use tower::util::BoxCloneSyncService;
 use tower::{BoxError, ServiceBuilder, ServiceExt as _};
+use tower_http::decompression::DecompressionLayer;
 
 use super::credentials::{Credentials, oidc};
 use super::kubeconfig::{Context, content, unusable};
@@ -61,6 +62,7 @@ pub(super) fn build(context: &Context, credentials: &Credentials) -> Result<kube
     let mut pool = hyper_util::client::legacy::Builder::new(TokioExecutor::new());
     let service = ServiceBuilder::new()
         .layer(config.base_uri_layer())
+        .layer(DecompressionLayer::new().no_br().no_deflate().no_zstd().gzip(cluster["disable-compression"] != true))
         .option_layer(config.auth_layer().map_err(invalid)?)
         .layer(config.extra_headers_layer().map_err(invalid)?)
         .map_err(BoxError::from)

@@ -1,25 +1,19 @@
 //! Connects to Kubernetes as kubectl does, and finds the releases there.
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::try_join_all;
-use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::ConfigMap;
-use rqchart::plan::inventory::named_by_scripts;
-use rqchart::plan::scripts_of;
-use rqchart::{Manifest, Target};
-use rqchart_core::plan::SetRole;
+use rqchart::Target;
 use rqchart_core::release::KubeVersion;
 use rqchart_core::settings::DnsLabel;
 
 use crate::connect::commands::Commands;
 use crate::connect::connection::Connection;
+use crate::connect::databases::{Databases, scripts_name};
 use crate::connect::gate::Gate;
 use crate::connect::guard::Owned;
-use crate::connect::kubernetes::{Api, is_readers};
+use crate::connect::kubernetes::Api;
 use crate::connect::lease::Lock;
 use crate::connect::release::Release;
 use crate::error::{Error, Result};
@@ -97,6 +91,15 @@ impl Cluster {
         Ok(KubeVersion::parse(&self.api.version().await?).unwrap_or(KubeVersion::DEFAULT))
     }
 
+    /// Returns a handle that reads each object once: see [`Api::stage`]. Its releases, locks and guards still ask each time.
+    pub(crate) fn stage(&self) -> Self {
+        Self { api: self.api.stage(), ..self.clone() }
+    }
+
+    pub(crate) fn without_stage(&self) -> Self {
+        Self { api: self.api.without_stage(), ..self.clone() }
+    }
+
     pub(crate) fn lock<'a>(&'a self, release: &'a str) -> Lock<'a> {
         Lock::new(&self.api, &self.options, release)
     }
@@ -142,7 +145,7 @@ impl Cluster {
 
     /// Returns the release that a StatefulSet belongs to.
     pub(crate) async fn release_of(&self, set: &str) -> Result<Option<Release>> {
-        let all = self.find(Some(&self.namespace)).await?;
+        let all = self.find_named(set).await?;
         Ok(all.into_iter().find(|release| release.sets.iter().any(|other| other.name == set)))
     }
 
@@ -151,9 +154,15 @@ impl Cluster {
     /// # Errors
     /// If there is no such release, or several. The message lists those that exist.
     pub async fn release(&self, name: Option<&str>) -> Result<Release> {
-        let all = self.find(Some(&self.namespace)).await?;
         let is_meant =
             |release: &&Release| name.is_none_or(|name| name == release.name() || name == release.voters().name);
+        let stage = self.stage();
+        if let Some(name) = name
+            && let [release] = stage.find_named(name).await?.iter().filter(is_meant).collect::<Vec<_>>()[..]
+        {
+            return Ok(release.clone());
+        }
+        let all = stage.find(Some(&self.namespace)).await?;
         let namespace = &self.namespace;
         let problem = match (all.iter().filter(is_meant).collect::<Vec<_>>().as_slice(), name) {
             ([release], _) => return Ok((*release).clone()),
@@ -176,41 +185,29 @@ impl Cluster {
         self.find(None).await
     }
 
-    /// Other tools overwrite labels, so a release is recognized by the ConfigMap of its scripts.
     pub(crate) async fn find(&self, namespace: Option<&str>) -> Result<Vec<Release>> {
-        let sets = self.api.in_namespace(namespace).list::<StatefulSet>("").await?;
-        let names: BTreeSet<_> = sets.iter().filter_map(scripts).collect();
-        let read = |name @ (namespace, config_map)| {
-            let api = self.api.in_namespace(Some(namespace));
-            let mut objects: Vec<_> = sets.iter().filter(|set| scripts(set) == Some(name)).cloned().collect();
-            async move {
-                objects.extend(api.get::<ConfigMap>(config_map).await?);
-                let mut sets = rqchart::plan::state(&objects).sets;
-                if objects.iter().all(|object| named_by_scripts(object).is_empty()) {
-                    // The ConfigMap is gone or damaged. The pods still run, and can be asked or backed up.
-                    for (set, object) in sets.iter_mut().zip(&objects) {
-                        let voters = SetRole::Voters { max_voters: set.replicas.unwrap_or(1) };
-                        set.role = if is_readers(object) { SetRole::Readers } else { voters };
-                    }
-                }
-                sets.retain(|set| set.role != SetRole::Other);
-                sets.sort_by_key(|set| set.role == SetRole::Readers);
-                let has_voters = sets.first().is_some_and(|set| set.role != SetRole::Readers);
-                Ok::<_, Error>(has_voters.then(|| Release::new(api, objects, sets, config_map, self.options.clone())))
-            }
-        };
-        let mut releases: Vec<_> = try_join_all(names.into_iter().map(read)).await?.into_iter().flatten().collect();
+        Ok(self.recognize(Databases::read_all(&self.api.in_namespace(namespace)).await?))
+    }
+
+    /// Returns the releases of the namespace that a name can mean, and their twins.
+    async fn find_named(&self, name: &str) -> Result<Vec<Release>> {
+        Ok(self.recognize(Databases::read_named(&self.api, name, &[]).await?))
+    }
+
+    fn recognize(&self, Databases { sets, scripts }: Databases) -> Vec<Release> {
+        let mut releases = Vec::new();
+        for (name, config_map) in scripts {
+            let own_sets = sets.iter().filter(|set| scripts_name(set).as_ref() == Some(&name));
+            let objects = own_sets.cloned().chain(config_map).collect();
+            let (namespace, scripts) = name;
+            releases.extend(Release::new(&self.api.in_namespace(Some(&namespace)), objects, scripts, &self.options));
+        }
         let labels: Vec<_> = releases.iter().map(|it| (it.namespace().to_owned(), it.name().to_owned())).collect();
         for (release, label) in releases.iter_mut().zip(&labels) {
             if labels.iter().filter(|other| *other == label).count() > 1 {
                 release.use_name_of_voters();
             }
         }
-        Ok(releases)
+        releases
     }
-}
-
-/// Returns the namespace and the name of the ConfigMap that a StatefulSet mounts as the chart's scripts.
-fn scripts(set: &Manifest) -> Option<(&str, &str)> {
-    set.namespace.as_deref().zip(scripts_of(set))
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 
+use super::cache::Cache;
 use super::kubeconfig::{self, Context};
 use super::{client, credentials};
 use crate::error::{Error, Result};
@@ -27,6 +28,7 @@ pub(crate) struct Connection {
     locks: Mutex<BTreeMap<String, String>>,
     /// The objects that operations have created for a moment, and haven't deleted yet.
     temporary: Mutex<Vec<Manifest>>,
+    cache: Mutex<Cache>,
     /// The longest silence that the caller accepts.
     pub(crate) timeout: Duration,
 }
@@ -64,6 +66,7 @@ impl Connection {
             has_worked: false.into(),
             locks: Mutex::default(),
             temporary: Mutex::default(),
+            cache: Mutex::default(),
             timeout: options.timeout,
         }
     }
@@ -121,6 +124,10 @@ impl Connection {
 
     pub(super) fn temporary(&self) -> std::sync::MutexGuard<'_, Vec<Manifest>> {
         self.temporary.lock().expect("no holder panics")
+    }
+
+    pub(super) fn cache(&self) -> std::sync::MutexGuard<'_, Cache> {
+        self.cache.lock().expect("no holder panics")
     }
 
     fn session(&self) -> std::sync::MutexGuard<'_, Session> {

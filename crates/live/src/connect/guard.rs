@@ -3,17 +3,14 @@
 //! A request that overwrites or deletes needs an [`Owned`]. Only a [`Guard`] gives one out, after it has read the object and
 //! [`Ownership`] has judged it, or it comes from creating or annotating the object.
 
-use futures_util::future::try_join_all;
 use k8s_openapi::Resource;
-use k8s_openapi::api::apps::v1::StatefulSet;
-use k8s_openapi::api::core::v1::ConfigMap;
 use kube::api::{DeleteParams, Preconditions};
 use rqchart::Manifest;
 use rqchart::internal::ownership::{OWNER, Ownership, Standing};
 use rqchart::internal::views::ObjectExt as _;
-use rqchart::plan::scripts_of;
 use serde_json::{Value, json};
 
+use crate::connect::databases::Databases;
 use crate::connect::kubernetes::{Api, Objects, reference};
 use crate::error::{Error, ErrorKind, Result};
 
@@ -40,19 +37,9 @@ pub(crate) enum Removal {
 impl Guard {
     /// Reads the StatefulSets of the namespace, and the scripts of those that could be the release's or its twins'.
     pub(crate) async fn read(api: &Api, release: &str, applied: &[Manifest], desired: &[Manifest]) -> Result<Self> {
-        let mut live = api.list::<StatefulSet>("").await?;
-        let is_named = |set: &Manifest| {
-            set.name == release || applied.iter().chain(desired).any(|it| it.kind == set.kind && it.name == set.name)
-        };
-        let labels: Vec<_> =
-            live.iter().filter(|set| is_named(set)).map(Manifest::release).chain([Some(release)]).collect();
-        let mut names: Vec<_> =
-            live.iter().filter(|set| labels.contains(&set.release())).filter_map(scripts_of).collect();
-        names.sort_unstable();
-        names.dedup();
-        let scripts =
-            try_join_all(names.into_iter().map(|name| api.get::<ConfigMap>(name)).collect::<Vec<_>>()).await?;
-        live.extend(scripts.into_iter().flatten());
+        let manifests: Vec<_> = applied.iter().chain(desired).collect();
+        let Databases { sets: mut live, scripts } = Databases::read_named(api, release, &manifests).await?;
+        live.extend(scripts.into_iter().filter_map(|(_, object)| object));
         Ok(Self::new(api, release, (applied, desired), live))
     }
 
@@ -68,12 +55,17 @@ impl Guard {
     }
 
     pub(crate) fn with(api: &Api, ownership: Ownership) -> Self {
-        Self { api: api.clone(), ownership }
+        Self { api: api.without_stage(), ownership }
     }
 
     /// Returns an object of the release's namespace, or `None` if it is gone. Fails if it isn't a part of the release.
     pub(crate) async fn own<K: Resource>(&self, name: &str) -> Result<Option<Owned>> {
         self.own_of(&self.api.all::<K>(), name).await
+    }
+
+    /// Like [`own`](Self::own), for an object that the caller has just listed.
+    pub(crate) fn own_listed<K: Resource>(&self, object: Manifest) -> Result<Owned> {
+        self.judge(&self.api.all::<K>(), object, |standing, _| standing.is_part())
     }
 
     /// Like [`own`](Self::own), for a kind that is known only at run time.
@@ -95,7 +87,7 @@ impl Guard {
 
     /// Like [`own_of`](Self::own_of), for an object that is about to be applied. It may have no owner yet.
     pub(crate) async fn adopt(&self, kind: &Objects, name: &str) -> Result<Option<Owned>> {
-        self.read_object(kind, name, |standing, _| !matches!(standing, Standing::Foreign(_))).await
+        self.read_object(kind, name, can_be_adopted).await
     }
 
     /// Applies a JSON merge patch to an object of the release.
@@ -114,7 +106,21 @@ impl Guard {
     /// Creates or changes an object with a server-side apply, which takes its fields from other managers.
     pub(crate) async fn apply(&self, kind: &Objects, manager: &str, object: &Value) -> Result<Owned> {
         let name = object["metadata"]["name"].as_str().unwrap_or_default();
-        self.adopt(kind, name).await?;
+        self.apply_over(kind.get(name).await?, kind, manager, object).await
+    }
+
+    /// Like [`apply`](Self::apply), for a caller that has just read the `live` object.
+    pub(crate) async fn apply_over(
+        &self,
+        live: Option<Manifest>,
+        kind: &Objects,
+        manager: &str,
+        object: &Value,
+    ) -> Result<Owned> {
+        let name = object["metadata"]["name"].as_str().unwrap_or_default();
+        if let Some(live) = live {
+            self.judge(kind, live, can_be_adopted)?;
+        }
         Ok(Owned { object: kind.apply(manager, name, object).await?, kind: kind.clone() })
     }
 
@@ -142,13 +148,25 @@ impl Guard {
         name: &str,
         is_allowed: impl Fn(&Standing, &Manifest) -> bool,
     ) -> Result<Option<Owned>> {
-        let Some(object) = kind.get(name).await? else { return Ok(None) };
+        kind.get(name).await?.map(|object| self.judge(kind, object, is_allowed)).transpose()
+    }
+
+    fn judge(
+        &self,
+        kind: &Objects,
+        object: Manifest,
+        is_allowed: impl Fn(&Standing, &Manifest) -> bool,
+    ) -> Result<Owned> {
         let standing = self.ownership.judge(&object);
         if is_allowed(&standing, &object) {
-            return Ok(Some(Owned { kind: kind.clone(), object }));
+            return Ok(Owned { kind: kind.clone(), object });
         }
         Err(Error::refused(format!("{} is left alone, because {standing}", self.ownership.describe(&object))))
     }
+}
+
+fn can_be_adopted(standing: &Standing, _: &Manifest) -> bool {
+    !matches!(standing, Standing::Foreign(_))
 }
 
 impl Owned {
@@ -184,7 +202,7 @@ impl Owned {
 
     /// Applies a JSON merge patch. With a `resourceVersion` in it, that fails if the object has another one.
     pub(crate) async fn patch(&self, patch: &Value) -> Result<()> {
-        self.kind.patch(&self.object.name, patch).await
+        self.kind.patch(&self.object.name, patch).await.map(drop)
     }
 
     /// Adds an ephemeral container to a pod.

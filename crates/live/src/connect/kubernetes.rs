@@ -6,6 +6,7 @@ mod objects;
 mod output;
 mod ports;
 mod socket;
+mod stage;
 #[cfg(test)]
 pub(crate) mod tests;
 
@@ -14,6 +15,7 @@ use std::sync::Arc;
 use hyper::upgrade::Upgraded;
 use hyper_util::rt::TokioIo;
 use k8s_openapi::Resource;
+use k8s_openapi::api::authorization::v1::SelfSubjectAccessReview;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::LogParams;
 use rqchart::Manifest;
@@ -35,16 +37,17 @@ pub(crate) use ports::{NotForwarded, Tunnel};
 pub(crate) struct Api {
     pub(crate) connection: Arc<Connection>,
     namespace: Option<String>,
+    stage: Option<Arc<stage::Stage>>,
 }
 
 impl Api {
     /// Objects without a namespace need `None`.
     pub(crate) fn new(connection: Arc<Connection>, namespace: Option<&str>) -> Self {
-        Self { connection, namespace: namespace.map(str::to_owned) }
+        Self { connection, namespace: namespace.map(str::to_owned), stage: None }
     }
 
     pub(crate) fn in_namespace(&self, namespace: Option<&str>) -> Self {
-        Self::new(Arc::clone(&self.connection), namespace)
+        Self { namespace: namespace.map(str::to_owned), ..self.clone() }
     }
 
     pub(crate) fn namespace(&self) -> Option<&str> {
@@ -69,6 +72,16 @@ impl Api {
         self.all::<K>().create(object).await
     }
 
+    /// Asks whether the user has an RBAC permission. The resource can have a subresource: `pods/exec`.
+    pub(crate) async fn is_allowed(&self, group: &str, resource: &str, verb: &str) -> Result<bool> {
+        let (resource, subresource) = resource.split_once('/').unwrap_or((resource, ""));
+        let attributes = json!({
+            "namespace": self.namespace, "group": group, "resource": resource, "subresource": subresource, "verb": verb,
+        });
+        let review = json!({ "spec": { "resourceAttributes": attributes } });
+        Ok(self.in_namespace(None).create::<SelfSubjectAccessReview>(&review).await?.status()["allowed"] == true)
+    }
+
     /// Lists the pods that a StatefulSet selects.
     pub(crate) async fn pods_of(&self, set: &Manifest) -> Result<Vec<Manifest>> {
         let mut pods = self.list::<Pod>(&pod_selector(set)).await?;
@@ -79,7 +92,8 @@ impl Api {
     /// Returns the version of Kubernetes: `v1.34.2`.
     pub(crate) async fn version(&self) -> Result<String> {
         let rule = RbacRule { group: "", resource: "/version", verbs: "get" };
-        let version = self.get_path(rule, "/version").await?["gitVersion"].as_str().map(str::to_owned);
+        let version =
+            self.discover(rule, "/version", |answer| answer["gitVersion"].as_str().map(str::to_owned)).await?;
         version.ok_or_else(|| Error::failed("the server has no /version, so it isn't Kubernetes. Check its URL"))
     }
 

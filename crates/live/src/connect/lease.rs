@@ -44,6 +44,8 @@ struct HeldLease {
     holder: String,
     /// When the last successful renewal was sent. This clock also runs while the machine sleeps.
     renewed: Mutex<SystemTime>,
+    /// The `resourceVersion` after that renewal.
+    version: Mutex<Option<String>>,
 }
 
 fn lease_name(release: &str) -> String {
@@ -63,12 +65,18 @@ impl<'a> Lock<'a> {
     async fn hold_during<T>(self, mut work: impl Future<Output = Result<T>> + Unpin) -> Result<T> {
         let release = self.release;
         let holder = format!("process {} since {:.3}", std::process::id(), Timestamp::now());
-        let abandoned = self.watch(DURATION).await?;
         let lock = self.lease(holder);
-        match lock.write(abandoned.as_ref()).await {
-            // A repeated request conflicts with itself if only the answer was lost.
-            Err(error) if error.kind() == ErrorKind::Conflict => _ = lock.own().await?.ok_or_else(|| busy(release))?,
-            result => result?,
+        // Renewals need the permission to read the Lease, so a lack of it must show now.
+        let (is_taken, readable) = tokio::join!(lock.take(None), self.is_free());
+        if let Err(error) = readable {
+            _ = timeout(RENEWAL, lock.release()).await;
+            return Err(error);
+        }
+        if !is_taken? {
+            let abandoned = self.watch(DURATION).await?;
+            if !lock.take(abandoned.as_ref()).await? {
+                return Err(busy(release));
+            }
         }
         self.api.connection.locks().insert(release.to_owned(), lock.holder.clone());
         // A renewal wakes this task, so paused work needs no waker.
@@ -89,7 +97,11 @@ impl<'a> Lock<'a> {
 
     fn lease(self, holder: String) -> HeldLease {
         let renewed = Mutex::new(SystemTime::now());
-        HeldLease { leases: self.api.all::<Lease>(), name: lease_name(self.release), holder, renewed }
+        HeldLease { leases: self.leases(), name: lease_name(self.release), holder, renewed, version: Mutex::default() }
+    }
+
+    fn leases(self) -> Objects {
+        self.api.without_stage().all::<Lease>()
     }
 
     /// Deletes the Lease of work that was dropped, unless another run has taken it.
@@ -103,7 +115,12 @@ impl<'a> Lock<'a> {
 
     /// Deletes the Lease of a temporary release, whoever holds it.
     pub(crate) async fn clear(self) -> Result<()> {
-        self.api.all::<Lease>().delete(&lease_name(self.release), DeleteParams::background()).await
+        self.leases().delete(&lease_name(self.release), DeleteParams::background()).await
+    }
+
+    /// Whether there is no Lease, not even an abandoned one.
+    pub(crate) async fn is_free(self) -> Result<bool> {
+        Ok(self.leases().get(&lease_name(self.release)).await?.is_none())
     }
 
     /// Fails if a run is seen at work. A state that it has half changed would mislead a plan.
@@ -114,14 +131,14 @@ impl<'a> Lock<'a> {
     /// Returns the Lease if it stays unchanged for so long, and fails if it is renewed.
     async fn watch(self, limit: Duration) -> Result<Option<Manifest>> {
         let name = lease_name(self.release);
-        let Some(first) = self.api.get::<Lease>(&name).await? else { return Ok(None) };
+        let Some(first) = self.leases().get(&name).await? else { return Ok(None) };
         let start = Instant::now();
         if limit == DURATION {
             self.options.step(&format!("Waiting {} s for the lock of an earlier run to end", limit.as_secs()));
         }
         while start.elapsed() < limit {
             sleep(RENEWAL / 4).await;
-            match self.api.get::<Lease>(&name).await? {
+            match self.leases().get(&name).await? {
                 None => return Ok(None),
                 Some(lease) if lease.resource_version() != first.resource_version() => return Err(busy(self.release)),
                 Some(_) => {}
@@ -132,18 +149,29 @@ impl<'a> Lock<'a> {
 }
 
 impl HeldLease {
+    /// Returns whether this run has the Lease now.
+    async fn take(&self, abandoned: Option<&Manifest>) -> Result<bool> {
+        *self.renewed.lock().expect("no holder panics") = SystemTime::now();
+        match self.write(abandoned).await {
+            // A repeated request conflicts with itself if only the answer was lost.
+            Err(error) if error.kind() == ErrorKind::Conflict => Ok(self.own().await?.is_some()),
+            result => result.map(|()| true),
+        }
+    }
+
     /// Creates the Lease, or changes it unless somebody else has done so since it was read.
     async fn write(&self, read: Option<&Manifest>) -> Result<()> {
         let sent = SystemTime::now();
         let now = format!("{:.6}", Timestamp::now());
         let spec =
             json!({ "holderIdentity": self.holder, "leaseDurationSeconds": DURATION.as_secs(), "renewTime": now });
-        if let Some(read) = read {
+        let written = if let Some(read) = read {
             let patch = json!({ "metadata": { "resourceVersion": read.resource_version() }, "spec": spec });
-            self.leases.patch(&self.name, &patch).await?;
+            self.leases.patch(&self.name, &patch).await?
         } else {
-            self.leases.create(&json!({ "metadata": { "name": self.name }, "spec": spec })).await?;
-        }
+            self.leases.create(&json!({ "metadata": { "name": self.name }, "spec": spec })).await?
+        };
+        *self.version.lock().expect("no holder panics") = written.resource_version().map(str::to_owned);
         *self.renewed.lock().expect("no holder panics") = sent;
         Ok(())
     }
@@ -175,8 +203,17 @@ impl HeldLease {
     }
 
     async fn release(&self) -> Result<()> {
+        let known = self.version.lock().expect("no holder panics").clone();
+        if known.is_some() && self.delete(known).await.is_ok() {
+            return Ok(());
+        }
+        // The answer to a renewal was lost, or another run has the Lease.
         let Some(lease) = self.own().await? else { return Ok(()) };
-        let unchanged = Preconditions { resource_version: lease.resource_version().map(str::to_owned), uid: None };
+        self.delete(lease.resource_version().map(str::to_owned)).await
+    }
+
+    async fn delete(&self, resource_version: Option<String>) -> Result<()> {
+        let unchanged = Preconditions { resource_version, uid: None };
         self.leases.delete(&self.name, DeleteParams::default().preconditions(unchanged)).await
     }
 }

@@ -9,14 +9,14 @@ use k8s_openapi::jiff::Timestamp;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
 use rqchart::plan::inventory::named_by_scripts;
-use rqchart_core::plan::Set;
+use rqchart_core::plan::{Set, SetRole};
 use rqchart_core::settings::DnsLabel;
 use serde_json::Value;
 
 use crate::connect::commands::Commands;
 use crate::connect::gate::Gate;
 use crate::connect::guard::Guard;
-use crate::connect::kubernetes::Api;
+use crate::connect::kubernetes::{Api, is_readers};
 use crate::connect::lease::Lock;
 use crate::error::{Error, Result};
 use crate::options::Options;
@@ -45,9 +45,21 @@ impl fmt::Debug for Release {
 }
 
 impl Release {
-    pub(crate) fn new(api: Api, objects: Vec<Manifest>, sets: Vec<Set>, scripts: &str, options: Options) -> Self {
-        let name = objects[0].release().unwrap_or(&sets[0].name).to_owned();
-        Self { api, name, sets, objects, scripts: scripts.to_owned(), options }
+    /// `objects` are the StatefulSets that mount the ConfigMap `scripts`, and then that ConfigMap. Returns `None` without voters.
+    pub(crate) fn new(api: &Api, objects: Vec<Manifest>, scripts: String, options: &Options) -> Option<Self> {
+        let mut sets = rqchart::plan::state(&objects).sets;
+        if objects.iter().all(|object| named_by_scripts(object).is_empty()) {
+            // The ConfigMap is gone or damaged. The pods still run, and can be asked or backed up.
+            for (set, object) in sets.iter_mut().zip(&objects) {
+                let voters = SetRole::Voters { max_voters: set.replicas.unwrap_or(1) };
+                set.role = if is_readers(object) { SetRole::Readers } else { voters };
+            }
+        }
+        sets.retain(|set| set.role != SetRole::Other);
+        sets.sort_by_key(|set| set.role == SetRole::Readers);
+        let voters = sets.first().filter(|set| set.role != SetRole::Readers)?;
+        let name = objects[0].release().unwrap_or(&voters.name).to_owned();
+        Some(Self { api: api.without_stage(), name, sets, objects, scripts, options: options.clone() })
     }
 
     /// Argo CD and kustomize can give several releases the same label.

@@ -1,6 +1,7 @@
 //! Requests to the rqlited of one pod, through the API server.
 
 mod access;
+mod download;
 mod http;
 mod state;
 mod tls;
@@ -18,7 +19,8 @@ use crate::connect::kubernetes::{Api, Tunnel};
 use crate::error::{Cause, Error, Result};
 
 pub(crate) use access::{Access, Mounted, parse_users};
-pub(crate) use http::{Connection, Download, IdleConnection};
+pub(crate) use download::{Download, Encoding};
+pub(crate) use http::{Connection, IdleConnection};
 #[cfg(test)]
 pub(crate) use state::Member;
 pub(crate) use state::{NodeState, UploadCounts};
@@ -35,8 +37,10 @@ pub(crate) struct Node {
     pub(crate) api: Api,
     pub(crate) pod: String,
     pub(crate) access: Access,
-    /// The container to connect from, if no port can be forwarded.
-    pub(crate) relay: Option<String>,
+    pub(crate) container: String,
+    /// Whether to connect from inside the container, because no port can be forwarded.
+    pub(crate) is_relayed: bool,
+    pub(crate) cpu_limit_millis: Option<u64>,
 }
 
 impl Node {
@@ -45,9 +49,10 @@ impl Node {
     }
 
     async fn open(&self) -> Result<(DuplexStream, Tunnel)> {
-        match &self.relay {
-            Some(container) => Box::pin(self.api.relay((&self.pod, container), HTTP_PORT)).await,
-            None => Box::pin(self.api.forward(&self.pod, HTTP_PORT)).await,
+        if self.is_relayed {
+            Box::pin(self.api.relay((&self.pod, &self.container), HTTP_PORT)).await
+        } else {
+            Box::pin(self.api.forward(&self.pod, HTTP_PORT)).await
         }
     }
 

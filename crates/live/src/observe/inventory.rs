@@ -102,18 +102,10 @@ impl Cluster {
         desired: &[Manifest],
     ) -> Result<Inventory> {
         let expected = &[applied, desired].concat();
-        let named = try_join_all(expected.iter().map(|object| async move {
-            let Some(objects) = self.api.like(object).await? else { return Ok(None) };
-            objects.get(&object.name).await
-        }));
-        let (named, ownership) = tokio::try_join!(named, Box::pin(self.identify(release, applied, desired)))?;
-        // Revisions name the objects outside of the namespace. There, the label could mean another release.
-        let mut kinds = inventory::kinds(expected);
-        kinds.retain(|(_, kind)| !is_cluster_scoped(kind));
-        let labelled = try_join_all(
-            kinds.iter().map(|(version, kind)| self.labelled(version, kind, &ownership)).collect::<Vec<_>>(),
-        );
-        let all = [named.into_iter().flatten().collect(), labelled.await?.concat()].concat();
+        let stage = self.stage();
+        let (named, ownership) =
+            tokio::try_join!(stage.named(expected), Box::pin(stage.identify(release, applied, desired)))?;
+        let all = [named, stage.all_labelled(expected, &ownership.labels()).await?].concat();
         let (mut objects, mut similar) = candidates(&all, expected, &ownership);
         let is_only_labelled = inventory::only_labelled(&all);
         let lacks_proof = |object: &mut Manifest| {
@@ -149,40 +141,69 @@ impl Cluster {
         }
         let shows_owner = |object: &&Manifest| is_database(object) || expected.iter().any(|it| is_same(it, object));
         let owner = objects.iter().filter(shows_owner).find_map(Owner::of);
-        let pods = try_join_all(
-            of_kind(&objects, "StatefulSet").into_iter().map(|set| self.api.pods_of(set)).collect::<Vec<_>>(),
-        )
-        .await?
-        .concat();
+        let pods = stage.pods_of_sets(&objects).await?;
         let closed = objects.iter_mut().filter_map(gate::hide).max();
         Ok(Inventory { objects, pods, claims, owner, foreign, similar, only_labelled, ownership, closed })
     }
 
+    /// Sends the requests of an [inventory](Self::inventory) that some manifests predict, all at once. Call this on a stage,
+    /// which keeps their answers and errors.
+    pub(crate) async fn read_inventory_ahead(&self, release: &str, desired: &[Manifest]) {
+        let labels = [release];
+        _ = tokio::join!(
+            self.named(desired),
+            Box::pin(self.read_guard_and_neighbours(release, &[], desired)),
+            self.all_labelled(desired, &labels),
+            self.pods_of_sets(desired)
+        );
+    }
+
+    async fn named(&self, manifests: &[Manifest]) -> Result<Vec<Manifest>> {
+        let found = try_join_all(manifests.iter().map(|object| async move {
+            let Some(objects) = self.api.like(object).await? else { return Ok(None) };
+            objects.get(&object.name).await
+        }));
+        Ok(found.await?.into_iter().flatten().collect())
+    }
+
+    async fn all_labelled(&self, manifests: &[Manifest], labels: &[&str]) -> Result<Vec<Manifest>> {
+        // Revisions name the objects outside of the namespace. There, the label could mean another release.
+        let mut kinds = inventory::kinds(manifests);
+        kinds.retain(|(_, kind)| !is_cluster_scoped(kind));
+        let lists: Vec<_> = kinds.iter().map(|(version, kind)| self.labelled(version, kind, labels)).collect();
+        Ok(try_join_all(lists).await?.concat())
+    }
+
+    async fn pods_of_sets(&self, objects: &[Manifest]) -> Result<Vec<Manifest>> {
+        let lists: Vec<_> = of_kind(objects, "StatefulSet").into_iter().map(|set| self.api.pods_of(set)).collect();
+        Ok(try_join_all(lists).await?.concat())
+    }
+
     /// Finds out which database of the namespace is the release, and who its neighbours are.
     async fn identify(&self, release: &str, applied: &[Manifest], desired: &[Manifest]) -> Result<Ownership> {
-        let mut guard = Guard::read(&self.api, release, applied, desired).await?;
+        let (mut guard, neighbours) = self.read_guard_and_neighbours(release, applied, desired).await?;
         if !guard.ownership.exists() {
             // After an interrupted deletion, only the scripts tell a release from its twin.
             let scripts = permitted(self.api.list::<ConfigMap>("app.kubernetes.io/name=rqlite").await)?;
             let live = [guard.ownership.live(), &scripts.unwrap_or_default()].concat();
             guard = Guard::new(&self.api, release, (applied, desired), live);
         }
-        self.add_neighbours(&mut guard, release, &[applied, desired].concat()).await?;
+        neighbours.add_to(&mut guard, self.namespace(), release);
         Ok(guard.ownership.or_by_label())
     }
 
     /// Returns the Jobs that have bound the claim of backups, or read it. Their pods would keep it from being deleted.
     pub(crate) async fn helper_jobs(&self, ownership: &Ownership) -> Result<Vec<Manifest>> {
-        let mut jobs = self.labelled("batch/v1", "Job", ownership).await?;
+        let mut jobs = self.labelled("batch/v1", "Job", &ownership.labels()).await?;
         jobs.retain(|job| (job.is_binder() || is_reader(job)) && ownership.judge(job).is_part());
         Ok(jobs)
     }
 
     /// A kind that the user may not list can't have been applied by that user.
-    async fn labelled(&self, api_version: &str, kind: &str, ownership: &Ownership) -> Result<Vec<Manifest>> {
+    async fn labelled(&self, api_version: &str, kind: &str, labels: &[&str]) -> Result<Vec<Manifest>> {
         let Some(objects) = self.api.kind(api_version, kind).await? else { return Ok(Vec::new()) };
         let mut found = Vec::new();
-        for label in ownership.labels() {
+        for label in labels {
             found.extend(permitted(objects.list(&inventory::selector(label)).await)?.into_iter().flatten());
         }
         Ok(found)

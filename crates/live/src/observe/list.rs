@@ -54,9 +54,10 @@ impl Cluster {
     /// If StatefulSets and ConfigMaps can't be read. Without RBAC permission to list Secrets, the revisions are left out.
     pub async fn list(&self, all_namespaces: bool) -> Result<Vec<ReleaseSummary>> {
         let namespace = (!all_namespaces).then(|| self.namespace());
-        let api = self.api.in_namespace(namespace);
+        let stage = self.stage();
+        let api = stage.api.in_namespace(namespace);
         let (releases, sets, secrets) =
-            tokio::join!(self.find(namespace), api.list::<StatefulSet>(""), api.list::<Secret>(LABEL));
+            tokio::join!(stage.find(namespace), api.list::<StatefulSet>(""), api.list::<Secret>(LABEL));
         let (releases, sets, secrets) = (releases?, sets?, permitted(secrets)?.unwrap_or_default());
         let mut found: BTreeMap<_, _> =
             releases.iter().map(|it| ((it.namespace(), it.name()), summarize(it, &sets))).collect();

@@ -17,33 +17,77 @@ use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{Result, permitted};
 use crate::observe::revision::{self, LABEL, applied_by};
 
+/// The objects that show who else is there.
+pub(super) struct Neighbours {
+    /// The PVCs of the namespace, and its workloads other than StatefulSets.
+    live: Vec<Manifest>,
+    revisions: Vec<Manifest>,
+    sets: Vec<Manifest>,
+}
+
 impl Cluster {
     /// Returns a guard that also knows the neighbours of a release. Applying and deleting manifests needs that.
     pub(crate) async fn guard(&self, release: &str, applied: &[Manifest], desired: &[Manifest]) -> Result<Guard> {
-        let mut guard = Guard::read(&self.api, release, applied, desired).await?;
-        self.add_neighbours(&mut guard, release, &[applied, desired].concat()).await?;
+        let (mut guard, neighbours) = self.read_guard_and_neighbours(release, applied, desired).await?;
+        neighbours.add_to(&mut guard, self.namespace(), release);
         Ok(guard)
     }
 
-    /// Other namespaces are searched only if one of `objects` is outside of this one.
-    pub(crate) async fn add_neighbours(&self, guard: &mut Guard, release: &str, objects: &[Manifest]) -> Result<()> {
-        let looks_outside = objects.iter().any(|it| it.namespace.as_deref() != Some(self.namespace()));
-        let (claims, deployments, jobs, pods, secrets, sets) = tokio::try_join!(
-            self.api.list::<PersistentVolumeClaim>(""),
-            self.visible::<Deployment>("", false),
-            self.visible::<CronJob>("", false),
-            self.visible::<Pod>("", false),
-            self.visible::<Secret>(LABEL, looks_outside),
-            self.visible::<StatefulSet>("", looks_outside),
+    /// Other namespaces are searched only if one of the manifests is outside of this one.
+    pub(super) async fn read_guard_and_neighbours(
+        &self,
+        release: &str,
+        applied: &[Manifest],
+        desired: &[Manifest],
+    ) -> Result<(Guard, Neighbours)> {
+        let stage = self.stage();
+        let looks_outside = applied.iter().chain(desired).any(|it| it.namespace.as_deref() != Some(self.namespace()));
+        let (guard, claims, deployments, jobs, pods, revisions, sets) = tokio::try_join!(
+            Box::pin(Guard::read(&stage.api, release, applied, desired)),
+            stage.api.list::<PersistentVolumeClaim>(""),
+            stage.visible::<Deployment>(false),
+            stage.visible::<CronJob>(false),
+            stage.visible::<Pod>(false),
+            Box::pin(stage.visible_revisions(release, looks_outside)),
+            stage.visible::<StatefulSet>(looks_outside),
         )?;
         let pods = pods.into_iter().filter(has_no_listed_workload).collect();
-        guard.ownership.add_live([claims, deployments, jobs, pods].concat());
+        let live = [claims, deployments, jobs, pods].into_iter().flatten().collect();
+        Ok((guard, Neighbours { live, revisions, sets }))
+    }
 
+    /// Lists the objects of all namespaces if that is wanted and permitted, and otherwise those of this one.
+    async fn visible<K: Resource>(&self, everywhere: bool) -> Result<Vec<Manifest>> {
+        if everywhere && let Some(all) = permitted(self.api.in_namespace(None).list::<K>("").await)? {
+            return Ok(all);
+        }
+        Ok(permitted(self.api.list::<K>("").await)?.unwrap_or_default())
+    }
+
+    /// The same for the Secrets of revisions.
+    async fn visible_revisions(&self, release: &str, everywhere: bool) -> Result<Vec<Manifest>> {
+        if everywhere && let Some(all) = permitted(self.api.in_namespace(None).all::<Secret>().list_large(LABEL).await)?
+        {
+            return Ok(all);
+        }
+        // The history needs the first list anyway.
+        let secrets = self.api.all::<Secret>();
+        let others = format!("{LABEL},{LABEL}!={release}");
+        let lists = tokio::try_join!(revision::secrets_of(&self.api, release), secrets.list_large(&others));
+        let (own, others) = permitted(lists)?.unwrap_or_default();
+        Ok([own, others].concat())
+    }
+}
+
+impl Neighbours {
+    pub(super) fn add_to(self, guard: &mut Guard, namespace: &str, release: &str) {
+        let Self { live, revisions: secrets, sets } = self;
+        guard.ownership.add_live(live);
         let mut revisions = BTreeMap::<_, Vec<_>>::new();
         for secret in &secrets {
             revisions.entry((secret.namespace.as_deref(), secret.label(LABEL))).or_default().push(secret);
         }
-        let own = (Some(self.namespace()), Some(release));
+        let own = (Some(namespace), Some(release));
         for (namespace, objects) in revisions.get(&own).into_iter().flatten().filter_map(|it| revision::original(it)) {
             guard.ownership.add_original(&namespace, objects);
         }
@@ -60,15 +104,6 @@ impl Cluster {
                 guard.ownership.add_neighbour(place, applied);
             }
         }
-        Ok(())
-    }
-
-    /// Lists the objects of all namespaces if that is wanted and permitted, and otherwise those of this one.
-    async fn visible<K: Resource>(&self, selector: &str, everywhere: bool) -> Result<Vec<Manifest>> {
-        if everywhere && let Some(all) = permitted(self.api.in_namespace(None).list::<K>(selector).await)? {
-            return Ok(all);
-        }
-        Ok(permitted(self.api.list::<K>(selector).await)?.unwrap_or_default())
     }
 }
 

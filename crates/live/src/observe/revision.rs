@@ -246,12 +246,18 @@ fn number_of(secret: &Manifest) -> Option<u32> {
 
 pub(crate) async fn save(api: &Api, release: &str, revision: &Revision) -> Result<()> {
     let secret = format::write(release, revision)?;
-    Guard::without_sets(api, release, &[]).apply(&api.all::<Secret>(), MANAGER, &secret).await.map(drop)
+    let saved = Guard::without_sets(api, release, &[]).apply(&api.all::<Secret>(), MANAGER, &secret).await?;
+    api.remember(&saved.object);
+    Ok(())
+}
+
+pub(super) async fn secrets_of(api: &Api, release: &str) -> Result<Vec<Manifest>> {
+    api.all::<Secret>().list_large(&format!("{LABEL}={release}")).await
 }
 
 impl Release {
     pub(crate) async fn revision_secrets(&self) -> Result<Vec<Manifest>> {
-        self.api.list::<Secret>(&format!("{LABEL}={}", self.name())).await
+        secrets_of(&self.api, self.name()).await
     }
 }
 
@@ -280,7 +286,7 @@ impl Cluster {
         if DnsLabel::new(release).is_none() {
             return Err(Error::refused(format!("{release:?} can't be the name of a release")));
         }
-        self.api.list::<Secret>(&format!("{LABEL}={release}")).await
+        secrets_of(&self.api, release).await
     }
 
     pub(crate) async fn save_revision(&self, release: &str, revision: &Revision) -> Result<()> {
@@ -304,8 +310,14 @@ impl Cluster {
     }
 
     pub(crate) async fn prune_revisions(&self, release: &str) -> Result<()> {
-        for number in surplus(&self.history(release).await?) {
-            self.delete_revision(release, &secret_name(release, number)).await?;
+        let stage = self.stage();
+        let names: Vec<_> =
+            surplus(&stage.history(release).await?).into_iter().map(|number| secret_name(release, number)).collect();
+        let guard = Guard::without_sets(&self.api, release, &[]);
+        for secret in stage.revision_secrets(release).await? {
+            if names.contains(&secret.name) {
+                guard.own_listed::<Secret>(secret)?.delete(DeleteParams::background()).await?;
+            }
         }
         Ok(())
     }

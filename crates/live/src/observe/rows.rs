@@ -78,8 +78,8 @@ impl Comparison {
 impl Release {
     /// Compares the tables and rows of all nodes, also while clients write.
     ///
-    /// Each node sends a backup of its database, for which it takes a snapshot. Two backups at a time are in the folder for
-    /// temporary files.
+    /// Each node takes a snapshot, and its pod hashes the database. If hashes differ, or without the RBAC permission `pods/exec`,
+    /// the nodes send backups. Two backups at a time are in the folder for temporary files.
     ///
     /// # Errors
     /// If there is no leader, or no user may take backups.

@@ -54,7 +54,7 @@ impl Release {
         pods.retain(|pod| current.seen.pod(&pod.name).is_some_and(|it| it.has_lost_its_kubelet || !it.is_unreachable));
         let is_uploading = |set| PodView::template_of(set).containers().any(|it| it.flag("auto-backup").is_some());
         let uploads = current.sets.iter().any(is_uploading);
-        let (tls, upload_faults, outdated, old_uploads, load, closed, foreign_address, workloads) = tokio::join!(
+        let (tls, upload_faults, outdated, old_uploads, load, closed, foreign_address, workloads, hazards) = tokio::join!(
             Box::pin(self.certificates(&current.pods, Some(&current.seen))),
             Box::pin(self.upload_faults(&current)),
             Box::pin(self.outdated_files(&pods, &objects.live)),
@@ -62,9 +62,9 @@ impl Release {
             Box::pin(self.client_load(&current)),
             Box::pin(self.closed_services(&objects)),
             Box::pin(objects.foreign_address(&self.api)),
-            Box::pin(self.workloads(if objects.owner.is_none() { &history } else { &[] }))
+            Box::pin(self.workloads(if objects.owner.is_none() { &history } else { &[] })),
+            schema::hazards(&current)
         );
-        let hazards = schema::hazards(&current).await;
         if closed.iter().any(|service| Reason::of(service) == Some(Reason::AwaitingData)) {
             current.seen.awaited_backup = history.last().and_then(Revision::awaited_backup).map(str::to_owned);
         }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{PersistentVolume, Secret};
 use k8s_openapi::api::storage::v1::StorageClass;
 use k8s_openapi::jiff::Timestamp;
@@ -19,7 +20,7 @@ use crate::judge::change::{ApplyOptions, Desired, backups, others, reinstall};
 use crate::observe::gather::Depth;
 use crate::observe::gather::objects::was_made_for;
 use crate::observe::inventory::{Inventory, is_same};
-use crate::observe::release_objects::{foreign_address, requirements_of, stub, users_secret};
+use crate::observe::release_objects::{ForeignAddress, foreign_address, requirements_of, stub, users_secret};
 use crate::observe::revision::{Revision, applied_by, last_working_database};
 use crate::observe::start_files::OutdatedFile;
 
@@ -29,6 +30,23 @@ const PATIENCE: Duration = Duration::from_secs(10);
 const EMPTY_BYTES: u64 = 4096;
 
 impl Cluster {
+    /// Returns a stage that has the answers to most requests of a plan. They need only one round trip this way.
+    pub(super) async fn read_ahead(&self, desired: &Desired) -> Self {
+        let stage = self.stage();
+        let classes = async {
+            if needs_classes(&desired.objects) {
+                _ = stage.api.list::<StorageClass>("").await;
+            }
+        };
+        _ = tokio::join!(
+            stage.revision_secrets(&desired.release),
+            stage.version(),
+            Box::pin(stage.read_inventory_ahead(&desired.release, &desired.objects)),
+            classes
+        );
+        stage
+    }
+
     pub(super) async fn gather_facts(
         &self,
         desired: &Desired,
@@ -46,24 +64,25 @@ impl Cluster {
             takeover::forget_owner(&mut found, &planned);
         }
         let storage = self.read_storage(release, &found, &planned, &mut warnings).await?;
-        let (mut kept, mut start, mut data, mut outdated_files, mut address) = Default::default();
+        let (mut kept, mut start, mut data, mut outdated_files, mut address, mut hook_objects) = Default::default();
         if found.owner.is_none() {
-            kept = self.hide_fields_of_others(&mut found.objects, &planned, version).await?;
-            start = Box::pin(self.read_start(&found, &history)).await?;
-            outdated_files = Box::pin(self.read_outdated_files(&found, &planned)).await?;
+            let mut objects = found.objects.clone();
+            (kept, start, outdated_files, address, hook_objects) = tokio::try_join!(
+                self.hide_fields_of_others(&mut objects, &planned, version),
+                Box::pin(self.read_start(&found, &history)),
+                Box::pin(self.read_outdated_files(&found, &planned)),
+                Box::pin(self.read_foreign_address(desired, &planned)),
+                self.read_hook_objects(desired),
+            )?;
+            found.objects = objects;
             let is_waiting =
                 options.first_copy.is_some() || history.last().is_some_and(|it| it.awaited_backup().is_some());
             if backups::unloaded_backup(&history).is_some() || is_waiting && backups::may_have_writes(&found) {
                 data = Some(Box::pin(self.read_data(release, &found)).await?);
             }
-            if let Some(name) = users_secret(&planned)
-                && let Some(users) = permitted(self.api.get::<Secret>(name).await)?.flatten()
-            {
-                address = foreign_address(&self.api, &users, &desired.objects).await;
-            }
         }
         let (namespace, commands) = (self.namespace().to_owned(), self.commands(release));
-        let hook_objects = if found.owner.is_none() { self.read_hook_objects(desired).await? } else { Vec::new() };
+
         Ok(Facts {
             time: Timestamp::now(),
             hook_objects,
@@ -83,16 +102,19 @@ impl Cluster {
         })
     }
 
+    async fn read_foreign_address(&self, desired: &Desired, planned: &[Manifest]) -> Result<Option<ForeignAddress>> {
+        let Some(name) = users_secret(planned) else { return Ok(None) };
+        let Some(users) = permitted(self.api.get::<Secret>(name).await)?.flatten() else { return Ok(None) };
+        Ok(foreign_address(&self.api, &users, &desired.objects).await)
+    }
+
     async fn read_hook_objects(&self, desired: &Desired) -> Result<Vec<(Manifest, Option<Manifest>)>> {
-        let mut found = Vec::new();
-        for hook in &desired.hooks {
-            if !Hook(hook).runs()
-                && let Some(kind) = self.api.like(hook).await?
-            {
-                found.extend(permitted(kind.get(&hook.name).await)?.map(|live| (hook.clone(), live)));
-            }
-        }
-        Ok(found)
+        let hooks: Vec<_> = desired.hooks.iter().filter(|hook| !Hook(hook).runs()).cloned().collect();
+        let found = try_join_all(hooks.into_iter().map(|hook| async move {
+            let Some(kind) = self.api.like(&hook).await? else { return Ok(None) };
+            permitted(kind.get(&hook.name).await).map(|live| live.map(|live| (hook, live)))
+        }));
+        Ok(found.await?.into_iter().flatten().collect())
     }
 
     pub(super) async fn read_storage(
@@ -141,7 +163,7 @@ impl Cluster {
 
     pub(super) async fn read_data(&self, release: &str, found: &Inventory) -> Result<Data> {
         let attempt = || async {
-            let release = self.release(Some(release)).await?;
+            let release = self.without_stage().release(Some(release)).await?;
             let current = release.observe().await?;
             let (node, leader) = current.leader()?;
             Ok(match release.has_only_initial_rows(node, leader).await? {

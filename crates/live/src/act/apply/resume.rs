@@ -15,9 +15,17 @@ impl Cluster {
     /// # Errors
     /// If the revisions can't be read, or that run is still running.
     pub async fn unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
+        if Unfinished::find(&self.own_history(&desired.release).await?, desired).is_none() {
+            return Ok(None);
+        }
+        self.lock(&desired.release).check().await?;
+        self.find_unfinished(desired).await
+    }
+
+    /// The same, for a caller that has checked the lock.
+    pub(crate) async fn find_unfinished(&self, desired: &Desired) -> Result<Option<Unfinished>> {
         let history = self.own_history(&desired.release).await?;
         let Some((unfinished, last)) = Unfinished::find(&history, desired).zip(history.last()) else { return Ok(None) };
-        self.lock(&desired.release).check().await?;
         // A hook may hang because the database is damaged. A new run repairs that, and then continues this one.
         let needs_repair = last.is_at_application() && Box::pin(self.database_differs(&desired.release, last)).await?;
         Ok((!needs_repair).then_some(unfinished))

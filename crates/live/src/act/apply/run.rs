@@ -224,12 +224,14 @@ impl<'a> Run<'a> {
 
     pub(super) async fn uids(&self) -> Result<Vec<String>> {
         let api = &self.cluster.api;
-        let mut sets = api.list::<StatefulSet>("").await?;
-        sets.retain(|set| rqchart::plan::scripts_of(set).is_some() || set.release() == Some(self.release));
-        let (pods, claims) = tokio::try_join!(
-            api.list::<Pod>("statefulset.kubernetes.io/pod-name"),
-            api.list::<PersistentVolumeClaim>("")
+        let pods = api.all::<Pod>();
+        let claims = api.all::<PersistentVolumeClaim>();
+        let (mut sets, pods, claims) = tokio::try_join!(
+            api.list::<StatefulSet>(""),
+            pods.list_metadata("statefulset.kubernetes.io/pod-name"),
+            claims.list_metadata("")
         )?;
+        sets.retain(|set| rqchart::plan::scripts_of(set).is_some() || set.release() == Some(self.release));
         let is_related = |object: &&Manifest| sets.iter().any(|set| object.name.contains(&set.name));
         let related = pods.iter().chain(&claims).filter(is_related);
         Ok(sets.iter().chain(related).map(|object| object.uid().to_owned()).collect())

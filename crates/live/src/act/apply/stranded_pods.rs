@@ -1,5 +1,6 @@
 //! Reads the nodes and the volumes of a release, and finds the pods that can't run because of a node.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
@@ -10,7 +11,7 @@ use tokio::time::{Instant, sleep};
 
 use super::optional;
 use crate::connect::cluster::Cluster;
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, permitted};
 use crate::observe::scheduler::{has_lost_its_kubelet, misfit, node_of, reaches};
 
 /// How long a step waits for a node that is down. It may only be rebooting.
@@ -118,6 +119,13 @@ impl Cluster {
     pub(super) async fn infrastructure_of_unready(&self, pods: &[Manifest]) -> Result<Infrastructure> {
         if pods.iter().all(|pod| pod.has_condition("Ready")) {
             return Ok(Infrastructure::default());
+        }
+        // Only a pod without a node depends on all of them.
+        if let Some(names) = pods.iter().map(|pod| pod.as_pod().node_name()).collect::<Option<BTreeSet<_>>>() {
+            let kind = self.api.all::<Node>();
+            let reads: Vec<_> = names.into_iter().map(|name| kind.list_one(name)).collect();
+            let nodes = permitted(try_join_all(reads).await)?.map(|found| found.into_iter().flatten().collect());
+            return Ok(Infrastructure { nodes, volumes: Vec::new() });
         }
         let names: Vec<_> = pods
             .iter()

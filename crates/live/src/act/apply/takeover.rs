@@ -16,14 +16,14 @@ const KUBECTL: [&str; 3] = ["kubectl-client-side-apply", "kubectl-last-applied",
 
 /// Takes an object over, if it exists and isn't ours yet.
 pub(super) async fn take(guard: &Guard, objects: &Objects, name: &str) -> Result<()> {
-    match guard
-        .adopt(objects, name)
-        .await?
-        .filter(|it| has_other_appliers(&it.object) || Owner::of(&it.object).is_some())
-    {
+    match guard.adopt(objects, name).await?.filter(|it| is_needed(&it.object)) {
         Some(live) => live.patch(&patch(&live.object.object)).await,
         None => Ok(()),
     }
+}
+
+pub(super) fn is_needed(live: &Manifest) -> bool {
+    has_other_appliers(live) || Owner::of(live).is_some()
 }
 
 /// Makes an inventory look as it will after a takeover. The owner's objects other than the database are left out.

@@ -1,18 +1,15 @@
 //! Compares the database of each node with the backup that was loaded.
 
-use std::fs::File;
-use std::io::{self, BufRead as _, BufReader, Seek as _, SeekFrom};
-use std::path::Path;
-
-use twox_hash::XxHash3_128;
+use futures_util::future::try_join_all;
 
 use super::Restore;
 use crate::connect::release::Release;
-use crate::connect::rqlite::{Node, NodeState};
+use crate::connect::rqlite::{Encoding, Node, NodeState};
 use crate::error::{Error, Result};
 use crate::observe::backup_file::temporary;
-use crate::observe::content::{Content, HEADER_BYTES};
+use crate::observe::content::Content;
 use crate::observe::gather::LiveObservation;
+use crate::observe::page_hash::PageHash;
 use crate::observe::rows::NotCompared;
 
 impl Release {
@@ -24,24 +21,47 @@ impl Release {
         last_write: Option<u64>,
     ) -> Result<()> {
         let index = current.leader()?.1.database_index;
+        let nodes: Vec<_> = current.seen.in_contact().map(|(pod, _)| current.node(&pod.name)).collect::<Result<_>>()?;
+        let hashes: Vec<_> = nodes.iter().map(|node| self.hash_after(node, index)).collect();
+        let hashes = try_join_all(hashes).await?;
         let mut wrong = Vec::new();
-        for (pod, _) in current.seen.in_contact() {
-            self.options.step(&format!("Comparing {} with the backup", pod.name));
-            let node = current.node(&pod.name)?;
-            let tables = self.options.retry(|| async {
-                let state = node.state().await?;
-                if state.database_index.max(state.snapshot_index) < index {
-                    return Err(Error::failed(format!("{} hasn't caught up", pod.name)));
-                }
-                self.different_tables(node, &state, restore).await
-            });
-            let tables = tables.await?;
+        for (node, hash) in nodes.into_iter().zip(hashes) {
+            if hash.as_ref() == Some(&restore.pages) {
+                continue;
+            }
+            self.options.step(&format!("  Downloading the database of {} to compare its rows", node.pod));
+            let compare = || async { self.different_tables(node, &state_after(node, index).await?, restore).await };
+            let tables = self.options.retry(compare).await?;
             if !tables.is_empty() && Some(self.position().await?.write_index) > last_write {
                 return self.compare_with_each_other().await;
             }
-            wrong.extend((!tables.is_empty()).then(|| format!("{} in {tables:?}", pod.name)));
+            wrong.extend((!tables.is_empty()).then(|| format!("{} in {tables:?}", node.pod)));
         }
         self.check_none_differs("from the backup", &wrong)
+    }
+
+    /// See [`Restore::pods_to_download`].
+    pub(super) async fn pods_to_download(&self, current: &LiveObservation) -> u64 {
+        let has_run_commands = current.seen.pods.iter().any(|pod| pod.disk.is_some());
+        let may_exec = |verb| self.api.is_allowed("", "pods/exec", verb);
+        if has_run_commands || tokio::try_join!(may_exec("get"), may_exec("create")) == Ok((true, true)) {
+            return 0;
+        }
+        current.seen.sets.iter().map(|set| u64::from(set.replicas_before_restore.unwrap_or(set.replicas))).sum()
+    }
+
+    /// Waits until a node has applied a log index, and returns the hash of all its rows if its pod can tell it.
+    async fn hash_after(&self, node: &Node, index: u64) -> Result<Option<PageHash>> {
+        self.options.step(&format!("Comparing {} with the backup", node.pod));
+        let state = self.options.retry(|| state_after(node, index)).await?;
+        let hash = async {
+            if state.wal_bytes > 0 {
+                // A backup begins with a snapshot, which moves the WAL into the file.
+                node.connect().await?.back_up(false, Encoding::Plain).await?;
+            }
+            PageHash::read_in_pod(node, &state).await
+        };
+        Ok(Box::pin(hash).await.ok())
     }
 
     /// The leader has loaded the backup, so pods that agree with it have it, too.
@@ -69,43 +89,18 @@ impl Release {
     async fn different_tables(&self, node: &Node, state: &NodeState, restore: &Restore) -> Result<Vec<String>> {
         let file = temporary()?;
         self.download(node, state, false, file.path()).await?;
-        if hash_pages(file.path()).await? == restore.pages {
+        if PageHash::read_file(file.path()).await? == restore.pages {
             return Ok(Vec::new());
         }
         Ok(Content::read(file.path(), &format!("the backup of {}", node.pod)).await?.differences(&restore.content))
     }
 }
 
-/// Returns the hash of a SQLite file without its header, where rqlited changes the journal mode.
-pub(super) async fn hash_pages(path: &Path) -> Result<u128> {
-    let owned = path.to_owned();
-    let hash = tokio::task::spawn_blocking(move || read_pages(&owned)).await.expect("it returns its errors");
-    hash.map_err(|error| Error::file("read", path, error))
-}
-
-fn read_pages(path: &Path) -> io::Result<u128> {
-    let (mut file, mut hash) = (BufReader::with_capacity(1 << 18, File::open(path)?), XxHash3_128::new());
-    file.seek(SeekFrom::Start(HEADER_BYTES as u64))?;
-    while let count @ 1.. = file.fill_buf()?.len() {
-        hash.write(file.buffer());
-        file.consume(count);
+/// Returns the state of a node that has applied a log index.
+async fn state_after(node: &Node, index: u64) -> Result<NodeState> {
+    let state = node.state().await?;
+    if state.database_index.max(state.snapshot_index) < index {
+        return Err(Error::failed(format!("{} hasn't caught up", node.pod)));
     }
-    Ok(hash.finish_128())
-}
-
-#[cfg(test)]
-#[expect(clippy::disallowed_methods, reason = "these tests write files")]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_byte_after_the_header_counts() {
-        let with_change = |at: usize| {
-            let (file, mut bytes) = (temporary().unwrap(), vec![0; 300_000]);
-            bytes[at] = 1;
-            std::fs::write(&file, bytes).unwrap();
-            read_pages(file.path()).unwrap()
-        };
-        assert_eq!([99, 100, 299_999].map(|at| with_change(at) == with_change(18)), [true, false, false]);
-    }
+    Ok(state)
 }

@@ -37,7 +37,7 @@ impl DryRun {
     }
 
     pub(crate) async fn patch(&self, name: &str, patch: &Value) -> Result<()> {
-        self.0.patch(name, patch).await
+        self.0.patch(name, patch).await.map(drop)
     }
 
     pub(crate) async fn apply(&self, manager: &str, name: &str, object: &Value) -> Result<Manifest> {
@@ -59,11 +59,13 @@ impl Api {
             return Ok(Some(self.objects(api_version, name, kind.resource(), kind.is_namespaced)));
         }
         let rule = RbacRule { group: group(api_version), resource: name, verbs: "get" };
-        let known = self.get_path(rule, &root(api_version)).await?;
-        Ok(items(&known["resources"]).filter(|it| it["kind"] == name).find_map(|it| {
-            let resource = it["name"].as_str().filter(|name| !name.contains('/'))?;
-            Some(self.objects(api_version, name, resource.to_owned(), it["namespaced"] == true))
-        }))
+        let find = |known: &Value| {
+            items(&known["resources"]).filter(|it| it["kind"] == name).find_map(|it| {
+                let resource = it["name"].as_str().filter(|name| !name.contains('/'))?;
+                Some(self.objects(api_version, name, resource.to_owned(), it["namespaced"] == true))
+            })
+        };
+        self.discover(rule, &root(api_version), find).await
     }
 
     /// Returns the objects of the same kind and namespace as one.
@@ -77,10 +79,27 @@ impl Api {
         Objects { api, api_version: api_version.to_owned(), kind: kind.to_owned(), resource, is_dry_run: false }
     }
 
-    /// Returns null if there is no such path.
-    pub(super) async fn get_path(&self, rule: RbacRule<'_>, path: &str) -> Result<Value> {
+    /// Looks something up in the server's description of itself. It asks again if a recent answer lacks it, because a
+    /// CustomResourceDefinition may be new.
+    pub(super) async fn discover<T>(
+        &self,
+        rule: RbacRule<'_>,
+        path: &str,
+        find: impl Fn(&Value) -> Option<T>,
+    ) -> Result<Option<T>> {
+        let recent = self.connection.cache().discovery(path);
+        if let Some(found) = recent.as_ref().and_then(&find) {
+            return Ok(Some(found));
+        }
         let request = hyper::Request::get(path).body(Vec::new()).map_err(kube::core::request::Error::BuildRequest);
-        Ok(self.send(rule, request).await?.unwrap_or_default())
+        let answer = self.send(rule, request).await?.unwrap_or_default();
+        self.connection.cache().add_discovery(path, &answer);
+        Ok(find(&answer))
+    }
+
+    /// Keeps an object as the server has just returned it, for [`Objects::list_large`].
+    pub(crate) fn remember(&self, object: &Manifest) {
+        self.connection.cache().add_object(object);
     }
 
     /// Returns `None` if there is no such object.
@@ -91,7 +110,12 @@ impl Api {
                 answer => answer.map(Some),
             }
         };
-        self.call((rule, Tries::Many), request, send).await
+        let shared = request.as_ref().ok().and_then(|request| self.shared_answer(request));
+        let call = Box::pin(self.call((rule, Tries::Many), request, send));
+        match shared {
+            Some(answer) => answer.get_or_init(|| call).await.clone(),
+            None => call.await,
+        }
     }
 }
 
@@ -115,7 +139,41 @@ impl Objects {
     }
 
     pub(crate) async fn list_with(&self, params: &ListParams) -> Result<Vec<Manifest>> {
-        let mut list = self.send("list", self.path().list(params)).await?.unwrap_or_default();
+        self.items(self.path().list(params)).await
+    }
+
+    /// Like [`list`](Self::list), but the objects have only their metadata.
+    pub(crate) async fn list_metadata(&self, selector: &str) -> Result<Vec<Manifest>> {
+        self.items(self.path().list_metadata(&ListParams::default().labels(selector))).await
+    }
+
+    /// Like [`get`](Self::get), with the RBAC permission `list`.
+    pub(crate) async fn list_one(&self, name: &str) -> Result<Option<Manifest>> {
+        let found = self.list_with(&ListParams::default().fields(&format!("metadata.name={name}"))).await?;
+        Ok(found.into_iter().find(|object| object.name == name))
+    }
+
+    /// Like [`list`](Self::list), for large objects that rarely change. If their metadata shows that the connection has
+    /// all of them, they aren't downloaded again.
+    pub(crate) async fn list_large(&self, selector: &str) -> Result<Vec<Manifest>> {
+        let connection = &self.api.connection;
+        let params = ListParams::default().labels(selector);
+        let is_in_stage = self.path().list(&params).is_ok_and(|request| self.api.has_answer(&request));
+        if !is_in_stage && connection.cache().has_objects() {
+            let metadata = self.list_metadata(selector).await?;
+            if let Some(objects) = metadata.iter().map(|it| connection.cache().object(it)).collect() {
+                return Ok(objects);
+            }
+        }
+        let objects = self.list(selector).await?;
+        for object in &objects {
+            self.api.remember(object);
+        }
+        Ok(objects)
+    }
+
+    async fn items(&self, request: Built) -> Result<Vec<Manifest>> {
+        let mut list = self.send("list", request).await?.unwrap_or_default();
         let Some(Value::Array(items)) = list.get_mut("items").map(Value::take) else { return Ok(Vec::new()) };
         let complete = |mut item: Value| {
             (item["apiVersion"], item["kind"]) = (self.api_version.as_str().into(), self.kind.as_str().into());
@@ -144,9 +202,9 @@ impl Objects {
     }
 
     /// Applies a JSON merge patch. With a `resourceVersion` in it, that fails if the object has another one.
-    pub(in crate::connect) async fn patch(&self, name: &str, patch: &Value) -> Result<()> {
+    pub(in crate::connect) async fn patch(&self, name: &str, patch: &Value) -> Result<Manifest> {
         let patched = self.send("patch", self.path().patch(name, &self.params(MANAGER), &Patch::Merge(patch))).await?;
-        patched.map(drop).ok_or_else(|| Error::failed(format!("{}/{name} is gone", self.kind)))
+        patched.map(manifest).ok_or_else(|| Error::failed(format!("{}/{name} is gone", self.kind)))
     }
 
     /// Creates or changes an object with a server-side apply, which takes its fields from other managers.

@@ -68,6 +68,18 @@ async fn a_command_is_never_sent_twice() {
     assert!(cluster.api.run(("a", "b"), "", &[], Duration::from_mins(1)).await.unwrap_err().is_transport_error());
 }
 
+#[tokio::test]
+async fn discovery_is_kept_but_a_missing_kind_is_asked_for_again() {
+    let cluster = cluster(Options::default(), |number, _, _| {
+        assert!(number < 2);
+        let kinds = [json!({ "kind": "Old", "name": "olds" }), json!({ "kind": "New", "name": "news" })];
+        Some((200, json!({ "resources": kinds[..=number] })))
+    });
+    for kind in ["Old", "Old", "New", "New"] {
+        assert!(cluster.api.kind("example.com/v1", kind).await.unwrap().is_some(), "{kind}");
+    }
+}
+
 /// Returns a server that stores one Lease. `fault` gets the number of a request, can edit the Lease, and says whether to answer.
 fn with_lease(fault: impl Fn(usize, &mut Value) -> bool + Send + Sync + 'static) -> Cluster {
     let lease = Mutex::new(Value::Null);

@@ -13,7 +13,7 @@ use hyper::client::conn::http1::{self, SendRequest};
 use hyper::{Method, Request, StatusCode, header};
 use hyper_util::rt::TokioIo;
 use serde_json::Value;
-use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, DuplexStream};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, DuplexStream};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::Node;
@@ -27,7 +27,7 @@ const SILENCE: Duration = Duration::from_mins(2);
 /// The most bytes of an answer that isn't a backup.
 const MAX_ANSWER: usize = 4 << 20;
 
-type Body = UnsyncBoxBody<Bytes, io::Error>;
+pub(super) type Body = UnsyncBoxBody<Bytes, io::Error>;
 
 /// An open connection, for one request at a time.
 pub(crate) struct Connection<'a> {
@@ -45,12 +45,6 @@ impl IdleConnection {
         let Self(sender, tunnel, since) = self;
         (since.elapsed() < Duration::from_secs(2) && !sender.is_closed()).then_some(Connection { node, sender, tunnel })
     }
-}
-
-/// A backup that a node has begun to send.
-pub(crate) struct Download<'a> {
-    connection: Connection<'a>,
-    body: Incoming,
 }
 
 impl<'a> Connection<'a> {
@@ -97,23 +91,6 @@ impl<'a> Connection<'a> {
         serde_json::from_slice(&bytes).map_err(|error| self.broken(error))
     }
 
-    /// Asks for the node's own database. With `must_lead`, it refuses unless it is the leader.
-    pub(crate) async fn back_up(self, must_lead: bool) -> Result<Download<'a>> {
-        self.download(if must_lead { "/db/backup?redirect" } else { "/db/backup?noleader" }).await
-    }
-
-    /// The same without a snapshot, so that neither a read nor a write can prevent it. The node first writes a copy to its volume.
-    pub(crate) async fn back_up_by_copy(self, must_lead: bool) -> Result<Download<'a>> {
-        self.download(if must_lead { "/db/backup?fmt=delete&redirect" } else { "/db/backup?fmt=delete&noleader" }).await
-    }
-
-    async fn download(mut self, path: &str) -> Result<Download<'a>> {
-        // The node first takes a snapshot, or makes its copy.
-        let (node, request) = (self.node, self.send(Method::GET, path, "backup", Body::default()));
-        let body = timeout(node.api.connection.timeout, request).await.map_err(|_| node.silent())??;
-        Ok(Download { connection: self, body })
-    }
-
     /// Replaces the database by a file. `path` is `/boot` or `/db/load`. The time limit holds for each pause, not for the upload.
     pub(crate) async fn load(mut self, path: &str, file: &Path, options: &Options) -> Result<()> {
         let (node, unreadable) = (self.node, |error| Error::file("read", file, error));
@@ -153,7 +130,7 @@ impl<'a> Connection<'a> {
         timeout(SILENCE, self.send(method, path, permission, body)).await.map_err(|_| node.silent())?
     }
 
-    async fn send(&mut self, method: Method, path: &str, permission: &str, body: Body) -> Result<Incoming> {
+    pub(super) async fn send(&mut self, method: Method, path: &str, permission: &str, body: Body) -> Result<Incoming> {
         let Node { pod, access, .. } = self.node;
         let mut request = Request::builder().method(method).uri(path).header(header::HOST, "localhost");
         if let Some(login) = access.login(permission)? {
@@ -200,7 +177,7 @@ impl<'a> Connection<'a> {
         }
     }
 
-    fn broken(&self, error: impl Into<Cause>) -> Error {
+    pub(super) fn broken(&self, error: impl Into<Cause>) -> Error {
         let error = error.into();
         // rqlited closes the connection after it has refused a certificate.
         let is_tls_error = error
@@ -216,26 +193,6 @@ fn explain(node: &Node, tunnel: &Tunnel) -> Option<Error> {
     let failure = tunnel.failure()?;
     let is_closed = ["refused", "reset by peer"].iter().any(|text| failure.to_string().contains(text));
     Some(if is_closed && !failure.is_transport_error() { node.silent().with_source(failure) } else { failure })
-}
-
-impl Download<'_> {
-    /// Writes the backup into a file. `progress` gets the bytes so far.
-    pub(crate) async fn save(mut self, path: &Path, progress: impl Fn(u64)) -> Result<()> {
-        let node = self.connection.node;
-        let unwritable = |error| Error::file("write", path, error);
-        let file = tokio::fs::File::create(path).await.map_err(unwritable)?;
-        let (mut file, mut bytes) = (tokio::io::BufWriter::with_capacity(1 << 20, file), 0);
-        while let Some(frame) =
-            timeout(node.api.connection.timeout, self.body.frame()).await.map_err(|_| node.silent())?
-        {
-            if let Some(data) = frame.map_err(|error| self.connection.broken(error))?.data_ref() {
-                file.write_all(data).await.map_err(unwritable)?;
-                bytes += data.len() as u64;
-                progress(bytes);
-            }
-        }
-        file.flush().await.map_err(unwritable)
-    }
 }
 
 async fn handshake(stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static) -> hyper::Result<SendRequest<Body>> {

@@ -35,6 +35,8 @@ pub(crate) struct NodeState {
     /// The free pages of the database, which a VACUUM drops.
     pub(crate) unused_bytes: u64,
     pub(crate) wal_bytes: u64,
+    /// The path of the database in its pod. `None` unless the node also reports the size of its WAL.
+    pub(crate) database_file: Option<String>,
     /// All files of rqlited.
     pub(crate) folder_bytes: u64,
     pub(crate) log: RaftLog,
@@ -106,6 +108,10 @@ impl NodeState {
             snapshot_term: entry("snapshot").0,
             database_bytes: number(&store["sqlite3"]["db_size"]),
             wal_bytes: number(&store["sqlite3"]["wal_size"]),
+            database_file: store["sqlite3"]["wal_size"]
+                .as_u64()
+                .and(store["sqlite3"]["path"].as_str())
+                .map(str::to_owned),
             unused_bytes: number(&pages["freelist_count"]).saturating_mul(number(&pages["page_size"])),
             folder_bytes: number(&store["dir_size"]),
             log: RaftLog {

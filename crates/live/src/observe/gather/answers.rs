@@ -61,11 +61,21 @@ impl Release {
         secrets: &BTreeMap<String, Manifest>,
         for_server: Duration,
     ) -> Answer {
+        let container = self.voters().container.clone();
+        let cpu_limit_millis =
+            object.as_pod().container(&container).limit_millis("cpu").and_then(|it| it.try_into().ok());
         let node = match Access::new(&self.files(object), secrets, self.options.login.as_ref()) {
-            Ok(access) => Node { api: self.api.clone(), pod: pod.name.clone(), access, relay: None },
+            Ok(access) => Node {
+                api: self.api.clone(),
+                pod: pod.name.clone(),
+                access,
+                container,
+                is_relayed: false,
+                cpu_limit_millis,
+            },
             Err(error) => return Answer::failure(error),
         };
-        let relayed = Node { relay: Some(self.voters().container.clone()), ..node.clone() };
+        let relayed = Node { is_relayed: true, ..node.clone() };
         let answer = Box::pin(ask_node(node, for_server)).await;
         // A Ready pod has an open port, so it is in a sandbox if that can't be forwarded.
         let may_be_sandboxed = pod.unready.is_none() || object.text("/spec/runtimeClassName").is_some();

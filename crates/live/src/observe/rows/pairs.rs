@@ -1,7 +1,7 @@
-//! Gets backups of two nodes at the same log index, also while clients write.
+//! Compares two nodes at the same log index, also while clients write.
 //!
 //! rqlited can't be asked for a backup at an index. But it takes a snapshot before it sends one, and reports that snapshot's index.
-//! So both nodes are asked at about the same time, again and again, and only a pair with one index is downloaded.
+//! So both nodes are asked at about the same time, again and again, and only a pair with one index is hashed or downloaded.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -10,10 +10,11 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use super::TableDifference;
-use crate::connect::rqlite::{Connection, Download, Node, NodeState};
+use crate::connect::rqlite::{Connection, Download, Encoding, Node, NodeState};
 use crate::error::{Error, Result};
 use crate::observe::content::Content;
 use crate::observe::gather::LiveObservation;
+use crate::observe::page_hash::PageHash;
 
 /// How long the nodes are asked for a pair with the same index.
 const LIMIT: Duration = Duration::from_mins(1);
@@ -25,11 +26,22 @@ pub(super) struct Pairs<'a> {
     folder: &'a Path,
     /// The last backup of each pod, with its index. Without writes, the leader's is needed only once.
     known: BTreeMap<String, (u64, Content)>,
+    /// The same for hashes.
+    hashes: BTreeMap<String, (u64, PageHash)>,
+    may_exec: bool,
+    encoding: Encoding,
 }
 
 impl<'a> Pairs<'a> {
     pub(super) fn new(leader: &'a Node, folder: &'a Path) -> Self {
-        Self { leader, folder, known: BTreeMap::new() }
+        Self {
+            leader,
+            folder,
+            known: BTreeMap::new(),
+            hashes: BTreeMap::new(),
+            may_exec: true,
+            encoding: Encoding::Plain,
+        }
     }
 
     /// Returns how a pod differs from each of some others, up to the first that is equal.
@@ -50,6 +62,9 @@ impl<'a> Pairs<'a> {
     }
 
     async fn compare(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
+        if self.may_exec && Box::pin(self.have_same_pages(node, other)).await? {
+            return Ok(Vec::new());
+        }
         let first = self.compare_once(node, other).await?;
         if first.is_empty() {
             return Ok(first);
@@ -59,9 +74,56 @@ impl<'a> Pairs<'a> {
         self.compare_once(node, other).await
     }
 
+    /// Returns `false` if that isn't proven.
+    async fn have_same_pages(&mut self, node: &Node, other: &Node) -> Result<bool> {
+        let (index, [own, expected]) = self.snapshot_together(node, other).await?;
+        match tokio::try_join!(self.hash(node, index, &own), self.hash(other, index, &expected)) {
+            Ok((own, expected)) if own == expected => {
+                self.hashes.insert(other.pod.clone(), (index, expected));
+                Ok(true)
+            }
+            result => {
+                self.may_exec = !result.is_err_and(|error| error.is_missing_permission());
+                Ok(false)
+            }
+        }
+    }
+
+    /// Makes the database files of two nodes have all rows up to the same log index.
+    async fn snapshot_together(&self, node: &Node, other: &Node) -> Result<(u64, [NodeState; 2])> {
+        if let Ok((own, expected)) = tokio::try_join!(node.state(), other.state())
+            && own.wal_bytes == 0
+            && expected.wal_bytes == 0
+            && own.database_index == expected.database_index
+        {
+            return Ok((own.database_index, [own, expected]));
+        }
+        let (index, backups) = self.begin_together(node, other).await?;
+        Ok((index, backups.map(|backup| backup.state)))
+    }
+
+    async fn hash(&self, node: &Node, index: u64, state: &NodeState) -> Result<PageHash> {
+        match self.hashes.get(&node.pod) {
+            Some((known, hash)) if *known == index => Ok(hash.clone()),
+            _ => PageHash::read_in_pod(node, state).await,
+        }
+    }
+
+    /// Like [`begin_together`](Self::begin_together), and changes to gzip on a slow link.
+    async fn begin_downloads<'n>(&mut self, node: &'n Node, other: &'n Node) -> Result<(u64, [Backup<'n>; 2])> {
+        let (index, mut backups) = self.begin_together(node, other).await?;
+        let [Backup { download, state }, _] = &mut backups;
+        if self.encoding == Encoding::Gzip || !download.is_slow(state.database_bytes).await? {
+            return Ok((index, backups));
+        }
+        drop(backups);
+        self.encoding = Encoding::Gzip;
+        self.begin_together(node, other).await
+    }
+
     async fn compare_once(&mut self, node: &Node, other: &Node) -> Result<Vec<TableDifference>> {
-        let (index, downloads) = self.begin_together(node, other).await?;
-        let [own, expected] = downloads;
+        let (index, backups) = Box::pin(self.begin_downloads(node, other)).await?;
+        let [own, expected] = backups.map(|backup| backup.download);
         let (own, expected) = tokio::try_join!(self.read(node, index, own), self.read(other, index, expected))?;
         let rows = |content: &Content, name: &str| content.table(name).map(|table| table.rows);
         let table = |name: String| TableDifference {
@@ -75,14 +137,14 @@ impl<'a> Pairs<'a> {
         Ok(tables)
     }
 
-    async fn begin_together<'n>(&self, one: &'n Node, other: &'n Node) -> Result<(u64, [Download<'n>; 2])> {
+    async fn begin_together<'n>(&self, one: &'n Node, other: &'n Node) -> Result<(u64, [Backup<'n>; 2])> {
         // A follower learns of a commit later than the leader. This is how much later `one` is asked, or if negative `other`.
         let (start, mut offset, mut is_aligned) = (Instant::now(), 0_i64, false);
         loop {
             let delay = |millis: i64| Duration::from_millis(millis.try_into().unwrap_or(0));
             let pair = async {
                 let (one, other) = tokio::try_join!(Prepared::new(one), Prepared::new(other))?;
-                tokio::try_join!(one.begin(delay(offset)), other.begin(delay(-offset)))
+                tokio::try_join!(one.begin(delay(offset), self.encoding), other.begin(delay(-offset), self.encoding))
             };
             let failure = match Box::pin(pair).await {
                 Ok(((Some(index), one), (Some(same), other))) if index == same => return Ok((index, [one, other])),
@@ -120,6 +182,12 @@ impl<'a> Pairs<'a> {
     }
 }
 
+/// A backup that a node has begun to send, and the state of that node.
+struct Backup<'n> {
+    download: Download<'n>,
+    state: NodeState,
+}
+
 /// Open connections to a node, so that the requests of two nodes can start together.
 struct Prepared<'n> {
     for_state: Connection<'n>,
@@ -133,10 +201,11 @@ impl<'n> Prepared<'n> {
         Ok(Self { before: for_state.state().await?, for_state, for_backup })
     }
 
-    async fn begin(mut self, delay: Duration) -> Result<(Option<u64>, Download<'n>)> {
+    async fn begin(mut self, delay: Duration, encoding: Encoding) -> Result<(Option<u64>, Backup<'n>)> {
         sleep(delay).await;
-        let download = self.for_backup.back_up(false).await?;
-        Ok((index_of_backup(&self.before, &self.for_state.state().await?), download))
+        let download = self.for_backup.back_up(false, encoding).await?;
+        let state = self.for_state.state().await?;
+        Ok((index_of_backup(&self.before, &state), Backup { download, state }))
     }
 }
 

@@ -100,20 +100,25 @@ impl Run<'_> {
         // Its CustomResourceDefinition may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
-        let live = objects.get(&object.name).await?;
+        let mut live = objects.get(&object.name).await?;
+        let is_new = live.is_none();
         let is_foreign = |live: &&Manifest| matches!(guard.ownership.judge(live), Standing::Foreign(_));
         if live.as_ref().filter(is_foreign).is_some_and(|live| others::differs_only_in_metadata(live, object)) {
             return Ok(());
         }
         if let Some(kept) = self.kept(object) {
             create_as_before(guard, &objects, object, kept).await?;
+            // It has the field managers of its predecessor now.
+            if !is_new {
+                live = objects.get(&object.name).await?;
+            }
         }
         if let Some(patch) = live.as_ref().and_then(|live| preparing_patch(live, object))
             && let Some(current) = guard.adopt(&objects, &object.name).await?
         {
             current.patch(&patch).await?;
         }
-        if live.is_some() {
+        if live.as_ref().is_some_and(takeover::is_needed) {
             takeover::take(guard, &objects, &object.name).await?;
         }
         // The takeover may have changed the managers, so the object is read again.
@@ -123,8 +128,8 @@ impl Run<'_> {
         {
             current.patch(&patch).await?;
         }
-        let applied = guard.apply(&objects, MANAGER, sent).await?;
-        if live.is_none() || guard.ownership.judge(&applied.object) == Standing::Own {
+        let applied = guard.apply_over(live, &objects, MANAGER, sent).await?;
+        if is_new || guard.ownership.judge(&applied.object) == Standing::Own {
             guard.mark(&applied).await?;
         }
         Ok(())

@@ -10,12 +10,13 @@ use rqchart::internal::views::{ContainerStatus, ObjectExt as _, items};
 use rqchart::plan::{scripts_of, unready_reason};
 
 use crate::act::apply::run::Run;
-use crate::connect::kubernetes::{has_init_sql, ordinal};
+use crate::connect::kubernetes::{has_init_sql, ordinal, runs_rqlite};
+use crate::connect::release::Release;
 use crate::error::{Error, ErrorKind, Result};
 use crate::judge::outage::dead_end;
 use crate::judge::problems::{Problem, ProblemKind, certificates, first_cause};
 use crate::judge::quorum::check_pods;
-use crate::observe::gather::Depth;
+use crate::observe::gather::{Depth, LiveObservation};
 use crate::observe::init_sql::InitLog;
 use crate::observe::observation::{Fault, Observation, SeenPod};
 
@@ -123,7 +124,18 @@ impl Run<'_> {
     /// Returns `None` if the revision has no `initSql`.
     pub(in crate::act::apply) async fn init_log(&self, set: &str) -> Option<InitLog> {
         self.revision.objects.iter().find(|object| has_init_sql(object))?;
-        Some(self.release_of(set).await.ok()?.init_log().await)
+        Some(self.planned_release(set)?.init_log().await)
+    }
+
+    /// Returns the release of a StatefulSet as the manifests have it. That is enough to explain a wait, and saves a download of
+    /// the scripts in each attempt.
+    fn planned_release(&self, set: &str) -> Option<Release> {
+        let mut objects = self.objects();
+        let scripts = objects.iter().filter(|it| it.name == set && runs_rqlite(it)).find_map(scripts_of)?.to_owned();
+        let config_map = objects.iter().find(|it| it.kind == "ConfigMap" && it.name == scripts).cloned();
+        objects.retain(|it| runs_rqlite(it) && scripts_of(it) == Some(&scripts));
+        objects.extend(config_map);
+        Release::new(&self.cluster.api, objects, scripts, &self.cluster.options)
     }
 
     async fn init_sql_failure(&self, set: &str) -> Option<String> {
@@ -139,7 +151,8 @@ impl Run<'_> {
         if !self.journal.previous.is_empty() {
             return false;
         }
-        let Some(seen) = self.observe_at(set, Depth::Pods).await else { return false };
+        let Some(release) = self.planned_release(set) else { return false };
+        let Ok(LiveObservation { seen, .. }) = Box::pin(release.observe_at(Depth::Pods)).await else { return false };
         if dead_end(&seen).is_some() {
             return true;
         }

@@ -3,12 +3,10 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::try_join_all;
-use k8s_openapi::api::authorization::v1::SelfSubjectAccessReview;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt;
 use rqchart_core::kinds;
 use rqchart_core::plan::{Action, Condition};
-use serde_json::json;
 
 use super::Report;
 use crate::connect::cluster::Cluster;
@@ -37,15 +35,11 @@ impl ResourceAttributes {
 
 impl Cluster {
     pub(super) async fn check_rbac(&self, change: &Change) -> Result<Report> {
-        let (needed, api) = (&permissions(change), &self.api.in_namespace(None));
-        let reviews = try_join_all(needed.iter().map(|ResourceAttributes { group, resource, verb }| {
-            let (resource, subresource) = resource.split_once('/').unwrap_or((resource, ""));
-            let attributes = json!({ "namespace": self.namespace(), "group": group, "resource": resource, "subresource": subresource, "verb": verb });
-            async move { api.create::<SelfSubjectAccessReview>(&json!({ "spec": { "resourceAttributes": attributes } })).await }
-        }));
+        let needed = permissions(change);
+        let reviews = try_join_all(needed.iter().map(|it| self.api.is_allowed(it.group, &it.resource, it.verb)));
         let mut found = Report::default();
-        for (ResourceAttributes { group, resource, verb }, review) in needed.iter().zip(reviews.await?) {
-            if review.object["status"]["allowed"] != true {
+        for (ResourceAttributes { group, resource, verb }, is_allowed) in needed.iter().zip(reviews.await?) {
+            if !is_allowed {
                 let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verb}]}}");
                 found.add(FORBIDDEN, format!("add this RBAC rule to a Role in {}: {rule}", self.namespace()));
             }
