@@ -112,6 +112,26 @@ pub fn slow_restore(release: &Release) -> Outcome {
     release.expect(&idle, 0, &["7007"]).map(drop)
 }
 
+/// On a slow link, a backup is compressed, and a comparison needs none.
+pub fn slow_downloads(release: &Release) -> Outcome {
+    let (proxy, flag) = start(release);
+    release.ok("rqchart shell -c 'CREATE TABLE large AS SELECT zeroblob(12000000) AS a'")?;
+    proxy.rules().bytes_per_second = Some(1_000_000);
+    for (command, text, megabytes) in [
+        ("backup -o copy.sqlite", "copy.sqlite", 6),
+        ("status --rows", "have the same rows", 6),
+        ("restore --from copy.sqlite --yes", "this machine uploads", 12 + 6),
+    ] {
+        proxy.rules().bytes = 0;
+        let output = release.expect(&format!("rqchart {command} {flag}"), 0, &[text])?;
+        let bytes = proxy.rules().bytes;
+        require(bytes < megabytes * 1_000_000 && !output.contains("Downloading"), || {
+            format!("{bytes} bytes: {output}")
+        })?;
+    }
+    release.expect("rqchart shell -c 'SELECT length(a) + 1 FROM large'", 0, &["12000001"]).map(drop)
+}
+
 pub fn silence(release: &Release) -> Outcome {
     let (proxy, flag) = start(release);
     proxy.rules().is_sandboxed = true;

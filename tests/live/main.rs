@@ -144,6 +144,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("app-overload", strain::LIMITED, strain::overload)),
     ("open", ("before-load", "{replicas: 1}", connection::failure_before_a_load)),
     ("open", ("slow", "{}", connection::slow_restore)),
+    ("secured", ("slow-downloads", "{}", connection::slow_downloads)),
     (
         "open",
         ("disks-paused", "{replicas: 1, storage: {retention: {whenDeleted: Delete}}}", disks::changes_during_a_pause),

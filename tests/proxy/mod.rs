@@ -46,6 +46,8 @@ pub struct Rules {
     /// How many requests that were.
     pub failures: usize,
     pub bytes_per_second: Option<u32>,
+    /// How many bytes have passed, in both directions.
+    pub bytes: usize,
     /// Whether open connections break, and new requests get the status 500.
     pub is_down: bool,
     /// Whether forwarded ports lead nowhere, as with gVisor.

@@ -104,6 +104,7 @@ async fn pass(
         *last.lock().unwrap() = Instant::now();
         to.write_all(&buffer[..count]).await?;
         to.flush().await?;
+        rules.lock().unwrap().bytes += count;
         let rate = rules.lock().unwrap().bytes_per_second;
         if let Some(rate) = rate {
             // It may catch up for a moment, or the rate would be lower on a busy machine.

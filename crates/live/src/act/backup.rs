@@ -160,11 +160,12 @@ impl Release {
     }
 
     async fn begin_download<'n>(&self, node: &'n Node, state: &NodeState, must_lead: bool) -> Result<Download<'n>> {
-        let mut plain = node.connect().await?.back_up(must_lead, Encoding::Plain).await?;
-        if !plain.is_slow(state.database_bytes).await? {
-            return Ok(plain);
+        let encoding = node.link().first_encoding();
+        let mut first = node.connect().await?.back_up(must_lead, encoding).await?;
+        if encoding == Encoding::Gzip || !first.is_slow(state.database_bytes).await? {
+            return Ok(first);
         }
-        drop(plain);
+        drop(first);
         // The node is busy until it notices the end of the first download.
         let compressed = || async { node.connect().await?.back_up(must_lead, Encoding::Gzip).await };
         self.options.retry_while_busy(Duration::ZERO, compressed).await

@@ -1,7 +1,6 @@
 //! The connection to an API server. It gets new credentials when the old ones expire.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -23,7 +22,8 @@ pub(crate) struct Connection {
     session: Mutex<Session>,
     /// Is held while credentials are renewed.
     renewal: Mutex<()>,
-    has_worked: AtomicBool,
+    /// The shortest time in which the server has answered.
+    round_trip: Mutex<Option<Duration>>,
     /// The holder of each Lease that was taken through this connection, by release.
     locks: Mutex<BTreeMap<String, String>>,
     /// The objects that operations have created for a moment, and haven't deleted yet.
@@ -63,7 +63,7 @@ impl Connection {
             context,
             session: session.into(),
             renewal: ().into(),
-            has_worked: false.into(),
+            round_trip: Mutex::default(),
             locks: Mutex::default(),
             temporary: Mutex::default(),
             cache: Mutex::default(),
@@ -88,11 +88,16 @@ impl Connection {
 
     /// Whether the server has ever answered. Before that, a failure is more likely a wrong address than an outage.
     pub(crate) fn has_worked(&self) -> bool {
-        self.has_worked.load(Ordering::Relaxed)
+        self.round_trip().is_some()
     }
 
-    pub(crate) fn note_answer(&self) {
-        self.has_worked.store(true, Ordering::Relaxed);
+    pub(super) fn round_trip(&self) -> Option<Duration> {
+        *self.round_trip.lock().expect("no holder panics")
+    }
+
+    pub(crate) fn note_answer(&self, time: Duration) {
+        let mut shortest = self.round_trip.lock().expect("no holder panics");
+        *shortest = Some(shortest.unwrap_or(time).min(time));
     }
 
     /// Returns a client whose credentials haven't expired. With `was_refused`, they count as expired.

@@ -3,6 +3,7 @@
 mod access;
 mod download;
 mod http;
+mod link;
 mod state;
 mod tls;
 
@@ -19,8 +20,9 @@ use crate::connect::kubernetes::{Api, Tunnel};
 use crate::error::{Cause, Error, Result};
 
 pub(crate) use access::{Access, Mounted, parse_users};
-pub(crate) use download::{Download, Encoding};
+pub(crate) use download::Download;
 pub(crate) use http::{Connection, IdleConnection};
+pub(crate) use link::{Encoding, Link};
 #[cfg(test)]
 pub(crate) use state::Member;
 pub(crate) use state::{NodeState, UploadCounts};
@@ -46,6 +48,10 @@ pub(crate) struct Node {
 impl Node {
     pub(crate) async fn connect(&self) -> Result<Connection<'_>> {
         Connection::start(self, self.open().await?).await
+    }
+
+    pub(crate) fn link(&self) -> Link {
+        Link::new(self.api.connection.round_trip().unwrap_or_default(), self.cpu_limit_millis)
     }
 
     async fn open(&self) -> Result<(DuplexStream, Tunnel)> {

@@ -69,7 +69,7 @@ impl Api {
             let client = connection.client(was_refused).await?;
             let error = match timeout(limit, Box::pin(send(client, request.clone()))).await {
                 Ok(Ok(answer)) => {
-                    connection.note_answer();
+                    connection.note_answer(start.elapsed());
                     return Ok(answer);
                 }
                 Ok(Err(kube::Error::Api(status))) if status.code == 401 && !was_refused => {

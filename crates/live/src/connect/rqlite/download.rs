@@ -1,9 +1,8 @@
-//! Downloads a backup, with gzip if the link is slower than the node can compress.
+//! Downloads a backup, and decompresses it if necessary.
 
 use std::collections::VecDeque;
 use std::io::{self, Write as _};
 use std::path::Path;
-use std::time::Duration;
 
 use flate2::write::MultiGzDecoder;
 use http_body_util::BodyExt as _;
@@ -13,24 +12,13 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::http::{Body, Connection};
+use super::link::Encoding;
 use crate::error::{Error, Result};
 
-/// How long the start of a download is watched.
-const SAMPLE_MILLIS: u64 = 400;
-/// rqlited compresses about 60 MB/s with one core. A link counts as slow below a third of that.
-const SLOW_BYTES_PER_SECOND: u64 = 20_000_000;
-/// A download that ends within this time isn't worth a second start.
-const MIN_REMAINING_SECONDS: u64 = 2;
 /// A SQLite file begins with another byte.
 const GZIP_START: u8 = 0x1f;
 /// How many bytes are decompressed at once. They can grow a thousandfold.
 const SLICE: usize = 8 << 10;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Encoding {
-    Plain,
-    Gzip,
-}
 
 /// A backup that a node has begun to send.
 pub(crate) struct Download<'a> {
@@ -64,10 +52,10 @@ impl<'a> Connection<'a> {
 impl Download<'_> {
     /// Watches the start of a plain download of `total` bytes. Returns whether one with gzip would end sooner.
     pub(crate) async fn is_slow(&mut self, total: u64) -> Result<bool> {
-        let cpu_millis = self.connection.node.cpu_limit_millis;
-        let end = Instant::now() + Duration::from_millis(SAMPLE_MILLIS);
+        let link = self.connection.node.link();
+        let end = Instant::now() + link.sample_time();
         let mut received = 0;
-        while gzip_helps(received, total, cpu_millis) {
+        while link.gzip_helps(received, total) {
             let Ok(part) = timeout_at(end, self.receive()).await else { return Ok(true) };
             let Some(part) = part? else { break };
             received += part.len() as u64;
@@ -112,13 +100,6 @@ impl Download<'_> {
         let frame = frame.transpose().map_err(|error| self.connection.broken(error))?;
         Ok(frame.map(|frame| frame.into_data().unwrap_or_default()))
     }
-}
-
-/// `sample` is the number of bytes that have arrived in [`SAMPLE_MILLIS`].
-fn gzip_helps(sample: u64, total: u64, cpu_limit_millis: Option<u64>) -> bool {
-    let rate = sample * 1000 / SAMPLE_MILLIS;
-    let slow_rate = SLOW_BYTES_PER_SECOND * cpu_limit_millis.unwrap_or(1000).min(1000) / 1000;
-    rate < slow_rate && total.saturating_sub(sample) > rate * MIN_REMAINING_SECONDS
 }
 
 /// Decompresses a download if it begins as gzip does.
@@ -169,19 +150,5 @@ mod tests {
         assert_eq!(decode(&database).unwrap(), database);
         assert!((1..compressed.len()).all(|length| decode(&compressed[..length]).is_err()));
         assert!(decode(&[&compressed[..], b"input/output error"].concat()).is_err());
-    }
-
-    #[test]
-    fn gzip_needs_a_slow_link_a_large_database_and_enough_cpu() {
-        for (megabytes_per_second, megabytes, cpu_limit, expected) in [
-            (5, 55, None, true),
-            (5, 55, Some(500), true),
-            (5, 55, Some(100), false),
-            (5, 10, None, false),
-            (30, 1000, Some(4000), false),
-        ] {
-            let sample = megabytes_per_second * 1000 * SAMPLE_MILLIS;
-            assert_eq!(gzip_helps(sample, megabytes * 1_000_000, cpu_limit), expected, "{megabytes} {cpu_limit:?}");
-        }
     }
 }

@@ -40,7 +40,7 @@ impl<'a> Pairs<'a> {
             known: BTreeMap::new(),
             hashes: BTreeMap::new(),
             may_exec: true,
-            encoding: Encoding::Plain,
+            encoding: leader.link().first_encoding(),
         }
     }
 
