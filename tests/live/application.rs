@@ -152,7 +152,7 @@ pub fn from_copy(release: &Release) -> Outcome {
 
 /// With the Roles of an earlier version, which may not change Services.
 pub fn without_permission(release: &Release) -> Outcome {
-    let roles = documented("status.md", "## RBAC permissions", "yaml").join("---\n");
+    let roles = documented("rbac.md", "## Status, backups and repairs", "yaml").join("---\n");
     let older: Vec<_> = roles.lines().filter(|line| !line.contains("resources: [services]")).collect();
     for (roles, text) in
         [(older.join("\n"), "clients aren't kept away"), (roles.clone(), "Closing Service/rqdb-client")]

@@ -3,7 +3,7 @@
 use std::fs;
 
 use rqchart_tests::drill::{Failure, Outcome};
-use rqchart_tests::manual::documented;
+use rqchart_tests::manual::all_yaml;
 
 use crate::release::Release;
 
@@ -180,7 +180,7 @@ pub fn two_runs(release: &Release) -> Outcome {
 
 /// The Roles of the docs are enough, and a missing rule is named before anything changes.
 pub fn rights(release: &Release) -> Outcome {
-    let roles = ["status.md", "apply.md"].map(|page| documented(page, "## RBAC permissions", "yaml")).concat();
+    let roles = all_yaml("rbac.md");
     fs::write(release.path("roles.yaml"), roles.join("---\n"))?;
     let bind = |role: &str| {
         release

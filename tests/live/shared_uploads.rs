@@ -4,7 +4,7 @@ use std::fs;
 
 use rqchart_tests::advice::{line_from, unattended};
 use rqchart_tests::drill::{Failure, Outcome};
-use rqchart_tests::manual::documented;
+use rqchart_tests::manual::all_yaml;
 use serde_json::{Value, json};
 
 use crate::release::Release;
@@ -83,9 +83,8 @@ pub fn clones(release: &Release) -> Outcome {
 
 /// A user who can't look into other namespaces gets a warning.
 fn without_permissions(clone: &Release, apply: &str) -> Outcome {
-    let roles =
-        [documented("status.md", "## RBAC permissions", "yaml"), documented("apply.md", "## RBAC permissions", "yaml")];
-    fs::write(clone.path("roles.yaml"), roles.concat().join("---\n"))?;
+    let roles = all_yaml("rbac.md");
+    fs::write(clone.path("roles.yaml"), roles.join("---\n"))?;
     clone.ok("kubectl create -f roles.yaml
          kubectl create serviceaccount person
          for role in rqchart-read rqchart-change rqchart-apply; do

@@ -147,9 +147,9 @@ pub fn rows_under_load(release: &Release) -> Outcome {
     })
 }
 
-/// The Roles of docs/status.md are enough, and a missing rule is named.
+/// The Roles of docs/rbac.md are enough, and a missing rule is named.
 pub fn rights(release: &Release) -> Outcome {
-    let roles = documented("status.md", "## RBAC permissions", "yaml");
+    let roles = documented("rbac.md", "## Status, backups and repairs", "yaml");
     fs::write(release.path("roles.yaml"), roles.join("---\n"))?;
     let as_user = "rqchart() { command rqchart \"$@\" --kubeconfig limited; }\n";
     release.ok("kubectl create -f roles.yaml

@@ -17,7 +17,7 @@ pub(super) const ALL: &[Row] = &[
     (
         "forbidden",
         "You lack an RBAC permission in Kubernetes. Or the change needs a backup, and no user of rqlite may take or load one.",
-        "Ask for the RBAC permissions in docs/apply.md#rbac-permissions. `--allow` doesn't accept this.",
+        "Ask for the RBAC permissions in docs/rbac.md. `--allow` doesn't accept this.",
     ),
     (
         "rejected",

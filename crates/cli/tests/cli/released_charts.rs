@@ -207,8 +207,8 @@ fn with_released_rqlite(manifests: &str) -> String {
 #[test]
 fn the_manual_tells_of_a_new_default_version() {
     let version = Chart::embedded().info().app_version.clone();
-    let is_told = include_str!("../../../../docs/stability.md").contains(&version);
-    assert!(version == RELEASED_RQLITE || is_told, "say in docs/stability.md that rqlite {version} restarts the pods");
+    let is_told = include_str!("../../../../docs/upgrading.md").contains(&version);
+    assert!(version == RELEASED_RQLITE || is_told, "say in docs/upgrading.md that rqlite {version} restarts the pods");
 }
 
 /// The fields that restart database pods, or that Kubernetes refuses to change.
