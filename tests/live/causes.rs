@@ -59,7 +59,7 @@ pub fn deep_write(release: &Release) -> Outcome {
 pub fn deep_read(release: &Release) -> Outcome {
     crash(release, "/db/query", &select_of(300))?;
     enlarge_stacks(release, &release.wait_for_advice("stack-overflow", true)?)?;
-    release.expect("kubectl exec rqdb-0 -- printenv MINE", 0, &["stays"]).map(drop)
+    release.expect("kubectl exec rqdb-0 -- sh -c 'echo $MINE'", 0, &["stays"]).map(drop)
 }
 
 pub fn out_of_memory_behind_a_proxy(release: &Release) -> Outcome {

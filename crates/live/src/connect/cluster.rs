@@ -91,7 +91,7 @@ impl Cluster {
         Ok(KubeVersion::parse(&self.api.version().await?).unwrap_or(KubeVersion::DEFAULT))
     }
 
-    /// Returns a handle that reads each object once: see [`Api::stage`]. Its releases, locks and guards still ask each time.
+    /// Returns a handle that reads each object once: see [`Api::stage`]. Its releases and locks still ask each time.
     pub(crate) fn stage(&self) -> Self {
         Self { api: self.api.stage(), ..self.clone() }
     }

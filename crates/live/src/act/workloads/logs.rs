@@ -49,8 +49,13 @@ impl FailureLogs {
         }
         let Some(&(pod, status)) = failed.last() else { return };
         let is_known = |log: &Log| log.pod.name == pod.name && log.restarts == restarts(status, status.is_running());
-        if !self.first.iter().chain(&self.last).any(is_known) {
-            self.last = Some(Log::read(api, pod, status, status.is_running()).await);
+        if self.first.iter().chain(&self.last).any(|log| is_known(log) && log.text.is_ok()) {
+            return;
+        }
+        // A failed Job kills its last attempt, whose log is then empty or gone.
+        let log = Log::read(api, pod, status, status.is_running()).await;
+        if log.text.as_ref().is_ok_and(|text| !text.is_empty()) {
+            self.last = Some(log);
         }
     }
 
@@ -66,7 +71,7 @@ impl FailureLogs {
                 );
             }
         };
-        match self.last.as_ref().filter(|last| last.text.is_ok() && last.text != first.text) {
+        match self.last.as_ref().filter(|last| last.text != first.text) {
             Some(last) => {
                 format!("{}\n{}", first.describe("The first log", &secrets), last.describe("The last log", &secrets))
             }
@@ -118,4 +123,26 @@ async fn read_secrets(api: &Api, pod: &Manifest, objects: &[Manifest]) -> Result
     texts.retain(|text| text.len() >= MIN_SECRET);
     texts.sort_by_key(|text| Reverse(text.len()));
     Ok(texts)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::connect::kubernetes::{manifest, tests::cluster};
+    use crate::options::Options;
+
+    #[tokio::test]
+    async fn a_log_that_cannot_be_read_is_tried_again_and_replaces_no_other() {
+        let cluster = cluster(Options::default(), |number, _, _| Some(([200, 400][number % 2], json!(number))));
+        let mut logs = FailureLogs::default();
+        for restarts in [0, 1, 1, 2] {
+            let status = json!({ "name": "a", "restartCount": restarts, "state": { "terminated": { "exitCode": 1 } } });
+            let pod =
+                json!({ "kind": "Pod", "metadata": { "name": "a" }, "status": { "containerStatuses": [status] } });
+            logs.collect(&cluster.api, &SeenWorkload::with_pods(&cluster.api, manifest(pod)).await.unwrap()).await;
+        }
+        assert_eq!([logs.first, logs.last].map(|log| log.unwrap().text.unwrap()), ["0", "2"]);
+    }
 }
