@@ -162,7 +162,7 @@ impl Release {
     async fn begin_download<'n>(&self, node: &'n Node, state: &NodeState, must_lead: bool) -> Result<Download<'n>> {
         let encoding = node.link().first_encoding();
         let mut first = node.connect().await?.back_up(must_lead, encoding).await?;
-        if encoding == Encoding::Gzip || !first.is_slow(state.database_bytes).await? {
+        if !first.needs_gzip(state.database_bytes).await? {
             return Ok(first);
         }
         drop(first);

@@ -1,6 +1,7 @@
 //! Requests to the API server. Objects are [`Manifest`]s, as in the rest of rqchart.
 
 mod calls;
+mod events;
 mod exec;
 mod objects;
 mod output;
@@ -12,6 +13,7 @@ pub(crate) mod tests;
 
 use std::sync::Arc;
 
+use futures_util::future::try_join_all;
 use hyper::upgrade::Upgraded;
 use hyper_util::rt::TokioIo;
 use k8s_openapi::Resource;
@@ -87,6 +89,12 @@ impl Api {
         let mut pods = self.list::<Pod>(&pod_selector(set)).await?;
         pods.retain(|pod| ordinal(&set.name, &pod.name).is_some());
         Ok(pods)
+    }
+
+    /// Lists the pods of the StatefulSets among some objects.
+    pub(crate) async fn pods_of_sets(&self, objects: &[Manifest]) -> Result<Vec<Manifest>> {
+        let lists: Vec<_> = objects.iter().filter(|it| it.kind == "StatefulSet").map(|set| self.pods_of(set)).collect();
+        Ok(try_join_all(lists).await?.concat())
     }
 
     /// Returns the version of Kubernetes: `v1.34.2`.

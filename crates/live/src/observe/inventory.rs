@@ -141,7 +141,7 @@ impl Cluster {
         }
         let shows_owner = |object: &&Manifest| is_database(object) || expected.iter().any(|it| is_same(it, object));
         let owner = objects.iter().filter(shows_owner).find_map(Owner::of);
-        let pods = stage.pods_of_sets(&objects).await?;
+        let pods = stage.api.pods_of_sets(&objects).await?;
         let closed = objects.iter_mut().filter_map(gate::hide).max();
         Ok(Inventory { objects, pods, claims, owner, foreign, similar, only_labelled, ownership, closed })
     }
@@ -154,7 +154,7 @@ impl Cluster {
             self.named(desired),
             Box::pin(self.read_guard_and_neighbours(release, &[], desired)),
             self.all_labelled(desired, &labels),
-            self.pods_of_sets(desired)
+            self.api.pods_of_sets(desired)
         );
     }
 
@@ -171,11 +171,6 @@ impl Cluster {
         let mut kinds = inventory::kinds(manifests);
         kinds.retain(|(_, kind)| !is_cluster_scoped(kind));
         let lists: Vec<_> = kinds.iter().map(|(version, kind)| self.labelled(version, kind, labels)).collect();
-        Ok(try_join_all(lists).await?.concat())
-    }
-
-    async fn pods_of_sets(&self, objects: &[Manifest]) -> Result<Vec<Manifest>> {
-        let lists: Vec<_> = of_kind(objects, "StatefulSet").into_iter().map(|set| self.api.pods_of(set)).collect();
         Ok(try_join_all(lists).await?.concat())
     }
 

@@ -108,7 +108,11 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
 
 /// Returns what `sha256sum` prints.
 pub(super) fn checksum(bytes: &[u8]) -> String {
-    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
+    hex(&Sha256::digest(bytes))
+}
+
+pub(super) fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 fn content(source: &Manifest, key: &str) -> Option<Vec<u8>> {

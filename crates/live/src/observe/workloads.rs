@@ -2,9 +2,8 @@
 
 use futures_util::future::join_all;
 use k8s_openapi::api::batch::v1::Job;
-use k8s_openapi::api::core::v1::{Event, Pod};
+use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::jiff::Timestamp;
-use kube::api::ListParams;
 use rqchart::Manifest;
 use rqchart::internal::parts::{Parts, has_hook_annotation};
 use rqchart::internal::views::ObjectExt as _;
@@ -73,10 +72,9 @@ impl SeenWorkload {
 
 /// Returns the newest event of an object, if it can be read. A manifest stands for all objects that have had its name.
 pub(crate) async fn newest_event(api: &Api, object: &Manifest) -> Option<Manifest> {
-    let fields = ListParams::default()
-        .fields(&format!("involvedObject.kind={},involvedObject.name={}", object.kind, object.name));
+    let selector = format!("involvedObject.kind={},involvedObject.name={}", object.kind, object.name);
     let api = api.in_namespace(object.namespace.as_deref().or(api.namespace()));
-    let mut events = api.all::<Event>().list_with(&fields).await.ok()?;
+    let mut events = api.events(&selector).await.ok()?;
     events.retain(|event| !object.is_live() || event.text("/involvedObject/uid") == Some(object.uid()));
     // The name of an event ends with the nanoseconds of its first occurrence.
     events.into_iter().max_by_key(|event| (event.text("/lastTimestamp").map(str::to_owned), event.name.clone()))

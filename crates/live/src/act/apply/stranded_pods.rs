@@ -165,7 +165,7 @@ impl Cluster {
     }
 
     async fn first_on_dead_node(&self, sets: &[Manifest]) -> Result<Option<StrandedPod>> {
-        let pods = try_join_all(sets.iter().map(|set| self.api.pods_of(set))).await?.concat();
+        let pods = self.api.pods_of_sets(sets).await?;
         Ok(self.infrastructure_of_unready(&pods).await?.stranded(&pods).into_iter().find(|pod| !pod.may_move))
     }
 }

@@ -80,6 +80,15 @@ async fn discovery_is_kept_but_a_missing_kind_is_asked_for_again() {
     }
 }
 
+#[tokio::test]
+async fn the_deletion_of_a_pod_does_not_hide_why_it_has_waited() {
+    let messages = ["3 Insufficient cpu", "skip schedule deleting pod: db/a"];
+    let items = messages.map(|message| json!({ "reason": "FailedScheduling", "message": message }));
+    let cluster = cluster(Options::default(), move |_, _, _| Some((200, json!({ "items": items }))));
+    let events = cluster.api.events("").await.unwrap();
+    assert_eq!(events.iter().map(|event| &event.object["message"]).collect::<Vec<_>>(), [messages[0]]);
+}
+
 /// Returns a server that stores one Lease. `fault` gets the number of a request, can edit the Lease, and says whether to answer.
 fn with_lease(fault: impl Fn(usize, &mut Value) -> bool + Send + Sync + 'static) -> Cluster {
     let lease = Mutex::new(Value::Null);

@@ -24,6 +24,7 @@ const SLICE: usize = 8 << 10;
 pub(crate) struct Download<'a> {
     connection: Connection<'a>,
     body: Incoming,
+    encoding: Encoding,
     /// The parts that have arrived while the link was measured.
     sample: VecDeque<Bytes>,
 }
@@ -31,27 +32,31 @@ pub(crate) struct Download<'a> {
 impl<'a> Connection<'a> {
     /// Asks for the node's own database. With `must_lead`, it refuses unless it is the leader.
     pub(crate) async fn back_up(self, must_lead: bool, encoding: Encoding) -> Result<Download<'a>> {
-        self.download(must_lead, if encoding == Encoding::Gzip { "compress&" } else { "" }).await
+        self.download(must_lead, "", encoding).await
     }
 
     /// The same without a snapshot, so that neither a read nor a write can prevent it. The node first writes a copy to its volume.
     pub(crate) async fn back_up_by_copy(self, must_lead: bool) -> Result<Download<'a>> {
-        self.download(must_lead, "fmt=delete&").await
+        self.download(must_lead, "fmt=delete&", Encoding::Plain).await
     }
 
-    async fn download(mut self, must_lead: bool, options: &str) -> Result<Download<'a>> {
+    async fn download(mut self, must_lead: bool, options: &str, encoding: Encoding) -> Result<Download<'a>> {
         let node = self.node;
-        let path = format!("/db/backup?{options}{}", if must_lead { "redirect" } else { "noleader" });
+        let compress = if encoding == Encoding::Gzip { "compress&" } else { "" };
+        let path = format!("/db/backup?{options}{compress}{}", if must_lead { "redirect" } else { "noleader" });
         // The node first takes a snapshot, or makes its copy.
         let request = self.send(Method::GET, &path, "backup", Body::default());
         let body = timeout(node.api.connection.timeout, request).await.map_err(|_| node.silent())??;
-        Ok(Download { connection: self, body, sample: VecDeque::new() })
+        Ok(Download { connection: self, body, encoding, sample: VecDeque::new() })
     }
 }
 
 impl Download<'_> {
-    /// Watches the start of a plain download of `total` bytes. Returns whether one with gzip would end sooner.
-    pub(crate) async fn is_slow(&mut self, total: u64) -> Result<bool> {
+    /// Watches the start of a download of `total` bytes. Returns whether a new one with gzip would end sooner.
+    pub(crate) async fn needs_gzip(&mut self, total: u64) -> Result<bool> {
+        if self.encoding == Encoding::Gzip {
+            return Ok(false);
+        }
         let link = self.connection.node.link();
         let end = Instant::now() + link.sample_time();
         let mut received = 0;

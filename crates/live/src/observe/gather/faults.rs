@@ -1,8 +1,6 @@
 //! Finds in events and logs why a pod doesn't run.
 
-use k8s_openapi::api::core::v1::Event;
 use k8s_openapi::jiff::Timestamp;
-use kube::api::ListParams;
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _};
 
@@ -168,8 +166,7 @@ impl Release {
 
     /// Reads the events that match a field selector.
     pub(in crate::observe) async fn events(&self, selector: &str) -> Option<Vec<Manifest>> {
-        let (events, params) = (self.api.all::<Event>(), ListParams::default().fields(selector));
-        tokio::time::timeout(PATIENCE, events.list_with(&params)).await.ok()?.ok()
+        tokio::time::timeout(PATIENCE, self.api.events(selector)).await.ok()?.ok()
     }
 
     async fn fault_of(&self, selector: &str) -> Option<Fault> {

@@ -113,7 +113,7 @@ impl<'a> Pairs<'a> {
     async fn begin_downloads<'n>(&mut self, node: &'n Node, other: &'n Node) -> Result<(u64, [Backup<'n>; 2])> {
         let (index, mut backups) = self.begin_together(node, other).await?;
         let [Backup { download, state }, _] = &mut backups;
-        if self.encoding == Encoding::Gzip || !download.is_slow(state.database_bytes).await? {
+        if !download.needs_gzip(state.database_bytes).await? {
             return Ok((index, backups));
         }
         drop(backups);

@@ -2,7 +2,6 @@
 //!
 //! The request comes from the user and not from the controller, so a refusal can be wrong, and can be allowed.
 
-use futures_util::future::try_join_all;
 use k8s_openapi::api::core::v1::{Namespace, PersistentVolumeClaim, Pod, ServiceAccount};
 use rqchart::Manifest;
 use rqchart::internal::views::{ClaimView, ObjectExt, PodView};
@@ -14,7 +13,7 @@ use super::quota::Demand;
 use crate::act::apply::optional;
 use crate::act::templates::{new_claim, new_pod};
 use crate::connect::cluster::Cluster;
-use crate::connect::kubernetes::{of_kind, reference};
+use crate::connect::kubernetes::reference;
 use crate::connect::refusal::Refusal;
 use crate::error::{Error, ErrorKind, Result, answered};
 use crate::judge::change::Change;
@@ -27,8 +26,7 @@ const NO_UID: &str = "00000000-0000-0000-0000-000000000000";
 impl Cluster {
     pub(super) async fn check_admission(&self, change: &Change) -> Result<Report> {
         let (mut found, mut demand) = (Report::default(), Demand::default());
-        let leftover_sets = of_kind(&change.leftovers, "StatefulSet");
-        let leftover_pods = try_join_all(leftover_sets.iter().map(|set| self.api.pods_of(set))).await?.concat();
+        let leftover_pods = self.api.pods_of_sets(&change.leftovers).await?;
         demand.subtract(&change.leftovers, &leftover_pods);
         let namespace = match optional("", self.api.get::<Namespace>(self.namespace()).await, &mut Vec::new())? {
             Some(None) => return Ok(found),
