@@ -93,7 +93,7 @@ impl Api {
 
     /// Lists the pods of the StatefulSets among some objects.
     pub(crate) async fn pods_of_sets(&self, objects: &[Manifest]) -> Result<Vec<Manifest>> {
-        let lists: Vec<_> = objects.iter().filter(|it| it.kind == "StatefulSet").map(|set| self.pods_of(set)).collect();
+        let lists: Vec<_> = of_kind(objects, "StatefulSet").into_iter().map(|set| self.pods_of(set)).collect();
         Ok(try_join_all(lists).await?.concat())
     }
 
