@@ -14,7 +14,7 @@ use crate::person::{Person, block_on, chart, folder, namespace};
 use crate::recording::{self, States};
 use crate::server::Server;
 
-const RECORDINGS: [&str; 1] = ["e726374"];
+const RECORDINGS: [&str; 2] = ["e726374", "3d69d9f"];
 
 /// A command whose start is recorded, and each state of its revision before the last.
 struct Case {

@@ -1,7 +1,7 @@
 //! Copies of the released charts: people keep them, so they must still render.
 //!
 //! Each archive in `crates/cli/released_charts/` has the chart of one released commit, without its documentation, and that commit's values
-//! for most branches of the templates. This command makes one:
+//! for most branches of the templates. 3d69d9f has the chart of e726374. This command makes one:
 //!
 //! ```sh
 //! git archive --format=tgz -o crates/cli/released_charts/$COMMIT.tgz $COMMIT \
@@ -183,16 +183,22 @@ fn a_released_extending_chart_renders_the_same_application() {
     }
 }
 
-/// The same for e726374, whose example has a hook, a file, an included template and a checksum.
+/// The same for e726374 and 3d69d9f, whose examples have a hook, a file, an included template and a checksum.
 #[test]
 fn a_released_chart_with_hooks_and_files_renders_the_same_application() {
-    let workdir = Workdir::new();
-    workdir.write("shop.tgz", include_bytes!("released_charts/shop-with-hooks.tgz"));
-    workdir.run("tar -xzf shop.tgz").success();
-    for chart in ["shop.tgz", "shop"] {
-        let templates = "-s app-config.yaml -s app-deployment.yaml -s app-migration.yaml";
-        let application = workdir.run(&format!("rqchart template rqdb --chart {chart} {templates}"));
-        assert_eq!(with_released_rqlite(application.success()), include_str!("released_charts/shop-with-hooks.yaml"));
+    let releases: [(&[u8], &str); 2] = [
+        (include_bytes!("released_charts/shop-with-hooks.tgz"), include_str!("released_charts/shop-with-hooks.yaml")),
+        (include_bytes!("released_charts/shop-3d69d9f.tgz"), include_str!("released_charts/shop-3d69d9f.yaml")),
+    ];
+    for (archive, expected) in releases {
+        let workdir = Workdir::new();
+        workdir.write("shop.tgz", archive);
+        workdir.run("tar -xzf shop.tgz").success();
+        for chart in ["shop.tgz", "shop"] {
+            let templates = "-s app-config.yaml -s app-deployment.yaml -s app-migration.yaml";
+            let application = workdir.run(&format!("rqchart template rqdb --chart {chart} {templates}"));
+            assert_eq!(with_released_rqlite(application.success()), expected);
+        }
     }
 }
 
