@@ -13,9 +13,20 @@ use std::sync::Arc;
 pub struct Error {
     kind: ErrorKind,
     message: String,
+    /// The sentences that follow the message, each on a line of its own.
+    advice: Vec<String>,
     source: Option<Arc<dyn std::error::Error + Send + Sync>>,
     is_transport: bool,
-    is_busy: bool,
+    detail: Option<Detail>,
+}
+
+/// What callers need to know about an error, apart from its kind.
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Detail {
+    Busy,
+    Damaged,
+    /// The message says why this pod isn't Ready.
+    Unready(Box<str>),
 }
 
 /// The error of a library.
@@ -46,7 +57,7 @@ impl Error {
     }
 
     fn new(kind: ErrorKind, message: String) -> Self {
-        Self { kind, message, source: None, is_transport: false, is_busy: false }
+        Self { kind, message, advice: Vec::new(), source: None, is_transport: false, detail: None }
     }
 
     pub(crate) fn forbidden(message: impl Into<String>) -> Self {
@@ -93,15 +104,47 @@ impl Error {
 
     /// Whether rqlited is in a write, a snapshot or a backup. Their time grows with the database.
     pub(crate) fn is_busy(&self) -> bool {
-        self.is_busy
+        self.detail == Some(Detail::Busy)
     }
 
     pub(crate) fn busy(message: String) -> Self {
-        Self { is_busy: true, ..Self::failed(message) }
+        Self { detail: Some(Detail::Busy), ..Self::failed(message) }
+    }
+
+    /// Whether a database file has failed its integrity check.
+    pub(crate) fn is_damage(&self) -> bool {
+        self.detail == Some(Detail::Damaged)
+    }
+
+    pub(crate) fn damaged(message: String) -> Self {
+        Self { detail: Some(Detail::Damaged), ..Self::refused(message) }
+    }
+
+    pub(crate) fn unready(pod: &str, reason: &str) -> Self {
+        Self { detail: Some(Detail::Unready(pod.into())), ..Self::failed(format!("{pod} isn't Ready: {reason}")) }
+    }
+
+    /// Whether both errors say why the same pod isn't Ready.
+    pub(crate) fn has_same_pod(&self, other: &Self) -> bool {
+        matches!(self.detail, Some(Detail::Unready(_))) && self.detail == other.detail
+    }
+
+    /// Returns what has gone wrong, without the sentences that were [added](Self::and).
+    pub(crate) fn reason(&self) -> &str {
+        &self.message
+    }
+
+    pub(crate) fn advice(&self) -> Option<String> {
+        (!self.advice.is_empty()).then(|| self.advice.join("\n"))
     }
 
     pub(crate) fn with_source(self, source: impl Into<Cause>) -> Self {
         Self { source: Some(source.into().into()), ..self }
+    }
+
+    /// Says that waiting wouldn't help, whatever has ended the last attempt.
+    pub(crate) fn given_up(self) -> Self {
+        Self { kind: ErrorKind::Failed, is_transport: false, ..self }
     }
 
     /// Says that waiting hasn't helped.
@@ -132,8 +175,9 @@ impl Error {
     }
 
     /// Adds a sentence.
-    pub(crate) fn and(self, sentence: &str) -> Self {
-        Self { message: format!("{}\n{sentence}", self.message), ..self }
+    pub(crate) fn and(mut self, sentence: &str) -> Self {
+        self.advice.push(sentence.to_owned());
+        self
     }
 }
 
@@ -152,7 +196,8 @@ pub(crate) fn answered<T>(result: Result<T>) -> Result<Result<T>> {
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
+        f.write_str(&self.message)?;
+        self.advice.iter().try_for_each(|sentence| write!(f, "\n{sentence}"))
     }
 }
 
@@ -164,7 +209,7 @@ impl std::error::Error for Error {
 
 impl PartialEq for Error {
     fn eq(&self, other: &Self) -> bool {
-        (self.kind, &self.message) == (other.kind, &other.message)
+        self.kind == other.kind && self.to_string() == other.to_string()
     }
 }
 

@@ -55,12 +55,14 @@ pub(crate) fn limited<F: AsRef<Diagnostic> + From<Diagnostic>>(findings: Vec<F>)
         return findings;
     }
     // Joined lists may have been cut already.
-    let last = too_many_findings();
-    let (errors, warnings): (Vec<_>, Vec<_>) = findings
-        .into_iter()
-        .filter(|finding| finding.as_ref().message != last.message)
-        .partition(|it| it.as_ref().is_error());
-    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([last.into()]).collect()
+    let (errors, warnings): (Vec<_>, Vec<_>) =
+        findings.into_iter().filter(|it| !marks_cut(it.as_ref())).partition(|it| it.as_ref().is_error());
+    errors.into_iter().chain(warnings).take(MAX_FINDINGS).chain([too_many_findings().into()]).collect()
+}
+
+/// Whether a finding of a long list stands for those that were cut off. Other limits have a place in the values.
+fn marks_cut(finding: &Diagnostic) -> bool {
+    finding.code == Code::YamlLimit && finding.path.is_empty() && finding.location.is_none()
 }
 
 /// Sorts findings by source, line and column. Findings without a location come last.

@@ -147,6 +147,19 @@ pub struct Options {
     pub is_direct: bool,
     /// Whether the old objects include all StorageClasses of the cluster, which may have none.
     pub has_all_classes: bool,
+    /// What the plan is for.
+    pub scope: Scope,
+}
+
+/// What a plan is for.
+#[doc(hidden)] // for rqchart-live
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Scope {
+    /// A whole change, or its first part.
+    #[default]
+    Release,
+    /// The objects that wait for the database and the first hooks.
+    Application,
 }
 
 /// Plans a change as [`plan_for`] does, with options. A direct plan leaves the hooks to the caller, who knows which have run.
@@ -158,8 +171,8 @@ pub fn plan_with(
     options: Options,
     sources: impl Fn(&[&Manifest]) -> Sources,
 ) -> Plan {
-    let planner = |old: &[Manifest], new: &[Manifest], adapt: fn(Sources) -> Sources| {
-        let mut sides = read::run(old, new, version, options);
+    let planner = |old: &[Manifest], new: &[Manifest], scope, adapt: fn(Sources) -> Sources| {
+        let mut sides = read::run(old, new, version, Options { scope, ..options });
         order::run(judge::run(compare::run(&mut sides)), |objects| adapt(sources(objects)))
     };
     if old.iter().chain(new).any(roles::has_hook_annotation) {
@@ -167,7 +180,7 @@ pub fn plan_with(
         let hooks = parts::take_hooks(&mut new);
         let old_hooks = parts::take_old_hooks(&mut old, (&new, &hooks));
         if options.is_direct {
-            return planner(&old, &new, |it| it);
+            return planner(&old, &new, options.scope, |it| it);
         } else if printed_hooks::is_one_release(&new, &hooks) {
             return printed_hooks::plan(
                 ApplicationChange { old: &old, new: &new, hooks: &hooks },
@@ -176,7 +189,7 @@ pub fn plan_with(
             );
         }
     }
-    planner(old, new, |it| it)
+    planner(old, new, options.scope, |it| it)
 }
 
 #[cfg(test)]

@@ -251,7 +251,7 @@ impl Renderer {
         };
         findings.extend(rules::findings(&topology));
         findings.extend(schema::check_parts(&settings));
-        findings.extend(schema::lint_version(&settings, release.kube_version).into_iter().map(Finding::from));
+        findings.extend(schema::lint_version(&settings, release.kube_version));
         let job =
             Job { renderer: self, topology: &topology, custom: &custom, values, checksum_marker: &OnceCell::new() };
         let mut documents = if has_error(&findings) { Vec::new() } else { self.stages.render(job)? };

@@ -53,6 +53,9 @@ pub struct Finding {
     #[doc(hidden)] // for the page: JSON pointer to a field of the object in `subject`, or else to a missing value
     #[serde(skip)]
     pub field: Option<String>,
+    #[doc(hidden)] // for the page: Kubernetes accepts the object, and drops the field while its feature gate is off
+    #[serde(skip)]
+    pub needs_feature_gate: bool,
 }
 
 /// A check with a stable id. Several rules can report the same [`Code`]. [`rules::all`](crate::rules::all) lists them.
@@ -120,6 +123,12 @@ impl Finding {
         self
     }
 
+    /// Creates the warning about a field that Kubernetes drops while its feature gate is off.
+    pub(crate) fn about_feature_gate(path: impl Into<String>, message: String) -> Self {
+        let warning = Diagnostic::warning(Code::KubernetesTooOld, path, message);
+        Self { needs_feature_gate: true, ..warning.with_hint("remove it, or make sure that the gate is enabled").into() }
+    }
+
     /// Adds the rule that reports it.
     #[must_use]
     pub fn with_rule(mut self, rule: &'static Rule) -> Self {
@@ -169,6 +178,7 @@ impl From<Diagnostic> for Finding {
             free_text_in_lines: Vec::new(),
             subject: None,
             field: None,
+            needs_feature_gate: false,
             quotes_no_value: false,
         }
     }

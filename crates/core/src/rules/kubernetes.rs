@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::diagnostic::{Code, Diagnostic};
+use crate::diagnostic::{Code, Diagnostic, Finding};
 use crate::release::KubeVersion;
 use crate::settings::Object;
 use crate::topology::Topology;
@@ -116,16 +116,15 @@ fn sleep_handlers(topology: &Topology, has_feature: fn(&Value) -> bool) -> Vec<S
 }
 
 /// An older version rejects the object or drops the field. So does one in which the feature gate is off.
-pub(super) fn fields(topology: &Topology, findings: &mut Vec<Diagnostic>) {
+pub(super) fn fields(topology: &Topology, findings: &mut Vec<Finding>) {
     for field in FIELDS.iter().filter(|field| topology.kube_version < minor_version(field.enabled)) {
         for path in (field.settings)(topology) {
             findings.push(if topology.kube_version < minor_version(field.added) {
-                too_old(topology, path, field.feature, field.added)
+                too_old(topology, path, field.feature, field.added).into()
             } else {
                 let Field { feature, enabled, gate, .. } = field;
                 let message = format!("before Kubernetes 1.{enabled}, {feature} needs the feature gate {gate}");
-                let finding = Diagnostic::warning(Code::KubernetesTooOld, path, message);
-                finding.with_hint("remove it, or make sure that the gate is enabled")
+                Finding::about_feature_gate(path, message)
             });
         }
     }

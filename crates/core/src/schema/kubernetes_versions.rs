@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use super::kubernetes::PARTS;
-use crate::diagnostic::{Code, Diagnostic, pointer};
+use crate::diagnostic::{Code, Diagnostic, Finding, pointer};
 use crate::release::KubeVersion;
 
 /// Fields that 1.27 doesn't have: the end of the path without indexes, the first minor version with the field, the first one
@@ -43,7 +43,7 @@ const FIELDS: &[(&str, u32, Option<u32>, &str)] = &[
 
 /// Warns about fields in containers, volumes and similar settings that this version of Kubernetes refuses or drops.
 #[doc(hidden)] // for the renderer
-pub fn lint_version(values: &Value, version: KubeVersion) -> Vec<Diagnostic> {
+pub fn lint_version(values: &Value, version: KubeVersion) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (path, _) in PARTS {
         values.pointer(path).into_iter().for_each(|part| walk(part, path, path, version, &mut findings));
@@ -52,7 +52,7 @@ pub fn lint_version(values: &Value, version: KubeVersion) -> Vec<Diagnostic> {
 }
 
 /// `path` is the JSON pointer of the value, and `keys` the same without indexes.
-fn walk(value: &Value, path: &str, keys: &str, version: KubeVersion, findings: &mut Vec<Diagnostic>) {
+fn walk(value: &Value, path: &str, keys: &str, version: KubeVersion, findings: &mut Vec<Finding>) {
     for (index, entry) in value.as_array().into_iter().flatten().enumerate() {
         walk(entry, &format!("{path}/{index}"), keys, version, findings);
     }
@@ -65,20 +65,17 @@ fn walk(value: &Value, path: &str, keys: &str, version: KubeVersion, findings: &
     }
 }
 
-fn finding(path: &str, keys: &str, version: KubeVersion) -> Option<Diagnostic> {
+fn finding(path: &str, keys: &str, version: KubeVersion) -> Option<Finding> {
     let (_, added, enabled, gate) = FIELDS.iter().find(|(end, ..)| keys.ends_with(end))?;
     let KubeVersion { major, minor } = version;
     let is_before = |other: u32| version < KubeVersion { major: 1, minor: other };
-    let (message, hint) = if is_before(*added) {
+    if is_before(*added) {
         let message = format!("this field needs Kubernetes 1.{added}, and the manifests are for {major}.{minor}");
-        (message, "remove it, or set --kube-version to the version of your cluster")
-    } else if enabled.is_none_or(is_before) {
-        let message = format!("Kubernetes {major}.{minor} drops this field without the feature gate {gate}");
-        (message, "remove it, or make sure that the gate is enabled")
-    } else {
-        return None;
-    };
-    Some(Diagnostic::warning(Code::KubernetesTooOld, path, message).with_hint(hint))
+        let hint = "remove it, or set --kube-version to the version of your cluster";
+        return Some(Diagnostic::warning(Code::KubernetesTooOld, path, message).with_hint(hint).into());
+    }
+    let message = format!("Kubernetes {major}.{minor} drops this field without the feature gate {gate}");
+    enabled.is_none_or(is_before).then(|| Finding::about_feature_gate(path, message))
 }
 
 #[cfg(test)]
@@ -113,7 +110,7 @@ mod tests {
                 assert_eq!(findings.len(), usize::from(minor < enabled), "1.{minor}: {values}");
                 for finding in findings {
                     assert!(finding.path.ends_with(end) && !finding.is_error(), "{finding}");
-                    assert_eq!(finding.message.contains("feature gate"), minor >= added, "{finding}");
+                    assert_eq!(finding.needs_feature_gate, minor >= added, "{finding}");
                 }
             }
         }

@@ -25,7 +25,7 @@ mod warnings;
 
 use rqchart::Manifest;
 use rqchart::internal::parts::ApplicationChange;
-use rqchart::plan::{Options, plan_with};
+use rqchart::plan::{Options, Scope, plan_with};
 use rqchart_core::plan::{Plan, Source, Sources};
 
 use crate::connect::kubernetes::of_kind;
@@ -62,7 +62,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
         return Ok(Change::new(plan, desired, options, facts));
     }
     let request = Request::new(desired, options, &facts, !leftovers.is_empty());
-    let whole = request.plan(&request.old, &facts.planned);
+    let whole = request.plan(&request.old, &facts.planned, Scope::Release);
     let mut warnings = warnings::about_managers(&whole);
 
     let application = ApplicationPart::find(&request, &whole);
@@ -103,8 +103,8 @@ impl<'a> Request<'a> {
         ApplicationChange { old: &self.old, new: &self.facts.planned, hooks: &self.desired.hooks }
     }
 
-    fn plan(&self, old: &[Manifest], new: &[Manifest]) -> Plan {
-        let options = Options { is_direct: true, has_all_classes: self.facts.storage.is_some() };
+    fn plan(&self, old: &[Manifest], new: &[Manifest], scope: Scope) -> Plan {
+        let options = Options { is_direct: true, has_all_classes: self.facts.storage.is_some(), scope };
         plan_with(old, new, self.facts.version, options, |_| Sources::default())
     }
 }
@@ -126,7 +126,7 @@ fn add_refusals(change: &mut Change, unloaded: Option<Obstacle>, first_backup: R
 
 /// Returns the steps for another tool, which runs the hooks itself.
 fn plan_for_owner(desired: &Desired, facts: &Facts) -> Plan {
-    let options = Options { is_direct: false, has_all_classes: facts.storage.is_some() };
+    let options = Options { has_all_classes: facts.storage.is_some(), ..Options::default() };
     let old = [facts.found.all(), facts.storage.clone().unwrap_or_default()].concat();
     let new = [facts.planned.as_slice(), &desired.hooks].concat();
     plan_with(&old, &new, facts.version, options, |_| Sources { old: Source::Unknown, new: desired.source.clone() })

@@ -166,9 +166,8 @@ impl Problem {
     }
 
     pub(crate) fn not_checked(subject: &str, error: &Error) -> Self {
-        let error = error.to_string();
-        let (reason, next) = error.split_once('\n').unwrap_or((&error, "try again"));
-        Self::warning(ProblemKind::NotChecked, format!("{subject} weren't checked: {reason}"), next.to_owned())
+        let message = format!("{subject} weren't checked: {}", error.reason());
+        Self::warning(ProblemKind::NotChecked, message, error.advice().unwrap_or_else(|| "try again".to_owned()))
     }
 }
 

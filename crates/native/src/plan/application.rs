@@ -9,7 +9,7 @@ use rqchart_core::internal::{ApplicationSteps, PlannedHook, PlannedHooks};
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan, SetRole};
 
 use super::read::ownership::is_same;
-use super::{differences, state};
+use super::{Scope, differences, state};
 use crate::Manifest;
 use crate::objects::hook::Hook;
 use crate::objects::uses;
@@ -18,7 +18,7 @@ use crate::releases::parts::Parts;
 use crate::releases::running::is_database;
 
 /// Plans the change from old to new objects.
-type Planner<'a> = &'a dyn Fn(&[Manifest], &[Manifest]) -> Plan;
+type Planner<'a> = &'a dyn Fn(&[Manifest], &[Manifest], Scope) -> Plan;
 
 /// The two sides of a change without their hooks, and the new hooks.
 #[derive(Debug, Clone, Copy)]
@@ -70,7 +70,7 @@ impl ApplicationChange<'_> {
             .filter(|it| !it.kind.starts_with("PersistentVolume") && !new.iter().any(|new| is_same(new, it)))
             .collect();
         users.retain(|workload| removed.iter().any(|object| uses(workload, object)));
-        let mut plan = planner(&[old, users.clone()].concat(), &[new, users].concat());
+        let mut plan = planner(&[old, users.clone()].concat(), &[new, users].concat(), Scope::Release);
         plan.leave_out(held);
         plan
     }
@@ -112,7 +112,8 @@ impl ApplicationChange<'_> {
         } else {
             new_rest.clone()
         };
-        let mut later = planner(&[applied.as_slice(), &old_held, &storage].concat(), &[applied, new_held].concat());
+        let old = [applied.as_slice(), &old_held, &storage].concat();
+        let mut later = planner(&old, &[applied, new_held].concat(), Scope::Application);
         later.leave_out(&new_rest.iter().map(Manifest::reference).collect::<Vec<_>>());
         steps.held = Some(later);
     }

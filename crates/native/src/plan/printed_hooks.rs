@@ -3,6 +3,7 @@
 use rqchart_core::internal::ApplicationSteps;
 use rqchart_core::plan::{Action, ConsequenceKind, Fate, Plan, Source, Sources, Step};
 
+use super::Scope;
 use super::application::ApplicationChange;
 use super::read::owners::helm_release;
 use crate::Manifest;
@@ -14,14 +15,14 @@ const NOT_WITH_KUBECTL: &str =
     "Run rqchart apply instead of the next steps, because kubectl would run all hooks at once";
 
 /// Plans a change from old to new objects. It gets a function that adapts the sources of the manifests.
-pub(super) type Planner<'a> = &'a dyn Fn(&[Manifest], &[Manifest], fn(Sources) -> Sources) -> Plan;
+pub(super) type Planner<'a> = &'a dyn Fn(&[Manifest], &[Manifest], Scope, fn(Sources) -> Sources) -> Plan;
 
 pub(super) fn plan(change: ApplicationChange<'_>, old_hooks: &[Manifest], planner: Planner<'_>) -> Plan {
     let ApplicationChange { old, new, hooks } = change;
     let is_helm = old.iter().any(|object| helm_release(object).is_some());
     let adapt: fn(Sources) -> Sources = if is_helm || hooks.is_empty() { |it| it } else { without_hooks };
-    let planner = |old: &[Manifest], new: &[Manifest]| planner(old, new, adapt);
-    let mut plan = planner(old, new);
+    let planner = |old: &[Manifest], new: &[Manifest], scope| planner(old, new, scope, adapt);
+    let mut plan = planner(old, new, Scope::Release);
     let mut hook_changes = change.hook_changes(old_hooks);
     if old.iter().any(|object| is_database(object) && object.is_live()) {
         // A cluster lacks the hooks that a policy has deleted, and those whose event hasn't come.

@@ -189,15 +189,14 @@ impl From<Diagnostic> for Finding {
 }
 
 impl From<diagnostic::Finding> for Finding {
-    fn from(diagnostic::Finding { diagnostic: finding, correction, scenario, .. }: diagnostic::Finding) -> Self {
-        let is_in_chart = |at: &&diagnostic::Location| at.source.starts_with(rqchart::internal::CHART_FILE);
+    fn from(whole: diagnostic::Finding) -> Self {
+        let diagnostic::Finding { diagnostic: finding, correction, scenario, needs_feature_gate, .. } = whole;
+        let is_in_chart = |at: &&diagnostic::Location| at.source != FILE;
         let at = finding.location.as_ref().filter(|at| !is_in_chart(at));
         Self {
             in_chart: finding.location.as_ref().filter(is_in_chart).map(|at| format!("{}:{}", at.source, at.line)),
             code: finding.code.name(),
-            // Kubernetes only drops a field whose feature gate is off.
-            is_refusal: finding.code == Code::KubernetesField
-                || finding.code == Code::KubernetesTooOld && !finding.message.contains("feature gate"),
+            is_refusal: matches!(finding.code, Code::KubernetesField | Code::KubernetesTooOld) && !needs_feature_gate,
             severity: match finding.severity {
                 Severity::Warning => Level::Warning,
                 Severity::Error => Level::Error,

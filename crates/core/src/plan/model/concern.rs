@@ -29,6 +29,9 @@ pub struct Context {
     /// The names of the old StatefulSets that belong to the release's application.
     #[doc(hidden)] // for rqchart
     pub application_sets: BTreeSet<String>,
+    /// Whether the plan is the second part of a change, with only the objects that wait for the database and the hooks.
+    #[doc(hidden)] // for rqchart
+    pub is_application: bool,
 }
 
 /// A controller that keeps a release equal to a repository.

@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 
-use super::apply::APPLY_TEXT;
 use super::late_deletions;
 use crate::plan::model::role::ObjectRole;
 use crate::plan::{Action, Condition, Consequence, ConsequenceKind, Fate, KubeContext, ObjectRef, Plan, Set, Step};
@@ -151,9 +150,21 @@ impl PlannedHooks {
 fn take_checks(held: &mut Plan, plan: &mut Plan) -> Vec<Step> {
     let first_change = held.steps.iter().position(|step| step.actions.iter().any(Action::changes_cluster));
     let mut checks: Vec<_> = held.steps.drain(..first_change.unwrap_or(held.steps.len())).collect();
-    checks.retain(|step| plan.steps.iter().all(|other| other.text != step.text));
+    checks.retain(|step| !plan.steps.iter().any(|other| repeats(step, other)));
     plan.steps.splice(..0, checks.extract_if(.., |step| step.actions.iter().all(needs_no_database)));
     checks
+}
+
+/// Whether a check, a backup or a question adds nothing to another one.
+fn repeats(step: &Step, other: &Step) -> bool {
+    use Condition::Accepted;
+    match (&step.actions[..], &other.actions[..]) {
+        // The database's plan tries all manifests, and its backup is the stricter one.
+        ([Action::Check { condition: Accepted { .. } }], [Action::Check { condition: Accepted { .. } }])
+        | ([Action::BackUp { .. }], [Action::BackUp { .. }]) => true,
+        ([Action::Confirm | Action::Stop], _) => step == other,
+        (actions, others) => actions == others,
+    }
 }
 
 /// Takes the last wait for StatefulSets out of the application's plan, and returns these.
@@ -195,9 +206,6 @@ fn merge(mut held: Plan, plan: &mut Plan) -> Vec<Step> {
     plan.objects.append(&mut held.objects);
     plan.restarts.append(&mut held.restarts);
     plan.verdict = plan.verdict.max(held.verdict);
-    for step in &mut held.steps {
-        step.text = step.text.replace(APPLY_TEXT, "Apply the manifests of the application");
-    }
     held.steps
 }
 

@@ -10,8 +10,6 @@ use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::ObjectChange;
 use crate::plan::model::state::{Set, Strategy};
 
-pub(super) const APPLY_TEXT: &str = "Apply the new manifests";
-
 /// Adds the steps that every plan has: preflight checks, the change, and waiting for the result.
 pub(super) fn add_steps(draft: &mut Draft<'_>) {
     if draft.makes_new_cluster() {
@@ -60,7 +58,8 @@ fn apply(draft: &mut Draft<'_>) {
         draft.step(Phase::Stop, "Stop all pods. Reads and writes fail until they are back", stop);
     }
     let text = match (actions.is_empty(), stops) {
-        (true, _) => APPLY_TEXT,
+        (true, _) if draft.context.is_application => "Apply the manifests of the application",
+        (true, _) => "Apply the new manifests",
         (false, true) => "Delete the StatefulSet, and create it again",
         (false, false) => {
             "Delete the StatefulSet without its pods, and create it again at once. Don't drain a node now: until the StatefulSet \

@@ -114,7 +114,7 @@ impl Run<'_> {
         if let Some(repair) = next_repair(&seen) {
             rest.repair = Some(repair);
         } else if check_members(&seen, &rest.pods)? {
-            starting.map_or(Ok(()), |reason| Err(Error::failed(reason)))?;
+            starting.map_or(Ok(()), Err)?;
         } else {
             rest.failures.push("too few voters can run for a quorum".to_owned());
         }

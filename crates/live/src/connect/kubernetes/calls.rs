@@ -104,7 +104,7 @@ impl Api {
             403 if Refusal::MissingPermission.fits(status) => {
                 let role = self.namespace.as_ref().map_or("a ClusterRole".to_owned(), |it| format!("a Role in {it}"));
                 let rule = format!("{{apiGroups: [{group:?}], resources: [{resource}], verbs: [{verbs}]}}");
-                Error::forbidden(format!("{message}\nAdd this rule to {role}: {rule}"))
+                Error::forbidden(message).and(&format!("Add this rule to {role}: {rule}"))
             }
             401 => Error::forbidden("the API server doesn't accept the credentials of this context: log in again")
                 .into_transport_error(),

@@ -82,7 +82,7 @@ impl<'a> ApplicationPart<'a> {
             steps = self.steps();
         }
         let sides = self.request.sides();
-        sides.plan_application(&self.held, &mut steps, &|old, new| self.request.plan(old, new));
+        sides.plan_application(&self.held, &mut steps, &|old, new, scope| self.request.plan(old, new, scope));
         let has_changes = steps.held.iter().chain([&*plan]).any(|plan| !plan.steps.is_empty());
         let only_waits = !has_changes && steps.events().next().is_none();
         let awaited = if only_waits { std::mem::take(&mut steps.awaited) } else { Vec::new() };

@@ -43,7 +43,7 @@ pub(crate) fn plan(mut facts: RevertFacts, earlier: &[Manifest], journal: &Journ
     // An old Job would run again, and nobody has seen a plan that says so.
     let (jobs, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.kind == "Job");
     facts.found.objects.retain(|live| jobs.iter().all(|job| !is_same(job, live)));
-    let options = Options { is_direct: true, has_all_classes: facts.storage.is_some() };
+    let options = Options { is_direct: true, has_all_classes: facts.storage.is_some(), ..Options::default() };
     let live = [without_health(&facts.found), facts.found.claims, facts.storage.unwrap_or_default()].concat();
     let mut plan = plan_with(&live, &earlier, facts.version, options, |_| Sources::default());
     plan.leave_out(&jobs.iter().map(Manifest::reference).collect::<Vec<_>>());

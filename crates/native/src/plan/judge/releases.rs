@@ -68,6 +68,7 @@ pub(super) fn split<'a>(changes: Changes<'a>, concerns: Vec<(&'a Manifest, Conce
     let (members, left) = ([old, new].map(Members::read), sides.left_claims());
     for release in &mut releases {
         release.context.is_direct = sides.options.is_direct;
+        release.context.is_application = sides.options.scope == crate::plan::Scope::Application;
         release.context.old_members = members[0].without_pods(&release.old);
         release.context.new_members = members[1].without_pods(&release.new);
         release.add_left_claims(&left);

@@ -36,7 +36,7 @@ impl Run<'_> {
         let check = || async {
             let (set, pods) = self.set_with_pods(name).await?;
             let count = count.unwrap_or(set.as_set().replicas());
-            first_trouble(&set, &pods, count, are_updated).map_or(Ok(()), |trouble| Err(Error::failed(trouble)))?;
+            first_trouble(&set, &pods, count, are_updated).map_or(Ok(()), Err)?;
             if count == 0 || scripts_of(&set).is_none() {
                 return Ok(());
             }
@@ -81,7 +81,7 @@ impl Run<'_> {
             match self.cluster.options.retry(attempt).await {
                 Ok(Break(Ok(()))) => return Ok(()),
                 Ok(Continue(stage)) => stages.push(stage),
-                Ok(Break(Err(error))) => return Err(self.with_causes(name, Error::failed(error.to_string())).await),
+                Ok(Break(Err(error))) => return Err(self.with_causes(name, error.given_up()).await),
                 Err(error) if error.kind() == ErrorKind::Failed => return Err(self.with_causes(name, error).await),
                 Err(error) => return Err(error),
             }
@@ -99,7 +99,7 @@ impl Run<'_> {
     pub(super) async fn check_pod(&self, name: &str) -> Result<Manifest> {
         let pod =
             self.cluster.api.get::<Pod>(name).await?.ok_or_else(|| Error::failed(format!("{name} doesn't exist")))?;
-        unready(&pod).map_or(Ok(pod), |trouble| Err(Error::failed(trouble)))
+        unready(&pod).map_or(Ok(pod), Err)
     }
 
     /// Checks that no container of a canary pod restarts for a while.
@@ -175,8 +175,8 @@ impl Run<'_> {
     /// Adds the first cause that `status` would report.
     pub(in crate::act::apply) async fn with_causes(&self, name: &str, mut error: Error) -> Error {
         let Ok((_, pods)) = self.set_with_pods(name).await else { return error };
-        if let Some(trouble) = pods.iter().find_map(unready).filter(|trouble| !error.to_string().contains(trouble)) {
-            error = error.and(&trouble);
+        if let Some(trouble) = pods.iter().find_map(unready).filter(|trouble| !trouble.has_same_pod(&error)) {
+            error = error.and(trouble.reason());
         }
         if let Some(reason) = self.init_sql_failure(name).await {
             return error.and(&format!("The SQL of initSql fails: {reason}\nCorrect it, and run this again"));
@@ -201,9 +201,8 @@ impl Run<'_> {
     }
 }
 
-pub(in crate::act::apply) fn unready(pod: &Manifest) -> Option<String> {
-    unready_reason(pod, pod.as_pod().rqlite_container().name())
-        .map(|reason| format!("{} isn't Ready: {reason}", pod.name))
+pub(in crate::act::apply) fn unready(pod: &Manifest) -> Option<Error> {
+    unready_reason(pod, pod.as_pod().rqlite_container().name()).map(|reason| Error::unready(&pod.name, &reason))
 }
 
 /// Returns why Kubernetes doesn't have `count` Ready pods. With `are_updated`, those down to the partition need the newest template.
@@ -212,21 +211,23 @@ pub(in crate::act::apply) fn first_trouble(
     pods: &[Manifest],
     count: u32,
     are_updated: bool,
-) -> Option<String> {
+) -> Option<Error> {
     let view = set.as_set();
     if !view.is_observed() {
-        return Some(format!("Kubernetes hasn't seen the change of {} yet", set.name));
+        return Some(Error::failed(format!("Kubernetes hasn't seen the change of {} yet", set.name)));
     }
     let pod = |wanted: u32| pods.iter().find(|pod| ordinal(&set.name, &pod.name) == Some(wanted));
     let is_outdated = |pod: &&Manifest| pod.as_pod().revision() != view.update_revision();
     let must_be_updated = (view.partition().unwrap_or(0)..count).rev().filter(|_| are_updated);
-    let missing = (0..count).find(|ordinal| pod(*ordinal).is_none());
     // A pod that isn't Ready is the reason why others are missing or outdated.
-    (0..count)
-        .filter_map(pod)
-        .find_map(unready)
-        .or_else(|| missing.map(|ordinal| format!("{}-{ordinal} doesn't exist", set.name)))
-        .or_else(|| must_be_updated.filter_map(pod).find(is_outdated).map(|pod| format!("{} isn't updated", pod.name)))
+    if let Some(trouble) = (0..count).filter_map(pod).find_map(unready) {
+        return Some(trouble);
+    }
+    if let Some(ordinal) = (0..count).find(|ordinal| pod(*ordinal).is_none()) {
+        return Some(Error::failed(format!("{}-{ordinal} doesn't exist", set.name)));
+    }
+    let outdated = must_be_updated.filter_map(pod).find(is_outdated)?;
+    Some(Error::failed(format!("{} isn't updated", outdated.name)))
 }
 
 #[cfg(test)]
@@ -252,7 +253,7 @@ mod tests {
                 )
             };
             first_trouble(&manifest(set), &pods.iter().enumerate().map(pod).collect::<Vec<_>>(), 2, true)
-                .unwrap_or_default()
+                .map_or_else(String::new, |trouble| trouble.to_string())
         };
         let (old, new, broken) = (("old", "True"), ("new", "True"), ("new", "False"));
         assert_eq!([trouble(2, 0, &[new, new]), trouble(2, 1, &[old, new])], ["", ""]);
