@@ -7,6 +7,7 @@ pub use crate::capacity::volume::{
     size_with as volume_size_with,
 };
 pub use crate::diagnostic::hide::hide_texts;
+pub use crate::plan::model::field::{ChangedField, ClaimField, PodField};
 pub use crate::plan::model::role::ObjectRole;
 pub use crate::plan::order::application::{ApplicationSteps, PlannedHook, PlannedHooks};
 pub use crate::plan::shell::planned_sets::PlannedSet;

@@ -95,7 +95,7 @@ impl Destination {
 pub fn job_with_same_names<'a>(own: &Manifest, jobs: &'a [Manifest]) -> Option<&'a Manifest> {
     let place = |job: &Manifest| {
         let pod = PodView::template_of(job);
-        let Some(claim) = pod.volume("backups").claim_name() else { return Destination::from_job(job) };
+        let Some(claim) = pod.backups_volume().claim_name() else { return Destination::from_job(job) };
         Some(Destination {
             store: claim.to_owned(),
             path: pod.containers().next()?.variable("NAME").value()?.to_owned(),

@@ -7,6 +7,7 @@ use super::model::actual::Actual;
 use super::model::change::{Fate, ObjectChange};
 use super::model::concern::{Concern, Context, Remedy};
 use super::model::consequence::{Consequence, ConsequenceKind, PlanVerdict};
+use super::model::field::ChangedField;
 use super::model::role::ObjectRole;
 use super::model::source::Sources;
 use super::model::state::{Set, State};
@@ -290,19 +291,19 @@ impl<'a> Draft<'a> {
         self.objects.iter().find(is_same).filter(|object| matches!(object.change, Fate::Changed | Fate::Replaced))
     }
 
-    /// Whether this field of a StatefulSet changes, or one within it.
-    pub(super) fn touches(&self, set: &Set, path: &str) -> bool {
-        self.change_of(set).is_some_and(|change| change.touches(path))
+    /// Whether a field of a StatefulSet changes that passes a test.
+    pub(super) fn touches(&self, set: &Set, test: impl Fn(&ChangedField) -> bool) -> bool {
+        self.change_of(set).is_some_and(|change| change.touches(test))
     }
 
     pub(super) fn changes_pods(&self, set: &Set) -> bool {
-        self.touches(set, "spec.template")
+        self.touches(set, ChangedField::is_in_pod)
     }
 
     /// The first Secret of the database in which this key changes.
-    pub(super) fn changed_secret(&self, key: &str) -> Option<&'a ObjectChange> {
+    pub(super) fn changed_secret(&self, name: &str) -> Option<&'a ObjectChange> {
         let mut secrets = self.objects.iter().filter(|it| it.kind == "Secret" && !it.is_application());
-        secrets.find(|it| it.fields.iter().any(|field| field.path.contains(key)))
+        secrets.find(|it| it.touches(|field| matches!(field, ChangedField::Data { key } if key == name)))
     }
 
     /// The changed objects that have a role.

@@ -5,6 +5,7 @@ pub(super) mod actual;
 pub(super) mod change;
 pub(super) mod concern;
 pub(super) mod consequence;
+pub(crate) mod field;
 pub(crate) mod role;
 mod sets;
 pub(super) mod source;

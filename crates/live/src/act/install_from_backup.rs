@@ -8,7 +8,7 @@ mod uploads;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use rqchart::Manifest;
-use rqchart::internal::views::{ObjectExt as _, PodView};
+use rqchart::internal::views::{ObjectExt as _, PodView, data_claim_name};
 
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Owned;
@@ -105,7 +105,7 @@ impl Cluster {
         let is_waiting = chosen.is_some() || first.is_some_and(|it| !it.is_loaded);
         let mut is_resumed = self.gate(release).awaits_data().await? && first.is_none_or(|_| is_waiting);
         for set in desired.objects.iter().filter(|object| runs_rqlite(object)) {
-            let claim = format!("data-{}-0", set.name);
+            let claim = data_claim_name(&format!("{}-0", set.name));
             if self.api.get::<StatefulSet>(&set.name).await?.is_some() {
                 is_resumed |= is_waiting;
                 if !is_resumed {
@@ -130,7 +130,7 @@ impl Cluster {
                 "the values don't say where the backups are: set backup.scheduled as in the release that made them",
             )
         })?;
-        if let Some(claim) = PodView::template_of(job).volume("backups").claim_name()
+        if let Some(claim) = PodView::template_of(job).backups_volume().claim_name()
             && self.api.get::<PersistentVolumeClaim>(claim).await?.is_none()
         {
             return Err(Error::refused(format!(

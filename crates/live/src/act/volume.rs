@@ -4,7 +4,7 @@ use std::path::Path;
 
 use k8s_openapi::api::core::v1::Pod;
 use rqchart::Manifest;
-use rqchart::internal::views::{ContainerStatus, ObjectExt as _, items, named};
+use rqchart::internal::views::{ContainerStatus, DATA_VOLUME, ObjectExt as _, items, named};
 use serde_json::json;
 
 use crate::connect::release::Release;
@@ -35,7 +35,7 @@ impl Release {
             "image": rqlite["image"],
             "command": ["sh", "-c", "trap exit TERM; sleep $0 & wait", seconds],
             "securityContext": rqlite["securityContext"],
-            "volumeMounts": [named(&rqlite["volumeMounts"], "data")],
+            "volumeMounts": [named(&rqlite["volumeMounts"], DATA_VOLUME)],
         });
         self.options.step(&format!("Adding a container to {}, which reads its volume", pod.name));
         self.guard().await?.require::<Pod>(&pod.name).await?.add_container(container).await?;

@@ -3,6 +3,7 @@
 use rqchart::Manifest;
 use rqchart::internal::has_port;
 use rqchart::internal::views::{ContainerView, ObjectExt, entries, items};
+use rqchart_core::internal::ChangedField;
 use rqchart_core::plan::{FieldChange, ObjectChange};
 use rqchart_core::topology::{HTTP_PORT, RAFT_PORT};
 use serde_json::Value;
@@ -10,22 +11,26 @@ use serde_json::Value;
 use crate::connect::rqlite::Mounted;
 use crate::observe::release_objects::requirements_of;
 
-/// For each kind, the fields that decide where traffic goes or which pods are protected.
-const VITAL: &[(&str, &[&str])] = &[
-    ("Service", &["spec.selector", "spec.ports", "spec.publishNotReadyAddresses"]),
-    ("NetworkPolicy", &["spec.podSelector", "spec.policyTypes", "spec.ingress", "spec.egress"]),
-    ("PodDisruptionBudget", &["spec.selector"]),
-    ("PodMonitor", &["spec.selector"]),
-    ("HorizontalPodAutoscaler", &["spec.scaleTargetRef"]),
-    ("Ingress", &["spec.rules"]),
-    ("HTTPRoute", &["spec.parentRefs", "spec.rules"]),
-    ("TLSRoute", &["spec.parentRefs", "spec.rules"]),
+/// The kinds that decide where traffic goes, or which pods are protected, watched or scaled.
+const ROUTING_KINDS: [&str; 8] = [
+    "Service",
+    "NetworkPolicy",
+    "PodDisruptionBudget",
+    "PodMonitor",
+    "HorizontalPodAutoscaler",
+    "Ingress",
+    "HTTPRoute",
+    "TLSRoute",
 ];
 
 /// Whether a difference between a live object and its manifest keeps the object from its job. What others have added doesn't.
-pub(crate) fn is_vital(object: &ObjectChange, field: &FieldChange) -> bool {
-    let mut paths = VITAL.iter().filter(|(kind, _)| *kind == object.kind).flat_map(|(_, paths)| *paths);
-    field.to.is_some() && !field.path.ends_with(".appProtocol") && paths.any(|path| field.path.starts_with(path))
+pub(crate) fn is_vital(object: &ObjectChange, change: &FieldChange) -> bool {
+    let is_lost = match change.field() {
+        ChangedField::Selector { is_removed } | ChangedField::Route { is_removed } => !is_removed,
+        ChangedField::PortNumber { .. } => true,
+        _ => false,
+    };
+    is_lost && ROUTING_KINDS.contains(&object.kind.as_str())
 }
 
 /// Returns the keys of a Secret or ConfigMap that have a value.

@@ -198,10 +198,15 @@ pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
         problems.extend(capacity::find(seen, backups));
     }
     problems.extend([old_own_address(seen), kube_nodes::single_point(seen), known_bugs(seen)].into_iter().flatten());
-    let mut messages = BTreeSet::new();
-    problems.retain(|problem| messages.insert(problem.message.clone()));
-    problems.sort_by_key(|problem| !problem.is_error);
-    problems
+    // Several pods can have the same cause.
+    let mut distinct = Vec::new();
+    for problem in problems {
+        if !distinct.contains(&problem) {
+            distinct.push(problem);
+        }
+    }
+    distinct.sort_by_key(|problem| !problem.is_error);
+    distinct
 }
 
 /// Returns the first known reason why a pod doesn't run.

@@ -33,7 +33,7 @@ impl Release {
     pub(crate) async fn scheduled_backups(&self) -> Result<Backups> {
         let Some((job, twin)) = self.cron_job().await? else { return Ok(Backups::default()) };
         let template = PodView::template_of(&job);
-        let claim = template.volume("backups").claim_name();
+        let claim = template.backups_volume().claim_name();
         let find_claim = async {
             let Some(name) = claim else { return Ok(None) };
             self.api.get::<PersistentVolumeClaim>(name).await
@@ -83,7 +83,7 @@ impl Release {
         FullVolume {
             name: claim.name.clone(),
             bytes: sizes.iter().flatten().map(Quantity::bytes).max().unwrap_or(0),
-            keep: job_room::keep(job.container("backup")),
+            keep: job_room::keep(job.backup_container()),
             is_applied: applied.iter().any(|it| it.kind == "PersistentVolumeClaim" && it.name == claim.name),
             is_fixed: class.is_some_and(|it| it.object["allowVolumeExpansion"] != true),
         }
@@ -131,7 +131,7 @@ fn created(object: &Manifest) -> Option<Timestamp> {
 
 /// Whether a pod makes backups for a CronJob. Others mount the same scripts only to read backups.
 fn is_pod_of(cron_job: &Manifest, pod: &Manifest) -> bool {
-    let [own, its] = [PodView::template_of(cron_job), pod.as_pod()].map(|it| it.volume("scripts").config_map_name());
+    let [own, its] = [PodView::template_of(cron_job), pod.as_pod()].map(|it| it.scripts_volume().config_map_name());
     own == its && pod.as_pod().containers().all(|container| container.command().next() != Some("sleep"))
 }
 
@@ -144,7 +144,7 @@ fn is_lack_of_room(failure: &BackupFault) -> bool {
 /// Returns the backups that the last successful job has held. A test of the store doesn't look at them.
 fn held_backups(cron_job: &Manifest, pods: &[Manifest]) -> Vec<String> {
     let is_backup = |pod: &&Manifest| {
-        is_pod_of(cron_job, pod) && !pod.as_pod().container("upload").variable(TEST_VARIABLE).exists()
+        is_pod_of(cron_job, pod) && !pod.as_pod().upload_container().variable(TEST_VARIABLE).exists()
     };
     let succeeded = pods.iter().filter(is_backup).filter(|pod| pod.phase() == Some("Succeeded"));
     succeeded.max_by_key(|pod| created(pod)).map(held::reported_by).unwrap_or_default()

@@ -18,7 +18,7 @@ impl JobRoom {
     /// A claim that the release didn't create sets no limit: it can have other files, and no setting changes its size.
     pub(super) fn read(cron_job: &Manifest, claim: Option<&Manifest>) -> Option<Self> {
         let pod = PodView::template_of(cron_job);
-        let (container, uploads) = (pod.containers().next()?, !pod.container("upload").json().is_null());
+        let (container, uploads) = (pod.containers().next()?, !pod.upload_container().json().is_null());
         let bytes = |millis: Option<u128>| u64::try_from(millis? / 1000).ok();
         let claim = claim.filter(|claim| claim.name == cron_job.name).map(ObjectExt::as_claim);
         let disk = Resource::JobDisk { uploads };

@@ -110,7 +110,7 @@ impl Cluster {
 
 /// Returns the name of the Secret with the users of a release's objects.
 pub(crate) fn users_secret(objects: &[Manifest]) -> Option<&str> {
-    objects.iter().find(|it| runs_rqlite(it))?.as_set().template().volume("auth").secret_name()
+    objects.iter().find(|it| runs_rqlite(it))?.as_set().template().users_volume().secret_name()
 }
 
 /// Returns the address in the Secret `users`, if it leads to another release than that of `objects`.

@@ -27,7 +27,7 @@ use application::{ApplicationRecord, applied_application};
 pub(crate) use chart::StoredChart;
 pub(crate) use copied::original;
 pub(crate) use format::{DeletionProgress, FirstBackup, Journal, Task, secret_name};
-pub(crate) use kind::{Repair, Revert, RunKind};
+pub(crate) use kind::{Repair, Revert, RunKind, RunPhase};
 pub(crate) use rqchart::internal::ownership::REVISION_OF as LABEL;
 
 pub(crate) const PRE_DELETE: &str = "pre-delete";
@@ -149,13 +149,13 @@ impl Revision {
     }
 
     pub(crate) fn has_finished_database(&self) -> bool {
-        let is_past = |journal: &Journal| journal.is_at_application() || journal.kind.reverts_only_application();
+        let is_past = |journal: &Journal| journal.phase().is_application() || journal.kind.reverts_only_application();
         self.status == RevisionStatus::Succeeded || self.journal.as_ref().is_some_and(is_past)
     }
 
     /// Whether it is unfinished, and only steps of the application are left.
     pub(crate) fn is_at_application(&self) -> bool {
-        self.status == RevisionStatus::Unfinished && self.journal.as_ref().is_some_and(Journal::is_at_application)
+        self.status == RevisionStatus::Unfinished && self.journal.as_ref().is_some_and(|it| it.phase().is_application())
     }
 
     /// Returns the hook that may run, or may still start.

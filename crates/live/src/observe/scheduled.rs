@@ -115,7 +115,7 @@ impl Release {
     /// Returns the CronJob that mounts the release's scripts, and the name of another whose backups have the same names.
     pub(crate) async fn cron_job(&self) -> Result<Option<(Manifest, Option<String>)>> {
         let is_own = |job: &&Manifest| {
-            is_backup_job(job) && PodView::template_of(job).volume("scripts").config_map_name() == Some(&self.scripts)
+            is_backup_job(job) && PodView::template_of(job).scripts_volume().config_map_name() == Some(&self.scripts)
         };
         let jobs = self.api.list::<CronJob>("").await?;
         Ok(jobs.iter().find(is_own).map(|own| (own.clone(), job_with_same_names(own, &jobs).map(|it| it.name.clone()))))

@@ -194,13 +194,13 @@ impl<'a> Client<'a> {
             service_type: service.text("/spec/type"),
             https: has_flag("-http-cert"),
             is_mutual: has_flag("-http-verify-client"),
-            has_users: pod.volume("auth").exists(),
+            has_users: pod.users_volume().exists(),
             user: None,
         })
     }
 
     fn rendered_user(&self, manifests: &[Manifest]) -> Option<String> {
-        let name = self.pod.volume("auth").secret_name()?;
+        let name = self.pod.users_volume().secret_name()?;
         query_user(manifests.iter().find(|it| it.kind == "Secret" && it.name == name)?)
     }
 

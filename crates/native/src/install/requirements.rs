@@ -271,12 +271,12 @@ impl Search<'_> {
 
     /// Adds the encryption key and the Secret of the store. If they share a Secret, the warning about the key matters more.
     fn read_backup_job(&mut self, pod: PodView<'_>) {
-        let uploader = pod.container("upload");
+        let uploader = pod.upload_container();
         if let Some((name, key)) = uploader.variable("ENCRYPTION_KEY").secret_key() {
             self.add("Secret", Some(name), ENCRYPTION, &[key]);
             self.extras.entry(name.to_owned()).or_default().encryption_key = Some(key.to_owned());
         }
-        let name = pod.volume("remote").secret_name();
+        let name = pod.remote_volume().secret_name();
         if let Some((name, StoreSecret { purpose, required, usual })) = name.zip(StoreSecret::find(uploader)) {
             self.add("Secret", Some(name), &purpose, &required.iter().map(String::as_str).collect::<Vec<_>>());
             self.extras.entry(name.to_owned()).or_default().usual_keys = usual;

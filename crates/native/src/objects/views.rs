@@ -5,6 +5,7 @@
 
 #![allow(missing_docs, reason = "a method that is named after a field of Kubernetes returns that field")]
 
+mod chart_parts;
 mod claim;
 mod container;
 mod json;
@@ -19,6 +20,7 @@ mod stateful_set;
 mod tests;
 mod volume;
 
+pub use chart_parts::{DATA_VOLUME, data_claim_name};
 pub use container::{ContainerStatus, ContainerView, VariableView};
 pub(crate) use json::item_set;
 pub use json::{Labels, entries, field_of, items, list, map, millis, named, quantity, text};

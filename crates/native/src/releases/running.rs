@@ -52,7 +52,7 @@ pub fn running_releases(objects: &[Manifest]) -> Vec<RunningRelease> {
 /// labels are.
 pub fn scripts_of(set: &Manifest) -> Option<&str> {
     let set = set.as_set();
-    set.template().volume("scripts").config_map_name().filter(|_| set.rqlite_container().runs_start_script())
+    set.template().scripts_volume().config_map_name().filter(|_| set.rqlite_container().runs_start_script())
 }
 
 /// Returns whether an object is a StatefulSet of this chart or of the official one, which has only the label.

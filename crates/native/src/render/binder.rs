@@ -35,7 +35,7 @@ pub(super) fn complete(documents: &mut Vec<Document>) {
 /// Returns a pod that only mounts the volume, and exits.
 fn idle_pod(backup: PodView<'_>) -> Option<Value> {
     let volume = Some(backup.volume(VOLUME).json()).filter(|it| it["persistentVolumeClaim"].is_object())?;
-    let original = backup.container("backup");
+    let original = backup.backup_container();
     let mount = original.mounts().find(|mount| mount["name"] == VOLUME)?;
     let mut container = json!({ "name": "backup", "command": ["sh", "-c", "exit"], "volumeMounts": [mount] });
     for field in ["image", "imagePullPolicy", "resources", "securityContext"] {

@@ -191,7 +191,7 @@ impl From<Diagnostic> for Finding {
 impl From<diagnostic::Finding> for Finding {
     fn from(whole: diagnostic::Finding) -> Self {
         let diagnostic::Finding { diagnostic: finding, correction, scenario, needs_feature_gate, .. } = whole;
-        let is_in_chart = |at: &&diagnostic::Location| at.source != FILE;
+        let is_in_chart = |at: &&diagnostic::Location| at.source.starts_with(rqchart::internal::CHART_FILE);
         let at = finding.location.as_ref().filter(|at| !is_in_chart(at));
         Self {
             in_chart: finding.location.as_ref().filter(is_in_chart).map(|at| format!("{}:{}", at.source, at.line)),

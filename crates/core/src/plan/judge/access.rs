@@ -6,6 +6,7 @@ use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::{Fate, ObjectChange};
 use crate::plan::model::consequence::ConsequenceKind;
+use crate::plan::model::field::ChangedField;
 use crate::plan::model::state::{Set, State};
 
 /// TLS between nodes.
@@ -35,7 +36,7 @@ pub(super) fn ca(draft: &mut Draft<'_>) {
     let ports = [("node-tls", old.nodes, new.nodes), ("client-tls", old.clients, new.clients)];
     let stays = ports.into_iter().filter(|(_, old, new)| old.tls && new.tls);
     let volumes: Vec<_> = stays.map(|(volume, ..)| volume).collect();
-    let uses_other_secret = |volume: &&str| draft.touches(old, &format!("spec.template.spec.volumes[{volume}]"));
+    let uses_other_secret = |volume: &&str| draft.touches(old, |field| field.is_in_volume(volume));
     let issuers: Vec<_> = draft.objects.iter().filter(|object| is_reissued(object, &volumes)).collect();
     if restarts_one_node(draft) || issuers.is_empty() && !volumes.iter().any(uses_other_secret) {
         return;
@@ -54,12 +55,15 @@ pub(super) fn ca(draft: &mut Draft<'_>) {
 fn reissue(certificate: &ObjectChange) -> Vec<Action> {
     let secret = certificate.object().neighbor("Secret", certificate.name.clone());
     let (mut issuer, mut wait) = (Map::new(), Vec::new());
-    for field in &certificate.fields {
-        let (Some(key), Some(to)) = (field.path.strip_prefix("spec.issuerRef."), &field.to) else { continue };
-        issuer.insert(key.to_owned(), json!(to));
+    for field in certificate.changed_fields() {
+        let ChangedField::Issuer { key, to: Some(to) } = field else { continue };
+        if key.is_empty() {
+            continue;
+        }
         // cert-manager notes the issuer on the Secret.
         let annotation = format!(r".metadata.annotations.cert-manager\.io/issuer-{key}");
-        wait.push(Condition::field(secret.clone(), &annotation, to).wait());
+        wait.push(Condition::field(secret.clone(), &annotation, &to).wait());
+        issuer.insert(key, json!(to));
     }
     let patch =
         Action::Patch { objects: vec![certificate.object()], patch: json!({ "spec": { "issuerRef": issuer } }) };
@@ -70,7 +74,7 @@ fn reissue(certificate: &ObjectChange) -> Vec<Action> {
 fn is_reissued(object: &ObjectChange, volumes: &[&str]) -> bool {
     object.kind == "Certificate"
         && object.change == Fate::Changed
-        && object.touches("spec.issuerRef")
+        && object.touches(|field| matches!(field, ChangedField::Issuer { .. }))
         && volumes.iter().any(|volume| object.name.ends_with(volume))
 }
 

@@ -32,7 +32,7 @@ pub(crate) fn join_problem(draft: &Draft<'_>, old: &Set, new: &Set) -> Option<(C
 /// Whether the passwords with which pods ask each other change, or come from another Secret.
 fn may_change_passwords(draft: &Draft<'_>, set: &Set) -> bool {
     ["probe-password", "member-password"].iter().any(|key| draft.changed_secret(key).is_some())
-        || draft.touches(set, "spec.template.spec.volumes[auth]")
+        || draft.touches(set, |field| field.is_in_volume("auth"))
 }
 
 fn is_major_change(old: &Set, new: &Set) -> bool {

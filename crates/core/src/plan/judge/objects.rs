@@ -2,8 +2,9 @@
 
 use crate::plan::draft::{Draft, Phase};
 use crate::plan::model::action::Action;
-use crate::plan::model::change::{Fate, FieldChange, Hazard, ObjectChange};
+use crate::plan::model::change::{Fate, Hazard, ObjectChange};
 use crate::plan::model::consequence::ConsequenceKind;
+use crate::plan::model::field::ChangedField;
 use crate::plan::model::role::ObjectRole;
 
 /// Objects with fields that Kubernetes refuses to change.
@@ -56,11 +57,9 @@ pub(super) fn services(draft: &mut Draft<'_>) {
 
 /// Other ports of Services.
 pub(super) fn ports(draft: &mut Draft<'_>) {
-    let is_port = |field: &&FieldChange| field.path.starts_with("spec.ports[") && field.path.ends_with("].port");
+    let is_port = |field: &ChangedField| matches!(field, ChangedField::PortNumber { .. });
     for object in draft.objects.iter().filter(|object| object.kind == "Service" && object.change == Fate::Changed) {
-        let Some(FieldChange { from: Some(from), to: Some(to), .. }) = object.fields.iter().find(is_port) else {
-            continue;
-        };
+        let Some(ChangedField::PortNumber { from, to }) = object.changed_fields().find(is_port) else { continue };
         draft.add_for(ConsequenceKind::PortChange, object, format!("its port changes from {from} to {to}"));
         let text = format!("Prepare the clients of {}: its port will be {to}", object.name);
         draft.confirm(Phase::Prepare, &text);
@@ -94,8 +93,7 @@ pub(super) fn autoscaler(draft: &mut Draft<'_>) {
 
 /// Other scripts, which are in a ConfigMap and not in the pod template.
 pub(super) fn scripts(draft: &mut Draft<'_>) {
-    let is_script = |field: &FieldChange| field.path.starts_with("data[") && field.path.ends_with(".sh]");
-    let is_changed = |object: &&ObjectChange| object.change == Fate::Changed && object.fields.iter().any(is_script);
+    let is_changed = |object: &&ObjectChange| object.change == Fate::Changed && object.touches(ChangedField::is_script);
     for object in draft.objects_with(ObjectRole::Scripts).into_iter().filter(is_changed) {
         let message = "the pods' scripts change. Probes use the new ones within two minutes, and start.sh is used when a pod starts next";
         draft.add_for(ConsequenceKind::ScriptsChange, object, message.to_owned());

@@ -1,13 +1,12 @@
 //! What it means that Kubernetes refuses to change a field of a StatefulSet.
 
 use crate::plan::model::change::{FieldChange, ObjectChange};
+use crate::plan::model::field::{ChangedField, ClaimField};
 use crate::plan::model::state::{DATABASE, Set};
 
-const CLAIM_TEMPLATES: &str = "spec.volumeClaimTemplates";
-
 /// A field of a StatefulSet that Kubernetes refuses to change.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum RefusedField<'a> {
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum RefusedField {
     /// The headless Service, which is a part of the pods' addresses.
     Service,
     /// The labels that select the pods.
@@ -15,58 +14,52 @@ pub(super) enum RefusedField<'a> {
     /// The PVC of the database, which appears or disappears as a whole.
     DatabaseClaim,
     /// The size of this claim, which grows.
-    LargerVolume(&'a str),
-    /// The VolumeAttributesClass of this claim.
-    VolumeAttributes(&'a str),
+    LargerVolume(String),
+    /// The VolumeAttributesClass of a claim.
+    VolumeAttributes { claim: String, class: Option<String> },
     /// Something that existing PVCs can't change: the StorageClass, the access mode, a smaller size.
     OtherVolume,
     /// Any other field.
     Other,
 }
 
-impl<'a> RefusedField<'a> {
-    pub(super) fn of(field: &'a FieldChange, old: &Set, new: &Set) -> Self {
-        let path = field.path.as_str();
-        if path == "spec.serviceName" && old.is_rqlite() {
-            return Self::Service;
+impl RefusedField {
+    pub(super) fn of(change: &FieldChange, old: &Set, new: &Set) -> Self {
+        let moves_database = old.has_claims() != new.has_claims();
+        match change.field() {
+            ChangedField::ServiceName if old.is_rqlite() => Self::Service,
+            ChangedField::Selector { .. } => Self::Selector,
+            ChangedField::ClaimTemplates if moves_database => Self::DatabaseClaim,
+            ChangedField::ClaimTemplate { name, field: ClaimField::Whole } if moves_database && name == DATABASE => {
+                Self::DatabaseClaim
+            }
+            ChangedField::ClaimTemplate { name, field } if !change.fits_claims => Self::in_claim(name, field, old, new),
+            _ => Self::Other,
         }
-        if old.has_claims() != new.has_claims()
-            && (path == CLAIM_TEMPLATES || path == format!("{CLAIM_TEMPLATES}[{DATABASE}]"))
-        {
-            return Self::DatabaseClaim;
-        }
-        if path.starts_with("spec.selector") {
-            return Self::Selector;
-        }
-        let Some((claim, claim_path)) = claim_field(path) else { return Self::Other };
-        match claim_path {
-            _ if field.fits_claims => Self::Other,
-            "spec.resources.requests.storage" => match old.claim_size(claim).zip(new.claim_size(claim)) {
+    }
+
+    fn in_claim(claim: String, field: ClaimField, old: &Set, new: &Set) -> Self {
+        match field {
+            ClaimField::Size => match old.claim_size(&claim).zip(new.claim_size(&claim)) {
                 Some((from, to)) if to.millis() > from.millis() => Self::LargerVolume(claim),
                 Some(_) => Self::OtherVolume,
                 None => Self::Other,
             },
-            "spec.volumeAttributesClassName" => Self::VolumeAttributes(claim),
-            "spec.storageClassName" | "spec.volumeMode" => Self::OtherVolume,
-            _ if claim_path.starts_with("spec.accessModes") => Self::OtherVolume,
-            _ => Self::Other,
+            ClaimField::AttributesClass { to } => Self::VolumeAttributes { claim, class: to },
+            ClaimField::StorageClass { .. } | ClaimField::VolumeMode | ClaimField::AccessModes => Self::OtherVolume,
+            ClaimField::Whole | ClaimField::Other => Self::Other,
         }
     }
 }
 
 /// Whether a field belongs to a claim template.
-pub(super) fn is_claim(field: &FieldChange) -> bool {
-    field.path.starts_with(CLAIM_TEMPLATES)
+pub(super) fn is_claim(change: &FieldChange) -> bool {
+    matches!(change.field(), ChangedField::ClaimTemplates | ChangedField::ClaimTemplate { .. })
 }
 
 /// Whether a field belongs to the claim of the database.
-pub(super) fn is_database_claim(field: &FieldChange) -> bool {
-    claim_field(&field.path).is_some_and(|(claim, _)| claim == DATABASE)
-}
-
-/// `spec.volumeClaimTemplates[data].spec.x` → `data`, `spec.x`.
-fn claim_field(path: &str) -> Option<(&str, &str)> {
-    path.strip_prefix(CLAIM_TEMPLATES)?.strip_prefix('[')?.split_once("].")
+pub(super) fn is_database_claim(change: &FieldChange) -> bool {
+    matches!(change.field(), ChangedField::ClaimTemplate { name, .. } if name == DATABASE)
 }
 
 /// Whether the database gets other volumes, which start empty.

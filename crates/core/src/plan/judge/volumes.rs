@@ -9,6 +9,7 @@ use crate::plan::draft::{Draft, Method, Phase};
 use crate::plan::model::action::{Action, Condition};
 use crate::plan::model::change::FieldChange;
 use crate::plan::model::consequence::ConsequenceKind;
+use crate::plan::model::field::{ChangedField, ClaimField};
 use crate::plan::model::state::{DATABASE, Set, SetRole};
 use crate::quorum::tolerated_losses;
 
@@ -25,8 +26,8 @@ pub(super) fn refused_fields(draft: &mut Draft<'_>) {
             match RefusedField::of(field, old, new) {
                 RefusedField::Service | RefusedField::DatabaseClaim => {} // other rules report these
                 RefusedField::Selector => selector(draft, old, field),
-                RefusedField::LargerVolume(claim) => larger_volumes(draft, old, new, claim),
-                RefusedField::VolumeAttributes(claim) => volume_attributes(draft, (old, new), claim, field),
+                RefusedField::LargerVolume(claim) => larger_volumes(draft, old, new, &claim),
+                RefusedField::VolumeAttributes { claim, class } => volume_attributes(draft, (old, new), &claim, class),
                 RefusedField::OtherVolume => other_volumes.push(field),
                 RefusedField::Other => others.push(field),
             }
@@ -119,10 +120,10 @@ fn larger_volumes(draft: &mut Draft<'_>, old: &Set, new: &Set, claim: &str) {
     patch_claims(draft, (old, new), claim, patch, text);
 }
 
-fn volume_attributes(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, field: &FieldChange) {
+fn volume_attributes(draft: &mut Draft<'_>, (old, new): (&Set, &Set), claim: &str, class: Option<String>) {
     let message = format!("each pod's {claim} volume gets another VolumeAttributesClass{}", no_restart(draft, old));
     draft.add_for_set(ConsequenceKind::VolumeAttributes, old, message);
-    if let Some(class) = &field.to {
+    if let Some(class) = class {
         let patch = json!({ "spec": { "volumeAttributesClassName": class } });
         patch_claims(draft, (old, new), claim, patch, "Change the existing claims");
     }
@@ -198,8 +199,10 @@ fn check_room(draft: &mut Draft<'_>, old: &Set, new: &Set) {
 
 /// Adds a check that the new StorageClass exists, unless the manifests bring its volumes.
 fn check_class(draft: &mut Draft<'_>, fields: &[&FieldChange]) {
-    let class =
-        fields.iter().find(|field| field.path.ends_with(".storageClassName")).and_then(|field| field.to.clone());
+    let class = fields.iter().find_map(|change| match change.field() {
+        ChangedField::ClaimTemplate { field: ClaimField::StorageClass { to }, .. } => to,
+        _ => None,
+    });
     let has_volumes = draft.objects.iter().any(|object| object.kind == "PersistentVolume");
     if let Some(name) = class.filter(|name| !name.is_empty() && !has_volumes) {
         let text = format!("Check that the StorageClass {name} exists");

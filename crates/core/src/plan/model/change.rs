@@ -3,6 +3,7 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::field::ChangedField;
 use super::role::ObjectRole;
 use super::target::ObjectRef;
 
@@ -98,7 +99,7 @@ pub enum Hazard {
 }
 
 /// A field that changes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[derive(Debug, Clone, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FieldChange {
@@ -123,6 +124,18 @@ pub struct FieldChange {
     #[doc(hidden)] // for rqchart
     #[serde(skip)]
     pub fitting_pods: Vec<u32>,
+    /// `None` if a program has made the change with [`new`](Self::new).
+    #[serde(skip)]
+    known: Option<ChangedField>,
+}
+
+/// Ignores [`field`](Self::field), so that programs can compare the changes of a plan with their own.
+impl PartialEq for FieldChange {
+    fn eq(&self, other: &Self) -> bool {
+        let Self { path, from, to, refused, masked, fits_claims, fitting_pods, known: _ } = self;
+        (path, from, to, refused) == (&other.path, &other.from, &other.to, &other.refused)
+            && (masked, fits_claims, fitting_pods) == (&other.masked, &other.fits_claims, &other.fitting_pods)
+    }
 }
 
 impl ObjectChange {
@@ -162,9 +175,28 @@ impl ObjectChange {
         ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name)
     }
 
-    /// Whether this field changes, or one within it.
-    pub(crate) fn touches(&self, path: &str) -> bool {
-        self.fields.iter().any(|field| field.is_within(path))
+    /// Returns what each of its [`fields`](Self::fields) is.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn changed_fields(&self) -> impl Iterator<Item = ChangedField> {
+        self.fields.iter().map(FieldChange::field)
+    }
+
+    /// Whether a field changes that passes a test.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn touches(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
+        self.changed_fields().any(|field| test(&field))
+    }
+
+    /// Whether all fields that change pass a test.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn touches_only(&self, test: impl Fn(&ChangedField) -> bool) -> bool {
+        self.changed_fields().all(|field| test(&field))
+    }
+
+    /// Whether the number of pods is all that changes.
+    #[doc(hidden)] // for rqchart-live
+    pub fn is_only_scaled(&self) -> bool {
+        matches!(&self.fields[..], [change] if matches!(change.field(), ChangedField::Replicas { .. }))
     }
 
     /// The fields that Kubernetes refuses to change.
@@ -199,6 +231,7 @@ impl FieldChange {
             masked: None,
             fits_claims: false,
             fitting_pods: Vec::new(),
+            known: None,
         }
     }
 
@@ -209,7 +242,17 @@ impl FieldChange {
         self
     }
 
-    pub(crate) fn is_within(&self, path: &str) -> bool {
-        self.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    /// Says what the field is, from its real path and values.
+    #[doc(hidden)] // for rqchart
+    #[must_use]
+    pub fn with_field(self, field: ChangedField) -> Self {
+        Self { known: Some(field), ..self }
+    }
+
+    /// Returns what the field is.
+    #[doc(hidden)] // for rqchart and rqchart-live
+    pub fn field(&self) -> ChangedField {
+        let parse = || ChangedField::parse(&self.path, self.from.as_deref(), self.to.as_deref());
+        self.known.clone().unwrap_or_else(parse)
     }
 }

@@ -12,7 +12,7 @@ use crate::judge::change::application::failure::Attempt;
 use crate::judge::change::application::waiting_warning;
 use crate::judge::change::during_repair::next_repair;
 use crate::observe::revision::application::HookState;
-use crate::observe::revision::{Revision, RevisionStatus};
+use crate::observe::revision::{Revision, RevisionStatus, RunPhase};
 
 impl Run<'_> {
     /// Runs the remaining steps, and ends the run.
@@ -53,7 +53,7 @@ impl Run<'_> {
             self.cluster.end_hooks(self.release, &mut self.earlier, Patience::UntilEnded).await?;
         }
         while self.journal.done < self.journal.steps.len() {
-            if !self.journal.is_before_application() {
+            if self.journal.next_phase() == RunPhase::Rollout {
                 self.revision.application.switch();
             }
             self.run_steps_until(self.journal.done + 1).await?;

@@ -109,8 +109,8 @@ fn variables(container: ContainerView<'_>, is_wanted: impl Fn(&str) -> bool) -> 
 fn scheduled_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
     objects.iter().filter(|job| is_backup_job(job)).find_map(|job| {
         let pod = PodView::template_of(job);
-        let (upload, backups) = (pod.container("upload"), pod.volume("backups").json().as_object()?);
-        let remote = &pod.volume("remote").json()["secret"]["secretName"];
+        let (upload, backups) = (pod.upload_container(), pod.backups_volume().json().as_object()?);
+        let remote = &pod.remote_volume().json()["secret"]["secretName"];
         if let Some(claim) = backups.get("persistentVolumeClaim") {
             return Some((job, claim["claimName"].clone()));
         }
@@ -127,7 +127,7 @@ fn automatic_store(objects: &[Manifest]) -> Option<(&Manifest, Value)> {
     let pod = voters.as_set().template();
     let keys: Vec<_> =
         pod.containers().flat_map(|it| variables(it, |name| name.starts_with("RQCHART_BACKUP_"))).collect();
-    let key_file = pod.volume("backup-key").secret_name();
+    let key_file = pod.store_key_volume().secret_name();
     Some((files, json!([config["type"], config["sub"], keys, key_file, pod.spec()["serviceAccountName"]])))
 }
 

@@ -196,8 +196,7 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
         })
     };
     for object in changes.iter().filter(|object| object.change != Fate::Added && !is_broken(object)) {
-        let is_scaled =
-            object.kind == "StatefulSet" && matches!(&object.fields[..], [it] if it.path == "spec.replicas");
+        let is_scaled = object.kind == "StatefulSet" && object.is_only_scaled();
         let set = state(&[live, manifests.as_slice()].concat())
             .sets
             .into_iter()
@@ -228,7 +227,7 @@ fn difference(object: &ObjectChange) -> Option<String> {
         Fate::Added => Some(format!("they would add {reference}")),
         Fate::Removed => Some(format!("they wouldn't render {reference}")),
         Fate::Changed | Fate::Replaced => {
-            let field = object.fields.iter().find(|field| !is_harmless_drift(object, field))?;
+            let field = object.fields.iter().find(|field| !is_harmless_drift(object, &field.field()))?;
             Some(format!("they would change {} of {reference}", field.path))
         }
     }

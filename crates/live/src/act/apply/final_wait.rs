@@ -4,7 +4,7 @@ use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use kube::api::DeleteParams;
 use rqchart::Manifest;
-use rqchart::internal::views::{ClaimView, ObjectExt as _};
+use rqchart::internal::views::{ClaimView, ObjectExt as _, data_claim_name};
 use rqchart_core::plan::Action;
 use serde_json::{Value, json};
 
@@ -185,7 +185,7 @@ fn first_to_restart(set: &Manifest, pods: &[Manifest], count: u32) -> Option<Str
 }
 
 fn keeps_disk(pod: &Manifest, claims: &[Manifest]) -> bool {
-    let name = format!("data-{}", pod.name);
+    let name = data_claim_name(&pod.name);
     pod.as_pod().claim_names().any(|it| it == name)
         && claims.iter().any(|claim| claim.name == name && !claim.is_terminating())
 }

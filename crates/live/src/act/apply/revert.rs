@@ -26,7 +26,7 @@ impl Run<'_> {
         self.announce_failure(&error);
         self.revision.failure = Some(error.to_string());
         let begun = match async { self.begin_revert(revert::database_revert(&self.journal)?, &fallback).await }.await {
-            Err(reason) if self.journal.is_at_application() && !reason.is_transport_error() => {
+            Err(reason) if self.journal.phase().is_application() && !reason.is_transport_error() => {
                 self.cluster.options.step(&format!("The database stays as it is now, because {reason}"));
                 Box::pin(self.begin_revert(Revert::Application, &fallback.with_database_of(&self.objects()))).await
             }

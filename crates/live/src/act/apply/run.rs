@@ -83,7 +83,7 @@ impl<'a> Run<'a> {
         if self.journal.kind.is_revert() {
             return Err(Box::pin(self.resume_revert()).await);
         }
-        if self.journal.is_at_application() {
+        if self.journal.phase().is_application() {
             return Ok(());
         }
         match self.run_steps().await {
@@ -153,7 +153,7 @@ impl<'a> Run<'a> {
     pub(super) async fn run_steps_until(&mut self, end: usize) -> Result<()> {
         let (cluster, release, sets) = (self.cluster, self.release, self.running_sets());
         while let Some(step) = self.journal.steps.get(self.journal.done).filter(|_| self.journal.done < end).cloned() {
-            let is_of_application = self.journal.done >= self.journal.database_steps();
+            let is_of_application = self.journal.next_phase().is_application();
             let number = self.journal.done + 1 + usize::from(is_of_application && self.journal.first_backup.is_some());
             self.announce(number, &step.text);
             let changes_cluster = step.actions.iter().any(Action::changes_cluster);

@@ -137,8 +137,7 @@ impl<'a> ApplicationPart<'a> {
             return Some("no hooks run during a pause. They run when it ends".to_owned());
         }
         self.events.now.iter().find(|event| event.is_before_application())?;
-        let is_scaled = |it: &ObjectChange| matches!(&it.fields[..], [field] if field.path == "spec.replicas");
-        let others: Vec<_> = self.changes.iter().filter(|it| !is_scaled(it)).cloned().collect();
+        let others: Vec<_> = self.changes.iter().filter(|it| !it.is_only_scaled()).cloned().collect();
         self.request.sides().changes_application(&others).then(|| {
             "the application changes, but no hooks run during a pause. So it can reach the database before its migration. \
              If this is an upgrade, do it when you end the pause"

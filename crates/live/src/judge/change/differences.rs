@@ -2,7 +2,8 @@
 
 use rqchart::Manifest;
 use rqchart::internal::parts::ObjectRole;
-use rqchart_core::plan::{ConsequenceKind, Fate, FieldChange, ObjectChange, Step};
+use rqchart_core::internal::{ChangedField, PodField};
+use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Step};
 
 /// Consequences that mean that the cluster is broken before the change.
 pub(super) const BROKEN: [ConsequenceKind; 4] = [
@@ -18,15 +19,15 @@ pub(crate) fn change_of(changes: &[ObjectChange], object: &Manifest) -> Option<F
 }
 
 /// Whether a field can be outdated after `kubectl scale` or with a newer chart, and no pod restarts for it.
-pub(crate) fn is_harmless_drift(object: &ObjectChange, field: &FieldChange) -> bool {
-    let is_outdated = match object.role {
-        Some(ObjectRole::Scripts) => field.path.ends_with(".sh]") || field.path == "data[cluster.env]",
-        Some(ObjectRole::BackupJob | ObjectRole::Pruner) => {
-            field.from.is_none() && field.path.ends_with("volumes[auth].secret.items")
+pub(crate) fn is_harmless_drift(object: &ObjectChange, field: &ChangedField) -> bool {
+    match (object.role, field) {
+        (_, ChangedField::ChartLabel) => true,
+        (Some(ObjectRole::Scripts), ChangedField::Data { key }) => field.is_script() || key == "cluster.env",
+        (Some(ObjectRole::BackupJob | ObjectRole::Pruner), ChangedField::Pod(PodField::FewerSecretKeys { volume })) => {
+            volume == "auth"
         }
         _ => false,
-    };
-    is_outdated || field.path.starts_with("metadata.labels") && field.path.contains("helm.sh/chart")
+    }
 }
 
 /// Returns a step that only shows in the plan. The run does it after the actions.

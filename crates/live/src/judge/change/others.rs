@@ -4,6 +4,7 @@ use rqchart::Manifest;
 use rqchart::internal::ownership::Standing;
 use rqchart::internal::parts::{has_hook_annotation, take_old_hooks};
 use rqchart::plan::differences;
+use rqchart_core::internal::ChangedField;
 
 use super::desired::Desired;
 use crate::observe::inventory::{Inventory, is_same};
@@ -46,6 +47,5 @@ pub(crate) fn leave_alone(
 /// Whether an object differs from a manifest only in its labels and annotations.
 pub(crate) fn differs_only_in_metadata(live: &Manifest, new: &Manifest) -> bool {
     let changes = differences(std::slice::from_ref(live), std::slice::from_ref(new));
-    let is_metadata = |path: &str| path.starts_with("metadata");
-    changes.iter().all(|change| !change.fields.is_empty() && change.fields.iter().all(|field| is_metadata(&field.path)))
+    changes.iter().all(|change| !change.fields.is_empty() && change.touches_only(ChangedField::is_metadata))
 }

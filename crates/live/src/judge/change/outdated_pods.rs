@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
+use rqchart_core::internal::ChangedField;
 use rqchart_core::plan::{Action, Plan};
 
 use crate::connect::kubernetes::ordinal;
@@ -34,10 +35,9 @@ fn keeps_running(plan: &Plan, set: &Manifest, pod: &str) -> bool {
         _ => false,
     };
     // A plan doesn't list the pods of an autoscaler.
-    let mut changes =
-        plan.objects.iter().filter(|it| it.kind == set.kind && it.name == set.name).flat_map(|it| &it.fields);
+    let mut changes = plan.objects.iter().filter(|it| it.kind == set.kind && it.name == set.name);
     ordinal(&set.name, pod).is_some_and(|ordinal| ordinal < set.as_set().explicit_replicas().unwrap_or(u32::MAX))
-        && changes.all(|field| !field.path.starts_with("spec.template"))
+        && !changes.any(|change| change.touches(ChangedField::is_in_pod))
         && plan.restarts.iter().all(|restart| restart.pod != pod)
         && !plan.steps.iter().flat_map(|step| &step.actions).any(restarts)
 }

@@ -3,9 +3,10 @@
 //! The pods have run with these manifests. So it needs no backup, no canary and no healthy cluster.
 
 use rqchart::Manifest;
-use rqchart::internal::views::ObjectExt as _;
+use rqchart::internal::views::{ObjectExt as _, data_claim_name};
 use rqchart::plan::inventory::is_claim_of;
 use rqchart::plan::plan_direct;
+use rqchart_core::internal::ChangedField;
 use rqchart_core::plan::{ConsequenceKind, Fate, ObjectChange, Plan, PlanVerdict};
 use rqchart_core::release::KubeVersion;
 
@@ -34,8 +35,8 @@ pub(super) fn only_puts_back(plan: &Plan, found: &Inventory, history: &[Revision
             }
             (Fate::Changed, Some(live)) => {
                 new.kind != "StatefulSet"
-                    && change.fields.iter().all(|it| !it.path.starts_with("metadata") || is_harmless_drift(change, it))
-                    && change.fields.iter().any(|it| !it.path.starts_with("metadata"))
+                    && !change.touches(|field| *field == ChangedField::Metadata)
+                    && !change.touches_only(ChangedField::is_metadata)
                     && ["spec", "data", "stringData"].iter().any(|key| new.object[key].is_object())
                     && was_applied_as(live, new).unwrap_or(is_as_before)
             }
@@ -45,7 +46,7 @@ pub(super) fn only_puts_back(plan: &Plan, found: &Inventory, history: &[Revision
     // Those come with a newer chart, or follow `kubectl scale`.
     let is_harmless = |change: &&ObjectChange| {
         let is_drift =
-            change.kind == "PodDisruptionBudget" || change.fields.iter().all(|it| is_harmless_drift(change, it));
+            change.kind == "PodDisruptionBudget" || change.touches_only(|field| is_harmless_drift(change, field));
         let is_risk =
             |object: &Option<String>, verdict| *object == Some(change.reference()) && verdict != PlanVerdict::Safe;
         change.change == Fate::Changed
@@ -69,7 +70,7 @@ fn has_same_members(old: &Manifest, new: &Manifest) -> bool {
 /// Whether each pod of a deleted StatefulSet has left its claim.
 fn has_its_data(set: &Manifest, found: &Inventory) -> bool {
     let claims = found.claims.iter().filter(|claim| is_claim_of(set, claim) && !claim.is_terminating());
-    let ordinals: Vec<_> = claims.filter_map(|claim| ordinal(&format!("data-{}", set.name), &claim.name)).collect();
+    let ordinals: Vec<_> = claims.filter_map(|claim| ordinal(&data_claim_name(&set.name), &claim.name)).collect();
     // With more claims, `kubectl scale` may have added voters.
     ordinals.len() == set.as_set().replicas() as usize && ordinals.iter().all(|it| *it < set.as_set().replicas())
 }

@@ -7,6 +7,7 @@
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::plan_direct;
+use rqchart_core::internal::ClaimField;
 use rqchart_core::plan::{Fate, ObjectChange};
 
 use super::differences::change_of;
@@ -21,7 +22,7 @@ use crate::observe::revision::{Revision, last_working_database};
 /// Takes the StatefulSets and their PVCs if no PVC has a volume.
 fn take_without_volumes(found: &mut Inventory, history: &[Revision], changes: &[ObjectChange]) -> Vec<Manifest> {
     let sets = of_kind(&found.objects, "StatefulSet");
-    let needs_claim = |set: &&Manifest| runs_rqlite(set) && !set.as_set().template().volume("data").exists();
+    let needs_claim = |set: &&Manifest| runs_rqlite(set) && !set.as_set().is_ephemeral();
     let has_never_run = last_working_database(history).is_none()
         && sets.iter().all(needs_claim)
         && found.claims.iter().all(is_unbound)
@@ -81,7 +82,8 @@ fn take_leftovers(facts: &mut Facts, changes: &[ObjectChange]) -> Result<(Vec<Ma
             return Ok((unbound, "no PVC has a volume"));
         }
         // The new pods would get the old volumes.
-        if changes.iter().flat_map(|it| &it.fields).any(|field| field.path.ends_with(".storageClassName")) {
+        let mut fields = changes.iter().flat_map(ObjectChange::changed_fields);
+        if fields.any(|field| matches!(field.claim_field(), Some(ClaimField::StorageClass { .. }))) {
             let delete = commands.rqchart("delete", "--delete-volumes");
             return Err(Error::refused("rqlited has never started, but its PVCs can't get another StorageClass").and(
                 &format!("This deletes all PVCs of the release, also one with backups: {delete}\nThen apply again"),

@@ -29,7 +29,7 @@ pub(crate) fn database_revert(journal: &Journal) -> Result<Revert> {
         Err(Error::refused("it has no earlier state"))
     } else if journal.actions().any(|action| matches!(action, Action::Load { .. })) {
         Err(Error::refused("going back would replace its data again"))
-    } else if journal.is_at_application() && !journal.kind.needs_healthy_cluster() {
+    } else if journal.phase().is_application() && !journal.kind.needs_healthy_cluster() {
         Err(Error::refused("going back would undo a repair or a volume expansion"))
     } else if journal.kind.works_during_outage() {
         Ok(Revert::DuringOutage)
@@ -47,7 +47,7 @@ pub(crate) fn plan(mut facts: RevertFacts, earlier: &[Manifest], journal: &Journ
     let live = [without_health(&facts.found), facts.found.claims, facts.storage.unwrap_or_default()].concat();
     let mut plan = plan_with(&live, &earlier, facts.version, options, |_| Sources::default());
     plan.leave_out(&jobs.iter().map(Manifest::reference).collect::<Vec<_>>());
-    if journal.is_at_application()
+    if journal.phase().is_application()
         && let Some(wait) = wait_for_application(&earlier, &plan.objects)
     {
         plan.add_rollout(wait);

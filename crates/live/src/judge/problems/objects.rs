@@ -64,7 +64,7 @@ impl Judge<'_> {
         if let Some(field) = change.fields.iter().find(|field| is_vital(&change, field)) {
             return Some(problem(&format!("differs from revision {number} in {}", field.path), self.apply_again()));
         }
-        let field = change.fields.iter().find(|field| has_keys && !field.path.starts_with("metadata"))?;
+        let field = change.fields.iter().find(|field| has_keys && !field.field().is_metadata())?;
         let next = if lost_keys(live, manifest).is_empty() {
             format!("put that into the values, or undo it: {}", self.commands.rqchart("rollback", &number.to_string()))
         } else {
@@ -136,7 +136,7 @@ impl Judge<'_> {
     fn is_rendered(&self, object: &Manifest) -> bool {
         let has_it = |set: &Manifest| {
             let pod = set.as_set().template();
-            pod.annotation("rqchart/auth-checksum").is_some() && pod.volume("auth").secret_name() == Some(&object.name)
+            pod.annotation("rqchart/auth-checksum").is_some() && pod.users_volume().secret_name() == Some(&object.name)
         };
         match self.objects.revision {
             Some(_) => self.in_revision(object).is_some(),

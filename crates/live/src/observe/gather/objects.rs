@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
-use rqchart::internal::views::{ClaimView, ContainerView, ObjectExt as _, millis};
+use rqchart::internal::views::{DATA_VOLUME, ClaimView, ContainerView, ObjectExt as _, millis};
 use rqchart::plan::unready_reason;
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::Value;
@@ -16,13 +16,12 @@ use crate::observe::scheduler::{ZONE, has_lost_its_kubelet, has_reason};
 /// The most pods of one StatefulSet that are looked for.
 const MAX_PODS: u32 = 1000;
 /// The claim template for the database.
-const DATA: &str = "data";
 /// How long after its grace period a kubelet may take to remove a pod.
 const CLEANUP: SignedDuration = SignedDuration::from_secs(30);
 
 pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods: &[Manifest], claims: &[Manifest]) {
     let view = set.as_set();
-    let (replicas, template) = (view.replicas(), view.claim_template(DATA));
+    let (replicas, template) = (view.replicas(), view.data_claim_template());
     seen.sets.push(SeenSet {
         name: set.name.clone(),
         replicas,
@@ -47,10 +46,10 @@ pub(super) fn add_set(seen: &mut Observation, facts: &Set, set: &Manifest, pods:
             claims.iter().find(|claim| claim.name == wanted)
         };
         let claim = template.and_then(claim_from).zip(template);
-        let others = view.claim_templates().filter(|other| other.name() != DATA);
+        let others = view.claim_templates().filter(|other| other.name() != DATA_VOLUME);
         let size = match claim {
             Some((claim, _)) => &claim.status()["capacity"]["storage"],
-            None => view.template().volume(DATA).size_limit(),
+            None => view.ephemeral_volume().size_limit(),
         };
         let missing = || SeenPod { unready: Some("missing".to_owned()), is_updated: true, ..SeenPod::default() };
         seen.pods.push(SeenPod {

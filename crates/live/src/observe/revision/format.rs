@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::application::HookRecord;
-use super::kind::{Revert, RunKind};
+use super::kind::{Revert, RunKind, RunPhase};
 use super::{LABEL, Revision};
 use crate::connect::kubernetes::manifest;
 use crate::error::{Error, Result};
@@ -147,13 +147,25 @@ impl Journal {
         }
     }
 
-    /// Whether the steps of the application have begun.
-    pub(crate) fn is_at_application(&self) -> bool {
-        self.application_from.is_some_and(|first| self.done > first || self.done == first && self.before.is_some())
+    /// Returns the phase that the run has reached. The steps of the application count once the first one has begun.
+    pub(crate) fn phase(&self) -> RunPhase {
+        let has_begun = self.done > self.database_steps() || self.before.is_some();
+        if has_begun { self.next_phase() } else { RunPhase::Database }
+    }
+
+    /// Returns the phase of the next step.
+    pub(crate) fn next_phase(&self) -> RunPhase {
+        if self.application_from.is_none_or(|first| self.done < first) {
+            RunPhase::Database
+        } else if self.keeps_old_application() {
+            RunPhase::FirstHooks
+        } else {
+            RunPhase::Rollout
+        }
     }
 
     /// Whether the next step leaves the old application as it is.
-    pub(crate) fn is_before_application(&self) -> bool {
+    pub(super) fn keeps_old_application(&self) -> bool {
         let mut later = self.steps.iter().skip(self.done + 1).flat_map(|step| &step.actions);
         self.has_first_hooks() || later.any(|action| matches!(action, Action::Apply { .. }))
     }

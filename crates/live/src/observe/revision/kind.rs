@@ -1,4 +1,4 @@
-//! The kinds of runs.
+//! The kinds of runs, and their phases.
 
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +33,23 @@ pub(crate) enum Revert {
     DuringOutage,
     /// It leaves the database as the run has made it.
     Application,
+}
+
+/// How far a run has come.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RunPhase {
+    /// The steps of the database, or those of a revert. They are finished before another change.
+    Database,
+    /// The database is done, and the old application still runs with its objects.
+    FirstHooks,
+    /// The new application is applied and awaited, and its last hooks run.
+    Rollout,
+}
+
+impl RunPhase {
+    pub(crate) fn is_application(self) -> bool {
+        self != Self::Database
+    }
 }
 
 impl RunKind {

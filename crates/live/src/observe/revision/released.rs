@@ -61,12 +61,12 @@ fn derive(revision: &Revision, earlier: &[Revision]) -> ApplicationRecord {
 fn replay(record: &mut ApplicationRecord, journal: &Journal) {
     let done = record.hooks.len() - journal.remaining().filter_map(HookRecord::new).count();
     (0..done).for_each(|index| record.set_hook(index, HookState::Succeeded));
-    if journal.is_at_application() && journal.remaining().next().and_then(HookRecord::new).is_some() {
+    if journal.phase().is_application() && journal.remaining().next().and_then(HookRecord::new).is_some() {
         record.set_hook(done, if journal.released_has_started_hook { HookState::Started } else { HookState::Starting });
     }
     // Without first hooks, the application was applied together with the database.
-    let has_database = journal.is_at_application() || !record.applied.needs_install();
-    if has_database && !journal.is_before_application() {
+    let has_database = journal.phase().is_application() || !record.applied.needs_install();
+    if has_database && !journal.keeps_old_application() {
         record.switch();
     }
 }

@@ -157,7 +157,7 @@ fn sort(copies: &mut [ScheduledCopy], now: Timestamp) -> usize {
 /// Whether a Job comes from [`helper_job`].
 pub(crate) fn is_reader(job: &Manifest) -> bool {
     let pod = PodView::template_of(job);
-    pod.volume("backups").exists() && pod.containers().all(|container| container.command().next() == Some("sleep"))
+    pod.backups_volume().exists() && pod.containers().all(|container| container.command().next() == Some("sleep"))
 }
 
 /// Returns a Job whose only container waits, and its name. It is the one that stores the backups.

@@ -31,7 +31,7 @@ pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
     let pod = client.pod;
     // The chart's own Secret has no keys for applications.
     let is_rendered = |name: &&str| manifests.iter().any(|it| it.kind == "Secret" && it.name == *name);
-    let users = pod.volume("auth").secret_name().filter(|name| !is_rendered(name));
+    let users = pod.users_volume().secret_name().filter(|name| !is_rendered(name));
     let (address, from_secret) = (client.address(), users.zip(client_keys(user)));
     let env: Vec<Value> = match &from_secret {
         Some((secret, [username, password])) => [
@@ -43,7 +43,7 @@ pub fn application(manifests: &[Manifest], user: &str) -> Option<Application> {
         .into(),
         None => vec![json!({ "name": "RQLITE_URL", "value": address })],
     };
-    let tls = pod.volume("client-tls");
+    let tls = pod.client_tls_volume();
     let ca_secret = tls.secret_name().or(text(tls.json(), "/projected/sources/1/secret/name"));
     let fetch_ca = ca_secret.map(|secret| {
         let template = r#"'{{index .data "ca.crt" | base64decode}}'"#;

@@ -5,7 +5,7 @@ use std::slice::Iter;
 use rqchart_core::plan::is_rqlite_image;
 use serde_json::Value;
 
-use super::{ContainerStatus, ContainerView, ObjectExt as _, PodView, VolumeView, items, named};
+use super::{ContainerStatus, ContainerView, DATA_VOLUME, ObjectExt as _, PodView, VolumeView, items, named};
 use crate::Manifest;
 
 impl<'a> PodView<'a> {
@@ -37,7 +37,7 @@ impl<'a> PodView<'a> {
     pub fn rqlite_container(self) -> ContainerView<'a> {
         let ours = self.containers().find(|container| container.runs_start_script());
         ours.or_else(|| self.containers().find(|container| is_rqlite_image(container.image())))
-            .or_else(|| self.containers().find(|container| container.mounts().any(|mount| mount["name"] == "data")))
+            .or_else(|| self.containers().find(|container| container.mounts().any(|mount| mount["name"] == DATA_VOLUME)))
             .or_else(|| self.containers().next())
             .unwrap_or(ContainerView(&Value::Null))
     }

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use rqchart_core::internal::ChangedField;
 use rqchart_core::plan::{Fate, FieldChange, ObjectChange};
 use rqchart_core::release::KubeVersion;
 use serde_json::{Map, Value};
@@ -251,30 +252,34 @@ impl<'a> Comparison<'a> {
         pairs.extend(added.into_iter().map(|value| (None, Some(value))));
         for (from, to) in pairs {
             let is_hidden = from.is_some_and(is_secret) || to.is_some_and(is_secret);
-            self.push(path, "", &[from, to].map(|value| value.filter(|_| !is_hidden).cloned()), refused);
+            let shown = [from, to].map(|value| value.filter(|_| !is_hidden).cloned());
+            self.push(path, "", &shown, recognize(path, from, to), refused);
         }
     }
 
     fn add_order_change(&mut self, path: &[String], old: &[Value], new: &[Value]) {
         let refused = self.is_refused(path, None, None);
         let is_hidden = !secret_entries(old).is_empty();
-        self.push(path, ORDER, &[old, new].map(|list| (!is_hidden).then(|| list.into())), refused);
+        let [old, new] = [old, new].map(Value::from);
+        let field = recognize(path, Some(&old), Some(&new));
+        self.push(path, ORDER, &[old, new].map(|list| (!is_hidden).then_some(list)), field, refused);
     }
 
     /// Adds a change of one field. Values that may be secrets are not shown.
     fn add_change(&mut self, path: &[String], old: Option<&Value>, new: Option<&Value>) {
         let refused = self.is_refused(path, old, new);
+        let field = recognize(path, old, new);
         let (key, parents) = path.split_last().map_or(("", path), |(key, parents)| (key.as_str(), parents));
-        let entry = parents.last().and_then(|part| part.strip_prefix('[')?.strip_suffix(']'));
+        let entry = parents.last().and_then(|part| entry_key(part));
         let without_secrets = |value: Option<&Value>| value.map(|value| secrets::strip_field(entry, key, value));
         let (old, new) = (without_secrets(old), without_secrets(new));
         let is_hidden = [&old, &new].contains(&&Some(None))
             || self.new.kind == "Secret" && path.first().is_some_and(|part| part == "data" || part == "stringData");
-        self.push(path, "", &[old, new].map(|value| value.flatten().filter(|_| !is_hidden)), refused);
+        self.push(path, "", &[old, new].map(|value| value.flatten().filter(|_| !is_hidden)), field, refused);
     }
 
     /// Adds a change with the values that may be shown. `suffix` is empty or [`ORDER`].
-    fn push(&mut self, path: &[String], suffix: &str, values: &[Option<Value>; 2], refused: bool) {
+    fn push(&mut self, path: &[String], suffix: &str, values: &[Option<Value>; 2], field: ChangedField, refused: bool) {
         let text = |value: &Value| match value {
             Value::Array(list) if suffix == ORDER => {
                 list.iter().map(|it| abridged(&as_text(it))).collect::<Vec<_>>().join(", ")
@@ -284,7 +289,7 @@ impl<'a> Comparison<'a> {
         let shown = |values: &[Option<Value>; 2]| shortened(values.each_ref().map(|value| value.as_ref().map(text)));
         let [from, to] = shown(values);
         let name = if suffix.is_empty() { field_path(path) } else { format!("{} {suffix}", field_path(path)) };
-        let mut change = FieldChange::new(&name, from.as_deref(), to.as_deref());
+        let mut change = FieldChange::new(&name, from.as_deref(), to.as_deref()).with_field(field);
         let place = match path {
             [data, key] if data == "data" && is_built_in_file(self.role, key) => Place::Other,
             _ => Place::in_manifest(&self.new.kind, path),
@@ -300,6 +305,12 @@ impl<'a> Comparison<'a> {
     fn is_refused(&self, path: &[String], old: Option<&Value>, new: Option<&Value>) -> bool {
         immutable::is_refused((self.old, self.new), &path.join("."), (old, new), self.version)
     }
+}
+
+/// Says what a field is, from its real values.
+fn recognize(path: &[String], old: Option<&Value>, new: Option<&Value>) -> ChangedField {
+    let keys: Vec<_> = path.iter().map(|part| entry_key(part).unwrap_or(part)).collect();
+    ChangedField::read(&keys, old, new)
 }
 
 /// Returns the entries of a list that may be secrets.
@@ -354,6 +365,11 @@ impl<'v> Entries<'v> {
 /// Returns the part of a path for an entry of a list.
 fn entry_part(key: &str) -> String {
     format!("[{}]", abridged(key))
+}
+
+/// Returns the key of an [`entry_part`], or `None` for the key of a mapping.
+fn entry_key(part: &str) -> Option<&str> {
+    part.strip_prefix('[')?.strip_suffix(']')
 }
 
 /// Returns whether the value means the same to an API server as none.

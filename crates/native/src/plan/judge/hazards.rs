@@ -86,7 +86,7 @@ fn compare_sets(old: StatefulSetView<'_>, new: StatefulSetView<'_>) -> Vec<Hazar
     let overrides_script = after.reserved_arguments.iter().any(|it| !before.reserved_arguments.contains(it));
     // Existing files belong to the old user, unless the kubelet makes them writable for the pod's group.
     let keeps_modes = after.fs_group.is_null() || after.checks_only_root && after.fs_group == before.fs_group;
-    let has_claims = old.claim_template("data").and(new.claim_template("data")).is_some();
+    let has_claims = old.data_claim_template().and(new.data_claim_template()).is_some();
     // Only a Secret that the chart renders has a checksum.
     let has_own_secret = new.template().annotation("rqchart/auth-checksum").is_none();
     let cdc_logs_in = [old, new].map(|set| set.rqlite_container().flag("cdc-as").is_some());

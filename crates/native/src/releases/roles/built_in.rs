@@ -116,7 +116,7 @@ impl<'a> Databases<'a> {
         let pod = PodView::template_of(workload);
         // Only a Secret that the chart renders has a checksum.
         if pod.annotation("rqchart/auth-checksum").is_none()
-            && let Some(name) = pod.volume("auth").secret_name()
+            && let Some(name) = pod.users_volume().secret_name()
         {
             self.existing_secrets.insert(self.key_beside(workload, "Secret", name));
         }

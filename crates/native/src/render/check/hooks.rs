@@ -104,7 +104,7 @@ fn first_need(objects: &[Manifest], hook: &Manifest) -> Option<String> {
     let is_named = crate::connect::service(objects).is_some_and(|service| has_host(hook, service));
     // The Secret with the users has the address, too.
     let has_users = objects.iter().filter(|it| is_database(it)).any(|set| {
-        let users = set.as_set().template().volume("auth").secret_name();
+        let users = set.as_set().template().users_volume().secret_name();
         users.is_some_and(|name| used_objects(hook.pod()).contains(&("Secret", name)))
     });
     (is_named || has_users).then(|| "the database".to_owned()).or(used.map(|object| object.reference().to_string()))

@@ -36,7 +36,7 @@ impl Cluster {
 }
 
 fn lack_of_room(seen: &Observation, set: &Manifest) -> Option<String> {
-    let template = set.as_set().claim_template("data");
+    let template = set.as_set().data_claim_template();
     let size = match template {
         // Only a measured volume tells whether a StorageClass enforces sizes.
         Some(template) => {
@@ -47,7 +47,7 @@ fn lack_of_room(seen: &Observation, set: &Manifest) -> Option<String> {
             seen.pods.iter().filter(has_class).find(|pod| pod.disk.is_some() && !room::shares_disk(seen, pod))?;
             template.requested_size()?.bytes()
         }
-        None => bytes(set.as_set().template().volume("data").size_limit())?,
+        None => bytes(set.as_set().ephemeral_volume().size_limit())?,
     };
     let database = room::database_bytes(seen);
     let enough = room::size_for_new_pod(database, size, template.is_some())?;

@@ -3,6 +3,8 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use rqchart_core::internal::{ChangedField, ClaimField};
+
 use super::claims::is_smaller;
 use super::classes::default_class;
 use crate::objects::by_identity;
@@ -21,36 +23,34 @@ pub(in crate::plan::judge) fn mark_fitting_claims(sides: &Sides<'_>, objects: &m
         for new in set.as_set().claim_templates() {
             let Some(old) = old_set.as_set().claim_template(new.name()) else { continue };
             let claims = sides.cluster.claims(set, new, pods);
-            let prefix = format!("spec.volumeClaimTemplates[{}].spec.", new.name());
-            for field in &mut change.fields {
-                let Some(path) = field.path.strip_prefix(&prefix) else { continue };
-                if path == SIZE && is_smaller(old, new) {
-                    continue; // growing volumes have steps of their own, which replace none
+            for change in &mut change.fields {
+                let ChangedField::ClaimTemplate { name, field } = change.field() else { continue };
+                // Growing volumes have steps of their own, which replace none.
+                if name != new.name() || field == ClaimField::Size && is_smaller(old, new) {
+                    continue;
                 }
-                let fitting = claims.iter().filter(|(_, claim)| fits(claim.as_claim(), new, path, *default));
-                field.fitting_pods = fitting.map(|(ordinal, _)| *ordinal).collect();
+                let fitting = claims.iter().filter(|(_, claim)| fits(claim.as_claim(), new, &field, *default));
+                change.fitting_pods = fitting.map(|(ordinal, _)| *ordinal).collect();
                 // Claims that weren't read are taken to be like their template.
-                field.fits_claims = if claims.is_empty() {
-                    fits(old, new, path, *default)
+                change.fits_claims = if claims.is_empty() {
+                    fits(old, new, &field, *default)
                 } else {
-                    field.fitting_pods.len() == claims.len()
+                    change.fitting_pods.len() == claims.len()
                 };
             }
         }
     }
 }
 
-const SIZE: &str = "resources.requests.storage";
-
 /// Returns whether a claim can stay, as far as one field of the template's `spec` goes.
-fn fits(claim: ClaimView<'_>, template: ClaimView<'_>, field: &str, default_class: Option<&str>) -> bool {
+fn fits(claim: ClaimView<'_>, template: ClaimView<'_>, field: &ClaimField, default_class: Option<&str>) -> bool {
     match field {
-        "storageClassName" => claim.storage_class() == template.storage_class().or(default_class),
-        "volumeMode" => claim.volume_mode() == template.volume_mode(),
-        "accessModes" | "accessModes (order)" => {
+        ClaimField::StorageClass { .. } => claim.storage_class() == template.storage_class().or(default_class),
+        ClaimField::VolumeMode => claim.volume_mode() == template.volume_mode(),
+        ClaimField::AccessModes => {
             claim.access_modes().collect::<BTreeSet<_>>() == template.access_modes().collect()
         }
-        SIZE => claim.requested_size().is_some() && !is_smaller(template, claim), // a smaller one is enlarged
+        ClaimField::Size => claim.requested_size().is_some() && !is_smaller(template, claim), // a smaller one is enlarged
         _ => false,
     }
 }

@@ -54,7 +54,7 @@ pub(super) fn exporter_config(field: &Field<'_>) -> Effect {
 
 /// Another checksum means other users. They are judged in their Secret, if both sides have it.
 pub(super) fn users_are_visible(field: &Field<'_>) -> Effect {
-    let secret = field.pod().volume("auth").secret_name();
+    let secret = field.pod().users_volume().secret_name();
     let is_visible = |name| field.old_object("Secret", name).and(field.new_object("Secret", name)).is_some();
     harmless_if(field.is_whole() || secret.is_some_and(is_visible))
 }

@@ -91,7 +91,7 @@ pub(super) fn helper<'a>(field: &Field<'a>, script: &str) -> Option<(ContainerVi
     let voters = field.new_object("StatefulSet", container.variable("NAME").value()?)?;
     let is_own = container.runs(script)
         && container.image() == voters.as_set().rqlite_container().image()
-        && field.pod().volume("scripts") == PodView(voters.pod_template()?).volume("scripts");
+        && field.pod().scripts_volume() == PodView(voters.pod_template()?).scripts_volume();
     is_own.then_some((container, voters))
 }
 

@@ -24,7 +24,7 @@ fn destination(job: &Manifest) -> Option<String> {
             _ => format!("the bucket {}", folder.trim_start_matches(":s3:")),
         });
     }
-    let volume = PodView::template_of(job).volume("backups");
+    let volume = PodView::template_of(job).backups_volume();
     Some(format!("the claim {}", volume.claim_name()?))
 }
 
