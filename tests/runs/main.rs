@@ -5,6 +5,7 @@
 mod after_failure;
 mod application;
 mod decisions;
+mod disks;
 mod first_backup;
 mod interrupted;
 mod library;

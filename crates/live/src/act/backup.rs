@@ -66,6 +66,7 @@ impl Release {
 
     /// Like [`back_up`](Self::back_up), but without a leader it saves the database of the pod with the newest log. During a long
     /// write, it saves the rows from before it. If no pod has any, it saves the database file from the volume of one that is crash-looping.
+    /// If the leader's database is damaged, it saves that of an intact follower.
     ///
     /// # Errors
     /// If the file exists, several pods lead, no data can be reached, or the backup is damaged.
@@ -74,7 +75,10 @@ impl Release {
             let current = self.observe().await?;
             if current.seen.leaders().count() > 0 {
                 let (leader, state) = current.leader()?;
-                let content = self.save(leader, state, true, file).await?;
+                let content = match self.save(leader, state, true, file).await {
+                    Err(damage) if damage.is_damage() => return self.save_intact(&current, damage, file).await,
+                    saved => saved?,
+                };
                 let gaps = Vec::from_iter(open_transaction(&current.seen, state));
                 return Ok(NewestCopy { pod: leader.pod.clone(), content, gaps });
             }
@@ -100,6 +104,23 @@ impl Release {
             Ok(copy)
         };
         self.options.retry_while_busy(RETRIES, attempt).await
+    }
+
+    /// Saves the newest database that lacks the damage of the leader's.
+    async fn save_intact(&self, current: &LiveObservation, damage: Error, file: &Path) -> Result<NewestCopy> {
+        let mut followers: Vec<_> = current.seen.in_contact().filter(|(_, state)| !state.is_leader).collect();
+        followers.sort_by_key(|(_, state)| std::cmp::Reverse(state.database_index));
+        for (pod, state) in followers {
+            match self.save_follower(current, pod, state, file).await {
+                Ok(mut copy) => {
+                    copy.gaps.push(format!("The backup may lack the leader's last writes, because {damage}"));
+                    return Ok(copy);
+                }
+                Err(error) if error.is_damage() => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Err(damage)
     }
 
     pub(crate) async fn save_follower(

@@ -53,7 +53,7 @@ impl Release {
     /// Proposes to replace the disk of a pod, so that it gets all rows from the others.
     ///
     /// # Errors
-    /// Unless a majority of the voters is without it and has equal rows. Also if the pod works and has those rows.
+    /// Unless a majority of the voters is without it, has equal rows, and passes an integrity check. Also if the pod works and has those rows.
     pub async fn prepare_rebuild(&self, pod: &str) -> Result<Recovery> {
         self.check_not_stopped().await?;
         let current = self.options.retry_for(SETTLING, || async {
@@ -61,7 +61,12 @@ impl Release {
             recovery::check_rebuild(&current.seen, pod).map(|()| current)
         });
         let current = current.await?;
-        recovery::rebuild(&current.seen, pod, &self.compare(&current).await?)
+        let rows = self.compare(&current).await?;
+        let recovery = recovery::rebuild(&current.seen, pod, &rows)?;
+        if matches!(recovery.action, Action::Rebuild(_)) {
+            Box::pin(self.check_source_of_rows(&current, pod, &rows)).await?;
+        }
+        Ok(recovery)
     }
 
     /// Proposes to give up Kubernetes nodes. The caller vouches that these machines are off, and won't return.
@@ -80,7 +85,11 @@ impl Release {
         self.check_not_stopped().await?;
         let (current, plan) = self.plan_move(pod).await?;
         let rows = if plan.keeps_disk { None } else { Some(self.compare(&current).await?) };
-        recovery::propose_move(&current.seen, plan, rows.as_ref())
+        let recovery = recovery::propose_move(&current.seen, plan, rows.as_ref())?;
+        if let Some(rows) = &rows {
+            Box::pin(self.check_source_of_rows(&current, pod, rows)).await?;
+        }
+        Ok(recovery)
     }
 
     /// Makes a repair, waits until the pods are members, and compares their rows. Pods that stay down for another reason, such

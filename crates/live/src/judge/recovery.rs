@@ -213,6 +213,24 @@ fn check_others_agree(seen: &Observation, name: &str, rows: &Comparison) -> Resu
     Ok(())
 }
 
+/// Returns the voter whose database must pass an integrity check before the disk of a pod is deleted. Equal hashes can be those of
+/// equally damaged files. The leader comes first, because the new disk gets its database.
+pub(crate) fn source_of_rows<'a>(seen: &'a Observation, name: &str, rows: &Comparison) -> Result<&'a str> {
+    let (leader, state) = seen.leader().ok_or_else(Error::cluster_changed)?;
+    let mut voters = [&leader.name].into_iter().chain(state.voters().map(|voter| &voter.id));
+    let source = voters.find(|voter| *voter != name && rows.equal.contains(voter));
+    source.map(String::as_str).ok_or_else(Error::cluster_changed)
+}
+
+/// Explains why a pod keeps its disk, after the database of the [source](source_of_rows) has failed its check.
+pub(crate) fn others_are_damaged(seen: &Observation, name: &str, damage: Error) -> Error {
+    let save = seen.commands.rqchart("backup", "--without-leader -o rescued.sqlite");
+    damage
+        .and(&format!("Most voters have that same database, so the disk of {name} may be the only intact one. It stays"))
+        .and(&format!("This saves the database of an intact pod: {save}"))
+        .and("Load that or an older backup into a new release: docs/repairs.md#most-pods-are-damaged")
+}
+
 pub(crate) fn rebuild(seen: &Observation, name: &str, rows: &Comparison) -> Result<Recovery> {
     check_others_agree(seen, name, rows)?;
     let pod = wanted_pod(seen, name)?;

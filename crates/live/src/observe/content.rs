@@ -63,8 +63,10 @@ pub(crate) enum BadFile {
 
 impl BadFile {
     pub(crate) fn into_error(self, name: &str) -> Error {
-        let (Self::Damaged(reason) | Self::Unreadable(reason)) = self;
-        Error::refused(format!("{name} {reason}"))
+        match self {
+            Self::Damaged(reason) => Error::damaged(format!("{name} {reason}")),
+            Self::Unreadable(reason) => Error::refused(format!("{name} {reason}")),
+        }
     }
 
     pub(crate) fn unreadable(error: impl Display) -> Self {

@@ -8,9 +8,33 @@ use kube::api::DeleteParams;
 use crate::connect::release::Release;
 use crate::error::{ErrorKind, Result};
 use crate::judge::recovery;
+use crate::observe::backup_file::temporary;
+use crate::observe::content::Content;
+use crate::observe::gather::LiveObservation;
 use crate::observe::observation::SeenPod;
+use crate::observe::rows::Comparison;
 
 impl Release {
+    /// Fails unless the rows that replace the disk of a pod are intact. That downloads the database of another pod.
+    pub(super) async fn check_source_of_rows(
+        &self,
+        current: &LiveObservation,
+        name: &str,
+        rows: &Comparison,
+    ) -> Result<()> {
+        let source = current.node(recovery::source_of_rows(&current.seen, name, rows)?)?;
+        self.options.step(&format!("Checking the database of {}", source.pod));
+        let check = || async {
+            let file = temporary()?;
+            self.download(source, &source.state().await?, false, file.path()).await?;
+            Content::read(file.path(), &format!("the database of {}", source.pod)).await
+        };
+        match self.options.retry_while_busy(super::SETTLING, check).await {
+            Err(error) if error.is_damage() => Err(recovery::others_are_damaged(&current.seen, name, error)),
+            result => result.map(drop),
+        }
+    }
+
     pub(super) async fn rebuild(&self, name: &str, save_as: &Path) -> Result<()> {
         if self.observe().await?.seen.pod(name).is_some_and(SeenPod::has_data) {
             self.options.step(&format!("Saving the data of {name} in {}", save_as.display()));
