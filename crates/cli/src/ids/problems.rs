@@ -91,6 +91,11 @@ pub(super) const ERRORS: &[Row] = &[
         "Ask again when the write has ended. A restart doesn't end it: docs/repairs.md#a-write-never-ends.",
     ),
     (
+        "snapshots-blocked",
+        "A download of a backup has held a node's snapshot lock for more than a minute, plus a second for each MB of the database. Until it ends, the node takes no snapshot and no other backup, and its Raft log grows.",
+        "Stop the client that downloads, or restart the pods. `status` prints the commands.",
+    ),
+    (
         "transaction-open",
         "A client has sent BEGIN, and that transaction stays open. The writes of all clients join it. They are acknowledged, but reads and backups lack them.",
         "End it with COMMIT or ROLLBACK: docs/repairs.md#a-transaction-stays-open.",

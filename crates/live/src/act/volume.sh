@@ -9,6 +9,7 @@ folder) if [ -s kept/db.sqlite ]; then echo kept; elif [ -s data/db.sqlite ]; th
 time) date -u -r "$([ -s "$2/db.sqlite-wal" ] && echo "$2/db.sqlite-wal" || echo "$2/db.sqlite")" '+%F %T UTC' ;;
 read) [ ! -e "$2" ] || cat "$2" ;;
 set-aside)
+  trap '' TERM # both folders move, also if rqchart is interrupted
   aside=damaged-$(date -u +%Y%m%dT%H%M%SZ)
   mv data "$aside"
   [ ! -d kept ] || mv kept "$aside"

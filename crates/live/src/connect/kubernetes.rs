@@ -10,6 +10,7 @@ mod socket;
 mod stage;
 #[cfg(test)]
 pub(crate) mod tests;
+mod watchdog;
 
 use std::sync::Arc;
 

@@ -14,6 +14,7 @@ pub(crate) mod old_upload;
 mod pods;
 pub(crate) mod restarts;
 mod schema;
+mod snapshots;
 mod start;
 pub(crate) mod workloads;
 
@@ -138,6 +139,7 @@ pub enum ProblemKind {
     ForeignAddress,
     BackupNamesShared,
     ApplicationFailing,
+    SnapshotsBlocked,
 }
 
 impl Problem {
@@ -190,6 +192,7 @@ pub(crate) fn find(seen: &Observation, backups: &Backups) -> Vec<Problem> {
     problems.extend(memory::find(seen).into_iter().chain(crashes::find(seen)));
     problems.extend(members_without_pods(seen));
     problems.extend(seen.pods.iter().filter_map(|pod| lag(seen, pod)));
+    problems.extend(seen.pods.iter().filter_map(|pod| snapshots::blocked(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| disks::deleted_claim(seen, pod)));
     problems.extend(seen.pods.iter().filter_map(|pod| kube_nodes::threat(seen, pod)));
     problems.extend(disks::small_claims(seen));

@@ -64,6 +64,9 @@ restart() {
   (sleep 1 && kill $main) </dev/null >/dev/null 2>&1 &
 }
 
+# A peers.json without its restart would take effect much later, so these tasks go on if rqchart is interrupted.
+case $1 in lead | lead-with-copy | restart) trap '' TERM ;; esac
+
 case $1 in
 measure) cd "$data" && echo "$(pack | wc -c) $(checksum)" ;;
 send) cd "$data" && pack ;;

@@ -1,4 +1,7 @@
 //! Runs shell commands in pods. `at` has the names of a pod and of its container.
+//!
+//! A script can use the variables and functions of the chart's `env.sh` if it sources that. The script and its arguments are in the audit
+//! log of the API server, so secrets must come from its input. Each script has a [watchdog](super::watchdog).
 
 use std::time::Duration;
 
@@ -9,28 +12,42 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 use super::Api;
 use super::calls::Tries;
-use super::socket::{Ending, Socket};
+use super::socket::{Ending, Peer, Socket};
+use super::watchdog::Watchdog;
 use crate::error::{Error, Result};
 
 impl Api {
-    /// Starts a script, which can use the variables and functions of the chart's `env.sh` if it sources that.
-    ///
-    /// The script and its arguments are in the audit log of the API server, so secrets must come from its input.
+    /// Starts a script without input. See [`Watchdog::around`] for `end_marker`.
     pub(super) async fn start(
+        &self,
+        at: (&str, &str),
+        script: &str,
+        arguments: &[&str],
+        end_marker: &str,
+    ) -> Result<Socket> {
+        let command = Watchdog::new().around(script, arguments, end_marker);
+        self.exec(at, command, AttachParams::default(), Peer::Watchdog).await
+    }
+
+    /// Starts a script with input. Its watchdog needs an input of its own, and so is a second command.
+    pub(super) async fn start_with_input(
         &self,
         at: (&str, &str),
         script: &str,
         arguments: &[&str],
         params: AttachParams,
     ) -> Result<Socket> {
-        // env.sh finds the other scripts by the name of the running one.
-        let command = [&["sh", "-c", script, "/etc/rqlite/x"], arguments].concat();
-        let request = self.all::<Pod>().path().exec(at.0, command, &params.container(at.1));
-        Ok(Socket {
-            stream: self.upgrade("pods/exec", Tries::One, request).await?,
-            pod: at.0.to_owned(),
-            is_port: false,
-        })
+        let watchdog = Watchdog::new();
+        let (socket, beside) = tokio::try_join!(
+            Box::pin(self.exec(at, watchdog.with_id(script, arguments), params, Peer::Command)),
+            Box::pin(self.exec(at, watchdog.beside(), AttachParams::default(), Peer::Watchdog)),
+        )?;
+        Ok(socket.with_watchdog(beside))
+    }
+
+    async fn exec(&self, at: (&str, &str), command: Vec<String>, params: AttachParams, peer: Peer) -> Result<Socket> {
+        let request = self.all::<Pod>().path().exec(at.0, command, &params.stdin(true).container(at.1));
+        Ok(Socket::new(self.upgrade("pods/exec", Tries::One, request).await?, at.0, peer))
     }
 
     /// Runs a script without input, and returns its short output. See [`receive`](Self::receive) for a long one.
@@ -43,7 +60,7 @@ impl Api {
     ) -> Result<String> {
         let mut output = Vec::new();
         let run = async {
-            let socket = self.start(at, script, arguments, AttachParams::default()).await?;
+            let socket = self.start(at, script, arguments, "").await?;
             check(at.0, &socket.exchange(tokio::io::empty(), &mut output, Duration::MAX).await?)
         };
         let late = |_| Error::failed(format!("a command in {} didn't end within {} s", at.0, limit.as_secs()));
@@ -62,7 +79,7 @@ impl Api {
         input: &mut (dyn AsyncRead + Unpin + Send),
         output: &mut (dyn AsyncWrite + Unpin + Send),
     ) -> Result<()> {
-        let socket = self.start(at, script, arguments, AttachParams::default().stdin(true)).await?;
+        let socket = self.start_with_input(at, script, arguments, AttachParams::default()).await?;
         check(at.0, &Box::pin(socket.exchange(input, output, self.connection.timeout)).await?)
     }
 
@@ -75,8 +92,8 @@ impl Api {
         (input, output): (impl AsyncRead + Unpin, impl AsyncWrite + Unpin),
         terminal: Option<(u16, u16)>,
     ) -> Result<()> {
-        let params = AttachParams::default().stdin(true).stderr(false).tty(terminal.is_some());
-        let mut socket = self.start(at, script, arguments, params).await?;
+        let params = AttachParams::default().stderr(false).tty(terminal.is_some());
+        let mut socket = self.start_with_input(at, script, arguments, params).await?;
         if let Some(size) = terminal {
             socket.resize(size).await;
         }

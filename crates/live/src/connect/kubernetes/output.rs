@@ -6,9 +6,9 @@
 use std::io;
 use std::path::Path;
 
-use kube::api::AttachParams;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, duplex};
 
+use super::watchdog::DISMISSAL;
 use super::{Api, exec};
 use crate::error::{Error, Result};
 
@@ -24,8 +24,8 @@ impl Api {
         arguments: &[&str],
         output: &mut (dyn AsyncWrite + Unpin + Send),
     ) -> Result<()> {
-        let socket = self.start(at, &with_end_marker(script), arguments, AttachParams::default().stdin(true)).await?;
-        let ((acknowledgement, input), (sink, source)) = (duplex(1), duplex(BUFFER));
+        let socket = self.start(at, script, arguments, END_MARKER).await?;
+        let ((acknowledgement, input), (sink, source)) = (duplex(DISMISSAL.len()), duplex(BUFFER));
         let copy = async {
             let copied = copy_without_marker(source, output, acknowledgement).await;
             copied.map_err(|error| Error::cannot(&format!("pass on the data of {}", at.0), error))
@@ -47,11 +47,6 @@ impl Api {
     }
 }
 
-/// A `&&` after the script would turn off its `set -e`.
-fn with_end_marker(script: &str) -> String {
-    format!("(\n{script}\n) </dev/null; code=$?; printf {END_MARKER}; read -r _; exit $code")
-}
-
 /// Returns whether the source has ended with the marker.
 async fn copy_without_marker(
     mut source: impl AsyncRead + Unpin,
@@ -64,7 +59,7 @@ async fn copy_without_marker(
         output.write_all(&pending[..count]).await?;
         pending.drain(..count);
         if let Some(mut input) = acknowledgement.take_if(|_| pending == END_MARKER.as_bytes()) {
-            _ = input.write_all(b"\n").await; // the exchange reports a broken connection
+            _ = input.write_all(DISMISSAL).await; // the exchange reports a broken connection
         }
     }
     output.flush().await?;
@@ -82,20 +77,12 @@ mod tests {
         for (first, rest) in (0..sent.len()).map(|at| sent.as_bytes().split_at(at)) {
             let (mut output, mut input) = (Vec::new(), Vec::new());
             assert!(copy_without_marker(first.chain(rest), &mut output, &mut input).await.unwrap());
-            assert_eq!((&output[..], &input[..]), (data.as_bytes(), &b"\n"[..]));
+            assert_eq!((&output[..], &input[..]), (data.as_bytes(), DISMISSAL));
         }
         for length in [0, 5, data.len(), sent.len() - 1] {
             let mut input = Vec::new();
             assert!(!copy_without_marker(&sent.as_bytes()[..length], Vec::new(), &mut input).await.unwrap());
             assert!(input.is_empty());
         }
-    }
-
-    #[cfg(unix)]
-    #[test]
-    fn a_script_still_stops_at_its_first_error() {
-        let script = with_end_marker("set -e; printf a; (exit 3); printf b # a comment");
-        let output = std::process::Command::new("sh").args(["-c", &script]).output().unwrap();
-        assert_eq!((output.status.code(), output.stdout), (Some(3), format!("a{END_MARKER}").into_bytes()));
     }
 }

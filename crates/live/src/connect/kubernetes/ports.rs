@@ -9,7 +9,7 @@ use tokio::io::DuplexStream;
 use tokio::task::AbortHandle;
 
 use super::calls::Tries;
-use super::socket::Socket;
+use super::socket::{Peer, Socket};
 use super::{Api, exec};
 use crate::error::{Error, Result};
 
@@ -37,20 +37,20 @@ impl Api {
     pub(crate) async fn forward(&self, pod: &str, port: u16) -> Result<(DuplexStream, Tunnel)> {
         let request = self.all::<Pod>().path().portforward(pod, &[port]);
         let stream = self.upgrade("pods/portforward", Tries::Two, request).await?;
-        Ok(Tunnel::open(Socket { stream, pod: pod.to_owned(), is_port: true }))
+        Ok(Tunnel::open(Socket::new(stream, pod, Peer::Port)))
     }
 
     /// Connects from inside a container. Sandboxes such as gVisor and Kata have their own network, where no port can be forwarded.
     pub(crate) async fn relay(&self, at: (&str, &str), port: u16) -> Result<(DuplexStream, Tunnel)> {
         let script = format!("exec nc 127.0.0.1 {port}");
-        Ok(Tunnel::open(self.start(at, &script, &[], AttachParams::default().stdin(true)).await?))
+        Ok(Tunnel::open(self.start_with_input(at, &script, &[], AttachParams::default()).await?))
     }
 }
 
 impl Tunnel {
     fn open(socket: Socket) -> (DuplexStream, Self) {
         let ((near, far), ending) = (tokio::io::duplex(BUFFER), Arc::new(OnceLock::new()));
-        let (shared, pod, is_port) = (Arc::clone(&ending), socket.pod.clone(), socket.is_port);
+        let (shared, pod, is_port) = (Arc::clone(&ending), socket.pod.clone(), socket.peer == Peer::Port);
         let task = tokio::spawn(async move {
             // The stream ends only after its reason is known.
             let (mut input, mut output) = tokio::io::split(far);

@@ -17,14 +17,27 @@ use crate::error::{Error, Result};
 
 /// The time between two pings, as with kubectl.
 const PING: Duration = Duration::from_secs(5);
+/// An empty line on the channel of the input.
+const HEARTBEAT: &[u8] = b"\0\n";
 const MAX_MESSAGE: usize = 1 << 16;
 /// The most bytes that are kept of a command's errors.
 const MAX_ERRORS: usize = 4096;
 
 pub(super) struct Socket {
-    pub(super) stream: WebSocketStream<TokioIo<Upgraded>>,
+    stream: WebSocketStream<TokioIo<Upgraded>>,
     pub(super) pod: String,
-    pub(super) is_port: bool,
+    pub(super) peer: Peer,
+    /// The connection to the watchdog of a command with input.
+    watchdog: Option<Box<Self>>,
+}
+
+/// What reads the data that a socket sends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Peer {
+    Port,
+    Command,
+    /// It gets its [heartbeats](super::watchdog) in place of pings.
+    Watchdog,
 }
 
 /// What has come besides the data.
@@ -37,6 +50,14 @@ pub(super) struct Ending {
 }
 
 impl Socket {
+    pub(super) fn new(stream: WebSocketStream<TokioIo<Upgraded>>, pod: &str, peer: Peer) -> Self {
+        Self { stream, pod: pod.to_owned(), peer, watchdog: None }
+    }
+
+    pub(super) fn with_watchdog(self, watchdog: Self) -> Self {
+        Self { watchdog: Some(Box::new(watchdog)), ..self }
+    }
+
     /// Tells a command the size of its terminal.
     pub(super) async fn resize(&mut self, (columns, rows): (u16, u16)) {
         let message = format!("\x04{{\"Width\":{columns},\"Height\":{rows}}}");
@@ -45,12 +66,34 @@ impl Socket {
 
     /// Passes data both ways until the other side ends, or until no data has passed for `silence`.
     pub(super) async fn exchange(
+        mut self,
+        input: impl AsyncRead + Unpin,
+        output: impl AsyncWrite + Unpin,
+        silence: Duration,
+    ) -> Result<Ending> {
+        let watchdog = self.watchdog.take();
+        let heartbeats = async {
+            if let Some(watchdog) = watchdog {
+                // If this connection ends first, the watchdog stops the command, which then reports that.
+                _ = Box::pin(watchdog.pass_data(tokio::io::empty(), tokio::io::sink(), Duration::MAX)).await;
+            }
+            std::future::pending().await
+        };
+        tokio::select! {
+            ending = self.pass_data(input, output, silence) => ending,
+            never = heartbeats => never,
+        }
+    }
+
+    async fn pass_data(
         self,
         mut input: impl AsyncRead + Unpin,
         mut output: impl AsyncWrite + Unpin,
         silence: Duration,
     ) -> Result<Ending> {
-        let Self { stream, pod, is_port } = self;
+        let Self { stream, pod, peer, .. } = self;
+        let is_port = peer == Peer::Port;
+        let ping = if peer == Peer::Watchdog { Message::binary(HEARTBEAT) } else { Message::Ping(Vec::new().into()) };
         let ((mut sink, mut stream), activity) = (stream.split(), Notify::new());
         let local = |error| Error::cannot(&format!("pass on the data of {pod}"), error);
         let send = async {
@@ -64,9 +107,9 @@ impl Socket {
                     Ok(Err(error)) => return local(error),
                     Ok(Ok(0)) => {
                         sleep(PING).await;
-                        Message::Ping(Vec::new().into())
+                        ping.clone()
                     }
-                    Err(_) => Message::Ping(Vec::new().into()),
+                    Err(_) => ping.clone(),
                 };
                 if sink.send(message).await.is_err() {
                     return std::future::pending().await; // the answer may still be on its way

@@ -1,5 +1,7 @@
 //! What a node says about itself.
 
+use std::time::Duration;
+
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::internal::views::items;
 use rqchart_core::internal::{RaftLog, is_on_volume};
@@ -31,6 +33,8 @@ pub(crate) struct NodeState {
     pub(crate) open_transaction: bool,
     pub(crate) snapshot_index: u64,
     pub(crate) snapshot_term: u64,
+    /// For how long a backup has held the lock without which the node takes no snapshot.
+    pub(crate) backup_time: Option<Duration>,
     pub(crate) database_bytes: u64,
     /// The free pages of the database, which a VACUUM drops.
     pub(crate) unused_bytes: u64,
@@ -70,7 +74,7 @@ pub(crate) struct Member {
 
 impl NodeState {
     /// An error completes a sentence that begins with the pod's name.
-    pub(super) fn parse(answer: &[u8]) -> Result<Self, &'static str> {
+    pub(crate) fn parse(answer: &[u8]) -> Result<Self, &'static str> {
         let status: Value = serde_json::from_slice(answer).map_err(|_| "doesn't answer as rqlited does")?;
         let (store, raft) = (&status["store"], &status["store"]["raft"]);
         if !raft.is_object() {
@@ -92,6 +96,7 @@ impl NodeState {
             |kind: &str| (number(&raft[format!("last_{kind}_term")]), number(&raft[format!("last_{kind}_index")]));
         let (pages, destination) =
             (&store["sqlite3"]["mem_stats"], text(&status["auto_backups"]["upload_destination"]));
+        let lock = &store["snapshot_cas"];
         Ok(Self {
             version: text(&status["build"]["version"]).trim_start_matches('v').to_owned(),
             address: text(&store["addr"]),
@@ -106,6 +111,7 @@ impl NodeState {
             open_transaction: store["sqlite3"]["transaction"]["rw"] == true,
             snapshot_index: entry("snapshot").1,
             snapshot_term: entry("snapshot").0,
+            backup_time: (lock["owner"] == "backup").then(|| Duration::from_nanos(number(&lock["duration"]))),
             database_bytes: number(&store["sqlite3"]["db_size"]),
             wal_bytes: number(&store["sqlite3"]["wal_size"]),
             database_file: store["sqlite3"]["wal_size"]
