@@ -20,5 +20,6 @@ pub(crate) mod refusal;
 pub(crate) mod release;
 mod request_log;
 mod retry;
+mod retry_after;
 pub(crate) mod rqlite;
 pub(crate) mod sent_object;

@@ -19,7 +19,7 @@ use tower_http::decompression::DecompressionLayer;
 
 use super::credentials::{Credentials, oidc};
 use super::kubeconfig::{Context, content, unusable};
-use super::proxy;
+use super::{proxy, retry_after};
 use crate::connect::pem;
 use crate::error::{Error, Result};
 
@@ -59,18 +59,17 @@ pub(super) fn build(context: &Context, credentials: &Credentials) -> Result<kube
         let name = name.to_owned().try_into().map_err(|_| unusable("tls-server-name is no host name"))?;
         https = https.with_server_name_resolver(FixedServerNameResolver::new(name));
     }
-    let mut pool = hyper_util::client::legacy::Builder::new(TokioExecutor::new());
+    let pool = hyper_util::client::legacy::Builder::new(TokioExecutor::new())
+        .pool_timer(TokioTimer::new())
+        .pool_idle_timeout(IDLE)
+        .build(https.enable_http1().wrap_connector(dialer));
     let service = ServiceBuilder::new()
         .layer(config.base_uri_layer())
         .layer(DecompressionLayer::new().no_br().no_deflate().no_zstd().gzip(cluster["disable-compression"] != true))
         .option_layer(config.auth_layer().map_err(invalid)?)
         .layer(config.extra_headers_layer().map_err(invalid)?)
         .map_err(BoxError::from)
-        .service(
-            pool.pool_timer(TokioTimer::new())
-                .pool_idle_timeout(IDLE)
-                .build(https.enable_http1().wrap_connector(dialer)),
-        );
+        .service(retry_after::service(pool));
     Ok(kube::Client::new(service, &context.namespace))
 }
 

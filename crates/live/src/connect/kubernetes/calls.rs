@@ -7,11 +7,12 @@ use tokio::time::{Instant, sleep, timeout};
 use super::Api;
 use crate::connect::refusal::Refusal;
 use crate::connect::request_log::RequestLog;
+use crate::connect::retry_after::RetryAfter;
 use crate::error::{Error, Result};
 
 /// How long the first try may take. Later ones get three times as long.
 const FIRST_TRY: Duration = Duration::from_secs(10);
-/// How long a server that has worked is tried again. That is enough for its restart.
+/// How long a server is tried again that has worked, or that answers 429. That is enough for its restart.
 const OUTAGE: Duration = Duration::from_mins(1);
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const LONGEST_PAUSE: Duration = Duration::from_secs(2);
@@ -62,12 +63,19 @@ impl Api {
         send: impl Fn(kube::Client, Request) -> F,
     ) -> Result<T> {
         let request = request.map_err(|error| Error::cannot("build a request", error))?;
-        let (connection, start) = (&self.connection, Instant::now());
-        let (mut failures, mut pause, mut was_refused) = (0, FIRST_PAUSE, false);
+        let connection = &self.connection;
+        let end = Instant::now() + OUTAGE.min(connection.timeout);
+        let (mut failures, mut backoff, mut was_refused) = (0, FIRST_PAUSE, false);
         loop {
             let limit = FIRST_TRY.min(connection.timeout) * if failures == 0 && tries != Tries::One { 1 } else { 3 };
             let client = connection.client(was_refused).await?;
-            let error = match timeout(limit, Box::pin(send(client, request.clone()))).await {
+            let retry_after = RetryAfter::default();
+            let mut request = request.clone();
+            request.extensions_mut().insert(retry_after.clone());
+            let start = Instant::now();
+            let answer = timeout(limit, Box::pin(send(client, request))).await;
+            let is_throttled = matches!(&answer, Ok(Err(kube::Error::Api(status))) if status.code == 429);
+            let error = match answer {
                 Ok(Ok(answer)) => {
                     connection.note_answer(start.elapsed());
                     return Ok(answer);
@@ -80,17 +88,23 @@ impl Api {
                 Err(_) => Error::failed(format!("the API server gave no answer for {} s", limit.as_secs()))
                     .into_transport_error(),
             };
-            (failures, was_refused) = (failures + 1, false);
-            let is_outage =
-                tries == Tries::Many && connection.has_worked() && start.elapsed() < OUTAGE.min(connection.timeout);
-            if !(error.is_transport_error()
-                && error.is_retryable()
-                && (is_outage || failures == 1 && tries != Tries::One))
-            {
+            was_refused = false;
+            failures += u32::from(!is_throttled);
+            let pause = backoff.max(retry_after.get().unwrap_or_default());
+            let has_time = Instant::now() + pause < end;
+            let is_retried = match tries {
+                // The server is there, and hasn't run the request.
+                _ if is_throttled => has_time,
+                _ if !(error.is_transport_error() && error.is_retryable()) => false,
+                Tries::Many if connection.has_worked() && has_time => true,
+                Tries::Many | Tries::Two => failures == 1 && pause <= LONGEST_PAUSE,
+                Tries::One => false,
+            };
+            if !is_retried {
                 return Err(error);
             }
             sleep(pause).await;
-            pause = LONGEST_PAUSE.min(2 * pause);
+            backoff = LONGEST_PAUSE.min(2 * backoff);
         }
     }
 

@@ -18,7 +18,7 @@ pub(crate) fn cluster(
     options: Options,
     answer: impl Fn(usize, Method, Value) -> Option<(u16, Value)> + Send + Sync + 'static,
 ) -> Cluster {
-    let (answer, count) = (Arc::new(answer), AtomicUsize::new(0));
+    let (answer, count) = (Arc::new(answer), Arc::new(AtomicUsize::new(0)));
     let server = tower::service_fn(move |request: Request<Body>| {
         let (answer, number) = (Arc::clone(&answer), count.fetch_add(1, Ordering::Relaxed));
         async move {
@@ -26,9 +26,11 @@ pub(crate) fn cluster(
             let body = serde_json::from_slice(&body.collect().await.unwrap().to_bytes()).unwrap_or_default();
             let Some((code, object)) = answer(number, head.method, body) else { return std::future::pending().await };
             let object = if code < 300 { object } else { json!({ "kind": "Status", "code": code, "message": "no" }) };
-            Response::builder().status(code).body(Body::from(object.to_string().into_bytes()))
+            let pause = if code == 429 { "7" } else { "" };
+            Response::builder().status(code).header("retry-after", pause).body(Body::from(object.to_string().into_bytes()))
         }
     });
+    let server = crate::connect::retry_after::service(server);
     Cluster::from_client(kube::Client::new(server, "db"), options).unwrap()
 }
 
@@ -38,6 +40,23 @@ async fn a_refusal_is_not_repeated_and_keeps_its_source() {
     let error = cluster.history("a").await.unwrap_err();
     let source = std::error::Error::source(&error).unwrap().downcast_ref();
     assert!(matches!(source, Some(kube::Error::Api(status)) if status.code == 422), "{error:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_busy_server_is_asked_again_when_it_says_from_the_first_request_on() {
+    for (refusals, expected) in [(3, (true, 21)), (100, (false, 56))] {
+        let answer = move |number, _, _| Some((if number < refusals { 429 } else { 200 }, json!({ "items": [] })));
+        let start = tokio::time::Instant::now();
+        let result = cluster(Options::default(), answer).history("a").await;
+        assert_eq!((result.is_ok(), start.elapsed().as_secs()), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_command_that_a_busy_server_has_not_run_is_sent_again() {
+    let cluster = cluster(Options::default(), |number, _, _| Some((if number < 2 { 429 } else { 422 }, Value::Null)));
+    let error = cluster.api.run(("a", "b"), "", &[], Duration::from_mins(1)).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::Refused);
 }
 
 #[tokio::test]
