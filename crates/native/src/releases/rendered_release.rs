@@ -40,7 +40,7 @@ impl<'o> RenderedRelease<'o> {
 }
 
 /// What kustomize added to the names of objects. Names inside of texts stay as they were.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Affixes<'o> {
     prefix: &'o str,
     suffix: &'o str,

@@ -3,6 +3,7 @@
 //! Only the content of the objects counts. So the answer is the same for rendered manifests, a revision and a cluster.
 
 mod built_in;
+mod names;
 mod services;
 
 use std::cell::LazyCell;
@@ -15,6 +16,7 @@ use crate::Manifest;
 use crate::objects::views::ObjectExt as _;
 use crate::objects::{Identity, hook, release_namespace, with_object};
 use built_in::Databases;
+pub(crate) use names::RenderedNames;
 
 /// Some objects, each with its role. They can belong to several releases.
 #[derive(Debug, Default)]

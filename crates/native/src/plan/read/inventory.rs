@@ -11,12 +11,12 @@ use rqchart_core::topology::OPTIONAL_APIS;
 use serde_json::Value;
 
 use super::normalize::{claim_prefixes, split_ordinal};
-use super::owners::{gitops, has_helm_mark};
+use super::owners::{gitops, has_helm_mark, was_applied_by_tool};
 use crate::Manifest;
 use crate::objects::Identity;
 use crate::objects::views::ObjectExt as _;
 use crate::releases::rendered_release::RenderedRelease;
-use crate::releases::roles::{ObjectRole, Roles};
+use crate::releases::roles::{ObjectRole, RenderedNames, Roles};
 use crate::releases::running::{is_database, scripts_of};
 
 /// Returns the kinds to list, each with its API version: those that the chart can render, and those of `expected`.
@@ -94,25 +94,43 @@ fn marks(object: &Manifest) -> (Option<&str>, Option<GitOps>, bool) {
     (object.label("app.kubernetes.io/name"), gitops(object), has_helm_mark(object))
 }
 
-/// Returns a test for live objects of an application that have nothing but labels to show that they were rendered.
+/// Returns a test for live objects that have nothing but labels to show that they were rendered. `objects` must include the database.
 ///
-/// Hooks and controllers create objects with the same labels, also with `kubectl apply`. `objects` must include the database.
+/// Hooks, controllers and `kubectl expose` create objects with the same labels. After `kubectl apply`, only its name shows that an
+/// object comes from a built-in template.
 pub fn only_labelled(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
     let roles = LazyCell::new(|| Roles::read(objects));
+    let names = LazyCell::new(|| RenderedNames::read(objects));
     move |object| {
-        // rqchart also patches objects of others, but sets no labels then.
-        let is_ours = |entry: &Value| {
-            entry["manager"] == "rqchart"
-                && (entry["operation"] == "Apply" || entry["fieldsV1"]["f:metadata"]["f:labels"].is_object())
-        };
-        if object.managed_fields().any(is_ours) || has_helm_mark(object) || gitops(object).is_some() {
+        if was_applied_by_rqchart(object) || was_applied_by_tool(object) {
             return false;
         }
-        match roles.get(object) {
-            Some(ObjectRole::Dependency) => matches!(&*object.kind, "Secret" | "ConfigMap" | "PersistentVolumeClaim"),
-            role => role.is_some_and(|role| !role.is_database()),
+        let Some(role) = roles.get(object) else { return false };
+        match role {
+            // Their content shows which database they are, or their name has a checksum.
+            ObjectRole::Voters
+            | ObjectRole::Readers
+            | ObjectRole::OtherDatabase
+            | ObjectRole::Scripts
+            | ObjectRole::Binder => false,
+            _ if !role.is_built_in() => true,
+            // Volumes have rules of their own, and the official chart has other names.
+            _ if object.kind.starts_with("PersistentVolume") || is_of_official_chart(object, &roles) => false,
+            _ => !names.contains(object),
         }
     }
+}
+
+/// rqchart also patches objects of others, but sets no labels then.
+fn was_applied_by_rqchart(object: &Manifest) -> bool {
+    let is_apply =
+        |entry: &Value| entry["operation"] == "Apply" || entry["fieldsV1"]["f:metadata"]["f:labels"].is_object();
+    object.managed_fields().any(|entry| entry["manager"] == "rqchart" && is_apply(entry))
+}
+
+fn is_of_official_chart(object: &Manifest, roles: &Roles<'_>) -> bool {
+    let sets = roles.filter(|role| role == ObjectRole::OtherDatabase);
+    !object.is_from_chart() && sets.iter().any(|set| set.release() == object.release())
 }
 
 /// Why an object that is [`only_labelled`] stays. The command that deletes it follows.
@@ -192,6 +210,42 @@ mod tests {
             volume.object["spec"]["claimRef"]["namespace"] = namespace.into();
             assert_eq!(ownership(&sets)(&volume), namespace == "default");
         }
+    }
+
+    /// Returns the objects that a plan removes, after `kubectl apply` of some values and a copy of one object.
+    fn removed(old: &str, new: &str, (kind, name): (&str, &str), labels: &Value) -> Vec<String> {
+        let [mut live, new] = [old, new].map(|it| crate::render(it, &crate::Target::default()).unwrap().objects());
+        let mut copy = live.iter().find(|it| it.kind == kind && it.name == name).unwrap().object.clone();
+        copy["metadata"]["name"] = "copy".into();
+        copy["metadata"]["labels"].as_object_mut().unwrap().extend(labels.as_object().unwrap().clone());
+        live.push(manifest("live", copy).unwrap());
+        live.iter_mut().for_each(|it| it.object["metadata"]["uid"] = "1".into());
+        let changes = plan(&live, &new, &Sources::default()).objects;
+        changes.iter().filter(|it| it.change == rqchart_core::plan::Fate::Removed).map(|it| it.reference()).collect()
+    }
+
+    #[test]
+    fn an_object_of_the_database_needs_a_name_that_the_chart_renders() {
+        let all = include_str!("../../../../../tests/golden/everything_is_set/values.yaml");
+        let some = "{backup: {scheduled: {schedule: '@daily'}}, membership: {prune: true}, networkPolicy: {enabled: true}}";
+        let flux = json!({ "kustomize.toolkit.fluxcd.io/name": "a", "kustomize.toolkit.fluxcd.io/namespace": "a" });
+        for original in [
+            ("Service", "rqlite-client"),
+            ("Service", "rqlite-headless"),
+            ("CronJob", "rqlite-backup"),
+            ("Deployment", "rqlite-prune"),
+            ("NetworkPolicy", "rqlite"),
+            ("PodDisruptionBudget", "rqlite"),
+        ] {
+            for labels in [&json!({}), &flux] {
+                assert_eq!(removed(some, some, original, labels), [""; 0], "{original:?}");
+            }
+        }
+        let mut objects = crate::render(all, &crate::Target::default()).unwrap().objects();
+        objects.retain(|it| !it.is_extra());
+        let is_only_labelled = only_labelled(&objects);
+        let unproven: Vec<_> = objects.iter().filter(|it| is_only_labelled(it)).map(Manifest::reference).collect();
+        assert_eq!(unproven, []);
     }
 
     #[test]

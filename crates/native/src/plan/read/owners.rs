@@ -66,6 +66,13 @@ pub fn gitops(object: &Manifest) -> Option<GitOps> {
     flux.or((application.is_some() || is_argo_cd).then_some(GitOps::ArgoCd(application)))
 }
 
+/// Returns whether Helm, Argo CD or Flux has applied an object. Their labels don't show that, because `kubectl expose` copies labels.
+pub(super) fn was_applied_by_tool(object: &Manifest) -> bool {
+    has_helm_mark(object)
+        || object.annotation("argocd.argoproj.io/tracking-id").is_some()
+        || object.managed_fields().any(|entry| is_of_argo_cd(entry) || entry["manager"] == "kustomize-controller")
+}
+
 /// Returns whether an entry of `managedFields` belongs to Helm, Argo CD or Flux.
 pub fn is_of_owner(entry: &Value) -> bool {
     let metadata = &entry["fieldsV1"]["f:metadata"];

@@ -6,6 +6,7 @@ use std::collections::{HashMap, HashSet};
 
 use rqchart_core::internal::ObjectRole;
 
+use super::names::FIXED_NAMES;
 use super::services;
 use crate::Manifest;
 use crate::objects::views::{ObjectExt as _, PodView, list};
@@ -17,21 +18,6 @@ use crate::releases::running::scripts_of;
 /// The namespace, the kind and the name of an object.
 type Key<'a> = (Option<&'a str>, &'a str, String);
 
-/// The names that no setting changes: a kind, and what can follow the name of the voters.
-const FIXED_NAMES: &[(&str, &[&str])] = &[
-    ("Certificate", &["-client-tls", "-node-tls"]),
-    ("ConfigMap", &["-backup", "-cdc", "-dashboard", "-metrics"]),
-    ("HTTPRoute", &[""]),
-    ("HorizontalPodAutoscaler", &["-readers"]),
-    ("Ingress", &[""]),
-    ("NetworkPolicy", &[""]),
-    ("PersistentVolumeClaim", &["-backup"]),
-    ("PodDisruptionBudget", &["", "-readers"]),
-    ("PodMonitor", &[""]),
-    ("PrometheusRule", &[""]),
-    ("Secret", &["-auth"]),
-    ("TLSRoute", &[""]),
-];
 /// The dashboard and the exporter's file have metrics with this prefix.
 const METRICS: &str = "rqlite_";
 
