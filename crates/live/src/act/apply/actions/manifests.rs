@@ -122,9 +122,9 @@ impl Run<'_> {
             takeover::take(guard, &objects, &object.name).await?;
         }
         // The takeover may have changed the managers, so the object is read again.
-        if live.as_ref().is_some_and(|live| removed_fields::patch(live, object).is_some())
+        if live.as_ref().is_some_and(|live| removed_fields::may_need_patch(live, object))
             && let Some(current) = guard.adopt(&objects, &object.name).await?
-            && let Some(patch) = removed_fields::patch(&current.object, object)
+            && let Some(patch) = Box::pin(removed_fields::patch(&objects, &current.object, object)).await?
         {
             current.patch(&patch).await?;
         }

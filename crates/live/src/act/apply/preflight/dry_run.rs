@@ -75,7 +75,7 @@ impl Cluster {
         let mut result = kind.apply(MANAGER, &object.name, &sent).await.map(drop);
         let is_patched_first = |live: &Manifest| {
             has_other_appliers(live)
-                || removed_fields::patch(live, object).is_some()
+                || removed_fields::may_need_patch(live, object)
                 || preparing_patch(live, object).is_some()
         };
         // The real apply comes after a deletion, a takeover or the removal of a partition. So only the object by itself must be valid.
