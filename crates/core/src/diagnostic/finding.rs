@@ -126,7 +126,10 @@ impl Finding {
     /// Creates the warning about a field that Kubernetes drops while its feature gate is off.
     pub(crate) fn about_feature_gate(path: impl Into<String>, message: String) -> Self {
         let warning = Diagnostic::warning(Code::KubernetesTooOld, path, message);
-        Self { needs_feature_gate: true, ..warning.with_hint("remove it, or make sure that the gate is enabled").into() }
+        Self {
+            needs_feature_gate: true,
+            ..warning.with_hint("remove it, or make sure that the gate is enabled").into()
+        }
     }
 
     /// Adds the rule that reports it.

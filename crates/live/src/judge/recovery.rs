@@ -226,7 +226,9 @@ pub(crate) fn source_of_rows<'a>(seen: &'a Observation, name: &str, rows: &Compa
 pub(crate) fn others_are_damaged(seen: &Observation, name: &str, damage: Error) -> Error {
     let save = seen.commands.rqchart("backup", "--without-leader -o rescued.sqlite");
     damage
-        .and(&format!("Most voters have that same database, so the disk of {name} may be the only intact one. It stays"))
+        .and(&format!(
+            "Most voters have that same database, so the disk of {name} may be the only intact one. It stays"
+        ))
         .and(&format!("This saves the database of an intact pod: {save}"))
         .and("Load that or an older backup into a new release: docs/repairs.md#most-pods-are-damaged")
 }

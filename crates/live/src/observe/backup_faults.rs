@@ -143,9 +143,8 @@ fn is_lack_of_room(failure: &BackupFault) -> bool {
 
 /// Returns the backups that the last successful job has held. A test of the store doesn't look at them.
 fn held_backups(cron_job: &Manifest, pods: &[Manifest]) -> Vec<String> {
-    let is_backup = |pod: &&Manifest| {
-        is_pod_of(cron_job, pod) && !pod.as_pod().upload_container().variable(TEST_VARIABLE).exists()
-    };
+    let is_backup =
+        |pod: &&Manifest| is_pod_of(cron_job, pod) && !pod.as_pod().upload_container().variable(TEST_VARIABLE).exists();
     let succeeded = pods.iter().filter(is_backup).filter(|pod| pod.phase() == Some("Succeeded"));
     succeeded.max_by_key(|pod| created(pod)).map(held::reported_by).unwrap_or_default()
 }

@@ -10,7 +10,10 @@ use crate::settings::Quantity;
 /// A field that changes, with the whole values that rules need. None of them can be a password.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
-#[expect(missing_docs, reason = "`from` and `to` are the old and the new value, and `is_removed` says that there is no new one")]
+#[expect(
+    missing_docs,
+    reason = "`from` and `to` are the old and the new value, and `is_removed` says that there is no new one"
+)]
 pub enum ChangedField {
     /// The label `helm.sh/chart`, which has the version of the chart.
     ChartLabel,
@@ -156,7 +159,8 @@ impl ChangedField {
         let mut rest = path.trim_end_matches(" (order)");
         while !rest.is_empty() {
             let in_brackets = rest.strip_prefix('[').map(|inner| inner.split_once(']').unwrap_or((inner, "")));
-            let (key, after) = in_brackets.unwrap_or_else(|| rest.split_at(rest.find(['.', '[']).unwrap_or(rest.len())));
+            let (key, after) =
+                in_brackets.unwrap_or_else(|| rest.split_at(rest.find(['.', '[']).unwrap_or(rest.len())));
             keys.push(key);
             rest = after.strip_prefix('.').unwrap_or(after);
         }

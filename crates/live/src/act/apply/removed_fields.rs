@@ -178,8 +178,8 @@ fn insert(object: &mut Value, path: &[String], value: Value) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::connect::kubernetes::tests::cluster;
     use crate::connect::kubernetes::manifest;
+    use crate::connect::kubernetes::tests::cluster;
     use crate::options::Options;
 
     /// Returns the fields of each manager after the patch. The server refuses a probe that has nothing to run.
@@ -217,21 +217,37 @@ mod tests {
     #[tokio::test]
     async fn a_field_that_no_manifest_had_stays_unless_the_server_refuses_it() {
         let pod = |key: &str, value: &Value| json!({ "spec": { "containers": [{ "name": "a", key: value }] } });
-        let fields = |key: &str, inner: &Value| {
-            json!({ "f:spec": { "f:containers": { r#"k:{"name":"a"}"#: { format!("f:{key}"): inner } } } })
-        };
+        let fields = |key: &str, inner: &Value| json!({ "f:spec": { "f:containers": { r#"k:{"name":"a"}"#: { format!("f:{key}"): inner } } } });
         let new = json!({ "spec": { "containers": [{ "name": "a" }] } });
         let limit = json!({ "f:limits": { ".": {}, "f:memory": {} } });
         let both = json!({ ".": {}, "f:exec": {}, "f:timeout": {} });
         for (key, old, live, owned, taken) in [
             ("resources", json!({}), json!({ "limits": { "memory": 1 } }), limit.clone(), None),
             ("resources", json!(null), json!({ "limits": { "memory": 1 } }), limit.clone(), None),
-            ("resources", json!({ "limits": { "cpu": 1 } }), json!({ "limits": { "cpu": 1, "memory": 1 } }), limit.clone(), None),
-            ("resources", json!({ "limits": { "memory": 1 } }), json!({ "limits": { "memory": 2 } }), limit.clone(), Some(limit)),
+            (
+                "resources",
+                json!({ "limits": { "cpu": 1 } }),
+                json!({ "limits": { "cpu": 1, "memory": 1 } }),
+                limit.clone(),
+                None,
+            ),
+            (
+                "resources",
+                json!({ "limits": { "memory": 1 } }),
+                json!({ "limits": { "memory": 2 } }),
+                limit.clone(),
+                Some(limit),
+            ),
             ("tolerations", json!([]), json!([{ "key": "a" }]), json!({}), None),
             ("tolerations", json!([{ "key": "a" }]), json!([{ "key": "b" }]), json!({}), Some(json!({}))),
             ("emptyDir", json!({}), json!({}), json!({}), Some(json!({}))),
-            ("other", json!({ "exec": 1 }), json!({ "exec": 1, "timeout": 5 }), both.clone(), Some(json!({ "f:exec": {} }))),
+            (
+                "other",
+                json!({ "exec": 1 }),
+                json!({ "exec": 1, "timeout": 5 }),
+                both.clone(),
+                Some(json!({ "f:exec": {} })),
+            ),
             ("probe", json!({ "exec": 1 }), json!({ "exec": 1, "timeout": 5 }), both.clone(), Some(both)),
         ] {
             let all = managers(pod(key, &live), &[update(&fields(key, &owned))], &pod(key, &old), &new).await;

@@ -27,7 +27,10 @@ pub(crate) fn cluster(
             let Some((code, object)) = answer(number, head.method, body) else { return std::future::pending().await };
             let object = if code < 300 { object } else { json!({ "kind": "Status", "code": code, "message": "no" }) };
             let pause = if code == 429 { "7" } else { "" };
-            Response::builder().status(code).header("retry-after", pause).body(Body::from(object.to_string().into_bytes()))
+            Response::builder()
+                .status(code)
+                .header("retry-after", pause)
+                .body(Body::from(object.to_string().into_bytes()))
         }
     });
     let server = crate::connect::retry_after::service(server);

@@ -44,7 +44,8 @@ impl Watchdog {
     }
 }
 
-#[cfg(all(test, target_os = "linux"))]
+#[cfg(test)]
+#[cfg(target_os = "linux")]
 #[expect(clippy::disallowed_methods, reason = "these tests look at processes")]
 mod tests {
     use std::io::{Read as _, Write as _};
@@ -85,7 +86,8 @@ mod tests {
     fn a_script_keeps_its_arguments_its_output_and_its_exit_code() {
         for marker in ["", "end"] {
             let watchdog = Watchdog::new();
-            let mut command = start(&watchdog.around("set -e; cat; printf %s \"$0$2\"; (exit 3); echo # no", &["", "a b"], marker));
+            let mut command =
+                start(&watchdog.around("set -e; cat; printf %s \"$0$2\"; (exit 3); echo # no", &["", "a b"], marker));
             let expected = format!("{SCRIPT_NAME}a b{marker}");
             assert_eq!(read_start(&mut command, expected.len()), expected);
             if !marker.is_empty() {
@@ -109,7 +111,9 @@ mod tests {
     fn a_watchdog_beside_a_command_ends_only_that_one() {
         let watchdogs = [Watchdog::new(), Watchdog::new()];
         let mut commands = watchdogs.each_ref().map(|it| start(&it.with_id("exec yes", &[])));
-        commands.iter_mut().for_each(|command| drop(read_start(command, 1)));
+        for command in &mut commands {
+            read_start(command, 1);
+        }
         for (index, watchdog) in watchdogs.iter().enumerate() {
             assert_eq!(processes(watchdog), 1);
             start(&watchdog.beside()).wait().unwrap(); // this closes its input

@@ -18,8 +18,11 @@ pub(super) struct DatabasePart {
 /// `whole` is the plan for all objects, and `held` are those that wait for the second part.
 pub(super) fn decide(request: &Request<'_>, whole: Plan, held: &[ObjectRef]) -> DatabasePart {
     let facts = request.facts;
-    let mut plan =
-        if held.is_empty() { whole } else { request.sides().plan_database(held, &|old, new, scope| request.plan(old, new, scope)) };
+    let mut plan = if held.is_empty() {
+        whole
+    } else {
+        request.sides().plan_database(held, &|old, new, scope| request.plan(old, new, scope))
+    };
     let own = without_application(&plan);
     let puts_back_database = request.only_puts_back(&own);
     let puts_back = puts_back_database || held.is_empty() && request.only_puts_back(&plan);

@@ -241,7 +241,8 @@ mod tests {
 
     #[test]
     fn only_the_container_that_has_exited_can_be_cured() {
-        let base = "metrics: {exporter: {enabled: true}}\nreaders: {replicas: 3}\nbackup: {scheduled: {schedule: '@daily'}}";
+        let base =
+            "metrics: {exporter: {enabled: true}}\nreaders: {replicas: 3}\nbackup: {scheduled: {schedule: '@daily'}}";
         let memory = "resources: {limits: {memory: 8Gi}}";
         let stacks = |value: &str| format!("extraEnv: [{{name: RQCHART_THREAD_STACKS, value: {value}}}]");
         let killed = json!({ "reason": "OOMKilled", "exitCode": 137 });
@@ -263,7 +264,8 @@ mod tests {
             let wanted = render(&merge(&layers).values().to_string(), &Target::default()).unwrap().objects();
             let mut found = Inventory::example(running(base, 0), Vec::new());
             // A service mesh has put its proxy first.
-            let containers = json!([{ "name": "proxy" }, { "name": "rqlite", "command": ["sh", "/etc/rqlite/start.sh"] }]);
+            let containers =
+                json!([{ "name": "proxy" }, { "name": "rqlite", "command": ["sh", "/etc/rqlite/start.sh"] }]);
             let statuses = json!([{ "name": "proxy" }, { "name": "rqlite", "state": { "terminated": exit } }]);
             found.pods.push(manifest(json!({
                 "metadata": { "name": "rqlite-0" },

@@ -21,7 +21,8 @@ pub(super) fn blocked(seen: &Observation, pod: &SeenPod) -> Option<Problem> {
     );
     let kill = seen.commands.kubectl(&format!("exec {name}"));
     let container = &seen.set_of(pod).container;
-    let restart = seen.commands.rqchart("apply", &format!("--reuse-values --set revision=at-{}", seen.time.as_second()));
+    let restart =
+        seen.commands.rqchart("apply", &format!("--reuse-values --set revision=at-{}", seen.time.as_second()));
     let next = format!(
         "unless that download is only slow, stop its client. This stops one that rqchart has left in the pod: \
          {kill} -c {container} -- killall nc\n\

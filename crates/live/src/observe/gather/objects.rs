@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use rqchart::Manifest;
-use rqchart::internal::views::{DATA_VOLUME, ClaimView, ContainerView, ObjectExt as _, millis};
+use rqchart::internal::views::{ClaimView, ContainerView, DATA_VOLUME, ObjectExt as _, millis};
 use rqchart::plan::unready_reason;
 use rqchart_core::plan::{Set, SetRole};
 use serde_json::Value;

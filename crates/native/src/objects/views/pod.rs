@@ -37,7 +37,9 @@ impl<'a> PodView<'a> {
     pub fn rqlite_container(self) -> ContainerView<'a> {
         let ours = self.containers().find(|container| container.runs_start_script());
         ours.or_else(|| self.containers().find(|container| is_rqlite_image(container.image())))
-            .or_else(|| self.containers().find(|container| container.mounts().any(|mount| mount["name"] == DATA_VOLUME)))
+            .or_else(|| {
+                self.containers().find(|container| container.mounts().any(|mount| mount["name"] == DATA_VOLUME))
+            })
             .or_else(|| self.containers().next())
             .unwrap_or(ContainerView(&Value::Null))
     }

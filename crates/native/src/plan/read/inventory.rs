@@ -219,15 +219,19 @@ mod tests {
         copy["metadata"]["name"] = "copy".into();
         copy["metadata"]["labels"].as_object_mut().unwrap().extend(labels.as_object().unwrap().clone());
         live.push(manifest("live", copy).unwrap());
-        live.iter_mut().for_each(|it| it.object["metadata"]["uid"] = "1".into());
+        for object in &mut live {
+            object.object["metadata"]["uid"] = "1".into();
+        }
         let changes = plan(&live, &new, &Sources::default()).objects;
-        changes.iter().filter(|it| it.change == rqchart_core::plan::Fate::Removed).map(|it| it.reference()).collect()
+        let removed = changes.iter().filter(|it| it.change == rqchart_core::plan::Fate::Removed);
+        removed.map(rqchart_core::plan::ObjectChange::reference).collect()
     }
 
     #[test]
     fn an_object_of_the_database_needs_a_name_that_the_chart_renders() {
         let all = include_str!("../../../../../tests/golden/everything_is_set/values.yaml");
-        let some = "{backup: {scheduled: {schedule: '@daily'}}, membership: {prune: true}, networkPolicy: {enabled: true}}";
+        let some =
+            "{backup: {scheduled: {schedule: '@daily'}}, membership: {prune: true}, networkPolicy: {enabled: true}}";
         let flux = json!({ "kustomize.toolkit.fluxcd.io/name": "a", "kustomize.toolkit.fluxcd.io/namespace": "a" });
         for original in [
             ("Service", "rqlite-client"),

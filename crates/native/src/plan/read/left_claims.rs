@@ -48,7 +48,11 @@ pub fn notes(objects: &[Manifest], time: &str) -> Vec<(String, String)> {
             sqlite,
         };
         let text = serde_json::to_string(&note).expect("a note is JSON");
-        notes.extend((0..replicas).map(|ordinal| (crate::objects::views::data_claim_name(&format!("{}-{ordinal}", set.name)), text.clone())));
+        notes.extend(
+            (0..replicas).map(|ordinal| {
+                (crate::objects::views::data_claim_name(&format!("{}-{ordinal}", set.name)), text.clone())
+            }),
+        );
     }
     notes
 }

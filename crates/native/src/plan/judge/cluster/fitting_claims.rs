@@ -47,9 +47,7 @@ fn fits(claim: ClaimView<'_>, template: ClaimView<'_>, field: &ClaimField, defau
     match field {
         ClaimField::StorageClass { .. } => claim.storage_class() == template.storage_class().or(default_class),
         ClaimField::VolumeMode => claim.volume_mode() == template.volume_mode(),
-        ClaimField::AccessModes => {
-            claim.access_modes().collect::<BTreeSet<_>>() == template.access_modes().collect()
-        }
+        ClaimField::AccessModes => claim.access_modes().collect::<BTreeSet<_>>() == template.access_modes().collect(),
         ClaimField::Size => claim.requested_size().is_some() && !is_smaller(template, claim), // a smaller one is enlarged
         _ => false,
     }
