@@ -50,12 +50,23 @@ impl Watchdog {
 mod tests {
     use std::io::{Read as _, Write as _};
     use std::process::{Child, Command, Stdio};
+    use std::sync::LazyLock;
     use std::time::Duration;
+
+    use tempfile::TempDir;
 
     use super::*;
 
+    /// Runs a command with the applets of BusyBox, as a pod does, if that is installed.
     fn start(words: &[String]) -> Child {
-        Command::new(&words[0]).args(&words[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap()
+        static APPLETS: LazyLock<Option<TempDir>> = LazyLock::new(|| {
+            let folder = tempfile::tempdir().unwrap();
+            let installed = Command::new("busybox").args(["--install", "-s"]).arg(folder.path()).status();
+            installed.is_ok_and(|status| status.success()).then_some(folder)
+        });
+        let mut command = Command::new(&words[0]);
+        command.envs(APPLETS.as_ref().map(|folder| ("PATH", folder.path())));
+        command.args(&words[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap()
     }
 
     fn read_start(command: &mut Child, count: usize) -> String {

@@ -5,9 +5,9 @@ id=$2
 watch_input() {
   trap '' TERM
   limit='-t 60'
-  # shellcheck disable=SC2086 # dash has no such option
+  # shellcheck disable=SC2086,SC2229 # dash has no such option
   [ -z "$(read -r $limit _ 2>&1 </dev/null)" ] || limit=
-  # shellcheck disable=SC2086
+  # shellcheck disable=SC2086,SC2229
   while read -r $limit line; do [ -z "$line" ] || return 0; done
   stop
   sleep 1 # a process may have been starting
@@ -15,8 +15,10 @@ watch_input() {
 }
 
 stop() {
-  # shellcheck disable=SC2046 # there may be several
-  kill $(grep -lsF "RQCHART_COMMAND=$id" /proc/[0-9]*/environ | cut -d / -f 3) 2>/dev/null
+  for process in /proc/[0-9]*; do
+    # BusyBox's grep can overlook what follows a zero byte.
+    case $(tr '\0' ' ' <"$process/environ") in *"RQCHART_COMMAND=$id"*) kill "${process#/proc/}" ;; esac
+  done 2>/dev/null
 }
 
 if [ "$1" = watch ]; then
