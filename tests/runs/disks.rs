@@ -1,5 +1,7 @@
 //! A disk is deleted only if other pods are known to have its rows, and to be intact.
 
+use serde_json::json;
+
 use crate::person::{Person, database, in_namespace};
 use crate::server::{CLAIMS, Server};
 
@@ -24,6 +26,11 @@ fn equal_hashes_of_damaged_pods_are_no_reason_to_delete_the_intact_disk() {
     let other = database("orders", 1);
     in_namespace(async |server, person| {
         person.ok("apply").await;
+        for ordinal in 0..3 {
+            let annotations = json!({ "volume.kubernetes.io/storage-provisioner": "example.com/disks" });
+            server
+                .patch(&format!("{CLAIMS}/data-rqdb-{ordinal}"), json!({ "metadata": { "annotations": annotations } }));
+        }
         assert_eq!(propose_rebuild(server, person, [&intact, &intact, &broken], "rqdb-2").await, Ok(()));
         assert_eq!(propose_rebuild(server, person, [&other, &intact, &intact], "rqdb-0").await, Ok(()));
 

@@ -17,7 +17,7 @@ pub use crate::schema::custom::{CUSTOM, CustomSchema};
 pub use crate::topology::access::{helper_mount, is_harmful_without_password, password_key};
 pub use crate::topology::alerts::{CAPACITY_ALERT, CERTIFICATE_ALERT};
 pub use crate::topology::arguments::{flag_value, split_flag};
-pub use crate::topology::limits::is_on_volume;
+pub use crate::topology::limits::{LARGE_STACKS, is_on_volume};
 pub use crate::topology::probes::MIN_SCRIPT_TIMEOUT;
 
 /// The users that pods log in as.
@@ -25,6 +25,3 @@ pub const POD_USERS: [&str; 3] = [PROBE_USER, MEMBER_USER, BACKUP_USER];
 
 /// `lint` warns if the volumes hold this many times the database that backups allow. The page raises their settings then.
 pub const BACKUP_TOLERANCE: u64 = 2;
-
-/// The name and the value of the variable of `extraEnv` with which `start.sh` gives rqlited's threads large stacks.
-pub const LARGE_STACKS: (&str, &str) = ("RQCHART_THREAD_STACKS", "large");

@@ -4,8 +4,8 @@
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
-use crate::internal::LARGE_STACKS;
 use crate::settings::Quantity;
+use crate::topology::limits::LARGE_STACKS;
 
 /// A field that changes, with the whole values that rules need. None of them can be a password.
 #[derive(Debug, Clone, PartialEq, Eq)]

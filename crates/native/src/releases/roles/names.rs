@@ -40,6 +40,8 @@ struct Database<'a> {
     affixes: Affixes<'a>,
     /// The Services that the scripts or a StatefulSet name, whatever their names are.
     services: Vec<String>,
+    /// The ServiceAccount of a StatefulSet's pods.
+    account: Option<&'a str>,
 }
 
 impl<'a> RenderedNames<'a> {
@@ -57,18 +59,22 @@ impl<'a> RenderedNames<'a> {
 
 impl<'a> Database<'a> {
     fn named(home: &'a Manifest, voters: &'a str) -> Self {
-        Self { home, voters, affixes: Affixes::default(), services: Vec::new() }
+        Self { home, voters, affixes: Affixes::default(), services: Vec::new(), account: None }
     }
 
     /// Reads the scripts or a StatefulSet.
     fn read(object: &'a Manifest) -> Option<Self> {
         if let Some(RenderedRelease { env, affixes }) = RenderedRelease::find(object) {
             let services = [env.headless].into_iter().chain(env.client).map(|name| affixes.added_to(name)).collect();
-            return Some(Self { home: object, voters: env.set, affixes, services });
+            return Some(Self { home: object, voters: env.set, affixes, services, account: None });
         }
         scripts_of(object)?;
         let services = object.as_set().service_name().map(str::to_owned).into_iter().collect();
-        Some(Self { services, ..Self::named(object, &object.name) })
+        Some(Self {
+            services,
+            account: object.as_set().template().service_account(),
+            ..Self::named(object, &object.name)
+        })
     }
 
     fn names(&self, object: &Manifest) -> bool {
@@ -76,7 +82,8 @@ impl<'a> Database<'a> {
             return false;
         }
         let is_service = object.kind == "Service";
-        if is_service && self.services.contains(&object.name) {
+        let is_account = object.kind == "ServiceAccount" && self.account == Some(&object.name);
+        if is_account || is_service && self.services.contains(&object.name) {
             return true;
         }
         let Some(suffix) = self.affixes.removed_from(&object.name).and_then(|name| name.strip_prefix(self.voters))
