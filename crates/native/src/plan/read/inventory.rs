@@ -122,7 +122,7 @@ pub fn only_labelled(objects: &[Manifest]) -> impl Fn(&Manifest) -> bool {
 }
 
 /// rqchart also patches objects of others, but sets no labels then.
-fn was_applied_by_rqchart(object: &Manifest) -> bool {
+pub(super) fn was_applied_by_rqchart(object: &Manifest) -> bool {
     let is_apply =
         |entry: &Value| entry["operation"] == "Apply" || entry["fieldsV1"]["f:metadata"]["f:labels"].is_object();
     object.managed_fields().any(|entry| entry["manager"] == "rqchart" && is_apply(entry))

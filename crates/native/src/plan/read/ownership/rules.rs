@@ -1,11 +1,13 @@
 //! The rules for one object. The strongest evidence comes first: a StatefulSet that runs, a mark, a creator, and then labels.
 
+use rqchart_core::plan::GitOps;
+
 use super::database::Database;
 use super::{Neighbour, OWNER, Ownership, REVISION_OF, Standing, is_same};
 use crate::Manifest;
 use crate::objects::used_objects;
 use crate::objects::views::ObjectExt as _;
-use crate::plan::read::inventory::{is_claim_of, ownership};
+use crate::plan::read::inventory::{is_claim_of, ownership, was_applied_by_rqchart};
 use crate::plan::read::left_claims::has_note;
 use crate::plan::read::normalize::split_ordinal;
 use crate::plan::read::owners::{gitops, has_helm_mark};
@@ -109,10 +111,12 @@ impl Ownership {
             let kind = if object.is_from_chart() || object.has_rqlite_label() { "release" } else { "application" };
             return belongs_to(&format!("the {kind} {label}"));
         }
-        // Helm overwrites the second label.
+        // Helm overwrites the second label, and it stays so after a takeover until the object is applied.
+        let is_from_own_helm_release = has_helm_mark(object) && self.own_sets().any(|set| tool(set) == tool(object));
         let has_labels_of = |manifest: &&Manifest| {
+            let may_differ = manifest.has_rqlite_label() || is_from_own_helm_release || was_applied_by_rqchart(object);
             manifest.label(NAME) == object.label(NAME)
-                && (manifest.label(MANAGED_BY) == object.label(MANAGED_BY) || manifest.has_rqlite_label())
+                && (manifest.label(MANAGED_BY) == object.label(MANAGED_BY) || may_differ)
         };
         let is_like_own_set = || ownership(&self.own_sets().cloned().collect::<Vec<_>>())(object);
         let has_mark_of_chart =
@@ -130,7 +134,6 @@ impl Ownership {
     }
 
     fn judge_unlabelled(&self, object: &Manifest, manifests: &[&Manifest]) -> Standing {
-        let tool = |it: &Manifest| (gitops(it), it.annotation("meta.helm.sh/release-name").map(str::to_owned));
         let has_tool = gitops(object).is_some() || has_helm_mark(object);
         // A template or a patch can leave the labels out.
         let needs_no_label = manifests.iter().any(|it| it.release().is_none());
@@ -215,6 +218,11 @@ impl Ownership {
         let release = workload.release().filter(|name| *name != self.release && workload.is_from_chart());
         release.map_or_else(String::new, |name| format!(" of the release {name}"))
     }
+}
+
+/// Returns the controller and the Helm release whose marks an object has.
+fn tool(object: &Manifest) -> (Option<GitOps>, Option<&str>) {
+    (gitops(object), object.annotation("meta.helm.sh/release-name"))
 }
 
 fn belongs_to(owner: &str) -> Standing {
