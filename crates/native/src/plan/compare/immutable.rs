@@ -53,8 +53,8 @@ fn is_refused_for_service(
         return false;
     }
     match path {
-        // Without a value in the new object, Kubernetes keeps the old address.
-        "spec.clusterIP" => to.is_some(),
+        // Without a value in the new object, Kubernetes keeps the old address. So a headless Service would stay one.
+        "spec.clusterIP" => to.is_some() || from.is_some_and(|address| address == "None"),
         "spec.ipFamilies" => to.zip(from).is_some_and(|(to, from)| to[0] != from[0]),
         "spec.loadBalancerClass" => has_type(old, "LoadBalancer") && has_type(new, "LoadBalancer"),
         "spec.healthCheckNodePort" => from.is_some() && to.is_some(),
