@@ -10,6 +10,7 @@ pub use crate::diagnostic::hide::hide_texts;
 pub use crate::plan::model::field::{ChangedField, ClaimField, PodField};
 pub use crate::plan::model::role::ObjectRole;
 pub use crate::plan::order::application::{ApplicationSteps, PlannedHook, PlannedHooks};
+pub use crate::plan::order::handover::Handover;
 pub use crate::plan::shell::planned_sets::PlannedSet;
 pub use crate::plan::shell::script::script_for_sets;
 pub use crate::schedule::{DAY, longest_gap};

@@ -2,6 +2,7 @@
 //!
 //! `cluster` and `release` are the handles, to which the other floors add their methods.
 
+pub(crate) mod activity;
 mod cache;
 mod client;
 pub(crate) mod cluster;

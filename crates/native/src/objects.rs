@@ -194,7 +194,9 @@ impl Manifest {
         text(&self.object, pointer)
     }
 
-    pub(crate) fn is_custom_resource(&self) -> bool {
+    /// Returns whether its kind needs a CustomResourceDefinition.
+    #[doc(hidden)] // for rqchart-live
+    pub fn is_custom_resource(&self) -> bool {
         kinds::is_custom_group(self.api_group())
     }
 

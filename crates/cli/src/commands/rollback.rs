@@ -16,6 +16,9 @@ pub(crate) struct RollbackArgs {
     /// Number from rqchart history [default: the last successful revision before the current one]
     #[arg(value_name = "REVISION")]
     revision: Option<u32>,
+    /// Take only the application back, and leave the whole database as it is
+    #[arg(long)]
+    application: bool,
     #[command(flatten)]
     change: ChangeArgs,
     #[command(flatten)]
@@ -30,7 +33,12 @@ pub(crate) fn run(args: &RollbackArgs) -> Result<Verdict, Failure> {
     };
     let revision = revision.filter(|number| *number > 0); // Helm's number for the previous one
     args.connection.run(async |cluster| {
-        let desired = cluster.earlier_state(&crate::live::release_name(&cluster, release).await?, revision).await?;
+        let release = crate::live::release_name(&cluster, release).await?;
+        let desired = if args.application {
+            Box::pin(cluster.earlier_application(&release, revision)).await?
+        } else {
+            Box::pin(cluster.earlier_state(&release, revision)).await?
+        };
         Box::pin(args.change.make(&cluster, &desired)).await
     })
 }

@@ -55,6 +55,11 @@ pub(super) const ALL: &[Row] = &[
         "Follow the advice of `rqchart status`. If this change is the repair, add `--allow unhealthy`. Some changes need no flag: docs/apply.md#during-an-outage.",
     ),
     (
+        "hooks-need-database",
+        "The change has hooks, but the database has no leader with a quorum, or a client has left a transaction open.",
+        "Follow `rqchart status`. Or add `--no-hooks`: a new version then runs before its migration, and the next `apply` runs the hooks.",
+    ),
+    (
         "shared-upload",
         "The release would upload its backups to the same object as another one that is running, such as the original of a clone. Each would overwrite the other's only backup.",
         "Add `--set backup.suspendAutomatic=true`, or set another path in `backup.automatic`. If the other release is the one that must stop uploading, change that one first, or add `--allow shared-upload`.",

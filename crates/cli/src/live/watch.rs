@@ -6,13 +6,15 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use rqchart_live::Cluster;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
-use super::{IS_ASKING, SHOWN_MEGABYTES};
+use super::{IS_ASKING, SHOWN_MEGABYTES, until_interrupted};
 use crate::failure::Failure;
 use crate::report;
 
 const INTERVAL: Duration = Duration::from_secs(2);
+/// How long the revert after an interruption may take.
+const ENDING: Duration = Duration::from_secs(60);
 
 /// On a terminal, shows the time and the pods while a release is locked. It never returns.
 pub(super) async fn show_pods(cluster: &Cluster, is_wanted: bool) -> std::convert::Infallible {
@@ -47,15 +49,25 @@ fn lines(seconds: u64, states: Vec<(String, Option<String>)>) -> Vec<String> {
     [format!("  {}:{:02} elapsed", seconds / 60, seconds % 60)].into_iter().chain(pods.into_iter().map(line)).collect()
 }
 
-/// Releases the locks of work that was interrupted, deletes its temporary objects, and adds how to go on.
+/// Ends work that was interrupted: reverts an application that `--atomic` has waited for, releases its locks, deletes its temporary objects, and adds how to go on.
 pub(super) async fn after_interruption(cluster: &Cluster, failure: &Failure) -> Failure {
     let mut lines = vec![failure.to_string()];
     for release in cluster.locked_releases() {
+        // A second Ctrl-C ends this, too. The next command goes on from there.
+        let ending = until_interrupted(timeout(ENDING, cluster.end_interrupted_wait(&release))).await;
+        let application = match ending {
+            Ok(Ok(Ok(result))) => result,
+            Ok(Ok(Err(error))) => Some(format!("The application may stay as it is: {error}")),
+            _ => Some("The application may be half reverted: rqchart rollback goes on".to_owned()),
+        };
         let lock = match cluster.unlock(&release).await {
             Ok(()) => "Its lock is released".to_owned(),
             Err(error) => format!("The next run must wait for its lock ({error})"),
         };
-        lines.push(format!("{release} may be half changed. {lock}: run the same command again to go on"));
+        lines.push(match application {
+            Some(application) => format!("{application}\n{lock}"),
+            None => format!("{release} may be half changed. {lock}: run the same command again to go on"),
+        });
     }
     if let Err(error) = cluster.delete_temporary_objects().await {
         lines.push(format!(

@@ -5,6 +5,7 @@ pub(crate) mod application;
 mod apply;
 mod backup;
 mod gitops;
+pub(crate) mod handover;
 mod late_deletions;
 mod preflight;
 

@@ -40,7 +40,11 @@ impl Shell<'_> {
     /// Returns the commands of an action.
     fn commands(self, action: &Action) -> Vec<String> {
         let command = match action {
-            Action::Confirm | Action::Stop | Action::RunHook { .. } | Action::CleanUpHooks { .. } => return Vec::new(),
+            Action::Confirm
+            | Action::Stop
+            | Action::RunHook { .. }
+            | Action::CleanUpHooks { .. }
+            | Action::StartTemporary { .. } => return Vec::new(),
             Action::Apply { except, .. } if !except.is_empty() => return Vec::new(),
             Action::Check { condition } => self.condition(condition, "--timeout=30s"),
             Action::Wait { condition } => self.condition(condition, self.timeout()),

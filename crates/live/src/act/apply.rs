@@ -6,10 +6,12 @@ mod backup_stores;
 mod clients;
 mod conditions;
 mod current_values;
+mod database_state;
 mod facts;
 mod final_wait;
 mod first_backup;
 mod foreign_fields;
+mod interruption;
 mod leftovers;
 mod preflight;
 mod removed_fields;
@@ -23,8 +25,10 @@ mod takeover;
 use k8s_openapi::api::core::v1::Namespace;
 use serde_json::json;
 
+use crate::connect::activity::{Holder, only_waiting};
 use crate::connect::cluster::Cluster;
 use crate::connect::guard::Guard;
+use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{ErrorKind, Result};
 use crate::judge::change::{self, ApplyOptions, Change, Desired, Obstacle};
 use crate::observe::revision::Revision;
@@ -34,6 +38,26 @@ pub use backup_stores::StoreCheck;
 pub use current_values::CurrentValues;
 
 pub(crate) use conditions::service_answers;
+
+/// The start of a plan without the lock.
+pub(super) struct Planning {
+    pub(super) stage: Cluster,
+    /// The run that has the lock, and only waits for the application.
+    waiting_run: Option<Holder>,
+}
+
+impl Planning {
+    pub(super) async fn plan_and_check(self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
+        let mut change = self.stage.plan_change(desired, options).await?;
+        if change.owner.is_none() {
+            Box::pin(self.stage.run_preflight_checks(&mut change)).await?; // a large future
+        }
+        let warning = |holder| format!("another run waits for the application: {holder}. This rollback stops it");
+        change.warnings.extend(self.waiting_run.as_ref().map(warning));
+        change.waiting_run = self.waiting_run;
+        Ok(change)
+    }
+}
 
 impl Cluster {
     /// Plans a change, and runs the preflight checks. Changes nothing.
@@ -46,24 +70,19 @@ impl Cluster {
         self.begin_planning(desired).await?.plan_and_check(desired, options).await
     }
 
-    /// Returns the stage for a plan without the lock. Fails if another run is at work.
-    pub(super) async fn begin_planning(&self, desired: &Desired) -> Result<Self> {
+    /// Reads what a plan without the lock needs. Fails if another run is at work, unless a rollback may stop it.
+    pub(super) async fn begin_planning(&self, desired: &Desired) -> Result<Planning> {
         let lock = self.lock(&desired.release);
         let (stage, is_free) = tokio::join!(Box::pin(self.read_ahead(desired)), lock.is_free());
         stage.revision_secrets(&desired.release).await?; // its errors explain more than those of the Lease
         if is_free? {
-            return Ok(stage);
+            return Ok(Planning { stage, waiting_run: None });
         }
-        lock.check().await?;
-        Ok(Box::pin(self.read_ahead(desired)).await)
-    }
-
-    pub(super) async fn plan_and_check(&self, desired: &Desired, options: &ApplyOptions) -> Result<Change> {
-        let mut change = self.plan_change(desired, options).await?;
-        if change.owner.is_none() {
-            Box::pin(self.run_preflight_checks(&mut change)).await?; // a large future
-        }
-        Ok(change)
+        let waiting_run = match desired.rollback_to {
+            Some(_) => lock.check_for_rollback().await?,
+            None => lock.check().await.map(|()| None)?,
+        };
+        Ok(Planning { stage: Box::pin(self.read_ahead(desired)).await, waiting_run })
     }
 
     /// Runs the steps of a change, and returns the revision that the release has then. All its pods are Ready members, unless
@@ -89,7 +108,11 @@ impl Cluster {
                 _ => {}
             }
         }
-        self.lock(&change.desired.release).hold(self.apply_locked(change, options)).await
+        let lock = self.lock(&change.desired.release);
+        if let Some(holder) = &change.waiting_run {
+            lock.ask_to_stop(holder).await?;
+        }
+        lock.hold(self.apply_locked(change, options)).await
     }
 
     async fn apply_locked(&self, change: &Change, options: &ApplyOptions) -> Result<Revision> {
@@ -108,7 +131,9 @@ impl Cluster {
         }
         if options.take_over {
             let guard = Guard::with(&self.api, found.ownership.clone());
-            for object in &found.objects {
+            // The marks of the database show which other objects have the same owner, so they go last.
+            let (sets, others): (Vec<_>, Vec<_>) = found.objects.iter().partition(|it| runs_rqlite(it));
+            for object in others.into_iter().chain(sets) {
                 if let Some(objects) = self.api.like(object).await? {
                     self.options.retry(|| takeover::take(&guard, &objects, &object.name)).await?;
                 }
@@ -122,8 +147,14 @@ impl Cluster {
         if let Some(last) = change.same_revision() {
             let mut awaited = desired.objects.clone();
             awaited.retain(|object| change.application.awaited.iter().any(|it| object.is_named_by(it)));
-            self.wait_for_workloads(&awaited, &desired.objects).await?;
-            return Ok(last.clone());
+            if !awaited.is_empty() {
+                only_waiting(self.wait_for_workloads(&awaited, &desired.objects)).await?;
+            }
+            let mut revision = last.clone();
+            if change.kind.leaves_database() {
+                revision.stranded_pods.extend(Box::pin(self.database_trouble(&desired.objects)).await);
+            }
+            return Ok(revision);
         }
         Run::new(self, &desired.release, options, change.revision(), history.clone()).start().await
     }

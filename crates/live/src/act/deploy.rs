@@ -92,19 +92,18 @@ impl Cluster {
     ) -> Result<ControlFlow<Reason, Deployed>> {
         let mut options = options.clone();
         Obstacle::check_ids(&options.allow)?;
-        let mut stage = self.begin_planning(desired).await?;
-        if let Some(unfinished) = stage.find_unfinished(desired).await? {
+        let mut planning = self.begin_planning(desired).await?;
+        if let Some(unfinished) = planning.stage.find_unfinished(desired).await? {
             if let ControlFlow::Break(reason) = ask(Proposal::Finish(unfinished.clone())).await {
                 return Ok(ControlFlow::Break(reason));
             }
             if let Some(revision) = Box::pin(self.finish_first(&unfinished, desired, &mut options)).await? {
                 return Ok(ControlFlow::Continue(Deployed { revision, change: None }));
             }
-            stage = self.begin_planning(desired).await?;
+            planning = self.begin_planning(desired).await?;
         }
 
-        let mut change = Box::pin(stage.plan_and_check(desired, &options)).await?;
-        drop(stage);
+        let mut change = Box::pin(planning.plan_and_check(desired, &options)).await?;
         change.warnings.extend(options.first_copy.iter().flat_map(|backup| backup.warnings.clone()));
         let change = Arc::new(change);
         if let ControlFlow::Break(reason) = ask(Proposal::Apply(Arc::clone(&change))).await {

@@ -25,7 +25,7 @@ pub(crate) struct Connection {
     /// The shortest time in which the server has answered.
     round_trip: Mutex<Option<Duration>>,
     /// The holder of each Lease that was taken through this connection, by release.
-    locks: Mutex<BTreeMap<String, String>>,
+    locks: Mutex<BTreeMap<String, std::sync::Arc<super::activity::Activity>>>,
     /// The objects that operations have created for a moment, and haven't deleted yet.
     temporary: Mutex<Vec<Manifest>>,
     cache: Mutex<Cache>,
@@ -123,7 +123,9 @@ impl Connection {
         Ok(self.session().client.clone())
     }
 
-    pub(crate) fn locks(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, String>> {
+    pub(crate) fn locks(
+        &self,
+    ) -> std::sync::MutexGuard<'_, BTreeMap<String, std::sync::Arc<super::activity::Activity>>> {
         self.locks.lock().expect("no holder panics")
     }
 

@@ -2,10 +2,13 @@
 //!
 //! No clocks of two machines are compared. A Lease counts as abandoned if it is seen unchanged for its duration, and its holder
 //! pauses before that if it can't renew it. It goes on if nobody has taken the Lease meanwhile.
+//!
+//! A rollback can ask the holder to stop, with an annotation. The holder answers at its next renewal: it releases the Lease if it
+//! only waits for the application, and removes the annotation otherwise.
 
 #![expect(clippy::disallowed_methods, reason = "a lock ends with time")]
 
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::task::Poll;
 use std::time::{Duration, SystemTime};
 
@@ -18,6 +21,7 @@ use rqchart::internal::views::ObjectExt as _;
 use serde_json::json;
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::connect::activity::{self, Activity, Holder};
 use crate::connect::kubernetes::{Api, Objects};
 use crate::error::{Error, ErrorKind, Result};
 use crate::options::Options;
@@ -28,6 +32,8 @@ const DEADLINE: Duration = Duration::from_secs(17);
 /// How long it waits after that. What it has seen before would be too old later.
 const PAUSE: Duration = Duration::from_mins(2);
 const RENEWAL: Duration = Duration::from_secs(2);
+/// The annotation that asks the holder to stop. It says who asks.
+const STOP: &str = "rqchart/stop";
 
 /// The lock of one release.
 #[derive(Clone, Copy)]
@@ -41,11 +47,18 @@ pub(crate) struct Lock<'a> {
 struct HeldLease {
     leases: Objects,
     name: String,
-    holder: String,
+    activity: Arc<Activity>,
     /// When the last successful renewal was sent. This clock also runs while the machine sleeps.
     renewed: Mutex<SystemTime>,
     /// The `resourceVersion` after that renewal.
     version: Mutex<Option<String>>,
+}
+
+/// Why work under the lock was dropped.
+enum End {
+    Lost,
+    /// The text says who has asked for it.
+    Stopped(String),
 }
 
 fn lease_name(release: &str) -> String {
@@ -62,10 +75,9 @@ impl<'a> Lock<'a> {
         self.hold_during(Box::pin(work)) // such work is a large future
     }
 
-    async fn hold_during<T>(self, mut work: impl Future<Output = Result<T>> + Unpin) -> Result<T> {
+    async fn hold_during<T>(self, work: impl Future<Output = Result<T>> + Unpin) -> Result<T> {
         let release = self.release;
-        let holder = format!("process {} since {:.3}", std::process::id(), Timestamp::now());
-        let lock = self.lease(holder);
+        let lock = self.lease(Activity::begin());
         // Renewals need the permission to read the Lease, so a lack of it must show now.
         let (is_taken, readable) = tokio::join!(lock.take(None), self.is_free());
         if let Err(error) = readable {
@@ -75,29 +87,42 @@ impl<'a> Lock<'a> {
         if !is_taken? {
             let abandoned = self.watch(DURATION).await?;
             if !lock.take(abandoned.as_ref()).await? {
-                return Err(busy(release));
+                return Err(busy(release, self.read().await?.as_ref()));
             }
         }
-        self.api.connection.locks().insert(release.to_owned(), lock.holder.clone());
-        // A renewal wakes this task, so paused work needs no waker.
-        let work = std::future::poll_fn(
-            |context| if lock.age() < DEADLINE { work.poll_unpin(context) } else { Poll::Pending },
-        );
-        let result = tokio::select! {
-            biased;
-            () = lock.keep() => None,
-            result = work => Some(result),
-        };
-        if result.is_some() {
+        self.api.connection.locks().insert(release.to_owned(), Arc::clone(&lock.activity));
+        let result = lock.keep_during(work).await;
+        if !matches!(result, Err(End::Lost)) {
             _ = timeout(RENEWAL, lock.release()).await; // otherwise it ends by itself
         }
         self.api.connection.locks().remove(release);
-        result.unwrap_or_else(|| Err(lost()))
+        result.unwrap_or_else(|end| Err(end.error()))
     }
 
-    fn lease(self, holder: String) -> HeldLease {
-        let renewed = Mutex::new(SystemTime::now());
-        HeldLease { leases: self.leases(), name: lease_name(self.release), holder, renewed, version: Mutex::default() }
+    /// Does more work under the Lease of work that was dropped while it only waited for the application. Returns `None` if there is
+    /// no such Lease. It stays with this run.
+    pub(crate) async fn hold_after_wait<T>(self, work: impl Future<Output = Result<T>>) -> Result<Option<T>> {
+        let activity = self.api.connection.locks().get(self.release).cloned();
+        let Some(activity) = activity.filter(|it| std::mem::take(&mut it.holder().only_waits)) else { return Ok(None) };
+        let lock = self.lease(activity);
+        // A renewal that was under way can still change the Lease.
+        let end = match lock.renew().await {
+            Ok(end) => end,
+            Err(_) => lock.renew().await?,
+        };
+        if let Some(end) = end {
+            return Err(end.error());
+        }
+        lock.keep_during(Box::pin(work)).await.unwrap_or_else(|end| Err(end.error())).map(Some)
+    }
+
+    fn lease(self, activity: Arc<Activity>) -> HeldLease {
+        let (name, renewed) = (lease_name(self.release), Mutex::new(SystemTime::now()));
+        HeldLease { leases: self.leases(), name, activity, renewed, version: Mutex::default() }
+    }
+
+    async fn read(self) -> Result<Option<Manifest>> {
+        self.leases().get(&lease_name(self.release)).await
     }
 
     fn leases(self) -> Objects {
@@ -106,8 +131,8 @@ impl<'a> Lock<'a> {
 
     /// Deletes the Lease of work that was dropped, unless another run has taken it.
     pub(crate) async fn release_dropped(self) -> Result<()> {
-        let Some(holder) = self.api.connection.locks().remove(self.release) else { return Ok(()) };
-        let lease = self.lease(holder);
+        let Some(activity) = self.api.connection.locks().remove(self.release) else { return Ok(()) };
+        let lease = self.lease(activity);
         // A renewal that was under way can still change the Lease.
         let release = async { if lease.release().await.is_ok() { Ok(()) } else { lease.release().await } };
         timeout(2 * RENEWAL, release).await.unwrap_or_else(|_| Err(Error::failed("the API server doesn't answer")))
@@ -120,7 +145,7 @@ impl<'a> Lock<'a> {
 
     /// Whether there is no Lease, not even an abandoned one.
     pub(crate) async fn is_free(self) -> Result<bool> {
-        Ok(self.leases().get(&lease_name(self.release)).await?.is_none())
+        Ok(self.read().await?.is_none())
     }
 
     /// Fails if a run is seen at work. A state that it has half changed would mislead a plan.
@@ -128,19 +153,48 @@ impl<'a> Lock<'a> {
         self.watch(2 * RENEWAL).await.map(drop)
     }
 
+    /// Like [`check`](Self::check), but returns a run that only waits for the application. Its state is whole.
+    pub(crate) async fn check_for_rollback(self) -> Result<Option<Holder>> {
+        if let Some(holder) = self.waiting_holder().await? {
+            return Ok(Some(holder));
+        }
+        let Err(error) = self.check().await else { return Ok(None) };
+        // It may be about to wait.
+        sleep(RENEWAL).await;
+        self.waiting_holder().await?.map(Some).ok_or(error)
+    }
+
+    async fn waiting_holder(self) -> Result<Option<Holder>> {
+        Ok(self.read().await?.as_ref().map(Holder::read).filter(|holder| holder.only_waits))
+    }
+
+    /// Asks a run to stop, if it has the Lease and is still in the same wait.
+    pub(crate) async fn ask_to_stop(self, holder: &Holder) -> Result<()> {
+        if self.read().await?.is_none_or(|lease| Holder::read(&lease) != *holder) {
+            return Ok(());
+        }
+        self.options.step(&format!("Asking {} to stop", holder.identity));
+        let request = json!({ "metadata": { "annotations": { STOP: activity::this_process() } } });
+        match self.leases().patch(&lease_name(self.release), &request).await {
+            Err(_) if self.is_free().await? => Ok(()),
+            result => result.map(drop),
+        }
+    }
+
     /// Returns the Lease if it stays unchanged for so long, and fails if it is renewed.
     async fn watch(self, limit: Duration) -> Result<Option<Manifest>> {
-        let name = lease_name(self.release);
-        let Some(first) = self.leases().get(&name).await? else { return Ok(None) };
+        let Some(first) = self.read().await? else { return Ok(None) };
         let start = Instant::now();
         if limit == DURATION {
             self.options.step(&format!("Waiting {} s for the lock of an earlier run to end", limit.as_secs()));
         }
         while start.elapsed() < limit {
             sleep(RENEWAL / 4).await;
-            match self.leases().get(&name).await? {
+            match self.read().await? {
                 None => return Ok(None),
-                Some(lease) if lease.resource_version() != first.resource_version() => return Err(busy(self.release)),
+                Some(lease) if lease.resource_version() != first.resource_version() => {
+                    return Err(busy(self.release, Some(&lease)));
+                }
                 Some(_) => {}
             }
         }
@@ -163,13 +217,17 @@ impl HeldLease {
     async fn write(&self, read: Option<&Manifest>) -> Result<()> {
         let sent = SystemTime::now();
         let now = format!("{:.6}", Timestamp::now());
+        let holder = self.activity.holder().clone();
         let spec =
-            json!({ "holderIdentity": self.holder, "leaseDurationSeconds": DURATION.as_secs(), "renewTime": now });
+            json!({ "holderIdentity": holder.identity, "leaseDurationSeconds": DURATION.as_secs(), "renewTime": now });
+        let holder = json!(holder).to_string();
         let written = if let Some(read) = read {
-            let patch = json!({ "metadata": { "resourceVersion": read.resource_version() }, "spec": spec });
-            self.leases.patch(&self.name, &patch).await?
+            let annotations = json!({ activity::ANNOTATION: holder, STOP: null });
+            let metadata = json!({ "resourceVersion": read.resource_version(), "annotations": annotations });
+            self.leases.patch(&self.name, &json!({ "metadata": metadata, "spec": spec })).await?
         } else {
-            self.leases.create(&json!({ "metadata": { "name": self.name }, "spec": spec })).await?
+            let metadata = json!({ "name": self.name, "annotations": { activity::ANNOTATION: holder } });
+            self.leases.create(&json!({ "metadata": metadata, "spec": spec })).await?
         };
         *self.version.lock().expect("no holder panics") = written.resource_version().map(str::to_owned);
         *self.renewed.lock().expect("no holder panics") = sent;
@@ -180,26 +238,48 @@ impl HeldLease {
         self.renewed.lock().expect("no holder panics").elapsed().unwrap_or_default()
     }
 
-    /// Renews the Lease, and returns when it is lost.
-    async fn keep(&self) {
-        let renew = || async {
-            let Some(lease) = self.own().await?.filter(|_| self.age() < DEADLINE + PAUSE) else { return Ok(false) };
-            self.write(Some(&lease)).await.map(|()| true)
-        };
+    async fn keep_during<T>(&self, mut work: impl Future<Output = T> + Unpin) -> Result<T, End> {
+        // A renewal wakes this task, so paused work needs no waker.
+        let work = std::future::poll_fn(
+            |context| if self.age() < DEADLINE { work.poll_unpin(context) } else { Poll::Pending },
+        );
+        tokio::select! {
+            biased;
+            end = self.keep() => Err(end),
+            result = self.activity.around(work) => Ok(result),
+        }
+    }
+
+    /// Renews the Lease until the work must end.
+    async fn keep(&self) -> End {
         let mut pause = RENEWAL;
         while self.age() < DEADLINE + PAUSE {
-            sleep(pause).await;
+            _ = timeout(pause, self.activity.changed.notified()).await;
             // One request that hangs leaves time for others, and a slow server gets longer with each try.
-            pause = match timeout(self.age().clamp(RENEWAL, DEADLINE), renew()).await {
-                Ok(Ok(false)) => return,
-                Ok(Ok(true)) => RENEWAL,
+            pause = match timeout(self.age().clamp(RENEWAL, DEADLINE), self.renew()).await {
+                Ok(Ok(Some(end))) => return end,
+                Ok(Ok(None)) => RENEWAL,
                 _ => RENEWAL / 8,
             };
+        }
+        End::Lost
+    }
+
+    /// Renews the Lease, or returns why the work must end.
+    async fn renew(&self) -> Result<Option<End>> {
+        let Some(lease) = self.own().await?.filter(|_| self.age() < DEADLINE + PAUSE) else {
+            return Ok(Some(End::Lost));
+        };
+        let only_waits = self.activity.holder().only_waits;
+        match lease.annotation(STOP).filter(|_| only_waits) {
+            Some(asker) => Ok(Some(End::Stopped(asker.to_owned()))),
+            None => self.write(Some(&lease)).await.map(|()| None),
         }
     }
 
     async fn own(&self) -> Result<Option<Manifest>> {
-        Ok(self.leases.get(&self.name).await?.filter(|lease| lease.text("/spec/holderIdentity") == Some(&self.holder)))
+        let identity = self.activity.holder().identity.clone();
+        Ok(self.leases.get(&self.name).await?.filter(|lease| lease.text("/spec/holderIdentity") == Some(&identity)))
     }
 
     async fn release(&self) -> Result<()> {
@@ -218,10 +298,20 @@ impl HeldLease {
     }
 }
 
-fn busy(release: &str) -> Error {
-    Error::conflict(format!("another run is changing {release}. Try again when it has ended"))
+impl End {
+    fn error(self) -> Error {
+        Error::conflict(match self {
+            Self::Lost => {
+                "this run has lost its lock. Keep any backup that it has saved, and run the command again".to_owned()
+            }
+            Self::Stopped(asker) => format!(
+                "a rollback by {asker} has stopped this run while it waited for the application. This run has reverted nothing"
+            ),
+        })
+    }
 }
 
-fn lost() -> Error {
-    Error::conflict("this run has lost its lock. Keep any backup that it has saved, and run the command again")
+fn busy(release: &str, lease: Option<&Manifest>) -> Error {
+    let holder = lease.map(|lease| format!(": {}", Holder::read(lease))).unwrap_or_default();
+    Error::conflict(format!("another run is changing {release}{holder}. Try again when it has ended"))
 }

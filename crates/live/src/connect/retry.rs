@@ -14,6 +14,7 @@ const REPORTS: Duration = Duration::from_secs(10);
 
 impl Options {
     pub(crate) fn step(&self, text: &str) {
+        super::activity::note_step(text);
         self.report(Progress::Step(text));
     }
 

@@ -1,6 +1,7 @@
 //! Decides what one run of `apply` does. Only this module changes a plan, and [`decide`] is its table of contents.
 
 pub(crate) mod application;
+mod application_only;
 pub(crate) mod backups;
 mod database;
 mod decision;
@@ -10,7 +11,9 @@ mod dropped_chart;
 mod during_outage;
 pub(crate) mod during_repair;
 pub(crate) mod facts;
+mod going_back;
 pub(crate) mod ids;
+mod kept_sizes;
 pub(crate) mod more_memory;
 mod obstacle;
 mod options;
@@ -32,11 +35,14 @@ use crate::connect::kubernetes::of_kind;
 use crate::error::{Error, Result};
 use crate::observe::revision::{FirstBackup, Revision, RevisionStatus};
 use application::ApplicationPart;
+use application_only::Reach;
 use database::DatabasePart;
 use facts::Facts;
 
 pub use decision::Change;
 pub use desired::Desired;
+pub(crate) use going_back::{revision_after_revert, values_with_application_of};
+pub(crate) use kept_sizes::keep_sizes;
 pub use obstacle::Obstacle;
 pub use options::ApplyOptions;
 pub use resume::Unfinished;
@@ -62,8 +68,9 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
         return Ok(Change::new(plan, desired, options, facts));
     }
     let request = Request::new(desired, options, &facts, !leftovers.is_empty());
-    let whole = request.plan(&request.old, &facts.planned, Scope::Release);
+    let (request, whole) = application_only::narrow(request)?;
     let mut warnings = warnings::about_managers(&whole);
+    warnings.extend(desired.kept_sizes.iter().map(ToString::to_string));
 
     let application = ApplicationPart::find(&request, &whole);
     let DatabasePart { mut plan, kind, first_backup, is_repair } = database::decide(&request, whole, &application.held);
@@ -73,8 +80,11 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     let unloaded = backups::check_unloaded(&facts);
     warnings.extend(unloaded.clone().ok().flatten());
 
+    let paused = application::others::check(&request, &plan, &mut warnings);
+
     let mut change = Change { leftovers, kind, application, ..Change::new(plan, desired, options, facts) };
     change.warnings.extend(warnings);
+    change.refuse(paused);
     add_refusals(&mut change, unloaded.err(), first_backup);
     Ok(change)
 }
@@ -88,6 +98,7 @@ struct Request<'a> {
     old: Vec<Manifest>,
     /// See [`reinstall`].
     starts_over: bool,
+    reach: Reach,
 }
 
 impl<'a> Request<'a> {
@@ -96,7 +107,7 @@ impl<'a> Request<'a> {
         let claims = if starts_over { &[] } else { facts.found.claims.as_slice() };
         let old =
             [&application::without_health(&facts.found), claims, facts.storage.as_deref().unwrap_or_default()].concat();
-        Self { desired, options, facts, old, starts_over }
+        Self { desired, options, facts, old, starts_over, reach: Reach::Release }
     }
 
     fn sides(&self) -> ApplicationChange<'_> {

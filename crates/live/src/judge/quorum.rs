@@ -18,6 +18,17 @@ pub(crate) fn check_pods(seen: &Observation, is_needed: impl Fn(&SeenPod) -> boo
     first.map_or(Ok(()), |it| Err(Error::failed(it)))
 }
 
+/// Checks that there is one leader, and that a quorum follows it.
+pub(crate) fn check_quorum(seen: &Observation) -> Result<()> {
+    check_leader(seen)?;
+    let voters: Vec<_> = seen.leader().into_iter().flat_map(|(_, leader)| leader.voters()).collect();
+    let up = voters.iter().filter(|voter| seen.is_in_contact(&voter.id)).count();
+    if up * 2 > voters.len() {
+        return Ok(());
+    }
+    Err(Error::failed(format!("only {up} of {} voters work, which is no quorum", voters.len())))
+}
+
 /// Checks that a quorum is left without some pods. If they come back, a cluster that can spare no voter may pause instead.
 pub(crate) fn check_stop(seen: &Observation, pods: &[String], come_back: bool) -> Result<()> {
     let (voters, up) = voters(seen, &[])?;

@@ -1,9 +1,11 @@
 //! Decides how far a workload of the application has come, and why it gets no further.
 
+mod custom_resources;
+
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::views::{ContainerStatus, ObjectExt as _, PodView};
-use rqchart::plan::unready_reason;
+use rqchart::plan::{LAST_APPLIED, unready_reason};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -61,6 +63,11 @@ pub(crate) fn can_be_awaited(object: &Manifest) -> bool {
     object.kind == "Pod" || object.pod_template().is_some() && object.kind != "CronJob"
 }
 
+/// The same with custom resources, whose conditions may say it.
+pub(crate) fn has_readiness(object: &Manifest) -> bool {
+    can_be_awaited(object) || object.is_custom_resource()
+}
+
 impl SeenWorkload {
     pub(crate) fn status(&self) -> WorkloadStatus {
         let (Manifest { kind, name, .. }, (ready, wanted)) = (&self.object, self.counts());
@@ -71,6 +78,9 @@ impl SeenWorkload {
     /// With `must_end`, a pod is done when it has succeeded, and not when it is Ready.
     pub(crate) fn state(&self, must_end: bool) -> State {
         let object = &self.object;
+        if object.is_custom_resource() {
+            return custom_resources::state(object);
+        }
         let is_done = match &*object.kind {
             "Job" => object.has_condition("Complete") || object.spec()["suspend"] == true && !must_end,
             "Pod" => object.phase() == Some("Succeeded") || !must_end && object.has_condition("Ready"),
@@ -78,6 +88,11 @@ impl SeenWorkload {
         };
         if is_done {
             return State::Done;
+        }
+        if self.is_paused_by_others() && self.is_observed() {
+            return State::Troubled(
+                "somebody has paused its rollout, and kubectl rollout resume lets it go on".to_owned(),
+            );
         }
         let pod = self.worst_pod();
         let cause = pod.map(|pod| format!("{}: {}", pod.name, unready_reason(pod, "").as_deref().unwrap_or("it runs")));
@@ -142,7 +157,13 @@ impl SeenWorkload {
     }
 
     fn keeps_old_pods(&self) -> bool {
-        self.object.spec()["updateStrategy"]["type"] == "OnDelete" || self.object.spec()["paused"] == true
+        self.object.spec()["updateStrategy"]["type"] == "OnDelete"
+            || self.object.spec()["paused"] == true && !self.is_paused_by_others()
+    }
+
+    fn is_paused_by_others(&self) -> bool {
+        let applied = self.object.annotation(LAST_APPLIED).and_then(|text| text.parse::<Value>().ok());
+        self.object.spec()["paused"] == true && applied.is_some_and(|applied| applied["spec"]["paused"] != true)
     }
 
     /// Whether a pod has the images of the template, and pulls them in the same way.

@@ -93,7 +93,7 @@ fn started_at(pod: &Manifest, container: &str) -> Option<Timestamp> {
 }
 
 /// rqlited doesn't say when a transaction has begun, so this looks for a while whether it ends.
-async fn has_lasting_transaction(current: &LiveObservation) -> bool {
+pub(crate) async fn has_lasting_transaction(current: &LiveObservation) -> bool {
     let Some((leader, _)) = current.leader().ok().filter(|(_, state)| state.open_transaction) else { return false };
     for _ in 0..LOOKS {
         sleep(BETWEEN_LOOKS).await;

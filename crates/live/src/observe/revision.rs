@@ -53,7 +53,7 @@ pub struct Revision {
     /// Why it has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
-    /// A sentence for each pod that couldn't run at its end: see [`accept_stranded_pods`](crate::ApplyOptions::accept_stranded_pods).
+    /// A sentence for each problem of the database at its end: see [`accept_stranded_pods`](crate::ApplyOptions::accept_stranded_pods).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stranded_pods: Vec<String>,
     /// The values that the user has given, with any passwords among them.
@@ -193,7 +193,8 @@ pub(crate) fn last_success(history: &[Revision]) -> Option<&Revision> {
 
 /// Returns the newest revision whose database has worked. Its application may have failed.
 pub(crate) fn last_working_database(history: &[Revision]) -> Option<&Revision> {
-    history.iter().rfind(|revision| revision.has_finished_database())
+    let has_found_it_broken = |it: &Revision| it.application.leaves_database && !it.stranded_pods.is_empty();
+    history.iter().rfind(|revision| revision.has_finished_database() && !has_found_it_broken(revision))
 }
 
 /// Returns the newest hook that may run or may still start, with the number of its revision.
@@ -209,7 +210,8 @@ pub(crate) fn rollback_target(history: &[Revision]) -> Option<u32> {
 
 /// Returns the objects that the last success and the runs after it have applied. Some of them have no label.
 pub(crate) fn applied_by(history: &[Revision]) -> Vec<Manifest> {
-    applied_revisions(history).flat_map(Revision::objects).collect()
+    let temporary = |revision: &Revision| revision.journal.as_ref().map(Journal::temporary).unwrap_or_default();
+    applied_revisions(history).flat_map(|revision| [revision.objects(), temporary(revision)]).flatten().collect()
 }
 
 /// Returns the last success, and the later revisions that weren't reverted.
@@ -325,7 +327,8 @@ impl Cluster {
 
 /// Returns the revisions to delete. Those that the next command may need stay, however many runs have failed since.
 fn surplus(history: &[Revision]) -> Vec<u32> {
-    let needed = [last_success(history), applied_application(history)].map(|found| found.map(|it| it.number));
+    let needed = [last_success(history), applied_application(history), last_working_database(history)];
+    let needed = needed.map(|found| found.map(|it| it.number));
     let is_needed = |number| needed.contains(&Some(number)) || rollback_target(history) == Some(number);
     let numbers = history.iter().map(|revision| revision.number).filter(|number| !is_needed(*number));
     numbers.take(history.len().saturating_sub(KEPT)).collect()

@@ -53,6 +53,9 @@ impl SeenWorkload {
     }
 
     pub(crate) async fn with_pods(api: &Api, object: Manifest) -> Result<Self> {
+        if object.is_custom_resource() {
+            return Ok(Self { pods: Vec::new(), object, event: None, time: Timestamp::now() });
+        }
         if object.kind == "Pod" {
             return Ok(Self { pods: vec![object.clone()], object, event: None, time: Timestamp::now() });
         }

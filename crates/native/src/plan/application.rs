@@ -2,7 +2,9 @@
 //!
 //! A change is planned as two: one without the objects that wait, and one with only those.
 
+mod handover;
 pub(crate) mod passwords;
+mod restrictions;
 mod waiting;
 
 use rqchart_core::internal::{ApplicationSteps, PlannedHook, PlannedHooks};

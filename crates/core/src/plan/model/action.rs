@@ -164,6 +164,14 @@ pub enum Action {
         /// The event.
         event: String,
     },
+    /// Creates a copy of a Deployment with its new manifest. Succeeds when the copy is ready, and deletes it otherwise.
+    #[non_exhaustive]
+    StartTemporary {
+        /// The Deployment that is replaced.
+        deployment: ObjectRef,
+        /// The copy.
+        temporary: ObjectRef,
+    },
 }
 
 /// Something that holds in the cluster, or of a backup.

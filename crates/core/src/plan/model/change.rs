@@ -171,7 +171,9 @@ impl ObjectChange {
         self.role.is_some_and(ObjectRole::is_application)
     }
 
-    pub(crate) fn object(&self) -> ObjectRef {
+    /// Returns the object that it is about.
+    #[doc(hidden)] // for rqchart-live
+    pub fn object(&self) -> ObjectRef {
         ObjectRef::new(&self.kind, self.namespace.as_deref(), &self.name)
     }
 

@@ -213,7 +213,7 @@ fn needs_no_database(action: &Action) -> bool {
     matches!(action, Action::Confirm | Action::Stop | Action::Check { condition: Condition::Accepted { .. }, .. })
 }
 
-fn step(text: String, action: Action) -> Step {
+pub(super) fn step(text: String, action: Action) -> Step {
     let mut step = Step::new(text, vec![action]);
     step.use_context(KubeContext::CURRENT);
     step

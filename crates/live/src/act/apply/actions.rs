@@ -7,6 +7,7 @@ mod members;
 mod patch;
 mod replace;
 mod scale;
+mod temporary;
 
 use k8s_openapi::Resource;
 use k8s_openapi::api::apps::v1::StatefulSet;
@@ -45,6 +46,7 @@ impl Run<'_> {
             }
             Action::RunHook { event, hook, .. } => self.run_hook(event, hook).await,
             Action::CleanUpHooks { event, .. } => self.clean_up_hooks(event).await,
+            Action::StartTemporary { deployment, temporary, .. } => self.start_temporary(deployment, temporary).await,
             Action::Scale { set, replicas, .. } => self.scale(&set.name, *replicas).await,
             Action::ForgetReplicas { set, .. } => self.hand_over_replicas(set).await,
             Action::SetImage { set, container, image, .. } => self.set_image(&set.name, container, image).await,

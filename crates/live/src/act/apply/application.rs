@@ -7,6 +7,7 @@ use rqchart_core::plan::{Action, ObjectRef};
 
 use super::run::Run;
 use crate::act::hooks::Patience;
+use crate::connect::activity::only_waiting;
 use crate::error::{Error, Result};
 use crate::judge::change::application::failure::Attempt;
 use crate::judge::change::application::waiting_warning;
@@ -19,6 +20,9 @@ impl Run<'_> {
     pub(super) async fn finish_application(mut self) -> Result<Revision> {
         if let Err(error) = Box::pin(self.run_application()).await {
             return Err(Box::pin(self.fail_application(error)).await);
+        }
+        if self.journal.kind.leaves_database() {
+            self.revision.stranded_pods.extend(Box::pin(self.cluster.database_trouble(&self.objects())).await);
         }
         self.end(RevisionStatus::Succeeded).await.map(|()| self.revision)
     }
@@ -70,20 +74,32 @@ impl Run<'_> {
         if self.options.keep_clients_away {
             return Ok(Some("clients are kept away"));
         }
+        let (record, kind) = (&self.revision.application, self.journal.kind);
         let mut problems = self.revision.stranded_pods.clone();
-        if problems.is_empty()
-            && !self.journal.kind.needs_healthy_cluster()
+        if kind.is_repair()
             && let Some(set) = self.running_sets().first()
+            && let Some(repair) = next_repair(&self.cluster.options.retry(|| self.observe(&set.name)).await?.seen)
         {
-            problems.extend(next_repair(&self.cluster.options.retry(|| self.observe(&set.name)).await?.seen));
+            if record.is_upgrade() {
+                let error = Error::failed(format!("the application needs the database's data, but {repair}"));
+                return Err(
+                    error.and(&format!("This says what to do next: {}", self.cluster.commands(self.release).status()))
+                );
+            }
+            problems.push(repair);
         }
-        if !problems.is_empty() && self.revision.application.is_upgrade() {
-            let error = Error::failed(format!("the application needs a healthy database: {}", problems.join("\n")));
-            return Err(
-                error.and(&format!("This says what to do next: {}", self.cluster.commands(self.release).status()))
-            );
+        if !problems.is_empty() && !record.is_upgrade() {
+            return Ok(Some("the database isn't healthy"));
         }
-        Ok((!problems.is_empty()).then_some("the database isn't healthy"))
+        // The preflight checks of a new run have asked, unless the database needed a repair.
+        let starts_hook = record.has_due_jobs() && record.open_hook().is_none() && !self.options.no_hooks;
+        if starts_hook
+            && (self.is_resumed || kind.is_repair())
+            && let Some(reason) = Box::pin(self.cluster.obstacle_for_hooks(&self.objects())).await?
+        {
+            return Err(Error::failed(self.cluster.explain_hooks(self.release, self.journal.rollback_to, &reason)));
+        }
+        Ok(None)
     }
 
     pub(super) async fn run_hook(&mut self, event: &str, hook: &ObjectRef) -> Result<()> {
@@ -153,8 +169,8 @@ impl Run<'_> {
         let is_among = |object: &Manifest, all: &[ObjectRef]| all.iter().any(|it| object.is_named_by(it));
         let awaited = objects.iter().filter(|object| is_among(object, workloads)).cloned();
         let (own, others): (Vec<_>, Vec<_>) = awaited.partition(|object| is_among(object, &own));
-        for group in [own, others] {
-            if let Err(failure) = self.cluster.wait_for_workloads(&group, &objects).await {
+        for group in [own, others].into_iter().filter(|group| !group.is_empty()) {
+            if let Err(failure) = only_waiting(self.cluster.wait_for_workloads(&group, &objects)).await {
                 self.unready = failure.workloads;
                 return Err(failure.error);
             }
@@ -191,7 +207,7 @@ impl Run<'_> {
         self.attempt().password_advice(&self.cluster.commands(self.release))
     }
 
-    fn attempt(&self) -> Attempt<'_> {
+    pub(super) fn attempt(&self) -> Attempt<'_> {
         Attempt { revision: &self.revision, journal: &self.journal, earlier: &self.earlier }
     }
 }

@@ -6,6 +6,7 @@ mod service;
 
 use std::time::Duration;
 
+use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::Condition;
 
 use super::run::Run;
@@ -50,7 +51,11 @@ impl Run<'_> {
             Condition::RolledOut { set, .. } => self.wait_for_pods(&set.name, None, true).await,
             Condition::Stable { pod, .. } => self.watch_canary(&pod.name).await,
             Condition::Answers { cluster, service, .. } => {
-                service_answers(self.cluster, (&cluster.pod, &cluster.container), &service.name).await
+                // The plan's pod may be down.
+                let (_, pods) = self.cluster.options.retry(|| self.set_with_pods(&cluster.set.name)).await?;
+                let ready = pods.iter().find(|pod| pod.has_condition("Ready") && !pod.is_terminating());
+                let pod = ready.map_or(&cluster.pod, |pod| &pod.name);
+                service_answers(self.cluster, (pod, &cluster.container), &service.name).await
             }
             Condition::WorkloadsReady { workloads, .. } => self.wait_for_workloads(workloads).await,
             Condition::Exported { .. } | Condition::BackupFits { .. } => {

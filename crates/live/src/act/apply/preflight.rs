@@ -16,8 +16,10 @@ mod uploads;
 
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
-use crate::judge::change::{Change, Obstacle};
+use crate::judge::change::ids::HOOKS_NEED_DATABASE;
+use crate::judge::change::{Change, Desired, Obstacle};
 
+pub(super) use health::check_members;
 #[cfg(test)]
 pub(super) use rbac::action_permissions;
 
@@ -39,23 +41,43 @@ impl Report {
 impl Cluster {
     /// Adds the obstacles and warnings of a change.
     pub(super) async fn run_preflight_checks(&self, change: &mut Change) -> Result<()> {
+        let changes_database = !change.kind.leaves_database();
         let found = tokio::try_join!(
             self.check_names(change),
             self.check_rbac(change),
             self.check_dry_run(change),
             self.check_admission(change),
             self.check_requirements(change),
-            Box::pin(self.check_certificates(change)),
+            only_if(changes_database, Box::pin(self.check_certificates(change))),
             self.check_nodes(change),
             self.check_health(change),
-            self.check_room(change),
-            self.check_uploads(change),
+            only_if(changes_database, self.check_room(change)),
+            only_if(changes_database, self.check_uploads(change)),
             Box::pin(self.check_hooks(change)),
+            Box::pin(self.check_database_for_hooks(change)),
         )?;
-        for Report { obstacles, warnings, .. } in <[_; 11]>::from(found) {
+        for Report { obstacles, warnings, .. } in <[_; 12]>::from(found) {
             change.refuse(obstacles);
             change.warnings.extend(warnings);
         }
+        if changes_database {
+            Box::pin(self.add_way_without_database(change)).await;
+        }
         Ok(())
     }
+
+    /// Says in the last refusal of a rollback how it reaches the application by itself.
+    async fn add_way_without_database(&self, change: &mut Change) {
+        let Desired { release, objects, hooks, rollback_to, .. } = &change.desired;
+        let is_explained = change.obstacles.iter().any(|it| it.id == HOOKS_NEED_DATABASE);
+        let number = rollback_to.filter(|_| !is_explained && change.can_go_on_without_database());
+        if let Some((number, last)) = number.zip(change.obstacles.last_mut()) {
+            let way = self.way_without_database(release, number, objects, hooks).await;
+            last.message = format!("{}\n{way}", last.message);
+        }
+    }
+}
+
+async fn only_if(is_needed: bool, check: impl Future<Output = Result<Report>>) -> Result<Report> {
+    if is_needed { check.await } else { Ok(Report::default()) }
 }

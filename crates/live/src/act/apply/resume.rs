@@ -63,7 +63,12 @@ impl Cluster {
             let data = if needs_data { Some(self.read_data(release, &found).await?) } else { None };
             resume::decide(&mut revision, data, options, &self.commands(release))?;
             if unfinished.is_desired {
+                let journal = revision.journal.clone();
                 resume::add_wait(&mut revision, options);
+                // An interruption reads from the journal whether to revert.
+                if revision.journal != journal {
+                    self.save_revision(release, &revision).await?;
+                }
                 if let Some(warning) = resume::add_backup(&mut revision, options) {
                     self.options.step(&format!("warning: {warning}"));
                 }

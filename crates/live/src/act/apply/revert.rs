@@ -3,13 +3,16 @@
 use k8s_openapi::api::apps::v1::StatefulSet;
 use rqchart::Manifest;
 use rqchart::internal::views::{ObjectExt as _, ObjectView};
+use rqchart::plan::differences;
+use rqchart_core::plan::{Fate, ObjectChange};
 
 use super::run::Run;
 use crate::connect::kubernetes::runs_rqlite;
 use crate::error::{Error, Result};
 use crate::judge::change::application::failure::Fallback;
-use crate::judge::change::revert::{self, RevertFacts, members_end};
-use crate::observe::revision::{Revert, RevisionStatus};
+use crate::judge::change::revert::{self, RevertFacts, RevertPlan, members_end};
+use crate::judge::change::{keep_sizes, revision_after_revert};
+use crate::observe::revision::{Revert, Revision, RevisionStatus, last_success};
 
 impl Run<'_> {
     pub(super) async fn revert_database(&mut self, error: Error) -> Error {
@@ -25,13 +28,28 @@ impl Run<'_> {
         }
         self.announce_failure(&error);
         self.revision.failure = Some(error.to_string());
-        let begun = match async { self.begin_revert(revert::database_revert(&self.journal)?, &fallback).await }.await {
-            Err(reason) if self.journal.phase().is_application() && !reason.is_transport_error() => {
-                self.cluster.options.step(&format!("The database stays as it is now, because {reason}"));
-                Box::pin(self.begin_revert(Revert::Application, &fallback.with_database_of(&self.objects()))).await
+        let whole = async {
+            match revert::database_revert(&self.journal)? {
+                Revert::Application => Ok(false),
+                kind => self.begin_revert(kind, fallback.clone()).await.map(|()| true),
             }
-            begun => begun,
         };
+        let begun = match whole.await {
+            Ok(true) => Ok(()),
+            Err(reason) if !self.journal.phase().is_application() || reason.is_transport_error() => Err(reason),
+            other => {
+                if let Err(reason) = other {
+                    self.cluster.options.step(&format!("The database stays as it is now, because {reason}"));
+                }
+                let fallback = fallback.with_database_of(&self.objects());
+                Box::pin(self.begin_revert(Revert::Application, fallback)).await
+            }
+        };
+        self.end_revert(error, begun).await
+    }
+
+    /// `begun` is the result of [`begin_revert`](Self::begin_revert).
+    pub(super) async fn end_revert(&mut self, error: Error, begun: Result<()>) -> Error {
         match begun {
             Ok(()) => self.finish_revert(error).await,
             Err(reason) => self.give_up_revert(error, &reason).await,
@@ -48,23 +66,30 @@ impl Run<'_> {
         self.cluster.options.step(&format!("Revision {} has failed: {error}", self.revision.number));
     }
 
-    async fn begin_revert(&mut self, kind: Revert, fallback: &Fallback) -> Result<()> {
-        let objects = &fallback.objects;
-        for set in objects {
-            if runs_rqlite(set) {
-                self.remove_unjoined_pods(set).await?;
-            }
+    pub(super) async fn begin_revert(&mut self, kind: Revert, fallback: Fallback) -> Result<()> {
+        let Fallback { mut objects, application } = fallback;
+        for set in objects.iter().filter(|it| runs_rqlite(it) && kind != Revert::Application).collect::<Vec<_>>() {
+            self.remove_unjoined_pods(set).await?;
         }
-        let mut found = self.cluster.inventory(self.release, &self.all_manifests(), objects).await?;
+        let mut found = self.cluster.inventory(self.release, &self.all_manifests(), &objects).await?;
+        for kept in keep_sizes(&mut objects, &found.objects) {
+            self.cluster.options.step(&format!("warning: {kept}"));
+        }
+        let objects = &objects;
         let version = self.cluster.version().await?;
         let kept = self.cluster.hide_fields_of_others(&mut found.objects, objects, version).await?;
         let exists = |name: &str| found.objects.iter().any(|live| live.kind == "StatefulSet" && live.name == name);
         self.journal.kept.retain(|kept| !exists(ObjectView(kept).name()));
         self.journal.kept.extend(kept);
         let storage = self.cluster.read_storage(self.release, &found, objects, &mut Vec::new()).await?;
-        let steps = revert::plan(RevertFacts { found, storage, version }, objects, &self.journal)?;
+        let RevertPlan { steps, temporary } =
+            revert::plan(RevertFacts { found, storage, version }, kind, objects, &self.journal)?;
         self.journal.begin_revert(kind, objects.clone(), steps);
-        self.revision.application.revert(fallback.application.clone());
+        self.journal.temporary.extend(temporary.into_iter().map(|manifest| manifest.object));
+        if self.revision.application.interrupted.is_some() {
+            self.journal.skip_waits();
+        }
+        self.revision.application.revert(application);
         self.save_revision().await
     }
 
@@ -73,23 +98,28 @@ impl Run<'_> {
         if let Err(reason) = Box::pin(self.run_steps()).await {
             return self.give_up_revert(error, &reason).await;
         }
-        let (status, result) = if self.journal.kind.reverts_only_application() {
-            (RevisionStatus::Failed, "The application is back in its last working state, and the database stays")
-        } else {
-            (RevisionStatus::Reverted, "The release is back in its last working state")
-        };
-        let hooks = if self.revision.application.has_run_hooks() {
-            ". What its hooks have done stays, such as a migration"
-        } else {
-            ""
-        };
-        let mut result = format!("{result}{hooks}");
-        if self.journal.kind.reverts_only_application()
-            && let Some(advice) = self.password_advice()
-        {
+        let (record, keeps_database) = (&self.revision.application, self.journal.kind.reverts_only_application());
+        let is_whole = !keeps_database || record.leaves_database;
+        let mut result = match (record.interrupted.is_some(), is_whole) {
+            (true, _) => "The old application is applied again, and its pods may still be starting",
+            (false, true) => "The release is back in its last working state",
+            (false, false) => "The application is back in its last working state, and the database stays",
+        }
+        .to_owned();
+        if record.has_run_hooks() {
+            result.push_str(". What its hooks have done stays, such as a migration");
+        }
+        if keeps_database && let Some(advice) = self.password_advice() {
             result = format!("{result}\n{advice}");
         }
-        self.end_after(error, status, &result).await
+        let successor = revision_after_revert(&self.revision, &self.journal.previous(), &self.earlier, keeps_database);
+        let status = if is_whole { RevisionStatus::Reverted } else { RevisionStatus::Failed };
+        let error = self.end_after(error, status, &result).await;
+        let Some(successor) = successor.filter(|_| self.revision.status == status) else { return error };
+        match self.cluster.save_revision(self.release, &successor).await {
+            Ok(()) => error.and(&format!("The volumes keep their sizes, and revision {} has these", successor.number)),
+            Err(reason) => error.and(&format!("The volumes keep their sizes, which no revision has: {reason}")),
+        }
     }
 
     async fn give_up_revert(&mut self, error: Error, reason: &Error) -> Error {
@@ -97,8 +127,24 @@ impl Run<'_> {
             return self.leave_unfinished(error.and(&reason.to_string()));
         }
         let status = self.cluster.commands(self.release).status();
-        let result = format!("The release stays as it is now, because {reason}\nThis shows its state: {status}");
+        let mut result = format!("The release stays as it is now, because {reason}\nThis shows its state: {status}");
+        if !self.journal.kind.leaves_database()
+            && let Some(success) = Box::pin(self.lost_application()).await
+        {
+            let (objects, hooks) = success.objects_and_hooks();
+            let way = self.cluster.way_without_database(self.release, success.number, &objects, &hooks).await;
+            result = format!("{result}\n{way}");
+        }
         self.end_after(error, RevisionStatus::Failed, &result).await
+    }
+
+    /// Returns the last success, if the cluster has another application.
+    async fn lost_application(&self) -> Option<Revision> {
+        let success = last_success(&self.earlier).filter(|it| it.copied_from.is_none())?;
+        let (objects, _) = success.objects_and_hooks();
+        let found = self.cluster.inventory(self.release, &self.all_manifests(), &objects).await.ok()?;
+        let is_lost = |change: &ObjectChange| change.is_application() && change.change != Fate::Removed;
+        differences(&found.objects, &objects).iter().any(is_lost).then(|| success.clone())
     }
 
     /// Scales away new pods that have never joined. A plan would count them as voters, and wait for them.

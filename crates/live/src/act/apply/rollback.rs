@@ -1,13 +1,21 @@
 //! Finds the revision that a rollback returns to.
 
+use rqchart::Manifest;
+use rqchart::internal::parts::Parts;
+
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::judge::change::Desired;
-use crate::observe::revision::{Revision, last_success, rollback_target};
+use crate::judge::change::resume::database_differs;
+use crate::observe::revision::{
+    Revision, RevisionStatus, applied_by, applied_revisions, last_success, last_working_database, rollback_target,
+};
 
 impl Cluster {
     /// Returns the state of an earlier revision, for a rollback. Without a number, that is the last success before the newest one,
     /// or the target of a rollback that hasn't succeeded yet.
+    ///
+    /// If the application has changed since, the state has the present sizes of volumes that have grown.
     ///
     /// # Errors
     /// If there is no such revision, or it was copied from another namespace.
@@ -23,7 +31,37 @@ impl Cluster {
     /// ```
     pub async fn earlier_state(&self, release: &str, number: Option<u32>) -> Result<Desired> {
         let history = self.own_history(release).await?;
-        let Some(revision) = choose(&history, number) else {
+        let desired = self.stored_state(release, &history, number)?;
+        if !desired.undoes_application(&history) {
+            return Ok(desired);
+        }
+        let found = self.inventory(release, &applied_by(&history), &desired.objects).await?;
+        Ok(desired.with_sizes_of(&with_unfinished(found.objects, &history)))
+    }
+
+    /// Like [`earlier_state`](Self::earlier_state), but only for the application. A change to this state leaves the whole database as it
+    /// is, also if that is broken.
+    ///
+    /// # Errors
+    /// As for that function.
+    pub async fn earlier_application(&self, release: &str, number: Option<u32>) -> Result<Desired> {
+        let history = self.own_history(release).await?;
+        let desired = self.stored_state(release, &history, number)?;
+        let found = self.inventory(release, &applied_by(&history), &desired.objects).await?;
+        let mut live = found.objects.clone();
+        let newest = applied_revisions(&history).next_back().map(Revision::objects).unwrap_or_default();
+        self.hide_fields_of_others(&mut live, &newest, self.version().await?).await?;
+        let is_applied = |it: &&Revision| will_go_on(it) || !database_differs(&live, it);
+        let database =
+            applied_revisions(&history).rfind(is_applied).or(last_working_database(&history)).or(history.last());
+        let desired = database.into_iter().fold(desired, Desired::with_database_of);
+        // The sizes of the database are those of its revision.
+        let application: Vec<_> = Parts::read(&found.objects).application.into_iter().cloned().collect();
+        Ok(desired.with_sizes_of(&application))
+    }
+
+    fn stored_state(&self, release: &str, history: &[Revision], number: Option<u32>) -> Result<Desired> {
+        let Some(revision) = choose(history, number) else {
             let wanted =
                 number.map_or_else(|| "earlier revision that has succeeded".to_owned(), |it| format!("revision {it}"));
             let list = self.commands(release).rqchart("history", "");
@@ -45,6 +83,19 @@ impl Cluster {
         }
         Ok(Desired::for_rollback(release, revision))
     }
+}
+
+/// Whether the next run finishes the steps of its database.
+fn will_go_on(revision: &Revision) -> bool {
+    revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.kind.is_revert())
+}
+
+/// Adds the manifests of an interrupted run, which may still enlarge volumes.
+fn with_unfinished(mut live: Vec<Manifest>, history: &[Revision]) -> Vec<Manifest> {
+    if let Some(last) = history.last().filter(|last| will_go_on(last)) {
+        live.extend(Parts::read(&last.objects()).database.into_iter().cloned());
+    }
+    live
 }
 
 fn choose(history: &[Revision], number: Option<u32>) -> Option<&Revision> {

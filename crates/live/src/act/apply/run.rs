@@ -33,6 +33,8 @@ pub(super) struct Run<'a> {
     /// The revisions before this one.
     pub(super) earlier: Vec<Revision>,
     is_stored: bool,
+    /// Whether an earlier process has begun the run, so that its preflight checks are old.
+    pub(super) is_resumed: bool,
     /// The workloads that the last step has waited for in vain.
     pub(super) unready: Vec<ObjectRef>,
 }
@@ -55,13 +57,14 @@ impl<'a> Run<'a> {
             backed_up: None,
             earlier,
             is_stored: false,
+            is_resumed: false,
             unready: Vec::new(),
         }
     }
 
     /// Runs a new revision. The database doesn't change under the hook of an earlier one, unless it needs a repair.
     pub(super) async fn start(mut self) -> Result<Revision> {
-        let patience = if self.journal.kind.needs_healthy_cluster() { Patience::UntilEnded } else { Patience::None };
+        let patience = if self.journal.kind.is_repair() { Patience::None } else { Patience::UntilEnded };
         let ended = self.cluster.end_hooks(self.release, &mut self.earlier, patience).await;
         ended.map_err(|error| error.and("Nothing was changed"))?;
         self.finish_database().await?;
@@ -71,6 +74,7 @@ impl<'a> Run<'a> {
     /// Runs the remaining steps of the database in a stored revision.
     pub(super) async fn resume(&mut self) -> Result<()> {
         self.is_stored = true;
+        self.is_resumed = true;
         self.close_services_again().await?;
         if let Err(error) = self.check_backup_is_current().await {
             return Err(self.end_after(error, RevisionStatus::Failed, "The remaining steps weren't run").await);
@@ -86,11 +90,27 @@ impl<'a> Run<'a> {
         if self.journal.phase().is_application() {
             return Ok(());
         }
-        match self.run_steps().await {
+        let holds_up_application = self.revision.application.is_upgrade() && !self.journal.kind.leaves_database();
+        let result = match self.run_steps().await {
+            Ok(()) if self.journal.kind.leaves_database() => Ok(()),
             Ok(()) => Box::pin(self.conclude()).await,
             Err(error) if self.is_stored => Err(Box::pin(self.revert_database(error)).await),
             Err(error) => Err(error.and("Nothing was changed")),
+        };
+        match result {
+            Err(error) if holds_up_application => Err(Box::pin(self.with_way_without_database(error)).await),
+            result => result,
         }
+    }
+
+    /// Adds how a rollback reaches the application, although the database has failed.
+    pub(super) async fn with_way_without_database(&self, error: Error) -> Error {
+        let has_data = self.journal.unloaded_backup().is_none() && self.journal.awaited_backup().is_none();
+        let Some(number) = self.journal.rollback_to.filter(|_| has_data && !error.is_transport_error()) else {
+            return error;
+        };
+        let (objects, hooks) = self.revision.objects_and_hooks();
+        error.and(&self.cluster.way_without_database(self.release, number, &objects, &hooks).await)
     }
 
     /// Goes on after the steps of the database. Going back would help neither a volume that doesn't grow nor a pod that was down before.
@@ -146,7 +166,8 @@ impl<'a> Run<'a> {
     }
 
     fn skips_checks_of_nodes(&self) -> bool {
-        self.journal.kind.works_during_outage() && !self.journal.kind.is_revert()
+        let kind = self.journal.kind;
+        kind.leaves_database() || kind.works_during_outage() && !kind.is_revert()
     }
 
     /// Runs the remaining steps before the one with the index `end`.
@@ -214,7 +235,8 @@ impl<'a> Run<'a> {
 
     /// Returns the manifests from before and after the change.
     pub(super) fn all_manifests(&self) -> Vec<Manifest> {
-        self.journal.previous.iter().chain(&self.revision.objects).cloned().map(manifest).collect()
+        let Journal { previous, temporary, .. } = &self.journal;
+        previous.iter().chain(&self.revision.objects).chain(temporary).cloned().map(manifest).collect()
     }
 
     /// Whether an object was there when this step began. Otherwise an earlier attempt at the step has replaced it.

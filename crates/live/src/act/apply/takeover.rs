@@ -47,9 +47,11 @@ pub(super) fn forget_owner(found: &mut Inventory, desired: &[Manifest]) {
 }
 
 fn is_kubectl_apply(entry: &Value) -> bool {
+    // `kubectl rollout undo` puts back the pod template of an earlier apply.
+    let is_undo = entry["fieldsV1"]["f:spec"]["f:template"].is_object();
     entry["subresource"].is_null()
         && KUBECTL.iter().any(|name| entry["manager"] == *name)
-        && (entry["manager"] != "kubectl" || entry["operation"] == "Apply")
+        && (entry["manager"] != "kubectl" || entry["operation"] == "Apply" || is_undo)
 }
 
 pub(super) fn has_other_appliers(live: &Manifest) -> bool {

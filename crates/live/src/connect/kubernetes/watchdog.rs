@@ -57,7 +57,7 @@ mod tests {
 
     use super::*;
 
-    /// Runs a command with the applets of BusyBox, as a pod does, if that is installed.
+    /// Runs a command with the applets of `busybox`, as a pod does, if that is installed.
     fn start(words: &[String]) -> Child {
         static APPLETS: LazyLock<Option<TempDir>> = LazyLock::new(|| {
             let folder = tempfile::tempdir().unwrap();

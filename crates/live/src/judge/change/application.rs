@@ -2,6 +2,7 @@
 
 mod events;
 pub(crate) mod failure;
+pub(crate) mod others;
 
 use std::path::PathBuf;
 
@@ -11,11 +12,11 @@ use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::internal::ApplicationSteps;
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef, Plan};
 
-use super::Request;
 use super::differences::change_of;
 use super::options::ApplyOptions;
+use super::{Reach, Request};
 use crate::connect::kubernetes::ordinal;
-use crate::judge::workloads::can_be_awaited;
+use crate::judge::workloads::has_readiness;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::revision::application::{ApplicationRecord, Applied, Event, HookRecord, applied_application};
 use crate::observe::revision::{Revision, RevisionStatus, next_number};
@@ -42,6 +43,8 @@ pub(crate) struct ApplicationRun {
     pub(super) record: ApplicationRecord,
     /// The workloads to wait for if the plan has no steps. That alone needs no confirmation and no revision.
     pub(crate) awaited: Vec<ObjectRef>,
+    /// The temporary Deployments that its steps start.
+    pub(super) temporary: Vec<Manifest>,
 }
 
 impl<'a> ApplicationPart<'a> {
@@ -83,6 +86,11 @@ impl<'a> ApplicationPart<'a> {
         }
         let sides = self.request.sides();
         sides.plan_application(&self.held, &mut steps, &|old, new, scope| self.request.plan(old, new, scope));
+        let mut temporary = Vec::new();
+        if let Some(held) = &mut steps.held {
+            self.request.leave_database(held);
+            temporary = sides.replace_without_gap(held);
+        }
         let has_changes = steps.held.iter().chain([&*plan]).any(|plan| !plan.steps.is_empty());
         let only_waits = !has_changes && steps.events().next().is_none();
         let awaited = if only_waits { std::mem::take(&mut steps.awaited) } else { Vec::new() };
@@ -91,7 +99,7 @@ impl<'a> ApplicationPart<'a> {
             let old = applied_application(&facts.history).map(|revision| revision.objects_and_hooks().1);
             plan.objects.extend(sides.hook_changes(&old.unwrap_or_default()));
         }
-        ApplicationRun { steps, record: self.record(plan, next), awaited }
+        ApplicationRun { steps, record: self.record(plan, next), awaited, temporary }
     }
 
     fn steps(&self) -> ApplicationSteps {
@@ -121,10 +129,12 @@ impl<'a> ApplicationPart<'a> {
         let hooks = plan.steps.iter().flat_map(|step| &step.actions).filter_map(HookRecord::new).collect();
         let is_continued = |last: &&Revision| {
             let has_same_data = !facts.found.claims.is_empty() && !desired.forces_hooks;
-            has_same_data && last.is_at_application() && last.application.wanted_checksum() == self.checksum
+            let unfinished = last.is_at_application().then(|| last.application.wanted_checksum());
+            has_same_data && unfinished.or(last.application.interrupted.as_deref()) == Some(&self.checksum)
         };
         ApplicationRecord {
             forces_hooks: desired.forces_hooks,
+            leaves_database: self.request.reach != Reach::Release,
             continues: facts.history.last().filter(is_continued).map(|last| last.number),
             earlier_backup: facts.history.last().and_then(backup_before_failure),
             ..ApplicationRecord::begin(self.applied, next, hooks)
@@ -184,7 +194,7 @@ pub(super) fn awaited<'a>(objects: &'a [Manifest], options: &ApplyOptions) -> Ve
         return Vec::new();
     }
     let mut workloads = Parts::read(objects).application;
-    workloads.retain(|workload| can_be_awaited(workload) && (workload.kind != "Job" || options.wait_for_jobs));
+    workloads.retain(|workload| has_readiness(workload) && (workload.kind != "Job" || options.wait_for_jobs));
     workloads
 }
 
@@ -204,7 +214,7 @@ pub(super) fn without_health(found: &Inventory) -> Vec<Manifest> {
 }
 
 /// Returns the objects of the database from one state, with those of the application from another. Passwords follow the database.
-pub(super) fn with_application_of(state: &[Manifest], other: &[Manifest]) -> Vec<Manifest> {
+pub(crate) fn with_application_of(state: &[Manifest], other: &[Manifest]) -> Vec<Manifest> {
     let passwords = PasswordChange::read(other, state);
     let mut objects = Parts::read(state).database;
     for object in Parts::read(other).application {

@@ -4,7 +4,7 @@ use rqchart_core::plan::{Fate, ObjectRef, Plan};
 
 use super::differences::BROKEN;
 use super::facts::Start;
-use super::{Obstacle, Request, backups, during_outage, outdated_pods, put_back};
+use super::{Obstacle, Reach, Request, backups, during_outage, outdated_pods, put_back};
 use crate::observe::revision::{FirstBackup, Repair, Revision, RunKind};
 
 pub(super) struct DatabasePart {
@@ -23,6 +23,10 @@ pub(super) fn decide(request: &Request<'_>, whole: Plan, held: &[ObjectRef]) -> 
     } else {
         request.sides().plan_database(held, &|old, new, scope| request.plan(old, new, scope))
     };
+    if request.reach != Reach::Release {
+        request.leave_database(&mut plan);
+        return DatabasePart { plan, kind: RunKind::Application, first_backup: Ok(None), is_repair: false };
+    }
     let own = without_application(&plan);
     let puts_back_database = request.only_puts_back(&own);
     let puts_back = puts_back_database || held.is_empty() && request.only_puts_back(&plan);
@@ -71,6 +75,8 @@ fn first_backup(
 
 impl Request<'_> {
     pub(super) fn only_puts_back(&self, plan: &Plan) -> bool {
-        !self.starts_over && put_back::only_puts_back(plan, &self.facts.found, &self.facts.history, &self.facts.planned)
+        self.reach == Reach::Release
+            && !self.starts_over
+            && put_back::only_puts_back(plan, &self.facts.found, &self.facts.history, &self.facts.planned)
     }
 }

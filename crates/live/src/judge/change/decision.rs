@@ -4,16 +4,18 @@ use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart::plan::as_applied;
-use rqchart_core::plan::{Action, ConsequenceKind, Fate, Plan, Step};
+use rqchart_core::plan::{Action, ConsequenceKind, Fate, ObjectChange, Plan, Step};
 use serde_json::Value;
 
 use super::application::{ApplicationRun, with_application_of};
+use super::application_only::is_settled;
 use super::desired::Desired;
 use super::differences::change_of;
 use super::facts::Facts;
 use super::ids::{BACKUP_NOT_LOADED, UNHEALTHY, UPLOAD_LOST};
 use super::obstacle::Obstacle;
 use super::options::ApplyOptions;
+use crate::connect::activity::Holder;
 use crate::connect::kubernetes::{of_kind, ordinal};
 use crate::error::{Error, Result};
 use crate::observe::inventory::Inventory;
@@ -46,6 +48,8 @@ pub struct Change {
     /// The backup that the last step of the database loads.
     pub(super) first_backup: Option<FirstBackup>,
     pub(crate) application: ApplicationRun,
+    /// The run that has the lock, and that this rollback asks to stop.
+    pub(crate) waiting_run: Option<Holder>,
 }
 
 impl std::fmt::Debug for Change {
@@ -72,6 +76,7 @@ impl Change {
             kind: RunKind::Change,
             first_backup: None,
             application: ApplicationRun::default(),
+            waiting_run: None,
         }
     }
 
@@ -96,6 +101,11 @@ impl Change {
 
     pub(crate) fn loads_backup(&self) -> bool {
         self.first_backup.is_some() || self.actions().any(|action| matches!(action, Action::Load { .. }))
+    }
+
+    /// Whether the application could change by itself, and this run would change it.
+    pub(crate) fn can_go_on_without_database(&self) -> bool {
+        is_settled(&self.found, &self.history) && self.plan.objects.iter().any(ObjectChange::is_application)
     }
 
     /// Returns the backup that the release has waited for before this change.
@@ -174,7 +184,7 @@ impl Change {
     /// Returns the state that a revert of the database leads to. It leaves the application as it is.
     fn previous(&self) -> Vec<Manifest> {
         let live = as_applied(&self.found.all(), &self.desired.objects);
-        if self.kind != RunKind::Repair(Repair::Pods) && !self.is_install() {
+        if self.kind.leaves_database() || self.kind != RunKind::Repair(Repair::Pods) && !self.is_install() {
             return live;
         }
         let working = last_working_database(&self.history).filter(|revision| revision.copied_from.is_none());
@@ -183,7 +193,7 @@ impl Change {
 
     /// Returns the new revision, before its first step.
     pub(crate) fn revision(&self) -> Revision {
-        let is_new = self.is_install();
+        let is_new = self.is_install() && !self.kind.leaves_database();
         let mut steps: Vec<_> = self.steps().into_iter().map(Task::from).collect();
         let database_steps = steps.len() - self.application.steps;
         if !self.application.awaited.is_empty() {
@@ -191,6 +201,7 @@ impl Change {
         }
         let has_application = steps.len() > database_steps;
         let description = match self.desired.rollback_to {
+            Some(number) if self.desired.leaves_database => format!("rollback of the application to {number}"),
             Some(number) => format!("rollback to {number}"),
             None if is_new => "install".to_owned(),
             None if self.history.is_empty() => "takeover".to_owned(),
@@ -220,7 +231,7 @@ impl Change {
                 keeps_data: keeps_data(&self.plan),
                 kept: self.kept.clone(),
                 rollback_to: self.desired.rollback_to,
-
+                temporary: self.application.temporary.iter().map(|manifest| manifest.object.clone()).collect(),
                 first_backup: self.first_backup.clone(),
                 ..Journal::default()
             }),

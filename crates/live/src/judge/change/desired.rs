@@ -7,12 +7,14 @@ use rqchart_core::features::{self, Line};
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
+use super::kept_sizes::KeptSize;
 use crate::error::{Error, Result};
 use crate::observe::revision::application;
 use crate::observe::revision::{Revision, StoredChart};
 
 /// The desired state of a release. `Debug` doesn't show its values.
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Desired {
     pub(crate) release: String,
     pub(crate) values: Value,
@@ -24,6 +26,12 @@ pub struct Desired {
     pub(crate) chart: Option<StoredChart>,
     pub(crate) source: Source,
     pub(crate) rollback_to: Option<u32>,
+    /// Whether the run must leave the database as it is, whatever its manifests say.
+    pub(crate) leaves_database: bool,
+    /// Whether it goes back to another application, and so shrinks no volume.
+    pub(super) keeps_sizes: bool,
+    /// The volumes that are larger than its revision says.
+    pub(crate) kept_sizes: Vec<KeptSize>,
     features: Vec<Line>,
     warnings: Findings,
     notes: Option<String>,
@@ -100,6 +108,9 @@ impl Desired {
             chart: None,
             source: Source::Unknown,
             rollback_to: None,
+            leaves_database: false,
+            keeps_sizes: false,
+            kept_sizes: Vec::new(),
             features: Vec::new(),
             warnings: Findings::default(),
             notes: None,
@@ -126,7 +137,7 @@ impl Desired {
         self.objects.iter().any(Manifest::is_paused)
     }
 
-    pub(super) fn application_checksum(&self) -> String {
+    pub(crate) fn application_checksum(&self) -> String {
         application::checksum(&self.objects, &self.hooks)
     }
 

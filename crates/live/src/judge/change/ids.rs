@@ -21,6 +21,7 @@ ids! {
     NO_NODE "no-node"
     NO_ROOM "no-room"
     UNHEALTHY "unhealthy"
+    HOOKS_NEED_DATABASE "hooks-need-database"
     SHARED_UPLOAD "shared-upload"
     BACKUP_NOT_LOADED "backup-not-loaded"
     UPLOAD_LOST "upload-lost"

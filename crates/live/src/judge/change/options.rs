@@ -18,7 +18,8 @@ pub struct ApplyOptions {
     /// Whether to remove the marks of an [owner](crate::Owner) that no longer manages the release.
     pub take_over: bool,
     /// Whether larger volumes, or the parallel formation during an outage, succeed while pods can't run because of their nodes.
-    /// The others must have a quorum. [`Revision::stranded_pods`](crate::Revision::stranded_pods) names these pods.
+    /// The others must have a quorum. With it, a change of only the application succeeds whatever state the database is in.
+    /// [`Revision::stranded_pods`](crate::Revision::stranded_pods) says what is wrong.
     pub accept_stranded_pods: bool,
     /// Whether the Services for clients are created closed, and stay so until a [restore](crate::Release::restore) or another change
     /// opens them.

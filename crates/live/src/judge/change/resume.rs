@@ -37,7 +37,8 @@ impl Unfinished {
         let is_other_command =
             desired.rollback_to.is_some() && journal.rollback_to.is_none() && !desired.hooks.is_empty()
                 || desired.forces_hooks && !last.application.forces_hooks;
-        let is_desired = desired.is_stored_in(last) && !is_other_command;
+        // The revert after an interruption is no result of the command.
+        let is_desired = desired.is_stored_in(last) && !is_other_command && last.application.interrupted.is_none();
         let end = if is_desired { journal.steps.len() } else { journal.database_steps() };
         let namespace = last.objects().into_iter().find(runs_rqlite).and_then(|set| set.namespace);
         let mut steps: Vec<_> = journal
@@ -131,7 +132,7 @@ pub(crate) fn end_wait(mut revision: Revision) -> Option<Revision> {
 pub(crate) fn add_wait(revision: &mut Revision, options: &ApplyOptions) {
     let (objects, _) = revision.objects_and_hooks();
     let is_ordinary = |journal: &&mut Journal| {
-        !journal.kind.is_revert() && (journal.kind.needs_healthy_cluster() || journal.application_from.is_some())
+        !journal.kind.is_revert() && (!journal.kind.is_repair() || journal.application_from.is_some())
     };
     let Some(journal) = revision.journal.as_mut().filter(is_ordinary) else { return };
     let mut workloads: Vec<_> = awaited(&objects, options).into_iter().map(Manifest::reference).collect();

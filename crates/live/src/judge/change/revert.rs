@@ -1,16 +1,17 @@
 //! Decides how a release returns to its last working state after a step has failed.
 
 use rqchart::Manifest;
-use rqchart::internal::parts::Parts;
+use rqchart::internal::parts::{ApplicationChange, Parts};
 use rqchart::plan::{Options, plan_with};
 use rqchart_core::plan::{Action, Condition, ObjectChange, Plan, Sources, Step};
 use rqchart_core::release::KubeVersion;
 
+use super::application::failure::is_affected;
 use super::application::without_health;
-use super::differences::change_of;
+use super::application_only::{needs_database, with_planned_database};
 use crate::connect::kubernetes::ordinal;
 use crate::error::{Error, Result};
-use crate::judge::workloads::can_be_awaited;
+use crate::judge::workloads::has_readiness;
 use crate::observe::inventory::{Inventory, is_same};
 use crate::observe::observation::Observation;
 use crate::observe::revision::{Journal, Revert, Task};
@@ -27,6 +28,8 @@ pub(crate) struct RevertFacts {
 pub(crate) fn database_revert(journal: &Journal) -> Result<Revert> {
     if journal.previous.is_empty() {
         Err(Error::refused("it has no earlier state"))
+    } else if journal.kind.leaves_database() {
+        Ok(Revert::Application)
     } else if journal.actions().any(|action| matches!(action, Action::Load { .. })) {
         Err(Error::refused("going back would replace its data again"))
     } else if journal.phase().is_application() && !journal.kind.needs_healthy_cluster() {
@@ -38,21 +41,43 @@ pub(crate) fn database_revert(journal: &Journal) -> Result<Revert> {
     }
 }
 
+/// The steps of a revert, and the temporary Deployments that they start.
+pub(crate) struct RevertPlan {
+    pub(crate) steps: Vec<Task>,
+    pub(crate) temporary: Vec<Manifest>,
+}
+
 /// Returns the steps that lead from the live objects back to earlier ones. None of them runs a hook.
-pub(crate) fn plan(mut facts: RevertFacts, earlier: &[Manifest], journal: &Journal) -> Result<Vec<Task>> {
+pub(crate) fn plan(
+    mut facts: RevertFacts,
+    kind: Revert,
+    earlier: &[Manifest],
+    journal: &Journal,
+) -> Result<RevertPlan> {
     // An old Job would run again, and nobody has seen a plan that says so.
-    let (jobs, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.kind == "Job");
-    facts.found.objects.retain(|live| jobs.iter().all(|job| !is_same(job, live)));
+    let (mut untouched, earlier): (Vec<_>, Vec<_>) = earlier.iter().cloned().partition(|it| it.kind == "Job");
+    facts.found.objects.retain(|live| untouched.iter().all(|job| !is_same(job, live)));
     let options = Options { is_direct: true, has_all_classes: facts.storage.is_some(), ..Options::default() };
-    let live = [without_health(&facts.found), facts.found.claims, facts.storage.unwrap_or_default()].concat();
-    let mut plan = plan_with(&live, &earlier, facts.version, options, |_| Sources::default());
-    plan.leave_out(&jobs.iter().map(Manifest::reference).collect::<Vec<_>>());
-    if journal.phase().is_application()
-        && let Some(wait) = wait_for_application(&earlier, &plan.objects)
-    {
-        plan.add_rollout(wait);
+    let claims = facts.found.claims.clone();
+    let mut live = [without_health(&facts.found), claims, facts.storage.unwrap_or_default()].concat();
+    if kind == Revert::Application {
+        live = with_planned_database(&live, &facts.found, &earlier);
+        untouched.extend(Parts::read(&earlier).database.into_iter().cloned());
     }
-    revert_steps(&plan)
+    let mut plan = plan_with(&live, &earlier, facts.version, options, |_| Sources::default());
+    plan.leave_out(&untouched.iter().map(Manifest::reference).collect::<Vec<_>>());
+    let mut temporary = Vec::new();
+    if journal.phase().is_application() {
+        temporary = ApplicationChange { old: &live, new: &earlier, hooks: &[] }.replace_without_gap(&mut plan);
+        if let Some(wait) = wait_for_application(&earlier, &plan.objects) {
+            plan.add_rollout(wait);
+        }
+    }
+    let mut steps = revert_steps(&plan)?;
+    if kind == Revert::Application {
+        steps.retain(|step| !step.actions.iter().any(needs_database));
+    }
+    Ok(RevertPlan { steps, temporary })
 }
 
 /// Returns the ordinal after the last member of a StatefulSet. `None` without a leader.
@@ -64,7 +89,7 @@ pub(crate) fn members_end(seen: &Observation, set: &str) -> Option<u32> {
 /// Returns the step that waits for the workloads of the application that a revert changes.
 fn wait_for_application(previous: &[Manifest], changes: &[ObjectChange]) -> Option<Step> {
     let mut workloads = Parts::read(previous).application;
-    workloads.retain(|workload| can_be_awaited(workload) && change_of(changes, workload).is_some());
+    workloads.retain(|workload| has_readiness(workload) && is_affected(workload, previous, changes));
     (!workloads.is_empty()).then(|| Step::wait_for_workloads(workloads.into_iter().map(Manifest::reference).collect()))
 }
 

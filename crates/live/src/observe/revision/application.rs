@@ -31,7 +31,13 @@ pub(crate) struct ApplicationRecord {
     /// Whether the user has asked for the hooks of an upgrade.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) forces_hooks: bool,
-    /// An unfinished revision with the same application. This run repeats none of the Jobs that succeed in it.
+    /// Whether the run changes no object of the database.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) leaves_database: bool,
+    /// The checksum of the version that was given up because a person has interrupted the wait for it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) interrupted: Option<String>,
+    /// An interrupted revision with the same application. This run repeats none of the Jobs that succeed in it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) continues: Option<u32>,
     /// The backup from before the hooks of the first of the failed runs that precede this one.
@@ -143,6 +149,10 @@ impl Applied {
 }
 
 impl HookRecord {
+    fn runs(&self) -> bool {
+        matches!(&*self.hook.kind, "Job" | "Pod")
+    }
+
     /// Returns the record for an action that runs a hook.
     pub(crate) fn new(action: &Action) -> Option<Self> {
         let Action::RunHook { event, hook, .. } = action else { return None };
@@ -188,6 +198,11 @@ impl ApplicationRecord {
         self.next = None;
     }
 
+    /// Notes that the version of this run hasn't failed, although it will be reverted.
+    pub(crate) fn interrupt(&mut self) {
+        self.interrupted = Some(self.wanted_checksum().to_owned());
+    }
+
     /// Returns the checksum of the version of this run, unless it was reverted.
     pub(crate) fn wanted_checksum(&self) -> &str {
         &self.next.as_ref().unwrap_or(&self.applied).checksum
@@ -207,10 +222,15 @@ impl ApplicationRecord {
         self.hooks.iter().position(|hook| hook.state.is_open())
     }
 
+    /// Whether the run has yet to start a Job or a pod.
+    pub(crate) fn has_due_jobs(&self) -> bool {
+        self.hooks.iter().any(|it| it.state == HookState::Due && it.runs())
+    }
+
     /// Whether a hook of this run may have changed the data.
     pub(crate) fn has_run_hooks(&self) -> bool {
         let mut reached = self.hooks.iter().filter(|it| !matches!(it.state, HookState::Due | HookState::Skipped));
-        reached.any(|it| matches!(&*it.hook.kind, "Job" | "Pod"))
+        reached.any(HookRecord::runs)
     }
 
     /// Whether it is the record of a revision that has stored none.

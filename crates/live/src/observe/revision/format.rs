@@ -68,6 +68,9 @@ pub(crate) struct Journal {
     /// Whether a failure after the first hooks reverts the change.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_atomic: bool,
+    /// The temporary Deployments that its steps or those before a revert start.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) temporary: Vec<Value>,
     /// Only e726374 sets it: see [`released`](super::released).
     #[serde(rename = "hasStartedHook", default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) released_has_started_hook: bool,
@@ -166,8 +169,9 @@ impl Journal {
 
     /// Whether the next step leaves the old application as it is.
     pub(super) fn keeps_old_application(&self) -> bool {
-        let mut later = self.steps.iter().skip(self.done + 1).flat_map(|step| &step.actions);
-        self.has_first_hooks() || later.any(|action| matches!(action, Action::Apply { .. }))
+        let applies = |step: &Task| step.actions.iter().any(|action| matches!(action, Action::Apply { .. }));
+        let first_apply = self.steps.iter().skip(self.database_steps()).position(applies);
+        self.has_first_hooks() || first_apply.is_some_and(|index| self.done < self.database_steps() + index)
     }
 
     /// Whether hooks are left that run before the application.
@@ -177,6 +181,10 @@ impl Journal {
 
     pub(crate) fn previous(&self) -> Vec<Manifest> {
         self.previous.iter().cloned().map(manifest).collect()
+    }
+
+    pub(crate) fn temporary(&self) -> Vec<Manifest> {
+        self.temporary.iter().cloned().map(manifest).collect()
     }
 
     /// Skips the deletions that the database has left for its stranded pods.
@@ -191,11 +199,21 @@ impl Journal {
 
     /// Keeps only those of the remaining steps that change the objects of the application.
     pub(crate) fn skip_hooks_and_waits(&mut self) {
-        let changes_objects = |action: &Action| {
+        self.keep_remaining(|action| {
             action.changes_cluster() && !matches!(action, Action::RunHook { .. } | Action::CleanUpHooks { .. })
-        };
+        });
+    }
+
+    /// Removes the remaining steps that only wait. Those of a temporary Deployment stay, because it serves until they end.
+    pub(crate) fn skip_waits(&mut self) {
+        if !self.remaining().any(|action| matches!(action, Action::StartTemporary { .. })) {
+            self.keep_remaining(Action::changes_cluster);
+        }
+    }
+
+    fn keep_remaining(&mut self, is_needed: impl Fn(&Action) -> bool) {
         let remaining = self.steps.split_off(self.done);
-        self.steps.extend(remaining.into_iter().filter(|step| step.actions.iter().any(changes_objects)));
+        self.steps.extend(remaining.into_iter().filter(|step| step.actions.iter().any(&is_needed)));
     }
 
     pub(crate) fn end_step(&mut self) {

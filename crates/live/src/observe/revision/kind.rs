@@ -9,6 +9,8 @@ pub(crate) enum RunKind {
     /// It changes a healthy cluster, and keeps it healthy.
     #[default]
     Change,
+    /// It changes only the application, whatever state the database is in.
+    Application,
     /// The cluster may be broken, so the steps can't wait for it to be healthy.
     Repair(Repair),
     /// The steps lead back to the last working state.
@@ -57,6 +59,15 @@ impl RunKind {
         self == Self::Change
     }
 
+    pub(crate) fn is_repair(self) -> bool {
+        matches!(self, Self::Repair(_))
+    }
+
+    /// Whether its steps neither change the database nor wait for it.
+    pub(crate) fn leaves_database(self) -> bool {
+        matches!(self, Self::Application | Self::Revert(Revert::Application))
+    }
+
     pub(crate) fn works_during_outage(self) -> bool {
         matches!(self, Self::Repair(Repair::DuringOutage | Repair::MovedVolumes) | Self::Revert(Revert::DuringOutage))
     }
@@ -95,6 +106,7 @@ impl From<Stored> for RunKind {
             Stored { goes_back: true, keeps_database: true, .. } => Self::Revert(Revert::Application),
             Stored { goes_back: true, rescues: true, .. } => Self::Revert(Revert::DuringOutage),
             Stored { goes_back: true, .. } => Self::Revert(Revert::Release),
+            Stored { keeps_database: true, .. } => Self::Application,
             Stored { has_moved_volumes: true, .. } => Self::Repair(Repair::MovedVolumes),
             Stored { rescues: true, .. } => Self::Repair(Repair::DuringOutage),
             Stored { repairs: true, .. } => Self::Repair(Repair::Pods),
@@ -110,7 +122,7 @@ impl From<RunKind> for Stored {
             goes_back: kind.is_revert(),
             rescues: kind.works_during_outage(),
             has_moved_volumes: kind.has_moved_volumes(),
-            keeps_database: kind.reverts_only_application(),
+            keeps_database: kind.leaves_database(),
         }
     }
 }

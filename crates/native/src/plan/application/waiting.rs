@@ -3,6 +3,7 @@
 use rqchart_core::plan::{Fate, ObjectChange, ObjectRef};
 
 use super::passwords::PasswordChange;
+use super::restrictions::restricts_old_pods;
 use super::{ApplicationChange, find};
 use crate::Manifest;
 use crate::objects::hook::Hook;
@@ -10,7 +11,7 @@ use crate::objects::uses;
 use crate::objects::views::{ObjectExt as _, PodView, entries, has_labels, items};
 use crate::releases::database_workloads::is_backup_job;
 use crate::releases::parts::Parts;
-use crate::releases::roles::is_workload;
+use crate::releases::roles::{ObjectRole, Roles, is_workload};
 use crate::uploads::file_text;
 
 pub(super) const PRE_ROLLBACK: &str = "pre-rollback";
@@ -26,7 +27,17 @@ impl ApplicationChange<'_> {
                 && is_needed_by(&hooks, object, &[&*new.application, &hooks].concat())
                 && !is_needed_by(&old.application, object, &old.application)
         };
+        // An object that acts on all pods of the namespace is a dependency of the database.
+        let own = Roles::read(self.new).filter(|role| role.is_application() || role == ObjectRole::Dependency);
+        let restricts = |object: &&Manifest| {
+            hooks.iter().any(|hook| Hook(hook).runs()) && restricts_old_pods(object, self.old, &old.application, &hooks)
+        };
         let waits = |change: &ObjectChange| {
+            if change.change == Fate::Added
+                && let Some(restriction) = find(&own, change).filter(restricts)
+            {
+                return Some(restriction);
+            }
             let before = find(&old.application, change);
             if change.change == Fate::Removed {
                 return before;

@@ -1,17 +1,24 @@
 //! Deletes objects.
 
+use std::time::Duration;
+
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use kube::api::DeleteParams;
 use rqchart::Manifest;
-use rqchart::internal::views::ObjectExt as _;
+use rqchart::internal::parts::Parts;
+use rqchart::internal::views::{ObjectExt as _, items};
 use rqchart_core::plan::ObjectRef;
+use serde_json::Value;
 
 use crate::act::apply::run::Run;
 use crate::connect::guard::{Guard, Owned, Removal};
-use crate::error::Result;
+use crate::error::{Result, answered};
 use crate::observe::inventory::is_same;
 use crate::observe::release_objects::needed_by;
+
+/// How long a working controller may take to remove its finalizer.
+const FINALIZERS: Duration = Duration::from_secs(3);
 
 impl Run<'_> {
     pub(super) async fn delete(&self, objects: &[ObjectRef]) -> Result<()> {
@@ -30,7 +37,27 @@ impl Run<'_> {
             deleted.push(found);
         }
         for object in &deleted {
-            options.retry(|| object.check_gone()).await?;
+            self.wait_until_gone(object).await?;
+        }
+        Ok(())
+    }
+
+    /// Nothing depends on the end of an object that the application no longer has, so its finalizers get only a moment.
+    async fn wait_until_gone(&self, deleted: &Owned) -> Result<()> {
+        let (options, object) = (&self.cluster.options, &deleted.object);
+        let finalizers: Vec<_> = items(&object.metadata()["finalizers"]).filter_map(Value::as_str).collect();
+        let is_needed = || {
+            let all = self.all_manifests();
+            self.objects().iter().chain(Parts::read(&all).database).any(|it| is_same(it, object))
+        };
+        if finalizers.is_empty() || is_needed() {
+            return options.retry(|| deleted.check_gone()).await;
+        }
+        if answered(options.retry_for(FINALIZERS, || deleted.check_gone()).await)?.is_err() {
+            let (name, finalizers) = (object.reference(), finalizers.join(", "));
+            options.step(&format!(
+                "warning: {name} is deleted, but stays until a controller removes its finalizer {finalizers}"
+            ));
         }
         Ok(())
     }

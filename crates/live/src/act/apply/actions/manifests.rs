@@ -19,6 +19,7 @@ use crate::connect::guard::Guard;
 use crate::connect::kubernetes::{MANAGER, Objects, of_kind, reference, runs_rqlite};
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, Result};
+use crate::judge::change::application::others::is_paused_by_others;
 use crate::judge::change::{during_repair, others};
 use crate::observe::release_objects::was_applied_as;
 use crate::observe::workloads::SeenWorkload;
@@ -96,7 +97,7 @@ impl Run<'_> {
         self.journal.kept.iter().find(|kept| object.kind == "StatefulSet" && ObjectView(kept).name() == object.name)
     }
 
-    async fn apply_object(&self, guard: &Guard, object: &Manifest, sent: &Value) -> Result<()> {
+    pub(super) async fn apply_object(&self, guard: &Guard, object: &Manifest, sent: &Value) -> Result<()> {
         // Its CustomResourceDefinition may have been applied a moment ago.
         let objects =
             self.cluster.api.like(object).await?.ok_or_else(|| Error::failed("the cluster doesn't have this kind"))?;
@@ -128,7 +129,16 @@ impl Run<'_> {
         {
             current.patch(&patch).await?;
         }
+        let old_pods = live.as_ref().and_then(Manifest::pod_template).cloned();
         let applied = guard.apply_over(live, &objects, MANAGER, sent).await?;
+        let goes_back = self.journal.kind.is_revert() || self.journal.rollback_to.is_some();
+        if goes_back
+            && is_paused_by_others(&applied.object, object)
+            && applied.object.pod_template() != old_pods.as_ref()
+        {
+            self.cluster.options.step(&format!("  Resuming the rollout of {}", reference(object)));
+            applied.patch(&json!({ "spec": { "paused": null } })).await?;
+        }
         if is_new || guard.ownership.judge(&applied.object) == Standing::Own {
             guard.mark(&applied).await?;
         }

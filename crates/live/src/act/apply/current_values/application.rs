@@ -10,11 +10,9 @@ use super::{CurrentValues, difference};
 use crate::Desired;
 use crate::connect::kubernetes::{ordinal, runs_rqlite};
 use crate::judge::change::resume::database_differs;
+use crate::judge::change::values_with_application_of;
 use crate::observe::revision::Revision;
 use crate::observe::revision::application::checksum;
-
-/// The values that describe the application.
-const KEYS: [&str; 2] = ["custom", "extraObjects"];
 
 pub(super) fn needs_repair(revision: &Revision, live: &[Manifest], pods: &[Manifest]) -> bool {
     let is_of_database =
@@ -45,15 +43,8 @@ pub(super) fn keep_applied(
     (revision.number > applied.number && revision.rollback_to().is_none()).then_some(current)
 }
 
-fn combine(CurrentValues { mut values, origin, .. }: CurrentValues, applied: &Revision) -> CurrentValues {
-    if let Some(values) = values.as_object_mut() {
-        values.retain(|key, _| !KEYS.contains(&key.as_str()));
-        values.extend(KEYS.into_iter().filter_map(|key| Some((key.to_owned(), applied.values.get(key)?.clone()))));
-    }
-    let mut stored_chart = applied.chart.clone();
-    if let Some(chart) = &mut stored_chart {
-        chart.defaults.retain(|path| values.pointer(path) == applied.values.pointer(path));
-    }
+fn combine(CurrentValues { values, origin, .. }: CurrentValues, applied: &Revision) -> CurrentValues {
+    let (values, stored_chart) = values_with_application_of(values, &applied.values, applied.chart.clone());
     CurrentValues {
         values,
         origin: format!("{origin}, with the application of revision {}", applied.number),

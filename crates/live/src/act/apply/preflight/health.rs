@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use rqchart::Manifest;
+use rqchart::internal::parts::Hook;
 use rqchart::internal::views::ObjectExt as _;
 use rqchart_core::plan::Action;
 
@@ -14,7 +15,7 @@ use crate::connect::rqlite::Access;
 use crate::connect::sent_object::for_server;
 use crate::error::{Error, ErrorKind, Result, answered};
 use crate::judge::change::Change;
-use crate::judge::change::ids::{FORBIDDEN, UNHEALTHY};
+use crate::judge::change::ids::{FORBIDDEN, HOOKS_NEED_DATABASE, UNHEALTHY};
 use crate::judge::quorum::check_pods;
 use crate::observe::observation::{Observation, SeenPod};
 
@@ -56,10 +57,30 @@ impl Cluster {
         }
         Ok(found)
     }
+
+    /// Checks the database for the hooks, if they will get it as it is now.
+    pub(super) async fn check_database_for_hooks(&self, change: &Change) -> Result<Report> {
+        let (mut found, desired) = (Report::default(), &change.desired);
+        let is_running = change.found.objects.iter().any(|set| runs_rqlite(set) && set.as_set().replicas() > 0);
+        let stays = is_running
+            && !change.kind.is_repair()
+            && change.plan.restarts.iter().all(|it| !is_of_database(change, &it.pod));
+        if (stays || change.kind.leaves_database())
+            && change.hooks().into_iter().any(|hook| Hook(hook).runs())
+            && let Some(reason) = self.obstacle_for_hooks(&change.found.objects).await?
+        {
+            found.add(HOOKS_NEED_DATABASE, self.explain_hooks(&desired.release, desired.rollback_to, &reason));
+        }
+        Ok(found)
+    }
+}
+
+fn is_of_database(change: &Change, pod: &str) -> bool {
+    change.found.objects.iter().any(|set| runs_rqlite(set) && ordinal(&set.name, pod).is_some())
 }
 
 /// Checks that the cluster is healthy. Only the pods that stay count.
-fn check_members(seen: &Observation, new: &[Manifest]) -> Result<()> {
+pub(in crate::act::apply) fn check_members(seen: &Observation, new: &[Manifest]) -> Result<()> {
     if seen.sets.iter().any(|set| set.replicas_before_restore.is_some() || set.recovering.is_some()) {
         return Err(Error::refused("a restore or a recovery hasn't finished"));
     }

@@ -88,6 +88,10 @@ pub(in crate::act::apply) fn action_permissions(
             let verbs = ["get", write, "delete"].into_iter();
             return Some(verbs.filter_map(|verb| ResourceAttributes::for_kind(&hook.kind, verb)).collect());
         }
+        Action::StartTemporary { .. } => {
+            let verbs = ["create", "patch", "delete"].into_iter();
+            return Some(verbs.filter_map(|verb| ResourceAttributes::for_kind("Deployment", verb)).collect());
+        }
         Action::Confirm
         | Action::Stop
         | Action::CleanUpHooks { .. }

@@ -2,11 +2,12 @@
 
 use futures_util::future::join_all;
 use rqchart::Manifest;
-use rqchart::internal::parts::{Hook, Parts, uses};
-use rqchart::internal::views::PodView;
+use rqchart::internal::parts::{Hook, Parts, is_workload, uses};
+use rqchart::internal::views::{ObjectExt as _, PodView};
 use rqchart::plan::inventory::api_version;
 use rqchart::requirements::{self, Requirement};
 use rqchart_core::kinds;
+use serde_json::Value;
 
 use super::Report;
 use crate::act::apply::optional;
@@ -33,6 +34,10 @@ impl Cluster {
         // The certificate of an Ingress is often issued only after the Ingress exists.
         let mut objects: Vec<_> = change.desired.objects.iter().chain(change.hooks()).cloned().collect();
         objects.retain(|object| object.kind != "Ingress");
+        if change.kind.leaves_database() {
+            let database = Parts::read(&change.desired.objects).database;
+            objects.retain(|object| KINDS.contains(&&*object.kind) || !database.contains(&object));
+        }
         // A cluster that has started doesn't need its `initSql`.
         if change.found.all().iter().any(|it| ["StatefulSet", "PersistentVolumeClaim"].contains(&it.kind.as_str())) {
             let volumes = objects
@@ -52,9 +57,7 @@ impl Cluster {
             let object = optional(&format!("{} objects", requirement.kind), object, &mut found.warnings)?;
             if let Some(message) = object.and_then(|object| describe_missing(requirement, object.as_ref())) {
                 match possible_creator(change, &stub(&requirement.kind, &requirement.name)) {
-                    Some(hook) => {
-                        found.warnings.push(format!("unless the hook {} creates it: {message}", hook.reference()));
-                    }
+                    Some(creator) => found.warnings.push(format!("unless {creator} creates it: {message}")),
                     None => found.add(MISSING_OBJECT, message),
                 }
             }
@@ -63,8 +66,8 @@ impl Cluster {
     }
 }
 
-/// Returns a hook that may create a Secret or a ConfigMap, before the database or another hook needs it.
-fn possible_creator<'a>(change: &'a Change, object: &Manifest) -> Option<&'a Manifest> {
+/// Names a hook or a custom resource that may create a Secret or a ConfigMap which the database doesn't need.
+fn possible_creator(change: &Change, object: &Manifest) -> Option<String> {
     let desired = &change.desired;
     let is_for_database = Parts::read(&desired.objects).database.iter().any(|it| uses(it, object));
     if is_for_database || !["Secret", "ConfigMap"].contains(&&*object.kind) {
@@ -74,7 +77,21 @@ fn possible_creator<'a>(change: &'a Change, object: &Manifest) -> Option<&'a Man
     let has_account =
         |hook: &Manifest| PodView(hook.pod_template().unwrap_or(&hook.object)).service_account().is_some();
     let mut earlier = change.hooks().into_iter().take_while(|hook| !uses(hook, object));
-    earlier.find(|hook| Hook(hook).runs() && (has_bindings || has_account(hook)))
+    let hook = earlier.find(|hook| Hook(hook).runs() && (has_bindings || has_account(hook)));
+    // An ExternalSecret or a SealedSecret gives its own name to the Secret, unless its spec has another one.
+    let names_it = |it: &&Manifest| {
+        it.is_custom_resource() && !is_workload(it) && (it.name == object.name || has_text(it.spec(), &object.name))
+    };
+    let resource = desired.objects.iter().chain(change.hooks()).find(names_it).filter(|_| object.kind == "Secret");
+    hook.map(|hook| format!("the hook {}", hook.reference())).or(resource.map(|it| it.reference().to_string()))
+}
+
+fn has_text(value: &Value, text: &str) -> bool {
+    match value {
+        Value::Object(map) => map.values().any(|inner| has_text(inner, text)),
+        Value::Array(list) => list.iter().any(|inner| has_text(inner, text)),
+        other => other == text,
+    }
 }
 
 fn describe_missing(requirement: &Requirement, object: Option<&Manifest>) -> Option<String> {

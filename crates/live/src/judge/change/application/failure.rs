@@ -3,7 +3,7 @@
 use rqchart::Manifest;
 use rqchart::internal::parts::{Parts, PasswordChange, uses};
 use rqchart::plan::differences;
-use rqchart_core::plan::{Action, ObjectRef};
+use rqchart_core::plan::{Action, ObjectChange, ObjectRef};
 
 use super::with_application_of;
 use crate::connect::commands::Commands;
@@ -13,6 +13,7 @@ use crate::observe::revision::application::Applied;
 use crate::observe::revision::{Journal, Revision, last_success};
 
 /// The state that a revert leads to.
+#[derive(Clone)]
 pub(crate) struct Fallback {
     pub(crate) objects: Vec<Manifest>,
     pub(crate) application: Applied,
@@ -57,12 +58,12 @@ impl Attempt<'_> {
         })
     }
 
-    /// Returns the workloads whose failure counts against this run: those that a revert would change, and Jobs.
+    /// Returns the workloads whose failure counts against this run: those that a revert would affect, and Jobs.
     pub(crate) fn own_workloads(self) -> Vec<ObjectRef> {
         let objects = self.revision.objects();
         let changes = self.fallback().map(|fallback| differences(&fallback.objects, &objects));
         let is_own = |it: &&Manifest| {
-            it.kind == "Job" || changes.as_ref().is_none_or(|changes| change_of(changes, it).is_some())
+            it.kind == "Job" || changes.as_ref().is_none_or(|changes| is_affected(it, &objects, changes))
         };
         objects.iter().filter(is_own).map(Manifest::reference).collect()
     }
@@ -75,8 +76,11 @@ impl Attempt<'_> {
         let fallback = self.fallback()?;
         let own = self.own_workloads();
         let culprits: Vec<_> = unready.iter().filter(|it| own.contains(it)).collect();
-        let is_known_set =
-            |it: &&ObjectRef| it.kind == "StatefulSet" && fallback.objects.iter().any(|old| old.is_named_by(it));
+        let changes = differences(&fallback.objects, &self.revision.objects());
+        let is_known_set = |it: &&ObjectRef| {
+            let old = fallback.objects.iter().find(|old| old.is_named_by(it));
+            it.kind == "StatefulSet" && old.is_some_and(|old| change_of(&changes, old).is_some())
+        };
         let is_new_version = fallback.application.checksum != self.revision.application.wanted_checksum();
         let helps = match culprits[..] {
             [] => unready.is_empty() && is_new_version,
@@ -94,19 +98,23 @@ impl Attempt<'_> {
             (true, false) => "The application goes on as it was, and the database keeps its finished steps",
             (false, _) => "The new manifests stay",
         };
-        let is_other =
-            |it: &&Revision| it.copied_from.is_none() && it.application.applied.checksum != record.applied.checksum;
-        let next = match last_success(self.earlier).filter(is_other) {
+        let next = match self.way_back(commands) {
             _ if matches!(self.journal.remaining().next(), Some(Action::RunHook { .. })) => {
                 let flag = if record.forces_hooks { "replace --run-hooks by" } else { "add" };
                 format!("The same command tries again. To go on without hooks, {flag} --no-hooks")
             }
-            Some(success) if !is_before => {
-                format!("To go back: {}", commands.rqchart("rollback", &success.number.to_string()))
-            }
+            Some(advice) if !is_before => advice,
             _ => "Correct the cause, and run the command again".to_owned(),
         };
         format!("{state}. {next}")
+    }
+
+    /// Returns the advice that brings the last good application back, unless that is the applied one.
+    pub(crate) fn way_back(self, commands: &Commands) -> Option<String> {
+        let applied = &self.revision.application.applied;
+        let is_other = |it: &&Revision| it.copied_from.is_none() && it.application.applied.checksum != applied.checksum;
+        let success = last_success(self.earlier).filter(is_other)?;
+        Some(format!("To go back: {}", commands.rqchart("rollback", &success.number.to_string())))
     }
 
     /// Returns the advice for old pods that have read a password which the database no longer accepts.
@@ -122,4 +130,12 @@ impl Attempt<'_> {
         let restart = commands.restart(users.into_iter().map(|it| (it.kind.as_str(), it.name.as_str())))?;
         Some(format!("The database has a new password, and the old pods get it only at a restart: {restart}"))
     }
+}
+
+/// Whether some changes reach a workload. Those of its ConfigMaps and Secrets count, because a tool such as Reloader restarts it.
+pub(crate) fn is_affected(workload: &Manifest, objects: &[Manifest], changes: &[ObjectChange]) -> bool {
+    let is_changed_file = |it: &Manifest| {
+        matches!(&*it.kind, "ConfigMap" | "Secret") && uses(workload, it) && change_of(changes, it).is_some()
+    };
+    change_of(changes, workload).is_some() || objects.iter().any(is_changed_file)
 }

@@ -1,0 +1,109 @@
+//! Makes the state that a rollback or a revert leads to from earlier revisions.
+
+use rqchart::Manifest;
+use serde_json::Value;
+
+use super::application::with_application_of;
+use super::desired::Desired;
+use super::kept_sizes::{keep_sizes, note_in_values};
+use crate::observe::revision::application::{ApplicationRecord, Applied};
+use crate::observe::revision::{Revision, RevisionStatus, StoredChart, last_working_database};
+
+/// The values that describe the application.
+const KEYS: [&str; 2] = ["custom", "extraObjects"];
+
+impl Desired {
+    /// Whether a later revision has another application. That also holds when a rollback is repeated.
+    pub(crate) fn undoes_application(&self, history: &[Revision]) -> bool {
+        let own = self.application_checksum();
+        let mut later = history.iter().filter(|revision| Some(revision.number) > self.rollback_to);
+        later.any(|revision| Self::for_rollback(&self.release, revision).application_checksum() != own)
+    }
+
+    /// Returns the same application with the database of a revision.
+    pub(crate) fn with_database_of(mut self, revision: &Revision) -> Self {
+        self.objects = with_application_of(&revision.objects_and_hooks().0, &self.objects);
+        (self.values, self.chart) = values_with_application_of(revision.values.clone(), &self.values, self.chart);
+        self.leaves_database = true;
+        self
+    }
+
+    /// Returns the same with no volume smaller than among the `present` objects.
+    pub(crate) fn with_sizes_of(mut self, present: &[Manifest]) -> Self {
+        self.keeps_sizes = true;
+        self.kept_sizes = keep_sizes(&mut self.objects, present);
+        if !self.kept_sizes.is_empty() && self.values.is_object() {
+            let before = self.values.clone();
+            note_in_values(&mut self.values, &self.objects, &self.kept_sizes);
+            self.chart = self.chart.map(|chart| with_unchanged_defaults(chart, &self.values, &before));
+        }
+        self
+    }
+}
+
+/// Returns the values of a database with those of an application, and the chart of that application.
+pub(crate) fn values_with_application_of(
+    mut values: Value,
+    application: &Value,
+    chart: Option<StoredChart>,
+) -> (Value, Option<StoredChart>) {
+    if let Some(values) = values.as_object_mut() {
+        values.retain(|key, _| !KEYS.contains(&key.as_str()));
+        values.extend(KEYS.into_iter().filter_map(|key| Some((key.to_owned(), application.get(key)?.clone()))));
+    }
+    let chart = chart.map(|chart| with_unchanged_defaults(chart, &values, application));
+    (values, chart)
+}
+
+/// A value that has changed is no longer the chart's choice.
+fn with_unchanged_defaults(mut chart: StoredChart, values: &Value, before: &Value) -> StoredChart {
+    chart.defaults.retain(|path| values.pointer(path) == before.pointer(path));
+    chart
+}
+
+/// Returns the revision that describes a release after a revert, if no earlier one does, because volumes have kept their sizes.
+///
+/// `applied` are the manifests of the revert.
+pub(crate) fn revision_after_revert(
+    failed: &Revision,
+    applied: &[Manifest],
+    earlier: &[Revision],
+    keeps_database: bool,
+) -> Option<Revision> {
+    let record = &failed.application;
+    let application = earlier.iter().find(|it| Some(it.number) == record.applied.revision)?;
+    let database = if keeps_database { failed } else { last_working_database(earlier)? };
+    let mut desired = Desired::for_rollback("", application);
+    if database.number != application.number {
+        desired = desired.with_database_of(database);
+    }
+    let desired = desired.with_sizes_of(applied);
+    if desired.kept_sizes.is_empty() || application.status != RevisionStatus::Succeeded {
+        return None;
+    }
+    let number = failed.number.saturating_add(1);
+    let checksum = if desired.is_paused() { record.applied.checksum.clone() } else { desired.application_checksum() };
+    let application = ApplicationRecord {
+        applied: Applied { revision: Some(number), checksum, due: record.applied.due.clone() },
+        // The same command repeats none of these.
+        hooks: record.interrupted.as_ref().map(|_| record.hooks.clone()).unwrap_or_default(),
+        interrupted: record.interrupted.clone(),
+        ..ApplicationRecord::default()
+    };
+    let stored = |manifests: Vec<Manifest>| manifests.into_iter().map(|it| it.object).collect();
+    let Desired { values, objects, hooks, chart, .. } = desired;
+    Some(Revision {
+        number,
+        status: RevisionStatus::Succeeded,
+        description: format!("revert of {}", failed.number),
+        is_install: false,
+        failure: None,
+        values,
+        objects: stored(objects),
+        hooks: stored(hooks),
+        application,
+        chart,
+        journal: None,
+        ..failed.clone()
+    })
+}
