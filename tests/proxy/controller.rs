@@ -52,7 +52,8 @@ pub async fn reconcile(
             pod["spec"]["volumes"].as_array_mut()?.push(volume);
         }
         send("POST", PODS, pod).await?;
-        let runs = !set.rqlite_container().image().ends_with(":missing");
+        let runs =
+            !set.rqlite_container().image().ends_with(":missing") && !cluster.lock().unwrap().down.contains(name);
         if runs {
             cluster.lock().unwrap().start(name);
         }

@@ -24,6 +24,12 @@ pub struct MockCluster {
     /// The path of requests, or the last argument of commands, that fail.
     #[serde(skip)]
     pub failing: Option<&'static str>,
+    /// The pods that can't start.
+    #[serde(skip)]
+    pub down: BTreeSet<String>,
+    /// Whether a client has left a transaction open.
+    #[serde(skip)]
+    pub has_open_transaction: bool,
     /// Whether a pod has stopped that the quorum needed.
     pub has_lost_quorum: bool,
     running: BTreeSet<String>,
@@ -115,7 +121,8 @@ impl MockCluster {
                 json!({ "build": { "version": format!("v{}", crate::version::rqlite()) }, "store": {
                     "addr": address(pod), "raft": raft, "nodes": nodes, "fsm_index": index, "db_applied_index": index,
                     "leader": { "node_id": leader, "addr": leader.map(|it| address(it)) },
-                    "sqlite3": { "db_size": disk.map(Vec::len), "wal_size": 0, "path": DATABASE_FILE },
+                    "sqlite3": { "db_size": disk.map(Vec::len), "wal_size": 0, "path": DATABASE_FILE,
+                        "transaction": { "rw": self.has_open_transaction } },
                 } })
             }
             "/nodes" => json!({ "nodes": nodes }),

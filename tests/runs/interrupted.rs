@@ -104,7 +104,7 @@ impl Run {
         let (person, line) = (Person::new(&server, folder, move |text| on_step(text)), self.line(self.command));
         tokio::select! {
             biased;
-            () = stop.notified() => person.clean_up().await,
+            () = stop.notified() => drop(person.clean_up().await),
             () = person.ok(&line) => {}
         }
         assert!(!has_helper_job(&server), "a Job is left");

@@ -14,6 +14,7 @@ use rqchart_tests::proxy::MockCluster;
 use tempfile::TempDir;
 
 use crate::server::Server;
+use crate::workloads;
 
 /// The backup in the store at the start.
 pub const BACKUP: &str = "rqdb-20200101T000000Z.sqlite";
@@ -52,6 +53,22 @@ pub fn namespace(bytes: u32) -> Arc<Server> {
 
 pub fn block_on<T>(work: impl Future<Output = T>) -> T {
     tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build().unwrap().block_on(work)
+}
+
+/// Returns when a run on a server has waited for the application for a second.
+pub async fn during_wait(server: &Server) {
+    let waits =
+        || server.get("leases", "rqchart.rqdb").is_some_and(|it| it.to_string().contains(r#"onlyWaits\":true"#));
+    while !waits() {
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    tokio::time::sleep(Duration::from_secs(1)).await;
+}
+
+/// Returns the last rollback that a message advises, as a line for [`Person::run`].
+pub fn advised_rollback(message: &str) -> Option<String> {
+    let (_, rest) = message.rsplit_once(": rqchart rollback rqdb -n default")?;
+    Some(format!("rollback{}", rest.lines().next().unwrap_or_default()))
 }
 
 /// Runs a test in a [`namespace`] with small backups.
@@ -112,7 +129,12 @@ impl Person {
             }
             "rollback" => {
                 let number = line.split(' ').find_map(|word| word.parse().ok());
-                Box::pin(self.change(&cluster.earlier_state("rqdb", number).await?, self.options(line), None)).await
+                let desired = if line.contains("--application") {
+                    Box::pin(cluster.earlier_application("rqdb", number)).await?
+                } else {
+                    Box::pin(cluster.earlier_state("rqdb", number)).await?
+                };
+                Box::pin(self.change(&desired, self.options(line), None)).await
             }
             "restore" => {
                 let file =
@@ -167,18 +189,22 @@ impl Person {
         std::mem::take(&mut *self.warnings.lock().unwrap()).join("\n")
     }
 
-    /// Does what the CLI does after Ctrl-C.
-    pub async fn clean_up(&self) {
+    /// Does what the CLI does after Ctrl-C. Returns what it says about the application.
+    pub async fn clean_up(&self) -> String {
+        let mut message = String::new();
         for release in self.cluster.locked_releases() {
+            message.extend(Box::pin(self.cluster.end_interrupted_wait(&release)).await.unwrap());
             self.cluster.unlock(&release).await.unwrap();
         }
         self.cluster.delete_temporary_objects().await.unwrap();
+        message
     }
 
     pub fn options(&self, line: &str) -> ApplyOptions {
         let mut options = ApplyOptions::default();
         options.allow = arguments(line, "--allow").map(str::to_owned).collect();
         options.accept_stranded_pods = true;
+        options.take_over = line.contains("--take-over");
         options.keep_clients_away = line.contains("--keep-clients-away");
         [options.wait, options.atomic, options.no_hooks, options.back_up_before_hooks] =
             ["--wait", "--atomic", "--no-hooks", "--backup-dir"].map(|flag| line.contains(flag));
@@ -224,11 +250,16 @@ fn check(change: &Change) -> Result<(), Failure> {
     if lines.is_empty() { Ok(()) } else { Err(Failure(lines.join("\n"))) }
 }
 
-/// Renders the values of a line, each set of them once. `--app VERSION` adds an application, and `--object JSON` one object.
+/// Renders the values of a line, each set of them once. `--app VERSION` adds an application, which `--new-selector`
+/// changes. `--object JSON` adds one object.
 pub fn desired(line: &str) -> Desired {
     static RENDERED: LazyLock<Mutex<BTreeMap<String, Desired>>> = LazyLock::new(Mutex::default);
     let flags: Vec<_> = [VALUES].into_iter().chain(arguments(line, "--set")).collect();
-    let application = argument(line, "--app").into_iter().flat_map(crate::workloads::objects).map(|it| it.to_string());
+    let mut application = argument(line, "--app").map(workloads::objects).unwrap_or_default();
+    if line.contains("--new-selector") {
+        workloads::change_selector(&mut application);
+    }
+    let application = application.iter().map(ToString::to_string);
     let objects = application.chain(arguments(line, "--object").map(str::to_owned)).collect::<Vec<_>>().join(",");
     let extra = (!objects.is_empty()).then(|| format!("extraObjects=[{objects}]"));
     let render = || {

@@ -1,4 +1,5 @@
-//! Plays random commands while hooks and workloads fail, hang or start late, and checks the rules of docs/shipping.md after each.
+//! Plays random commands while hooks and workloads fail, hang or start late, pods of the database are down, volumes grow and people
+//! step in. It checks the rules of docs/shipping.md after each.
 //!
 //! It sees only what a user sees. `RQCHART_SEQUENCES=500` plays more of them than the sample.
 
@@ -7,13 +8,13 @@ use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 use rqchart_live::RevisionStatus::Succeeded;
 use rqchart_tests::simulated::acts::Random;
-use serde_json::{Value, json};
+use serde_json::json;
 use tempfile::TempDir;
 use tokio::sync::Notify;
 
-use crate::person::{Failure, Person, argument, block_on, database, folder, namespace};
+use crate::person::{Failure, Person, advised_rollback, argument, block_on, database, during_wait, folder, namespace};
 use crate::server::Server;
-use crate::workloads::{ordinary_job, title};
+use crate::workloads::{ordinary_job, uploads, version_of};
 
 const SAMPLE: u64 = 12;
 const COMMANDS: usize = 10;
@@ -27,11 +28,22 @@ struct Game<'a> {
     rollback: Option<String>,
     /// Whether the last change was interrupted, or has named a Job that goes on.
     may_have_hook: bool,
+    voters: u32,
+    /// The size of all volumes in the values, in GiB.
+    size: u32,
     log: Vec<String>,
 }
 
-fn version_of(workload: &Value) -> Option<String> {
-    Some(title(workload)?.strip_prefix("web ")?.to_owned())
+/// How a command is disturbed.
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Disturbance {
+    None,
+    /// Ctrl-C after so many changes of objects.
+    SignalAfter(u32),
+    /// Ctrl-C while it waits for the application.
+    SignalInWait,
+    /// Another person runs `rollback` then.
+    SecondRun,
 }
 
 fn random_command(random: &mut Random) -> String {
@@ -46,6 +58,8 @@ fn random_command(random: &mut Random) -> String {
         "--backup-dir",
         "--set revision=a",
         "--set paused=true",
+        "--new-selector",
+        "--new-selector --atomic",
     ];
     match random.below(12) {
         0..=1 => "rollback".to_owned(),
@@ -55,17 +69,18 @@ fn random_command(random: &mut Random) -> String {
     }
 }
 
-/// Adds the flags that would only clutter the log.
-fn complete(line: &str) -> String {
-    let Some(version) = argument(line, "--app") else { return line.to_owned() };
-    let job = if line.contains("--wait-for-jobs") { ordinary_job(version) } else { String::new() };
-    format!("{line} --set replicas=1 {job}")
-}
-
 impl Game<'_> {
     #[track_caller]
     fn require(&self, holds: bool, rule: &str) {
         assert!(holds, "{rule}:\n{}", self.log.join("\n"));
+    }
+
+    /// Adds the flags that would only clutter the log.
+    fn complete(&self, line: &str) -> String {
+        let Some(version) = argument(line, "--app") else { return line.to_owned() };
+        let job = if line.contains("--wait-for-jobs") { ordinary_job(version) } else { String::new() };
+        let size = format!("{}Gi", self.size);
+        format!("{line} --set replicas={},storage.size={size} {} {job}", self.voters, uploads(&size))
     }
 
     fn person(&self) -> Person {
@@ -77,7 +92,7 @@ impl Game<'_> {
     }
 
     fn running(&self) -> Option<String> {
-        version_of(&*self.server.get("deployments", "web")?)
+        self.server.running()
     }
 
     fn settings(&self) -> Option<String> {
@@ -90,12 +105,18 @@ impl Game<'_> {
 
     fn remove_faults(&mut self) {
         self.log.push("the faults end".to_owned());
+        self.server.keep_down(&[]);
         self.server.remove_faults();
         let events = self.server.take_events();
         self.require(events.is_empty() || self.may_have_hook, "a hook that is reported as failed must not start");
     }
 
     fn add_fault(&mut self, random: &mut Random, line: &str) {
+        if random.below(5) == 0 {
+            let pods = *random.choose(&[&["rqdb-0"][..], &["rqdb-0", "rqdb-2"]]);
+            self.log.push(format!("down: {pods:?}"));
+            return self.server.keep_down(pods);
+        }
         let job = match line {
             "rollback" => "undo",
             "delete" => "export",
@@ -121,29 +142,30 @@ impl Game<'_> {
         let Some(number) = line.strip_prefix("rollback") else { return argument(line, "--app").map(str::to_owned) };
         let mut history = self.person().cluster.history("rqdb").await.unwrap();
         history.pop();
-        let target = match number.trim().parse::<u32>() {
-            Ok(number) => history.iter().find(|it| it.number == number),
-            Err(_) if self.rollback.is_some() => return self.rollback.clone(),
-            Err(_) => history.iter().rfind(|it| it.status == Succeeded),
+        let target = match number.split(' ').find_map(|word| word.parse::<u32>().ok()) {
+            Some(number) => history.iter().find(|it| it.number == number),
+            None if self.rollback.is_some() => return self.rollback.clone(),
+            None => history.iter().rfind(|it| it.status == Succeeded),
         };
         target?.objects().iter().find_map(|it| version_of(&it.object))
     }
 
-    /// Runs a command, with Ctrl-C after some changes of objects. Returns `None` if that has ended it.
-    async fn run(&self, line: &str, changes: u32) -> Option<Result<(), String>> {
+    /// Runs a command. Returns `None` if Ctrl-C has ended it.
+    async fn run(&self, line: &str, disturbance: Disturbance) -> Option<Result<(), String>> {
         let stop = Arc::new(Notify::new());
         let signal = Arc::clone(&stop);
         let count = AtomicU32::new(0);
         *self.server.observer.lock().unwrap() = Some(Box::new(move |_| {
-            if count.fetch_add(1, Relaxed) == changes {
+            if Disturbance::SignalAfter(count.fetch_add(1, Relaxed)) == disturbance {
                 signal.notify_one();
             }
         }));
         let person = self.person();
-        let line = complete(line);
+        let line = self.complete(line);
         let result = tokio::select! {
             biased;
             () = stop.notified() => None,
+            () = during_wait(&self.server), if disturbance == Disturbance::SignalInWait => None,
             result = Box::pin(person.run(&line)) => Some(result.map_err(|Failure(message)| message)),
         };
         person.clean_up().await;
@@ -151,16 +173,20 @@ impl Game<'_> {
     }
 
     /// Runs a command, and checks the rules. Returns its error.
-    async fn play(&mut self, line: &str, changes: u32) -> Option<String> {
+    async fn play(&mut self, line: &str, disturbance: Disturbance) -> Option<String> {
+        if disturbance == Disturbance::SecondRun {
+            self.fork().step_in(line).await;
+        }
         let requested = self.requested(line).await;
         let before = [self.running(), self.settings()];
         let is_repair = self.server.get("services", "rqdb-client").is_some_and(|it| it["spec"]["type"] == "NodePort");
-        let result = self.run(line, changes).await;
+        let result = self.run(line, disturbance).await;
         let events = self.server.take_events();
-        self.log.push(format!("$ {line}\n  {events}\n  {result:?}"));
+        self.log.push(format!("$ {line} ({disturbance:?})\n  {events}\n  {result:?}"));
         self.require(!events.contains('!'), "no hook may be stopped, or run without a database");
 
-        for (job, version) in events.split(", ").filter_map(|it| it.split_once(' ')).filter(|(name, _)| *name != "web")
+        for (job, version) in
+            events.split(", ").filter_map(|it| it.split_once(' ')).filter(|(name, _)| !name.starts_with("web"))
         {
             let is_own = match job {
                 "export" | "forget" => {
@@ -205,9 +231,11 @@ impl Game<'_> {
         let mut jobs = ["migrate", "notify"].into_iter().chain(line.contains("--wait-for-jobs").then_some("seed"));
         self.require(jobs.all(|job| self.has_succeeded(job, version)), "a Job must stay due until it has succeeded");
         let again = self.fork();
-        let result = again.run(line, u32::MAX).await;
+        let result = again.run(line, Disturbance::None).await;
+        // Without anything to do, it asks whether the database is healthy.
+        let may_fail = !self.server.pods.lock().unwrap().down.is_empty();
         self.require(
-            result == Some(Ok(())) && again.server.events().is_empty(),
+            (result == Some(Ok(())) || may_fail) && again.server.events().is_empty(),
             "a run without changes must run no hook",
         );
     }
@@ -234,6 +262,55 @@ impl Game<'_> {
         }
     }
 
+    /// Lets a rollback interrupt the wait of a command, if that has one.
+    async fn step_in(mut self, line: &str) {
+        let (first, second, line) = (self.person(), self.person(), self.complete(line));
+        let mut run = Box::pin(first.run(&line));
+        tokio::select! {
+            _ = &mut run => return,
+            () = during_wait(&self.server) => {}
+        }
+        self.server.take_events();
+        let (stopped, rollback) = tokio::join!(run, Box::pin(second.run("rollback")));
+        let [stopped, rollback] = [stopped, rollback].map(|result| result.err().map(|Failure(message)| message));
+        let events = self.server.take_events();
+        self.log.push(format!("$ {line}\n  {stopped:?}\n$ rollback (beside it)\n  {events}\n  {rollback:?}"));
+        if stopped.is_some_and(|error| error.contains("has stopped this run")) {
+            self.require(!events.contains("notify"), "a stopped run must start no hook");
+            let is_kept_out = rollback.is_some_and(|error| error.contains("Try again"));
+            self.require(!is_kept_out, "a rollback that has stopped a run must go on");
+        }
+        self.check_way_back().await;
+    }
+
+    /// At most two commands bring back the last good application, and delete no volume. The first one prints the second.
+    async fn check_way_back(&self) {
+        let mut game = self.fork();
+        game.server.remove_faults(); // a hook that runs is an exception
+        let person = game.person();
+        let version = |it: &rqchart_live::Revision| it.objects().iter().find_map(|it| version_of(&it.object));
+        let history = person.cluster.history("rqdb").await.unwrap();
+        let good = history.iter().rfind(|it| it.status == Succeeded && version(it).is_some_and(|it| it != "broken"));
+        let Some(good) = good.filter(|good| version(good) != game.running()) else { return };
+        let desired = Box::pin(person.cluster.earlier_state("rqdb", Some(good.number))).await.unwrap();
+        let has_steps = person.cluster.unfinished(&desired).await.unwrap().is_some_and(|it| !it.is_desired);
+        if game.server.closure().is_some() || has_steps && !game.server.pods.lock().unwrap().down.is_empty() {
+            return;
+        }
+        let volumes = game.server.volumes();
+        let mut next = Some(format!("rollback {}", good.number));
+        for _ in 0..2 {
+            let Some(line) = next.take() else { break };
+            let error = Box::pin(person.run(&line)).await.err().map(|Failure(message)| message);
+            game.log.push(format!("$ {line} (the way back)\n  {error:?}"));
+            next = error.as_deref().and_then(advised_rollback);
+        }
+        game.require(game.running() == version(good), "two commands must bring back the last good application");
+        game.require(game.server.volumes().is_superset(&volumes), "going back must delete no volume");
+        let is_temporary = |it: &Arc<serde_json::Value>| it["metadata"]["name"] != "web";
+        game.require(!game.server.list("deployments").iter().any(is_temporary), "no temporary Deployment may stay");
+    }
+
     /// Runs each command that an error advises, on a copy of the release.
     async fn follow_advice(&self, line: &str, error: &str) {
         let named =
@@ -249,8 +326,8 @@ impl Game<'_> {
         for command in commands {
             let mut game = self.fork();
             game.remove_faults();
-            let error = Box::pin(game.play(&command, u32::MAX)).await;
-            game.require(error.is_none() || must_fail(&command), "the advice must work");
+            let error = Box::pin(game.play(&command, Disturbance::None)).await;
+            game.require(error.is_none_or(|error| may_fail(&command, &error)), "the advice must work");
         }
         if let Some((_, rest)) = error.split_once(STOP) {
             let mut game = self.fork();
@@ -258,7 +335,7 @@ impl Game<'_> {
             game.server.take_events();
             game.may_have_hook = false;
             game.remove_faults();
-            let error = Box::pin(game.play("apply --app 5", u32::MAX)).await;
+            let error = Box::pin(game.play("apply --app 5", Disturbance::None)).await;
             game.require(error.is_none(), "a stopped hook must not be in the way");
         }
     }
@@ -268,10 +345,16 @@ fn must_fail(line: &str) -> bool {
     line.contains("broken") && (line.contains("--wait") || line.contains("--atomic"))
 }
 
+/// A broken version also fails without a flag, if the selector changes.
+fn may_fail(line: &str, error: &str) -> bool {
+    must_fail(line) || error.contains("Deployment/web-next-") && error.contains("ImagePullBackOff")
+}
+
 async fn play_sequence(seed: u64, folder: &TempDir) {
     let mut random = Random(seed);
-    let mut game =
-        Game { server: namespace(1), folder, rollback: None, may_have_hook: false, log: vec![format!("seed {seed}")] };
+    let voters = if seed.is_multiple_of(3) { 3 } else { 1 };
+    let log = vec![format!("seed {seed}, {voters} voters")];
+    let mut game = Game { server: namespace(1), folder, rollback: None, may_have_hook: false, voters, size: 1, log };
     let mut line = "apply --app 1".to_owned();
     for _ in 0..COMMANDS {
         if random.below(4) > 0 {
@@ -287,12 +370,22 @@ async fn play_sequence(seed: u64, folder: &TempDir) {
             game.log.push("somebody edits the Service".to_owned());
             game.server.patch("services/rqdb-client", json!({ "spec": { "type": "NodePort" } }));
         }
+        if random.below(8) == 0 {
+            game.size += 1;
+            game.log.push("the volumes grow".to_owned());
+        }
         // `interrupted` has restores and deletions.
-        let is_interrupted = random.below(4) == 0 && (line.starts_with("apply") || line == "rollback");
-        let changes = if is_interrupted { random.below(24) } else { u32::MAX };
-        if let Some(error) = Box::pin(game.play(&line, changes)).await {
+        let disturbance = match random.below(12) {
+            _ if !(line.starts_with("apply") || line == "rollback") => Disturbance::None,
+            0..=2 => Disturbance::SignalAfter(random.below(24)),
+            3 | 4 => Disturbance::SignalInWait,
+            5 | 6 => Disturbance::SecondRun,
+            _ => Disturbance::None,
+        };
+        if let Some(error) = Box::pin(game.play(&line, disturbance)).await {
             game.follow_advice(&line, &error).await;
         }
+        Box::pin(game.check_way_back()).await;
         if random.below(5) > 0 {
             line = random_command(&mut random);
         }

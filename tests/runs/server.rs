@@ -1,6 +1,6 @@
 //! An API server in memory, for the namespace `default`. Its controllers finish their work before it answers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use http_body_util::{BodyExt as _, Empty};
 use hyper::body::Bytes;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
-use rqchart::internal::views::{ObjectExt as _, ObjectView, PodView, entries};
+use rqchart::internal::views::{ClaimView, ObjectExt as _, ObjectView, PodView, entries};
 use rqchart_live::Timestamp;
 use rqchart_live::kube::Client;
 use rqchart_live::kube::client::Body;
@@ -118,6 +118,20 @@ impl Server {
         self.pods.lock().unwrap().database().cloned()
     }
 
+    /// Lets exactly these pods of the database be unable to start.
+    pub fn keep_down(&self, names: &[&str]) {
+        let names: BTreeSet<_> = names.iter().map(|name| (*name).to_owned()).collect();
+        let before = std::mem::replace(&mut self.pods.lock().unwrap().down, names.clone());
+        for name in before.symmetric_difference(&names).filter(|name| self.get("pods", name).is_some()) {
+            self.delete(&format!("pods/{name}"));
+        }
+    }
+
+    /// Returns the name and the UID of each PVC.
+    pub fn volumes(&self) -> BTreeSet<String> {
+        self.list(CLAIMS).iter().map(|it| format!("{} {}", ObjectView(it).name(), ObjectView(it).uid())).collect()
+    }
+
     pub fn create(&self, resource: &str, object: Value) {
         self.send("POST", &format!("/api/v1/namespaces/default/{resource}"), object);
     }
@@ -222,6 +236,7 @@ impl Server {
             ("GET", Some(old)) => return (200, (**old).clone()),
             ("POST", Some(_)) => return (409, Value::Null),
             ("POST", None) => body,
+            ("PATCH", Some(old)) if is_refused(resource, old, &body) => return (422, Value::Null),
             ("PATCH", _) if is_apply => {
                 let mut new = old.as_deref().cloned().unwrap_or_default();
                 objects.applied.get(&key).inspect(|last| remove_fields(&mut new, last));
@@ -232,7 +247,7 @@ impl Server {
                 merged(new, body)
             }
             ("PATCH", Some(old)) => merged((**old).clone(), body),
-            ("DELETE", Some(old)) if ["pods", CLAIMS].contains(&resource) && query != "gracePeriodSeconds=0" => {
+            ("DELETE", Some(old)) if waits_for_deletion(resource, old) && query != "gracePeriodSeconds=0" => {
                 merged((**old).clone(), json!({ "metadata": { "deletionTimestamp": "2100-01-01T00:00:00Z" } }))
             }
             ("DELETE", Some(old)) => {
@@ -288,6 +303,20 @@ impl Server {
             }
             pods = self.list("pods");
         }
+    }
+}
+
+fn waits_for_deletion(resource: &str, object: &Value) -> bool {
+    ["pods", CLAIMS].contains(&resource) || object["metadata"]["finalizers"].is_array()
+}
+
+/// Whether a patch changes the selector of a Deployment, or shrinks a PVC.
+fn is_refused(resource: &str, old: &Value, patch: &Value) -> bool {
+    let size = |claim| ClaimView(claim).requested_size().map(|size| size.millis());
+    match resource {
+        "deployments" => patch["spec"]["selector"].is_object() && patch["spec"]["selector"] != old["spec"]["selector"],
+        CLAIMS => size(patch).is_some() && size(patch) < size(old),
+        _ => false,
     }
 }
 

@@ -47,6 +47,24 @@ pub fn objects(version: &str) -> Vec<Value> {
     ]
 }
 
+/// Gives the Deployment among some objects another selector.
+pub fn change_selector(objects: &mut [Value]) {
+    for deployment in objects.iter_mut().filter(|it| it["kind"] == "Deployment") {
+        deployment["spec"]["selector"]["matchLabels"]["tier"] = "web".into();
+        deployment["spec"]["template"]["metadata"]["labels"]["tier"] = "web".into();
+    }
+}
+
+/// Returns the flag for a PVC with the name `uploads`.
+pub fn uploads(size: &str) -> String {
+    let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": size } } });
+    let metadata = json!({ "name": "uploads" });
+    format!(
+        "--object {}",
+        json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec })
+    )
+}
+
 /// Returns the flag for an ordinary Job with the name `seed`.
 pub fn ordinary_job(version: &str) -> String {
     let mut job = objects(version).swap_remove(2);
@@ -57,12 +75,23 @@ pub fn ordinary_job(version: &str) -> String {
 /// Returns the name and the version of a workload of the application.
 pub fn title(workload: &Value) -> Option<String> {
     let version = workload["spec"]["template"]["spec"]["containers"][0]["image"].as_str()?.strip_prefix(IMAGES)?;
-    Some(format!("{} {version}", ObjectView(workload).name()))
+    let name = ObjectView(workload).name();
+    Some(format!("{} {version}", if name.starts_with("web-next-") { "web-next" } else { name }))
+}
+
+/// Returns the version of the Deployment `web`, and `None` for other objects.
+pub fn version_of(workload: &Value) -> Option<String> {
+    Some(title(workload)?.strip_prefix("web ")?.to_owned())
 }
 
 impl Server {
     pub fn events(&self) -> String {
         self.workloads.lock().unwrap().events.join(", ")
+    }
+
+    /// Returns the version of the Deployment `web`.
+    pub fn running(&self) -> Option<String> {
+        version_of(&*self.get("deployments", "web")?)
     }
 
     /// Returns the events, and forgets them.
@@ -104,15 +133,21 @@ impl Server {
             else {
                 continue;
             };
+            let (name, is_paused) = (ObjectView(&deployment).name(), deployment["spec"]["paused"] == true);
             let (all, ready) = if title.ends_with("broken") { (2, 0) } else { (1, 1) };
             let status = json!({
-                "observedGeneration": generation, "replicas": all, "updatedReplicas": 1, "readyReplicas": ready, "availableReplicas": ready,
+                "observedGeneration": generation, "replicas": all, "updatedReplicas": u32::from(!is_paused),
+                "readyReplicas": ready, "availableReplicas": ready,
             });
-            self.answer("PATCH", "/api/v1/deployments/web", json!({ "status": status }));
-            self.answer("DELETE", "/api/v1/pods/web-1-a?gracePeriodSeconds=0", Value::Null);
+            self.answer("PATCH", &format!("/api/v1/deployments/{name}"), json!({ "status": status }));
+            if is_paused {
+                continue;
+            }
+            self.answer("DELETE", &format!("/api/v1/pods/{name}-1-a?gracePeriodSeconds=0"), Value::Null);
             if ready == 0 {
-                let owners = json!([{ "kind": "ReplicaSet", "name": "web-1" }]);
-                let metadata = json!({ "name": "web-1-a", "labels": { "app": "shop" }, "ownerReferences": owners });
+                let owners = json!([{ "kind": "ReplicaSet", "name": format!("{name}-1") }]);
+                let labels = &deployment["spec"]["selector"]["matchLabels"];
+                let metadata = json!({ "name": format!("{name}-1-a"), "labels": labels, "ownerReferences": owners });
                 let containers = json!([{ "name": "app", "state": { "waiting": { "reason": "ImagePullBackOff" } } }]);
                 let status = json!({ "phase": "Pending", "containerStatuses": containers });
                 self.answer("POST", "/api/v1/pods", json!({ "metadata": metadata, "status": status }));
