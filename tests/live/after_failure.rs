@@ -52,6 +52,10 @@ pub fn stateful_set(release: &Release) -> Outcome {
     apply(release, &[&good], "", 0, &["Restarting web-0", "Wait for StatefulSet/web"])?;
     let texts = ["StatefulSet/web isn't ready", "last working state. What its hooks have done stays"];
     apply(release, &[&broken, &job("post-upgrade", "true")], "--timeout 30", 2, &texts)?;
+    // The new StatefulSet must first adopt the broken pod.
+    let mut replaced = broken;
+    replaced["spec"]["podManagementPolicy"] = "Parallel".into();
+    apply(release, &[&replaced], "--atomic --timeout 30", 2, &["Restarting web-0", "back in its last working state"])?;
     release.ok("kubectl wait --for=condition=Ready pod/web-0 --timeout=1s").map(drop)
 }
 
@@ -70,6 +74,31 @@ pub fn deployment(release: &Release) -> Outcome {
         release.expect("kubectl get deployment web -o jsonpath={.spec.strategy.type}", 0, &[strategy])?;
     }
     Ok(())
+}
+
+pub fn new_selector_and_undo(release: &Release) -> Outcome {
+    let version = |program: &str, label: &str, port: u16| {
+        let mut web = workload("Deployment", program);
+        web["spec"]["selector"]["matchLabels"]["app"] = label.into();
+        web["spec"]["template"]["metadata"]["labels"]["app"] = label.into();
+        container(&mut web)["ports"] = json!([{ "name": "http", "containerPort": port }]);
+        web
+    };
+    let deployments = |expected: &str| {
+        let found = release
+            .ok("kubectl get deployments -o jsonpath='{..matchLabels.app} {..readyReplicas} {..containerPort}'")?;
+        require(found == expected, || format!("the Deployments have {found}"))
+    };
+    apply(release, &[&version("sleep", "one", 80)], "--wait", 0, &["Done"])?;
+    apply(release, &[&version("missing", "two", 80)], "--timeout 20", 2, &["the old pods of Deployment/web go on"])?;
+    deployments("one 1 80")?;
+    apply(release, &[&version("sleep", "two", 80)], "", 0, &["Delete the temporary Deployment/web-next-"])?;
+    deployments("two 1 80")?;
+
+    apply(release, &[&version("sleep", "two", 81)], "--wait", 0, &["Done"])?;
+    release.ok("kubectl rollout undo deployment web")?;
+    apply(release, &[&version("sleep", "two", 81)], "--wait", 0, &["Done"])?;
+    deployments("two 1 81")
 }
 
 pub fn jobs(release: &Release) -> Outcome {

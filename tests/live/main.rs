@@ -188,6 +188,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("like-helm-4", "{replicas: 1}", |it| like_helm::sequences(it, 3))),
     ("open", ("after-stateful-set", "{replicas: 1}", after_failure::stateful_set)),
     ("open", ("after-deployment", "{replicas: 1}", after_failure::deployment)),
+    ("open", ("after-new-selector", "{replicas: 1}", after_failure::new_selector_and_undo)),
     ("open", ("after-jobs", "{replicas: 1}", after_failure::jobs)),
     ("open", ("after-earlier-steps", "{replicas: 1}", after_failure::earlier_steps)),
     ("open", ("after-new-password", "{replicas: 1}", after_failure::new_password)),

@@ -371,3 +371,34 @@ fn an_application_that_helm_has_installed_is_taken_over() {
         assert_eq!(server.get("configmaps", "web").unwrap()["data"]["version"], "2");
     });
 }
+
+#[test]
+fn a_secret_that_a_custom_resource_names_may_still_be_missing() {
+    let container = json!({ "name": "app", "image": "a", "envFrom": [{ "secretRef": { "name": "token" } }] });
+    let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "a" }, "spec": { "containers": [container] } });
+    for (target, is_refused) in [("token", false), ("other", true)] {
+        let source = json!({
+            "apiVersion": "external-secrets.io/v1", "kind": "ExternalSecret", "metadata": { "name": "vault" },
+            "spec": { "target": { "name": target } },
+        });
+        in_namespace(async |_, person| {
+            let desired = desired(&format!("--object {pod} --object {source}"));
+            let change = Box::pin(person.cluster.prepare_apply(&desired, &person.options(""))).await.unwrap();
+            let is_warned = change.warnings.iter().any(|it| it.starts_with("unless ExternalSecret/vault creates it"));
+            assert_eq!([change.obstacles.iter().any(|it| it.id == "missing-object"), !is_warned], [is_refused; 2]);
+        });
+    }
+}
+
+#[test]
+fn a_plan_says_that_a_deployment_stops_if_its_pods_cannot_run_side_by_side() {
+    with_application(async |_, person| {
+        let mut objects = crate::workloads::objects("2");
+        crate::workloads::change_selector(&mut objects);
+        objects[1]["spec"]["strategy"] = json!({ "type": "Recreate" });
+        let flags: Vec<_> = objects.iter().map(|object| format!("--object {object}")).collect();
+        let change = Box::pin(person.cluster.prepare_apply(&desired(&flags.join(" ")), &person.options(""))).await;
+        let plan = rqchart::plan::text::direct(&change.unwrap().plan).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(plan.contains("It stops until its new pods are ready") && !plan.contains("web-next"), "{plan}");
+    });
+}

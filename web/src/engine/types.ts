@@ -770,6 +770,12 @@ export type PlanAction = {
   action: "clean-up-hooks";
   /** The event. */
   event: string;
+} | {
+  action: "start-temporary";
+  /** The Deployment that is replaced. */
+  deployment: ObjectRef;
+  /** The copy. */
+  temporary: ObjectRef;
 };
 
 /** Something that holds in the cluster, or of a backup. */

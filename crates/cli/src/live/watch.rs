@@ -64,10 +64,10 @@ pub(super) async fn after_interruption(cluster: &Cluster, failure: &Failure) -> 
             Ok(()) => "Its lock is released".to_owned(),
             Err(error) => format!("The next run must wait for its lock ({error})"),
         };
-        lines.push(match application {
-            Some(application) => format!("{application}\n{lock}"),
-            None => format!("{release} may be half changed. {lock}: run the same command again to go on"),
-        });
+        match application {
+            Some(application) => lines.extend(application.lines().map(str::to_owned).chain([lock])),
+            None => lines.push(format!("{release} may be half changed. {lock}: run the same command again to go on")),
+        }
     }
     if let Err(error) = cluster.delete_temporary_objects().await {
         lines.push(format!(

@@ -186,7 +186,7 @@ impl<'a> Lock<'a> {
         let Some(first) = self.read().await? else { return Ok(None) };
         let start = Instant::now();
         if limit == DURATION {
-            self.options.step(&format!("Waiting {} s for the lock of an earlier run to end", limit.as_secs()));
+            self.options.step(&format!("Waiting up to {} s for the lock of an earlier run to end", limit.as_secs()));
         }
         while start.elapsed() < limit {
             sleep(RENEWAL / 4).await;

@@ -188,6 +188,7 @@ fn changes_that_kubernetes_refuses_are_marked() {
         ("Service", "spec: {clusterIP: None}", "spec: {clusterIP: 10.0.0.1}", true),
         ("Service", "spec: {}", "spec: {clusterIP: 10.0.0.1}", true),
         ("Service", "spec: {clusterIP: 10.0.0.1}", "spec: {}", false),
+        ("Service", "spec: {clusterIP: None}", "spec: {}", true),
         ("Service", "spec: {type: ExternalName}", "spec: {clusterIP: 10.0.0.1}", false),
         ("Service", "spec: {ipFamilies: [IPv4]}", "spec: {ipFamilies: [IPv4, IPv6]}", false),
         ("Service", "spec: {ipFamilies: [IPv4]}", "spec: {ipFamilies: [IPv6]}", true),

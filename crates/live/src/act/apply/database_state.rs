@@ -88,6 +88,6 @@ impl Cluster {
                 "To go on without them, add --no-hooks. The new version would then run before its migration".to_owned()
             }
         };
-        format!("the hooks can't use the database: {}. See {status}\n{way_out}", reason.reason())
+        format!("the hooks can't use the database: {}. See {status}\n  {way_out}", reason.reason())
     }
 }

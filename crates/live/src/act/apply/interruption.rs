@@ -4,7 +4,7 @@ use super::run::Run;
 use crate::connect::cluster::Cluster;
 use crate::error::{Error, Result};
 use crate::judge::change::ApplyOptions;
-use crate::observe::revision::{Revert, Revision};
+use crate::observe::revision::Revision;
 
 impl Cluster {
     /// Ends a change that was dropped while it only waited for the application, as after Ctrl-C. Call [`unlock`](Self::unlock) afterwards.
@@ -33,11 +33,9 @@ impl Run<'_> {
             let way_back = self.attempt().way_back(&self.cluster.commands(self.release))?;
             return Some(format!("The new application stays, and the same command goes on waiting for it. {way_back}"));
         };
-        let error = Error::failed(format!("revision {} was interrupted during its wait", self.revision.number));
+        let error = Error::failed("it was interrupted while it waited for the application");
         self.revision.failure = Some(error.to_string());
         self.revision.application.interrupt();
-        let fallback = fallback.with_database_of(&self.objects());
-        let begun = Box::pin(self.begin_revert(Revert::Application, fallback)).await;
-        Some(Box::pin(self.end_revert(error, begun)).await.to_string())
+        Some(Box::pin(self.revert_application(error, fallback)).await.to_string())
     }
 }

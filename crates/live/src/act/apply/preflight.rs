@@ -73,7 +73,7 @@ impl Cluster {
         let number = rollback_to.filter(|_| !is_explained && change.can_go_on_without_database());
         if let Some((number, last)) = number.zip(change.obstacles.last_mut()) {
             let way = self.way_without_database(release, number, objects, hooks).await;
-            last.message = format!("{}\n{way}", last.message);
+            last.message = format!("{}\n  {way}", last.message);
         }
     }
 }

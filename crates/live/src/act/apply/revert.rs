@@ -28,28 +28,27 @@ impl Run<'_> {
         }
         self.announce_failure(&error);
         self.revision.failure = Some(error.to_string());
-        let whole = async {
-            match revert::database_revert(&self.journal)? {
-                Revert::Application => Ok(false),
-                kind => self.begin_revert(kind, fallback.clone()).await.map(|()| true),
-            }
-        };
-        let begun = match whole.await {
-            Ok(true) => Ok(()),
-            Err(reason) if !self.journal.phase().is_application() || reason.is_transport_error() => Err(reason),
-            other => {
-                if let Err(reason) = other {
+        if !self.journal.kind.leaves_database() {
+            let whole = async { self.begin_revert(revert::database_revert(&self.journal)?, fallback.clone()).await };
+            match Box::pin(whole).await {
+                Err(reason) if self.journal.phase().is_application() && !reason.is_transport_error() => {
                     self.cluster.options.step(&format!("The database stays as it is now, because {reason}"));
                 }
-                let fallback = fallback.with_database_of(&self.objects());
-                Box::pin(self.begin_revert(Revert::Application, fallback)).await
+                begun => return self.end_revert(error, begun).await,
             }
-        };
+        }
+        self.revert_application(error, fallback).await
+    }
+
+    /// Like [`revert`](Self::revert), but leaves the database as the run has made it.
+    pub(super) async fn revert_application(&mut self, error: Error, fallback: Fallback) -> Error {
+        let fallback = fallback.with_database_of(&self.objects());
+        let begun = Box::pin(self.begin_revert(Revert::Application, fallback)).await;
         self.end_revert(error, begun).await
     }
 
     /// `begun` is the result of [`begin_revert`](Self::begin_revert).
-    pub(super) async fn end_revert(&mut self, error: Error, begun: Result<()>) -> Error {
+    async fn end_revert(&mut self, error: Error, begun: Result<()>) -> Error {
         match begun {
             Ok(()) => self.finish_revert(error).await,
             Err(reason) => self.give_up_revert(error, &reason).await,
@@ -66,7 +65,7 @@ impl Run<'_> {
         self.cluster.options.step(&format!("Revision {} has failed: {error}", self.revision.number));
     }
 
-    pub(super) async fn begin_revert(&mut self, kind: Revert, fallback: Fallback) -> Result<()> {
+    async fn begin_revert(&mut self, kind: Revert, fallback: Fallback) -> Result<()> {
         let Fallback { mut objects, application } = fallback;
         for set in objects.iter().filter(|it| runs_rqlite(it) && kind != Revert::Application).collect::<Vec<_>>() {
             self.remove_unjoined_pods(set).await?;

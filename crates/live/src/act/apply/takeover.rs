@@ -96,6 +96,12 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_template_of_kubectl_rollout_undo_is_taken_over_and_a_restart_is_not() {
+        let entry = |manager| json!({ "manager": manager, "operation": "Update", "fieldsV1": { "f:spec": { "f:template": {} } } });
+        assert!(is_kubectl_apply(&entry("kubectl")) && !is_kubectl_apply(&entry("kubectl-rollout")));
+    }
+
+    #[test]
     fn only_the_fields_of_kubectl_apply_are_taken_over() {
         let entry = |manager: &str, operation: &str, field: &str| json!({ "manager": manager, "operation": operation, "fieldsV1": { "f:spec": { field: {} } } });
         let entries = [

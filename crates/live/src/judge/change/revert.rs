@@ -28,8 +28,6 @@ pub(crate) struct RevertFacts {
 pub(crate) fn database_revert(journal: &Journal) -> Result<Revert> {
     if journal.previous.is_empty() {
         Err(Error::refused("it has no earlier state"))
-    } else if journal.kind.leaves_database() {
-        Ok(Revert::Application)
     } else if journal.actions().any(|action| matches!(action, Action::Load { .. })) {
         Err(Error::refused("going back would replace its data again"))
     } else if journal.phase().is_application() && !journal.kind.needs_healthy_cluster() {

@@ -3,10 +3,11 @@
 use rqchart_core::internal::Handover;
 use rqchart_core::plan::{ConsequenceKind, Fate, Plan};
 use rqchart_core::topology::checksum;
+use serde_json::{Value, json};
 
 use super::{ApplicationChange, find};
 use crate::Manifest;
-use crate::objects::views::{ObjectExt as _, PodView, entries, has_labels};
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView, entries, has_labels};
 use crate::objects::with_object;
 use crate::releases::parts::Parts;
 
@@ -62,7 +63,7 @@ impl ApplicationChange<'_> {
         // The temporary pods also run beside the final ones.
         let claim = PodView(new.pod()).claim_names().find(|name| is_exclusive(name));
         let has_host_port = |workload: &Manifest| {
-            let mut ports = PodView(workload.pod()).containers().flat_map(crate::objects::views::ContainerView::ports);
+            let mut ports = PodView(workload.pod()).containers().flat_map(ContainerView::ports);
             PodView(workload.pod()).spec()["hostNetwork"] == true || ports.any(|port| port["hostPort"].is_number())
         };
         let port = (has_host_port(old) && has_host_port(new)).then(|| "its pods need a port of their node".to_owned());
@@ -96,15 +97,13 @@ fn temporary_copy(old: &Manifest, new: &Manifest) -> Manifest {
     let mut object = new.object.clone();
     object["metadata"]["name"] = name.as_str().into();
     // It must be deleted in any case.
-    if let Some(annotations) = object["metadata"].get_mut("annotations").and_then(serde_json::Value::as_object_mut) {
+    if let Some(annotations) = object["metadata"].get_mut("annotations").and_then(Value::as_object_mut) {
         annotations.shift_remove("helm.sh/resource-policy");
     }
-    for pointer in ["/spec/selector", "/spec/template/metadata"] {
-        let key = if pointer == "/spec/selector" { "matchLabels" } else { "labels" };
-        if let Some(parent) =
-            object.pointer_mut(pointer).filter(|it| it[key].is_object() || it[key].is_null() && it.is_object())
-        {
-            parent[key][TEMPORARY] = name.as_str().into();
+    for (pointer, key) in [("/spec/selector", "matchLabels"), ("/spec/template/metadata", "labels")] {
+        let Some(parent) = object.pointer_mut(pointer).and_then(Value::as_object_mut) else { continue };
+        if let Some(labels) = parent.entry(key).or_insert_with(|| json!({})).as_object_mut() {
+            labels.insert(TEMPORARY.to_owned(), name.as_str().into());
         }
     }
     // An autoscaler doesn't know the copy.

@@ -78,7 +78,8 @@ impl Run<'_> {
     /// Lets a correction reach the pod at which a StatefulSet of the application has stopped.
     async fn replace_stuck_pods(&self, guard: &Guard, set: &Manifest) -> Result<()> {
         let Some(seen) = SeenWorkload::read(&self.cluster.api, set).await? else { return Ok(()) };
-        if !seen.pods.is_empty() && !seen.object.as_set().is_observed() {
+        // After a replacement, the pods have no owner until then.
+        if !seen.object.as_set().is_observed() && !self.cluster.api.pods_of(&seen.object).await?.is_empty() {
             return Err(Error::failed(format!("Kubernetes hasn't seen the change of {} yet", reference(set))));
         }
         let pods = self.cluster.api.in_namespace(seen.object.namespace.as_deref()).all::<Pod>();
