@@ -374,15 +374,15 @@ fn an_application_that_helm_has_installed_is_taken_over() {
 
 #[test]
 fn a_secret_that_a_custom_resource_names_may_still_be_missing() {
-    let container = json!({ "name": "app", "image": "a", "envFrom": [{ "secretRef": { "name": "token" } }] });
-    let pod = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": "a" }, "spec": { "containers": [container] } });
+    let mut web = crate::workloads::objects("1").swap_remove(1);
+    web["spec"]["template"]["spec"]["containers"][0]["envFrom"] = json!([{ "secretRef": { "name": "token" } }]);
     for (target, is_refused) in [("token", false), ("other", true)] {
         let source = json!({
             "apiVersion": "external-secrets.io/v1", "kind": "ExternalSecret", "metadata": { "name": "vault" },
             "spec": { "target": { "name": target } },
         });
         in_namespace(async |_, person| {
-            let desired = desired(&format!("--object {pod} --object {source}"));
+            let desired = desired(&format!("--object {web} --object {source}"));
             let change = Box::pin(person.cluster.prepare_apply(&desired, &person.options(""))).await.unwrap();
             let is_warned = change.warnings.iter().any(|it| it.starts_with("unless ExternalSecret/vault creates it"));
             assert_eq!([change.obstacles.iter().any(|it| it.id == "missing-object"), !is_warned], [is_refused; 2]);
