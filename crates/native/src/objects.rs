@@ -230,6 +230,11 @@ pub fn is_same(one: &Manifest, other: &Manifest) -> bool {
     (&one.kind, &one.name) == (&other.kind, &other.name) && namespaces.is_none_or(|(one, other)| one == other)
 }
 
+/// Returns whether a workload has pods before and after a change.
+pub(crate) fn keeps_running(old: &Manifest, new: &Manifest) -> bool {
+    old.as_set().replicas() > 0 && new.as_set().replicas() > 0
+}
+
 /// Returns a manifest with another object, which gets a namespace if it has none.
 pub(crate) fn with_object(manifest: &Manifest, mut object: Value, namespace: Option<&str>) -> Manifest {
     let Manifest { template, path, kind, name, .. } = manifest;

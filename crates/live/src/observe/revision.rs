@@ -153,6 +153,11 @@ impl Revision {
         self.status == RevisionStatus::Succeeded || self.journal.as_ref().is_some_and(is_past)
     }
 
+    /// Whether it is unfinished, and its remaining steps still lead to its manifests.
+    pub(crate) fn will_resume(&self) -> bool {
+        self.status == RevisionStatus::Unfinished && self.journal.iter().all(|it| !it.kind.is_revert())
+    }
+
     /// Whether it is unfinished, and only steps of the application are left.
     pub(crate) fn is_at_application(&self) -> bool {
         self.status == RevisionStatus::Unfinished && self.journal.as_ref().is_some_and(|it| it.phase().is_application())

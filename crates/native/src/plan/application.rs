@@ -15,6 +15,7 @@ use super::{Scope, differences, state};
 use crate::Manifest;
 use crate::objects::hook::Hook;
 use crate::objects::uses;
+use crate::objects::views::{ObjectExt as _, PodView, entries, has_labels};
 use crate::releases::parts::Parts;
 
 use crate::releases::running::is_database;
@@ -144,4 +145,10 @@ impl ApplicationChange<'_> {
 fn find<'a>(objects: &[&'a Manifest], change: &ObjectChange) -> Option<&'a Manifest> {
     let reference = ObjectRef::new(&change.kind, change.namespace.as_deref(), &change.name);
     objects.iter().copied().find(|object| object.is_named_by(&reference))
+}
+
+/// Whether an object is a Service that leads to the pods of a workload.
+fn selects(service: &Manifest, workload: &Manifest) -> bool {
+    let selector = entries(&service.spec()["selector"]);
+    service.kind == "Service" && !selector.is_empty() && has_labels(PodView(workload.pod()).labels(), selector)
 }

@@ -121,8 +121,7 @@ fn choose(
     let changes = |new: &[Manifest]| plan_direct(live, new, version).objects;
     let mut candidates = Vec::new();
     for revision in applied_revisions(history).rev().filter(|revision| revision.values.is_object()) {
-        let will_resume =
-            revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.kind.is_revert());
+        let will_resume = revision.will_resume();
         let objects = revision.objects();
         let mut changes = if will_resume { Vec::new() } else { changes(&objects) };
         // The plan shows what it puts back in the application.
@@ -212,11 +211,7 @@ fn with_changes(revision: &Revision, changes: &[ObjectChange], live: &[Manifest]
         settings.as_object_mut()?.insert("replicas".to_owned(), replicas.into());
         origin = format!("{origin}, with the {replicas} replicas that {} has now", set.name);
     }
-    let mut stored_chart = revision.chart.clone();
-    if let Some(chart) = &mut stored_chart {
-        // What somebody has scaled is no longer the chart's choice.
-        chart.defaults.retain(|path| values.pointer(path) == revision.values.pointer(path));
-    }
+    let stored_chart = revision.chart.clone().map(|chart| chart.with_unchanged_defaults(&values, &revision.values));
     Some(CurrentValues { values, origin, stored_chart })
 }
 

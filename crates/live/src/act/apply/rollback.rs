@@ -8,7 +8,7 @@ use crate::error::{Error, Result};
 use crate::judge::change::Desired;
 use crate::judge::change::resume::database_differs;
 use crate::observe::revision::{
-    Revision, RevisionStatus, applied_by, applied_revisions, last_success, last_working_database, rollback_target,
+    Revision, applied_by, applied_revisions, last_success, last_working_database, rollback_target,
 };
 
 impl Cluster {
@@ -51,7 +51,7 @@ impl Cluster {
         let mut live = found.objects.clone();
         let newest = applied_revisions(&history).next_back().map(Revision::objects).unwrap_or_default();
         self.hide_fields_of_others(&mut live, &newest, self.version().await?).await?;
-        let is_applied = |it: &&Revision| will_go_on(it) || !database_differs(&live, it);
+        let is_applied = |it: &&Revision| it.will_resume() || !database_differs(&live, it);
         let database =
             applied_revisions(&history).rfind(is_applied).or(last_working_database(&history)).or(history.last());
         let desired = database.into_iter().fold(desired, Desired::with_database_of);
@@ -85,14 +85,9 @@ impl Cluster {
     }
 }
 
-/// Whether the next run finishes the steps of its database.
-fn will_go_on(revision: &Revision) -> bool {
-    revision.status == RevisionStatus::Unfinished && revision.journal.iter().all(|it| !it.kind.is_revert())
-}
-
 /// Adds the manifests of an interrupted run, which may still enlarge volumes.
 fn with_unfinished(mut live: Vec<Manifest>, history: &[Revision]) -> Vec<Manifest> {
-    if let Some(last) = history.last().filter(|last| will_go_on(last)) {
+    if let Some(last) = history.last().filter(|last| last.will_resume()) {
         live.extend(Parts::read(&last.objects()).database.into_iter().cloned());
     }
     live

@@ -35,7 +35,7 @@ impl Desired {
         if !self.kept_sizes.is_empty() && self.values.is_object() {
             let before = self.values.clone();
             note_in_values(&mut self.values, &self.objects, &self.kept_sizes);
-            self.chart = self.chart.map(|chart| with_unchanged_defaults(chart, &self.values, &before));
+            self.chart = self.chart.map(|chart| chart.with_unchanged_defaults(&self.values, &before));
         }
         self
     }
@@ -51,14 +51,8 @@ pub(crate) fn values_with_application_of(
         values.retain(|key, _| !KEYS.contains(&key.as_str()));
         values.extend(KEYS.into_iter().filter_map(|key| Some((key.to_owned(), application.get(key)?.clone()))));
     }
-    let chart = chart.map(|chart| with_unchanged_defaults(chart, &values, application));
+    let chart = chart.map(|chart| chart.with_unchanged_defaults(&values, application));
     (values, chart)
-}
-
-/// A value that has changed is no longer the chart's choice.
-fn with_unchanged_defaults(mut chart: StoredChart, values: &Value, before: &Value) -> StoredChart {
-    chart.defaults.retain(|path| values.pointer(path) == before.pointer(path));
-    chart
 }
 
 /// Returns the revision that describes a release after a revert, if no earlier one does, because volumes have kept their sizes.

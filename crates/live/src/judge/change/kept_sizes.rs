@@ -37,11 +37,11 @@ impl fmt::Display for KeptSize {
 pub(crate) fn keep_sizes(objects: &mut [Manifest], present: &[Manifest]) -> Vec<KeptSize> {
     let mut kept = Vec::new();
     for object in objects {
-        let mut own = Vec::new();
-        for other in present.iter().filter(|other| is_same(other, object)).collect::<Vec<_>>() {
-            own.extend(raise(object, other));
+        for other in present {
+            if is_same(other, object) {
+                kept.extend(raise(object, other));
+            }
         }
-        kept.append(&mut own);
     }
     kept
 }

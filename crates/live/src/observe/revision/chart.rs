@@ -53,6 +53,12 @@ impl StoredChart {
         values
     }
 
+    /// Keeps only the defaults that are the same as `before`. A value that has changed is no longer the chart's choice.
+    pub(crate) fn with_unchanged_defaults(mut self, values: &Value, before: &Value) -> Self {
+        self.defaults.retain(|path| values.pointer(path) == before.pointer(path));
+        self
+    }
+
     pub(crate) fn bytes(&self) -> usize {
         self.files.values().map(String::len).sum()
     }

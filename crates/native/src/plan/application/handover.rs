@@ -5,10 +5,10 @@ use rqchart_core::plan::{ConsequenceKind, Fate, Plan};
 use rqchart_core::topology::checksum;
 use serde_json::{Value, json};
 
-use super::{ApplicationChange, find};
+use super::{ApplicationChange, find, selects};
 use crate::Manifest;
-use crate::objects::views::{ContainerView, ObjectExt as _, PodView, entries, has_labels};
-use crate::objects::with_object;
+use crate::objects::views::{ContainerView, ObjectExt as _, PodView};
+use crate::objects::{keeps_running, with_object};
 use crate::releases::parts::Parts;
 
 /// Keeps the selector of a temporary Deployment from the pods of the real one.
@@ -69,15 +69,6 @@ impl ApplicationChange<'_> {
         let port = (has_host_port(old) && has_host_port(new)).then(|| "its pods need a port of their node".to_owned());
         claim.map(|name| format!("only one node can mount the PVC {name}")).or(port)
     }
-}
-
-fn keeps_running(old: &Manifest, new: &Manifest) -> bool {
-    old.as_set().replicas() > 0 && new.as_set().replicas() > 0
-}
-
-fn selects(service: &Manifest, workload: &Manifest) -> bool {
-    let selector = entries(&service.spec()["selector"]);
-    service.kind == "Service" && !selector.is_empty() && has_labels(PodView(workload.pod()).labels(), selector)
 }
 
 fn explain(plan: &mut Plan, deployment: &Manifest, sentence: &str) {

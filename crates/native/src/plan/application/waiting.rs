@@ -4,11 +4,11 @@ use rqchart_core::plan::{Fate, ObjectChange, ObjectRef};
 
 use super::passwords::PasswordChange;
 use super::restrictions::restricts_old_pods;
-use super::{ApplicationChange, find};
+use super::{ApplicationChange, find, selects};
 use crate::Manifest;
 use crate::objects::hook::Hook;
 use crate::objects::uses;
-use crate::objects::views::{ObjectExt as _, PodView, entries, has_labels, items};
+use crate::objects::views::{PodView, items};
 use crate::releases::database_workloads::is_backup_job;
 use crate::releases::parts::Parts;
 use crate::releases::roles::{ObjectRole, Roles, is_workload};
@@ -75,10 +75,6 @@ fn is_needed_by(workloads: &[&Manifest], object: &Manifest, objects: &[&Manifest
 
 /// Whether a workload is the store that the database restores from, or that has its scheduled backups.
 fn serves_database(workload: &Manifest, parts: &Parts<'_>) -> bool {
-    let selects_it = |service: &Manifest| {
-        let selector = entries(&service.spec()["selector"]);
-        service.kind == "Service" && !selector.is_empty() && has_labels(PodView(workload.pod()).labels(), selector)
-    };
     let store_settings = |object: &Manifest| {
         if is_backup_job(object) { Some(object.object.to_string()) } else { file_text(object, "restore.json") }
     };
@@ -87,7 +83,7 @@ fn serves_database(workload: &Manifest, parts: &Parts<'_>) -> bool {
         let mut texts = parts.database.iter().filter_map(|object| store_settings(object));
         texts.any(|text| text.split("://").skip(1).any(|rest| rest.split(is_end).next() == Some(&service.name)))
     };
-    parts.application.iter().filter(|service| selects_it(service)).any(is_called)
+    parts.application.iter().filter(|service| selects(service, workload)).any(is_called)
 }
 
 #[cfg(test)]

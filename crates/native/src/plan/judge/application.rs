@@ -6,7 +6,7 @@ use rqchart_core::plan::{Concern, ConsequenceKind, Fate, Remedy};
 
 use crate::Manifest;
 use crate::objects::views::{ObjectExt as _, PodView};
-use crate::objects::{Identity, by_identity, reads_key, used_objects};
+use crate::objects::{Identity, by_identity, keeps_running, reads_key, used_objects};
 use crate::plan::compare::Changes;
 use crate::plan::compare::fields::Changed;
 use crate::plan::read::normalize::claim_prefixes;
@@ -175,10 +175,6 @@ fn new_route(Changed { manifest, change, .. }: &Changed<'_>) -> Option<Concern> 
 
 fn note(kind: ConsequenceKind, object: &Manifest, message: String) -> Concern {
     Concern::new(kind, object.reference().to_string(), message, Remedy::None)
-}
-
-fn keeps_running(old: &Manifest, new: &Manifest) -> bool {
-    old.as_set().replicas() > 0 && new.as_set().replicas() > 0
 }
 
 /// Returns the PVCs of a workload. Those of a claim template have one entry, such as `data-web-*`.
