@@ -8,7 +8,7 @@ use rqchart::internal::files::{not_a_chart, without_os_code};
 use rqchart_core::diagnostic::Diagnostic;
 
 /// The reason for exit code 2.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Failure(String);
 
 impl Failure {

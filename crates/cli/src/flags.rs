@@ -63,7 +63,7 @@ pub(crate) struct ReleaseArgs {
 }
 
 /// The cluster and the chart.
-#[derive(Debug, Clone, Args)]
+#[derive(Debug, Clone, Default, Args)]
 #[command(next_help_heading = "Release")]
 pub(crate) struct PlaceArgs {
     /// Namespace of the objects [default: default]

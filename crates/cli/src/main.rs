@@ -5,8 +5,8 @@
 //! 1. [`cli`] parses the command line and chooses one of the [`commands`].
 //! 2. [`review`] compares all releases of two commits.
 //! 3. [`fleet`] handles many releases; [`plan`] reads the two sides of a change; `live` works with a running release.
-//! 4. [`render`] turns flags into manifests and findings.
-//! 5. [`input`] reads; [`output`] writes results.
+//! 4. [`release`] turns flags and files into a release, and renders it.
+//! 5. [`input`] reads; [`output`] writes results; [`render`] limits and spreads the work.
 //! 6. [`flags`] has the flags that commands share.
 //! 7. [`report`] prints findings; [`ids`] explains their ids.
 //! 8. [`verdict`] and [`failure`] decide the exit code.
@@ -24,6 +24,7 @@ mod input;
 mod live;
 mod output;
 mod plan;
+mod release;
 mod render;
 mod report;
 mod review;

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use rqchart::Chart;
 use rqchart::internal::SecretSearch;
-use rqchart::{Chart, Renderer, Target};
 use rqchart_core::plan::Source;
 use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 use serde_json::Value;
@@ -12,11 +12,10 @@ use serde_json::Value;
 use crate::failure::Failure;
 use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
 use crate::input::sources::Sources;
-use crate::input::{chart, files};
 use crate::live::change::{ChangeArgs, EXIT_CODES};
 use crate::live::{self, ConnectionArgs};
 use crate::plan::side::template_command;
-use crate::render::{self, Operation, watchdog};
+use crate::release::{Operation, Releases};
 use crate::report;
 use crate::verdict::Verdict;
 
@@ -91,36 +90,31 @@ pub(crate) fn upgrade(args: &UpgradeArgs) -> Result<Verdict, Failure> {
 }
 
 fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
-    let mut renderer = watchdog::renderer(chart::load(args.chart.as_deref())?)?;
-    let mut sources = Sources::read(&args.values, &mut files::read)?;
+    let place = PlaceArgs { chart: args.chart.clone(), ..PlaceArgs::default() };
+    let mut releases = Releases::read(&place, &args.values)?;
     let mut connection = if verb == Verb::Apply { args.connection.clone() } else { args.connection.strict() };
-    let link = sources.target();
+    let link = releases.sources.target();
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
     let name = args.release.clone().unwrap_or(link.name);
     connection.run(async |cluster| {
         let (reuses_values, target) =
-            tokio::join!(Box::pin(args.check_verb(verb, &cluster, &name, &sources)), cluster.target(&name));
+            tokio::join!(Box::pin(args.check_verb(verb, &cluster, &name, &releases.sources)), cluster.target(&name));
         let mut reuses_values = reuses_values?;
         let target = target?;
+        releases.place.namespace = Some(target.namespace);
+        releases.place.kube_version = target.kube_version;
         // This runs a second time if the user asks to keep the stored values.
         loop {
             let mut drops_values = false;
             if args.from_copy.is_none() {
                 if reuses_values {
-                    let current = Box::pin(cluster.current_values(&name)).await?;
-                    report::note(&format!("reusing the values of {}", current.origin));
-                    if args.chart.is_none()
-                        && let Some(chart) = current.chart()?
-                    {
-                        report::note(&format!("reusing the chart {} {}", chart.info().name, chart.info().version));
-                        renderer = watchdog::renderer(chart)?;
-                    }
-                    sources.reuse(&current.values_for(renderer.chart()));
-                } else if !args.reset_values && !sources.has_file_with_content() {
-                    drops_values = warn_of_dropped(&cluster, &name, renderer.merge(&sources.layers()).values()).await;
+                    releases.reuse(&Box::pin(cluster.current_values(&name)).await?)?;
+                } else if !args.reset_values && !releases.sources.has_file_with_content() {
+                    let values = releases.single(Some(&name))?.values().into_values();
+                    drops_values = warn_of_dropped(&cluster, &name, &values).await;
                 }
             }
-            let Some(desired) = args.render(&target, &renderer, &sources)? else {
+            let Some(desired) = args.render(&name, &releases)? else {
                 return Ok(Verdict::Findings);
             };
             let verdict = match &args.from_copy {
@@ -169,16 +163,9 @@ impl ApplyArgs {
     }
 
     /// Renders the release and its notes, and prints the findings. Returns `None` if they forbid the change.
-    fn render(&self, target: &Target, renderer: &Renderer, sources: &Sources<'_>) -> Result<Option<Desired>, Failure> {
-        let name = target.name.as_str();
-        let namespace = Some(target.namespace.clone());
-        let kube_version = target.kube_version.clone();
-        let place = PlaceArgs { namespace, kube_version, api_versions: Vec::new(), chart: self.chart.clone() };
-        let (release, mut values) = (ReleaseArgs { name: Some(name.to_owned()), place }, Value::Null);
-        let rendered = render::run_prepared(&release, renderer, sources, &[], |input| {
-            values = input.values.values().clone();
-            input.run(Operation::Lint)
-        })?;
+    fn render(&self, name: &str, releases: &Releases<'_>) -> Result<Option<Desired>, Failure> {
+        let release = releases.single(Some(name))?;
+        let rendered = release.run(Operation::Lint)?;
         let rules = FindingArgs { strict: self.strict, allow: self.change.allowed_warnings(), show_values: false };
         let findings = rules.filter(rendered.findings.clone());
         report::findings(&findings);
@@ -186,12 +173,14 @@ impl ApplyArgs {
             return Ok(None);
         }
         // The steps for another tool must keep the reused values, too.
-        let all = sources.reuses().then(|| ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() });
-        let source = template_command(&release, all.as_ref().unwrap_or(&self.values), SecretSearch::Wide);
+        let as_flag = || ValueArgs { set_json: vec![release.values().values().to_string()], ..ValueArgs::default() };
+        let all = releases.sources.reuses().then(as_flag);
+        let arguments = ReleaseArgs { name: Some(name.to_owned()), place: releases.place.clone() };
+        let source = template_command(&arguments, all.as_ref().unwrap_or(&self.values), SecretSearch::Wide);
         // No command can name the chart of a revision.
         let source =
-            if self.chart.is_none() && *renderer.chart() != Chart::embedded() { Source::Unknown } else { source };
-        let desired = Desired::from_rendered(name, rendered, renderer, &sources.layers())?.with_source(source);
+            if self.chart.is_none() && *release.chart() != Chart::embedded() { Source::Unknown } else { source };
+        let desired = Desired::from_rendered(name, rendered, &release.renderer, &release.layers)?.with_source(source);
         Ok(Some(if self.run_hooks { desired.with_upgrade_hooks() } else { desired }))
     }
 }

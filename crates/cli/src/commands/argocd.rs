@@ -9,7 +9,7 @@ use std::{env, fs};
 use clap::{Args, Subcommand};
 use rqchart::cluster::parameters::{self, Parameter};
 use rqchart::cluster::{Clusters, KIND, stream};
-use rqchart::{Chart, Renderer, Target, objects};
+use rqchart::{Renderer, Target, objects};
 use rqchart_core::diagnostic::Finding;
 use rqchart_core::manual::MANUAL;
 use serde_json::Value;
@@ -17,6 +17,7 @@ use serde_json::Value;
 use crate::failure::Failure;
 use crate::flags::helm_variables::read as variable;
 use crate::input::files;
+use crate::release::charts::Charts;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -46,7 +47,7 @@ pub(crate) fn run(args: &ArgocdArgs) -> Result<Verdict, Failure> {
 
 fn generate() -> Result<Verdict, Failure> {
     let (parameters, mut findings) = read_parameters()?;
-    let renderer = Renderer::new(Chart::embedded())?;
+    let renderer = Charts::default().get(None)?;
     let clusters = Clusters { parameters: Some(parameters.to_string()), ..clusters(&renderer)? };
     let Folder { text, values, findings: others } = render_folder(&clusters)?;
     findings.extend(others);
@@ -63,7 +64,7 @@ fn generate() -> Result<Verdict, Failure> {
 }
 
 fn announce() -> Result<Verdict, Failure> {
-    let renderer = Renderer::new(Chart::embedded())?;
+    let renderer = Charts::default().get(None)?;
     // A mistake in a file is reported when manifests are generated.
     let values = render_folder(&clusters(&renderer)?).map_or_else(|_| Vec::new(), |folder| folder.values);
     let values = values.into_iter().next().unwrap_or_default();

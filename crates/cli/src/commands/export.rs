@@ -10,10 +10,9 @@ use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
 use crate::flags::{ReleaseArgs, ValueArgs, helm_variables};
-use crate::input::sources::Sources;
-use crate::input::{chart, files};
+use crate::input::chart;
 use crate::output::{self, Changes};
-use crate::render::{self, Operation};
+use crate::release::{Operation, Releases};
 use crate::report;
 use crate::verdict::Verdict;
 
@@ -52,16 +51,16 @@ pub(crate) struct HelmArgs {
 
 pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     let Format::Helm(args) = &args.format;
-    let chart = chart::load(args.release.place.chart.as_deref())?;
-    let mut info = chart.info().clone();
+    let releases = Releases::read(&args.release.place, &args.values)?;
+    let release = releases.single(args.release.name.as_deref())?;
+    let mut info = release.chart().info().clone();
     // The manifests keep their labels, so a new name or version alone restarts nothing.
     let kept =
         earlier_description(&args.destination).filter(|_| args.release.place.chart.is_none()).unwrap_or_default();
     let choose = |flag: &Option<String>, kept: String| flag.clone().or(Some(kept).filter(|it| !it.is_empty()));
     info.name = choose(&args.chart_name, kept.name).unwrap_or(info.name);
     info.version = choose(&args.chart_version, kept.version).unwrap_or(info.version);
-    let sources = Sources::read(&args.values, &mut files::read)?;
-    let rendered = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
+    let rendered = release.run(Operation::Render)?;
     let mut findings = rendered.findings;
     let name = rendered.topology.as_ref().and_then(|topology| helm::check_release_name(&topology.release));
     findings.extend(name.map(Into::into));

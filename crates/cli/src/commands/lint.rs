@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 
 use crate::failure::Failure;
-use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
+use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
 use crate::fleet::{self, Fleet, Options};
 use crate::output;
-use crate::render::{self, Operation};
+use crate::release::{Operation, Releases};
 use crate::report::{self, Checked, Repository};
 use crate::verdict::Verdict;
 
@@ -101,8 +101,7 @@ fn is_file(argument: &str) -> bool {
 
 /// Checks the values of a single release, which come from flags.
 fn check_values(args: &LintArgs, name: Option<&str>) -> Result<Checked, Failure> {
-    let release = ReleaseArgs { name: name.map(str::to_owned), place: args.place.clone() };
-    let findings = render::run(Operation::Lint, &release, &args.values)?.findings;
+    let findings = Releases::read(&args.place, &args.values)?.single(name)?.run(Operation::Lint)?.findings;
     Ok(Checked { file: args.values.files.last().cloned(), findings })
 }
 

@@ -15,6 +15,7 @@ use crate::plan::kubectl::Kubectl;
 use crate::plan::live::{self, Forbidden, LiveObjects};
 use crate::plan::observed;
 use crate::plan::side::{Applied, Objects, ReleaseChoice, Side};
+use crate::release::charts::Charts;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -167,7 +168,8 @@ struct Change {
 fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<Change>, Failure> {
     let is_for_people = matches!(args.output, PlanFormat::Text | PlanFormat::Markdown);
     let secrets = if is_for_people { SecretSearch::Wide } else { SecretSearch::Narrow };
-    let mut release = ReleaseChoice { name: args.release.clone(), place: args.place.clone(), secrets };
+    let charts = Charts::default();
+    let mut release = ReleaseChoice { name: args.release.clone(), place: args.place.clone(), charts, secrets };
     release.complete(old.as_ref().and_then(Side::release).or_else(|| new.release()));
     let no_flags = ValueArgs::default();
     let old = old.map(|old| old.objects(&release, &no_flags)).transpose()?;

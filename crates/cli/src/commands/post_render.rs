@@ -6,8 +6,9 @@ use rqchart_core::manual::MANUAL;
 
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
-use crate::input::{chart, files};
-use crate::render::{cluster_objects, watchdog};
+use crate::input::files;
+use crate::release::charts::Charts;
+use crate::release::cluster_objects;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -27,7 +28,7 @@ pub(crate) struct PostRenderArgs {
 
 pub(crate) fn run(args: &PostRenderArgs) -> Result<Verdict, Failure> {
     let input = files::read_text("-")?;
-    let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
+    let renderer = Charts::default().get(args.place.chart.as_deref())?;
     let clusters = cluster_objects::clusters(&renderer, &args.place)?;
     let replaced = stream::replace(&clusters, "<stdin>", &input)?;
     report::findings(&replaced.findings);

@@ -12,7 +12,7 @@ use serde_json::json;
 use crate::failure::Failure;
 use crate::flags::{ReleaseArgs, ValueArgs};
 use crate::input::files;
-use crate::render::{self, Operation};
+use crate::release::{Operation, Releases};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -56,7 +56,8 @@ pub(crate) enum TraceFormat {
 }
 
 pub(crate) fn run(args: &SimulateArgs) -> Result<Verdict, Failure> {
-    let rendered = render::run(Operation::Lint, &args.release, &args.values)?;
+    let releases = Releases::read(&args.release.place, &args.values)?;
+    let rendered = releases.single(args.release.name.as_deref())?.run(Operation::Lint)?;
     report::findings(&rendered.findings);
     let verdict = Verdict::from_findings(&rendered.findings, false);
     let Some(topology) = rendered.topology.filter(|_| verdict == Verdict::Fine) else {

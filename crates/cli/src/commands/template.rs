@@ -10,10 +10,9 @@ use serde_json::json;
 use crate::failure::Failure;
 use crate::flags::{FindingArgs, ReleaseArgs, ValueArgs, helm_variables};
 use crate::fleet::{self, Fleet, Options};
-use crate::input::sources::Sources;
-use crate::input::{chart, files as input_files};
 use crate::output::release_folder::{Owner, ReleaseFolder};
-use crate::render::{self, Operation, hooks};
+use crate::release::{Operation, Releases};
+use crate::render::hooks;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -58,10 +57,10 @@ pub(crate) fn run(args: &TemplateArgs) -> Result<Verdict, Failure> {
     if let Some(folder) = &args.fleet {
         return run_fleet(&Fleet::read(folder)?, args);
     }
-    let chart = chart::load(args.release.place.chart.as_deref())?;
-    let chart_name = chart.info().name.clone();
-    let sources = Sources::read(&args.values, &mut input_files::read)?;
-    let mut rendered = render::run_loaded(Operation::Render, &args.release, chart, &sources)?;
+    let releases = Releases::read(&args.release.place, &args.values)?;
+    let release = releases.single(args.release.name.as_deref())?;
+    let chart_name = release.chart().info().name.clone();
+    let mut rendered = release.run(Operation::Render)?;
     if let Some(topology) = &rendered.topology {
         helm_variables::warn_of_namespace(args.release.place.namespace.as_deref(), &topology.namespace);
     }

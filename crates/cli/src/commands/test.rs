@@ -6,11 +6,9 @@ use clap::{Args, ValueEnum};
 use rqchart_live::{CaseResult, Outcome, Progress};
 
 use crate::failure::Failure;
-use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
-use crate::input::sources::Sources;
-use crate::input::{chart, files};
+use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
 use crate::live::{self, ConnectionArgs, allow};
-use crate::render::{self, Operation, watchdog};
+use crate::release::{Operation, Releases};
 use crate::report::junit::{self, Ending};
 use crate::verdict::Verdict;
 use crate::{output, report};
@@ -48,14 +46,9 @@ enum Format {
 }
 
 pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
-    let renderer = watchdog::renderer(chart::load(args.chart.as_deref())?)?;
-    let sources = Sources::read(&args.values, &mut files::read)?;
-    let place = PlaceArgs { namespace: None, kube_version: None, api_versions: Vec::new(), chart: None };
-    let mut values = serde_json::Value::Null;
-    let rendered = render::run_prepared(&ReleaseArgs { name: None, place }, &renderer, &sources, &[], |input| {
-        values = input.values.values().clone();
-        input.run(Operation::Render)
-    })?;
+    let releases = Releases::read(&PlaceArgs { chart: args.chart.clone(), ..PlaceArgs::default() }, &args.values)?;
+    let release = releases.single(None)?;
+    let rendered = release.run(Operation::Render)?;
     let rules = FindingArgs { strict: args.strict, allow: allow::warnings(&args.allow), show_values: false };
     let findings = rules.filter(rendered.findings);
     report::findings(&findings);
@@ -69,7 +62,7 @@ pub(crate) fn run(args: &TestArgs) -> Result<Verdict, Failure> {
     };
     args.connection.run_with(only_waits, async |cluster| {
         live::name_cluster(&cluster);
-        let mut trial = cluster.prepare_trial(&renderer, &values).await?;
+        let mut trial = cluster.prepare_trial(&release.renderer, release.values().values()).await?;
         trial.allow = allow::obstacles(&args.allow);
         report::note(&format!("testing with the release {} in {}", trial.release, cluster.namespace()));
         if !trial.left_out.is_empty() {

@@ -10,12 +10,11 @@ use tempfile::SpooledTempFile;
 
 use super::{Fleet, Options};
 use crate::failure::Failure;
-use crate::input::chart;
 use crate::output::kustomization::{self, Kustomization};
 use crate::output::release_folder::ReleaseFolder;
 use crate::output::staging::Staging;
 use crate::output::{self, Changes};
-use crate::render::Operation;
+use crate::release::{Operation, Releases};
 use crate::report;
 use crate::verdict::Verdict;
 
@@ -32,9 +31,9 @@ pub(crate) fn print(
     let failed = |error: io::Error| Failure::new(format!("cannot write a temporary file: {error}"));
     let report = fleet.run(
         Operation::Render,
-        chart::load(options.place.chart.as_deref())?,
+        &Releases::read(options.place, options.values)?,
         options,
-        |_, renderer, rendered| Ok(text(&rendered, &renderer.chart().info().name)),
+        |_, chart, rendered| Ok(text(&rendered, chart)),
         |text| waiting.write_all(text.as_bytes()).map_err(failed),
     )?;
     report.print(", so nothing was printed");
@@ -54,16 +53,15 @@ pub(crate) fn write(fleet: &Fleet, options: &Options<'_>, dir: &Path) -> Result<
         let (dir, folder) = (dir.display(), fleet.folder.display());
         return Err(Failure::new(format!("{dir} is inside of {folder}, so the manifests would be read as values")));
     }
-    let chart = chart::load(options.place.chart.as_deref())?;
-    let list = fleet.list(dir, &chart.info().name)?;
+    let releases = Releases::read(options.place, options.values)?;
+    let list = fleet.list(dir, &releases.single(None)?.chart().info().name)?;
     list.stage(&staging)?;
     let mut notes = list.notes;
     let report = fleet.run(
         Operation::Render,
-        chart,
+        &releases,
         options,
-        |release, renderer, rendered| {
-            let chart = &renderer.chart().info().name;
+        |release, chart, rendered| {
             let files = bundle::files(&rendered.documents.iter().collect::<Vec<_>>(), chart);
             let folder = ReleaseFolder { dir, path: release.path.clone(), chart, owner: None };
             let changes = folder.changes(files, true);

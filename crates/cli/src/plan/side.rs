@@ -15,12 +15,11 @@ use rqchart_core::release::ApiVersions;
 use super::folder;
 use crate::failure::Failure;
 use crate::flags::{PlaceArgs, ReleaseArgs, ValueArgs};
-use crate::input::chart;
 use crate::input::content::{Content, File, TextFile};
 use crate::input::files::{self, display_name};
-use crate::input::sources::Sources;
-use crate::render::cluster_objects::ClusterObjects;
-use crate::render::{self, Operation, watchdog};
+use crate::release::charts::Charts;
+use crate::release::cluster_objects::ClusterObjects;
+use crate::release::{Operation, Releases};
 
 /// One side of a plan as it was read. The type is detected from the content.
 pub(crate) enum Side {
@@ -49,6 +48,7 @@ pub(crate) enum Applied {
 pub(crate) struct ReleaseChoice {
     pub(crate) name: Option<String>,
     pub(crate) place: PlaceArgs,
+    pub(crate) charts: Charts,
     /// Which flags become variables in printed commands.
     pub(crate) secrets: SecretSearch,
 }
@@ -175,25 +175,21 @@ impl Side {
                 Ok(Objects { manifests, findings, applied, release: (name, namespace) })
             }
             Self::Clusters(mut manifests, files) => {
-                let renderer = watchdog::renderer(chart::load(release.place.chart.as_deref())?)?;
-                let findings = ClusterObjects::render(&files, &renderer, &release.place)?.replace(&mut manifests)?;
+                let clusters = ClusterObjects::render(&files, &release.charts, &release.place)?;
+                let findings = clusters.replace(&mut manifests)?;
                 let rendered = Self::Manifests(Ok(manifests), Applied::Together(Source::Unknown));
                 Ok(Objects { findings, ..rendered.objects(release, flags)? })
             }
             Self::Chart(path, chart) => {
-                let place = PlaceArgs { chart: Some(path), ..release.place.clone() };
-                render_objects(*chart, &[], release, place, flags)
+                release.charts.add(&path, *chart);
+                render_objects(&[], release, PlaceArgs { chart: Some(path), ..release.place.clone() }, flags)
             }
-            Self::Values(files) => {
-                let chart = chart::load(release.place.chart.as_deref())?;
-                render_objects(chart, &files, release, release.place.clone(), flags)
-            }
+            Self::Values(files) => render_objects(&files, release, release.place.clone(), flags),
         }
     }
 }
 
 fn render_objects(
-    chart: Chart,
     files: &[File],
     choice: &ReleaseChoice,
     place: PlaceArgs,
@@ -205,14 +201,13 @@ fn render_objects(
         Some((_, bytes)) => Ok(bytes.clone()),
         None => files::read(name),
     };
-    let sources = Sources::read(&values, &mut read)?;
-    let link = sources.target();
-    let name = choice.name.clone().unwrap_or(link.name);
-    let namespace = place.namespace.clone().unwrap_or(link.namespace);
-    let release =
+    let releases = Releases::read_with(&choice.charts, &place, &values, &mut read)?;
+    let release = releases.single(choice.name.as_deref())?;
+    let (name, namespace) = (release.target.name.clone(), release.target.namespace.clone());
+    let arguments =
         ReleaseArgs { name: Some(name.clone()), place: PlaceArgs { namespace: Some(namespace.clone()), ..place } };
-    let applied = Applied::Together(template_command(&release, &values, choice.secrets));
-    let rendered = render::run_loaded(Operation::Lint, &release, chart, &sources)?;
+    let applied = Applied::Together(template_command(&arguments, &values, choice.secrets));
+    let rendered = release.run(Operation::Lint)?;
     let manifests = objects::parse(&rendered.documents).expect("lint has parsed them before");
     Ok(Objects { manifests, findings: rendered.findings, applied, release: (name, namespace) })
 }

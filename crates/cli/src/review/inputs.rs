@@ -10,6 +10,7 @@ use super::patterns;
 use crate::failure::Failure;
 use crate::flags::{PlaceArgs, ValueArgs};
 use crate::input::files;
+use crate::release::charts::Charts;
 
 /// The arguments for one side, with the paths of that side's files.
 pub(crate) struct Inputs {
@@ -19,6 +20,7 @@ pub(crate) struct Inputs {
     pub(super) shared: Vec<PathBuf>,
     pub(super) values: ValueArgs,
     pub(super) place: PlaceArgs,
+    pub(super) charts: Charts,
 }
 
 /// An input for which the old side rests on an assumption. The comment states it.
@@ -51,7 +53,14 @@ pub(crate) fn find(
     place: &PlaceArgs,
 ) -> Result<BothInputs, Failure> {
     let mut finder = Finder { checkout, assumptions: BTreeSet::new() };
-    let side = |folder| Inputs { folder, shared: Vec::new(), values: values.clone(), place: place.clone() };
+    let charts = Charts::default();
+    let side = |folder| Inputs {
+        folder,
+        shared: Vec::new(),
+        values: values.clone(),
+        place: place.clone(),
+        charts: charts.clone(),
+    };
     let (mut old, mut new) = (side(checkout.folder()), side(PathBuf::new()));
     for pattern in shared {
         let [old_files, new_files] = finder.shared_values(pattern)?;

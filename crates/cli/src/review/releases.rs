@@ -132,7 +132,8 @@ impl Release {
     /// Renders what [`Self::read`] has returned. `running` is the release of the side that consists of manifests, if one does.
     pub(super) fn render(&self, side: Side, inputs: &Inputs, running: Option<ReleaseName>) -> Result<Objects, Failure> {
         let secrets = rqchart::internal::SecretSearch::Wide;
-        let mut choice = ReleaseChoice { name: self.name.clone(), place: inputs.place.clone(), secrets };
+        let (place, charts) = (inputs.place.clone(), inputs.charts.clone());
+        let mut choice = ReleaseChoice { name: self.name.clone(), place, charts, secrets };
         choice.complete(if self.fleet.is_some() { self.id.clone() } else { running });
         let mut flags = inputs.values.clone();
         let mut below: Vec<_> = inputs.shared.iter().map(|path| path.display().to_string()).collect();

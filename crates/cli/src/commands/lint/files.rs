@@ -5,20 +5,18 @@ use std::path::Path;
 
 use rqchart::check::{Finished, check_files};
 use rqchart::uploads::Destinations;
-use rqchart::{Input, Target, objects};
+use rqchart::{Target, objects};
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::plan::quoted;
 use rqchart_core::rules::elsewhere::UNREAD_VALUES;
 
 use super::LintArgs;
 use crate::failure::Failure;
-use crate::flags::ReleaseArgs;
 use crate::input::content::Content;
 use crate::input::files::{display_name, release_name};
-use crate::input::sources::Sources;
-use crate::input::{chart, files as input_files};
-use crate::render::cluster_objects::ClusterObjects;
-use crate::render::{self, Operation, parallel, watchdog};
+use crate::release::cluster_objects::ClusterObjects;
+use crate::release::{Operation, OwnParts, Releases};
+use crate::render::parallel;
 use crate::report::{self, Checked};
 
 /// Checks each file, in the order of the arguments. `release` is the name for all of them, if the user gave one.
@@ -29,19 +27,16 @@ pub(super) fn check(
     release: Option<&str>,
     files: &[&str],
 ) -> Result<(Vec<Checked>, Vec<String>), Failure> {
-    let sources = Sources::read(&args.values, &mut input_files::read)?;
+    let releases = Releases::read(&args.place, &args.values)?;
     let contents = read(args, files)?;
-    let renderer = watchdog::renderer(chart::load(args.place.chart.as_deref())?)?;
     let target = Target { api_versions: args.place.api_versions.clone(), ..Target::default() };
     let (_, api_versions) = target.versions().map_err(|findings| Failure::findings(&findings))?;
     let check_file = |(name, content): &(&str, Content)| -> Result<_, Failure> {
         match content {
             Content::Values(files) => {
                 let name = release.map_or_else(|| release_name(name), |name| Some(name.to_owned()));
-                let release = ReleaseArgs { name, place: args.place.clone() };
-                let mut uploads = Vec::new();
-                let lint = |input: &Input<'_>| render::run_with_uploads(Operation::Lint, input, &mut uploads);
-                let rendered = render::run_prepared(&release, &renderer, &sources, files, lint)?;
+                let own = OwnParts { name: name.as_deref(), namespace: None, files: files.iter().collect() };
+                let (rendered, uploads) = releases.get(&own)?.run_with_uploads(Operation::Lint)?;
                 Ok((rendered.findings, uploads, None))
             }
             Content::Manifests(files, _) => {
@@ -50,7 +45,7 @@ pub(super) fn check(
                 let mut findings = std::mem::take(&mut finished.detailed);
                 let mut uploads = std::mem::take(&mut finished.uploads);
                 if finished.clusters > 0 {
-                    let clusters = ClusterObjects::render(files, &renderer, &args.place)?;
+                    let clusters = ClusterObjects::render(files, releases.charts(), &args.place)?;
                     uploads.extend(clusters.uploads());
                     findings.extend(clusters.findings);
                 }

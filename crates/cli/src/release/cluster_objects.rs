@@ -8,6 +8,7 @@ use rqchart::uploads::Upload;
 use rqchart::{Manifest, Renderer, Target, objects};
 use rqchart_core::diagnostic::Finding;
 
+use super::charts::Charts;
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
 use crate::input::content::TextFile;
@@ -30,10 +31,11 @@ pub(crate) struct ClusterObjects {
 }
 
 impl ClusterObjects {
-    pub(crate) fn render(files: &[TextFile], renderer: &Renderer, place: &PlaceArgs) -> Result<Self, Failure> {
+    pub(crate) fn render(files: &[TextFile], charts: &Charts, place: &PlaceArgs) -> Result<Self, Failure> {
+        let renderer = charts.get(place.chart.as_deref())?;
         // The tool that renders them may add the namespace.
         let namespace = place.namespace.clone().or_else(|| Some(Target::default().namespace));
-        let clusters = Clusters { namespace, allows_other_namespaces: true, ..clusters(renderer, place)? };
+        let clusters = Clusters { namespace, allows_other_namespaces: true, ..clusters(&renderer, place)? };
         let mut all = Self::default();
         for (name, text) in files {
             let replaced = stream::replace(&clusters, display_name(name), text)?;

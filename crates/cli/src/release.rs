@@ -1,0 +1,148 @@
+//! Turns flags and files into a release: its chart, its values and its target. Every command that renders gets its releases here.
+
+pub(crate) mod charts;
+pub(crate) mod cluster_objects;
+
+pub(crate) use rqchart::Operation;
+use rqchart::uploads::Upload;
+use rqchart::values::{Layer, Merged};
+use rqchart::{Chart, Input, Rendered, Renderer, Target};
+use rqchart_core::diagnostic::Finding;
+
+use crate::failure::Failure;
+use crate::flags::{PlaceArgs, ValueArgs};
+use crate::input::content::File;
+use crate::input::files::{self, display_name};
+use crate::input::sources::Sources;
+use charts::Charts;
+
+/// What the flags of a command say about all of its releases.
+pub(crate) struct Releases<'a> {
+    charts: Charts,
+    pub(crate) place: PlaceArgs,
+    pub(crate) sources: Sources<'a>,
+    /// The chart of a revision. It takes the place of the built-in one.
+    stored_chart: Option<Renderer>,
+}
+
+/// What only one release has.
+#[derive(Default)]
+pub(crate) struct OwnParts<'a> {
+    pub(crate) name: Option<&'a str>,
+    /// `--namespace` overrides it.
+    pub(crate) namespace: Option<&'a str>,
+    /// Its values files, from the lowest to the highest. They override `-f`, and `--set` overrides them.
+    pub(crate) files: Vec<&'a File>,
+}
+
+/// A release that is ready to render.
+pub(crate) struct Release<'a> {
+    pub(crate) renderer: Renderer,
+    pub(crate) target: Target,
+    /// Its values, without those of its chart.
+    pub(crate) layers: Vec<Layer<'a>>,
+    sources: &'a Sources<'a>,
+}
+
+impl<'a> Releases<'a> {
+    /// Reads the chart and the files that the flags name.
+    pub(crate) fn read(place: &PlaceArgs, values: &'a ValueArgs) -> Result<Self, Failure> {
+        Self::read_with(&Charts::default(), place, values, &mut files::read)
+    }
+
+    /// Does the same for a command that has read some charts and files already.
+    pub(crate) fn read_with(
+        charts: &Charts,
+        place: &PlaceArgs,
+        values: &'a ValueArgs,
+        read_file: &mut dyn FnMut(&str) -> Result<Vec<u8>, Failure>,
+    ) -> Result<Self, Failure> {
+        charts.get(place.chart.as_deref())?;
+        let sources = Sources::read(values, read_file)?;
+        Ok(Self { charts: charts.clone(), place: place.clone(), sources, stored_chart: None })
+    }
+
+    pub(crate) fn charts(&self) -> &Charts {
+        &self.charts
+    }
+
+    /// Returns the only release of a command, whose values all come from flags.
+    pub(crate) fn single<'r>(&'r self, name: Option<&'r str>) -> Result<Release<'r>, Failure> {
+        self.get(&OwnParts { name, ..OwnParts::default() })
+    }
+
+    /// Returns one of several releases.
+    pub(crate) fn get<'r>(&'r self, own: &OwnParts<'r>) -> Result<Release<'r>, Failure> {
+        let mut layers = self.sources.layers();
+        layers.extend(own.files.iter().map(|(name, text)| Layer::File { name: display_name(name), text }));
+        let renderer = match &self.stored_chart {
+            Some(stored) => stored.clone(),
+            None => self.charts.get(self.place.chart.as_deref())?,
+        };
+        Ok(Release { renderer, target: self.target(own), layers, sources: &self.sources })
+    }
+
+    /// Lays the arguments over the release of a link.
+    fn target(&self, own: &OwnParts<'_>) -> Target {
+        let (place, link) = (&self.place, self.sources.target());
+        Target {
+            name: own.name.map_or(link.name, str::to_owned),
+            namespace: place.namespace.as_deref().or(own.namespace).map_or(link.namespace, str::to_owned),
+            kube_version: place.kube_version.clone().or(link.kube_version),
+            api_versions: if place.api_versions.is_empty() { link.api_versions } else { place.api_versions.clone() },
+        }
+    }
+
+    /// Starts from the values that a running release has, and from its chart unless the command names one.
+    #[cfg(feature = "live")]
+    pub(crate) fn reuse(&mut self, current: &rqchart_live::CurrentValues) -> Result<(), Failure> {
+        use crate::report::note;
+
+        note(&format!("reusing the values of {}", current.origin));
+        if self.place.chart.is_none()
+            && let Some(chart) = current.chart()?
+        {
+            note(&format!("reusing the chart {} {}", chart.info().name, chart.info().version));
+            self.stored_chart = Some(crate::render::watchdog::renderer(chart)?);
+        }
+        let values = current.values_for(self.single(None)?.chart());
+        self.sources.reuse(&values);
+        Ok(())
+    }
+}
+
+impl Release<'_> {
+    pub(crate) fn chart(&self) -> &Chart {
+        self.renderer.chart()
+    }
+
+    /// Returns all values, also those of the chart.
+    pub(crate) fn values(&self) -> Merged<'_> {
+        self.renderer.merge(&self.layers)
+    }
+
+    pub(crate) fn run(&self, operation: Operation) -> Result<Rendered, Failure> {
+        self.run_on(operation, &self.values())
+    }
+
+    /// Runs an operation for one of several releases. Also returns the places to which this one uploads its backups.
+    pub(crate) fn run_with_uploads(&self, operation: Operation) -> Result<(Rendered, Vec<Upload>), Failure> {
+        let values = self.values();
+        let rendered = self.run_on(operation, &values)?;
+        let uploads = rendered.topology.iter().flat_map(|topology| Upload::from_values(topology, &values)).collect();
+        Ok((rendered, uploads))
+    }
+
+    fn run_on(&self, operation: Operation, values: &Merged<'_>) -> Result<Rendered, Failure> {
+        let link_findings = self.sources.link_findings(values, self.chart());
+        if let Some(finding) = link_findings.iter().find(|it| it.is_error()).cloned() {
+            let findings = values.diagnostics().iter().cloned().chain([finding]);
+            return Ok(Rendered::failed(findings.map(Finding::from).collect()));
+        }
+        self.target.versions().map_err(|findings| Failure::findings(&findings))?;
+        let mut rendered = Input { renderer: &self.renderer, target: &self.target, values }.run(operation)?;
+        rendered.findings.extend(link_findings.into_iter().map(Finding::from));
+        rendered.findings.extend(self.sources.pipe_findings());
+        Ok(rendered)
+    }
+}
