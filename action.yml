@@ -12,6 +12,9 @@ inputs:
   shared-values:
     description: Values files for all clusters, separated by spaces
     default: ""
+  registries:
+    description: The registries from which values may name a chart, separated by spaces, such as `registry.example.com/charts`
+    default: ""
   lint-args:
     description: Flags for `rqchart lint`, such as `--strict --allow even-voters`
     default: ""
@@ -71,6 +74,7 @@ runs:
       env:
         FILES: ${{ inputs.files }}
         RQCHART_FLEET: ${{ inputs.fleet }}
+        RQCHART_REGISTRIES: ${{ inputs.registries }}
         SHARED_VALUES: ${{ inputs.shared-values }}
         LINT_ARGS: ${{ inputs.lint-args }}
     - name: Plan
@@ -81,6 +85,7 @@ runs:
       env:
         FILES: ${{ inputs.files }}
         RQCHART_FLEET: ${{ inputs.fleet }}
+        RQCHART_REGISTRIES: ${{ inputs.registries }}
         SHARED_VALUES: ${{ inputs.shared-values }}
         PLAN_ARGS: ${{ inputs.plan-args }}
         RQCHART_FAIL_ON: ${{ inputs.fail-on }}

@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
-# The step of action.yml that checks files. Inputs come from the environment: FILES, SHARED_VALUES, LINT_ARGS, RQCHART_FLEET.
+# The step of action.yml that checks files. Inputs come from the environment: FILES, SHARED_VALUES, LINT_ARGS, RQCHART_FLEET
+# and RQCHART_REGISTRIES.
 set -eo pipefail
+# shellcheck source-path=SCRIPTDIR source=boundary.sh
+. "$(dirname "$0")/boundary.sh"
 
 read -r -d '' -a flags <<< "$LINT_ARGS" || true
 for file in $SHARED_VALUES; do flags+=(-f "$file"); done

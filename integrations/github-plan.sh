@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The step of action.yml that plans a pull request. Inputs come from the environment: FILES, SHARED_VALUES, PLAN_ARGS, COMMENT,
-# PULL_REQUEST, BASE_SHA, HEAD_SHA, RQCHART_FLEET and RQCHART_FAIL_ON.
+# PULL_REQUEST, BASE_SHA, HEAD_SHA, RQCHART_FLEET, RQCHART_REGISTRIES and RQCHART_FAIL_ON.
 set -eo pipefail
 
 # Each use of the action with other inputs has a comment of its own.

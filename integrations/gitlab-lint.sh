@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # The job of gitlab.yml that checks files. GitLab shows its reports in the merge request.
 set -eo pipefail
+# shellcheck source-path=SCRIPTDIR source=boundary.sh
+. "$(dirname "$0")/boundary.sh"
 
 read -r -d '' -a flags <<< "$RQCHART_LINT_ARGS" || true
 for file in $RQCHART_SHARED_VALUES; do flags+=(-f "$file"); done

@@ -11,6 +11,7 @@ variables:
   RQCHART_FILES: clusters/*.yaml # values files or manifests, separated by spaces
   RQCHART_FLEET: "" # the folder of a fleet, instead of RQCHART_FILES
   RQCHART_SHARED_VALUES: "" # values files for all clusters
+  RQCHART_REGISTRIES: "" # from which values may name a chart, such as registry.example.com/charts
   RQCHART_LINT_ARGS: "" # such as --strict --allow even-voters
   RQCHART_PLAN_ARGS: "" # such as --namespace db
   RQCHART_FAIL_ON: never # or steps, or dangerous: rqchart-plan fails for this verdict and worse ones

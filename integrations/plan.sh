@@ -2,12 +2,15 @@
 # Compares all releases of a commit with those of the work tree, and prints Markdown: plan.sh COMMIT PATTERN…
 #
 # Options come from the environment:
-#   SHARED_VALUES    files below the values of each release, separated by spaces
-#   PLAN_ARGS        flags for `rqchart review`
-#   RQCHART_FLEET    the folder of a fleet, which replaces the patterns
-#   RQCHART_FAIL_ON  steps or dangerous. Without it, no verdict makes this script fail
-#   RQCHART_RESULTS  a folder for two more files: `verdict`, and `comment.md`, which fits into a comment
+#   SHARED_VALUES       files below the values of each release, separated by spaces
+#   PLAN_ARGS           flags for `rqchart review`
+#   RQCHART_FLEET       the folder of a fleet, which replaces the patterns
+#   RQCHART_REGISTRIES  the registries from which values may name a chart
+#   RQCHART_FAIL_ON     steps or dangerous. Without it, no verdict makes this script fail
+#   RQCHART_RESULTS     a folder for two more files: `verdict`, and `comment.md`, which fits into a comment
 set -eo pipefail
+# shellcheck source-path=SCRIPTDIR source=boundary.sh
+. "$(dirname "$0")/boundary.sh"
 
 commit=$1
 shift

@@ -7,6 +7,9 @@ spec:
         - name: rqchart
           image: registry.example.com/argocd-rqchart # built from the Dockerfile here
           command: [/var/run/argocd/argocd-cmp-server]
+          env:
+            - { name: RQCHART_REGISTRIES, value: "" } # from which Applications may pull charts, such as registry.example.com/charts
+            - { name: XDG_CACHE_HOME, value: /tmp/cache }
           securityContext:
             runAsNonRoot: true
             runAsUser: 999 # the sockets belong to this user

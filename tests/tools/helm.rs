@@ -3,21 +3,20 @@
 //! `$HELM` and `$HELM3` name the programs. Installing also needs an API server.
 
 use std::fs;
-use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use rqchart::{Chart, Document, Renderer, Rendering, archive, bundle, chart, export, objects, plan};
 use rqchart_core::plan::Sources;
 use rqchart_core::release::{KubeVersion, Release};
 use rqchart_tests::api_server::ApiServer;
 use rqchart_tests::programs;
-use rqchart_tests::rqlited::{Process, reserve_port, wait};
 use rqchart_tests::skip::or_skip;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::documented::write_file;
+use crate::registries::servers::Registry;
 
 const DOCS: &str = include_str!("../../docs/helm.md");
 
@@ -199,12 +198,8 @@ fn releases_are_installed_upgraded_and_rolled_back_on_an_api_server() {
 
 #[test]
 fn a_registry_keeps_a_package_unchanged() {
-    let Some(crane) = or_skip(programs::find("CRANE", "crane")) else { return };
-    let (folder, address) = (tempfile::tempdir().unwrap(), reserve_port());
-    let mut registry = Command::new(crane);
-    registry.args(["registry", "serve", "--address", &address.to_string()]).stderr(Stdio::null());
-    let _registry = Process(registry.spawn().unwrap());
-    wait("listening", || TcpStream::connect(address).is_ok(), String::new);
+    let Some(registry) = Registry::crane() else { return };
+    let (folder, address) = (tempfile::tempdir().unwrap(), &registry.host);
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/shop-chart");
     let mut package = programs::command("rqchart", folder.path());
     assert!(package.args(["package", "--chart", example]).status().unwrap().success());

@@ -28,6 +28,7 @@ mod pipelines;
 mod post_renderer;
 mod pre_commit;
 mod refused_objects;
+mod registries;
 mod renamed;
 mod reports;
 #[path = "../secured.rs"]

@@ -1,4 +1,4 @@
-//! The flags that several commands share: values, the release, the cluster, and how findings count.
+//! The flags that several commands share: values, the release, the chart, the cluster, and how findings count.
 
 mod findings;
 pub(crate) mod helm_variables;
@@ -75,9 +75,31 @@ pub(crate) struct PlaceArgs {
     /// API versions that the cluster offers, such as gateway.networking.k8s.io/v1 or .../v1/HTTPRoute [default: all]
     #[arg(short, long, value_name = "VERSION", value_delimiter = ',')]
     pub(crate) api_versions: Vec<String>,
-    /// Folder or archive of a chart to render instead of the built-in one
-    #[arg(long, value_name = "PATH")]
-    pub(crate) chart: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) chart: ChartArgs,
+}
+
+/// The chart, and how registries are reached.
+#[derive(Debug, Clone, Default, Args)]
+pub(crate) struct ChartArgs {
+    /// Folder, archive or oci://HOST/PATH:VERSION of a chart to use instead of the built-in one
+    #[arg(id = "chart", long = "chart", value_name = "PATH", help_heading = "Chart")]
+    pub(crate) path: Option<PathBuf>,
+    /// Pull with HTTP instead of HTTPS. A registry on loopback doesn't need this
+    #[arg(long, help_heading = "Chart")]
+    pub(crate) plain_http: bool,
+    /// Also trust this certificate authority for registries
+    #[arg(long, value_name = "FILE", help_heading = "Chart")]
+    pub(crate) ca_file: Option<PathBuf>,
+    /// File with the logins of registries [default: Helm's, and then Docker's]
+    #[arg(long, value_name = "FILE", help_heading = "Chart")]
+    pub(crate) registry_config: Option<PathBuf>,
+}
+
+impl ChartArgs {
+    pub(crate) fn with_path(&self, path: Option<PathBuf>) -> Self {
+        Self { path, ..self.clone() }
+    }
 }
 
 /// The cluster, as kubectl chooses it.

@@ -3,6 +3,7 @@
 //! `values.yaml` applies to all releases below its folder. Every other YAML file describes one release: `shop.yaml` in a folder
 //! `db` is the release `shop` in the namespace `db`, and so is `shop.db.yaml` in any folder.
 
+mod outer_values;
 mod render;
 mod report;
 mod write;
@@ -16,8 +17,10 @@ use std::sync::Arc;
 use rqchart_core::diagnostic::{Code, Diagnostic};
 
 use crate::failure::Failure;
+use crate::flags::ValueArgs;
 use crate::input::files;
 
+pub(crate) use outer_values::warn_of_outer_values;
 pub(crate) use render::{Options, lint};
 pub(crate) use write::{print, write};
 
@@ -58,8 +61,9 @@ pub(crate) struct Member {
 
 impl Fleet {
     /// Finds the releases below a folder, and reads the values that they share. A folder without releases is an error.
-    pub(crate) fn read(folder: &Path) -> Result<Self, Failure> {
+    pub(crate) fn read(folder: &Path, flags: &ValueArgs) -> Result<Self, Failure> {
         let fleet = Self::find(folder)?;
+        warn_of_outer_values(folder, flags.files.iter().map(Path::new));
         if fleet.releases.is_empty() {
             let folder = folder.display();
             return Err(Failure::new(format!(
@@ -104,7 +108,8 @@ impl Fleet {
             Ok(entries) => entries.iter().map(fs::DirEntry::path).collect(),
             Err(failure) => return failures.push(failure.to_string()),
         };
-        entries.retain(|path| !is_hidden(path) && (path.is_dir() || is_yaml(path)));
+        entries
+            .retain(|path| !is_hidden(path) && (path.is_dir() && !is_chart(path) || is_yaml(path) && !path.is_dir()));
         let mut shared = Arc::clone(shared);
         for path in entries.extract_if(.., |path| path.file_stem() == Some(OsStr::new(SHARED)) && !path.is_dir()) {
             let name = path.display().to_string();
@@ -164,6 +169,15 @@ impl ReleaseFile {
 
 pub(crate) fn is_hidden(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."))
+}
+
+/// Whether a folder is a chart that releases can name. With further YAML files, it may be meant to have releases.
+fn is_chart(folder: &Path) -> bool {
+    let is_of_chart = |path: &Path| {
+        !is_yaml(path) || is_hidden(path) || ["Chart.yaml", "values.yaml"].iter().any(|it| path.ends_with(it))
+    };
+    folder.join("Chart.yaml").is_file()
+        && files::entries(folder).is_ok_and(|all| all.iter().all(|it| is_of_chart(&it.path())))
 }
 
 fn is_yaml(path: &Path) -> bool {

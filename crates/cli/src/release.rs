@@ -2,8 +2,13 @@
 
 pub(crate) mod charts;
 pub(crate) mod cluster_objects;
+#[cfg(feature = "live")]
+mod revision;
+
+use std::path::Path;
 
 pub(crate) use rqchart::Operation;
+use rqchart::chart::{ChartReference, NamedChart};
 use rqchart::uploads::Upload;
 use rqchart::values::{Layer, Merged};
 use rqchart::{Chart, Input, Rendered, Renderer, Target};
@@ -14,7 +19,7 @@ use crate::flags::{PlaceArgs, ValueArgs};
 use crate::input::content::File;
 use crate::input::files::{self, display_name};
 use crate::input::sources::Sources;
-use charts::Charts;
+use charts::{Charts, LoadedChart};
 
 /// What the flags of a command say about all of its releases.
 pub(crate) struct Releases<'a> {
@@ -22,7 +27,8 @@ pub(crate) struct Releases<'a> {
     pub(crate) place: PlaceArgs,
     pub(crate) sources: Sources<'a>,
     /// The chart of a revision. It takes the place of the built-in one.
-    stored_chart: Option<Renderer>,
+    #[cfg(feature = "live")]
+    stored_chart: Option<revision::StoredChart>,
 }
 
 /// What only one release has.
@@ -37,7 +43,12 @@ pub(crate) struct OwnParts<'a> {
 
 /// A release that is ready to render.
 pub(crate) struct Release<'a> {
+    /// The built-in one if the values name a chart that can't be loaded.
     pub(crate) renderer: Renderer,
+    /// Where its chart is from, if a flag or the values name it.
+    pub(crate) chart_source: Option<ChartReference>,
+    /// The error in the key `chart`.
+    mistake: Option<Box<Finding>>,
     pub(crate) target: Target,
     /// Its values, without those of its chart.
     pub(crate) layers: Vec<Layer<'a>>,
@@ -57,9 +68,15 @@ impl<'a> Releases<'a> {
         values: &'a ValueArgs,
         read_file: &mut dyn FnMut(&str) -> Result<Vec<u8>, Failure>,
     ) -> Result<Self, Failure> {
-        charts.get(place.chart.as_deref())?;
+        charts.flagged(&place.chart)?;
         let sources = Sources::read(values, read_file)?;
-        Ok(Self { charts: charts.clone(), place: place.clone(), sources, stored_chart: None })
+        Ok(Self {
+            charts: charts.clone(),
+            place: place.clone(),
+            sources,
+            #[cfg(feature = "live")]
+            stored_chart: None,
+        })
     }
 
     pub(crate) fn charts(&self) -> &Charts {
@@ -75,11 +92,30 @@ impl<'a> Releases<'a> {
     pub(crate) fn get<'r>(&'r self, own: &OwnParts<'r>) -> Result<Release<'r>, Failure> {
         let mut layers = self.sources.layers();
         layers.extend(own.files.iter().map(|(name, text)| Layer::File { name: display_name(name), text }));
-        let renderer = match &self.stored_chart {
-            Some(stored) => stored.clone(),
-            None => self.charts.get(self.place.chart.as_deref())?,
+        let chart = match NamedChart::find_in(&layers) {
+            Ok(Some(named)) => self.charts.named(&named, Path::new(&named.source), &self.place.chart)?,
+            Ok(None) => Ok(self.unnamed_chart()?),
+            Err(mistake) => Err(mistake),
         };
-        Ok(Release { renderer, target: self.target(own), layers, sources: &self.sources })
+        let mistake = chart.as_ref().err().cloned();
+        let LoadedChart { renderer, source } = chart.unwrap_or_else(|_| LoadedChart::built_in());
+        Ok(Release {
+            renderer,
+            chart_source: source,
+            mistake,
+            target: self.target(own),
+            layers,
+            sources: &self.sources,
+        })
+    }
+
+    /// Returns the chart for values that name none.
+    fn unnamed_chart(&self) -> Result<LoadedChart, Failure> {
+        #[cfg(feature = "live")]
+        if let Some(stored) = &self.stored_chart {
+            return Ok(stored.chart.clone());
+        }
+        self.charts.flagged(&self.place.chart)
     }
 
     /// Lays the arguments over the release of a link.
@@ -92,28 +128,16 @@ impl<'a> Releases<'a> {
             api_versions: if place.api_versions.is_empty() { link.api_versions } else { place.api_versions.clone() },
         }
     }
-
-    /// Starts from the values that a running release has, and from its chart unless the command names one.
-    #[cfg(feature = "live")]
-    pub(crate) fn reuse(&mut self, current: &rqchart_live::CurrentValues) -> Result<(), Failure> {
-        use crate::report::note;
-
-        note(&format!("reusing the values of {}", current.origin));
-        if self.place.chart.is_none()
-            && let Some(chart) = current.chart()?
-        {
-            note(&format!("reusing the chart {} {}", chart.info().name, chart.info().version));
-            self.stored_chart = Some(crate::render::watchdog::renderer(chart)?);
-        }
-        let values = current.values_for(self.single(None)?.chart());
-        self.sources.reuse(&values);
-        Ok(())
-    }
 }
 
 impl Release<'_> {
     pub(crate) fn chart(&self) -> &Chart {
         self.renderer.chart()
+    }
+
+    /// Whether a flag or the values ask for another chart than the built-in one.
+    pub(crate) fn names_chart(&self) -> bool {
+        self.chart_source.is_some() || self.mistake.is_some()
     }
 
     /// Returns all values, also those of the chart.
@@ -134,13 +158,17 @@ impl Release<'_> {
     }
 
     fn run_on(&self, operation: Operation, values: &Merged<'_>) -> Result<Rendered, Failure> {
+        let input = Input { renderer: &self.renderer, target: &self.target, values };
+        if let Some(mistake) = &self.mistake {
+            return Ok(input.without_chart(mistake)?);
+        }
         let link_findings = self.sources.link_findings(values, self.chart());
         if let Some(finding) = link_findings.iter().find(|it| it.is_error()).cloned() {
             let findings = values.diagnostics().iter().cloned().chain([finding]);
             return Ok(Rendered::failed(findings.map(Finding::from).collect()));
         }
         self.target.versions().map_err(|findings| Failure::findings(&findings))?;
-        let mut rendered = Input { renderer: &self.renderer, target: &self.target, values }.run(operation)?;
+        let mut rendered = input.run(operation)?;
         rendered.findings.extend(link_findings.into_iter().map(Finding::from));
         rendered.findings.extend(self.sources.pipe_findings());
         Ok(rendered)

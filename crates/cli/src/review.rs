@@ -8,6 +8,7 @@ pub(crate) mod comment;
 pub(crate) mod commit;
 mod git;
 pub(crate) mod inputs;
+mod old_charts;
 pub(crate) mod pairs;
 mod patterns;
 pub(crate) mod releases;

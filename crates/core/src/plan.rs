@@ -29,6 +29,7 @@ pub use judge::sqlite::{FIND_DAMAGE, MISSING_EXTENSION};
 pub use judge::versions::LAST_OF_9;
 pub use model::action::{Action, Condition, DryRun};
 pub use model::change::{Fate, FieldChange, Hazard, ObjectChange};
+pub use model::chart_change::ChartChange;
 pub use model::concern::{Concern, Context, GitOps, Remedy};
 pub use model::consequence::{Consequence, ConsequenceKind, PlanVerdict};
 pub use model::source::{Source, Sources, Tool};
@@ -56,6 +57,9 @@ pub struct Plan {
     pub restarts: Vec<Restart>,
     /// What to do, in an order in which no data is lost. Empty if nothing differs.
     pub steps: Vec<Step>,
+    /// The charts, if they differ. A plan compares manifests, so only the caller can fill this in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub chart: Option<ChartChange>,
 }
 
 /// Plans the change from one state to another.
@@ -90,6 +94,7 @@ pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: 
             objects,
             restarts: Vec::new(),
             steps: Vec::new(),
+            chart: None,
         };
     }
     let actual = Actual { old, new };
@@ -98,5 +103,5 @@ pub fn plan_with(old: &State, new: &State, objects: Vec<ObjectChange>, sources: 
     let restarts = judge::run(&mut draft);
     let (consequences, steps) = order::run(draft);
     let verdict = consequences.first().map_or(PlanVerdict::Safe, |worst| worst.verdict);
-    Plan { verdict, consequences, objects, restarts, steps }
+    Plan { verdict, consequences, objects, restarts, steps, chart: None }
 }

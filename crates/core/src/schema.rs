@@ -5,6 +5,7 @@
 //! jsonschema validates the values, and then serde reads them. A property test makes sure that serde accepts all that the schema
 //! accepts.
 
+pub(crate) mod chart_key;
 pub(crate) mod custom;
 mod findings;
 mod generate;

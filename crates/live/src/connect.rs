@@ -1,4 +1,4 @@
-//! Reaches the API server and rqlited: credentials, requests, retries and the lock.
+//! Reaches the API server, rqlited and registries: credentials, requests, retries and the lock.
 //!
 //! `cluster` and `release` are the handles, to which the other floors add their methods.
 
@@ -10,6 +10,7 @@ pub(crate) mod commands;
 mod connection;
 mod credentials;
 mod databases;
+mod dialer;
 pub(crate) mod gate;
 pub(crate) mod guard;
 mod kubeconfig;
@@ -18,6 +19,7 @@ pub(crate) mod lease;
 pub(crate) mod pem;
 mod proxy;
 pub(crate) mod refusal;
+pub(crate) mod registry;
 pub(crate) mod release;
 mod request_log;
 mod retry;

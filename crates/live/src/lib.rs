@@ -22,6 +22,7 @@
 //! | to | call |
 //! | --- | --- |
 //! | install or upgrade a release, also with a chart of your own | [`Desired::render`], then [`Cluster::deploy`] |
+//! | load the chart that a values file names, also from a registry | [`Registries::load_for`] |
 //! | see the plan first, or ask a person | [`Cluster::deploy_with`] |
 //! | roll back | [`Cluster::earlier_state`] |
 //! | delete a release | [`Cluster::delete`] |
@@ -34,7 +35,7 @@
 //!
 //! The code has four floors. Each uses only those before it:
 //!
-//! 1. `connect` reaches the API server and rqlited.
+//! 1. `connect` reaches the API server, rqlited and registries.
 //! 2. `observe` reads the state of a release.
 //! 3. `judge` decides, without any request.
 //! 4. `act` has the operations.
@@ -73,6 +74,7 @@ pub use act::sql::{PodEndpoint, PodTask, SqlConsole, SqlEndpoint, SqlInput, SqlP
 pub use act::test_release::{CaseResult, Outcome, Trial};
 pub use act::users::{UserEdit, UsersChange};
 pub use connect::cluster::Cluster;
+pub use connect::registry::{PulledChart, Registries};
 pub use connect::release::Release;
 pub use error::{Error, ErrorKind};
 pub use judge::change::{ApplyOptions, Change, Desired, Obstacle, Unfinished};
@@ -101,6 +103,7 @@ fn _futures_are_send(cluster: &Cluster, release: &Release, restore: &Restore, re
     check((release.prepare_restore(Source::File(file)), release.restore(restore, file)));
     check((release.prepare_recovery(None), release.prepare_rebuild(""), release.recover(recovery, file)));
     check((release.run_sql(""), release.run_script("")));
+    check(Registries::default().load_for(&rqchart::values::merge(&[])));
     check((release.prepare_node_loss(&[]), release.prepare_move(""), release.back_up_newest(file)));
 }
 

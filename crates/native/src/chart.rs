@@ -7,20 +7,25 @@
 pub mod archive;
 pub(crate) mod condition;
 mod custom;
+mod oci;
 mod paths;
+pub(crate) mod reference;
 pub(crate) mod released;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use rqchart_core::plan::ChartChange;
 use rqchart_core::release::ChartInfo;
 use rqchart_core::settings::{LabelValue, Tag};
 use serde::Deserialize;
 
 use crate::{Error, values};
 
+pub use oci::OciReference;
 pub(crate) use paths::FILES;
 pub use paths::{Role, Unused};
+pub use reference::{ChartReference, NamedChart};
 
 macro_rules! files {
     ($(#[doc = $about:literal])* $name:ident: $($path:literal)*) => {
@@ -346,6 +351,21 @@ impl Chart {
     /// Returns the chart's name and versions.
     pub fn info(&self) -> &ChartInfo {
         &self.info
+    }
+
+    /// Returns what a plan says about the change to this chart. `None` if it renders as the old one does.
+    #[doc(hidden)] // for the program
+    pub fn change_from(&self, old: Option<&Self>) -> Option<ChartChange> {
+        let label = |chart: &Self| match &chart.info {
+            _ if chart.is_built_in => ChartChange::BUILT_IN.to_owned(),
+            ChartInfo { name, version, .. } => format!("{name} {version}"),
+        };
+        let differs = old.map_or(!self.is_built_in, |old| old.rendered_files().ne(self.rendered_files()));
+        differs.then(|| ChartChange::new(old.map(label), label(self)))
+    }
+
+    fn rendered_files(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.files().filter(|(path, _)| !Self::is_documentation(path))
     }
 
     /// Returns the paths and texts of all files, ordered by path. An extending chart has only its own.

@@ -21,11 +21,13 @@ mod results;
 pub mod stream;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
+use rqchart_core::internal::CHART_KEY;
 use serde_json::Value;
 
+use crate::chart::{NamedChart, reference};
 use crate::compat::diagnostics;
 use crate::findings::{has_error, is_readable};
-use crate::values::Layer;
+use crate::values::{self, Layer};
 use crate::{Document, Error, Input, Operation, Renderer, Target};
 use object::{Envelope, ObjectText};
 
@@ -67,6 +69,10 @@ pub struct Clusters<'a> {
     pub parameters: Option<String>,
 }
 
+/// Prepares the chart that an object names. The inner error is a mistake in the object.
+#[doc(hidden)] // for the program
+pub type LoadChart<'a> = dyn Fn(&NamedChart) -> Result<Result<Renderer, Box<Finding>>, Error> + 'a;
+
 /// The result of [`Clusters::render`].
 #[derive(Debug, Clone)]
 #[non_exhaustive]
@@ -83,10 +89,17 @@ pub struct RenderedCluster {
     pub findings: Vec<Finding>,
     /// The same, without their rules and corrections.
     pub diagnostics: Vec<Diagnostic>,
+    renderer: Renderer,
 }
 
 impl RenderedCluster {
-    fn unreadable(findings: Vec<Finding>) -> Self {
+    /// Returns what has rendered it.
+    #[doc(hidden)] // for the program
+    pub fn renderer(&self) -> &Renderer {
+        &self.renderer
+    }
+
+    fn unreadable(findings: Vec<Finding>, renderer: &Renderer) -> Self {
         let diagnostics = diagnostics(&findings);
         Self {
             name: String::new(),
@@ -95,6 +108,7 @@ impl RenderedCluster {
             documents: Vec::new(),
             findings,
             diagnostics,
+            renderer: renderer.clone(),
         }
     }
 }
@@ -115,15 +129,19 @@ impl<'a> Clusters<'a> {
 
     /// Renders the cluster of an object.
     ///
-    /// `text` is one YAML document with the object, and `source` its name in findings.
+    /// `text` is one YAML document with the object, and `source` its name in findings. This loads no chart: see [`Renderer::new`].
     ///
     /// # Errors
     ///
     /// If the chart is broken, as for [`Renderer::run`].
     pub fn render(&self, source: &str, text: &str) -> Result<RenderedCluster, Error> {
+        self.render_with(source, text, &|_| Ok(Ok(self.renderer.clone())))
+    }
+
+    fn render_with(&self, source: &str, text: &str, load: &LoadChart<'_>) -> Result<RenderedCluster, Error> {
         let object_text = match ObjectText::split(source, text) {
             Ok(object_text) => object_text,
-            Err(findings) => return Ok(RenderedCluster::unreadable(findings)),
+            Err(findings) => return Ok(RenderedCluster::unreadable(findings, self.renderer)),
         };
         let object = Envelope::read(source, &object_text);
         let name = object.name().map(str::to_owned).or_else(|| self.name.clone());
@@ -141,9 +159,18 @@ impl<'a> Clusters<'a> {
         };
         let parameters = self.parameters.iter().map(|text| Layer::File { name: "parameters", text: text.as_bytes() });
         let spec = Layer::File { name: source, text: object_text.spec.as_bytes() };
-        let values = self.renderer.merge(&[spec].into_iter().chain(parameters).collect::<Vec<_>>());
-        let mut rendered =
-            Input { renderer: self.renderer, target: &target, values: &values }.run(Operation::Render)?;
+        let chart = match self.named_chart(spec) {
+            Ok(Some(named)) => load(&named)?,
+            Ok(None) => Ok(self.renderer.clone()),
+            Err(mistake) => Err(mistake),
+        };
+        let renderer = chart.as_ref().unwrap_or(self.renderer);
+        let values = renderer.merge(&[spec].into_iter().chain(parameters).collect::<Vec<_>>());
+        let input = Input { renderer, target: &target, values: &values };
+        let mut rendered = match &chart {
+            Ok(_) => input.run(Operation::Render)?,
+            Err(mistake) => input.without_chart(mistake)?,
+        };
         let is_spec_readable = is_readable(&values);
         for finding in rendered.findings.iter_mut().filter(|finding| !(finding.path.is_empty() && is_spec_readable)) {
             finding.path.insert_str(0, "/spec");
@@ -156,7 +183,18 @@ impl<'a> Clusters<'a> {
             documents: if has_error(&findings) { Vec::new() } else { rendered.documents },
             diagnostics: diagnostics(&findings),
             findings,
+            renderer: renderer.clone(),
         })
+    }
+
+    /// Returns the chart that an object names. Parameters aren't in git, so they can't choose one.
+    fn named_chart(&self, spec: Layer<'_>) -> Result<Option<NamedChart>, Box<Finding>> {
+        let has_key = |text: &String| values::file("", text.as_bytes()).values().get(CHART_KEY).is_some();
+        if self.parameters.as_ref().is_some_and(has_key) {
+            let hint = format!("remove the parameter, and write the key into the spec of the {KIND}");
+            return Err(reference::mistake("a parameter can't name the chart", &hint).into());
+        }
+        NamedChart::find_in(&[spec])
     }
 
     /// Checks that the name and the namespace are known, and that the namespace is that of the release.

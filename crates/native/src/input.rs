@@ -63,6 +63,13 @@ impl Input<'_> {
             Ok(rendered)
         })
     }
+
+    /// Returns the result for values whose chart can't be loaded: that error at its line, and the mistakes in the text.
+    #[doc(hidden)] // for the program
+    pub fn without_chart(&self, error: &Finding) -> Result<Rendered, Error> {
+        let chart = self.renderer.chart().info();
+        run(self.values, self.target.check(chart), chart, |_, _| Ok(Rendered::failed(vec![error.clone()])))
+    }
 }
 
 /// A template that fails without the chart's defaults has no mistake itself, so its error names the key that has removed them.
@@ -104,8 +111,12 @@ pub fn run(
         if is_readable(merged) { operation(merged.values(), &release)? } else { Rendered::failed(Vec::new()) };
     let mut findings: Vec<_> = merged.diagnostics().iter().cloned().map(Finding::from).collect();
     // A value that is ambiguous as text has its finding already: judging its meaning would add a second one.
-    let ambiguous: Vec<_> = findings.iter().map(|finding| finding.path.clone()).collect();
-    let is_new = |finding: &Finding| finding.path.is_empty() || !ambiguous.contains(&finding.path);
+    let ambiguous: Vec<_> = findings.iter().map(|finding| (finding.path.clone(), finding.is_error())).collect();
+    // A warning can't stand for an error, because nothing is rendered then.
+    let is_known = |finding: &Finding| {
+        ambiguous.iter().any(|(path, is_error)| *path == finding.path && (*is_error || !finding.is_error()))
+    };
+    let is_new = |finding: &Finding| finding.path.is_empty() || !is_known(finding);
     let found = release_findings.into_iter().map(Finding::from).chain(limited(std::mem::take(&mut rendered.findings)));
     let with_location = |finding: Finding| if finding.location.is_some() { finding } else { locate(finding, merged) };
     findings.extend(found.filter(is_new).map(with_location));

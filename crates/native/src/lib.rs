@@ -58,6 +58,7 @@
 //! | change a setting in a file and keep its comments | [`values::edit()`] |
 //! | check manifests that another tool has changed | [`check::check_files`] |
 //! | render your own chart | [`Chart::load`] or [`Chart::from_files`], [`Renderer`], [`Rendered::into_manifests`] |
+//! | render a values file that names its chart | [`Chart::load_for`] |
 //! | run all checks of `rqchart lint` | [`Input::run`] |
 //! | simulate failures, or set values as Rust structs | [`rqchart_core`] |
 //!

@@ -24,6 +24,7 @@ use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
 use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
+use rqchart_core::internal::CHART_KEY;
 use rqchart_core::release::KubeVersion;
 use rqchart_core::schema::Reference;
 use rqchart_yaml::writer;
@@ -146,6 +147,7 @@ pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>
 #[doc(hidden)] // for the page's engine
 pub fn share_for(chart: &Chart, release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>> {
     let mut values = values.clone();
+    values.as_object_mut().and_then(|values| values.shift_remove(CHART_KEY));
     let mut omitted = custom::remove_private(&mut values, chart);
     omitted.extend(secrets::remove(&mut values, Reference::built_in()));
     // A default of rqchart stays, because it may override a value of the chart.
@@ -196,6 +198,7 @@ pub struct Unpacked {
 ///
 /// If the values are too large for a link.
 pub fn unpacked(release: &Target, values: &Value) -> Result<Unpacked, Box<Diagnostic>> {
+    refuse_chart(&values[CHART_KEY])?;
     let reference = Reference::built_in();
     let mut values = values.clone();
     let omitted = secrets::remove(&mut values, reference);
@@ -310,6 +313,7 @@ pub fn open(link: &str) -> Result<State, Box<Diagnostic>> {
         return Err(damaged());
     }
     let state: State = serde_json::from_value(state).map_err(|_| damaged())?;
+    state.values.get(CHART_KEY).map_or(Ok(()), refuse_chart)?;
     if is_bounded(&state.release) { Ok(state) } else { Err(invalid("the names in the link are too long")) }
 }
 
@@ -344,6 +348,14 @@ fn find_part(link: &str, prefix: &str) -> Result<Option<String>, Box<Diagnostic>
 fn decoded(link: &str) -> String {
     let codes = [("%3D", "="), ("%3d", "="), ("%2C", ","), ("%2c", ",")];
     codes.into_iter().fold(link.to_owned(), |link, (code, character)| link.replace(code, character))
+}
+
+/// Whoever opens a link can't see that it would choose files on their machine, or a stranger's registry.
+fn refuse_chart(named: &Value) -> Result<(), Box<Diagnostic>> {
+    if named.is_null() {
+        return Ok(());
+    }
+    Err(error("a link can't have the key `chart`", "open the chart's package in the configurator, and share its link"))
 }
 
 fn damaged() -> Box<Diagnostic> {

@@ -4,6 +4,7 @@
 
 pub mod files;
 pub(crate) mod helmignore;
+pub(crate) mod named;
 
 use std::fs;
 use std::path::{Path, PathBuf};

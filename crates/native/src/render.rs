@@ -18,6 +18,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
 use rqchart_core::diagnostic::Finding;
+use rqchart_core::internal::CHART_KEY;
 use rqchart_core::release::{ChartInfo, Release};
 use rqchart_core::settings::latest::Values;
 use rqchart_core::simulate::{self, Simulator};
@@ -26,7 +27,7 @@ use rqchart_core::{rules, schema};
 use rqchart_yaml::writer;
 use serde_json::Value;
 
-use crate::chart::Chart;
+use crate::chart::{Chart, reference};
 use crate::document::{self, Document};
 use crate::findings::has_error;
 use crate::values::Merged;
@@ -203,6 +204,8 @@ impl fmt::Debug for Renderer {
 impl Renderer {
     /// Prepares a chart for rendering.
     ///
+    /// A chart of your own overrides the key `chart` of the values, as `--chart` does. The built-in chart refuses values that name another.
+    ///
     /// # Errors
     ///
     /// When a template of an edited chart has a syntax error, or uses a filter, component or template that does not
@@ -240,7 +243,7 @@ impl Renderer {
     /// When a template uses a field that the context doesn't have, or writes a list or mapping into a text. Mistakes
     /// in values are not errors here but findings of the result.
     pub fn run(&self, operation: Operation, values: &Value, release: &Release) -> Result<Rendered, Error> {
-        let SplitValues { settings, custom, mut findings } = self.stages.split(self, values)?;
+        let SplitValues { settings, custom, mut findings } = self.split(values)?;
         let topology = match schema::read(&settings) {
             Ok(typed) => Box::new(self.resolve(typed, release)),
             Err(mut mistakes) => {
@@ -281,9 +284,19 @@ impl Renderer {
     /// Returns what the schemas alone find in values: that of the settings, and that of the chart's own values.
     #[doc(hidden)] // for the program
     pub fn validate(&self, values: &Value) -> Result<Vec<Finding>, Error> {
-        let SplitValues { settings, mut findings, .. } = self.stages.split(self, values)?;
+        let SplitValues { settings, mut findings, .. } = self.split(values)?;
         findings.extend(schema::read(&settings).err().unwrap_or_default());
         Ok(findings)
+    }
+
+    /// Separates the settings from the chart's own values, and from the key that names the chart.
+    fn split<'v>(&self, values: &'v Value) -> Result<SplitValues<'v>, Error> {
+        let mut split = self.stages.split(self, values)?;
+        if let Some(named) = values.get(CHART_KEY) {
+            split.findings.extend(reference::check(named, self.chart.is_built_in()));
+            split.settings.to_mut().as_object_mut().and_then(|settings| settings.shift_remove(CHART_KEY));
+        }
+        Ok(split)
     }
 
     /// Returns the warnings of `lint` that need the text of the values.
@@ -308,7 +321,7 @@ impl Renderer {
         values: &Value,
         release: &Release,
     ) -> Result<Option<(Topology, Value)>, Error> {
-        let SplitValues { settings, custom, findings } = self.stages.split(self, values)?;
+        let SplitValues { settings, custom, findings } = self.split(values)?;
         let typed = schema::read_if_valid(&settings).filter(|_| findings.is_empty());
         Ok(typed.map(|typed| (self.resolve(typed, release), custom)))
     }

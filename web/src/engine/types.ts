@@ -110,6 +110,14 @@ export interface ChangedSetting {
   to: string | null;
 }
 
+/** A change of a release's chart. If both sides have the same name and version, the content differs. */
+export interface ChartChange {
+  /** The old chart, such as `shop 1.0.0` or `the built-in chart`. `None` if the release is new, or if its chart isn't known. */
+  from: string | null;
+  /** The new chart. */
+  to: string;
+}
+
 /** Text to copy. */
 export interface Command {
   tool: Tool;
@@ -655,6 +663,8 @@ export interface Plan {
   restarts: Restart[];
   /** What to do, in an order in which no data is lost. Empty if nothing differs. */
   steps: PlanStep[];
+  /** The charts, if they differ. A plan compares manifests, so only the caller can fill this in. */
+  chart?: ChartChange | null;
 }
 
 /**

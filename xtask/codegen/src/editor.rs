@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use rqchart_core::internal::with_chart_key;
 use rqchart_core::schema::{Dialect, generate};
 use serde_json::{Map, Value, json};
 
@@ -20,7 +21,7 @@ pub(super) fn schema() -> Value {
         list_words(definition);
     }
     explain_patterns(&mut schema);
-    schema
+    with_chart_key(schema)
 }
 
 fn find_types_in_lists(root: &Value, schema: &Value, is_in_list: bool, found: &mut BTreeSet<String>) {

@@ -15,6 +15,8 @@ const MAX_TIMES_CAT: f64 = 2.5;
 const MAX_SHARE_OF_HELM: f64 = 0.1;
 /// The most time for one release in a long-running program.
 const MAX_RELEASE_MILLISECONDS: f64 = 0.4;
+/// The most time for a fleet with ten charts, as a multiple of the time with one.
+const MAX_TIMES_ONE_CHART: f64 = 1.5;
 
 /// The most time for `backup` and for `restore`, as multiples of a download with curl and a check with sqlite3.
 const MAX_TIMES_CURL: [(&str, f64); 2] = [("backup", 1.2), ("restore", 8.0)];
@@ -26,7 +28,8 @@ const ROUNDS: usize = 300;
 pub(super) fn print(dist: &Path, release: &Path) -> Result<(), String> {
     let folder = target_dir().join("bench");
     fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-    let rows = [against_cat(dist, &folder)?, against_helm(release, &folder)?, one_release()?];
+    let rows =
+        [against_cat(dist, &folder)?, against_helm(release, &folder)?, one_release()?, many_charts(release, &folder)?];
     println!("{HEADER}\n{}", rows.join("\n"));
     Ok(())
 }
@@ -50,7 +53,12 @@ fn against_cat(program: &Path, folder: &Path) -> Result<String, String> {
     let (template, manifests) = (template(program), folder.join("manifests.yaml"));
     let text = output(&mut command(&template))?;
     fs::write(&manifests, text).map_err(|error| format!("{}: {error}", manifests.display()))?;
-    compare("`template` of the dist build / `cat`", &[template, format!("cat {}", manifests.display())], MAX_TIMES_CAT)
+    compare(
+        "`template` of the dist build / `cat`",
+        &[template, format!("cat {}", manifests.display())],
+        MAX_TIMES_CAT,
+        ROUNDS,
+    )
 }
 
 fn against_helm(program: &Path, folder: &Path) -> Result<String, String> {
@@ -63,7 +71,7 @@ fn against_helm(program: &Path, folder: &Path) -> Result<String, String> {
         Err(_) => (export_chart(program, folder)?, "the exported chart".to_owned()),
     };
     let lines = [template(program), format!("{helm} template rqdb {chart}")];
-    compare(&format!("{name} of {chart_name}"), &lines, MAX_SHARE_OF_HELM)
+    compare(&format!("{name} of {chart_name}"), &lines, MAX_SHARE_OF_HELM, ROUNDS)
 }
 
 /// Returns `$HELM`, the program that `cargo xtask setup` installed, or the one on PATH.
@@ -90,13 +98,31 @@ fn one_release() -> Result<String, String> {
     Ok(row("one release in a long-running program, ms", single, MAX_RELEASE_MILLISECONDS, &times.join("; ")))
 }
 
+/// Renders 1,000 releases that name ten versions of the example chart, and as many that name one.
+fn many_charts(program: &Path, folder: &Path) -> Result<String, String> {
+    let (program, folder) = (program.display(), folder.display());
+    for version in 0..10 {
+        output(&mut command(&format!("{program} package examples/shop-chart --version 1.{version}.0 -d {folder}")))?;
+    }
+    let write_fleet = |charts: usize| {
+        let fleet = format!("{folder}/fleet-{charts}");
+        let write = |number: usize| {
+            let text = format!("chart: ../shop-1.{}.0.tgz\n", number % charts);
+            fs::write(format!("{fleet}/shop.n{number}.yaml"), text)
+        };
+        let written = fs::create_dir_all(&fleet).and_then(|()| (0..1000).try_for_each(write));
+        written.map(|()| format!("{program} template --fleet {fleet}")).map_err(|error| format!("{fleet}: {error}"))
+    };
+    compare("1,000 releases with ten charts / with one", &[write_fleet(10)?, write_fleet(1)?], MAX_TIMES_ONE_CHART, 5)
+}
+
 fn template(program: &Path) -> String {
     format!("{} template rqdb", program.display())
 }
 
 /// Returns the row with the time of the first command, divided by that of the second.
-fn compare(name: &str, lines: &[String; 2], budget: f64) -> Result<String, String> {
-    let times = shortest_times(lines, ROUNDS)?;
+fn compare(name: &str, lines: &[String; 2], budget: f64, rounds: usize) -> Result<String, String> {
+    let times = shortest_times(lines, rounds)?;
     let [own, other] = [0, 1].map(|index| times[index].as_secs_f64() * 1e3);
     Ok(row(name, own / other, budget, &format!("{own:.2} ms / {other:.2} ms")))
 }

@@ -23,7 +23,10 @@ const CONDA_FORGE: &[(&str, &str, &str)] = &[
 
 /// Installs the programs that are missing. Without micromamba or apt-get, their programs are left out.
 pub(crate) fn install() -> Result<(), String> {
-    let mut results = vec![install_promtool()];
+    let mut results = vec![
+        unpack_from_debian("promtool", &["promtool", "prometheus"]),
+        unpack_from_debian("docker-registry", &["docker-registry"]),
+    ];
     if exists("micromamba") {
         results.extend(
             CONDA_FORGE
@@ -70,22 +73,21 @@ fn install_from_conda_forge(name: &str, packages: &[&str]) -> Result<PathBuf, St
     Ok(prefix.join("bin"))
 }
 
-/// Unpacks Debian's package with `promtool`. Installing it would start a Prometheus server, and conda-forge has no `promtool`.
-fn install_promtool() -> Result<(), String> {
-    if folder().join("bin/promtool").exists() || exists("promtool") || !exists("apt-get") {
+/// Unpacks the first of some packages that Debian has. Installing it would start a server, and conda-forge lacks the program.
+fn unpack_from_debian(program: &str, packages: &[&str]) -> Result<(), String> {
+    if folder().join("bin").join(program).exists() || exists(program) || !exists("apt-get") {
         return Ok(());
     }
-    ask("as root: apt-get update, to find promtool")?;
+    ask(&format!("as root: apt-get update, to find {program}"))?;
     apt_get("update -qq")?;
-    // Newer releases have moved it to a package of its own.
-    let has_own_package = output(&mut command("apt-cache show promtool")).is_ok_and(|text| !text.is_empty());
-    let package = if has_own_package { "promtool" } else { "prometheus" };
-    let prefix = folder().join("promtool");
+    let is_known = |package: &&&str| output(command("apt-cache show").arg(package)).is_ok_and(|text| !text.is_empty());
+    let package = packages.iter().find(is_known).ok_or_else(|| format!("Debian has no package with {program}"))?;
+    let prefix = folder().join(program);
     let _ = fs::remove_dir_all(&prefix);
     fs::create_dir_all(&prefix).map_err(|error| format!("{}: {error}", prefix.display()))?;
     let line = format!("apt-get download -qq {package} && dpkg-deb --extract *.deb .");
     run_command(&line, command("sh -c").arg(&line).current_dir(&prefix))?;
-    link("promtool", &prefix.join("usr/bin/promtool"))
+    link(program, &prefix.join("usr/bin").join(program))
 }
 
 /// Gives a program a name in `target/tools/bin`.

@@ -14,8 +14,8 @@ use crate::failure::Failure;
 use crate::report;
 use table::Treatment;
 
-const NO_VERSIONS: &str = "--version can't choose a chart, because rqchart has one built in. Leave it out, and pin the version of \
-    rqchart or use --chart PATH. The setting image.tag chooses the version of rqlite, and export helm has --chart-version";
+const NO_VERSIONS: &str = "--version chooses only a chart whose oci:// address is an argument. In a values file, the version is a part of \
+    the address. The built-in chart has the version of rqchart, image.tag chooses that of rqlite, and export helm has --chart-version";
 
 /// A command line while it is translated.
 struct Translation<'a> {
@@ -27,6 +27,8 @@ struct Translation<'a> {
     /// Whether the command has any other argument than a `--version` without a value.
     has_others: bool,
     positionals: usize,
+    /// The value of `--version`, unless the command has such a flag.
+    chart_version: Option<String>,
     notes: Vec<String>,
     refusals: Vec<String>,
 }
@@ -42,7 +44,8 @@ pub(super) fn translate(
     done.extend(path.iter().map(|command| command.get_name().into()));
     let (command, name) = (path.last().copied().unwrap_or(program), path.first().map_or("", |it| it.get_name()));
     let (has_others, notes, refusals) = (rest.len() > 1, Vec::new(), Vec::new());
-    let mut translation = Translation { command, name, rest, done, has_others, positionals: 0, notes, refusals };
+    let mut translation =
+        Translation { command, name, rest, done, has_others, positionals: 0, chart_version: None, notes, refusals };
     while let Some(argument) = translation.rest.pop_front() {
         match argument.to_str() {
             Some("--") => translation.done.extend([argument].into_iter().chain(translation.rest.drain(..))),
@@ -50,6 +53,7 @@ pub(super) fn translate(
             _ => translation.positional(argument),
         }
     }
+    translation.add_chart_version();
     if !translation.refusals.is_empty() {
         return Err(Failure::list(&translation.refusals));
     }
@@ -100,10 +104,7 @@ impl Translation<'_> {
         let own = self.command.get_arguments().find(|it| has_name(it, name)).map(|it| it.get_action().takes_values());
         let row = table::find(self.name, name).filter(|_| own.is_none());
         let Some(needs_value) = own.or(row.map(|row| row.0)) else {
-            if name == "--version" {
-                self.version(value);
-            }
-            return self.done.push(flag.into());
+            return if name == "--version" { self.version(value) } else { self.done.push(flag.into()) };
         };
         // `-Aq` is `-A -q`.
         if !needs_value && !name.starts_with("--") && !flag[name.len()..].starts_with('=') {
@@ -146,19 +147,44 @@ impl Translation<'_> {
         }
     }
 
-    /// clap prints the version of rqchart for this flag, and ignores all other arguments.
+    /// Without a value, clap prints the version of rqchart for this flag, and ignores all other arguments.
     fn version(&mut self, value: Option<&str>) {
         let is_value = |next: &OsString| {
             !next.as_encoded_bytes().starts_with(b"-") && self.command.find_subcommand(next).is_none()
         };
-        let has_next = value.is_none() && self.rest.front().is_some_and(is_value);
-        if has_next {
-            self.rest.pop_front();
+        let next =
+            if value.is_none() && self.rest.front().is_some_and(is_value) { self.rest.pop_front() } else { None };
+        if let Some(version) = value.map(str::to_owned).or(next.map(|next| next.to_string_lossy().into_owned())) {
+            self.chart_version = Some(version);
+            return;
         }
-        if has_next || value.is_some() || self.has_others && ["install", "upgrade"].contains(&self.name) {
+        if self.has_others && ["install", "upgrade"].contains(&self.name) {
             self.refusals.push(NO_VERSIONS.to_owned());
         } else if self.has_others {
             self.notes.push("--version prints the version of rqchart, and nothing else is done".to_owned());
+        }
+        self.done.push("--version".into());
+    }
+
+    /// Moves the value of `--version` into the address of `--chart`.
+    fn add_chart_version(&mut self) {
+        let Some(version) = self.chart_version.take() else { return };
+        let is_address = |index: &usize| {
+            let argument = self.done[*index].to_string_lossy();
+            argument.starts_with("--chart=oci://")
+                || argument.starts_with("oci://") && self.done[index - 1] == "--chart"
+        };
+        let Some(index) = (1..self.done.len()).find(is_address) else {
+            return self.refusals.push(NO_VERSIONS.to_owned());
+        };
+        let address = self.done[index].to_string_lossy().into_owned();
+        let (name, digest) = address.split_at(address.find("@sha256:").unwrap_or(address.len()));
+        match name.rsplit('/').next().and_then(|last| last.split_once(':')) {
+            None => self.done[index] = format!("{name}:{version}{digest}").into(),
+            Some((_, own)) if own == version => {}
+            Some(_) => self
+                .refusals
+                .push("--version differs from the version in the chart's address. Leave one out".to_owned()),
         }
     }
 
@@ -171,7 +197,9 @@ impl Translation<'_> {
             ("apply" | "install" | "upgrade" | "template", 1) | ("package" | "show", 0)
                 if self.name != "show" || ["values", "chart", "readme"].contains(&self.command.get_name()) =>
             {
-                if text.ends_with(".yaml") || text.ends_with(".yml") {
+                if text.starts_with("oci://") {
+                    self.done.extend(["--chart".into(), argument]);
+                } else if text.ends_with(".yaml") || text.ends_with(".yml") {
                     self.refusals.push(format!("for a values file, write -f {text}"));
                 } else if is_path && !text.contains("://") {
                     self.done.extend(["--chart".into(), argument]);
@@ -184,10 +212,12 @@ impl Translation<'_> {
             ("test", 0) => {
                 self.refusals.push("test takes no release. To check a running one, use rqchart status".to_owned());
             }
-            ("", 0) if ["repo", "registry", "dependency", "dep", "pull", "search"].contains(&&*text) => {
-                self.refusals
-                    .push(format!("rqchart has its chart built in, so it needs no `{text}`. Leave this command out"));
+            ("", 0) if text == "registry" => {
+                self.refusals.push("rqchart uses the logins of Helm and Docker. Run helm registry login".to_owned());
             }
+            ("", 0) if ["repo", "dependency", "dep", "pull", "search"].contains(&&*text) => self.refusals.push(format!(
+                "rqchart needs no `{text}`: it has a chart built in, and pulls one with an oci:// address itself. Leave this command out"
+            )),
             _ => self.done.push(argument),
         }
     }
@@ -195,8 +225,8 @@ impl Translation<'_> {
 
 /// Returns the refusal of a chart in a repository. Its URL can have a password.
 fn remote_chart(reference: &str) -> String {
-    let refusal =
-        "rqchart downloads no chart. Leave the chart out to use the built-in one, or name a folder or an archive";
+    let refusal = "rqchart reads no chart repository. Leave the chart out to use the built-in one, or name a folder, an archive or an \
+         oci:// address";
     if reference.rsplit('/').next().is_some_and(|name| name.starts_with("rqlite")) {
         return format!(
             "{refusal}. The official chart has other values; convert them first: rqchart import helm values.yaml"
@@ -225,6 +255,9 @@ mod tests {
             ("upgrade a --server-side auto --history-max 10 -ndb", "upgrade a -ndb"),
             ("shell -c --version -- --wait", "shell -c --version -- --wait"),
             ("package --version 1.2.3 chart.tgz", "package --version 1.2.3 --chart chart.tgz"),
+            ("install a oci://b:1/c --version 1.0.0 --plain-http", "install a --chart oci://b:1/c:1.0.0 --plain-http"),
+            ("lint --version=1.0.0 --chart=oci://b/c@sha256:d", "lint --chart=oci://b/c:1.0.0@sha256:d"),
+            ("show values oci://b/c:1.0.0 --version 1.0.0", "show values --chart oci://b/c:1.0.0"),
             ("explain --wait é -é", "explain --wait é -é"),
         ] {
             let found = translate(&Cli::command(), ["rqchart"].into_iter().chain(line.split(' ')).map(OsString::from));

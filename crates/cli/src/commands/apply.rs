@@ -1,21 +1,20 @@
 //! `rqchart apply`: installs or changes a release. `install` and `upgrade` only add the refusals of Helm.
 
-use std::path::PathBuf;
-
 use clap::Args;
 use rqchart::Chart;
 use rqchart::internal::SecretSearch;
+use rqchart_core::internal::CHART_KEY;
 use rqchart_core::plan::Source;
 use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 use serde_json::Value;
 
 use crate::failure::Failure;
-use crate::flags::{FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
+use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ReleaseArgs, ValueArgs};
 use crate::input::sources::Sources;
 use crate::live::change::{ChangeArgs, EXIT_CODES};
 use crate::live::{self, ConnectionArgs};
 use crate::plan::side::template_command;
-use crate::release::{Operation, Releases};
+use crate::release::{Operation, Release, Releases};
 use crate::report;
 use crate::verdict::Verdict;
 
@@ -44,13 +43,12 @@ pub(crate) struct ApplyArgs {
     /// that release, or latest
     #[arg(long, value_name = "COPY", conflicts_with_all = ["reuse_values", "dry_run", "create_namespace"])]
     from_copy: Option<String>,
-    /// Folder or archive of a chart to render instead of the built-in one
-    #[arg(long, value_name = "PATH")]
-    chart: Option<PathBuf>,
+    #[command(flatten)]
+    chart: ChartArgs,
     /// Don't print the chart's NOTES.txt
     #[arg(long)]
     hide_notes: bool,
-    /// Treat warnings about the values as errors
+    /// Treat warnings about the values as errors, and refuse to drop the release's own chart
     #[arg(long)]
     strict: bool,
     // After the others, because their headings apply to all arguments that follow.
@@ -92,6 +90,8 @@ pub(crate) fn upgrade(args: &UpgradeArgs) -> Result<Verdict, Failure> {
 fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
     let place = PlaceArgs { chart: args.chart.clone(), ..PlaceArgs::default() };
     let mut releases = Releases::read(&place, &args.values)?;
+    releases.single(None)?; // pulls the chart before anything else is started
+    let change = args.change.protecting_chart(args.strict);
     let mut connection = if verb == Verb::Apply { args.connection.clone() } else { args.connection.strict() };
     let link = releases.sources.target();
     connection.namespace = connection.namespace.or(args.values.from_link.as_ref().map(|_| link.namespace));
@@ -118,10 +118,8 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
                 return Ok(Verdict::Findings);
             };
             let verdict = match &args.from_copy {
-                Some(backup) => Some(Box::pin(args.change.install_from_copy(&cluster, &desired, backup)).await?),
-                None => {
-                    Box::pin(args.change.make_or_keep(&cluster, &desired, args.create_namespace, drops_values)).await?
-                }
+                Some(backup) => Some(Box::pin(change.install_from_copy(&cluster, &desired, backup)).await?),
+                None => Box::pin(change.make_or_keep(&cluster, &desired, args.create_namespace, drops_values)).await?,
             };
             if let Some(verdict) = verdict {
                 if let Some(notes) = desired
@@ -172,16 +170,31 @@ impl ApplyArgs {
         if rules.verdict(&findings) != Verdict::Fine {
             return Ok(None);
         }
-        // The steps for another tool must keep the reused values, too.
-        let as_flag = || ValueArgs { set_json: vec![release.values().values().to_string()], ..ValueArgs::default() };
-        let all = releases.sources.reuses().then(as_flag);
-        let arguments = ReleaseArgs { name: Some(name.to_owned()), place: releases.place.clone() };
-        let source = template_command(&arguments, all.as_ref().unwrap_or(&self.values), SecretSearch::Wide);
-        // No command can name the chart of a revision.
-        let source =
-            if self.chart.is_none() && *release.chart() != Chart::embedded() { Source::Unknown } else { source };
-        let desired = Desired::from_rendered(name, rendered, &release.renderer, &release.layers)?.with_source(source);
+        let source = self.template_source(releases, &release);
+        let mut desired =
+            Desired::from_rendered(name, rendered, &release.renderer, &release.layers)?.with_source(source);
+        if let Some(source) = releases.recorded_source(&release, self.values.files.last().map(String::as_str)) {
+            desired = desired.with_chart_source(&source);
+        }
         Ok(Some(if self.run_hooks { desired.with_upgrade_hooks() } else { desired }))
+    }
+
+    /// Returns the command that renders the same, for the steps of another tool.
+    fn template_source(&self, releases: &Releases<'_>, release: &Release<'_>) -> Source {
+        let mut arguments = ReleaseArgs { name: Some(release.target.name.clone()), place: releases.place.clone() };
+        if !releases.sources.reuses() {
+            return template_command(&arguments, &self.values, SecretSearch::Wide);
+        }
+        // No command can name the chart of a revision.
+        if !release.names_chart() && *release.chart() != Chart::embedded() {
+            return Source::Unknown;
+        }
+        // The reused values are in no file, so a flag has all values, and another one the chart.
+        let mut values = release.values().into_values();
+        values.as_object_mut().and_then(|values| values.shift_remove(CHART_KEY));
+        arguments.place.chart.path = release.chart_source.as_ref().map(|source| source.to_string().into());
+        let flags = ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() };
+        template_command(&arguments, &flags, SecretSearch::Wide)
     }
 }
 

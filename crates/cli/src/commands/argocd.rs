@@ -1,9 +1,9 @@
 //! `rqchart argocd`: the commands of a config management plugin for Argo CD.
 //!
-//! Argo CD runs them in the folder of an Application and passes everything else in the environment. They read nothing outside
-//! of this folder.
+//! Argo CD runs them in the folder of an Application and passes everything else in the environment. They read manifests only in
+//! this folder, and charts only in its repository.
 
-use std::path::Path;
+use std::path::{Component, Path, PathBuf};
 use std::{env, fs};
 
 use clap::{Args, Subcommand};
@@ -15,9 +15,11 @@ use rqchart_core::manual::MANUAL;
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 use crate::flags::helm_variables::read as variable;
-use crate::input::files;
-use crate::release::charts::Charts;
+use crate::input::{boundary, files};
+use crate::release::charts::{Charts, LoadedChart};
+use crate::release::cluster_objects::loader;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
@@ -39,15 +41,25 @@ pub(crate) enum ArgocdCommand {
 }
 
 pub(crate) fn run(args: &ArgocdArgs) -> Result<Verdict, Failure> {
+    boundary::set("the repository", &[&repository()]);
     match args.command {
         ArgocdCommand::Generate => generate(),
         ArgocdCommand::Parameters => announce(),
     }
 }
 
+/// Returns the top folder of the repository. Argo CD sends no `.git`, but says where the Application's folder is.
+fn repository() -> PathBuf {
+    let folder = env::current_dir().unwrap_or_else(|_| ".".into());
+    let source = PathBuf::from(variable("ARGOCD_APP_SOURCE_PATH").unwrap_or_default());
+    let source: PathBuf = source.components().filter(|part| *part != Component::CurDir).collect();
+    let is_plain = source.is_relative() && folder.ends_with(&source);
+    folder.ancestors().nth(source.components().count()).filter(|_| is_plain).unwrap_or(&folder).to_owned()
+}
+
 fn generate() -> Result<Verdict, Failure> {
     let (parameters, mut findings) = read_parameters()?;
-    let renderer = Charts::default().get(None)?;
+    let renderer = LoadedChart::built_in().renderer;
     let clusters = Clusters { parameters: Some(parameters.to_string()), ..clusters(&renderer)? };
     let Folder { text, values, findings: others } = render_folder(&clusters)?;
     findings.extend(others);
@@ -64,7 +76,7 @@ fn generate() -> Result<Verdict, Failure> {
 }
 
 fn announce() -> Result<Verdict, Failure> {
-    let renderer = Charts::default().get(None)?;
+    let renderer = LoadedChart::built_in().renderer;
     // A mistake in a file is reported when manifests are generated.
     let values = render_folder(&clusters(&renderer)?).map_or_else(|_| Vec::new(), |folder| folder.values);
     let values = values.into_iter().next().unwrap_or_default();
@@ -122,6 +134,8 @@ fn render_folder(clusters: &Clusters<'_>) -> Result<Folder, Failure> {
     let names = files::entries(folder)?.into_iter().filter_map(|entry| entry.file_name().into_string().ok());
     let names = names.filter(|name| [".yaml", ".yml", ".json"].iter().any(|end| name.ends_with(end)));
 
+    let (mut charts, flags) = (Charts::default(), ChartArgs::default());
+    charts.needs_list_of_registries = true;
     let mut result = Folder::default();
     // The namespace and name of each cluster, with its file.
     let mut known: Vec<((String, String), String)> = Vec::new();
@@ -136,7 +150,7 @@ fn render_folder(clusters: &Clusters<'_>) -> Result<Folder, Failure> {
         if !objects::is_manifests(text) {
             return Err(Failure::new(format!("{name} has no manifests; move it into another folder")));
         }
-        let replaced = stream::replace(clusters, &name, text)?;
+        let replaced = stream::replace_with(clusters, &name, text, &loader(&charts, &flags, &name))?;
         if !replaced.text.starts_with("---") {
             result.text.push_str("---\n");
         }

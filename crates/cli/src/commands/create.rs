@@ -11,6 +11,7 @@ use rqchart::chart;
 use rqchart_core::settings::DnsLabel;
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 use crate::verdict::Verdict;
 use crate::{input, output, report};
 
@@ -60,7 +61,7 @@ fn name_for(dir: &Path) -> String {
 }
 
 fn convert(path: &Path, dir: &Path) -> Result<Verdict, Failure> {
-    let copy = input::chart::load(Some(path))?;
+    let copy = input::chart::load(&ChartArgs::default().with_path(Some(path.to_owned())))?;
     if copy.extends_built_in() {
         return Err(Failure::new(format!("{} extends the built-in chart already", path.display())));
     }

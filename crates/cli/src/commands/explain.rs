@@ -3,31 +3,31 @@
 #[cfg(test)]
 mod tests;
 
-use std::path::{Path, PathBuf};
-
 use clap::Args;
 use rqchart::chart::CUSTOM_SCHEMA;
+use rqchart::{Chart, values};
 use rqchart_core::diagnostic::{self, Example, Input};
 use rqchart_core::ids::{Id, IdKind};
-use rqchart_core::internal::CUSTOM;
+use rqchart_core::internal::{CHART_KEY, CUSTOM, with_chart_key};
 use rqchart_core::manual;
 use rqchart_core::schema::{Reference, Setting};
 use rqchart_core::search::{Topic, search};
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 use crate::input::chart;
 use crate::verdict::Verdict;
 use crate::{ids, output};
 
 #[derive(Debug, Args)]
+#[command(mut_arg("chart", |arg| arg.help("Also explain the values and defaults of this chart: a folder, an archive or oci://HOST/PATH:VERSION")))]
 pub(crate) struct ExplainArgs {
     /// Path of a setting, id from a message, or words to search for
     #[arg(value_name = "PATH|ID|WORDS", required = true)]
     pub(crate) query: Vec<String>,
-    /// Also explain the custom values of this chart (a folder or archive)
-    #[arg(long, value_name = "PATH")]
-    pub(crate) chart: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) chart: ChartArgs,
 }
 
 /// The most search results to print.
@@ -35,7 +35,8 @@ const MAX_RESULTS: usize = 20;
 
 pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
     let query = args.query.join(" ");
-    let own = own_reference(args.chart.as_deref())?;
+    let chart = chart::load(&args.chart)?;
+    let own = own_reference(&chart, &query)?;
     let reference = own.as_ref().unwrap_or_else(|| Reference::built_in());
     let mut topics = exact(reference, &query);
     if topics.is_empty() {
@@ -51,13 +52,16 @@ pub(crate) fn run(args: &ExplainArgs) -> Result<Verdict, Failure> {
     if topics.is_empty() {
         return Err(unknown(reference, &query));
     }
-    output::print(&topics.iter().map(|topic| describe(reference, topic)).collect::<Vec<_>>().join("\n"))?;
+    let defaults = values::file("", chart.own_values().unwrap_or_default().as_bytes()).into_values();
+    output::print(&topics.iter().map(|topic| describe(reference, &defaults, topic)).collect::<Vec<_>>().join("\n"))?;
     Ok(Verdict::Fine)
 }
 
-/// Returns the settings together with a chart's own values, if it has any.
-fn own_reference(path: Option<&Path>) -> Result<Option<Reference>, Failure> {
-    let chart = chart::load(path)?;
+/// Returns the settings together with a chart's own values, if it has any. The key `chart` is no setting, so no list has it.
+fn own_reference(chart: &Chart, query: &str) -> Result<Option<Reference>, Failure> {
+    if query == CHART_KEY {
+        return Ok(Some(Reference::new(with_chart_key(chart.values_schema()?))));
+    }
     Ok(chart.file(CUSTOM_SCHEMA).map(|_| chart.values_schema()).transpose()?.map(Reference::new))
 }
 
@@ -105,11 +109,12 @@ fn list(found: &[(Topic, &str)]) -> String {
     text
 }
 
-fn describe(reference: &Reference, topic: &Topic) -> String {
+/// `defaults` are the values that the chart sets.
+fn describe(reference: &Reference, defaults: &Value, topic: &Topic) -> String {
     match topic {
         Topic::Setting(path) => {
             let setting = reference.find(path).expect("its path was found there");
-            describe_setting(path, &setting)
+            describe_setting(path, &setting, path.split('.').try_fold(defaults, |value, key| value.get(key)))
         }
         Topic::Id(id) => describe_id(id),
     }
@@ -153,7 +158,7 @@ fn unknown(reference: &Reference, query: &str) -> Failure {
     Failure::new(format!("nothing is known about {query:?}; {hint}"))
 }
 
-fn describe_setting(path: &str, setting: &Setting<'_>) -> String {
+fn describe_setting(path: &str, setting: &Setting<'_>, chart_default: Option<&Value>) -> String {
     let title = if path.is_empty() { "values" } else { path };
     let mut text = format!("{title}\n\n{}", with_addresses(setting.description())).trim_end().to_owned() + "\n\n";
     let mut line = |name: &str, value: Option<String>| {
@@ -163,7 +168,12 @@ fn describe_setting(path: &str, setting: &Setting<'_>) -> String {
     };
     let annotation = |key: &str| setting.annotation(key).and_then(Value::as_str).map(str::to_owned);
     line("type", Some(setting.kind()));
-    line("default", (!setting.default().is_object()).then(|| setting.default().to_string()));
+    let default = match chart_default.filter(|default| *default != setting.default() && !path.starts_with(CUSTOM)) {
+        Some(own) if own.is_object() => Some(format!("this chart sets {own}")),
+        Some(own) => Some(format!("{own} in this chart, and {} without it", setting.default())),
+        _ => (!setting.default().is_object()).then(|| setting.default().to_string()),
+    };
+    line("default", default);
     line("range", setting.range());
     line("example", setting.example().map(ToString::to_string));
     line("unit", annotation("unit"));

@@ -33,10 +33,10 @@ pub(crate) struct HelmArgs {
     /// Folder for the chart. An earlier chart of the same release in it is replaced; your own files stay
     #[arg(short, long, value_name = "DIR")]
     pub(crate) destination: PathBuf,
-    /// Version of the exported chart, such as 1.4.0 [default: the version of --chart, of the chart in DIR, or of the built-in chart]
+    /// Version of the exported chart, such as 1.4.0 [default: the version of your chart, of the chart in DIR, or of the built-in chart]
     #[arg(long, value_name = "VERSION", value_parser = chart::parse_version)]
     pub(crate) chart_version: Option<String>,
-    /// Name of the exported chart. In a registry, each release needs a different name [default: the name of --chart, of the chart in DIR, or of the built-in chart]
+    /// Name of the exported chart. In a registry, each release needs a different name [default: the name of your chart, of the chart in DIR, or of the built-in chart]
     #[arg(long, value_name = "NAME", value_parser = parse_name)]
     pub(crate) chart_name: Option<String>,
     /// Treat warnings as errors
@@ -55,8 +55,7 @@ pub(crate) fn run(args: &ExportArgs) -> Result<Verdict, Failure> {
     let release = releases.single(args.release.name.as_deref())?;
     let mut info = release.chart().info().clone();
     // The manifests keep their labels, so a new name or version alone restarts nothing.
-    let kept =
-        earlier_description(&args.destination).filter(|_| args.release.place.chart.is_none()).unwrap_or_default();
+    let kept = earlier_description(&args.destination).filter(|_| !release.names_chart()).unwrap_or_default();
     let choose = |flag: &Option<String>, kept: String| flag.clone().or(Some(kept).filter(|it| !it.is_empty()));
     info.name = choose(&args.chart_name, kept.name).unwrap_or(info.name);
     info.version = choose(&args.chart_version, kept.version).unwrap_or(info.version);

@@ -7,7 +7,6 @@ use rqchart_core::manual::MANUAL;
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
 use crate::input::files;
-use crate::release::charts::Charts;
 use crate::release::cluster_objects;
 use crate::verdict::Verdict;
 use crate::{output, report};
@@ -23,10 +22,12 @@ pub(crate) struct FunctionArgs {
 }
 
 pub(crate) fn run(args: &FunctionArgs) -> Result<Verdict, Failure> {
+    let charts = cluster_objects::charts_in_working_directory();
     let input = files::read_text("-")?;
-    let renderer = Charts::default().get(args.place.chart.as_deref())?;
+    let renderer = charts.flagged(&args.place.chart)?.renderer;
+    let loader = cluster_objects::loader(&charts, &args.place.chart, "-");
     let clusters = cluster_objects::clusters(&renderer, &args.place)?;
-    let result = function::run(&clusters, &input)?;
+    let result = function::run_with(&clusters, &input, &loader)?;
     // kustomize doesn't show the findings in the list.
     report::findings(&result.diagnostics);
     output::print(&result.text)?;

@@ -77,10 +77,10 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<Verdict, Failure> {
             let is_paused = objects.iter().any(Manifest::is_paused);
             let voters = state(&objects).sets.into_iter().find(|set| matches!(set.role, SetRole::Voters { .. }));
             let (replicas, image) = voters.map(|set| (if is_paused { Some(0) } else { set.replicas }, set.image)).unzip();
-            let chart = revision.chart_label();
+            let (chart, source) = (revision.chart_label(), revision.chart_source().map(str::to_owned));
             let Revision { number, time, status, description, failure, .. } = revision;
             let time = time.strftime("%FT%TZ").to_string();
-            json!({ "revision": number, "time": time, "status": status, "replicas": replicas, "image": image, "description": description, "failure": failure, "paused": is_paused, "chart": chart })
+            json!({ "revision": number, "time": time, "status": status, "replicas": replicas, "image": image, "description": description, "failure": failure, "paused": is_paused, "chart": chart, "chartSource": source })
         });
         if args.output == Format::Json {
             return output::print(&report::json::indented(&rows.collect::<Vec<_>>())).map(|()| Verdict::Fine);

@@ -54,7 +54,7 @@ pub(crate) enum ReportFormat {
 pub(crate) fn run(args: &LintArgs) -> Result<Verdict, Failure> {
     if let Some(folder) = &args.fleet {
         let options = Options { place: &args.place, values: &args.values, findings: &args.findings, no_hooks: false };
-        let report = fleet::lint(&Fleet::read(folder)?, &options)?;
+        let report = fleet::lint(&Fleet::read(folder, &args.values)?, &options)?;
         if args.output == ReportFormat::Text {
             report.print("");
         } else {
@@ -74,6 +74,7 @@ pub(crate) fn run(args: &LintArgs) -> Result<Verdict, Failure> {
     let (mut checked, mut notes) = if files.is_empty() {
         let mut checked = check_values(args, release)?;
         let path = release.filter(|name| args.values.is_empty() && Path::new(name).exists());
+        let path = path.filter(|name| !Path::new(name).join("Chart.yaml").exists());
         let unread = path.and_then(files::unread_values);
         let note = |name| format!("{name} was taken for the name of a release; to check its files, write {name}/");
         let notes = path.filter(|name| unread.is_none() && Path::new(name).is_dir()).map(note).into_iter().collect();
@@ -101,7 +102,10 @@ fn is_file(argument: &str) -> bool {
 
 /// Checks the values of a single release, which come from flags.
 fn check_values(args: &LintArgs, name: Option<&str>) -> Result<Checked, Failure> {
-    let findings = Releases::read(&args.place, &args.values)?.single(name)?.run(Operation::Lint)?.findings;
+    let releases = Releases::read(&args.place, &args.values)?;
+    let release = releases.single(name)?;
+    let mut findings = release.run(Operation::Lint)?.findings;
+    findings.extend(name.filter(|_| !release.names_chart()).and_then(files::unread_chart));
     Ok(Checked { file: args.values.files.last().cloned(), findings })
 }
 

@@ -8,16 +8,17 @@ use clap::{ArgAction, Args};
 use rqchart::archive;
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 use crate::input::{chart, files, helmignore};
 use crate::verdict::Verdict;
 use crate::{output, report};
 
 #[derive(Debug, Args)]
 #[command(disable_version_flag = true)]
+#[command(mut_arg("chart", |arg| arg.help("Folder of a chart to package instead of the built-in one")))]
 pub(crate) struct PackageArgs {
-    /// Folder of a chart to package instead of the built-in one
-    #[arg(long, value_name = "PATH")]
-    pub(crate) chart: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) chart: ChartArgs,
     /// Replace the chart's values.yaml by this file, or - for standard input
     #[arg(short = 'f', long, value_name = "FILE")]
     pub(crate) values: Option<String>,
@@ -36,8 +37,8 @@ pub(crate) struct PackageArgs {
 }
 
 pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
-    let mut chart = chart::load(args.chart.as_deref())?;
-    if let Some(folder) = args.chart.as_ref().filter(|path| path.is_dir()) {
+    let mut chart = chart::load(&args.chart)?;
+    if let Some(folder) = args.chart.path.as_ref().filter(|path| path.is_dir()) {
         chart = helmignore::apply(&chart, folder)?;
     }
     if let Some(name) = &args.values {
@@ -53,7 +54,10 @@ pub(crate) fn run(args: &PackageArgs) -> Result<Verdict, Failure> {
         let changed = chart.with_versions(args.version.as_deref(), args.app_version.as_deref());
         chart = changed.map_err(|error| Failure::new(error.to_string()))?;
     }
-    if args.chart.is_some() {
+    if args.app_version.is_some() && chart.extends_built_in() {
+        check::warn_of_app_version(&chart.info().app_version);
+    }
+    if args.chart.path.is_some() {
         check::warn(&chart);
     }
     check::warn_of_version(&chart.info().version);

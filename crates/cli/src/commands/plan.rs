@@ -5,7 +5,7 @@ use rqchart::Manifest;
 use rqchart::internal::{SecretSearch, planned_sets};
 use rqchart::plan::{self, text};
 use rqchart_core::internal::{PlannedSet, script_for_sets};
-use rqchart_core::plan::{KubeContext, Plan, Source, Sources, Verdict as PlanVerdict};
+use rqchart_core::plan::{ChartChange, KubeContext, Plan, Source, Sources, Verdict as PlanVerdict};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::rules::elsewhere::OUTDATED_SCRIPTS;
 
@@ -19,7 +19,7 @@ use crate::release::charts::Charts;
 use crate::verdict::Verdict;
 use crate::{output, report};
 
-/// OLD and NEW can each be values files (separated by commas), manifests, a chart (folder or archive), or a folder of manifests. The type is detected from the content. Value flags change NEW. Without NEW, give values with -f, --preset or --from-link.
+/// OLD and NEW can each be values files (separated by commas), manifests, a chart (folder, archive or oci://…), or a folder of manifests. The type is detected from the content. Value flags change NEW. Without NEW, give values with -f, --preset or --from-link.
 #[derive(Debug, Args)]
 #[command(after_help = "Exit codes: 0 safe, 1 errors found, 2 could not run, 3 needs steps, 4 dangerous.")]
 pub(crate) struct PlanArgs {
@@ -80,7 +80,7 @@ pub(crate) enum PlanFormat {
 pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let (old, new) = report::while_working("Reading the manifests", || read_sides(args))?;
     let has_clusters = matches!(new, Side::Clusters(..));
-    let Some(Change { old, new, old_source, applied, options }) = load_change(args, old, new)? else {
+    let Some(Change { old, new, old_source, applied, options, chart }) = load_change(args, old, new)? else {
         return Ok(Verdict::Findings);
     };
     for objects in [&old, &new] {
@@ -97,6 +97,7 @@ pub(crate) fn run(args: &PlanArgs) -> Result<Verdict, Failure> {
     let version = kube_version(args)?;
     let mut plan =
         report::while_working("Comparing the objects", || plan::plan_with(&old, &new, version, options, sources));
+    plan.chart = chart;
     if args.findings.show_values {
         plan.objects.iter_mut().flat_map(|object| &mut object.fields).for_each(|field| field.masked = None);
     }
@@ -162,6 +163,7 @@ struct Change {
     /// How the new objects are applied.
     applied: Applied,
     options: plan::Options,
+    chart: Option<ChartChange>,
 }
 
 /// Loads the objects of both sides and reports findings. Returns `None` when the findings forbid a plan.
@@ -185,6 +187,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
     if args.findings.verdict(&findings) == Verdict::Findings {
         return Ok(None);
     }
+    let chart = new.chart_change(old.as_ref());
     let Objects { manifests: new, applied, release: (name, namespace), .. } = new;
     let mut options = plan::Options::default();
     let (old, old_source) = if let Some(old) = old {
@@ -210,7 +213,7 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
         options.has_all_classes = live.has_all_classes;
         (live.objects, Source::Unknown)
     };
-    Ok(Some(Change { old, new, old_source, applied, options }))
+    Ok(Some(Change { old, new, old_source, applied, options, chart }))
 }
 
 /// Asks the cluster for a release's objects. Returns `None` with `--strict` if some of them can't be read.

@@ -7,7 +7,6 @@ use rqchart_core::manual::MANUAL;
 use crate::failure::Failure;
 use crate::flags::PlaceArgs;
 use crate::input::files;
-use crate::release::charts::Charts;
 use crate::release::cluster_objects;
 use crate::verdict::Verdict;
 use crate::{output, report};
@@ -27,10 +26,12 @@ pub(crate) struct PostRenderArgs {
 }
 
 pub(crate) fn run(args: &PostRenderArgs) -> Result<Verdict, Failure> {
+    let charts = cluster_objects::charts_in_working_directory();
     let input = files::read_text("-")?;
-    let renderer = Charts::default().get(args.place.chart.as_deref())?;
+    let renderer = charts.flagged(&args.place.chart)?.renderer;
+    let loader = cluster_objects::loader(&charts, &args.place.chart, "-");
     let clusters = cluster_objects::clusters(&renderer, &args.place)?;
-    let replaced = stream::replace(&clusters, "<stdin>", &input)?;
+    let replaced = stream::replace_with(&clusters, "<stdin>", &input, &loader)?;
     report::findings(&replaced.findings);
     let verdict = Verdict::from_findings(&replaced.findings, args.strict);
     if verdict == Verdict::Fine {

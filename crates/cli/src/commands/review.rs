@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use rqchart_core::plan::PlanVerdict;
 
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, FindingArgs, PlaceArgs, ValueArgs};
-use crate::output;
 use crate::render::parallel;
 use crate::report::{self, Checked};
 use crate::review::change::{Change, Planner, ReviewVerdict};
@@ -18,6 +18,7 @@ use crate::review::commit::Checkout;
 use crate::review::inputs::{self, Assumption, Inputs};
 use crate::review::{pairs, releases};
 use crate::verdict::Verdict;
+use crate::{fleet, output};
 
 #[derive(Debug, Args)]
 #[command(args_override_self = true)] // a script adds its --fail-on after the flags of its user
@@ -70,8 +71,14 @@ enum FailOn {
 }
 
 pub(crate) fn run(args: &ReviewArgs) -> Result<Verdict, Failure> {
-    let checkout = report::while_working("Reading the old commit", || Checkout::new(&args.commit))?;
+    let checkout = Arc::new(report::while_working("Reading the old commit", || Checkout::new(&args.commit))?);
     let inputs = inputs::find(&checkout, &args.shared_values, &args.values, &args.place)?;
+    if let Some(folder) = &args.fleet {
+        fleet::warn_of_outer_values(
+            folder,
+            args.values.files.iter().map(Path::new).chain(args.shared_values.iter().map(PathBuf::as_path)),
+        );
+    }
     let list = |inputs: &Inputs| match &args.fleet {
         Some(folder) => releases::read_fleet(&checkout, inputs, folder),
         None => releases::match_patterns(&checkout, inputs, &args.patterns, args.release.as_deref()),
@@ -87,7 +94,7 @@ pub(crate) fn run(args: &ReviewArgs) -> Result<Verdict, Failure> {
     print_problems(&changes);
 
     let skipped = checkout.skipped().into_iter().map(Assumption::Skipped);
-    let mut review = Review::new(changes, pairs.len(), inputs.assumptions.into_iter().chain(skipped).collect());
+    let mut review = Review::new(changes, pairs.len(), inputs.into_assumptions().chain(skipped).collect());
     review.is_behind = checkout.is_ahead();
     let write = |path: &PathBuf, text| fs::write(path, text).map_err(|error| Failure::io("write", path, &error));
     args.comment_file.iter().try_for_each(|path| write(path, review.comment()))?;

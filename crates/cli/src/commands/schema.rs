@@ -1,32 +1,30 @@
 //! `rqchart schema`: the JSON Schema of values.
 
-use std::path::PathBuf;
-
 use clap::Args;
 use rqchart::chart::{self, CUSTOM_SCHEMA};
-use rqchart_core::schema;
+use rqchart_core::internal::with_chart_key;
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 use crate::verdict::Verdict;
 use crate::{input, output, report};
 
 #[derive(Debug, Args)]
+#[command(mut_arg("chart", |arg| arg.help("Include the custom values of this chart: a folder, an archive or oci://HOST/PATH:VERSION")))]
 pub(crate) struct SchemaArgs {
     /// Use draft 7, for editors. This schema allows missing keys, because another values file may set them
     #[arg(long)]
     pub(crate) draft07: bool,
-    /// Include the custom values of this chart (a folder or archive)
-    #[arg(long, value_name = "PATH")]
-    pub(crate) chart: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) chart: ChartArgs,
 }
 
 pub(crate) fn run(args: &SchemaArgs) -> Result<Verdict, Failure> {
-    let own = input::chart::load(args.chart.as_deref())?;
-    if own.file(CUSTOM_SCHEMA).is_some() {
-        let schema = if args.draft07 { own.editor_schema() } else { own.values_schema() };
-        return output::print(&report::json::indented(&schema?)).map(|()| Verdict::Fine);
-    }
-    let draft07 = || chart::embedded_file("values.schema.json").expect("the built-in chart has a schema");
-    output::print(if args.draft07 { draft07() } else { schema::TEXT })?;
-    Ok(Verdict::Fine)
+    let own = input::chart::load(&args.chart)?;
+    let text = match (args.draft07, own.file(CUSTOM_SCHEMA)) {
+        (true, None) => chart::embedded_file("values.schema.json").expect("the built-in chart has a schema").to_owned(),
+        (true, Some(_)) => report::json::indented(&own.editor_schema()?),
+        (false, _) => report::json::indented(&with_chart_key(own.values_schema()?)),
+    };
+    output::print(&text).map(|()| Verdict::Fine)
 }

@@ -4,7 +4,6 @@ mod page;
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
@@ -12,6 +11,7 @@ use std::time::Duration;
 use clap::Args;
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 use crate::input::chart;
 use crate::output;
 use crate::verdict::Verdict;
@@ -38,9 +38,8 @@ pub(crate) struct ServeArgs {
     /// Port on 127.0.0.1; 0 takes any free port
     #[arg(short, long, default_value_t = 8080)]
     pub(crate) port: u16,
-    /// Folder or archive of a chart to configure instead of the built-in one
-    #[arg(long, value_name = "PATH")]
-    chart: Option<PathBuf>,
+    #[command(flatten)]
+    chart: ChartArgs,
 }
 
 pub(crate) fn run(args: &ServeArgs) -> Result<Verdict, Failure> {
@@ -48,8 +47,8 @@ pub(crate) fn run(args: &ServeArgs) -> Result<Verdict, Failure> {
         return Err(Failure::new(NO_PAGE));
     }
     let mut files = FILES.to_vec();
-    if let Some(path) = &args.chart {
-        let chart = chart::load(Some(path))?;
+    if let Some(path) = &args.chart.path {
+        let chart = chart::load(&args.chart)?;
         files.insert(0, (HOSTED_CHART, rqchart::archive::pack(&chart).leak()));
         rqchart::Renderer::new(chart).map_err(|error| Failure::chart(path, &error))?;
     }

@@ -1,11 +1,10 @@
 //! `rqchart show`: parts of a chart.
 
-use std::path::PathBuf;
-
 use clap::{Args, Subcommand};
 use rqchart::chart;
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 use crate::input::sources::example;
 use crate::verdict::Verdict;
 use crate::{input, output, report};
@@ -31,13 +30,6 @@ pub(crate) enum Part {
     },
 }
 
-#[derive(Debug, Args)]
-pub(crate) struct ChartArgs {
-    /// Folder or archive of a chart to show instead of the built-in one
-    #[arg(long, value_name = "PATH")]
-    chart: Option<PathBuf>,
-}
-
 pub(crate) fn run(args: &ShowArgs) -> Result<Verdict, Failure> {
     let text = match &args.part {
         Part::Values(args) => file(args, "values.yaml")?,
@@ -51,7 +43,7 @@ pub(crate) fn run(args: &ShowArgs) -> Result<Verdict, Failure> {
 }
 
 fn file(args: &ChartArgs, path: &str) -> Result<String, Failure> {
-    let chart = input::chart::load(args.chart.as_deref())?;
+    let chart = input::chart::load(args)?;
     if chart.file(path).is_none() {
         report::note(&format!("the chart has no {path}"));
     }

@@ -55,7 +55,7 @@ pub(crate) fn run(args: &TemplateArgs) -> Result<Verdict, Failure> {
         return Err(Failure::new("--output-dir writes YAML only"));
     }
     if let Some(folder) = &args.fleet {
-        return run_fleet(&Fleet::read(folder)?, args);
+        return run_fleet(&Fleet::read(folder, &args.values)?, args);
     }
     let releases = Releases::read(&args.release.place, &args.values)?;
     let release = releases.single(args.release.name.as_deref())?;

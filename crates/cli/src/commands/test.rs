@@ -1,12 +1,10 @@
 //! `rqchart test`: tests values on a cluster, with a temporary release.
 
-use std::path::PathBuf;
-
 use clap::{Args, ValueEnum};
 use rqchart_live::{CaseResult, Outcome, Progress};
 
 use crate::failure::Failure;
-use crate::flags::{FindingArgs, PlaceArgs, ValueArgs};
+use crate::flags::{ChartArgs, FindingArgs, PlaceArgs, ValueArgs};
 use crate::live::{self, ConnectionArgs, allow};
 use crate::release::{Operation, Releases};
 use crate::report::junit::{self, Ending};
@@ -21,9 +19,8 @@ pub(crate) struct TestArgs {
     /// Output format
     #[arg(short, long, value_enum, default_value_t = Format::Text)]
     output: Format,
-    /// Folder or archive of a chart to render instead of the built-in one
-    #[arg(long, value_name = "PATH")]
-    chart: Option<PathBuf>,
+    #[command(flatten)]
+    chart: ChartArgs,
     /// Treat warnings as errors
     #[arg(long)]
     strict: bool,

@@ -54,7 +54,7 @@ pub(crate) fn write(fleet: &Fleet, options: &Options<'_>, dir: &Path) -> Result<
         return Err(Failure::new(format!("{dir} is inside of {folder}, so the manifests would be read as values")));
     }
     let releases = Releases::read(options.place, options.values)?;
-    let list = fleet.list(dir, &releases.single(None)?.chart().info().name)?;
+    let list = fleet.list(dir)?;
     list.stage(&staging)?;
     let mut notes = list.notes;
     let report = fleet.run(
@@ -63,7 +63,7 @@ pub(crate) fn write(fleet: &Fleet, options: &Options<'_>, dir: &Path) -> Result<
         options,
         |release, chart, rendered| {
             let files = bundle::files(&rendered.documents.iter().collect::<Vec<_>>(), chart);
-            let folder = ReleaseFolder { dir, path: release.path.clone(), chart, owner: None };
+            let folder = ReleaseFolder { dir, path: release.path.clone(), owner: None };
             let changes = folder.changes(files, true);
             changes.stage(&staging)?;
             Ok(changes.notes)
@@ -86,8 +86,8 @@ pub(crate) fn write(fleet: &Fleet, options: &Options<'_>, dir: &Path) -> Result<
 
 impl Fleet {
     /// Plans the `Kustomization` that lists the folders of the releases, and removes those that the fleet no longer has.
-    fn list(&self, dir: &Path, chart: &str) -> Result<Changes, Failure> {
-        let folder = |path: &String| ReleaseFolder { dir, path: path.clone(), chart, owner: None };
+    fn list(&self, dir: &Path) -> Result<Changes, Failure> {
+        let folder = |path: &String| ReleaseFolder { dir, path: path.clone(), owner: None };
         let releases: BTreeSet<String> = self.releases.iter().map(|release| release.path.clone()).collect();
         let text = bundle::kustomization(releases.iter().map(String::as_str));
         let file = (bundle::KUSTOMIZATION.to_owned(), text);

@@ -74,4 +74,9 @@ pub(super) const ALL: &[Row] = &[
         "The new cluster would start from its own upload with `restore`, and then load the backup of `--from-copy`. That overwrites the upload, which may be newer.",
         "Add `--set restore.s3=null,restore.gcs=null`: the cluster then keeps the upload under another name. Or leave out `--from-copy`. If you don't need the upload, add `--allow upload-lost`.",
     ),
+    (
+        "dropped-chart",
+        "The release has a chart of its own, and this run with `--strict` would replace it by the built-in one. That deletes the application.",
+        "Add the line in the message to the values file: docs/packages.md. To keep only the database, add `--allow dropped-chart`.",
+    ),
 ];

@@ -1,21 +1,85 @@
-//! Loads the chart of a folder or an archive, or the built-in one.
+//! Loads a chart: from a folder, an archive or a registry, or the built-in one.
 
 use std::path::Path;
 
 use rqchart::Chart;
+use rqchart::chart::{ChartReference, OciReference};
 
 use crate::failure::Failure;
+use crate::flags::ChartArgs;
 
-/// Loads the chart at a path. Without a path: the built-in chart.
-pub(crate) fn load(path: Option<&Path>) -> Result<Chart, Failure> {
-    let Some(path) = path else { return Ok(Chart::embedded()) };
-    if path.to_string_lossy().contains("://") && !path.exists() {
-        let command = format!("helm pull {}", rqchart_core::plan::quoted(&path.to_string_lossy()));
-        return Err(Failure::new(format!(
-            "rqchart downloads nothing: run `{command}`, and give its archive to --chart"
-        )));
+/// Why a chart can't be loaded.
+#[derive(Clone)]
+pub(crate) enum LoadError {
+    /// Its path or address is wrong. Further lines of the message are advice.
+    Mistake(String),
+    /// Its registry can't be used, or its templates are broken.
+    Failure(Failure),
+}
+
+impl From<LoadError> for Failure {
+    fn from(error: LoadError) -> Self {
+        match error {
+            LoadError::Mistake(message) => Self::new(message),
+            LoadError::Failure(failure) => failure,
+        }
     }
-    Ok(Chart::load(path)?)
+}
+
+/// Loads the chart of `--chart`. Without that flag: the built-in chart.
+pub(crate) fn load(args: &ChartArgs) -> Result<Chart, Failure> {
+    let Some(path) = &args.path else { return Ok(Chart::embedded()) };
+    Ok(read(&parse(path)?, args)?.0)
+}
+
+/// Whether an argument is a URL, and not a path.
+pub(crate) fn is_address(argument: &Path) -> bool {
+    argument.to_string_lossy().contains("://") && !argument.exists()
+}
+
+/// Parses an argument that names a chart.
+pub(crate) fn parse(argument: &Path) -> Result<ChartReference, Failure> {
+    if !is_address(argument) {
+        return Ok(ChartReference::Path(argument.to_owned()));
+    }
+    argument.to_string_lossy().parse().map_err(|findings: rqchart::Findings| Failure::findings(&findings))
+}
+
+/// Returns a chart, and its reference with the digest if it was pulled.
+pub(crate) fn read(reference: &ChartReference, args: &ChartArgs) -> Result<(Chart, ChartReference), LoadError> {
+    match reference {
+        ChartReference::Path(path) => {
+            Ok((Chart::load(path).map_err(|error| LoadError::Mistake(error.to_string()))?, reference.clone()))
+        }
+        ChartReference::Registry(address) => pull(address, args),
+        _ => unreachable!("the CLI and the library have the same version"),
+    }
+}
+
+#[cfg(feature = "live")]
+fn pull(address: &OciReference, args: &ChartArgs) -> Result<(Chart, ChartReference), LoadError> {
+    let mut registries = rqchart_live::Registries::default();
+    registries.plain_http = args.plain_http;
+    registries.ca_file.clone_from(&args.ca_file);
+    registries.config_file.clone_from(&args.registry_config);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime =
+        runtime.map_err(|error| LoadError::Failure(Failure::new(format!("cannot start a runtime: {error}"))))?;
+    let result = runtime.block_on(registries.pull(address));
+    runtime.shutdown_background(); // a DNS lookup can outlast the time limit
+    match result {
+        Ok(pulled) => Ok((pulled.chart, ChartReference::Registry(pulled.reference))),
+        Err(error) if error.kind() == rqchart_live::ErrorKind::Refused => Err(LoadError::Mistake(error.to_string())),
+        Err(error) => Err(LoadError::Failure(Failure::new(error.to_string()))),
+    }
+}
+
+#[cfg(not(feature = "live"))]
+fn pull(address: &OciReference, _: &ChartArgs) -> Result<(Chart, ChartReference), LoadError> {
+    Err(LoadError::Failure(Failure::new(format!(
+        "this rqchart was built without its default features, so it can't pull {address}. Install the whole program, or name the \
+         archive that `helm pull` downloads"
+    ))))
 }
 
 pub(crate) fn unpack(path: &Path, bytes: &[u8]) -> Result<Chart, Failure> {

@@ -66,7 +66,7 @@ impl Content {
             return Self::read_folder(&path.join("manifests"));
         }
         if path.join("Chart.yaml").is_file() {
-            return Ok(Self::Chart(path.to_owned(), Box::new(chart::load(Some(path))?)));
+            return Ok(Self::Chart(path.to_owned(), Box::new(Chart::load(path)?)));
         }
         let mut files = Vec::new();
         collect_manifests(path, &mut files)?;

@@ -2,12 +2,13 @@
 
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use rqchart::internal::files;
 use rqchart_core::settings::ServiceName;
 
+use super::boundary;
 use crate::failure::Failure;
 
 /// Reads a file, or standard input for `-`. UTF-16 text, as Windows programs save it, becomes UTF-8.
@@ -24,10 +25,13 @@ fn read_bytes(name: &str) -> Result<Vec<u8>, Failure> {
         return Ok(files::read_to_limit(io::stdin(), Path::new("<stdin>"))?);
     }
     if name.starts_with("http://") || name.starts_with("https://") {
+        // A login or a query can have a secret.
+        let url = if name.contains(['@', '?']) { "URL" } else { name };
         return Err(Failure::new(format!(
-            "rqchart downloads nothing: use `curl -fsS {name} | rqchart` with - for the file"
+            "rqchart downloads no files: use `curl -fsS {url} | rqchart` with - for the file"
         )));
     }
+    boundary::check_link(Path::new(name))?;
     Ok(files::read(Path::new(name))?)
 }
 
@@ -53,6 +57,13 @@ pub(crate) fn display_name(name: &str) -> &str {
 pub(crate) fn release_name(file: &str) -> Option<String> {
     let name = Path::new(file).file_name()?.to_str()?.split('.').next()?;
     ServiceName::new(name).map(|name| name.as_str().to_owned())
+}
+
+/// Returns the way from a folder to a path. Both begin at the same place, and have no `..`.
+pub(crate) fn relative_path(path: &Path, folder: &Path) -> PathBuf {
+    let common = folder.components().zip(path.components()).take_while(|(a, b)| a == b).count();
+    let up = folder.components().skip(common).map(|_| Component::ParentDir);
+    up.chain(path.components().skip(common)).collect()
 }
 
 /// Returns whether a name is standard input or a pipe, such as that of `<(command)`.

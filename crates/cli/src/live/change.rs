@@ -20,7 +20,7 @@ use crate::verdict::Verdict;
 pub(crate) const EXIT_CODES: &str = "If the command is interrupted, run it again.\n\n\
     Exit codes: 0 done, 1 refused by a preflight check, 2 could not run or a step has failed, 3 another tool manages the release.";
 
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct ChangeArgs {
     /// Don't ask for confirmation, not even before manual steps
@@ -50,9 +50,16 @@ pub(crate) struct ChangeArgs {
     /// Run no Helm hooks
     #[arg(long, overrides_with = "no_hooks")]
     no_hooks: bool,
+    #[arg(skip)]
+    protects_chart: bool,
 }
 
 impl ChangeArgs {
+    /// Returns the same flags, and says whether a change may drop the release's own chart.
+    pub(crate) fn protecting_chart(&self, protects_chart: bool) -> Self {
+        Self { protects_chart, ..self.clone() }
+    }
+
     pub(crate) fn is_dry_run(&self) -> bool {
         self.dry_run
     }
@@ -93,6 +100,7 @@ impl ChangeArgs {
         }
         (options.wait, options.wait_for_jobs) = (self.wait, self.wait_for_jobs);
         (options.atomic, options.no_hooks) = (self.atomic, self.no_hooks);
+        options.protect_chart = self.protects_chart;
         options.create_namespace = create_namespace;
         options.accept_stranded_pods = true;
         if !self.yes {

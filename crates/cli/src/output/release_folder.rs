@@ -36,18 +36,16 @@ pub(crate) struct ReleaseFolder<'a> {
     pub(crate) dir: &'a Path,
     /// The path of this folder below it.
     pub(crate) path: String,
-    /// The name of the chart.
-    pub(crate) chart: &'a str,
     /// The release whose earlier files are replaced. `None` if the folder has no files of other releases.
     pub(crate) owner: Option<Owner>,
 }
 
 impl<'a> ReleaseFolder<'a> {
     /// Finds the folder that a release has, or a free one.
-    pub(crate) fn find(dir: &'a Path, chart: &'a str, owner: &Owner) -> Self {
+    pub(crate) fn find(dir: &'a Path, chart: &str, owner: &Owner) -> Self {
         let names = [chart.to_owned(), owner.release.clone(), format!("{}.{}", owner.release, owner.namespace)];
         let last = names.len() - 1;
-        let mut folders = names.map(|path| Self { dir, path, chart, owner: None }).to_vec();
+        let mut folders = names.map(|path| Self { dir, path, owner: None }).to_vec();
         let owners: Vec<_> = folders.iter().map(Self::first_owner).collect();
         let own = owners.iter().position(|found| found.as_ref() == Some(owner));
         let free = || owners.iter().position(Option::is_none);
@@ -58,8 +56,8 @@ impl<'a> ReleaseFolder<'a> {
     ///
     /// `is_complete` is whether these are all files of the release. Then earlier files that it no longer has are removed.
     pub(crate) fn changes(&self, files: Vec<(String, String)>, is_complete: bool) -> Changes {
-        let prefix = format!("{}/", self.chart);
-        let mut files: Vec<_> = files.into_iter().map(|(path, text)| (path.replacen(&prefix, "", 1), text)).collect();
+        let without_chart = |path: &str| path.split_once('/').map_or(path, |(_, rest)| rest).to_owned();
+        let mut files: Vec<_> = files.into_iter().map(|(path, text)| (without_chart(&path), text)).collect();
         let mut resources: BTreeSet<String> = files.iter().map(|(path, _)| path.clone()).collect();
         let mut obsolete = self.files();
         obsolete.retain(|path| !resources.contains(path) && self.is_own(path));
@@ -111,10 +109,12 @@ impl<'a> ReleaseFolder<'a> {
     /// Returns the paths in this folder where rqchart writes manifests, in order.
     fn files(&self) -> Vec<String> {
         let mut files = Vec::new();
-        for part in ["extraObjects", TEMPLATES] {
-            let entries = fs::read_dir(self.dir.join(&self.path).join(part)).into_iter().flatten().flatten();
-            let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
-            files.extend(names.map(|name| format!("{part}/{name}")));
+        let mut folders = vec!["extraObjects".to_owned(), TEMPLATES.to_owned()];
+        while let Some(folder) = folders.pop() {
+            for entry in fs::read_dir(self.dir.join(&self.path).join(&folder)).into_iter().flatten().flatten() {
+                let list = if entry.file_type().is_ok_and(|it| it.is_dir()) { &mut folders } else { &mut files };
+                list.extend(entry.file_name().to_str().map(|name| format!("{folder}/{name}")));
+            }
         }
         files.sort();
         files
@@ -137,14 +137,13 @@ impl<'a> ReleaseFolder<'a> {
         self.owner.as_ref().is_none_or(is_same)
     }
 
-    /// Returns the release and the namespace of the first object in a file, if rqchart wrote it for this chart. Objects such as
-    /// a `PersistentVolume` have no namespace.
+    /// Returns the release and the namespace of the first object in a file, if rqchart wrote it. The release may have had another chart
+    /// then. Objects such as a `PersistentVolume` have no namespace.
     fn labels(&self, path: &str) -> Option<(String, Option<String>)> {
         // Git for Windows changes the line ends in a checkout.
         let text = fs::read_to_string(self.dir.join(&self.path).join(path)).ok()?.replace("\r\n", "\n");
-        if !text.starts_with(&format!("---\n# Source: {}/{path}\n", self.chart)) {
-            return None;
-        }
+        let source = text.strip_prefix("---\n# Source: ")?.lines().next()?;
+        source.split_once('/').filter(|(_chart, template)| *template == path)?;
         let manifests = objects::parse_text("", &text).ok()?;
         let object = manifests.first()?;
         let label = |name: &str| object.text(&format!("/metadata/labels/app.kubernetes.io~1{name}")).map(str::to_owned);

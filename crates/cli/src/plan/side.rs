@@ -7,14 +7,15 @@ use rqchart::cluster::is_cluster;
 use rqchart::internal::SecretSearch;
 use rqchart::objects;
 use rqchart::values::Layer;
-use rqchart::{Chart, Manifest};
+use rqchart::{Chart, Manifest, Renderer};
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::plan::{HelmRelease, Source, Tool, quoted};
+use rqchart_core::plan::{ChartChange, HelmRelease, Source, Tool, quoted};
 use rqchart_core::release::ApiVersions;
 
 use super::folder;
 use crate::failure::Failure;
-use crate::flags::{PlaceArgs, ReleaseArgs, ValueArgs};
+use crate::flags::{ChartArgs, PlaceArgs, ReleaseArgs, ValueArgs};
+use crate::input::chart;
 use crate::input::content::{Content, File, TextFile};
 use crate::input::files::{self, display_name};
 use crate::release::charts::Charts;
@@ -25,8 +26,8 @@ use crate::release::{Operation, Releases};
 pub(crate) enum Side {
     /// Values files. There are none if all values come from flags.
     Values(Vec<File>),
-    /// A chart with values of its own.
-    Chart(PathBuf, Box<Chart>),
+    /// A chart with values of its own. One in a registry isn't read yet.
+    Chart(PathBuf, Option<Box<Chart>>),
     /// Objects, or findings about their text; and how they are applied.
     Manifests(Result<Vec<Manifest>, Vec<Finding>>, Applied),
     /// Objects of which some are an `RqliteCluster`, and their files.
@@ -59,6 +60,15 @@ pub(crate) struct Objects {
     pub(crate) findings: Vec<Finding>,
     pub(crate) applied: Applied,
     pub(crate) release: ReleaseName,
+    /// The chart that has rendered them, if that is known.
+    renderer: Option<Renderer>,
+}
+
+impl Objects {
+    /// Returns the charts of a change to these objects, if they differ.
+    pub(crate) fn chart_change(&self, old: Option<&Self>) -> Option<ChartChange> {
+        self.renderer.as_ref()?.chart().change_from(old.and_then(|old| old.renderer.as_ref()).map(Renderer::chart))
+    }
 }
 
 /// A release's name and namespace.
@@ -98,9 +108,13 @@ impl ReleaseChoice {
 impl Side {
     /// Reads what an argument names: see [`Content::read`].
     pub(crate) fn read(name: &str) -> Result<Self, Failure> {
+        if name.starts_with("oci://") {
+            chart::parse(Path::new(name))?;
+            return Ok(Self::Chart(name.into(), None));
+        }
         Ok(match Content::read(name)? {
             Content::Values(files) => Self::Values(files),
-            Content::Chart(path, chart) => Self::Chart(path, chart),
+            Content::Chart(path, chart) => Self::Chart(path, Some(chart)),
             Content::Manifests(files, folder) => {
                 let applied = match folder {
                     Some(folder) => {
@@ -172,17 +186,21 @@ impl Side {
                     Ok(manifests) => (manifests, Vec::new()),
                     Err(findings) => (Vec::new(), findings),
                 };
-                Ok(Objects { manifests, findings, applied, release: (name, namespace) })
+                Ok(Objects { manifests, findings, applied, release: (name, namespace), renderer: None })
             }
             Self::Clusters(mut manifests, files) => {
                 let clusters = ClusterObjects::render(&files, &release.charts, &release.place)?;
+                let renderer = clusters.only_renderer();
                 let findings = clusters.replace(&mut manifests)?;
                 let rendered = Self::Manifests(Ok(manifests), Applied::Together(Source::Unknown));
-                Ok(Objects { findings, ..rendered.objects(release, flags)? })
+                Ok(Objects { findings, renderer, ..rendered.objects(release, flags)? })
             }
             Self::Chart(path, chart) => {
-                release.charts.add(&path, *chart);
-                render_objects(&[], release, PlaceArgs { chart: Some(path), ..release.place.clone() }, flags)
+                if let Some(chart) = chart {
+                    release.charts.add(&path, *chart);
+                }
+                let place = PlaceArgs { chart: release.place.chart.with_path(Some(path)), ..release.place.clone() };
+                render_objects(&[], release, place, flags)
             }
             Self::Values(files) => render_objects(&files, release, release.place.clone(), flags),
         }
@@ -209,7 +227,13 @@ fn render_objects(
     let applied = Applied::Together(template_command(&arguments, &values, choice.secrets));
     let rendered = release.run(Operation::Lint)?;
     let manifests = objects::parse(&rendered.documents).expect("lint has parsed them before");
-    Ok(Objects { manifests, findings: rendered.findings, applied, release: (name, namespace) })
+    Ok(Objects {
+        manifests,
+        findings: rendered.findings,
+        applied,
+        release: (name, namespace),
+        renderer: Some(release.renderer),
+    })
 }
 
 /// Returns the `rqchart template` command that renders the same, without secrets.
@@ -220,8 +244,18 @@ pub(crate) fn template_command(release: &ReleaseArgs, values: &ValueArgs, search
         return Source::Unknown;
     }
     let mut words = Vec::from_iter(release.name.clone());
-    let chart = chart.as_ref().map(|path| path.display().to_string());
-    let single = [("-n", namespace), ("--kube-version", kube_version), ("--chart", &chart), ("--from-link", from_link)];
+    let ChartArgs { path, plain_http, ca_file, registry_config } = chart;
+    let [chart, ca_file, registry_config] =
+        [path, ca_file, registry_config].map(|path| path.as_ref().map(|path| path.display().to_string()));
+    words.extend(plain_http.then(|| "--plain-http".to_owned()));
+    let single = [
+        ("-n", namespace),
+        ("--kube-version", kube_version),
+        ("--chart", &chart),
+        ("--ca-file", &ca_file),
+        ("--registry-config", &registry_config),
+        ("--from-link", from_link),
+    ];
     let repeated = [
         ("--api-versions", api_versions),
         ("--preset", presets),

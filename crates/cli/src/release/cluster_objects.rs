@@ -2,7 +2,9 @@
 //! clusters that they stand for.
 
 use std::collections::HashSet;
+use std::path::Path;
 
+use rqchart::chart::NamedChart;
 use rqchart::cluster::{Clusters, RenderedCluster, is_cluster, stream};
 use rqchart::uploads::Upload;
 use rqchart::{Manifest, Renderer, Target, objects};
@@ -10,7 +12,8 @@ use rqchart_core::diagnostic::Finding;
 
 use super::charts::Charts;
 use crate::failure::Failure;
-use crate::flags::PlaceArgs;
+use crate::flags::{ChartArgs, PlaceArgs};
+use crate::input::boundary;
 use crate::input::content::TextFile;
 use crate::input::files::display_name;
 
@@ -23,6 +26,24 @@ pub(crate) fn clusters<'a>(renderer: &'a Renderer, place: &PlaceArgs) -> Result<
     Ok(Clusters { namespace, kube_version, api_versions, ..Clusters::new(renderer) })
 }
 
+/// Returns what loads the charts that the objects in a file name.
+pub(crate) fn loader<'a>(
+    charts: &'a Charts,
+    args: &'a ChartArgs,
+    file: &'a str,
+) -> impl Fn(&NamedChart) -> Result<Result<Renderer, Box<Finding>>, rqchart::Error> + 'a {
+    move |named| match charts.named(named, Path::new(file), args) {
+        Ok(chart) => Ok(chart.map(|chart| chart.renderer)),
+        Err(failure) => Err(rqchart::internal::files::error(failure.to_string())),
+    }
+}
+
+/// Returns the charts for a tool that passes objects on standard input. Nothing says which files these come from.
+pub(crate) fn charts_in_working_directory() -> Charts {
+    boundary::set("the working directory", &[Path::new(".")]);
+    Charts::default()
+}
+
 /// The `RqliteCluster` objects of some files.
 #[derive(Default)]
 pub(crate) struct ClusterObjects {
@@ -32,17 +53,23 @@ pub(crate) struct ClusterObjects {
 
 impl ClusterObjects {
     pub(crate) fn render(files: &[TextFile], charts: &Charts, place: &PlaceArgs) -> Result<Self, Failure> {
-        let renderer = charts.get(place.chart.as_deref())?;
+        let renderer = charts.flagged(&place.chart)?.renderer;
         // The tool that renders them may add the namespace.
         let namespace = place.namespace.clone().or_else(|| Some(Target::default().namespace));
         let clusters = Clusters { namespace, allows_other_namespaces: true, ..clusters(&renderer, place)? };
         let mut all = Self::default();
         for (name, text) in files {
-            let replaced = stream::replace(&clusters, display_name(name), text)?;
+            let replaced =
+                stream::replace_with(&clusters, display_name(name), text, &loader(charts, &place.chart, name))?;
             all.clusters.extend(replaced.clusters);
             all.findings.extend(replaced.findings);
         }
         Ok(all)
+    }
+
+    /// Returns what has rendered the cluster, if there is exactly one.
+    pub(crate) fn only_renderer(&self) -> Option<Renderer> {
+        self.clusters.first().filter(|_| self.clusters.len() == 1).map(|cluster| cluster.renderer().clone())
     }
 
     /// Returns the places to which the clusters upload their backups.

@@ -129,6 +129,7 @@ impl Planner<'_> {
             }
         }
         let mut plan = self.compare(old_objects, new.as_ref());
+        plan.chart = new.as_ref().and_then(|new| new.chart_change(old.as_ref()));
         if new.is_none() && pair.old.as_ref().is_some_and(|old| old.id.is_some()) {
             plan.verdict = PlanVerdict::Dangerous; // also where the planner doesn't recognize the voters
         }

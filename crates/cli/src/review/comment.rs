@@ -85,7 +85,9 @@ impl Review {
                 Assumption::Untracked(path) => (path, "isn't in git, so both sides use the same version of it"),
                 Assumption::Renamed(path) => (path, "seems to be renamed, so the old side uses it under its old name"),
                 Assumption::NewValues(path) => (path, "is new, so the old side is rendered without it"),
-                Assumption::NewChart(path) => (path, "is new, so the old side is rendered with the built-in chart"),
+                Assumption::NewChart(path) => {
+                    (path, "is new, so the old side has the built-in chart, unless its values name another")
+                }
                 Assumption::Skipped(path) => {
                     (path, "is unchanged and outside of the sparse checkout, so it isn't read")
                 }
@@ -136,7 +138,9 @@ fn line(change: &Change) -> String {
     };
     let reasons = Vec::from_iter(reasons).join(", ");
     let reasons = if reasons.is_empty() { reasons } else { format!(" ({reasons})") };
-    format!("{}{kind}{reasons}\n", short_line(change))
+    // Names and versions of charts have no characters that could end the code.
+    let chart = change.plan.iter().flat_map(|plan| &plan.chart).map(|chart| format!(". Chart: `{chart}`"));
+    format!("{}{kind}{reasons}{}\n", short_line(change), chart.collect::<String>())
 }
 
 fn section(change: &Change) -> String {

@@ -10,6 +10,8 @@ use tempfile::TempDir;
 use super::git::{self, git, run};
 use super::patterns::Selection;
 use crate::failure::Failure;
+use crate::input::boundary;
+use crate::input::files::relative_path;
 
 /// A checkout of the commit that the work tree is compared with.
 pub(crate) struct Checkout {
@@ -61,6 +63,8 @@ pub(super) enum OldVersion {
 
 impl Checkout {
     /// Lists the files of a commit of the repository that contains the current folder. The repository stays as it is.
+    ///
+    /// From now on, no path in the values can leave its side.
     pub(crate) fn new(commit: &str) -> Result<Self, Failure> {
         let current = Path::new(".");
         let root = PathBuf::from(run(git(current).args(["rev-parse", "--show-toplevel"]))?.trim_end());
@@ -72,6 +76,7 @@ impl Checkout {
         checkout.list_files(Path::new(""), &checkout.base.id.clone())?;
         let folder = checkout.folder();
         fs::create_dir_all(&folder).map_err(|error| Failure::io("create", &folder, &error))?;
+        boundary::set("the repository", &[&checkout.root, &checkout.top()]);
         Ok(checkout)
     }
 
@@ -164,6 +169,12 @@ impl Checkout {
         self.temporary.path().join("old")
     }
 
+    /// Returns the work tree's counterpart of an absolute path without links. A path outside of the checkout stays as it is.
+    pub(super) fn in_work_tree(&self, path: &Path) -> PathBuf {
+        let below = fs::canonicalize(self.top()).ok().and_then(|top| path.strip_prefix(top).ok());
+        below.map_or_else(|| path.to_owned(), |below| self.root.join(below))
+    }
+
     /// Returns the checkout's counterpart of the current folder.
     pub(super) fn folder(&self) -> PathBuf {
         self.top().join(&self.prefix)
@@ -171,10 +182,7 @@ impl Checkout {
 
     /// Returns a path or pattern relative to the current folder, in its shortest form. `None` if it leaves the repository.
     pub(super) fn relative(&self, path: &Path) -> Option<PathBuf> {
-        let path = self.below_root(path)?;
-        let common = self.prefix.components().zip(path.components()).take_while(|(a, b)| a == b).count();
-        let up = self.prefix.components().skip(common).map(|_| Component::ParentDir);
-        Some(up.chain(path.components().skip(common)).collect())
+        Some(relative_path(&self.below_root(path)?, &self.prefix))
     }
 
     fn below_root(&self, path: &Path) -> Option<PathBuf> {

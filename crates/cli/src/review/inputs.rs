@@ -2,14 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use rqchart::values::set_file_paths;
 
 use super::commit::{Checkout, OldVersion};
+use super::old_charts::OldCharts;
 use super::patterns;
 use crate::failure::Failure;
 use crate::flags::{PlaceArgs, ValueArgs};
-use crate::input::files;
+use crate::input::{chart, files};
 use crate::release::charts::Charts;
 
 /// The arguments for one side, with the paths of that side's files.
@@ -32,7 +34,7 @@ pub(crate) enum Assumption {
     Renamed(PathBuf),
     /// The old side is rendered without this values file.
     NewValues(PathBuf),
-    /// The old side is rendered with the built-in chart.
+    /// The old side is rendered with the chart that its values name, or the built-in one.
     NewChart(PathBuf),
     /// It is outside of the sparse checkout and hasn't changed, so neither side has it.
     Skipped(PathBuf),
@@ -42,12 +44,20 @@ pub(crate) enum Assumption {
 pub(crate) struct BothInputs {
     pub(crate) old: Inputs,
     pub(crate) new: Inputs,
-    pub(crate) assumptions: BTreeSet<Assumption>,
+    assumptions: BTreeSet<Assumption>,
+    old_charts: Arc<OldCharts>,
+}
+
+impl BothInputs {
+    /// Call it after the releases are rendered, because their values name charts.
+    pub(crate) fn into_assumptions(self) -> impl Iterator<Item = Assumption> {
+        self.assumptions.into_iter().chain(self.old_charts.untracked().into_iter().map(Assumption::Untracked))
+    }
 }
 
 /// Finds the files that the arguments name, on both sides. `shared` are patterns.
 pub(crate) fn find(
-    checkout: &Checkout,
+    checkout: &Arc<Checkout>,
     shared: &[PathBuf],
     values: &ValueArgs,
     place: &PlaceArgs,
@@ -76,10 +86,13 @@ pub(crate) fn find(
     for argument in &values.set_file {
         old.values.set_file.extend(finder.set_file(argument)?);
     }
-    if let Some(chart) = &place.chart {
-        old.place.chart = finder.old_path(chart, Assumption::NewChart)?;
+    if let Some(path) = place.chart.path.as_deref().filter(|path| !chart::is_address(path)) {
+        old.place.chart.path = finder.old_path(path, Assumption::NewChart)?;
     }
-    Ok(BothInputs { old, new, assumptions: finder.assumptions })
+    let old_charts = Arc::new(OldCharts::new(Arc::clone(checkout)));
+    let locator = Arc::clone(&old_charts);
+    old.charts.redirect = Some(Arc::new(move |path| locator.locate(path)));
+    Ok(BothInputs { old, new, assumptions: finder.assumptions, old_charts })
 }
 
 struct Finder<'a> {

@@ -94,6 +94,7 @@ fn each_file_is_used_or_named() {
     shop/templates/app-config.yaml.tera
     shop/templates/web/_data.tera
     shop/templates/web/config.yaml.tera
+    shop/templates/zz-for-helm.txt
     shop/values.yaml
     "#);
     for chart in ["shop --strict", "shop-0.1.0.tgz"] {

@@ -29,7 +29,7 @@ fn a_chart_without_files_renders_the_objects_of_the_built_in_one() {
             assert!(run.code == 0 && run.stdout() == expected, "{preset}, {chart}");
         }
     }
-    assert_eq!(workdir.run("tar -tzf shop-7.0.0.tgz").success(), "shop/Chart.yaml\n");
+    assert_eq!(workdir.run("tar -tzf shop-7.0.0.tgz").success(), "shop/Chart.yaml\nshop/templates/zz-for-helm.txt\n");
 }
 
 #[test]

@@ -17,7 +17,7 @@ fn check(workdir: &Workdir, cases: &[(&str, i32, &str)]) {
 
 #[test]
 fn a_version_with_a_value_is_never_a_success() {
-    let refusal = "--version can't choose a chart";
+    let refusal = "--version chooses only a chart whose oci:// address";
     check(
         &Workdir::new(),
         &[
@@ -39,9 +39,13 @@ fn flags_and_charts_work_or_are_refused_with_advice() {
     check(
         &Workdir::new(),
         &[
-            ("rqchart install a --password hidden --kube-token=hidden", 2, "--chart PATH\n       --kube-token: "),
+            (
+                "rqchart install a --password hidden --kube-token=hidden",
+                2,
+                "helm registry login first\n       --kube-token: ",
+            ),
             ("rqchart install a rqlite/rqlite", 2, "rqchart import helm"),
-            ("rqchart install a https://a:hidden@example.com/b.tgz", 2, "downloads no chart"),
+            ("rqchart install a https://a:hidden@example.com/b.tgz", 2, "reads no chart repository"),
             ("rqchart install a values.yaml", 2, "write -f values.yaml"),
             ("rqchart uninstall a --wait=false", 2, "always waits"),
             ("rqchart upgrade a --wait --atomic --timeout 5m0s", 2, "has no release a"),

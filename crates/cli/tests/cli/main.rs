@@ -27,6 +27,7 @@ mod interrupted;
 mod kubeconfig;
 mod limits;
 mod lint;
+mod named_charts;
 mod output_dir;
 mod pipeline;
 mod plan;

@@ -55,7 +55,9 @@ fn hints_name_what_works() {
         assert!(run.failure(1).contains(&format!("  hint: {hint}\n")), "{run}");
     }
     workdir.run("rqchart lint --set global.storageClass=a,storage.storageClassName=b,global.imageRegistry=").success();
-    assert!(workdir.run("rqchart lint --chart oci://a.example/db").failure(2).contains("helm pull oci://a.example/db"));
+    assert!(
+        workdir.run("rqchart lint --chart oci://127.0.0.1:1/db").failure(2).contains("write oci://HOST/PATH:VERSION")
+    );
 }
 
 #[test]

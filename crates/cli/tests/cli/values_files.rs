@@ -363,7 +363,7 @@ fn endless_and_remote_files_are_refused() {
     let run = workdir.run("rqchart lint -f /dev/zero -f https://example.com/values.yaml");
     assert_snapshot!(run.failure(2), @"
     error: /dev/zero is larger than 64 MiB
-           rqchart downloads nothing: use `curl -fsS https://example.com/values.yaml | rqchart` with - for the file
+           rqchart downloads no files: use `curl -fsS https://example.com/values.yaml | rqchart` with - for the file
     ");
 }
 

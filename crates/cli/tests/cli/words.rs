@@ -353,8 +353,13 @@ fn help_and_version_go_to_standard_output() {
       -n, --namespace <NAMESPACE>   Namespace of the objects [default: default]
           --kube-version <VERSION>  Version of Kubernetes to render for, such as 1.34
       -a, --api-versions <VERSION>  API versions that the cluster offers, such as gateway.networking.k8s.io/v1 or .../v1/HTTPRoute [default: all]
-          --chart <PATH>            Folder or archive of a chart to render instead of the built-in one
       [RELEASE]                     Name of the release and prefix of its objects [default: rqlite]
+
+    Chart:
+          --chart <PATH>            Folder, archive or oci://HOST/PATH:VERSION of a chart to use instead of the built-in one
+          --plain-http              Pull with HTTP instead of HTTPS. A registry on loopback doesn't need this
+          --ca-file <FILE>          Also trust this certificate authority for registries
+          --registry-config <FILE>  File with the logins of registries [default: Helm's, and then Docker's]
 
     Values:
           --preset <EXAMPLE>        Start with the values of an example (see rqchart show examples)

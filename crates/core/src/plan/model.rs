@@ -3,6 +3,7 @@
 pub(super) mod action;
 pub(super) mod actual;
 pub(super) mod change;
+pub(super) mod chart_change;
 pub(super) mod concern;
 pub(super) mod consequence;
 pub(crate) mod field;

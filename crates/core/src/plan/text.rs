@@ -16,7 +16,7 @@ impl fmt::Display for Plan {
 
 /// Returns the plan as plain text.
 pub fn plain(plan: &Plan) -> String {
-    let mut text = format!("Verdict: {}\n", plan.verdict.in_words());
+    let mut text = format!("Verdict: {}\n{}", plan.verdict.in_words(), chart_line(plan));
     if plan.objects.is_empty() && plan.consequences.is_empty() {
         return text + NO_DIFFERENCES;
     }
@@ -32,11 +32,11 @@ pub fn plain(plan: &Plan) -> String {
 /// Returns the plan for somebody who lets `rqchart apply` run it. It has no commands, and no verdict: that is about `kubectl apply`.
 #[doc(hidden)] // for the CLI
 pub fn direct(plan: &Plan) -> String {
+    let mut text = chart_line(plan);
     if plan.objects.is_empty() && plan.consequences.is_empty() && plan.steps.is_empty() {
-        return NO_DIFFERENCES.to_owned();
+        return text + NO_DIFFERENCES;
     }
     let (safe, others): (Vec<_>, Vec<_>) = consequences(plan).partition(|it| it.verdict == PlanVerdict::Safe);
-    let mut text = String::new();
     for (title, group) in
         [("What would happen without the steps, or needs your attention", others), ("What happens", safe)]
     {
@@ -46,6 +46,10 @@ pub fn direct(plan: &Plan) -> String {
         text.extend(group.into_iter().map(|consequence| format!("  {}\n", consequence_line(consequence))));
     }
     text + &objects_and_steps(plan, false)
+}
+
+fn chart_line(plan: &Plan) -> String {
+    plan.chart.as_ref().map_or_else(String::new, |change| format!("Chart: {change}\n"))
 }
 
 fn consequence_line(Consequence { id, object, message, .. }: &Consequence) -> String {
@@ -81,6 +85,7 @@ fn objects_and_steps(plan: &Plan, with_commands: bool) -> String {
 /// Returns the plan as Markdown.
 pub fn markdown(plan: &Plan) -> String {
     let mut text = format!("### Plan: {}\n", plan.verdict.in_words());
+    text.extend(plan.chart.iter().map(|change| format!("\nChart: {}\n", escaped(&change.to_string()))));
     if plan.objects.is_empty() && plan.consequences.is_empty() {
         return text + NO_DIFFERENCES;
     }

@@ -365,6 +365,10 @@ pub mod elsewhere {
             "A pipe with values is empty, so the command that writes into it has probably failed."
         UNREAD_VALUES "unread-values" [UnusedValue]
             "`lint` has taken a folder with values for the name of a release, and has checked only the defaults."
+        UNREAD_CHART "unread-chart" [UnusedValue]
+            "`lint` has taken the folder of a chart for the name of a release, and has checked the built-in chart."
+        CHART_REFERENCE "chart-reference" [InvalidValue]
+            "The key `chart` names no chart that can be loaded, or stands where it isn't allowed."
         GLOBAL_VALUES "global-values" [UnusedValue]
             "A key below `global`, such as `imageRegistry`, has an effect in other charts, but not in this one."
         HELM_TEMPLATE "helm-template" [InvalidValue]
@@ -383,6 +387,8 @@ pub mod elsewhere {
             "A template includes another one whose lines don't get the indentation of that place."
         CHART_DEPENDENCIES "chart-dependencies" [UnusedValue]
             "A chart of your own has `dependencies` or a folder `charts`, which only Helm installs."
+        IGNORED_CHART_FIELD "ignored-chart-field" [UnusedValue]
+            "The `Chart.yaml` of a chart of your own has `kubeVersion` or `deprecated`, which only Helm reads."
         UNUSED_FILE "unused-file" [UnusedValue]
             "A chart of your own has a file that nothing uses, or notes that can't be rendered."
         UNUSED_CONDITION "unused-condition" [UnusedValue]

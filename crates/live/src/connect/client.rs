@@ -1,33 +1,19 @@
 //! Builds a client from kube's parts. Its own builder refuses certificates of X.509 version 1, which `MicroK8s` makes.
 
-use std::time::Duration;
-
-use hyper::Uri;
 use hyper::header::{AUTHORIZATION, HeaderValue};
-use hyper_rustls::{FixedServerNameResolver, HttpsConnectorBuilder, MaybeHttpsStream};
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::client::legacy::connect::proxy::{SocksV5, Tunnel};
-use hyper_util::client::proxy::matcher::Intercept;
-use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_rustls::{FixedServerNameResolver, HttpsConnectorBuilder};
+use hyper_util::rt::{TokioExecutor, TokioTimer};
 use kube::client::ConfigExt as _;
 use kube::config::AuthInfo;
-use rustls::ClientConfig;
-use tokio::net::TcpStream;
-use tower::util::BoxCloneSyncService;
-use tower::{BoxError, ServiceBuilder, ServiceExt as _};
+use tower::{BoxError, ServiceBuilder};
 use tower_http::decompression::DecompressionLayer;
 
 use super::credentials::{Credentials, oidc};
+use super::dialer::{IDLE, dialer};
 use super::kubeconfig::{Context, content, unusable};
 use super::{proxy, retry_after};
 use crate::connect::pem;
 use crate::error::{Error, Result};
-
-/// Load balancers drop idle connections without a word, so they aren't kept long.
-const IDLE: Duration = Duration::from_secs(10);
-
-/// Opens connections to the server, directly or through a proxy.
-type Dialer = BoxCloneSyncService<Uri, MaybeHttpsStream<TokioIo<TcpStream>>, BoxError>;
 
 #[expect(clippy::disallowed_methods, reason = "variables name the proxy")]
 pub(super) fn build(context: &Context, credentials: &Credentials) -> Result<kube::Client> {
@@ -52,8 +38,8 @@ pub(super) fn build(context: &Context, credentials: &Credentials) -> Result<kube
         header.set_sensitive(true);
         config.headers.push((AUTHORIZATION, header));
     }
-    let proxy = proxy::choose(&context.server, cluster["proxy-url"].as_str(), |name| std::env::var(name).ok())?;
-    let dialer = dialer(proxy, tls.clone());
+    let proxy = proxy::choose(&context.server, cluster["proxy-url"].as_str(), |name| std::env::var(name).ok());
+    let dialer = dialer(proxy.map_err(unusable)?, tls.clone());
     let mut https = HttpsConnectorBuilder::new().with_tls_config(tls).https_or_http();
     if let Some(name) = cluster["tls-server-name"].as_str() {
         let name = name.to_owned().try_into().map_err(|_| unusable("tls-server-name is no host name"))?;
@@ -71,28 +57,4 @@ pub(super) fn build(context: &Context, credentials: &Credentials) -> Result<kube
         .map_err(BoxError::from)
         .service(retry_after::service(pool));
     Ok(kube::Client::new(service, &context.namespace))
-}
-
-fn dialer(proxy: Option<Intercept>, tls: ClientConfig) -> Dialer {
-    let mut tcp = HttpConnector::new();
-    tcp.enforce_http(false);
-    tcp.set_nodelay(true);
-    tcp.set_keepalive(Some(IDLE));
-    let Some(proxy) = proxy else {
-        return Dialer::new(tcp.map_response(MaybeHttpsStream::Http).map_err(BoxError::from));
-    };
-    if matches!(proxy.uri().scheme_str(), Some("http" | "https")) {
-        let to_proxy =
-            HttpsConnectorBuilder::new().with_tls_config(tls).https_or_http().enable_http1().wrap_connector(tcp);
-        let mut tunnel = Tunnel::new(proxy.uri().clone(), to_proxy);
-        if let Some(login) = proxy.basic_auth() {
-            tunnel = tunnel.with_auth(login.clone());
-        }
-        return Dialer::new(tunnel.map_err(BoxError::from));
-    }
-    let mut socks = SocksV5::new(proxy.uri().clone(), tcp);
-    if let Some((user, password)) = proxy.raw_auth() {
-        socks = socks.with_auth(user.to_owned(), password.to_owned());
-    }
-    Dialer::new(socks.map_response(MaybeHttpsStream::Http).map_err(BoxError::from))
 }

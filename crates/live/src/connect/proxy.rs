@@ -1,19 +1,16 @@
-//! Chooses the proxy for an API server, by the rules of Go.
+//! Chooses the proxy for an API server or a registry, by the rules of Go.
 
 use std::net::IpAddr;
 
 use hyper::Uri;
 use hyper_util::client::proxy::matcher::{Intercept, Matcher};
 
-use super::kubeconfig::unusable;
-use crate::error::Result;
-
 /// `explicit` is the kubeconfig's `proxy-url`, which no variable overrides.
 pub(super) fn choose(
     server: &Uri,
     explicit: Option<&str>,
     variable: impl Fn(&str) -> Option<String>,
-) -> Result<Option<Intercept>> {
+) -> Result<Option<Intercept>, String> {
     let read =
         |name: &str| [name, &name.to_lowercase()].into_iter().filter_map(&variable).find(|value| !value.is_empty());
     let (name, default_port) =
@@ -21,15 +18,14 @@ pub(super) fn choose(
     let through =
         |proxy: &str, exceptions: &str| Matcher::builder().all(proxy).no(exceptions).build().intercept(server);
     // The URL may have a password, so the message doesn't show it.
-    let invalid = |name: &str| unusable(format!("{name} must be the URL of an http, https or socks5 proxy"));
+    let invalid = |name: &str| format!("{name} must be the URL of an http, https or socks5 proxy");
     if let Some(proxy) = explicit {
         return through(proxy, "").map(Some).ok_or_else(|| invalid("proxy-url"));
     }
     let (list, port) =
         (read("NO_PROXY").unwrap_or_default(), format!(":{}", server.port_u16().unwrap_or(default_port)));
     let entries = || list.split(',').map(str::trim).filter(|entry| !entry.is_empty());
-    let host = server.host().unwrap_or_default().trim_matches(['[', ']']);
-    let is_local = host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback());
+    let is_local = is_loopback(server);
     let Some(proxy) = read(name).filter(|_| !is_local && entries().all(|entry| entry != "*")) else { return Ok(None) };
     // The matcher knows neither ports nor `*.example.com`.
     let exceptions: Vec<_> =
@@ -38,6 +34,11 @@ pub(super) fn choose(
         return Ok(None);
     }
     through(&proxy, "").map(Some).ok_or_else(|| invalid(name))
+}
+
+pub(super) fn is_loopback(server: &Uri) -> bool {
+    let host = server.host().unwrap_or_default().trim_matches(['[', ']']);
+    host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback())
 }
 
 #[cfg(test)]

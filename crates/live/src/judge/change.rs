@@ -3,11 +3,11 @@
 pub(crate) mod application;
 mod application_only;
 pub(crate) mod backups;
+mod chart;
 mod database;
 mod decision;
 mod desired;
 pub(crate) mod differences;
-mod dropped_chart;
 mod during_outage;
 pub(crate) mod during_repair;
 pub(crate) mod facts;
@@ -26,9 +26,9 @@ pub(crate) mod revert;
 pub(crate) mod volume_sizes;
 mod warnings;
 
-use rqchart::Manifest;
 use rqchart::internal::parts::ApplicationChange;
 use rqchart::plan::{Options, Scope, plan_with};
+use rqchart::{Manifest, Target};
 use rqchart_core::plan::{Plan, Source, Sources};
 
 use crate::connect::kubernetes::of_kind;
@@ -63,8 +63,10 @@ pub(crate) fn check_request(desired: &Desired, namespace: &str, history: &[Revis
 /// Returns the steps, warnings and refusals of a run. The preflight checks add only what the cluster says about these steps.
 pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts) -> Result<Change> {
     let leftovers = reinstall::start_over(&mut facts)?;
+    let chart = chart::change(&facts.history, desired);
     if facts.found.owner.is_some() {
-        let plan = plan_for_owner(desired, &facts);
+        let mut plan = plan_for_owner(desired, &facts);
+        plan.chart = chart;
         return Ok(Change::new(plan, desired, options, facts));
     }
     let request = Request::new(desired, options, &facts, !leftovers.is_empty());
@@ -75,8 +77,12 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     let application = ApplicationPart::find(&request, &whole);
     let DatabasePart { mut plan, kind, first_backup, is_repair } = database::decide(&request, whole, &application.held);
     let application = application.add_to(&mut plan, is_repair, &mut warnings);
+    plan.chart = chart;
 
     warnings.extend(warnings::about_release(&request, kind, first_backup != Ok(None)));
+    let target = Target::new(&desired.release, &facts.namespace);
+    let dropped_chart = chart::check_dropped(&facts.history, desired, options, &target);
+    warnings.extend(dropped_chart.clone().ok().flatten());
     let unloaded = backups::check_unloaded(&facts);
     warnings.extend(unloaded.clone().ok().flatten());
 
@@ -85,6 +91,7 @@ pub(crate) fn decide(desired: &Desired, options: &ApplyOptions, mut facts: Facts
     let mut change = Change { leftovers, kind, application, ..Change::new(plan, desired, options, facts) };
     change.warnings.extend(warnings);
     change.refuse(paused);
+    change.refuse(dropped_chart.err());
     add_refusals(&mut change, unloaded.err(), first_backup);
     Ok(change)
 }

@@ -133,6 +133,11 @@ impl Revision {
         self.chart.as_ref().map(|chart| format!("{}-{}", chart.name, chart.version)).or_else(built_in)
     }
 
+    /// Returns where its own chart came from, if that was recorded: a path, or an address in a registry with its digest.
+    pub fn chart_source(&self) -> Option<&str> {
+        self.chart.as_ref()?.source.as_deref()
+    }
+
     /// Returns whether it has a chart other than the built-in one.
     pub fn has_own_chart(&self) -> bool {
         self.chart.is_some()

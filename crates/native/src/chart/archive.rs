@@ -2,6 +2,7 @@
 //!
 //! [`unpack`] doesn't trust an archive: it limits the size while it reads, and takes only files that belong to a chart.
 
+use std::collections::BTreeMap;
 use std::io::{Read, Write};
 
 use flate2::Compression;
@@ -9,7 +10,7 @@ use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
 use tar::{Archive, Builder, EntryType, Header};
 
-use super::{Role, Unused};
+use super::{FOR_HELM, Role, Unused, embedded_file};
 use crate::{Chart, Error};
 
 /// The most bytes that an archive may unpack to.
@@ -22,13 +23,17 @@ pub fn file_name(chart: &Chart) -> String {
 
 /// Packs a chart as a gzipped tar archive. Its files are in a folder with the chart's name.
 ///
+/// Each archive has the file that makes Helm refuse to install it. Helm would install a chart without templates as an empty release.
+///
 /// # Panics
 ///
 /// If a path has a character that tar forbids, which no file on a disk has.
 pub fn pack(chart: &Chart) -> Vec<u8> {
     // Times, users and the like would make the archive depend on the machine.
     let mut archive = Builder::new(Vec::new());
-    for (path, text) in chart.files() {
+    let for_helm = embedded_file(FOR_HELM).map(|text| (FOR_HELM, text));
+    let files: BTreeMap<_, _> = for_helm.into_iter().chain(chart.files()).collect();
+    for (path, text) in files {
         let mut header = Header::new_ustar();
         header.set_entry_type(EntryType::Regular);
         header.set_mode(0o644);

@@ -16,7 +16,7 @@ use super::annotate::{annotated, tool_annotations};
 use super::resource_list::{Item, NewItem, ResourceList};
 use super::results::{annotation, result};
 use super::stream::duplicate;
-use super::{API_VERSION, Clusters, KIND, RenderedCluster, is_cluster, stream};
+use super::{API_VERSION, Clusters, KIND, LoadChart, RenderedCluster, is_cluster, stream};
 use crate::objects::views::{ObjectExt as _, ObjectView};
 use crate::{Error, Manifest, objects};
 
@@ -61,8 +61,14 @@ pub struct Output {
 /// # Ok::<(), rqchart::Error>(())
 /// ```
 pub fn run(clusters: &Clusters<'_>, input: &str) -> Result<Output, Error> {
+    run_with(clusters, input, &|_| Ok(Ok(clusters.renderer.clone())))
+}
+
+/// Does the same as [`run`], with the charts that the objects name.
+#[doc(hidden)] // for the program
+pub fn run_with(clusters: &Clusters<'_>, input: &str, load: &LoadChart<'_>) -> Result<Output, Error> {
     let Some(list) = ResourceList::read(input) else {
-        let replaced = stream::replace(clusters, "<stdin>", input)?;
+        let replaced = stream::replace_with(clusters, "<stdin>", input, load)?;
         return Ok(Output {
             text: replaced.text,
             diagnostics: replaced.findings.iter().map(|it| it.masked().into()).collect(),
@@ -72,7 +78,8 @@ pub fn run(clusters: &Clusters<'_>, input: &str) -> Result<Output, Error> {
     let mut rendered: Vec<Rendered> = Vec::new();
     for (place, item) in cluster_objects(&list, &mut findings) {
         let source = place.map_or("functionConfig".to_owned(), |index| format!("items[{index}]"));
-        let mut cluster = clusters.render(annotation(&item.object, "path").unwrap_or(&source), &item.text)?;
+        let mut cluster =
+            clusters.render_with(annotation(&item.object, "path").unwrap_or(&source), &item.text, load)?;
         let other = duplicate(rendered.iter().map(|rendered| &rendered.cluster), &cluster);
         findings.extend(cluster.findings.drain(..).map(|it| it.masked().into()).chain(other), &item.object);
         let owner = format!("{}/{}", cluster.namespace, cluster.name);

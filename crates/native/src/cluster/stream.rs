@@ -4,7 +4,7 @@ use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use serde_json::Value;
 
 use super::annotate::{annotated, tool_annotations};
-use super::{Clusters, RenderedCluster};
+use super::{Clusters, LoadChart, RenderedCluster};
 use crate::compat::diagnostics;
 use crate::objects::documents::{self, Part, parts};
 use crate::objects::list_items;
@@ -50,6 +50,12 @@ pub struct Replaced {
 /// # Ok::<(), rqchart::Error>(())
 /// ```
 pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replaced, Error> {
+    replace_with(clusters, name, text, &|_| Ok(Ok(clusters.renderer.clone())))
+}
+
+/// Does the same as [`replace`], with the charts that the objects name.
+#[doc(hidden)] // for the program
+pub fn replace_with(clusters: &Clusters<'_>, name: &str, text: &str, load: &LoadChart<'_>) -> Result<Replaced, Error> {
     let mut replaced = Replaced {
         text: String::with_capacity(text.len()),
         clusters: Vec::new(),
@@ -66,7 +72,7 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
             replaced.findings.extend(cluster_object(&document).err().map(|finding| named(*finding, &source).into()));
             continue;
         };
-        let mut cluster = clusters.render(&source, &document)?;
+        let mut cluster = clusters.render_with(&source, &document, load)?;
         cluster.diagnostics.clear();
         replaced.findings.append(&mut cluster.findings);
         replaced.findings.extend(duplicate(&replaced.clusters, &cluster).map(Finding::from));
@@ -79,7 +85,7 @@ pub fn replace(clusters: &Clusters<'_>, name: &str, text: &str) -> Result<Replac
         replaced.text.push_str(&text[copied..part.start]);
         replaced
             .text
-            .push_str(&bundle::stream(&documents.iter().collect::<Vec<_>>(), &clusters.renderer.chart().info().name));
+            .push_str(&bundle::stream(&documents.iter().collect::<Vec<_>>(), &cluster.renderer.chart().info().name));
         copied = part.end;
         replaced.clusters.push(cluster);
     }

@@ -46,7 +46,8 @@ pub fn utf16_text(bytes: &[u8]) -> Option<String> {
     char::decode_utf16(units).collect::<Result<_, _>>().ok()
 }
 
-pub(super) fn error(message: String) -> Error {
+/// Returns the error for something that can't be loaded.
+pub fn error(message: String) -> Error {
     Error::Load { message }
 }
 

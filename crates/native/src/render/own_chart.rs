@@ -37,6 +37,8 @@ use writing::rewrite::Rewriting;
 pub(super) struct OwnChart {
     schema: Option<Arc<CustomSchema>>,
     includes: Vec<WrongInclude>,
+    /// The error if its own values name a chart.
+    names_chart: Option<Finding>,
     /// The warnings of every operation.
     warnings: Vec<Finding>,
     /// `template` has no such warnings, because pipelines that have pinned a chart must keep working with `--strict`.
@@ -60,9 +62,11 @@ impl OwnChart {
         let own = Self {
             schema: schema.map(Arc::new),
             includes: includes::find(chart),
+            names_chart: files::named_chart(chart),
             warnings: files::dependencies(chart).into_iter().collect(),
             lint_warnings: [
                 Vec::from_iter(files::outdated_scripts(chart)),
+                files::ignored_fields(chart),
                 files::unused(chart),
                 files::conditions(chart),
             ]
@@ -104,13 +108,17 @@ impl OwnChart {
 
 impl Stages for OwnChart {
     fn split<'v>(&self, renderer: &Renderer, values: &'v Value) -> Result<SplitValues<'v>, Error> {
-        let Some(schema) = self.schema.clone() else { return Ok(SplitValues::only_settings(values)) };
+        let mut findings = Vec::from_iter(self.names_chart.clone());
+        let Some(schema) = self.schema.clone() else {
+            return Ok(SplitValues { findings, ..SplitValues::only_settings(values) });
+        };
         let mut settings = values.clone();
         let custom = settings.as_object_mut().and_then(|map| map.shift_remove(CUSTOM)).unwrap_or_default();
         let result = renderer.templates.limited(move || schema.read(custom)).unwrap_or_else(|_| {
             Err("checking the values with it needs more time or memory than a chart may take".to_owned())
         });
-        let (custom, findings) = result.map_err(|reason| Error::Chart { file: CUSTOM_SCHEMA.to_owned(), reason })?;
+        let (custom, mistakes) = result.map_err(|reason| Error::Chart { file: CUSTOM_SCHEMA.to_owned(), reason })?;
+        findings.extend(mistakes);
         Ok(SplitValues { settings: Cow::Owned(settings), custom, findings })
     }
 

@@ -46,7 +46,7 @@ impl<'a> Layer<'a> {
     }
 
     /// Returns the text of the file or argument. That of a file that isn't UTF-8 is empty.
-    pub(super) fn text(&self) -> &'a str {
+    pub(crate) fn text(&self) -> &'a str {
         match *self {
             Self::File { text, .. } => decode(text).unwrap_or_default(),
             Self::SetJson(argument)

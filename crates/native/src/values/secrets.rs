@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 
 use rqchart_core::diagnostic::pointer;
+use rqchart_core::internal::CHART_KEY;
 use rqchart_core::rules::is_secret_option;
 use rqchart_core::schema::{Reference, Setting};
 use serde_json::{Map, Value, json};
@@ -95,6 +96,7 @@ fn remove_from_object(
                 || path == "/backup/scheduled/remote/options" && is_secret_option(key)
                 || is_kubernetes_secret && SECRET_CONTENT.contains(&key.as_str())
                 || value.is_string() && (is_unknown && search.is_secret_name(key) || is_value_secret && key == "value")
+                || path.is_empty() && key == CHART_KEY && value.as_str().is_some_and(has_login)
                 || value.as_str().is_some_and(|text| search.contains_secret(text)));
         if is_secret {
             found.push(pointer(path, key));
@@ -216,6 +218,12 @@ pub(crate) fn contains_secret(text: &str) -> bool {
         !value.is_empty() && !value.starts_with('$') && names.any(is_secret_name)
     };
     has_plain_secret(text) || text.split(|c: char| c.is_whitespace() || ";&?,".contains(c)).any(is_secret)
+}
+
+/// Whether the address of a chart has a user or a token before its host. The `@` before a digest doesn't count.
+pub(crate) fn has_login(address: &str) -> bool {
+    let is_before_host = |rest: &str| !rest.starts_with("sha") || rest.contains('/');
+    address.contains("://") && address.split('@').skip(1).any(is_before_host)
 }
 
 fn has_plain_secret(text: &str) -> bool {

@@ -20,7 +20,10 @@ const RENDER: &str = "apply install upgrade rollback template";
 const DELETE: &str = "delete uninstall";
 const WAITING: &str = "apply install upgrade rollback delete uninstall";
 
-const NO_DOWNLOAD: &str = "rqchart downloads no chart. Leave it out, and use the built-in chart or --chart PATH";
+const NO_REPOSITORY: &str =
+    "rqchart reads no chart repository. Leave it out, and name a folder, an archive or an oci:// address";
+const NO_SIGNATURES: &str =
+    "rqchart checks no signatures. Leave it out, and pin the chart with @sha256:… after its version";
 const KUBECONFIG: &str =
     "rqchart takes the server and the user from the kubeconfig. Put it there, and choose it with --context";
 
@@ -35,7 +38,9 @@ const GLOBAL: &[(&str, Treatment)] = &[
         Refuse("rqchart doesn't limit its requests, and retries those that the server throttles. Leave it out"),
     ),
     ("--color= --colour=", Always(&["auto"], "only terminals get colors. Set NO_COLOR=1 to turn them off")),
-    ("--registry-config= --repository-cache= --repository-config= --content-cache=", Refuse(NO_DOWNLOAD)),
+    ("--registry-config=", Note("has no effect, because this command pulls no chart")),
+    ("--repository-cache= --repository-config=", Refuse(NO_REPOSITORY)),
+    ("--content-cache=", Refuse("the variable XDG_CACHE_HOME chooses the cache of rqchart. Leave it out")),
 ];
 
 /// The commands, the flags and their treatment. The first row that fits counts.
@@ -128,18 +133,30 @@ const OF_COMMANDS: &[(&str, &str, Treatment)] = &[
         "--skip-schema-validation",
         Refuse("rqchart always checks the values. For a field without a setting, use patches"),
     ),
+    (ALL, "--repo=", Refuse(NO_REPOSITORY)),
+    (ALL, "--devel", Refuse("rqchart pulls only the exact version that you name. Leave it out")),
+    (ALL, "--verify", Refuse(NO_SIGNATURES)),
     (
         ALL,
-        "--repo= --devel --verify --username= --password= --pass-credentials --ca-file= --cert-file= --key-file= --plain-http \
-         --insecure-skip-tls-verify",
-        Refuse(NO_DOWNLOAD),
+        "--username= --password= --pass-credentials",
+        Refuse("other users can see the arguments of a process. Leave it out, and run helm registry login first"),
+    ),
+    (
+        ALL,
+        "--cert-file= --key-file=",
+        Refuse("rqchart shows a registry no client certificate. Name the archive that helm pull downloads"),
+    ),
+    (
+        ALL,
+        "--insecure-skip-tls-verify",
+        Refuse("rqchart always verifies a registry's certificate. Name its authority with --ca-file"),
     ),
     (
         "package",
         "--sign --key= --keyring= --passphrase-file=",
         Refuse("sign the archive afterwards, such as with cosign sign-blob"),
     ),
-    (ALL, "--keyring=", Refuse(NO_DOWNLOAD)),
+    (ALL, "--keyring=", Refuse(NO_SIGNATURES)),
     (
         DELETE,
         "--cascade=",

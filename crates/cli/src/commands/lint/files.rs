@@ -1,6 +1,7 @@
 //! `rqchart lint FILE…`: each file is a cluster, or a set of finished manifests.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::path::Path;
 
 use rqchart::check::{Finished, check_files};
@@ -8,7 +9,7 @@ use rqchart::uploads::Destinations;
 use rqchart::{Target, objects};
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding};
 use rqchart_core::plan::quoted;
-use rqchart_core::rules::elsewhere::UNREAD_VALUES;
+use rqchart_core::rules::elsewhere::{UNREAD_CHART, UNREAD_VALUES};
 
 use super::LintArgs;
 use crate::failure::Failure;
@@ -88,10 +89,26 @@ pub(super) fn unread_values(name: &str) -> Option<Finding> {
     Some(Finding::from(Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint)).with_rule(&UNREAD_VALUES))
 }
 
+/// Returns a warning if the name of a release is also that of a folder with a chart. One for Helm may well have that name.
+pub(super) fn unread_chart(name: &str) -> Option<Finding> {
+    let folder = Path::new(name);
+    let extends = String::from_utf8_lossy(&fs::read(folder.join("Chart.yaml")).ok()?).contains("extends");
+    let mut templates = fs::read_dir(folder.join("templates")).into_iter().flatten().flatten();
+    (extends || templates.any(|entry| entry.path().extension().is_some_and(|end| end == "tera"))).then_some(())?;
+    let message = format!("{name} was taken for the name of a release, so the chart in that folder wasn't checked");
+    let warning =
+        Diagnostic::warning(Code::UnusedValue, "", message).with_hint(format!("add --chart {}", quoted(name)));
+    Some(Finding::from(warning).with_rule(&UNREAD_CHART))
+}
+
 /// Reads all files, and reports all that can't be used.
 fn read<'f>(args: &LintArgs, files: &[&'f str]) -> Result<Vec<(&'f str, Content)>, Failure> {
     let (mut contents, mut failures) = (Vec::new(), Vec::new());
     for file in files {
+        if file.starts_with("oci://") {
+            failures.push("to check values with a chart in a registry, write --chart before its address".to_owned());
+            continue;
+        }
         match Content::read(file).and_then(|content| refuse_unusable(args, file, content)) {
             Ok(content) => contents.push((*file, content)),
             Err(failure) => failures.push(failure.to_string()),

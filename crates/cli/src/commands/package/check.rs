@@ -1,7 +1,9 @@
 //! Checks a chart before it is packed.
 
+use rqchart::chart::NamedChart;
 use rqchart::{Chart, Finding, Input, Operation, Rendered, Target, input, values};
 use rqchart_core::diagnostic::{Code, Severity, is_within};
+use rqchart_core::rules::elsewhere::CHART_REFERENCE;
 use rqchart_core::schema;
 
 use crate::failure::Failure;
@@ -16,7 +18,8 @@ pub(super) fn values(chart: &Chart, name: &str, text: &str) -> Result<Vec<Findin
         // A broken chart gets its warning later.
         let findings = renderer.and_then(|renderer| renderer.validate(values));
         let mut findings = findings.unwrap_or_else(|_| schema::read(values).err().unwrap_or_default());
-        findings.retain(|finding| !is_left_to_users(finding));
+        findings.retain(|finding| !is_left_to_users(finding) && !finding.has_id(CHART_REFERENCE.id));
+        findings.extend(NamedChart::refuse_in_chart(&merged));
         Ok(Rendered::failed(findings))
     })?;
     Ok(rendered.findings)
@@ -52,4 +55,11 @@ pub(super) fn warn_of_version(version: &str) {
     if let Err(advice) = parse_version(version) {
         report::warning(&format!("Helm refuses the version {version}, or doesn't find it in a registry: {advice}"));
     }
+}
+
+pub(super) fn warn_of_app_version(version: &str) {
+    report::warning(&format!(
+        "--app-version is the version of rqlite, so the database gets the image rqlite/rqlite:{version}. If it is the version of your \
+         application, leave the flag out, and put the tag into the chart's values below `custom`"
+    ));
 }

@@ -46,6 +46,11 @@ impl CurrentValues {
         self.stored_chart.as_ref().map(StoredChart::load).transpose()
     }
 
+    /// Returns where that chart came from: see [`Revision::chart_source`].
+    pub fn chart_source(&self) -> Option<&str> {
+        self.stored_chart.as_ref()?.source.as_deref()
+    }
+
     /// Returns the values to render a chart with, which may be a newer version of the release's chart.
     ///
     /// They lack those that only the earlier chart has set, where this one has a say: so its `values.yaml` can change an image.

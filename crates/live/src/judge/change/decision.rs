@@ -177,7 +177,10 @@ impl Change {
                     .is_some_and(|next| next.has_same_hooks(&last.application.applied))
                 && self.plan.steps.is_empty()
                 && self.desired.is_stored_in(last)
-                && last.chart == self.desired.chart
+                && match (&self.desired.chart, &last.chart) {
+                    (Some(new), Some(old)) => new.is_recorded_by(old),
+                    (new, old) => new == old,
+                }
         })
     }
 

@@ -4,6 +4,7 @@ use rqchart::internal::parts::take_hooks;
 use rqchart::values::{Layer, merge};
 use rqchart::{Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
 use rqchart_core::features::{self, Line};
+use rqchart_core::internal::CHART_KEY;
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
@@ -85,7 +86,9 @@ impl Desired {
     ///
     /// Prefer [`render`](Self::render). This function can't tell the user's values from the chart's, and stores a chart only up to
     /// 256 KiB. [`with_chart`](Self::with_chart) corrects both.
-    pub fn new(release: &str, manifests: &Manifests, values: Value) -> Self {
+    pub fn new(release: &str, manifests: &Manifests, mut values: Value) -> Self {
+        // The revision has the chart itself, and must work without its source.
+        values.as_object_mut().and_then(|values| values.shift_remove(CHART_KEY));
         // A large chart may not fit into the Secret of a program that has worked without storing it.
         let chart = manifests.own_chart().and_then(|chart| StoredChart::new(chart, &values, &values));
         Self {
@@ -166,6 +169,13 @@ impl Desired {
     #[must_use]
     pub fn with_chart(self, chart: &Chart, given: &Value) -> Self {
         Self { chart: StoredChart::new(chart, &self.values, given), ..self }
+    }
+
+    /// Records where its own chart came from, as the key `chart` would say it. A later warning shows that line.
+    #[must_use]
+    pub fn with_chart_source(mut self, source: &str) -> Self {
+        self.chart.iter_mut().for_each(|chart| chart.source = Some(source.to_owned()));
+        self
     }
 
     /// Returns the name of the release.

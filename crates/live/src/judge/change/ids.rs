@@ -25,4 +25,5 @@ ids! {
     SHARED_UPLOAD "shared-upload"
     BACKUP_NOT_LOADED "backup-not-loaded"
     UPLOAD_LOST "upload-lost"
+    DROPPED_CHART "dropped-chart"
 }

@@ -8,8 +8,8 @@ use rqchart_core::plan::{Action, ConsequenceKind, Plan};
 use serde::Serialize;
 
 use super::ids::{
-    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, MISSING_OBJECT, NO_NODE, NO_ROOM, NO_SAFE_STEPS, QUOTA, REJECTED,
-    SHARED_UPLOAD, UNHEALTHY, UPLOAD_LOST,
+    BACKUP_NOT_LOADED, CERTIFICATE_INVALID, DROPPED_CHART, MISSING_OBJECT, NO_NODE, NO_ROOM, NO_SAFE_STEPS, QUOTA,
+    REJECTED, SHARED_UPLOAD, UNHEALTHY, UPLOAD_LOST,
 };
 use crate::error::{Error, Result};
 
@@ -52,6 +52,7 @@ impl Obstacle {
             SHARED_UPLOAD,
             CERTIFICATE_INVALID,
             UPLOAD_LOST,
+            DROPPED_CHART,
         ])
     }
 

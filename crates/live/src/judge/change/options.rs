@@ -36,6 +36,8 @@ pub struct ApplyOptions {
     pub wait_for_jobs: bool,
     /// Whether to revert the change if changed workloads or later hooks fail. It includes `wait`.
     pub atomic: bool,
+    /// Whether to refuse a change that replaces the release's own chart by the built-in one. Otherwise that is a warning.
+    pub protect_chart: bool,
     /// Is called for each manual step, and returns whether it is done. It may block. The default says yes.
     pub confirm: fn(&str) -> bool,
     question: Option<Callback<Question>>,
@@ -80,6 +82,7 @@ impl Default for ApplyOptions {
             wait: false,
             wait_for_jobs: false,
             atomic: false,
+            protect_chart: false,
             confirm: |_| true,
             question: None,
             first_copy: None,

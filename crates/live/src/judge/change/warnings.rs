@@ -1,10 +1,9 @@
 //! The warnings of a change that no other decision has.
 
-use rqchart::Target;
 use rqchart_core::plan::{ConsequenceKind, Plan};
 
 use super::facts::Start;
-use super::{Request, backups, dropped_chart};
+use super::{Request, backups};
 use crate::judge::problems::neighbours::foreign_address;
 use crate::observe::revision::RunKind;
 
@@ -14,7 +13,7 @@ pub(super) fn about_managers(plan: &Plan) -> Vec<String> {
 }
 
 pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup: bool) -> Vec<String> {
-    let Request { desired, options, facts, .. } = request;
+    let Request { options, facts, .. } = request;
     let mut warnings = Vec::new();
     let opens_services = !awaits_backup && !options.keep_clients_away;
     if opens_services && let Some(reason) = facts.found.closed {
@@ -24,7 +23,6 @@ pub(super) fn about_release(request: &Request<'_>, kind: RunKind, awaits_backup:
         let recover = facts.commands.rqchart("recover", "");
         warnings.push(format!("the volumes come from another release, so this change can't succeed before: {recover}"));
     }
-    warnings.extend(dropped_chart::warning(&facts.history, desired, &Target::new(&desired.release, &facts.namespace)));
     if let Some(address) = &facts.foreign_address {
         let problem = foreign_address(&facts.commands, address);
         warnings.push(format!("{}. To correct it: {}", problem.message, problem.next));

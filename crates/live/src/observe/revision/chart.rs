@@ -21,6 +21,9 @@ pub(crate) struct StoredChart {
     files: BTreeMap<String, String>,
     /// The JSON pointers of the revision's values that come from the chart's `values.yaml`, and not from the user.
     pub(crate) defaults: Vec<String>,
+    /// The value of the key `chart` that names it. An address in a registry has the digest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) source: Option<String>,
 }
 
 impl StoredChart {
@@ -41,6 +44,7 @@ impl StoredChart {
             version: chart.info().version.clone(),
             files: files.map(|(path, text)| (path.to_owned(), text.to_owned())).collect(),
             defaults,
+            source: None,
         })
     }
 
@@ -57,6 +61,18 @@ impl StoredChart {
     pub(crate) fn with_unchanged_defaults(mut self, values: &Value, before: &Value) -> Self {
         self.defaults.retain(|path| values.pointer(path) == before.pointer(path));
         self
+    }
+
+    pub(crate) fn has_same_files(&self, other: &Self) -> bool {
+        self.files == other.files
+    }
+
+    /// Whether a revision with an earlier chart says all about this one. A pipeline can have another path in each run.
+    pub(crate) fn is_recorded_by(&self, earlier: &Self) -> bool {
+        let is_pulled = self.source.as_ref().is_some_and(|source| source.starts_with("oci://"));
+        self.has_same_files(earlier)
+            && self.defaults == earlier.defaults
+            && (!is_pulled || self.source == earlier.source)
     }
 
     pub(crate) fn bytes(&self) -> usize {

@@ -3,10 +3,13 @@
 use std::collections::BTreeMap;
 
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding, printable};
+use rqchart_core::internal::CHART_KEY;
 use rqchart_core::manual::MANUAL;
-use rqchart_core::rules::elsewhere::{CHART_DEPENDENCIES, OUTDATED_SCRIPTS, UNUSED_CONDITION, UNUSED_FILE};
+use rqchart_core::rules::elsewhere::{
+    CHART_DEPENDENCIES, IGNORED_CHART_FIELD, OUTDATED_SCRIPTS, UNUSED_CONDITION, UNUSED_FILE,
+};
 
-use crate::chart::{Chart, SUBCHARTS, Unused, condition, released};
+use crate::chart::{Chart, NamedChart, SUBCHARTS, Unused, condition, embedded_file, released};
 use crate::render::CHART_FILE;
 use crate::render::templates::is_partial;
 use crate::values;
@@ -49,6 +52,40 @@ pub(super) fn dependencies(chart: &Chart) -> Option<Finding> {
     );
     let warning = Diagnostic { location, ..Diagnostic::warning(Code::UnusedValue, "", message).with_hint(hint) };
     Some(Finding::from(warning).with_rule(&CHART_DEPENDENCIES))
+}
+
+/// Returns an error if the chart's `values.yaml` names a chart.
+pub(super) fn named_chart(chart: &Chart) -> Option<Finding> {
+    let text = chart.own_values().filter(|text| text.contains(CHART_KEY))?;
+    NamedChart::refuse_in_chart(&values::file(&format!("{CHART_FILE}values.yaml"), text.as_bytes()))
+}
+
+/// Returns a warning for each field of `Chart.yaml` that Helm acts on, and rqchart doesn't.
+pub(super) fn ignored_fields(chart: &Chart) -> Vec<Finding> {
+    let read = |text: &'_ str| values::file(&format!("{CHART_FILE}Chart.yaml"), text.as_bytes()).into_owned();
+    let description = read(chart.file("Chart.yaml").unwrap_or_default());
+    let built_in = read(embedded_file("Chart.yaml").unwrap_or_default());
+    let fields = [
+        (
+            "kubeVersion",
+            "and renders the chart for every version of Kubernetes",
+            "remove it, and name the versions in README.md",
+        ),
+        (
+            "deprecated",
+            "and installs the chart as usual",
+            "remove it, and tell the chart's users in templates/NOTES.txt",
+        ),
+    ];
+    let warning = |(field, effect, hint): (&str, &str, &str)| {
+        let value = &description.values()[field];
+        // A copy has the built-in chart's fields.
+        let is_set = !value.is_null() && value != false && *value != built_in.values()[field];
+        let warning = Diagnostic::warning(Code::UnusedValue, "", format!("rqchart ignores {field}, {effect}"));
+        let located = Diagnostic { location: description.locate_key(&format!("/{field}")), ..warning.with_hint(hint) };
+        is_set.then(|| Finding::from(located).with_rule(&IGNORED_CHART_FIELD))
+    };
+    fields.into_iter().filter_map(warning).collect()
 }
 
 /// Returns a warning for each kind of file that nothing uses.

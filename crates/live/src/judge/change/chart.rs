@@ -1,12 +1,44 @@
-//! Warns of a change that leaves the release's own chart behind. Its plan only says that some objects are no longer rendered.
+//! What a change does to the release's own chart. Its plan only says that some objects are no longer rendered.
 
-use rqchart::{Manifest, Target, render};
+use rqchart::{Manifest, Target, render, yaml_string};
+use rqchart_core::plan::ChartChange;
 
 use super::desired::Desired;
+use super::ids::DROPPED_CHART;
+use super::obstacle::Obstacle;
+use super::options::ApplyOptions;
 use crate::connect::kubernetes::reference;
-use crate::observe::revision::{Revision, applied_revisions};
+use crate::observe::revision::{Revision, StoredChart, applied_revisions};
 
-pub(super) fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<String> {
+/// Returns both charts, if they differ. A revision without a chart may be from an rqchart that stored none.
+pub(super) fn change(history: &[Revision], desired: &Desired) -> Option<ChartChange> {
+    let old = applied_revisions(history).next_back().and_then(|last| last.chart.as_ref());
+    let new = match (old, &desired.chart) {
+        (None, None) => return None,
+        (Some(old), Some(new)) if old.has_same_files(new) => return None,
+        (_, Some(new)) => new.to_string(),
+        (Some(_), None) => ChartChange::BUILT_IN.to_owned(),
+    };
+    Some(ChartChange::new(old.map(ToString::to_string), new))
+}
+
+/// Returns the warning about a chart that is left behind, or the refusal if the options ask for one.
+pub(super) fn check_dropped(
+    history: &[Revision],
+    desired: &Desired,
+    options: &ApplyOptions,
+    target: &Target,
+) -> Result<Option<String>, Obstacle> {
+    let Some(warning) = warning(history, desired, target) else { return Ok(None) };
+    let has_stored_chart = applied_revisions(history).next_back().is_some_and(Revision::has_own_chart);
+    let is_dropped = has_stored_chart && desired.chart.is_none() && desired.rollback_to.is_none();
+    if is_dropped && options.protect_chart && !options.allows(DROPPED_CHART) {
+        return Err(Obstacle::new(DROPPED_CHART, warning));
+    }
+    Ok(Some(warning))
+}
+
+fn warning(history: &[Revision], desired: &Desired, target: &Target) -> Option<String> {
     let last = applied_revisions(history).next_back()?;
     let is_missing =
         |object: &Manifest, others: &[Manifest]| !others.iter().any(|it| reference(it) == reference(object));
@@ -22,21 +54,32 @@ pub(super) fn warning(history: &[Revision], desired: &Desired, target: &Target) 
         deleted.retain(|object| is_missing(object, &built_in));
         deleted.first()?;
         return Some(format!(
-            "this deletes {}, which revision {number} didn't get from the built-in chart. If it has a chart of its own, add --chart",
-            names(&deleted)
+            "this deletes {}, which revision {number} didn't get from the built-in chart. If it has a chart of its own, add {}",
+            names(&deleted),
+            line_to_add(None)
         ));
     };
     let new = match &desired.chart {
         Some(new) if new.name == old.name => return None,
         Some(new) => format!("the chart {new}"),
-        None => "the built-in chart".to_owned(),
+        None => ChartChange::BUILT_IN.to_owned(),
     };
     let deletion = if deleted.is_empty() { String::new() } else { format!(", and deletes {}", names(&deleted)) };
     let advice = match (is_rollback, &desired.chart) {
-        (false, None) => ". To keep the chart, add --reuse-values, or name it with --chart",
-        _ => "",
+        (false, None) => {
+            format!(". To keep the chart, add --reuse-values or --chart, or add {}", line_to_add(Some(old)))
+        }
+        _ => String::new(),
     };
     Some(format!("revision {number} has the chart {old}. This change replaces it by {new}{deletion}{advice}"))
+}
+
+fn line_to_add(chart: Option<&StoredChart>) -> String {
+    match chart.and_then(|chart| chart.source.as_deref()) {
+        Some(source) => format!("this line to the values file:\n  chart: {}", yaml_string(source)),
+        None => "this line to the values file, with the chart's path from there or its oci:// address:\n  chart: PATH"
+            .to_owned(),
+    }
 }
 
 fn names(objects: &[Manifest]) -> String {
