@@ -82,7 +82,7 @@ pub(crate) struct PlaceArgs {
 /// The chart, and how registries are reached.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct ChartArgs {
-    /// Folder, archive or oci://HOST/PATH:VERSION of a chart to use instead of the built-in one
+    #[arg(help = "Folder, archive or oci://HOST/PATH:VERSION of a chart to use instead of the built-in one")]
     #[arg(id = "chart", long = "chart", value_name = "PATH", help_heading = "Chart")]
     pub(crate) path: Option<PathBuf>,
     /// Pull with HTTP instead of HTTPS. A registry on loopback doesn't need this

@@ -26,7 +26,7 @@ use session::Session;
 const CHART_LAYERS: [&str; 2] = ["application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip"];
 /// An archive can't unpack to more than this either.
 const MAX_ARCHIVE: usize = 8 << 20;
-const MAX_TIME: Duration = Duration::from_secs(120);
+const MAX_TIME: Duration = Duration::from_mins(2);
 /// How many versions an error lists.
 const MAX_LISTED: usize = 10;
 

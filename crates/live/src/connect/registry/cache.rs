@@ -1,7 +1,5 @@
 //! Keeps manifests and archives under their digests. Tags can move, so they are never cached.
 
-#![expect(clippy::disallowed_methods, reason = "the cache is a folder of the user")]
-
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 use std::{env, fs};

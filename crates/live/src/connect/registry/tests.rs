@@ -131,7 +131,9 @@ async fn the_cache_serves_only_digests_and_only_if_it_is_intact() {
         std::mem::take(&mut *server.requests.lock().unwrap()).len()
     };
     assert_eq!([count(&cache, ":1.0.0").await, count(&cache, ":1.0.0").await, count(&cache, &pinned).await], [2, 1, 0]);
-    std::fs::read_dir(folder.path()).unwrap().for_each(|file| std::fs::write(file.unwrap().path(), "cut").unwrap());
+    for file in std::fs::read_dir(folder.path()).unwrap() {
+        std::fs::write(file.unwrap().path(), "cut").unwrap();
+    }
     assert_eq!([count(&cache, &pinned).await, count(&cache, &pinned).await], [2, 0]);
     let file = tempfile::NamedTempFile::new().unwrap();
     assert_eq!(count(&Cache(Some(file.path().join("unwritable"))), &pinned).await, 2);
