@@ -110,13 +110,13 @@ fn without_a_schema_the_key_is_an_error() {
     ! --set:1:1: error[unknown-key]: custom: there is no setting "custom" here
     !  1 | custom.replicas=2
     !    | ^^^^^^
-    !   hint: only a chart with a custom.schema.json has such values: add that file, or name the chart with --chart
+    !   hint: only a chart with a custom.schema.json has such values: add that file, or name the chart with the key `chart` or with --chart
     exit 1
     $ rm shop/custom.schema.json; rqchart template --chart shop
     ! the chart's values.yaml:5:1: error[unknown-key]: custom: there is no setting "custom" here
     !  5 | custom:
     !    | ^^^^^^
-    !   hint: only a chart with a custom.schema.json has such values: add that file, or name the chart with --chart
+    !   hint: only a chart with a custom.schema.json has such values: add that file, or name the chart with the key `chart` or with --chart
     exit 1
     $ rqchart explain custom.image
     ! error: only a chart with a custom.schema.json has values below custom: name it with --chart

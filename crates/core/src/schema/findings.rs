@@ -80,7 +80,8 @@ fn unknown_key(mistake: &Mistake<'_>, key: &str) -> Finding {
     }
     if path == "/custom" {
         return finding.with_hint(
-            "only a chart with a custom.schema.json has such values: add that file, or name the chart with --chart",
+            "only a chart with a custom.schema.json has such values: add that file, or name the chart with the key \
+             `chart` or with --chart",
         );
     }
     let renamed = Reference::built_in().known_as(&dotted(path));
