@@ -19,7 +19,7 @@ use tokio::signal;
 use crate::failure::Failure;
 use crate::flags::{ContextArgs, helm_variables};
 use crate::verdict::Verdict;
-use crate::{output, report};
+use crate::{output, report, runtime};
 
 /// The variable with the password for `--user`.
 const PASSWORD: &str = "RQLITE_PASSWORD";
@@ -113,14 +113,11 @@ impl ConnectionArgs {
         if self.debug {
             debug::enable();
         }
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.map_err(|error| Failure::new(format!("cannot start: {error}")))?;
-        let result = runtime.block_on(async {
+        let result = runtime::block_on(async {
             let cluster = Cluster::connect(options).await?;
             self.check_target(&cluster)?;
             Box::pin(work(cluster)).await
-        });
-        runtime.shutdown_background(); // a thread may be waiting for input
+        })?;
         end_bar();
         result
     }

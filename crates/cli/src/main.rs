@@ -7,7 +7,7 @@
 //! 3. [`fleet`] handles many releases; [`plan`] reads the two sides of a change; `live` works with a running release.
 //! 4. [`release`] turns flags and files into a release, and renders it.
 //! 5. [`input`] reads; [`output`] writes results; [`render`] limits and spreads the work.
-//! 6. [`flags`] has the flags that commands share.
+//! 6. [`flags`] has the flags that commands share; `runtime` runs futures.
 //! 7. [`report`] prints findings; [`ids`] explains their ids.
 //! 8. [`verdict`] and [`failure`] decide the exit code.
 
@@ -28,6 +28,8 @@ mod release;
 mod render;
 mod report;
 mod review;
+#[cfg(feature = "live")]
+mod runtime;
 mod verdict;
 
 use std::process::ExitCode;

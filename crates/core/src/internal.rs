@@ -14,7 +14,7 @@ pub use crate::plan::order::handover::Handover;
 pub use crate::plan::shell::planned_sets::PlannedSet;
 pub use crate::plan::shell::script::script_for_sets;
 pub use crate::schedule::{DAY, longest_gap};
-pub use crate::schema::chart_key::{CHART_KEY, with_chart_key};
+pub use crate::schema::chart_key::{CHART_KEY, remove_chart_key, with_chart_key};
 pub use crate::schema::custom::{CUSTOM, CustomSchema};
 pub use crate::topology::access::{helper_mount, is_harmful_without_password, password_key};
 pub use crate::topology::alerts::{CAPACITY_ALERT, CERTIFICATE_ALERT};

@@ -26,3 +26,4 @@ mod retry;
 mod retry_after;
 pub(crate) mod rqlite;
 pub(crate) mod sent_object;
+pub(crate) mod sha256;

@@ -24,7 +24,7 @@ use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
 use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
-use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::{CHART_KEY, remove_chart_key};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::schema::Reference;
 use rqchart_yaml::writer;
@@ -147,7 +147,7 @@ pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>
 #[doc(hidden)] // for the page's engine
 pub fn share_for(chart: &Chart, release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>> {
     let mut values = values.clone();
-    values.as_object_mut().and_then(|values| values.shift_remove(CHART_KEY));
+    remove_chart_key(&mut values);
     let mut omitted = custom::remove_private(&mut values, chart);
     omitted.extend(secrets::remove(&mut values, Reference::built_in()));
     // A default of rqchart stays, because it may override a value of the chart.

@@ -18,7 +18,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
 use rqchart_core::diagnostic::Finding;
-use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::{CHART_KEY, remove_chart_key};
 use rqchart_core::release::{ChartInfo, Release};
 use rqchart_core::settings::latest::Values;
 use rqchart_core::simulate::{self, Simulator};
@@ -294,7 +294,7 @@ impl Renderer {
         let mut split = self.stages.split(self, values)?;
         if let Some(named) = values.get(CHART_KEY) {
             split.findings.extend(reference::check(named, self.chart.is_built_in()));
-            split.settings.to_mut().as_object_mut().and_then(|settings| settings.shift_remove(CHART_KEY));
+            remove_chart_key(split.settings.to_mut());
         }
         Ok(split)
     }

@@ -3,7 +3,7 @@
 use clap::Args;
 use rqchart::Chart;
 use rqchart::internal::SecretSearch;
-use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
 use rqchart_live::{Cluster, Desired, Revision, RevisionStatus};
 use serde_json::Value;
@@ -191,7 +191,7 @@ impl ApplyArgs {
         }
         // The reused values are in no file, so a flag has all values, and another one the chart.
         let mut values = release.values().into_values();
-        values.as_object_mut().and_then(|values| values.shift_remove(CHART_KEY));
+        remove_chart_key(&mut values);
         arguments.place.chart.path = release.chart_source.as_ref().map(|source| source.to_string().into());
         let flags = ValueArgs { set_json: vec![values.to_string()], ..ValueArgs::default() };
         template_command(&arguments, &flags, SecretSearch::Wide)

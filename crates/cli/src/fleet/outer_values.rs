@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use super::SHARED;
 use crate::input::files::relative_path;
-use crate::report;
+use crate::report::{self, Repository};
 
 /// Looks into the folders above one, up to the top of its repository, or else to the working directory. `read` are the files of flags.
 pub(crate) fn warn_of_outer_values<'a>(folder: &Path, read: impl Iterator<Item = &'a Path>) {
     let (Ok(folder), Ok(current)) = (fs::canonicalize(folder), fs::canonicalize(".")) else { return };
-    let top = folder.ancestors().find(|it| it.join(".git").exists()).unwrap_or(&current);
+    let top = Repository::root_of(&folder).unwrap_or(&current);
     let read: Vec<_> = read.flat_map(fs::canonicalize).collect();
     let mut unread = Vec::new();
     for outer in folder.ancestors().skip(1).take_while(|outer| outer.starts_with(top)) {

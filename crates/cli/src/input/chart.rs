@@ -62,12 +62,7 @@ fn pull(address: &OciReference, args: &ChartArgs) -> Result<(Chart, ChartReferen
     registries.plain_http = args.plain_http;
     registries.ca_file.clone_from(&args.ca_file);
     registries.config_file.clone_from(&args.registry_config);
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime =
-        runtime.map_err(|error| LoadError::Failure(Failure::new(format!("cannot start a runtime: {error}"))))?;
-    let result = runtime.block_on(registries.pull(address));
-    runtime.shutdown_background(); // a DNS lookup can outlast the time limit
-    match result {
+    match crate::runtime::block_on(registries.pull(address)).map_err(LoadError::Failure)? {
         Ok(pulled) => Ok((pulled.chart, ChartReference::Registry(pulled.reference))),
         Err(error) if error.kind() == rqchart_live::ErrorKind::Refused => Err(LoadError::Mistake(error.to_string())),
         Err(error) => Err(LoadError::Failure(Failure::new(error.to_string()))),

@@ -2,9 +2,10 @@
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use rqchart::internal::CHART_FILE;
+use rqchart::internal::files::normalized;
 use rqchart_core::diagnostic::{Finding, Location, printable};
 use sha2::{Digest, Sha256};
 
@@ -53,21 +54,17 @@ pub(crate) struct Repository {
 impl Repository {
     /// Returns the repository that a folder belongs to. Without one, paths start from the folder.
     pub(crate) fn find(folder: &Path) -> Self {
-        let root = folder.ancestors().find(|parent| parent.join(".git").exists()).unwrap_or(folder);
-        Self { root: root.to_owned(), folder: folder.to_owned() }
+        Self { root: Self::root_of(folder).unwrap_or(folder).to_owned(), folder: folder.to_owned() }
+    }
+
+    /// Returns the top folder of the repository that a folder is in.
+    pub(crate) fn root_of(folder: &Path) -> Option<&Path> {
+        folder.ancestors().find(|parent| parent.join(".git").exists())
     }
 
     /// Returns a file's path with slashes. Files outside of the repository keep their name.
     fn path(&self, name: &str) -> String {
-        let mut path = PathBuf::new();
-        for part in self.folder.join(name).components() {
-            match part {
-                Component::CurDir => {}
-                Component::ParentDir => _ = path.pop(),
-                part => path.push(part),
-            }
-        }
-        match path.strip_prefix(&self.root) {
+        match normalized(&self.folder.join(name)).strip_prefix(&self.root) {
             Ok(path) => path.iter().map(|part| part.to_string_lossy()).collect::<Vec<_>>().join("/"),
             Err(_) => name.to_owned(),
         }

@@ -1,10 +1,11 @@
 //! The files of a git commit, in a temporary folder. Only those that a review asks for are written.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Component, MAIN_SEPARATOR, Path, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::{env, fs};
 
+use rqchart::internal::files::normalized;
 use tempfile::TempDir;
 
 use super::git::{self, git, run};
@@ -186,13 +187,7 @@ impl Checkout {
     }
 
     fn below_root(&self, path: &Path) -> Option<PathBuf> {
-        let mut absolute = PathBuf::new();
-        for component in self.root.join(&self.prefix).join(path).components() {
-            match component {
-                Component::ParentDir => _ = absolute.pop(),
-                component => absolute.push(component),
-            }
-        }
+        let absolute = normalized(&self.root.join(&self.prefix).join(path));
         let below = |path: &Path| Some(path.strip_prefix(&self.root).ok()?.to_owned());
         below(&absolute).or_else(|| below(&fs::canonicalize(path).ok()?))
     }

@@ -5,6 +5,13 @@ use serde_json::{Value, json};
 /// The key at the top of the values.
 pub const CHART_KEY: &str = "chart";
 
+/// Removes the key from values. The other keys keep their order.
+pub fn remove_chart_key(values: &mut Value) {
+    if let Some(values) = values.as_object_mut() {
+        values.shift_remove(CHART_KEY);
+    }
+}
+
 /// Adds the key to a schema of values.
 pub fn with_chart_key(mut schema: Value) -> Value {
     schema["properties"][CHART_KEY] = json!({

@@ -185,3 +185,8 @@ fn chart_layer(manifest: &[u8]) -> Result<String> {
         .filter(|digest| OciReference::is_digest(digest))
         .ok_or_else(|| Error::failed("its archive has no SHA-256 digest"))
 }
+
+/// Returns the path in an environment variable. An empty one counts as unset.
+fn path_variable(name: &str) -> Option<PathBuf> {
+    std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from)
+}

@@ -10,9 +10,9 @@ use std::path::Path;
 use sha2::{Digest as _, Sha256};
 
 use crate::connect::rqlite::{Node, NodeState};
+use crate::connect::sha256::hex;
 use crate::error::{Error, Result};
 use crate::observe::content::HEADER_BYTES;
-use crate::observe::start_files::hex;
 
 /// Its arguments are the size of the header, and the file. A pipe would hide a failed read.
 const SCRIPT: &str = r#"{ dd bs="$1" count=1 >/dev/null && sha256sum; } <"$2""#;

@@ -9,11 +9,11 @@ use futures_util::future::join_all;
 use k8s_openapi::jiff::Timestamp;
 use rqchart::Manifest;
 use rqchart::internal::views::{ObjectExt as _, entries};
-use sha2::{Digest as _, Sha256};
 
 use crate::connect::kubernetes::{ordinal, reference};
 use crate::connect::release::Release;
 use crate::connect::rqlite::Mounted;
+use crate::connect::sha256::checksum;
 use crate::observe::scheduler::has_lost_its_kubelet;
 
 const READ_RECORD: &str = "cat /tmp/started-with";
@@ -104,15 +104,6 @@ fn compare(pod: &Manifest, container: &str, record: Option<&str>, objects: &[Man
         })
     };
     paths.into_iter().filter_map(describe).collect()
-}
-
-/// Returns what `sha256sum` prints.
-pub(super) fn checksum(bytes: &[u8]) -> String {
-    hex(&Sha256::digest(bytes))
-}
-
-pub(super) fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 fn content(source: &Manifest, key: &str) -> Option<Vec<u8>> {

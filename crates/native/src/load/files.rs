@@ -4,7 +4,7 @@
 
 use std::fs;
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Component, Path, PathBuf};
 
 use crate::Error;
 
@@ -44,6 +44,19 @@ pub fn utf16_text(bytes: &[u8]) -> Option<String> {
     };
     let units = bytes[2..].chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
     char::decode_utf16(units).collect::<Result<_, _>>().ok()
+}
+
+/// Returns a path without `.` and `..`. It follows no symbolic link.
+pub fn normalized(path: &Path) -> PathBuf {
+    let mut result = PathBuf::new();
+    for component in path.components() {
+        match component {
+            Component::CurDir => {}
+            Component::ParentDir => _ = result.pop(),
+            component => result.push(component),
+        }
+    }
+    result
 }
 
 /// Returns the error for something that can't be loaded.

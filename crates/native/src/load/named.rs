@@ -1,6 +1,6 @@
 //! Loads the chart that values name.
 
-use std::path::{self, Component, Path, PathBuf};
+use std::path::{self, Path, PathBuf};
 
 use super::files;
 use crate::chart::{ChartReference, NamedChart};
@@ -49,12 +49,5 @@ pub fn resolve(path: &Path, file: &Path) -> PathBuf {
     let file = file.canonicalize().ok().filter(|file| file.is_file());
     let folder = file.as_deref().and_then(Path::parent).map(Path::to_owned);
     let joined = folder.or_else(|| Path::new(".").canonicalize().ok()).unwrap_or_default().join(path);
-    let mut resolved = PathBuf::new();
-    for component in path::absolute(&joined).unwrap_or(joined).components() {
-        match component {
-            Component::ParentDir => _ = resolved.pop(),
-            component => resolved.push(component),
-        }
-    }
-    resolved
+    files::normalized(&path::absolute(&joined).unwrap_or(joined))
 }

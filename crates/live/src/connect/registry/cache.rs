@@ -4,17 +4,19 @@ use std::io::{self, Write as _};
 use std::path::PathBuf;
 use std::{env, fs};
 
-use sha2::{Digest as _, Sha256};
 use tempfile::NamedTempFile;
+
+use super::path_variable;
+use crate::connect::sha256::checksum;
 
 /// A folder that may be missing, read-only or damaged. None of that is an error.
 pub(super) struct Cache(pub(super) Option<PathBuf>);
 
 impl Cache {
     pub(super) fn of_user() -> Self {
-        let variable = |name| env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
-        let usual = || if cfg!(windows) { variable("LOCALAPPDATA") } else { Some(env::home_dir()?.join(".cache")) };
-        Self(variable("XDG_CACHE_HOME").or_else(usual).map(|folder| folder.join("rqchart").join("charts")))
+        let usual =
+            || if cfg!(windows) { path_variable("LOCALAPPDATA") } else { Some(env::home_dir()?.join(".cache")) };
+        Self(path_variable("XDG_CACHE_HOME").or_else(usual).map(|folder| folder.join("rqchart").join("charts")))
     }
 
     fn path(&self, digest: &str) -> Option<PathBuf> {
@@ -43,6 +45,5 @@ impl Cache {
 }
 
 pub(super) fn digest_of(bytes: &[u8]) -> String {
-    let hash: String = Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect();
-    format!("sha256:{hash}")
+    format!("sha256:{}", checksum(bytes))
 }

@@ -14,6 +14,8 @@ use std::{env, fs, thread};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::Value;
 
+use super::path_variable;
+
 /// Long enough for a person to unlock a keychain.
 const HELPER_TIME: Duration = Duration::from_secs(30);
 const MAX_HELPER_OUTPUT: u64 = 1 << 20;
@@ -50,23 +52,21 @@ pub(super) fn find(host: &str, helm_file: Option<PathBuf>) -> Found {
     found
 }
 
-fn variable(name: &str) -> Option<PathBuf> {
-    env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from)
-}
-
 fn usual_helm_file() -> Option<PathBuf> {
     let of_system = || match env::consts::OS {
-        "windows" => variable("APPDATA"),
+        "windows" => path_variable("APPDATA"),
         "macos" => Some(env::home_dir()?.join("Library/Preferences")),
         _ => Some(env::home_dir()?.join(".config")),
     };
-    let folder =
-        || variable("HELM_CONFIG_HOME").or_else(|| Some(variable("XDG_CONFIG_HOME").or_else(of_system)?.join("helm")));
-    variable("HELM_REGISTRY_CONFIG").or_else(|| Some(folder()?.join("registry").join("config.json")))
+    let folder = || {
+        path_variable("HELM_CONFIG_HOME")
+            .or_else(|| Some(path_variable("XDG_CONFIG_HOME").or_else(of_system)?.join("helm")))
+    };
+    path_variable("HELM_REGISTRY_CONFIG").or_else(|| Some(folder()?.join("registry").join("config.json")))
 }
 
 fn docker_file() -> Option<PathBuf> {
-    Some(variable("DOCKER_CONFIG").or_else(|| Some(env::home_dir()?.join(".docker")))?.join("config.json"))
+    Some(path_variable("DOCKER_CONFIG").or_else(|| Some(env::home_dir()?.join(".docker")))?.join("config.json"))
 }
 
 fn read(file: &Path) -> Result<Value, String> {

@@ -4,7 +4,7 @@ use rqchart::internal::parts::take_hooks;
 use rqchart::values::{Layer, merge};
 use rqchart::{Chart, Findings, Input, Manifest, Manifests, Operation, Rendered, Renderer, Target};
 use rqchart_core::features::{self, Line};
-use rqchart_core::internal::CHART_KEY;
+use rqchart_core::internal::remove_chart_key;
 use rqchart_core::plan::Source;
 use serde_json::Value;
 
@@ -88,7 +88,7 @@ impl Desired {
     /// 256 KiB. [`with_chart`](Self::with_chart) corrects both.
     pub fn new(release: &str, manifests: &Manifests, mut values: Value) -> Self {
         // The revision has the chart itself, and must work without its source.
-        values.as_object_mut().and_then(|values| values.shift_remove(CHART_KEY));
+        remove_chart_key(&mut values);
         // A large chart may not fit into the Secret of a program that has worked without storing it.
         let chart = manifests.own_chart().and_then(|chart| StoredChart::new(chart, &values, &values));
         Self {

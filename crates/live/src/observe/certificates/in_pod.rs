@@ -11,9 +11,9 @@ use serde_json::Value;
 use super::x509::Bundle;
 use super::{PodTls, Side};
 use crate::connect::release::Release;
+use crate::connect::sha256::checksum;
 use crate::error::Error;
 use crate::observe::scheduler::has_lost_its_kubelet;
-use crate::observe::start_files::checksum;
 
 /// start.sh writes the files in /tmp.
 const READ_FILES: &str = r#"for file in /etc/hosts /tmp/started-with /tmp/started-with-*-ca.crt /etc/rqlite-tls/*/tls.crt /etc/rqlite-tls/*/ca.crt; do
