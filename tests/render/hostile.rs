@@ -4,6 +4,7 @@
 //! `hostile/values.yaml` has a token such as `freex01` in each place. The manifests of the tokens, with the tokens replaced, are the
 //! expected result.
 
+mod inner_files;
 mod positions;
 pub(crate) mod readers;
 mod texts;

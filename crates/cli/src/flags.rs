@@ -72,7 +72,8 @@ pub(crate) struct PlaceArgs {
     /// Version of Kubernetes to render for, such as 1.34
     #[arg(long, value_name = "VERSION")]
     pub(crate) kube_version: Option<String>,
-    /// API versions that the cluster offers, such as gateway.networking.k8s.io/v1 or .../v1/HTTPRoute [default: all]
+    /// API versions that the cluster offers, such as gateway.networking.k8s.io/v1 or .../v1/HTTPRoute. Without it,
+    /// no API is reported as missing, and templates see only the built-in ones
     #[arg(short, long, value_name = "VERSION", value_delimiter = ',')]
     pub(crate) api_versions: Vec<String>,
     #[command(flatten)]

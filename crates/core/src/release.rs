@@ -83,6 +83,12 @@ impl ApiVersions {
         self.0.iter().any(|listed| listed.as_str().split('/').next() == Some(group))
     }
 
+    /// Returns the versions as they were listed.
+    #[doc(hidden)] // for rqchart
+    pub fn listed(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(ApiVersion::as_str)
+    }
+
     /// Whether the cluster has a kind of objects.
     ///
     /// A version without a kind, such as `apps/v1`, includes all its kinds, unless the list also names some of them.

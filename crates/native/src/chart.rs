@@ -327,6 +327,18 @@ impl Chart {
         path.starts_with("templates/") && text.match_indices("file").any(is_call)
     }
 
+    /// Whether one of its own templates, or its notes, has a text such as `kubernetes.apis`.
+    #[doc(hidden)] // for the other crates
+    pub fn templates_contain(&self, text: &str) -> bool {
+        self.own_templates().chain(self.notes()).any(|(_, template)| template.contains(text))
+    }
+
+    /// Whether its templates may read `kubernetes.apis`, also through a variable.
+    #[doc(hidden)] // for the other crates
+    pub fn reads_apis(&self) -> bool {
+        [".apis", r#"["apis"]"#, "['apis']"].into_iter().any(|field| self.templates_contain(field))
+    }
+
     /// Returns the text of one of its [files](Self::files).
     pub fn file(&self, path: &str) -> Option<&str> {
         self.files.get(path).map(|text| &**text)

@@ -56,12 +56,25 @@ impl Input<'_> {
         run(self.values, self.target.check(chart), chart, |values, release| {
             let warnings = || self.renderer.lint_values(self.values);
             let mut rendered =
-                self.renderer.run(operation, values, release).map_err(|error| with_cause(error, &warnings()))?;
+                self.renderer.run(operation, values, release).map_err(|error| self.with_cause(error, &warnings()))?;
             if operation == Operation::Lint {
                 rendered.findings.extend(warnings());
             }
             Ok(rendered)
         })
+    }
+
+    /// A template that fails without a default has no mistake itself, so its error names the key that has removed the default.
+    fn with_cause(&self, error: Error, warnings: &[Finding]) -> Error {
+        let Error::Template { reason } = &error else { return error };
+        let removal = warnings.iter().find(|warning| warning.has_id(REMOVED_DEFAULTS.id));
+        if let Some((cause, at)) = removal.and_then(|cause| Some((cause, cause.location.as_ref()?))) {
+            return Error::Template { reason: format!("{reason}\n\n{}:{}:{}: {cause}", at.source, at.line, at.column) };
+        }
+        match self.renderer.explain_failure(self.values, reason) {
+            Some(cause) => Error::Template { reason: format!("{cause}\n\n{reason}") },
+            None => error,
+        }
     }
 
     /// Returns the result for values whose chart can't be loaded: that error at its line, and the mistakes in the text.
@@ -70,13 +83,6 @@ impl Input<'_> {
         let chart = self.renderer.chart().info();
         run(self.values, self.target.check(chart), chart, |_, _| Ok(Rendered::failed(vec![error.clone()])))
     }
-}
-
-/// A template that fails without the chart's defaults has no mistake itself, so its error names the key that has removed them.
-fn with_cause(error: Error, warnings: &[Finding]) -> Error {
-    let Some(cause) = warnings.iter().find(|warning| warning.has_id(REMOVED_DEFAULTS.id)) else { return error };
-    let (Error::Template { reason }, Some(at)) = (&error, &cause.location) else { return error };
-    Error::Template { reason: format!("{reason}\n\n{}:{}:{}: {cause}", at.source, at.line, at.column) }
 }
 
 impl Renderer {

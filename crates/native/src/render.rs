@@ -92,6 +92,11 @@ trait Stages: Send + Sync {
         Vec::new()
     }
 
+    /// Returns the lines of the values that have made a template fail.
+    fn explain_failure(&self, _chart: &Chart, _values: &Merged<'_>, _reason: &str) -> Option<String> {
+        None
+    }
+
     /// Corrects the hints for unknown settings that are values of the chart.
     fn suggest_own_values(&self, _mistakes: &mut [Finding], _values: &Value) {}
 
@@ -129,6 +134,8 @@ struct Job<'a> {
     values: &'a Value,
     /// What `config_checksum()` writes. Each pass needs it, and choosing it reads all values and files.
     checksum_marker: &'a OnceCell<String>,
+    /// What `tpl`, `fromJson` and `fromYaml` have made of values. It can name objects that exist, as the values can.
+    derived_values: &'a OnceCell<Vec<Value>>,
 }
 
 struct BuiltIn;
@@ -255,8 +262,14 @@ impl Renderer {
         findings.extend(rules::findings(&topology));
         findings.extend(schema::check_parts(&settings));
         findings.extend(schema::lint_version(&settings, release.kube_version));
-        let job =
-            Job { renderer: self, topology: &topology, custom: &custom, values, checksum_marker: &OnceCell::new() };
+        let job = Job {
+            renderer: self,
+            topology: &topology,
+            custom: &custom,
+            values,
+            checksum_marker: &OnceCell::new(),
+            derived_values: &OnceCell::new(),
+        };
         let mut documents = if has_error(&findings) { Vec::new() } else { self.stages.render(job)? };
         if !(documents.is_empty() || topology.patches.is_empty()) {
             findings.extend(patch::apply(&mut documents, &topology));
@@ -304,6 +317,11 @@ impl Renderer {
         self.stages.lint_values(&self.chart, values)
     }
 
+    /// Returns the lines of the values that have made a template fail.
+    pub(crate) fn explain_failure(&self, values: &Merged<'_>, reason: &str) -> Option<String> {
+        self.stages.explain_failure(&self.chart, values, reason)
+    }
+
     /// Resolves the settings. A chart that extends the built-in one gives the database the labels of that one. They are in its
     /// selectors, so another name would stop all pods.
     fn resolve(&self, values: Values, release: &Release) -> Topology {
@@ -339,7 +357,14 @@ impl Renderer {
         custom: &Value,
         values: &Value,
     ) -> Result<Vec<Document>, Error> {
-        let job = Job { renderer: self, topology, custom, values, checksum_marker: &OnceCell::new() };
+        let job = Job {
+            renderer: self,
+            topology,
+            custom,
+            values,
+            checksum_marker: &OnceCell::new(),
+            derived_values: &OnceCell::new(),
+        };
         let mut documents = self.stages.render(job)?;
         if !topology.patches.is_empty() {
             patch::apply(&mut documents, topology);

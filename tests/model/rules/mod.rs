@@ -239,6 +239,8 @@ fn every_rule_has_a_test_case() {
         "unused-condition",
         "quotes-in-text",
         "missing-value",
+        "unknown-name",
+        "helm-meaning",
         "joined-value",
         "value-in-file",
         "removed-defaults",

@@ -28,9 +28,10 @@ pub(crate) struct CreateArgs {
 }
 
 /// The files of a new extending chart. `NAME` in `Chart.yaml` stands for its name.
-const STARTER: [(&str, &str); 4] = [
+const STARTER: [(&str, &str); 5] = [
     ("Chart.yaml", include_str!("create/starter/Chart.yaml")),
     ("custom.schema.json", include_str!("create/starter/custom.schema.json")),
+    ("templates/_shared.tera", include_str!("create/starter/_shared.tera")),
     ("templates/app-config.yaml.tera", include_str!("create/starter/app-config.yaml.tera")),
     ("values.yaml", include_str!("create/starter/values.yaml")),
 ];

@@ -162,7 +162,10 @@ fn documents_that_are_not_objects_are_findings() {
 
     error[invalid-manifest]: templates/serviceaccount.yaml: apiVersion must be a string
 
-    error[invalid-manifest]: ServiceAccount rqdb: metadata.namespace is missing (templates/serviceaccount.yaml)
+    the chart's templates/serviceaccount.yaml.tera:3:1: error[invalid-manifest]: ServiceAccount rqdb: metadata.namespace is missing (templates/serviceaccount.yaml)
+     3 | metadata: {name: rqdb}
+       | ^^^^^^^^^^^^^^^^^^^^^^
+      hint: add `namespace: {{ namespace }}` to the metadata
 
     error[duplicate-object]: ServiceAccount rqdb: is rendered twice (templates/serviceaccount.yaml)
 

@@ -79,7 +79,7 @@ fn each_file_is_used_or_named() {
     !   hint: read them in a template, with file(path="NAME") or files(folder="NAME")
     !   rule: unused-file
     ! warning[unused-value]: nothing uses these files of the chart: templates/_helpers.tpl
-    !   hint: write each of its parts into a file _NAME.tera, and include that
+    !   hint: set its names and labels in _shared.tera. Write each other part into a file _NAME.tera, and include that
     !   rule: unused-file
     ! warning[unused-value]: these links are skipped, because they lead to no file in the chart: README.md
     !   hint: copy the files into the chart
@@ -91,6 +91,7 @@ fn each_file_is_used_or_named() {
     shop/custom.schema.json
     shop/templates/NOTES.txt
     shop/templates/_idle.tera
+    shop/templates/_shared.tera
     shop/templates/app-config.yaml.tera
     shop/templates/web/_data.tera
     shop/templates/web/config.yaml.tera

@@ -16,6 +16,13 @@ pub(crate) fn with_data(data: &str) -> Workdir {
     shop(&[("custom.schema.json", "{}"), ("values.yaml", VALUES), ("templates/app.yaml.tera", &template)])
 }
 
+/// Returns the `data` of that ConfigMap, which must render without a finding.
+#[track_caller]
+pub(crate) fn rendered_data(workdir: &Workdir, flags: &str) -> serde_json::Value {
+    let run = workdir.run(&format!("{TEMPLATE} {flags}"));
+    serde_yaml::from_str::<serde_json::Value>(run.success()).unwrap()["data"].take()
+}
+
 #[test]
 fn the_output_keeps_the_layout_of_its_template() {
     let workdir = with_data(

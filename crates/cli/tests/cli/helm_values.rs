@@ -52,6 +52,12 @@ fn lost_keys_and_digits_get_a_warning() {
 }
 
 #[test]
+fn a_key_that_is_tested_through_a_variable_may_have_no_value() {
+    let workdir = with_data("{% set port = custom.map %}a: a{% if port.nodePort %}b{% endif %}");
+    assert!(!lint(&workdir, "custom: { map: { nodePort: null } }").contains("warning"));
+}
+
+#[test]
 fn the_schema_can_say_that_null_or_a_number_is_meant() {
     let workdir = with_data("a: b");
     let schema = r#"{ "properties": { "a": { "type": "null" }, "b": { "default": 1 }, "c": { "type": "number" } } }"#;

@@ -352,7 +352,7 @@ fn help_and_version_go_to_standard_output() {
     Release:
       -n, --namespace <NAMESPACE>   Namespace of the objects [default: default]
           --kube-version <VERSION>  Version of Kubernetes to render for, such as 1.34
-      -a, --api-versions <VERSION>  API versions that the cluster offers, such as gateway.networking.k8s.io/v1 or .../v1/HTTPRoute [default: all]
+      -a, --api-versions <VERSION>  API versions that the cluster offers, such as gateway.networking.k8s.io/v1 or .../v1/HTTPRoute. Without it, no API is reported as missing, and templates see only the built-in ones
       [RELEASE]                     Name of the release and prefix of its objects [default: rqlite]
 
     Chart:

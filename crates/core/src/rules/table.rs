@@ -384,7 +384,7 @@ pub mod elsewhere {
         OUTDATED_SCRIPTS "outdated-scripts" [InvalidManifest]
             "A chart of your own has scripts of an older rqchart, which have been corrected since."
         INCLUDE_INDENT "include-indent" [InvalidManifest]
-            "A template includes another one whose lines don't get the indentation of that place."
+            "A template includes another one whose lines don't get the indentation of that place, or whose last line break splits a line."
         CHART_DEPENDENCIES "chart-dependencies" [UnusedValue]
             "A chart of your own has `dependencies` or a folder `charts`, which only Helm installs."
         IGNORED_CHART_FIELD "ignored-chart-field" [UnusedValue]
@@ -397,10 +397,14 @@ pub mod elsewhere {
             "A template has the filter `yaml` in the middle of a value, or in a file that isn't YAML, so its quotes become a part of the text."
         MISSING_VALUE "missing-value" [InvalidManifest]
             "A template joins or converts a value that is null or doesn't exist, and gets empty text. Its name may be misspelled."
+        UNKNOWN_NAME "unknown-name" [InvalidManifest]
+            "A template reads a name that it can never have, also in a condition or in a branch that isn't rendered."
+        HELM_MEANING "helm-meaning" [InvalidManifest]
+            "The same line gives another result in Helm, such as an empty storage class, `512.0`, or `default` on null."
         JOINED_VALUE "joined-value" [InvalidManifest]
             "YAML reads a value together with the text beside it: after `{{-` with its key, or two numbers as one."
         VALUE_IN_FILE "value-in-file" [InvalidManifest]
-            "A template writes a value into a file of YAML or JSON, where it would need quotes or escapes."
+            "A template writes a value into a file of YAML or JSON, where it would need quotes, escapes or another indentation."
         REMOVED_DEFAULTS "removed-defaults" [InvalidValue]
             "A key without a value, such as an empty `custom:`, removes defaults of the chart that Helm would keep."
         DROPPED_KEY "dropped-key" [InvalidValue]

@@ -100,6 +100,24 @@ impl CustomSchema {
         types.is_empty() || types.contains(&"string")
     }
 
+    /// Returns the keys that it names for the mapping at a JSON pointer, and whether it refuses all others. `*` is any entry.
+    pub fn keys(&self, pointer: &str) -> (Vec<&str>, bool) {
+        let field = self.field(pointer);
+        let keys = field["properties"].as_object().into_iter().flat_map(Map::keys).map(String::as_str).collect();
+        (keys, field["additionalProperties"] == false && field.get("patternProperties").is_none())
+    }
+
+    /// Returns an empty list or mapping, if the default or the type at a JSON pointer is one.
+    pub fn empty_collection(&self, pointer: &str) -> Option<Value> {
+        let field = self.field(pointer);
+        let is = |kind: &str| types(field).contains(&kind);
+        match &field["default"] {
+            default if default.is_array() || is("array") => Some(Value::Array(Vec::new())),
+            default if default.is_object() || is("object") => Some(Map::new().into()),
+            _ => None,
+        }
+    }
+
     /// Returns the schema at a JSON pointer that begins with [`CUSTOM`], or null.
     fn field(&self, pointer: &str) -> &Value {
         pointer_keys(pointer).skip(1).fold(&self.schema, |schema, key| {

@@ -9,7 +9,7 @@ pub(crate) mod finished;
 mod flags;
 pub(crate) mod hooks;
 mod issuers;
-mod object;
+pub(super) mod object;
 mod old_chart;
 mod outside;
 mod pods;

@@ -40,7 +40,7 @@ fn refuse_safe(_: &Value, _: Kwargs, _: &State) -> TeraResult<Value> {
 /// A map or list starts on a new line. With `lead=false` its first entry stands where the expression is:
 /// `{{ list | yaml(indent=8, lead=false) }}`.
 #[expect(clippy::needless_pass_by_value, reason = "the engine defines the signature")]
-fn yaml(value: &Value, kwargs: Kwargs, _: &State) -> TeraResult<Value> {
+pub(super) fn yaml(value: &Value, kwargs: Kwargs, _: &State) -> TeraResult<Value> {
     let indent = match kwargs.get::<u64>("indent")? {
         Some(indent) if indent > MAX_INDENT => {
             return Err(Error::message(format!("indent must be at most {MAX_INDENT}")));

@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 use rqchart_core::diagnostic::Finding;
 use rqchart_core::internal::{CUSTOM, CustomSchema};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::templates::{self, Templates};
 use super::{Job, Operation, Renderer, SplitValues, Stages, check};
@@ -29,7 +29,7 @@ use crate::chart::{CUSTOM_SCHEMA, Chart, condition, embedded_file};
 use crate::findings::has_error;
 use crate::values::Merged;
 use crate::{Document, Error, document, objects};
-use includes::WrongInclude;
+use includes::{Fault, WrongInclude};
 use trace::Trace;
 use writing::rewrite::Rewriting;
 
@@ -96,11 +96,15 @@ impl OwnChart {
             }
         }
         if findings.is_empty() {
-            findings = check::findings_with(&manifests, job.topology, job.custom, operation);
+            let with_derived = job.derived_values.get().map(|derived| json!([job.custom, derived]));
+            findings =
+                check::findings_with(&manifests, job.topology, with_derived.as_ref().unwrap_or(job.custom), operation);
             for object in manifests.iter().zip(documents) {
+                output::locate_missing_namespace(&mut findings, object, || (*trace).as_ref());
                 findings.extend(output::check_fields(object, chart, operation, earlier, || (*trace).as_ref()));
             }
-            findings.extend(self.includes.iter().map(WrongInclude::warning));
+            let is_reported = |it: &&WrongInclude| operation == Operation::Lint || it.fault == Fault::Indentation;
+            findings.extend(self.includes.iter().filter(is_reported).map(WrongInclude::warning));
         }
         findings
     }
@@ -143,6 +147,9 @@ impl Stages for OwnChart {
             in_expressions.retain(|finding| finding.is_error() || is_lint);
             return in_expressions;
         }
+        if is_lint {
+            lint::add_slower_checks(&mut in_expressions, job, &self.rewriting, self.schema.as_deref(), documents);
+        }
         let mut findings = self.check_documents(job, operation, documents, earlier);
         // A warning can be the cause of an error.
         if is_lint || has_error(&findings) {
@@ -155,6 +162,10 @@ impl Stages for OwnChart {
 
     fn lint_values(&self, chart: &Chart, values: &Merged<'_>) -> Vec<Finding> {
         self.schema.as_ref().map_or_else(Vec::new, |schema| lint::values::findings(values, chart, schema))
+    }
+
+    fn explain_failure(&self, chart: &Chart, values: &Merged<'_>, reason: &str) -> Option<String> {
+        lint::values::keys_without_values(values, chart, reason)
     }
 
     fn suggest_own_values(&self, mistakes: &mut [Finding], values: &Value) {

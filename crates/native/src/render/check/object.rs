@@ -13,6 +13,9 @@ use crate::findings::with_field;
 use crate::objects::Manifest;
 use crate::objects::views::{PodView, map};
 
+/// [`Finding::field`] of the error about an object's namespace.
+pub(in crate::render) const NAMESPACE_FIELD: &str = "/metadata/namespace";
+
 impl<'a> Checker<'a> {
     /// Runs the checks that need no settings.
     pub(super) fn check_manifest(&mut self, manifest: &'a Manifest) {
@@ -108,5 +111,6 @@ impl<'a> Checker<'a> {
             (true, _) | (false, Some(_)) => return,
         };
         self.error(Code::InvalidManifest, manifest, message);
+        self.findings.last_mut().expect("it was just added").finding.field = Some(NAMESPACE_FIELD.to_owned());
     }
 }

@@ -9,6 +9,7 @@ use rqchart_core::rules::elsewhere::{
     CHART_DEPENDENCIES, IGNORED_CHART_FIELD, OUTDATED_SCRIPTS, UNUSED_CONDITION, UNUSED_FILE,
 };
 
+use super::writing::reserved::SHARED_TEMPLATE;
 use crate::chart::{Chart, NamedChart, SUBCHARTS, Unused, condition, embedded_file, released};
 use crate::render::CHART_FILE;
 use crate::render::templates::is_partial;
@@ -90,7 +91,7 @@ pub(super) fn ignored_fields(chart: &Chart) -> Vec<Finding> {
 
 /// Returns a warning for each kind of file that nothing uses.
 pub(super) fn unused(chart: &Chart) -> Vec<Finding> {
-    let is_included = |name: &str| chart.own_templates().chain(chart.notes()).any(|(_, text)| text.contains(name));
+    let is_included = |name: &str| chart.templates_contain(name) || name == SHARED_TEMPLATE;
     let is_idle = |(path, text): &(&str, &str)| match path.split_once('/') {
         Some(("dashboards", name)) => name != "rqlite.json",
         Some(("templates", name)) => is_partial(name) && !text.contains("component ") && !is_included(name),
@@ -126,9 +127,10 @@ fn advice(path: &str, reason: Unused) -> (&'static str, &'static str) {
         Unused::Unknown if path.ends_with(".tera") && is_partial(path) => {
             (cause, "include them in a template, or delete them")
         }
-        Unused::Unknown if path.ends_with(".tpl") => {
-            (cause, "write each of its parts into a file _NAME.tera, and include that")
-        }
+        Unused::Unknown if path.ends_with(".tpl") => (
+            cause,
+            "set its names and labels in _shared.tera. Write each other part into a file _NAME.tera, and include that",
+        ),
         Unused::Unknown if path.starts_with("templates/") => (cause, "give each template the ending .tera"),
         Unused::Unknown => (cause, "move them into files/, where templates can read them, or list them in .helmignore"),
     }

@@ -1,5 +1,8 @@
 //! The filters and functions that only the templates in a chart of your own have.
 
+mod data;
+mod tpl;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -8,16 +11,30 @@ use rqchart_core::diagnostic::closest;
 use tera::{Error, Kwargs, State, Tera, TeraResult, Value};
 
 use super::checksum;
-use super::writing::placeholders::Recording;
+use super::writing::placeholders::{Origin, Recording};
 use crate::Chart;
 use crate::chart::FILES;
 use crate::render::filter;
 
 pub(super) fn engine(chart: &Chart) -> Tera {
     let mut engine = filter::engine();
-    engine.register_filter("sha256sum", |text: &str, _: Kwargs, _: &State| checksum::sha256(text));
-    engine.register_filter("b64enc", |text: &str, _: Kwargs, _: &State| BASE64_STANDARD.encode(text));
+    engine.register_filter("yaml", yaml);
+    engine.register_filter("sha256sum", |value: &Value, _: Kwargs, _: &State| {
+        text("sha256sum", value).map(checksum::sha256)
+    });
+    engine.register_filter("b64enc", |value: &Value, _: Kwargs, _: &State| {
+        text("b64enc", value).map(|text| BASE64_STANDARD.encode(text))
+    });
+    engine.register_filter("b64dec", data::b64dec);
     engine.register_filter("toJson", |value: &Value, _: Kwargs, _: &State| to_json(value));
+    engine.register_filter("fromJson", |text: &str, _: Kwargs, _: &State| data::from_json(text));
+    engine.register_filter("fromYaml", |text: &str, _: Kwargs, _: &State| data::from_yaml(text));
+    engine.register_filter("merge", |value: &Value, arguments: Kwargs, _: &State| data::merge(value, &arguments));
+    engine.register_filter("tpl", |value: &Value, arguments: Kwargs, state: &State| {
+        tpl::filter(value, &arguments, state)
+    });
+    engine.register_filter("urlencode", tera_contrib::urlencode::urlencode);
+    engine.register_filter("urlencode_strict", tera_contrib::urlencode::urlencode_strict);
     engine.register_function("config_checksum", |_: Kwargs, _: &State| {
         let marker = Recording::with_current(|recording| recording.checksum_marker.clone());
         Value::safe_string(marker.as_deref().unwrap_or(checksum::MARKER))
@@ -33,6 +50,32 @@ pub(super) fn engine(chart: &Chart) -> Tera {
     engine
 }
 
+/// Returns the input of a filter that takes only text.
+fn text<'v>(filter: &str, value: &'v Value) -> TeraResult<&'v str> {
+    let conversion = match value {
+        _ if value.is_undefined() || value.is_none() => r#"this value is null or undefined: write (VALUE or "")"#,
+        _ if value.is_map() || value.is_array() => "write VALUE | yaml(indent=0, lead=false)",
+        _ => "write VALUE | str",
+    };
+    value.as_str().ok_or_else(|| Error::message(format!("{filter} takes text: {conversion} | {filter}")))
+}
+
+/// A loop can nest a value deeply enough to exhaust the stack.
+fn check_depth(depth: usize) -> TeraResult<()> {
+    const MAX_DEPTH: usize = 200;
+    if depth > MAX_DEPTH { Err(Error::message(format!("this value has more than {MAX_DEPTH} levels"))) } else { Ok(()) }
+}
+
+fn yaml(value: &Value, arguments: Kwargs, state: &State) -> TeraResult<Value> {
+    let result = filter::yaml(value, arguments, state)?;
+    if let Some(text) =
+        result.as_str().filter(|text| text.contains('\n') || !value.is_string() && value.len() > Some(0))
+    {
+        Recording::note_origin(text, |_| Some(Origin::Yaml(value.clone())));
+    }
+    Ok(result)
+}
+
 /// Keys are sorted, as in Helm.
 fn to_json(value: &Value) -> TeraResult<String> {
     if value.is_undefined() {
@@ -40,7 +83,9 @@ fn to_json(value: &Value) -> TeraResult<String> {
     }
     let mut json = serde_json::to_value(value).map_err(Error::message)?;
     json.sort_all_objects();
-    Ok(json.to_string())
+    let text = json.to_string();
+    Recording::note_origin(&text, |_| Some(Origin::Json));
+    Ok(text)
 }
 
 /// The texts of the chart's files, by their paths below `files/`.

@@ -6,6 +6,9 @@ use super::tags::{self, Part, PartKind};
 
 const RANDOM: &str = "can't exist, because the same values must give the same manifests. Create a Secret once, and name it in the values";
 
+const INCLUDE: &str = "for a name or labels, write {{ shared.NAME }}, and set NAME in templates/_shared.tera. For lines of YAML, write \
+    {% include \"_NAME.tera\" %}, and put them into templates/_NAME.tera";
+
 /// Functions of Helm that Tera lacks or writes differently, and what follows their name in a hint.
 const FUNCTIONS: &[(&str, &str)] = &[
     ("quote squote", r#"isn't needed: text stays text. To make text of a number, write "{{ VALUE }}""#),
@@ -23,26 +26,40 @@ const FUNCTIONS: &[(&str, &str)] = &[
     ("required fail", r#"is "required" in custom.schema.json, or {{ throw(message="…") }}"#),
     ("coalesce default", r#"is the operator or, as in (custom.a or "x")"#),
     ("and or", "stands between its operands"),
-    ("b64enc", "takes text. For a mapping, write VALUE | yaml(indent=0, lead=false) | b64enc"),
+    (
+        "b64enc",
+        "takes text. For a number, write VALUE | str | b64enc. For a mapping, write VALUE | yaml(indent=0, lead=false) | b64enc",
+    ),
     ("ternary", "is written as A if CONDITION else B"),
-    ("eq ne lt le gt ge add sub mul div mod", "is an operator, such as ==, < or +"),
+    ("eq ne lt le gt ge add sub mul mod", "is an operator, such as ==, < or +"),
+    ("div", "is the operator //. A single / gives a fraction, such as 512.0"),
     ("empty", "is the operator not"),
     ("contains has hasKey", "is the operator in"),
     ("hasPrefix hasSuffix", r#"is the test `is starting_with(pat="…")` or ending_with"#),
     ("kindIs typeIs", "is a test, such as `is string`, `is map` or `is array`"),
     ("dict list", r#"is written as {"key": value} or [a, b]"#),
-    ("merge mergeOverwrite concat append set", "is written as {...a, ...b} or [...a, ...b], which merges one level"),
+    ("merge mustMerge", "is written as B | merge(with=A), because the mapping after `with` wins"),
+    ("mergeOverwrite mustMergeOverwrite", "is written as A | merge(with=B)"),
+    ("concat append set", "is written as [...a, ...b] or {...a, \"key\": value}"),
     ("index dig pluck", r#"is written as a["key"], or a?.b for a key that may be missing"#),
     ("until", "is range(end=5)"),
     ("toRawJson toPrettyJson mustToJson", "is the filter toJson"),
     ("sha1sum adler32sum", "doesn't exist: use sha256sum"),
-    ("b64dec fromYaml fromJson", "doesn't exist: let the value have the decoded form"),
+    ("b64dec fromYaml fromJson", "is a filter with the same name"),
+    ("fromYamlArray fromJsonArray", "is the filter fromYaml or fromJson"),
+    ("urlquery urlQueryEscape", "is the filter urlencode_strict"),
     (
         "regexMatch regexFind regexReplaceAll",
         r#"doesn't exist: use replace(from="a", to="b"), or a pattern in custom.schema.json"#,
     ),
-    ("tpl", "can't exist, because values stay text. Join them in the template, or use replace(from=\"a\", to=\"b\")"),
-    ("semverCompare", "isn't needed for Kubernetes 1.27 and newer: keep the branch for these, or add a value"),
+    (
+        "tpl",
+        "is the filter tpl, which also takes a list or mapping. The value then has {{ release }} for {{ .Release.Name }}",
+    ),
+    (
+        "semverCompare",
+        "is a comparison such as kubernetes.minor >= 30. rqchart needs Kubernetes 1.27, so drop the older branches",
+    ),
     ("randAlphaNum randAlpha randAscii randNumeric randBytes randInt uuidv4 shuffle htpasswd bcrypt", RANDOM),
     ("genCA genPrivateKey genSelfSignedCert genSignedCert", RANDOM),
     ("now date", "can't exist, because the same values must give the same manifests. Pass the time as a value"),
@@ -56,6 +73,17 @@ const FUNCTIONS: &[(&str, &str)] = &[
 pub(super) fn instead_of_function(name: &str) -> Option<String> {
     let (_, advice) = FUNCTIONS.iter().find(|(names, _)| names.split(' ').any(|it| it == name))?;
     Some(format!("Helm's {name} {advice}"))
+}
+
+/// Returns the variable for an object of Helm that has an exact counterpart.
+pub(super) fn variable_for(object: &str) -> Option<&'static str> {
+    match object.trim_start_matches('$') {
+        ".Release.Name" => Some("release"),
+        ".Release.Namespace" => Some("namespace"),
+        ".Chart.Name" => Some("chart.name"),
+        ".Chart.Version" => Some("chart.version"),
+        _ => None,
+    }
 }
 
 /// Returns the expressions of a template that are written for Helm, each with a hint.
@@ -88,23 +116,27 @@ fn instead_of_object(expression: &str, words: &[&str]) -> Option<String> {
     } else if matches!(expression, "end" | "else") {
         return Some("write {% else %}, {% endif %} or {% endfor %}".to_owned());
     } else if ["include ", "template "].iter().any(|start| expression.starts_with(start)) {
-        return Some(r#"write {% include "_NAME.tera" %}, and put that text into templates/_NAME.tera"#.to_owned());
+        return Some(INCLUDE.to_owned());
     } else if object.is_none() && has_dot {
         return Some(
             "templates have no dot: name the value of the enclosing with, or the variable of the loop".to_owned(),
         );
     }
-    let (variable, note) = match *object? {
-        ".Release.Name" => ("release".to_owned(), ""),
-        ".Release.Namespace" => ("namespace".to_owned(), ""),
-        ".Chart.Name" => ("chart.name".to_owned(), ""),
-        ".Chart.Version" => ("chart.version".to_owned(), ""),
-        ".Chart.AppVersion" => {
-            return Some("appVersion is that of rqlite. Add a value for your image's tag".to_owned());
+    let (variable, note) = match (*object?, variable_for(object?)) {
+        (_, Some(variable)) => (variable.to_owned(), ""),
+        (".Chart.AppVersion", _) => {
+            return Some(
+                "appVersion is that of rqlite. Write your image's tag into values.yaml, and don't leave it empty"
+                    .to_owned(),
+            );
         }
-        ".Files.Get" => (r#"file(path="NAME")"#.to_owned(), ", and put the file into files/"),
-        ".Files.Glob" => (r#"files(folder="NAME")"#.to_owned(), ", and put the folder into files/"),
-        other => match other.strip_prefix(".Values.") {
+        (".Capabilities.APIVersions.Has", _) => (r#""GROUP/VERSION" in kubernetes.apis"#.to_owned(), ""),
+        (other, _) if other.starts_with(".Capabilities.KubeVersion") => {
+            ("kubernetes.minor".to_owned(), ", which is a number")
+        }
+        (".Files.Get", _) => (r#"file(path="NAME")"#.to_owned(), ", and put the file into files/"),
+        (".Files.Glob", _) => (r#"files(folder="NAME")"#.to_owned(), ", and put the folder into files/"),
+        (other, _) => match other.strip_prefix(".Values.") {
             Some(path) => (
                 format!("custom.{}", path.trim_start_matches("custom.")),
                 ". The chart's own values are below the key custom, and custom.schema.json describes them",
@@ -129,9 +161,14 @@ fn instead_of_object(expression: &str, words: &[&str]) -> Option<String> {
         "range" if has_only("range") => format!("{{% for item in {variable} %}} … {{% endfor %}}"),
         "range" => "{% for item in LIST %} or {% for key, value in MAPPING %}".to_owned(),
         _ if words.contains(&":=") => "{% set NAME = VALUE %}".to_owned(),
+        _ if has_only("") && variable.to_lowercase().contains("storageclass") => {
+            format!("{{{{ {variable} or none }}}}")
+        }
         _ if has_only("") => format!("{{{{ {variable} }}}}"),
         _ if has_only("quote squote") => format!("\"{{{{ {variable} }}}}\""),
-        _ if has_only("nindent indent") => format!("{{{{ {variable} }}}}, indented like the text of its block"),
+        _ if has_only("nindent indent") => {
+            format!("{{{{ {variable} }}}}, indented like the text of its block. After `|-`, add | trim_end")
+        }
         _ if has_only(r#"toYaml nindent indent """#) => format!("{{{{ {variable} }}}} after its key"),
         _ => "{{ VALUE }}".to_owned(),
     };
@@ -155,6 +192,9 @@ mod tests {
             ("toYaml .Values.a | nindent 4", &["{{ custom.a }} after its key"]),
             ("toYaml . | nindent 4", &["name the value"]),
             (".host | quote", &["name the value"]),
+            ("div .Values.a 2", &["the operator //"]),
+            (".Values.disk.storageClass", &["{{ custom.disk.storageClass or none }}"]),
+            (r#"if .Capabilities.APIVersions.Has "a/v1""#, &["in kubernetes.apis"]),
             ("end", &["{% endif %}"]),
         ] {
             let hint = super::instead_of(expression).unwrap_or_default();

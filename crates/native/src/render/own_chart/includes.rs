@@ -1,5 +1,5 @@
 //! Finds includes whose lines get the wrong indentation. Tera inserts the text as it is, so only its first line follows the spaces
-//! before the tag. The result is often valid YAML, with the fields in another mapping.
+//! before the tag. The result is often valid YAML, with the fields in another mapping. It also keeps the last line break.
 
 use std::collections::BTreeMap;
 
@@ -13,8 +13,16 @@ use crate::render::templates::source_name;
 /// The most includes that are looked at. Each needs a pass over two templates.
 const MAX_INCLUDES: usize = 200;
 
-/// An include with the wrong indentation.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fault {
+    Indentation,
+    /// The included file ends with a line break, and text follows the tag.
+    LastLineBreak,
+}
+
+/// An include whose text doesn't fit its place.
 pub(super) struct WrongInclude {
+    pub(super) fault: Fault,
     /// [`Document::template`](crate::Document::template) of the template that has it.
     pub(super) template: String,
     pub(super) location: Location,
@@ -24,7 +32,10 @@ pub(super) struct WrongInclude {
 
 impl WrongInclude {
     pub(super) fn warning(&self) -> Finding {
-        let message = format!("the lines of {} don't get the indentation of this place", self.included);
+        let message = match self.fault {
+            Fault::Indentation => format!("the lines of {} don't get the indentation of this place", self.included),
+            Fault::LastLineBreak => format!("the last line break of {} splits this line", self.included),
+        };
         let warning = Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(&self.hint);
         Finding::from(warning.with_location(self.location.clone())).with_rule(&INCLUDE_INDENT).without_values()
     }
@@ -38,8 +49,13 @@ pub(super) fn find(chart: &Chart) -> Vec<WrongInclude> {
         .flat_map(|(name, text)| tags::parts(name, text));
     let includes = parts.filter_map(|part| Some((part.included()?, part))).take(MAX_INCLUDES);
     let wrong = |(included, part): (&str, Part<'_>)| {
-        let hint = hint(included, &needed_indent(&part, texts.get(included)?)?.to_string());
+        let text = texts.get(included)?;
+        let (fault, hint) = match needed_indent(&part, text) {
+            Some(width) => (Fault::Indentation, hint(included, &width.to_string())),
+            None => splits_line(&part, text).then(|| (Fault::LastLineBreak, line_break_hint(included)))?,
+        };
         Some(WrongInclude {
+            fault,
             template: source_name(part.name),
             location: part.location(),
             hint,
@@ -54,6 +70,21 @@ pub(super) fn hint(included: &str, width: &str) -> String {
     format!(
         "begin the lines of {included} in the first column, and write here, after {width} spaces: \
          {{% filter indent(width={width}) %}}{{% include {included:?} %}}{{% endfilter %}}"
+    )
+}
+
+fn splits_line(include: &Part<'_>, text: &str) -> bool {
+    let (before, after) = include.surroundings();
+    let is_trimmed = ["-%}", "-}}", "-#}"].iter().any(|end| text.trim_end().ends_with(end));
+    let is_in_text = !before.trim().is_empty() && !after.trim().is_empty();
+    let is_before_text = !["{%", "{#", "#"].iter().any(|start| after.trim_start().starts_with(start));
+    text.ends_with('\n') && !is_trimmed && is_in_text && is_before_text
+}
+
+fn line_break_hint(included: &str) -> String {
+    format!(
+        "{included} ends with a line break: write {{% filter trim %}}{{% include {included:?} %}}{{% endfilter %}}. A name is easier \
+         to set in _shared.tera, and to read as shared.NAME"
     )
 }
 

@@ -2,12 +2,15 @@
 //!
 //! The templates are rendered again, with a placeholder for each scalar. The YAML parser then says where each value stands.
 
+mod helm_meaning;
+mod inner_files;
 mod names;
 mod quotes;
 mod text;
+mod unknown_names;
 pub(super) mod values;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -19,9 +22,9 @@ use super::writing::Pass;
 use super::writing::placeholders::{Purpose, Recording, Written};
 use super::writing::rewrite::Rewriting;
 use super::writing::slots::{self, Slot};
-use crate::Chart;
 use crate::render::Job;
 use crate::render::split::split;
+use crate::{Chart, Document};
 pub(super) use quotes::can_be_an_error;
 
 /// The most findings. Each needs a pass over its template.
@@ -42,11 +45,15 @@ impl Remark {
     }
 
     fn locate(self, rewriting: &Rewriting, chart: &Chart) -> Finding {
-        let location = rewriting.part(self.site, chart).location();
-        let mut finding = Diagnostic::warning(Code::InvalidManifest, "", self.message).with_hint(self.hint);
+        let mut finding = warning(&rewriting.part(self.site, chart), self.rule, &self.message, &self.hint);
         finding.severity = self.severity;
-        Finding::from(finding.with_location(location)).with_rule(self.rule).without_values()
+        finding
     }
+}
+
+fn warning(part: &Part<'_>, rule: &'static Rule, message: &str, hint: &str) -> Finding {
+    let warning = Diagnostic::warning(Code::InvalidManifest, "", message).with_hint(hint);
+    Finding::from(warning.with_location(part.location())).with_rule(rule).without_values()
 }
 
 /// A scalar of the output, with its values.
@@ -73,13 +80,13 @@ impl Scalar<'_> {
 }
 
 pub(super) fn findings(job: Job<'_>, rewriting: &Arc<Rewriting>, schema: Option<&CustomSchema>) -> Vec<Finding> {
-    let Ok(mut pass) = Pass::new(job) else { return Vec::new() };
-    pass.names.retain(|name| pass.chart.is_own_template(name));
+    let Some(pass) = own_pass(job, rewriting) else { return Vec::new() };
     let templates = job.renderer.templates.clone();
     let shared = Arc::clone(rewriting);
     let inspect = move || {
         let drafts = pass.run(&templates.engine(), Purpose::Inspect);
-        let remarks = check_scalars(&drafts.texts, &drafts.recording, &shared, &pass.chart);
+        let mut remarks = check_scalars(&drafts.texts, &drafts.recording, &shared, &pass.chart);
+        remarks.extend(helm_meaning::check_operands(&drafts.recording));
         (remarks, drafts.recording.missing)
     };
     let (mut remarks, missing) = job.renderer.templates.limited(inspect).unwrap_or_default();
@@ -87,6 +94,31 @@ pub(super) fn findings(job: Job<'_>, rewriting: &Arc<Rewriting>, schema: Option<
     let (errors, warnings): (Vec<_>, Vec<_>) = remarks.into_iter().partition(|it| it.severity == Severity::Error);
     let first = errors.into_iter().chain(warnings).take(MAX_FINDINGS);
     first.map(|remark| remark.locate(rewriting, &job.renderer.chart)).collect()
+}
+
+/// Adds the warnings that only `lint` needs. A line that has a finding about a name or a file gets no second one.
+pub(super) fn add_slower_checks(
+    findings: &mut Vec<Finding>,
+    job: Job<'_>,
+    rewriting: &Rewriting,
+    schema: Option<&CustomSchema>,
+    documents: &[Document],
+) {
+    let chart = &job.renderer.chart;
+    let in_files = inner_files::check(job, rewriting, documents).into_iter().take(MAX_FINDINGS);
+    let mut more: Vec<_> = in_files.map(|remark| remark.locate(rewriting, chart)).collect();
+    more.extend(unknown_names::check(job, rewriting, schema));
+    let line = |finding: &Finding| finding.location.as_ref().map(|at| (at.source.clone(), at.line));
+    let known: BTreeSet<_> = findings.iter().map(line).collect();
+    findings.extend(more.into_iter().filter(|finding| !known.contains(&line(finding))));
+    findings.extend(helm_meaning::check_comments(chart));
+}
+
+/// Returns a pass over the chart's own templates.
+fn own_pass(job: Job<'_>, rewriting: &Rewriting) -> Option<Pass> {
+    let mut pass = Pass::new(job, rewriting).ok()?;
+    pass.names.retain(|name| pass.chart.is_own_template(name));
+    Some(pass)
 }
 
 /// Returns at most one remark for each expression.
@@ -102,7 +134,8 @@ fn check_scalars(
     for (slot, is_in_valid_document) in layouts.iter().flat_map(|it| it.slots.iter().map(|slot| (slot, it.is_valid))) {
         let scalar =
             Scalar { slot, is_in_valid_document, values: recording.find(&slot.text), recording, rewriting, chart };
-        for remark in quotes::check(&scalar).into_iter().chain(text::check(&scalar)) {
+        for remark in quotes::check(&scalar).into_iter().chain(text::check(&scalar)).chain(helm_meaning::check(&scalar))
+        {
             if remarks.get(&remark.site).is_none_or(|known| known.severity != Severity::Error) {
                 remarks.insert(remark.site, remark);
             }

@@ -3,9 +3,9 @@
 use rqchart_core::diagnostic::{Code, Diagnostic, Finding, printable};
 use rqchart_core::rules::elsewhere::UNUSED_FILE;
 
-use super::writing::explain_error;
+use super::helm;
 use super::writing::rewrite::Rewriting;
-use super::{helm, variables};
+use super::writing::{Pass, explain_error};
 use crate::render::Job;
 use crate::render::templates::Output;
 
@@ -15,11 +15,12 @@ const MAX_NOTES: usize = 64 << 10;
 /// Returns the text, unless it is empty.
 pub(super) fn render(job: Job<'_>, rewriting: &Rewriting) -> Result<Option<String>, Box<Finding>> {
     let Some((name, text)) = job.renderer.chart.notes() else { return Ok(None) };
-    let Ok(variables) = variables::build(job) else { return Ok(None) };
+    let Ok(pass) = Pass::new(job, rewriting) else { return Ok(None) };
     let mut engine = job.renderer.templates.engine().clone();
     let template = (name.to_owned(), text.to_owned());
     let render = move || {
         let mut output = Output::default();
+        let variables = pass.variables(&engine)?;
         engine.set_escape_fn(|text, output| output.write_all(text.as_bytes()));
         engine.add_raw_template(&template.0, &template.1)?;
         engine.render_to(&template.0, &variables, &mut output)?;

@@ -10,6 +10,7 @@ use super::tags::{Part, PartKind};
 use super::trace::Trace;
 use crate::chart::embedded_file;
 use crate::findings::with_field;
+use crate::render::check::object::NAMESPACE_FIELD;
 use crate::render::split::indent;
 use crate::{Chart, Document, Manifest, Operation, values};
 
@@ -101,6 +102,24 @@ fn excerpt(text: &str, fault: usize, chart: &Chart) -> Vec<String> {
         format!("{} {number:>width$} | {}", if number == fault { '>' } else { ' ' }, masked(line))
     };
     lines.map(numbered).collect()
+}
+
+/// Adds the line of the template to the error about an object without a namespace.
+pub(super) fn locate_missing_namespace<'t>(
+    findings: &mut [Finding],
+    (manifest, document): (&Manifest, &Document),
+    trace: impl Fn() -> Option<&'t Trace<'t>>,
+) {
+    if manifest.namespace.is_some() || manifest.is_cluster_scoped() || !document.path.is_empty() {
+        return;
+    }
+    let is_its = |it: &&mut Finding| {
+        it.field.as_deref() == Some(NAMESPACE_FIELD) && it.subject.as_ref() == Some(&manifest.name) && it.hint.is_none()
+    };
+    let Some(finding) = findings.iter_mut().find(is_its) else { return };
+    let line = values::document("", &document.text).locate_key("/metadata").map(|at| at.line);
+    finding.location = line.and_then(|line| trace()?.origin(document, line)).map(|(part, _)| part.location());
+    finding.hint = Some("add `namespace: {{ namespace }}` to the metadata".to_owned());
 }
 
 /// Compares an object with Kubernetes' schema, unless its template is a built-in one.

@@ -6,7 +6,7 @@ use rqchart_core::diagnostic::Location;
 use rqchart_core::manual::MANUAL;
 
 use super::helm;
-use super::tags::Part;
+use super::tags::{self, Part, PartKind};
 use crate::{Chart, Error};
 
 const FOR_HELM: &str =
@@ -22,10 +22,27 @@ pub(super) fn explain(chart: &Chart, error: Error) -> Error {
         return Error::Template { reason: FOR_HELM.to_owned() };
     }
     let message = "this is the syntax of Helm, but the templates are written for Tera";
+    let is_of_helm = |(part, _): &(Part<'_>, String)| {
+        [".Values", ".Release", ".Chart", ".Capabilities", ".Files", "include "]
+            .iter()
+            .any(|word| part.text().contains(word))
+    };
+    let may_be_for_others = !mistakes.iter().any(is_of_helm) && (!mistakes.is_empty() || has_dollar(chart));
+    let raw_hint = if may_be_for_others { format!("\nhint: {}", Part::USE_RAW) } else { String::new() };
     match (report(mistakes.into_iter().map(|(part, hint)| (part, message.to_owned(), hint))), error) {
-        (None, Error::Template { reason }) => Error::Template { reason: with_hints(reason) },
-        (better, error) => better.unwrap_or(error),
+        (Some(Error::Template { reason }), _) => Error::Template { reason: reason + &raw_hint },
+        (_, Error::Template { reason }) => Error::Template { reason: with_hints(reason) + &raw_hint },
+        (_, error) => error,
     }
+}
+
+/// Whether a template has a variable of Prometheus, or the length of a shell's variable. Tera has no `$`.
+fn has_dollar(chart: &Chart) -> bool {
+    let is_foreign = |part: &Part<'_>| match part.kind {
+        PartKind::Expression => part.content().split('"').step_by(2).any(|code| code.contains('$')),
+        _ => part.is_comment_of_shell(),
+    };
+    chart.own_templates().any(|(name, text)| tags::parts_and_comments(name, text).iter().any(is_foreign))
 }
 
 /// Adds a hint for each filter or function that the engine doesn't know, and for nested mappings.

@@ -17,6 +17,8 @@ pub(super) enum PartKind {
     Expression,
     /// `{% … %}`
     Statement,
+    /// `{# … #}`
+    Comment,
 }
 
 /// A part of a template.
@@ -32,6 +34,13 @@ pub(crate) struct Part<'c> {
 impl<'c> Part<'c> {
     /// The hint for [`removes_needed_space`](Self::removes_needed_space).
     pub(super) const KEEP_SPACE: &'static str = "write {{ without the dash";
+
+    pub(super) const USE_RAW: &'static str = "if these braces are for another program, such as Prometheus, Grafana or a shell, put them between {% raw %} and {% endraw %}";
+
+    /// Whether it begins as `${#list[@]}` does.
+    pub(super) fn is_comment_of_shell(&self) -> bool {
+        self.kind == PartKind::Comment && self.template[..self.bytes.start].ends_with('$')
+    }
 
     pub(super) fn text(&self) -> &'c str {
         &self.template[self.bytes.clone()]
@@ -93,12 +102,22 @@ impl<'c> Part<'c> {
 
 /// Returns the parts in their order, without comments and the content of `raw`.
 pub(super) fn parts<'c>(name: &'c str, template: &'c str) -> Vec<Part<'c>> {
+    let mut parts = parts_and_comments(name, template);
+    parts.retain(|part| part.kind != PartKind::Comment);
+    parts
+}
+
+pub(super) fn parts_and_comments<'c>(name: &'c str, template: &'c str) -> Vec<Part<'c>> {
     let (mut parts, mut at) = (Vec::new(), 0);
     let part = |kind, bytes| Part { kind, name, template, bytes };
     while at < template.len() {
         let rest = &template[at..];
         let length = match rest.get(..2) {
-            Some("{#") => rest[2..].find("#}").map_or(rest.len(), |end| end + 4),
+            Some("{#") => {
+                let length = rest[2..].find("#}").map_or(rest.len(), |end| end + 4);
+                parts.push(part(PartKind::Comment, at..at + length));
+                length
+            }
             Some("{{") => {
                 let length = tag_length(rest, b"}}");
                 parts.push(part(PartKind::Expression, at..at + length));

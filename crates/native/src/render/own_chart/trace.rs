@@ -40,7 +40,7 @@ impl<'c> Trace<'c> {
         let with_marks =
             |(name, text)| (String::from(name), rewriting.apply(name, text, marks(name, text, &mut parts)));
         let marked: Vec<_> = job.renderer.chart.templates().map(with_marks).collect();
-        let pass = Pass::new(job).ok()?;
+        let pass = Pass::new(job, rewriting).ok()?;
         let mut engine = job.renderer.templates.engine().clone();
         let render = move || {
             engine.register_function(MARK, mark);

@@ -7,29 +7,36 @@
 //!
 //! So no value can change the structure of a document, and a document without placeholders stays as Tera has written it.
 
+mod empty_keys;
 mod engine_error;
+mod exponents;
 mod fill;
 mod filters;
 mod mistake;
+pub(super) mod names;
 mod operands;
 pub(super) mod placeholders;
+pub(super) mod reserved;
 pub(super) mod rewrite;
+mod shared;
 pub(super) mod slots;
 mod tokens;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use tera::Tera;
+use tera::{Tera, TeraResult};
 
 use super::{checksum, syntax, variables};
 use crate::render::Job;
 use crate::render::split::split;
 use crate::render::templates::{self, Output, Templates};
 use crate::{Chart, Document, Error, document};
+use empty_keys::EmptyKeys;
 pub(super) use engine_error::explain as explain_error;
 pub(super) use fill::{Filled, fill};
-pub(super) use mistake::Missing;
+pub(super) use mistake::{Missing, hint_for_foreign_name};
 use placeholders::{Purpose, Recording};
 use rewrite::Rewriting;
 
@@ -39,6 +46,7 @@ pub(super) fn parse(chart: &Chart, new_engine: fn(&Chart) -> Tera) -> Result<(Ar
         let rewriting = Arc::new(rewriting);
         let mut engine = new_engine(chart);
         filters::register(&mut engine, &rewriting);
+        shared::register(&mut engine);
         let texts = chart.templates().map(|(name, text)| (name, rewriting.apply(name, text, Vec::new())));
         let templates = Templates::parse(texts, engine)?;
         Ok((rewriting, templates))
@@ -53,7 +61,9 @@ pub(super) struct Pass {
     pub(super) chart: Arc<Chart>,
     pub(super) names: Vec<String>,
     variables: tera::Context,
+    has_shared: bool,
     checksum_marker: String,
+    empty_keys: EmptyKeys,
 }
 
 /// The output of a [`Pass`], with placeholders.
@@ -66,44 +76,76 @@ pub(super) struct Drafts {
 }
 
 impl Pass {
-    pub(super) fn new(job: Job<'_>) -> Result<Self, Error> {
+    pub(super) fn new(job: Job<'_>, rewriting: &Rewriting) -> Result<Self, Error> {
         let chart = Arc::clone(&job.renderer.chart);
         let variables = variables::build(job)?;
-        let names = templates::select(&chart, &variables)?.into_iter().map(|(name, _)| name.to_owned()).collect();
-        Ok(Self { chart, names, variables, checksum_marker: checksum::marker(job).to_owned() })
+        Ok(Self {
+            names: templates::select(&chart, &variables)?.into_iter().map(|(name, _)| name.to_owned()).collect(),
+            variables,
+            has_shared: rewriting.shared.is_some(),
+            checksum_marker: checksum::marker(job).to_owned(),
+            empty_keys: EmptyKeys::new(Arc::clone(&chart), job.values),
+            chart,
+        })
     }
 
     pub(super) fn run(&self, engine: &Tera, purpose: Purpose) -> Drafts {
         let mut texts = Vec::new();
         let mut output = Output::default();
-        let render = |name: &String| {
-            let start = output.0.len();
-            engine.render_to(name, &self.variables, &mut output).map_err(|error| (name.clone(), error))?;
-            texts.push((name.clone(), String::from_utf8_lossy(&output.0[start..]).into_owned()));
+        let render_all = || {
+            let variables = self.with_shared(engine).map_err(|error| (reserved::SHARED_TEMPLATE.to_owned(), error))?;
+            for name in &self.names {
+                let start = output.0.len();
+                engine.render_to(name, &variables, &mut output).map_err(|error| (name.clone(), error))?;
+                texts.push((name.clone(), String::from_utf8_lossy(&output.0[start..]).into_owned()));
+            }
             Ok(())
         };
-        let recording = Recording::new(purpose, self.checksum_marker.clone());
-        let (result, recording) = recording.during(|| self.names.iter().try_for_each(render));
+        let (result, recording) = self.recording(purpose).during(render_all);
+        for (_, text) in texts.iter_mut().filter(|_| recording.has_exponents) {
+            *text = exponents::fill(text, &recording);
+        }
         Drafts { texts, recording, error: result.err() }
+    }
+
+    /// Returns all variables, for a template that is rendered without a recording.
+    pub(super) fn variables(&self, engine: &Tera) -> TeraResult<Cow<'_, tera::Context>> {
+        self.recording(Purpose::Render).during(|| self.with_shared(engine)).0
+    }
+
+    fn with_shared(&self, engine: &Tera) -> TeraResult<Cow<'_, tera::Context>> {
+        if self.has_shared {
+            shared::add(engine, &self.variables).map(Cow::Owned)
+        } else {
+            Ok(Cow::Borrowed(&self.variables))
+        }
+    }
+
+    fn recording(&self, purpose: Purpose) -> Recording {
+        let tpl_variables = variables::for_tpl(&|name| self.variables.get(name).cloned());
+        Recording::new(purpose, self.checksum_marker.clone(), self.empty_keys.clone(), tpl_variables)
     }
 }
 
 /// Renders the templates, in the order in which Helm installs kinds.
 pub(super) fn render(job: Job<'_>, rewriting: &Rewriting) -> Result<Vec<Document>, Error> {
-    let pass = Pass::new(job)?;
+    let pass = Pass::new(job, rewriting)?;
     let templates = job.renderer.templates.clone();
-    let (documents, mistakes, error) = job.renderer.templates.limited(move || {
+    let (documents, mistakes, error, derived) = job.renderer.templates.limited(move || {
         let Drafts { texts, mut recording, error } = pass.run(&templates.engine(), Purpose::Render);
         let mut mistakes = std::mem::take(&mut recording.mistakes);
         let documents = fill_all(&texts, &pass.chart, &recording, &mut mistakes);
-        (documents, mistakes, error)
+        (documents, mistakes, error, recording.derived)
     })?;
+    if !derived.is_empty() {
+        job.derived_values.get_or_init(|| derived.iter().flat_map(serde_json::to_value).collect());
+    }
     if let Some((name, error)) = error {
         return Err(templates::with_name(explain_error(&error, job, rewriting), &name));
     }
     let describe = |(site, mistake): (&usize, &mistake::Mistake)| {
         let part = rewriting.part(*site, &job.renderer.chart);
-        let (message, hint) = mistake.describe(&part);
+        let (message, hint) = mistake.describe(&part, &job.renderer.chart);
         (part, message, hint)
     };
     syntax::report(mistakes.iter().map(describe)).map_or(Ok(documents), Err)

@@ -3,13 +3,14 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, Rule, pointer, pointer_keys};
+use rqchart_core::diagnostic::{Code, Diagnostic, Finding, Location, Rule, dotted, pointer, pointer_keys};
 use rqchart_core::internal::{CUSTOM, CustomSchema};
 use rqchart_core::rules::elsewhere::{DROPPED_KEY, LOST_DIGITS, REMOVED_DEFAULTS};
 use serde_json::Value;
 
 use super::MAX_FINDINGS;
 use crate::Chart;
+use crate::render::own_chart::writing::names::Names;
 use crate::values::Merged;
 
 pub(crate) fn findings(merged: &Merged<'_>, chart: &Chart, schema: &CustomSchema) -> Vec<Finding> {
@@ -31,6 +32,30 @@ pub(crate) fn findings(merged: &Merged<'_>, chart: &Chart, schema: &CustomSchema
         _ => {}
     });
     findings
+}
+
+/// Returns the lines of the keys without a value that a failed template has missed. `reason` quotes the template.
+pub(crate) fn keys_without_values(merged: &Merged<'_>, chart: &Chart, reason: &str) -> Option<String> {
+    ["not defined", "undefined", "`none`"].iter().find(|words| reason.contains(**words))?;
+    let words: Vec<_> = reason.split(|c: char| !(c.is_alphanumeric() || "_.".contains(c))).collect();
+    let (mut quoted, mut removed) = (Vec::new(), Vec::new());
+    visit(merged.values(), &mut |path, value| {
+        let Some(at) = value.is_null().then(|| merged.locate_key(path)).flatten() else { return };
+        let (name, key) = (dotted(path), path.rsplit('/').next().unwrap_or_default());
+        let line = format!("{}:{}:{}: {name} has no value, so templates don't get it", at.source, at.line, at.column);
+        if words.iter().any(|word| word.split('.').skip(1).any(|field| field == key)) {
+            quoted.push(line);
+        } else if merged.overrides(path) && chart.templates_contain(&name) {
+            removed.push(line); // a variable may stand for it
+        }
+    });
+    let mut lines = if quoted.is_empty() { removed } else { quoted };
+    lines.truncate(3);
+    lines.first()?;
+    Some(
+        lines.join("\n")
+            + "\nhint: give the key a value, such as {}, [] or \"\". To keep the chart's default, delete the key",
+    )
 }
 
 fn warning(rule: &'static Rule, path: &str, location: Option<Location>, message: &str, hint: &str) -> Finding {
@@ -70,7 +95,7 @@ fn is_dropped(path: &str, merged: &Merged<'_>, schema: &CustomSchema) -> bool {
     (is_nested || !merged.is_from_first_layer(path)) && !merged.overrides(path) && !schema.gives_null_a_meaning(path)
 }
 
-/// Returns each key that the templates read by its name, after the name before it.
+/// Returns each key that the templates read by its name, after the name before it. That name is `*` for a template's own variable.
 fn read_paths(chart: &Chart) -> BTreeSet<(&str, &str)> {
     let is_delimiter = |c: char| !(c.is_alphanumeric() || "_.?".contains(c));
     let words = chart.own_templates().flat_map(|(_, text)| text.split(is_delimiter));
@@ -81,6 +106,11 @@ fn read_paths(chart: &Chart) -> BTreeSet<(&str, &str)> {
             paths.extend([(parent, key), ("", key)]);
         }
     }
+    for (name, text) in chart.own_templates() {
+        let names = Names::of(name, text);
+        let of_own_variables = names.read.iter().filter(|(_, path)| names.binds(path[0]));
+        paths.extend(of_own_variables.filter_map(|(_, path)| Some(("*", *path.get(1)?))));
+    }
     paths
 }
 
@@ -89,7 +119,7 @@ fn is_read(path: &str, read_paths: &BTreeSet<(&str, &str)>) -> bool {
     let mut keys = path.rsplit('/');
     let key = keys.next().unwrap_or_default();
     let parent = keys.next().filter(|parent| parent.parse::<usize>().is_err());
-    read_paths.contains(&(parent.unwrap_or_default(), key))
+    read_paths.contains(&(parent.unwrap_or_default(), key)) || read_paths.contains(&("*", key))
 }
 
 fn loses_digits(path: &str, number: &Value, merged: &Merged<'_>) -> bool {

@@ -4,8 +4,10 @@ use rqchart_core::diagnostic::printable;
 use rqchart_core::manual::MANUAL;
 use rqchart_yaml::writer::MAX_KEY;
 
+use super::names::Names;
+use crate::Chart;
 use crate::render::own_chart::tags::Part;
-use crate::render::templates::too_large;
+use crate::render::templates::{is_partial, too_large};
 
 const JOIN_ENTRIES: &str =
     r#"to join entries, write {{ {...a, ...b, "key": value} }} or {{ [...a, ...b, item] }} after the key"#;
@@ -44,9 +46,12 @@ pub(crate) enum Mistake {
 
 impl Mistake {
     /// Returns a message and a hint.
-    pub(super) fn describe(&self, part: &Part<'_>) -> (String, String) {
+    pub(super) fn describe(&self, part: &Part<'_>, chart: &Chart) -> (String, String) {
         let (message, hint) = match self {
-            Self::Undefined(missing) => return (format!("`{}` is not defined", part.content()), missing.hint()),
+            Self::Undefined(missing) => {
+                let hint = hint_for_name(part, chart).unwrap_or_else(|| missing.hint());
+                return (format!("`{}` is not defined", part.content()), hint);
+            }
             Self::TooLarge => (&*too_large(), "write fewer or smaller values"),
             Self::CollectionInText => ("a list or mapping can't be a part of a text or a key", &*text_hint(part)),
             Self::CollectionBesideEntries => (
@@ -61,6 +66,26 @@ impl Mistake {
         };
         (message.to_owned(), hint.to_owned())
     }
+}
+
+/// Returns the hint for a name that another file sets, or that is meant for Grafana.
+fn hint_for_name(part: &Part<'_>, chart: &Chart) -> Option<String> {
+    let name = part.content();
+    let is_unspaced = part.text().len() == name.len() + "{{}}".len() && !name.contains('.');
+    let raw = || is_unspaced.then(|| Part::USE_RAW.to_owned());
+    hint_for_foreign_name(name, part.name, chart).or_else(raw)
+}
+
+/// Returns a hint if a variable of a template is set only in an included file.
+pub(crate) fn hint_for_foreign_name(name: &str, template: &str, chart: &Chart) -> Option<String> {
+    let mut partials = chart.own_templates().filter(|(other, _)| is_partial(other) && *other != template);
+    let (file, _) = partials.find(|(other, text)| text.contains(name) && Names::of(other, text).binds(name))?;
+    Some(match file {
+        super::reserved::SHARED_TEMPLATE => format!("write shared.{name}"),
+        _ => format!(
+            "{file} sets it, but its variables end with that file. Set it in templates/_shared.tera, and write shared.{name}"
+        ),
+    })
 }
 
 fn text_hint(part: &Part<'_>) -> String {

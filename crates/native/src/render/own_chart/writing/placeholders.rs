@@ -8,11 +8,14 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use tera::Value;
+use tera::value::Map;
 
+use super::empty_keys::EmptyKeys;
 use super::mistake::{Missing, Mistake};
 use crate::render::templates::MAX_OUTPUT;
+use crate::values;
 
-pub(super) const START: char = '\u{fffe}';
+pub(crate) const START: char = '\u{fffe}';
 const END: char = '\u{ffff}';
 
 thread_local! {
@@ -25,6 +28,25 @@ pub(crate) enum Purpose {
     Render,
     /// Numbers and the scalars of the filter `yaml` get placeholders too, which show where they stand.
     Inspect,
+    /// Values stay placeholders in captured and joined text too, which shows where they stand in a file of YAML or JSON.
+    InspectFiles,
+}
+
+/// What a filter has made a text of. Only [`Purpose::InspectFiles`] notes it.
+#[derive(Clone)]
+pub(crate) enum Origin {
+    /// The filter `yaml` has written this value in lines.
+    Yaml(Value),
+    Json,
+    /// The filter `indent` has got this text.
+    Unindented(String),
+}
+
+/// A value that Tera treats differently than Helm.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Oddity {
+    LoopOverText,
+    NullBeforeDefault,
 }
 
 /// The value of a placeholder.
@@ -47,18 +69,38 @@ pub(crate) struct Recording {
     pub(super) mistakes: BTreeMap<usize, Mistake>,
     /// The values that have become empty text.
     pub(crate) missing: BTreeMap<usize, Missing>,
+    pub(crate) oddities: BTreeMap<usize, Oddity>,
+    /// The keys are the results of filters.
+    pub(crate) origins: BTreeMap<String, Origin>,
+    /// The results of `tpl`, `fromJson` and `fromYaml`.
+    pub(super) derived: Vec<Value>,
+    pub(crate) tpl_variables: Map,
+    /// The variables that `_shared.tera` has set.
+    pub(super) shared: Map,
+    pub(super) empty_keys: EmptyKeys,
+    pub(super) has_exponents: bool,
     values: Vec<Written>,
     /// The bytes of all texts among the values.
     pub(super) size: usize,
 }
 
 impl Recording {
-    pub(super) fn new(purpose: Purpose, checksum_marker: String) -> Self {
+    /// The site of a placeholder that a filter has put into another value. That value's site counts.
+    pub(crate) const NO_SITE: usize = usize::MAX;
+
+    pub(super) fn new(purpose: Purpose, checksum_marker: String, empty_keys: EmptyKeys, tpl_variables: Map) -> Self {
         Self {
             purpose,
             checksum_marker,
             mistakes: BTreeMap::new(),
             missing: BTreeMap::new(),
+            oddities: BTreeMap::new(),
+            origins: BTreeMap::new(),
+            derived: Vec::new(),
+            tpl_variables,
+            shared: Map::new(),
+            empty_keys,
+            has_exponents: false,
             values: Vec::new(),
             size: 0,
         }
@@ -74,6 +116,29 @@ impl Recording {
     /// Calls a function with this thread's recording. The notes of a chart are rendered without one.
     pub(crate) fn with_current<T>(work: impl FnOnce(&mut Self) -> T) -> Option<T> {
         CURRENT.with_borrow_mut(|current| current.as_mut().map(work))
+    }
+
+    /// Notes what a filter has made its result of, if the pass needs that.
+    pub(crate) fn note_origin(result: &str, origin: impl FnOnce(&Self) -> Option<Origin>) {
+        Self::with_current(|recording| {
+            if let Some(origin) = (recording.purpose == Purpose::InspectFiles).then(|| origin(recording)).flatten() {
+                recording.size += result.len();
+                recording.origins.insert(result.to_owned(), origin);
+            }
+        });
+    }
+
+    pub(crate) fn note_derived(value: &Value) {
+        Self::with_current(|recording| recording.derived.push(value.clone()));
+    }
+
+    /// Returns a text that a filter is about to put into another one, or its placeholder if the pass inspects files.
+    pub(crate) fn protect_in_file(text: String) -> String {
+        let placeholder = |recording: &mut Self| {
+            let is_needed = recording.purpose == Purpose::InspectFiles && (!is_word(&text) || needs_quotes(&text));
+            is_needed.then(|| recording.add(Self::NO_SITE, text.as_str().into()).to_string())
+        };
+        Self::with_current(placeholder).flatten().unwrap_or(text)
     }
 
     /// Keeps a value, and returns its placeholder.
@@ -131,4 +196,17 @@ impl Recording {
         });
         (text, mistakes)
     }
+}
+
+/// Whether a text can't change the structure of a file, wherever it stands.
+pub(crate) fn is_word(text: &str) -> bool {
+    text.starts_with(char::is_alphanumeric) && text.chars().all(|c| c.is_alphanumeric() || "._/-".contains(c))
+}
+
+/// Whether a reader of YAML changes a text without quotes, such as `1.10` or `no`. The text `80` may be meant as a number.
+pub(crate) fn needs_quotes(text: &str) -> bool {
+    let entry = format!("key: {text}");
+    let read = values::document("", &entry);
+    let value = &read.values()["key"];
+    !read.diagnostics().is_empty() || value.as_str().map_or_else(|| value.to_string(), str::to_owned) != text
 }

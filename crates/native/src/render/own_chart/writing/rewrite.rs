@@ -3,17 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use rqchart_core::internal::CUSTOM;
+
 use super::operands::{self, Operand, operands, text};
+use super::reserved::{PREFIX, SHARED_TEMPLATE};
+use super::shared;
 use super::tokens::{Token, TokenKind, tokens};
 use crate::Chart;
 use crate::render::own_chart::tags::{self, Part, PartKind};
 
-/// How the names of the added filters begin.
-pub(super) const PREFIX: &str = "rqchart_";
 /// Tera's filters that call the escape function when they mix a value with the text of a template.
 pub(super) const MIXING_FILTERS: [&str; 4] = ["join", "replace", "indent", "escape"];
 /// Variables that a hint can name even if no template has them yet.
-const COMMON_VARIABLES: [&str; 6] = ["release", "namespace", "custom", "chart", "database", "names"];
+pub(crate) const COMMON_VARIABLES: [&str; 7] =
+    ["release", "namespace", "custom", "chart", "database", "names", "kubernetes"];
+/// Filters that fail for a missing list or mapping.
+const COLLECTION_FILTERS: [&str; 9] = ["keys", "values", "pairs", "sort", "unique", "join", "length", "yaml", "toJson"];
 
 /// An offset in a template, and the text to add there.
 pub(crate) type Insertion = (usize, String);
@@ -26,6 +31,10 @@ pub(crate) struct Site {
     pub(crate) path: Option<String>,
     /// The name of its last filter, or an empty text.
     pub(crate) last_filter: String,
+    /// Whether its value may come from the operator `/`.
+    pub(crate) divides: bool,
+    /// Whether its tag joins texts, of which one looks like YAML or JSON.
+    pub(super) builds_file: bool,
 }
 
 /// The changes to all own templates of a chart.
@@ -35,6 +44,8 @@ pub(crate) struct Rewriting {
     pub(crate) sites: Vec<Site>,
     /// The names of the variables that the templates read or set.
     pub(super) variables: BTreeSet<String>,
+    /// The names below `shared`, if the chart reads that variable.
+    pub(crate) shared: Option<BTreeSet<String>>,
     insertions: BTreeMap<String, Vec<Insertion>>,
 }
 
@@ -44,9 +55,19 @@ impl Rewriting {
         let parts = parts.filter(|part| part.kind != PartKind::Text);
         let tags: Vec<_> = parts.filter_map(|part| Some((tokens(&part)?, part))).collect();
         let blocks = tags.iter().filter_map(|(tokens, _)| set_block_name(tokens)).collect();
+        let quotients = tags.iter().filter_map(|(tokens, _)| quotient_name(tokens)).collect();
         let mut rewriting = Self { variables: COMMON_VARIABLES.map(str::to_owned).into(), ..Self::default() };
         for (tokens, part) in tags.iter().filter(|(tokens, _)| !tokens.is_empty()) {
-            TagRewriter { rewriting: &mut rewriting, part, tokens, blocks: &blocks }.rewrite();
+            TagRewriter { rewriting: &mut rewriting, part, tokens, blocks: &blocks, quotients: &quotients }.rewrite();
+        }
+        rewriting.shared = shared::names(chart);
+        if let Some((names, text)) = rewriting.shared.as_ref().zip(chart.file(&format!("templates/{SHARED_TEMPLATE}")))
+        {
+            rewriting
+                .insertions
+                .entry(SHARED_TEMPLATE.to_owned())
+                .or_default()
+                .push((text.len(), shared::export_tag(names)));
         }
         for insertions in rewriting.insertions.values_mut() {
             sort(insertions);
@@ -80,6 +101,10 @@ impl Rewriting {
     }
 }
 
+fn is_path(tokens: &[Token<'_>]) -> bool {
+    tokens.iter().all(|token| matches!(token.kind, TokenKind::Name | TokenKind::Field) || token.text == ".")
+}
+
 /// Insertions at the same offset keep their order.
 fn sort(insertions: &mut [Insertion]) {
     insertions.sort_by_cached_key(|(offset, _)| *offset);
@@ -91,12 +116,19 @@ fn set_block_name<'c>(tokens: &[Token<'c>]) -> Option<&'c str> {
     (is_set && text(tokens, 2) != "=").then_some(tokens[1].text)
 }
 
+/// Returns the name in `{% set NAME = a / b %}`.
+fn quotient_name<'c>(tokens: &[Token<'c>]) -> Option<&'c str> {
+    (text(tokens, 2) == "=" && tokens.iter().any(|token| token.text == "/")).then(|| tokens[1].text)
+}
+
 struct TagRewriter<'a, 'c> {
     rewriting: &'a mut Rewriting,
     part: &'a Part<'c>,
     tokens: &'a [Token<'c>],
     /// The names of all `set` blocks of the chart.
     blocks: &'a BTreeSet<&'c str>,
+    /// The names of all variables that are set to the result of a division.
+    quotients: &'a BTreeSet<&'c str>,
 }
 
 impl TagRewriter<'_, '_> {
@@ -141,6 +173,7 @@ impl TagRewriter<'_, '_> {
             if self.may_have_placeholders(&operand) && !self.is_inserted_as_template_text(&operand) {
                 self.add_filter(operand.root_end, "text");
             }
+            self.add_path_probe(&operand);
             self.add_probe(&operand);
         }
         for token in self.tokens {
@@ -198,15 +231,42 @@ impl TagRewriter<'_, '_> {
         }
     }
 
+    /// Watches a variable where a list or mapping is needed, and before `default`.
+    fn add_path_probe(&mut self, operand: &Operand) {
+        let path = &self.tokens[operand.start..operand.path_end];
+        if !is_path(path) {
+            return;
+        }
+        let before = |count| operand.start.checked_sub(count).map(|at| &self.tokens[at]);
+        let is_looped_over =
+            before(1).is_some_and(|it| it.text == "in") && before(2).is_some_and(|it| it.kind == TokenKind::Binding);
+        let is_whole = ["", ",", "]", "}", "if"].contains(&text(self.tokens, operand.end));
+        let takes_null =
+            |tokens: &[Token<'_>]| tokens.iter().any(|it| ["boolean", "none", "None", "null"].contains(&it.text));
+        let filter = match operand.filters.first().map(|filter| &self.tokens[filter.clone()]) {
+            None if is_whole && is_looped_over => "loop",
+            None if is_whole && before(1).is_some_and(|it| it.text == "...") => "spread",
+            Some(filter) if filter[0].text == "default" && !takes_null(filter) => "default",
+            Some(filter) if path[0].text == CUSTOM && COLLECTION_FILTERS.contains(&filter[0].text) => "collection",
+            _ => return,
+        };
+        let site = self.add_site(path[0].bytes.start..path[path.len() - 1].bytes.end, operand.start..operand.path_end);
+        self.add_filter(operand.path_end, &format!("{filter}(at={site})"));
+    }
+
     fn add_site(&mut self, bytes: Range<usize>, tokens: Range<usize>) -> usize {
         let tokens = &self.tokens[tokens];
-        let is_path = tokens.iter().all(|it| matches!(it.kind, TokenKind::Name | TokenKind::Field) || it.text == ".");
+        let is_syntax = |it: &Token<'_>| {
+            it.kind == TokenKind::Literal && [": ", "\":", "\\n"].iter().any(|sign| it.text.contains(sign))
+        };
         let last_filter = tokens.iter().rfind(|token| token.kind == TokenKind::Filter);
         self.rewriting.sites.push(Site {
             template: self.part.name.to_owned(),
             bytes,
-            path: is_path.then(|| tokens.iter().map(|token| token.text).collect()),
+            path: is_path(tokens).then(|| tokens.iter().map(|token| token.text).collect()),
             last_filter: last_filter.map_or("", |token| token.text).to_owned(),
+            divides: tokens.iter().any(|token| token.text == "/" || self.quotients.contains(token.text)),
+            builds_file: self.tokens.iter().any(|token| token.text == "~") && self.tokens.iter().any(is_syntax),
         });
         self.rewriting.sites.len() - 1
     }

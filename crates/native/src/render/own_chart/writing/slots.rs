@@ -15,7 +15,7 @@ pub(crate) struct Slot {
     pub(crate) style: ScalarStyle,
     pub(crate) is_key: bool,
     /// Whether it is inside of `[…]` or `{…}`.
-    pub(super) is_in_flow: bool,
+    pub(crate) is_in_flow: bool,
     /// The key of the scalar, or of the list that has it. `None` outside of all collections.
     pub(crate) field: Option<String>,
     /// Its bytes, without an anchor or a tag. For a block, those of its indicator, such as `|-`.

@@ -6,7 +6,7 @@ use crate::render::own_chart::tags::{Part, string_length};
 
 const KEYWORDS: [&str; 9] = ["and", "or", "not", "in", "is", "if", "elif", "else", "for"];
 const CONSTANTS: [&str; 7] = ["true", "True", "false", "False", "none", "None", "null"];
-const LONG_SIGNS: [&str; 9] = ["...", "?.", "?[", "==", "!=", "<=", ">=", "</", "/>"];
+const LONG_SIGNS: [&str; 10] = ["//", "...", "?.", "?[", "==", "!=", "<=", ">=", "</", "/>"];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum TokenKind {
