@@ -172,6 +172,7 @@ const SINGLE: &[(&str, (&str, &str, Test))] = &[
     ("open", ("apply-smaller", "{storage: {size: 1Gi}}", apply::smaller_disks)),
     ("open", ("operator", "{replicas: 5, storage: {size: 1Gi}}", operator::five_to_one)),
     ("open", ("shop-chart", "{replicas: 1}", own_chart::from_package_to_deletion)),
+    ("open", ("cluster-facts", "{replicas: 1}", own_chart::facts_of_the_cluster)),
     ("open", ("copied-uploads-ordered", "{}", copied_disks::with_uploads)),
     ("open", ("copied-uploads-parallel", "{formation: parallel}", copied_disks::with_uploads)),
     ("open", ("roles-clone", "{replicas: 1}", roles::clone_with_a_renamed_service)),

@@ -74,3 +74,39 @@ pub fn from_package_to_deletion(release: &Release) -> Outcome {
     release.ok("rqchart delete rqdb --yes --delete-volumes")?;
     release.wait_for("kubectl get deployments,statefulsets,services,pods", 0, &["No resources found"])
 }
+
+/// `apply` tells the templates the cluster's version and APIs. `plan` knows only its flags, and says so.
+pub fn facts_of_the_cluster(release: &Release) -> Outcome {
+    let template = r#"apiVersion: v1
+kind: ConfigMap
+metadata: { name: facts, namespace: {{ namespace }}, labels: {{ chart.labels }} }
+data:
+  minor: "{{ kubernetes.minor }}"
+  {%- for api in ["apps/v1", "apps/v1/Deployment", "apps/v1/Nothing", "nothing.example/v1"] %}
+  {{ api | replace(from="/", to="_") }}: "{{ api in kubernetes.apis }}"
+  {%- endfor %}
+  {%- set group = "facts." ~ namespace ~ ".example/v1" %}
+  own: "{{ group in kubernetes.apis }}"
+"#;
+    let definition = "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, \
+        metadata: {name: things.facts.$NAMESPACE.example}, \
+        spec: {group: facts.$NAMESPACE.example, scope: Namespaced, names: {plural: things, kind: Thing}, \
+        versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}";
+    release
+        .ok(&format!("rqchart create facts --extend; cat > facts/templates/facts.yaml.tera <<'END'\n{template}END"))?;
+    let apply = "rqchart apply rqdb --chart facts -f values.yaml --yes";
+    let read = "kubectl get configmap facts -o yaml";
+    release.ok(apply)?;
+    let version: serde_json::Value = release.ok("kubectl get --raw /version")?.parse().unwrap();
+    let minor = format!("minor: {}", version["minor"]).replace('+', "");
+    let built_in = [r#"apps_v1: "true""#, r#"apps_v1_Deployment: "true""#, r#"apps_v1_Nothing: "false""#];
+    release.expect(read, 0, &built_in)?;
+    release.expect(read, 0, &[&minor, r#"nothing.example_v1: "false""#, r#"own: "false""#])?;
+
+    release.ok(&format!("echo \"{definition}\" > crd.yaml; kubectl create -f crd.yaml"))?;
+    let applied = release.wait_for(&format!("{apply} && {read}"), 0, &[r#"own: "true""#]);
+    release.ok("kubectl delete -f crd.yaml")?;
+    applied?;
+    let plan = "rqchart plan --from-cluster -r rqdb -n $NAMESPACE facts -f values.yaml";
+    release.expect(plan, 0, &["Add --kube-version", "Add --api-versions"]).map(drop)
+}

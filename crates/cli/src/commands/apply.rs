@@ -114,6 +114,8 @@ fn run_as(verb: Verb, args: &ApplyArgs) -> Result<Verdict, Failure> {
                     drops_values = warn_of_dropped(&cluster, &name, &values).await;
                 }
             }
+            let renderer = releases.single(Some(&name))?.renderer;
+            releases.place.api_versions = Box::pin(cluster.target_for(&name, renderer.chart())).await?.api_versions;
             let Some(desired) = args.render(&name, &releases)? else {
                 return Ok(Verdict::Findings);
             };

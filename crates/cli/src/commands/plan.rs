@@ -187,6 +187,9 @@ fn load_change(args: &PlanArgs, old: Option<Side>, new: Side) -> Result<Option<C
     if args.findings.verdict(&findings) == Verdict::Findings {
         return Ok(None);
     }
+    if args.from_cluster {
+        new.warn_of_missing_flags(&args.place);
+    }
     let chart = new.chart_change(old.as_ref());
     let Objects { manifests: new, applied, release: (name, namespace), .. } = new;
     let mut options = plan::Options::default();

@@ -21,6 +21,7 @@ use crate::input::files::{self, display_name};
 use crate::release::charts::Charts;
 use crate::release::cluster_objects::ClusterObjects;
 use crate::release::{Operation, Releases};
+use crate::report;
 
 /// One side of a plan as it was read. The type is detected from the content.
 pub(crate) enum Side {
@@ -65,6 +66,23 @@ pub(crate) struct Objects {
 }
 
 impl Objects {
+    /// Warns if the chart reads facts of the cluster that the flags don't give, so that `apply` may render something else.
+    pub(crate) fn warn_of_missing_flags(&self, place: &PlaceArgs) {
+        let Some(chart) = self.renderer.as_ref().map(Renderer::chart) else { return };
+        let reads_version = ["kubernetes.version", "kubernetes.minor"].iter().any(|it| chart.templates_contain(it));
+        if place.kube_version.is_none() && reads_version {
+            report::warning(
+                "the chart reads the version of Kubernetes, and this plan renders it for the default one. Add --kube-version",
+            );
+        }
+        if place.api_versions.is_empty() && chart.reads_apis() {
+            report::warning(
+                "the chart reads the cluster's APIs, and this plan renders it with only the built-in ones. Add --api-versions, or run \
+                 rqchart apply --dry-run",
+            );
+        }
+    }
+
     /// Returns the charts of a change to these objects, if they differ.
     pub(crate) fn chart_change(&self, old: Option<&Self>) -> Option<ChartChange> {
         self.renderer.as_ref()?.chart().change_from(old.and_then(|old| old.renderer.as_ref()).map(Renderer::chart))

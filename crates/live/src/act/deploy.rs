@@ -44,7 +44,7 @@ impl Cluster {
     /// use rqchart_live::{ApplyOptions, Desired};
     ///
     /// let renderer = Renderer::new(Chart::load("charts/shop")?)?;
-    /// let desired = Desired::render(&renderer, &cluster.target("shop").await?, &[Layer::Set("custom.replicas=2")])?;
+    /// let desired = Desired::render(&renderer, &cluster.target_for("shop", renderer.chart()).await?, &[Layer::Set("custom.replicas=2")])?;
     /// let mut options = ApplyOptions::default();
     /// options.atomic = true;
     /// let revision = cluster.deploy(&desired, &options).await?;

@@ -71,7 +71,7 @@ impl Cluster {
     /// If the values have errors, or the release could touch something that exists.
     pub async fn prepare_trial(&self, renderer: &Renderer, values: &Value) -> Result<Trial> {
         let release = format!("rqchart-test-{:06x}", RandomState::new().hash_one(()) >> 40);
-        let target = self.target(&release).await?.check(renderer.chart().info());
+        let target = self.target_for(&release, renderer.chart()).await?.check(renderer.chart().info());
         let target = target.map_err(|findings| Error::refused(rqchart::Findings::from(findings).to_string()))?;
         let (values, mut left_out) = isolation::for_test(values);
         let render = |replicas: u32| {

@@ -4,9 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rqchart::Target;
+use rqchart::{Chart, Target};
 use rqchart_core::release::KubeVersion;
-use rqchart_core::settings::DnsLabel;
+use rqchart_core::settings::{ApiVersion, DnsLabel};
 
 use crate::connect::commands::Commands;
 use crate::connect::connection::Connection;
@@ -85,6 +85,21 @@ impl Cluster {
     /// If the API server doesn't answer.
     pub async fn target(&self, release: &str) -> Result<Target> {
         Ok(Target { kube_version: Some(self.version().await?.to_string()), ..Target::new(release, &self.namespace) })
+    }
+
+    /// Does the same for a chart of your own. If its templates read `kubernetes.apis`, the target also has the cluster's APIs.
+    ///
+    /// # Errors
+    /// If the API server doesn't answer.
+    pub async fn target_for(&self, release: &str, chart: &Chart) -> Result<Target> {
+        let mut target = self.target(release).await?;
+        if chart.reads_apis() {
+            // The kinds of each version need a request.
+            target.api_versions =
+                self.api.api_versions(|version| chart.templates_contain(&format!("{version}/"))).await?;
+            target.api_versions.retain(|version| ApiVersion::new(version.as_str()).is_some());
+        }
+        Ok(target)
     }
 
     pub(crate) async fn version(&self) -> Result<KubeVersion> {

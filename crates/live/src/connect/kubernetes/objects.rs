@@ -68,6 +68,28 @@ impl Api {
         self.discover(rule, &root(api_version), find).await
     }
 
+    /// Returns the cluster's API versions, such as `apps/v1`. For those that a test accepts, it also returns each kind: `apps/v1/Deployment`.
+    pub(crate) async fn api_versions(&self, needs_kinds: impl Fn(&str) -> bool) -> Result<Vec<String>> {
+        let rule = || RbacRule { group: "", resource: "/apis", verbs: "get" };
+        let texts = |list: &Value, field: &str| -> Vec<String> {
+            items(list).filter_map(|it| Some(it[field].as_str()?.to_owned())).collect()
+        };
+        let of_groups = |answer: &Value| {
+            Some(items(&answer["groups"]).flat_map(|it| texts(&it["versions"], "groupVersion")).collect())
+        };
+        let mut versions: Vec<String> = self.discover(rule(), "/apis", of_groups).await?.unwrap_or_default();
+        versions.push("v1".to_owned());
+        let mut kinds = Vec::new();
+        for version in versions.iter().filter(|version| needs_kinds(version)) {
+            let names =
+                self.discover(rule(), &root(version), |answer| Some(texts(&answer["resources"], "kind"))).await?;
+            kinds.extend(names.into_iter().flatten().map(|kind| format!("{version}/{kind}")));
+        }
+        kinds.sort();
+        kinds.dedup();
+        Ok([versions, kinds].concat())
+    }
+
     /// Returns the objects of the same kind and namespace as one.
     pub(crate) async fn like(&self, object: &Manifest) -> Result<Option<Objects>> {
         let api = self.in_namespace(object.namespace.as_deref().or(self.namespace.as_deref()));
