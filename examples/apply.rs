@@ -13,7 +13,8 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let values = [Layer::File { name: file, text: &std::fs::read(file)? }];
 
     let cluster = Cluster::connect(Options::default()).await?;
-    let desired = Desired::render(&Renderer::new(chart)?, &cluster.target(name).await?, &values)?;
+    let target = cluster.target_for(name, &chart).await?;
+    let desired = Desired::render(&Renderer::new(chart)?, &target, &values)?;
     desired.warnings().iter().for_each(|warning| eprintln!("{warning}"));
 
     // This finishes an interrupted run first. It makes no new change if a preflight check fails.
