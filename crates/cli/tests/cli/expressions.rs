@@ -20,7 +20,7 @@ pub(crate) fn with_data(data: &str) -> Workdir {
 #[track_caller]
 pub(crate) fn rendered_data(workdir: &Workdir, flags: &str) -> serde_json::Value {
     let run = workdir.run(&format!("{TEMPLATE} {flags}"));
-    serde_yaml::from_str::<serde_json::Value>(run.success()).unwrap()["data"].take()
+    serde_yaml::from_str::<serde_json::Value>(run.success()).expect("the output is YAML")["data"].take()
 }
 
 #[test]

@@ -111,7 +111,7 @@ impl Walk<'_> {
             let key = intended::exact_text(key, self.recording);
             match value.as_str().zip(actual[&key].as_str()) {
                 Some(texts) if EXTENSIONS.iter().any(|extension| key.ends_with(extension)) => {
-                    _ = self.file(&key, texts, is_base64)
+                    _ = self.file(&key, texts, is_base64);
                 }
                 _ => self.visit(value, &actual[&key], is_base64),
             }
