@@ -36,7 +36,13 @@ const ALL_FIELDS = {
   "templates/app-all.yaml.tera": `${HEAD}datum: {}\ndata:\n  all: {{ custom | toJson }}
   {{ release }}.conf: | # é
     text={{ custom.text or "" }};
+  app.yaml: |
+    url: {{ "{{ database.url }}/{{ name }}" | tpl(name=shared.name) | urlencode_strict }}
+    kubernetes: {{ kubernetes | toJson }}
+    labels: {{ "a: 0.00001" | fromYaml | merge(with=custom.labels) | toJson }}
+    broken: {{ shared.comment }}{% if custom.cuont %}{% endif %}
 {% if custom.count == 7 %}{% for a in range(end=90000) %}{% for b in range(end=90000) %}{% endfor %}{% endfor %}{% endif %}`,
+  "templates/_shared.tera": '{% set name = release ~ "-web" %}{% set comment = "a #b" %}',
   "templates/NOTES.txt": MARKUP,
 };
 
@@ -144,7 +150,7 @@ test("an endless template is stopped, and the values stay", async (page) => {
   await fieldOf(page, "/custom/count").fill("7");
   await findings(page).getByText("the chart was stopped").waitFor({ timeout: 120_000 });
   await fieldOf(page, "/custom/count").fill("8");
-  await expectText(findings(page), /^Not ready to apply 1 warning.*no field "datum"/);
+  await expectText(findings(page), /^Not ready to apply 3 warnings.*no field "datum"/);
   await expectValues(page, /text: mine\n {2}count: 8\n/);
 }, options);
 
