@@ -29,10 +29,14 @@ impl Chart {
         schema.map_err(|reason| Error::Chart { file: CUSTOM_SCHEMA.to_owned(), reason })
     }
 
+    /// Parses [its own values](Self::own_values).
+    pub(crate) fn own_defaults(&self) -> Value {
+        values::file("", self.own_values().unwrap_or_default().as_bytes()).into_values()
+    }
+
     fn add_custom(&self, mut schema: Value, is_partial: bool) -> Result<Value, Error> {
         if let Some(custom) = self.custom_schema()? {
-            let values = values::file("", self.own_values().unwrap_or_default().as_bytes());
-            schema["properties"][CUSTOM] = custom.with_defaults(&values.values()[CUSTOM], is_partial);
+            schema["properties"][CUSTOM] = custom.with_defaults(&self.own_defaults()[CUSTOM], is_partial);
         }
         Ok(schema)
     }

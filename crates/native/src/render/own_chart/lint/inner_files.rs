@@ -6,7 +6,7 @@
 mod compare;
 mod intended;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::slice::from_ref;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -29,13 +29,14 @@ type Objects = BTreeMap<(String, String), VecDeque<Option<Value>>>;
 
 /// Returns at most one remark for each expression.
 pub(super) fn check(job: Job<'_>, rewriting: &Rewriting, documents: &[Document]) -> Vec<Remark> {
-    let Some(mut pass) = own_pass(job, rewriting) else { return Vec::new() };
-    let has_file = |document: &Document| EXTENSIONS.iter().any(|extension| document.text.contains(extension));
-    pass.names
-        .retain(|name| documents.iter().any(|document| document.template == source_name(name) && has_file(document)));
-    if pass.names.is_empty() {
+    let has_file = |document: &&Document| EXTENSIONS.iter().any(|extension| document.text.contains(extension));
+    let with_files: BTreeSet<_> = documents.iter().filter(has_file).map(|document| &document.template).collect();
+    let is_checked = |name: &str| with_files.contains(&source_name(name));
+    if !job.renderer.chart.own_templates().any(|(name, _)| is_checked(name)) {
         return Vec::new();
     }
+    let Some(mut pass) = own_pass(job, rewriting) else { return Vec::new() };
+    pass.names.retain(|name| is_checked(name));
     let mut objects = Objects::new();
     for document in documents.iter().filter(|it| pass.names.iter().any(|name| source_name(name) == it.template)) {
         let Some(manifest) = objects::parse(from_ref(document)).ok().and_then(|mut all| all.pop()) else { continue };

@@ -16,7 +16,6 @@ use crate::render::own_chart::writing::names::{Binding, Names};
 use crate::render::own_chart::writing::reserved::{SHARED_TEMPLATE, SHARED_VARIABLE};
 use crate::render::own_chart::writing::rewrite::{COMMON_VARIABLES, Rewriting};
 use crate::render::templates::is_partial;
-use crate::values;
 
 /// The variables that Tera itself defines.
 const OF_TERA: [&str; 3] = ["loop", "body", "__tera_context"];
@@ -46,7 +45,7 @@ struct Known<'a> {
 pub(super) fn check(job: Job<'_>, rewriting: &Rewriting, schema: Option<&CustomSchema>) -> Vec<Finding> {
     let chart = &job.renderer.chart;
     let Ok(variables) = variables::build(job) else { return Vec::new() };
-    let defaults = values::file("", chart.own_values().unwrap_or_default().as_bytes()).into_values();
+    let defaults = chart.own_defaults();
     let known = Known { variables: &variables, schema, values: [job.values, &defaults], rewriting };
     let templates: Vec<_> =
         chart.own_templates().chain(chart.notes()).map(|(name, text)| (name, Names::of(name, text))).collect();

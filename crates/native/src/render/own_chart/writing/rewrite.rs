@@ -33,7 +33,7 @@ pub(crate) struct Site {
     pub(crate) last_filter: String,
     /// Whether its value may come from the operator `/`.
     pub(crate) divides: bool,
-    /// Whether its tag joins texts, of which one looks like YAML or JSON.
+    /// The result of [`builds_file`] for its tag.
     pub(super) builds_file: bool,
 }
 
@@ -58,7 +58,15 @@ impl Rewriting {
         let quotients = tags.iter().filter_map(|(tokens, _)| quotient_name(tokens)).collect();
         let mut rewriting = Self { variables: COMMON_VARIABLES.map(str::to_owned).into(), ..Self::default() };
         for (tokens, part) in tags.iter().filter(|(tokens, _)| !tokens.is_empty()) {
-            TagRewriter { rewriting: &mut rewriting, part, tokens, blocks: &blocks, quotients: &quotients }.rewrite();
+            TagRewriter {
+                rewriting: &mut rewriting,
+                part,
+                tokens,
+                blocks: &blocks,
+                quotients: &quotients,
+                builds_file: builds_file(tokens),
+            }
+            .rewrite();
         }
         rewriting.shared = shared::names(chart);
         if let Some((names, text)) = rewriting.shared.as_ref().zip(chart.file(&format!("templates/{SHARED_TEMPLATE}")))
@@ -121,6 +129,14 @@ fn quotient_name<'c>(tokens: &[Token<'c>]) -> Option<&'c str> {
     (text(tokens, 2) == "=" && tokens.iter().any(|token| token.text == "/")).then(|| tokens[1].text)
 }
 
+/// Whether a tag joins texts, of which one looks like YAML or JSON.
+fn builds_file(tokens: &[Token<'_>]) -> bool {
+    let is_syntax = |it: &Token<'_>| {
+        it.kind == TokenKind::Literal && [": ", "\":", "\\n"].iter().any(|sign| it.text.contains(sign))
+    };
+    tokens.iter().any(|token| token.text == "~") && tokens.iter().any(is_syntax)
+}
+
 struct TagRewriter<'a, 'c> {
     rewriting: &'a mut Rewriting,
     part: &'a Part<'c>,
@@ -129,6 +145,7 @@ struct TagRewriter<'a, 'c> {
     blocks: &'a BTreeSet<&'c str>,
     /// The names of all variables that are set to the result of a division.
     quotients: &'a BTreeSet<&'c str>,
+    builds_file: bool,
 }
 
 impl TagRewriter<'_, '_> {
@@ -256,9 +273,6 @@ impl TagRewriter<'_, '_> {
 
     fn add_site(&mut self, bytes: Range<usize>, tokens: Range<usize>) -> usize {
         let tokens = &self.tokens[tokens];
-        let is_syntax = |it: &Token<'_>| {
-            it.kind == TokenKind::Literal && [": ", "\":", "\\n"].iter().any(|sign| it.text.contains(sign))
-        };
         let last_filter = tokens.iter().rfind(|token| token.kind == TokenKind::Filter);
         self.rewriting.sites.push(Site {
             template: self.part.name.to_owned(),
@@ -266,7 +280,7 @@ impl TagRewriter<'_, '_> {
             path: is_path(tokens).then(|| tokens.iter().map(|token| token.text).collect()),
             last_filter: last_filter.map_or("", |token| token.text).to_owned(),
             divides: tokens.iter().any(|token| token.text == "/" || self.quotients.contains(token.text)),
-            builds_file: self.tokens.iter().any(|token| token.text == "~") && self.tokens.iter().any(is_syntax),
+            builds_file: self.builds_file,
         });
         self.rewriting.sites.len() - 1
     }
