@@ -1,5 +1,6 @@
 import { render } from "preact";
 import { startEngine } from "./engine/client.ts";
+import { followOwnValues } from "./form/own/checks.ts";
 import { needsOrigins } from "./form/visible.ts";
 import { keepOffline } from "./offline/register.ts";
 import { acceptDroppedFiles } from "./share/drop.ts";
@@ -17,9 +18,10 @@ import { followDraft } from "./state/results.ts";
 
 startEngine();
 void loadAbout();
-void loadCharts();
+loadCharts();
 followDraft();
 followLint();
+followOwnValues();
 followOrigins(needsOrigins);
 followRequirements();
 followPlan();

@@ -1,5 +1,5 @@
 // The texts of the page. What settings mean, findings, summaries and commands come from the engine.
-import type { Access, Action, Backup, Entrance, OwnChart, PlanVerdict, Standing, Until, Verdict } from "./engine/types.ts";
+import type { Access, Action, Backup, Entrance, OwnChart, PlanVerdict, Standing, Until, Verdict, Workload } from "./engine/types.ts";
 
 /** Returns a number with its noun: `1 error`, `2 errors`. */
 export const plural = (count: number, one: string, several: string): string => `${count} ${count === 1 ? one : several}`;
@@ -39,6 +39,14 @@ const SCENARIOS: Readonly<Record<string, string>> = {
 };
 
 const listed = (objects: readonly Entrance[]): string => objects.map(({ kind, name }) => `the ${kind} ${name}`).join(" and ");
+
+const workloadSize = ({ kind, replicas }: Workload): string => (typeof replicas === "number" ? `${kind}, ${plural(replicas, "pod", "pods")}` : kind);
+
+/** Returns the command that downloads a chart from a registry. The address must need no quotes. */
+function pullCommand(address: string): string {
+  const [, repository, version] = /^(oci:\/\/[\w.:/-]+):([\w.+-]+)(@sha256:\w+)?$/.exec(address) ?? [];
+  return repository === undefined ? "" : ` \`helm pull ${repository} --version ${version}\` downloads it.`;
+}
 
 const REPOSITORY = "https://github.com/rqchart/rqchart";
 const INSTALL_DOCS = `${REPOSITORY}/blob/main/docs/install.md`;
@@ -322,6 +330,7 @@ export const TEXT = {
     correct: (text: string): string => `Change to ${text}`,
     move: (path: string): string => `Move to ${path}`,
     samples: (count: number): string => `${plural(count, "sample value", "sample values")} to replace`,
+    withoutEffect: (count: number): string => `${plural(count, "value changes", "values change")} no manifest`,
     open: (count: number): string => `${plural(count, "answer", "answers")} to complete`,
     change: { dangerous: "1 dangerous change", "needs-steps": "1 change that needs steps" },
     checking: "Checking…",
@@ -340,6 +349,8 @@ export const TEXT = {
     empty: (field: string): string => `Fill in: ${field}`,
     wrong: (field: string, line: number | null): string => `Correct: ${field || (line === null ? "the release" : `values.yaml, line ${line}`)}`,
     sample: (field: string): string => `Replace the sample: ${field}`,
+    omitted: (field: string): string => `Enter what the link leaves out: ${field}`,
+    otherChart: "Add the package that the values name",
     password: "Require a password: the database is exposed",
     amount: "Enter the size of your database",
     store: "Choose the store that has your backup",
@@ -413,8 +424,43 @@ export const TEXT = {
     use: (chart: OwnChart | null): string => (chart === null ? "Use the built-in chart" : `Use ${chart.name} ${chart.version}`),
     tooCostly: "the chart was stopped, because it needs too much time or memory for these values. One of its templates may never end",
     inLink: "The link names the chart, but doesn’t contain it. Send its package too, unless this page’s host has it.",
-    omitted: "Links also lack the texts among the chart’s own values, because any of them may be a password. Without them, the chart’s defaults apply.",
-    setLater: "Set these in the form:",
+    named: (address: string): string => `These values name the chart \`${address}\`, which this page doesn’t have.${pullCommand(address)}`,
+    update: {
+      title: ({ name, version }: OwnChart, from: string): string => `These values were made for ${name} ${from}, and this page has ${version}.`,
+      noDefaults: "It doesn’t know the old defaults.",
+      sameDefaults: "No default that you use has changed.",
+      templates: "The templates may differ, so check the manifests.",
+      list: "Changes of the chart",
+      unknown: (path: string): string => `You set \`${path}\`, which this version doesn’t list.`,
+      changed: (path: string, from: string, to: string): string => `The default of \`${path}\` has changed from ${from} to ${to}.`,
+      added: (path: string, value: string): string => `\`${path}\` is new, with the default ${value}.`,
+      removed: (path: string): string => `\`${path}\` was removed.`,
+    },
+    package: {
+      where: "Address or path of the package",
+      example: "oci://HOST/PATH:VERSION",
+      aboutEmpty: "Optional. values.yaml then names its chart with the key `chart`, so commands need no `--chart`.",
+      aboutNamed: "values.yaml has this as its key `chart`. Commit the file, and git says which chart the release has.",
+      aboutPath: "Put it at the path below, which is relative to values.yaml.",
+      unknown: ({ name, version }: OwnChart): string => `The page can’t see what is there. Its manifests are those of ${name} ${version}.`,
+    },
+    readme: "README",
+    readmeCut: "The package has the rest.",
+    guessing: "Looking for the chart’s main values…",
+    noEffect: "This value changes no manifest.",
+    turnOn: (switches: readonly string[]): string => `Turn on ${switches.join(" and ")}`,
+    samplePassword: "the chart’s sample",
+    unusable: (reason: string): string => `the chart can’t use this value: ${reason}`,
+    changeValue: "change it, or reset it",
+    tellAuthor: "none of your values causes this, so tell the chart’s author",
+    yaml: {
+      open: "Paste YAML",
+      use: "Use it",
+      label: (name: string): string => `YAML for ${name}`,
+      wrong: (isList: boolean): string => (isList ? "This isn’t a YAML list. Begin each entry with “- ”." : "This isn’t a YAML mapping. Write lines such as “key: value”."),
+      read: (isList: boolean): string => `The YAML has become ${isList ? "a list" : "a mapping"}.`,
+      keepText: "Keep it as text",
+    },
     fixedKey: "The chart sets this key of the database. You can change its value, but only the chart can remove or rename it.",
     otherKeys: "Other keys:",
     noValues: "This chart has no values of its own.",
@@ -497,6 +543,9 @@ export const TEXT = {
     roles: { voter: "Voter", nonVoter: "Non-voter", reader: "Reader" },
     seed: "seed",
     mayFound: "can start a new cluster",
+    application: "Application",
+    workloadSize,
+    workload: (workload: Workload): string => `${workload.name}: ${workloadSize(workload)}, image ${workload.image}`,
     service: "Service",
     clients: "Clients",
     needs: { tls: "TLS", users: "Password" },
@@ -526,7 +575,16 @@ export const TEXT = {
   },
   share: {
     title: "Share",
-    about: "The link contains your settings after the #, so browsers don’t send them to any server. It is also in the address bar.",
+    about: "The link contains your settings after the #, so browsers don’t send them to any server.",
+    inAddress: "It is also in the address bar.",
+    texts: {
+      title: "Which of your texts may the link have?",
+      about: "Everybody who gets the link can read them. The recipient is asked for the others.",
+      inList: "A list also brings the texts that you haven’t changed.",
+      all: "Tick all",
+      masked: "masked, so never in a link",
+      omitted: "The recipient must enter:",
+    },
     omitted: "Secrets aren’t included:",
     scenario: "The link includes your scenario.",
     running: "The link says that this release runs already, so it offers no commands for a first install.",
@@ -664,6 +722,7 @@ export const TEXT = {
       commit: "Commit the manifests",
       aboutCommit: (file: string, folder: string): string =>
         `Put \`${file}\` into the folder \`${folder}\` of your repository, commit it, and push. Keep \`values.yaml\` outside that folder, because it isn’t a manifest.`,
+      releaseFile: "`values.yaml` names its chart. So after a change of it, this command renders the manifests again:",
       secrets: (names: readonly string[]): string =>
         `The manifests have Secrets in plain text: ${names.join(", ")}. Before you commit them, change your values to name existing Secrets, as with auth.existingSecret.`,
       save: (file: string): string => `Save this as \`${file}\`, and replace the values in the marked lines.`,
@@ -743,14 +802,19 @@ export const TEXT = {
     hasErrors: "Fix the errors in your values to download the manifests.",
     isOpening: "The link is still being opened.",
   },
-  missingSecrets: {
+  missingValues: {
     title: "This link has no passwords",
+    titleWithTexts: "This link leaves out some values",
+    aboutTexts: "Its sender has changed these values, but hasn’t put them into the link. Ask for them, or go on with the chart’s defaults.",
+    group: (index: number): string => `Value ${index + 1}`,
+    without: "Go on without it",
+    showField: "Set it in the form",
     about: "Links never contain passwords. For a cluster that runs already, enter its own ones. For a new cluster you can generate them.",
     aboutRunning: "Links never contain passwords. This cluster runs already, so enter its own ones: new ones would lock its clients out.",
     use: "Use these",
     generate: "Generate",
     later: "Not now",
-    needsText: "Enter or generate a password first.",
+    needsText: "Enter a value first, or tick “Go on without it”.",
   },
   importing: {
     title: "Import values or a chart",

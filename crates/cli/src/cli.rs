@@ -57,7 +57,7 @@ enum Command {
     Create(create::CreateArgs),
     /// Write the chart as a reproducible archive
     Package(package::PackageArgs),
-    /// Write a release for another tool: as a Helm chart
+    /// Write a release as a Helm chart, or a chart as a web configurator
     Export(export::ExportArgs),
     /// Make values from what you have: manifests, a running cluster, or values of the official Helm chart
     Import(import::ImportArgs),

@@ -23,6 +23,7 @@ mod input;
 #[cfg(feature = "live")]
 mod live;
 mod output;
+mod page;
 mod plan;
 mod release;
 mod render;

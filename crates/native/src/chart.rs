@@ -252,6 +252,13 @@ impl Chart {
         (Some(&**text) != embedded_file("values.yaml")).then_some(text)
     }
 
+    /// Returns the `description` in its `Chart.yaml`, or empty text.
+    #[doc(hidden)] // for the other crates
+    pub fn description(&self) -> String {
+        let fields = values::file("", self.file("Chart.yaml").unwrap_or_default().as_bytes());
+        fields.values()["description"].as_str().unwrap_or_default().trim().to_owned()
+    }
+
     /// Returns the chart with another `values.yaml`.
     #[must_use]
     pub fn with_values(mut self, text: &str) -> Self {

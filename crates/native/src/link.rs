@@ -23,8 +23,8 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
-use rqchart_core::diagnostic::{Code, Diagnostic, dotted};
-use rqchart_core::internal::{CHART_KEY, remove_chart_key};
+use rqchart_core::diagnostic::{Code, Diagnostic, dotted, is_within};
+use rqchart_core::internal::{CHART_KEY, CUSTOM, remove_chart_key};
 use rqchart_core::release::KubeVersion;
 use rqchart_core::schema::Reference;
 use rqchart_yaml::writer;
@@ -36,6 +36,8 @@ use crate::Chart;
 use crate::values::secrets;
 
 pub use crate::target::Target;
+#[doc(hidden)] // for the page's engine
+pub use custom::OwnText;
 
 /// The most characters of a link.
 const MAX_LINK: usize = 256 << 10;
@@ -139,21 +141,58 @@ pub fn share(release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>
     compress(unpacked(release, values)?)
 }
 
+/// What the page knows about a link, besides its release and its values.
+#[doc(hidden)] // for the page's engine
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Sharing<'a> {
+    /// A chart of your own, which the link names.
+    pub chart: Option<&'a Chart>,
+    /// The texts among that chart's own values that the user has chosen, as JSON pointers. `None`: those with `"writeOnly": false`.
+    pub chosen: Option<&'a [String]>,
+    /// The values that an earlier link has left out, and that nobody has entered since.
+    pub missing: &'a [String],
+}
+
+impl Sharing<'_> {
+    /// Makes a link. Also returns the texts that the user can choose from.
+    ///
+    /// # Errors
+    ///
+    /// If the values are too large for a link.
+    pub fn share(self, release: &Target, values: &Value) -> Result<(Shared, Vec<OwnText>), Box<Diagnostic>> {
+        let mut values = values.clone();
+        let (mut texts, mut omitted) = (Vec::new(), Vec::new());
+        if let Some(chart) = self.chart {
+            remove_chart_key(&mut values);
+            (texts, omitted) = custom::remove_private(&mut values, chart, self.chosen);
+        }
+        refuse_chart(&values[CHART_KEY])?;
+        omitted.extend(secrets::remove(&mut values, Reference::built_in()));
+        for path in self.missing {
+            if !omitted.iter().any(|other| is_within(path, other)) {
+                omitted.push(path.clone());
+            }
+        }
+        // With a chart, a default of rqchart stays, because it may override a value of that chart.
+        if self.chart.is_none() {
+            values = compact::without_defaults(values, Reference::built_in());
+        }
+        let mut shared = compress(state_of(release, values, omitted)?)?;
+        if let Some(chart) = self.chart {
+            shared.link.insert_str("v=1".len(), &format!(",{CHART}{}", chart_id(chart)));
+        }
+        Ok((shared, texts))
+    }
+}
+
 /// Makes a link that names a chart of your own. Of the chart's own values, it has only those that can't be secrets.
 ///
 /// # Errors
 ///
 /// If the values are too large for a link.
-#[doc(hidden)] // for the page's engine
+#[doc(hidden)] // released
 pub fn share_for(chart: &Chart, release: &Target, values: &Value) -> Result<Shared, Box<Diagnostic>> {
-    let mut values = values.clone();
-    remove_chart_key(&mut values);
-    let mut omitted = custom::remove_private(&mut values, chart);
-    omitted.extend(secrets::remove(&mut values, Reference::built_in()));
-    // A default of rqchart stays, because it may override a value of the chart.
-    let mut shared = compress(state_of(release, values, omitted)?)?;
-    shared.link.insert_str("v=1".len(), &format!(",{CHART}{}", chart_id(chart)));
-    Ok(shared)
+    Ok(Sharing { chart: Some(chart), ..Sharing::default() }.share(release, values)?.0)
 }
 
 /// Returns how a link names a chart.
@@ -206,7 +245,12 @@ pub fn unpacked(release: &Target, values: &Value) -> Result<Unpacked, Box<Diagno
 }
 
 fn state_of(release: &Target, mut values: Value, omitted: Vec<String>) -> Result<Unpacked, Box<Diagnostic>> {
+    // A template may write a chart's own values in their order.
+    let custom = values.get_mut(CUSTOM).map(Value::take);
     values.sort_all_objects();
+    if let Some(custom) = custom {
+        values[CUSTOM] = custom;
+    }
     let mut release = release.clone();
     let KubeVersion { major, minor } = KubeVersion::DEFAULT;
     release.kube_version = release.kube_version.filter(|version| *version != format!("{major}.{minor}"));

@@ -166,6 +166,11 @@ pub fn lint(request: &str) -> String {
     answer(request, |request| preview::lint(&request))
 }
 
+/// Renders values that the page only tries, to find out what one of them does.
+pub fn trial(request: &str) -> String {
+    answer(request, |request| Ok(preview::trial(&request)))
+}
+
 /// Adds a scenario to a link.
 pub fn attach(request: &str) -> String {
     answer(request, |request| Ok(links::attach(&request)))
@@ -237,7 +242,12 @@ pub fn secrets(request: &str) -> String {
 
 /// Returns a link that contains the release and its values, without secrets.
 pub fn share(request: &str) -> String {
-    answer(request, |request| links::share(&request))
+    answer(request, |request| Ok(links::offer(&request)?.shared))
+}
+
+/// Returns such a link, and the texts of the chart that the user can choose for it.
+pub fn offer(request: &str) -> String {
+    answer(request, |request| links::offer(&request))
 }
 
 /// Reads a link.

@@ -37,12 +37,14 @@ text_functions! {
     origins
     diff
     share
+    offer
     open
     simulator
     scenarios
     play
     scorecard
     lint
+    trial
     load
     parse
     attach

@@ -2,7 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import type { ComponentChildren, RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
-import type { Picture } from "../engine/types.ts";
+import type { Picture, Workload } from "../engine/types.ts";
 import { featureNamed } from "../state/features.ts";
 import { featureLines } from "../state/results.ts";
 import { TEXT } from "../text.ts";
@@ -16,10 +16,12 @@ const panelWidth = signal<number | undefined>(undefined);
 /** The names of the features that have no shape of their own. */
 export const labels = computed(() => featureLines.value.flatMap(({ feature, isOn }) => (isOn && featureNamed(feature)?.label) || []));
 
+const NO_WORKLOADS: readonly Workload[] = [];
+
 /** Lays out a cluster for the width of the panel. */
-export function useLayout(data: Picture): Layout {
+export function useLayout(data: Picture, workloads = NO_WORKLOADS): Layout {
   const [width, tags] = [panelWidth.value, labels.value];
-  return useMemo(() => layOut(data, width, tags), [data, width, tags]);
+  return useMemo(() => layOut(data, width, tags, workloads), [data, width, tags, workloads]);
 }
 
 interface ClusterProps {
@@ -52,6 +54,7 @@ export function Cluster({ layout, svg, selection }: ClusterProps) {
         aria-label={TEXT.diagram.label}
         xmlns="http://www.w3.org/2000/svg"
       >
+        <Workloads layout={layout} />
         <Services layout={layout} />
         {layout.zones.map((zone) => (
           <Place class="zone" key={zone.name} name={zone.name} selection={selection}>
@@ -81,23 +84,45 @@ export function Cluster({ layout, svg, selection }: ClusterProps) {
   );
 }
 
-/** The Services, and how clients reach them. */
-function Services({ layout: { services, clients } }: { layout: Layout }) {
-  const [first] = services;
-  if (first === undefined) return null;
-  let x = 62;
+function Workloads({ layout: { workloads } }: { layout: Layout }) {
+  if (workloads.length === 0) return null;
   return (
     <>
       <text class="name" x={2} y={14}>
-        {TEXT.diagram.clients}
+        {TEXT.diagram.application}
+      </text>
+      {workloads.map(({ item, x, y, width, height }) => (
+        <g class="workload" key={`${item.kind} ${item.name}`}>
+          <title>{TEXT.diagram.workload(item)}</title>
+          <rect x={x} y={y} width={width} height={height} rx={8} />
+          {[item.name, TEXT.diagram.workloadSize(item), item.image.slice(item.image.lastIndexOf("/") + 1)].map((text, line) => (
+            <text key={line} class={line === 0 ? "name" : "small"} x={x + 12} y={y + 18 + 15 * line}>
+              {fit(text, width - 20)}
+            </text>
+          ))}
+        </g>
+      ))}
+    </>
+  );
+}
+
+/** The Services, and how clients reach them. */
+function Services({ layout: { services, clients, workloads, top } }: { layout: Layout }) {
+  const [first] = services;
+  if (first === undefined) return null;
+  let x = workloads.length > 0 ? 78 : 62;
+  return (
+    <>
+      <text class="name" x={2} y={top + 14}>
+        {workloads.length > 0 ? TEXT.chart.database : TEXT.diagram.clients}
       </text>
       {clients.map((need) => {
         const start = x;
         x += 52;
         return (
           <g class="need" key={need}>
-            <path d={need === "tls" ? LOCK : KEY} transform={`translate(${start} 3)`} />
-            <text x={start + 17} y={14}>
+            <path d={need === "tls" ? LOCK : KEY} transform={`translate(${start} ${top + 3})`} />
+            <text x={start + 17} y={top + 14}>
               {TEXT.diagram.needs[need]}
             </text>
           </g>
@@ -106,7 +131,7 @@ function Services({ layout: { services, clients } }: { layout: Layout }) {
       {services.map(({ item: { name, type, ports, selects }, x: left, y, width, height }) => (
         <g class={`service ${type}`} key={name}>
           <title>{`${TEXT.diagram.service} ${name} ${TEXT.diagram.selects[selects]}`}</title>
-          {y === first.y && type !== "Headless" && <path class="arrow" d={arrow(left + 14, CLIENTS_HEIGHT, ARROW - 3)} />}
+          {y === first.y && type !== "Headless" && <path class="arrow" d={arrow(left + 14, top + CLIENTS_HEIGHT, ARROW - 3)} />}
           <rect x={left} y={y} width={width} height={height} rx={8} />
           <text class="name" x={left + 12} y={y + 18}>
             {fit(name, width - 20)}

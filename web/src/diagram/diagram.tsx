@@ -1,6 +1,7 @@
 // The tab Diagram: the cluster's pods by zone and node, their volumes, and the services in front of them.
 import { useRef, useState } from "preact/hooks";
 import type { Picture } from "../engine/types.ts";
+import { workloads } from "../state/lint.ts";
 import { picture } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { Capacity } from "./capacity.tsx";
@@ -25,7 +26,7 @@ export function Diagram() {
 
 function Drawing({ data }: { data: Picture }) {
   const svg = useRef<SVGSVGElement>(null);
-  const layout = useLayout(data);
+  const layout = useLayout(data, workloads.value);
   const { spread } = TEXT.diagram;
   return (
     <figure>

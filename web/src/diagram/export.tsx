@@ -1,6 +1,7 @@
 // The diagram as an SVG file and as a table. Loaded when the user asks for one of them.
 import type { Picture, Set as PodSet } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
+import { workloads } from "../state/lint.ts";
 import { TEXT } from "../text.ts";
 import { download } from "../ui/download.ts";
 import { labels } from "./cluster.tsx";
@@ -66,6 +67,9 @@ export function DiagramTable({ data }: { data: Picture }) {
         </tbody>
       </table>
       <ul>
+        {workloads.value.map((workload) => (
+          <li key={`${workload.kind} ${workload.name}`}>{TEXT.diagram.workload(workload)}</li>
+        ))}
         <li>{TEXT.diagram.clientAccess(data.tls, data.users)}</li>
         {data.services.map(({ name, type, ports, selects: selected }) => (
           <li key={name}>

@@ -1,6 +1,6 @@
-// Calculates where everything is in the cluster diagram. From top to bottom: clients, services, zones with their nodes and pods, backups,
-// other features.
-import type { Backup, Picture, Pod, Service } from "../engine/types.ts";
+// Calculates where everything is in the cluster diagram. From top to bottom: the application, clients, services, zones with their nodes and
+// pods, backups, other features.
+import type { Backup, Picture, Pod, Service, Workload } from "../engine/types.ts";
 
 export interface Box {
   x: number;
@@ -22,6 +22,10 @@ export interface Layout {
   height: number;
   /** Whether pods are small tiles with a number instead of cards. */
   isDense: boolean;
+  /** Those of the application. */
+  workloads: ItemBox<Workload>[];
+  /** Where the database begins. */
+  top: number;
   /** What clients need. */
   clients: ("tls" | "users")[];
   services: ItemBox<Service>[];
@@ -83,18 +87,22 @@ function rows<T>(items: readonly T[], area: Area, height: number): [boxes: ItemB
 }
 
 /** Lays out a cluster for a width in pixels. */
-export function layOut(picture: Picture, availableWidth = MAX_WIDTH, tags: readonly string[] = []): Layout {
+export function layOut(picture: Picture, availableWidth = MAX_WIDTH, tags: readonly string[] = [], workloads: readonly Workload[] = []): Layout {
   const pods = picture.sets.flatMap((set) => set.pods);
   const isDense = pods.length >= MIN_DENSE;
   const width = Math.min(Math.max(availableWidth, MIN_WIDTH), MAX_WIDTH);
   const { isPaused } = picture;
-  const layout: Layout = { width, height: 0, isDense, isPaused, clients: [], services: [], zones: [], nodes: [], pods: [], backups: [], tags: [] };
+  const layout: Layout = { width, height: 0, isDense, isPaused, workloads: [], top: 0, clients: [], services: [], zones: [], nodes: [], pods: [], backups: [], tags: [] };
   // The outlines need a pixel.
   const area = { x: 1, y: 1, width: width - 2 };
+  if (workloads.length > 0) {
+    [layout.workloads, layout.top] = rows(workloads, { ...area, y: CLIENTS_HEIGHT }, SERVICE_HEIGHT);
+    area.y = layout.top += GAP;
+  }
   const services = joinPodServices(picture.services);
   if (services.length > 0) {
     layout.clients = (["tls", "users"] as const).filter((need) => picture[need]);
-    [layout.services, area.y] = rows(services, { ...area, y: CLIENTS_HEIGHT + ARROW }, SERVICE_HEIGHT);
+    [layout.services, area.y] = rows(services, { ...area, y: layout.top + CLIENTS_HEIGHT + ARROW }, SERVICE_HEIGHT);
     area.y += GAP;
   }
   area.y = addZones(layout, groupByPlace(pods), area);

@@ -8,7 +8,7 @@ import type { OwnChart } from "./types.ts";
 import { chartRequests, WorkerQueue } from "./worker-queue.ts";
 
 /** The calls of the first worker. The second one starts with the first call that isn't one of these. */
-const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "sizes", "locate", "share", "open", "commands", "convert", "load", "parse"]);
+const FAST: ReadonlySet<Call> = new Set<Call>(["preview", "edit", "sizes", "locate", "share", "offer", "open", "commands", "convert", "load", "parse"]);
 
 /** The engine that the first worker compiles. Null if it has failed, so that later workers try by themselves. */
 let compiled: Promise<WebAssembly.Module | null> | undefined;
@@ -48,8 +48,17 @@ export function startEngine(): void {
   else fastQueue.start();
 }
 
+/** Null unless the page is loading its charts. */
+let loadingCharts: Promise<void> | null = null;
+
+/** Makes calls wait until some charts are loaded, because their release may name one of them. */
+export function waitForCharts(loading: Promise<void>): void {
+  loadingCharts = loading.then(() => void (loadingCharts = null));
+}
+
 /** Calls the engine in a worker. */
 export async function ask<C extends Call>(call: C, request: Calls[C][0]): Promise<Calls[C][1]> {
+  if (loadingCharts !== null && call !== "load" && call !== "parse") await loadingCharts;
   if (hasNoEngine.value) throw new Unavailable();
   return queueFor(call).ask(call, JSON.stringify(request));
 }

@@ -479,12 +479,12 @@ export interface Installation {
 export interface KeyComments {
   /** JSON pointer to the key. */
   path: string;
+  /** Its line, from 0. */
+  line: number;
   /** The lines directly above it, unless they are indented more than the key. */
   above: string[];
   /** The comment at the end of its line, or empty text. */
   beside: string;
-  /** The next line if that is a comment, or empty text. */
-  below: string;
 }
 
 export type Level = "warning" | "error";
@@ -509,6 +509,8 @@ export interface Linted {
   /** The chart's notes. */
   notes: string | null;
   entrances: Entrance[];
+  /** Those of the application. */
+  workloads: Workload[];
 }
 
 /** The package of a chart. */
@@ -571,6 +573,12 @@ export interface ObjectRef {
   name: string;
 }
 
+/** A link, and the texts that the user can choose for it. */
+export interface Offer {
+  shared: Shared;
+  texts: OwnText[];
+}
+
 /** A built-in scenario. */
 export interface Offered {
   name: string;
@@ -613,14 +621,31 @@ export interface OwnChart {
   id: string;
   name: string;
   version: string;
+  /** From its `Chart.yaml`, or empty text. */
+  description: string;
+  /** Its `README.md`, or empty text. */
+  readme: string;
   /** Its default version of rqlite. */
   rqlite: string;
   /** The JSON Schema of its own values, without references. Null if it has none. */
   schema: Json;
   /** Its `values.yaml`. */
   values: Json;
+  /** The text of that file, for the examples in its comments. */
+  text: string;
   /** The comments in that file. */
   comments: KeyComments[];
+}
+
+/** One of a chart's own values that may be private: a text, a list of texts, or a number such as a PIN. */
+export interface OwnText {
+  /** JSON pointer to the value. */
+  path: string;
+  /** JSON pointer to the outermost list of mappings that contains it. Such a list replaces the chart's list as a whole. */
+  list: string | null;
+  privacy: Privacy;
+  /** Whether the chart has the same value there. */
+  isDefault: boolean;
 }
 
 /** The text of values. */
@@ -1030,6 +1055,9 @@ export interface Preview {
   capacity: Capacity | null;
 }
 
+/** Whether a link may have a text. */
+export type Privacy = "public" | "unknown" | "secret";
+
 /** The release that the values are for, before it is checked: a `Target` as JSON. */
 export interface ReleaseTarget {
   /** Its name, and the prefix of its objects. */
@@ -1223,6 +1251,10 @@ export interface ShareRequest {
   text: string;
   /** Whether the release runs already. */
   running?: boolean;
+  /** The texts among the chart's own values that the link has, as JSON pointers. Absent: those with `"writeOnly": false`. */
+  chosen?: string[] | null;
+  /** The values that an earlier link has left out, and that nobody has entered since. */
+  missing?: string[];
 }
 
 /** A link, and the secrets that it doesn't contain. */
@@ -1368,6 +1400,21 @@ export interface Trace {
   note: string | null;
 }
 
+/** The result for values that were tried. */
+export interface Trial {
+  findings: Finding[];
+  /** Empty if there are errors. */
+  files: File[];
+}
+
+/** Values to try. */
+export interface TrialRequest {
+  release: ReleaseTarget;
+  text: string;
+  /** Whether the slower checks of `rqchart lint` run, too. */
+  lint: boolean;
+}
+
 /** An event without which writes wouldn't resume. The scenario chooses its time, and so the length of the outage. */
 export type Until = "recovery" | "scaleUp" | "return";
 
@@ -1406,6 +1453,16 @@ export interface VolumePart {
   copies: number;
 }
 
+/** An object with pods. */
+export interface Workload {
+  kind: string;
+  name: string;
+  /** Null if it doesn't say, as a `CronJob` or beside an autoscaler. */
+  replicas: number | null;
+  /** That of its first container. */
+  image: string;
+}
+
 /** The files for an archive. */
 export interface ZipRequest {
   files: Entry[];
@@ -1433,6 +1490,10 @@ export interface Calls {
   diff: [request: DiffRequest, answer: Difference | null];
   /** Returns a link that contains the release and its values, without secrets. */
   share: [request: ShareRequest, answer: Shared];
+  /** Returns a link, and the texts that the user can choose for it. */
+  offer: [request: ShareRequest, answer: Offer];
+  /** Renders values that the page only tries. */
+  trial: [request: TrialRequest, answer: Trial];
   /** Reads a link. */
   open: [request: OpenRequest, answer: Opened];
   /** Returns the simulator for a cluster. Null if the values are invalid. */

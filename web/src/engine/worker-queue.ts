@@ -11,7 +11,7 @@ interface PendingCall extends CallRequest {
 }
 
 /** Calls of which only the latest matters: a new one supersedes earlier ones. All others are answered in turn. */
-const LATEST_ONLY: ReadonlySet<Call> = new Set<Call>(["preview", "origins", "diff", "share", "simulator", "play", "lint"]);
+const LATEST_ONLY: ReadonlySet<Call> = new Set<Call>(["preview", "origins", "diff", "share", "offer", "simulator", "play", "lint"]);
 /** After this many milliseconds a superseded call no longer blocks the worker: the worker is restarted. */
 const MAX_WAIT = 3000;
 /** After this many crashes without an answer in between, the worker isn't restarted any more. */

@@ -13,7 +13,10 @@ import { Icon } from "../ui/icon.tsx";
 import { Prose, splitFirstSentence } from "../ui/prose.tsx";
 import { changeField, fieldValue, openText } from "./field-value.ts";
 import { FindingAction } from "./finding-action.tsx";
+import { NoEffect } from "./own/no-effect.tsx";
+import { usePastedYaml } from "./own/pasted-yaml.tsx";
 import { formatPublic, type Setting } from "./schema.ts";
+import { TextOnly } from "./text-only.tsx";
 import { ValueEditor } from "./value.tsx";
 import type { Change } from "./value-props.ts";
 import { focusedSettings, lineCounters, needsOrigins } from "./visible.ts";
@@ -118,8 +121,10 @@ export function Field({ setting, title, isRequired = false, onEdit }: FieldProps
     element.current?.querySelector<HTMLElement>("input, select, textarea, .add, .text-only button")?.focus();
   };
   const id = `set${path}`;
+  const yaml = usePastedYaml(setting, value.value);
+  const showInText = (valueId: string): void => void openText(setting, valueId.slice("set".length));
   return (
-    <div class={isChanged ? "field changed" : "field"} ref={element} data-path={path} {...focusHandlers}>
+    <div class={isChanged ? "field changed" : "field"} ref={element} data-path={path} onPasteCapture={yaml.onPaste} {...focusHandlers}>
       <div class="field-head">
         <span class="field-title">{title ?? setting.title}</span>
         {isChanged && !isRequired && (
@@ -136,8 +141,13 @@ export function Field({ setting, title, isRequired = false, onEdit }: FieldProps
         label={name}
         describedBy={[title === undefined && `${id}.about`, (isMissing || hasFindings.value) && `${id}.found`].filter(Boolean).join(" ")}
         isInvalid={isMissing || hasErrors.value}
-        openText={(valueId) => void openText(setting, valueId.slice("set".length))}
+        openText={showInText}
       />
+      <div class="field-actions">
+        {yaml.elements}
+        {(setting.isFree || setting.item?.isFree === true) && <TextOnly id={id} openText={showInText} />}
+      </div>
+      {setting.isOwn && <NoEffect path={path} />}
       {hasSample.value && <p class="sample">{TEXT.form.sample}</p>}
       {isMissing ? <p class="problem" id={`${id}.found`}>{TEXT.form.required}</p> : <FindingsAt path={path} withChildren id={`${id}.found`} />}
       {title === undefined && <Help setting={setting} id={`${id}.about`} />}

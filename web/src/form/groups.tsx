@@ -1,12 +1,15 @@
 // The groups of the form, which fold, and the objects and fields in them.
 import { signal, useComputed } from "@preact/signals";
 import { edit } from "../state/edits.ts";
-import { isWithin, valueAt } from "../state/json.ts";
+import { isWithin, objectOf, pointer, valueAt } from "../state/json.ts";
 import { errors, values } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { openText } from "./field-value.ts";
 import { Field, FindingsAt } from "./field.tsx";
+import { addedSetting } from "./own/free.ts";
+import { isMaskedAt } from "./own/masks.ts";
+import { usePastedYaml } from "./own/pasted-yaml.tsx";
 import type { Group } from "./own/sections.ts";
 import type { Setting } from "./schema.ts";
 import { TextOnly } from "./text-only.tsx";
@@ -55,6 +58,7 @@ function GroupContent({ group }: { group: Group }) {
     <>
       <ObjectHead setting={object} />
       {hasParts ? group.parts.map((part) => <GroupSection key={part.id} group={part} />) : <SettingNodes settings={object.children} />}
+      {object.isOwn && object.isOpen && <AddedKeys setting={object} />}
       {object.isOwn && object.isOpen && !isFiltered.value && (
         <TextOnly id={idOf(object)} openText={() => void openText(object)}>
           {TEXT.chart.otherKeys}
@@ -121,7 +125,26 @@ function SettingNode({ setting }: { setting: Setting }) {
         </p>
       )}
       {!isNull && <SettingNodes settings={setting.children} />}
+      {!isNull && setting.isOwn && setting.isOpen && <AddedKeys setting={setting} />}
     </fieldset>
+  );
+}
+
+/** More keys would be a whole values file in the wrong place. */
+const MAX_ADDED = 50;
+
+/** The keys that the user's values add to one of the chart's mappings. */
+function AddedKeys({ setting }: { setting: Setting }) {
+  const value = useComputed(() => valueAt(values.value, setting.path)).value;
+  const yaml = usePastedYaml(setting, value);
+  const keys = Object.keys(objectOf(value)).filter((key) => !setting.children.some((child) => child.key === key));
+  return (
+    <>
+      {keys.slice(0, MAX_ADDED).map((key) => (
+        <Field key={key} setting={addedSetting(setting, key, isMaskedAt(values.peek(), setting.path + pointer([key])))} />
+      ))}
+      {yaml.elements}
+    </>
   );
 }
 

@@ -1,8 +1,9 @@
 // Reads the JSON Schema of the values as a tree of settings. The engine provides the schema. This module knows nothing about rqlite.
-import type { Effect, Json, OwnChart } from "../engine/types.ts";
-import { isObject, type JsonObject, objectOf, pointer, valueAt } from "../state/json.ts";
+import type { Effect, Json } from "../engine/types.ts";
+import type { LoadedChart } from "../state/charts.ts";
+import { isEmptyValue, isObject, type JsonObject, objectOf, pointer, valueAt } from "../state/json.ts";
 import { TEXT } from "../text.ts";
-import { type Completion, completionFor, GUESSED } from "./own/complete.ts";
+import { type Completion, completionFor, GUESSED, PUBLIC, UNKNOWN } from "./own/complete.ts";
 import { isSentence, plainText } from "./own/descriptions.ts";
 import { hasNamedSecret } from "./secrets.ts";
 
@@ -21,6 +22,8 @@ export interface ValueType {
   kind: Kind;
   nullable: boolean;
   isSecret: boolean;
+  /** Whether the chart's author has said that it is no secret, whatever its name. */
+  isPublic: boolean;
   /** Whether it is a text that usually has several lines, such as SQL. */
   isDocument: boolean;
   description: string;
@@ -33,6 +36,8 @@ export interface ValueType {
   isOwn: boolean;
   /** Whether only its default tells its type. */
   isGuessed: boolean;
+  /** Whether only its value tells its type. */
+  isFree: boolean;
   example: string | undefined;
   options: Option[];
   /** The fields of an object. */
@@ -109,7 +114,7 @@ export function readSettings(schema: Json, defaults: Json = {}): Setting[] {
 }
 
 /** Returns a chart's own values as one setting, in a group with the name of its key. */
-export function readOwnSettings(chart: OwnChart, key: string): Setting[] {
+export function readOwnSettings(chart: LoadedChart, key: string): Setting[] {
   const { name, schema, values } = chart;
   return isObject(schema) ? new SchemaReader({ properties: { [key]: { ...schema, title: name } } }, values, completionFor(chart)).settings(key) : [];
 }
@@ -170,8 +175,9 @@ class SchemaReader {
     const allWords = `${parent.allWords} ${description}`.toLowerCase();
     return {
       kind,
-      nullable,
+      nullable: nullable || (isGuessed && arrayOf(declared).includes("null")),
       isSecret: schema["writeOnly"] === true || schema["format"] === "password",
+      isPublic: schema[PUBLIC] === true,
       isDocument: schema["contentMediaType"] !== undefined,
       description,
       default: chartDefault ?? schema["default"],
@@ -179,6 +185,7 @@ class SchemaReader {
       blank: types.includes("array") ? [] : types.includes("string") ? "" : {},
       isOwn: this.#isForeign,
       isGuessed,
+      isFree: this.#isForeign && path.length > 1 && (kind === "any" || (kind === "text" && schema[UNKNOWN] === true)) && isEmptyValue(chartDefault ?? schema["default"]),
       example: textOr(arrayOf(schema["examples"])[0], undefined),
       options,
       children: kind === "object" ? this.#children(schema, path, { ...parent, allWords }, depth + 1) : [],
@@ -202,19 +209,23 @@ class SchemaReader {
 
   #children(schema: JsonObject, path: string[], parent: Inherited, depth: number): Setting[] {
     const required = arrayOf(schema["required"]);
-    return Object.entries(objectOf(schema["properties"])).flatMap(([key, raw]) =>
-      isObject(raw) || raw === true ? [this.#setting(key, objectOf(raw), [...path, key], parent, depth, required.includes(key))] : [],
-    );
+    const entries = Object.entries(objectOf(schema["properties"])).filter(([, raw]) => isObject(raw) || raw === true);
+    const titleAt = (key: string, raw: Json): string => (this.#isForeign && path.length > 0 ? ownTitle(key, objectOf(raw)) : textOr(objectOf(raw)["title"], titleOf(key)));
+    const byTitle = Map.groupBy(entries, ([key, raw]) => titleAt(key, raw));
+    return entries.map(([key, raw]) => {
+      const title = titleAt(key, raw);
+      // Only their keys tell two values with one title apart.
+      return this.#setting(key, byTitle.get(title)?.length === 1 ? title : key, objectOf(raw), [...path, key], parent, depth, required.includes(key));
+    });
   }
 
-  #setting(key: string, raw: JsonObject, path: string[], parent: Inherited, depth: number, required: boolean): Setting {
+  #setting(key: string, title: string, raw: JsonObject, path: string[], parent: Inherited, depth: number, required: boolean): Setting {
     const annotation = objectOf(raw["x-rqchart"]);
     const notes: JsonObject = this.#isForeign ? { level: textOr(annotation["level"], parent.level) } : annotation;
     const { level = parent.level, effect } = notes as { level?: Level; effect?: Effect };
     // Parts of an object stay in its group, where users look for them.
     const group = parent.group === "" ? textOr(notes["group"], "") : parent.group;
     const flag = textOr(notes["flag"], undefined);
-    const title = this.#isForeign && path.length > 1 ? ownTitle(key, raw) : textOr(raw["title"], titleOf(key));
     const name = parent.name === "" ? title : `${parent.name} › ${title}`;
     const otherNames = arrayOf(notes["also"]).join(" ");
     // Kubernetes writes some paths as one word, such as imagePullSecrets.
@@ -263,6 +274,9 @@ function optionsOf(schema: JsonObject, clean: (description: string) => string): 
 /** Returns all settings that hold a value themselves, which objects don't. */
 export const leaves = (settings: readonly Setting[]): Setting[] =>
   settings.flatMap((setting) => (setting.kind === "object" ? leaves(setting.children) : [setting]));
+
+/** Returns the name of a chart's own value without that of the chart. */
+export const nameInChart = ({ name }: Setting): string => name.slice(name.indexOf(" › ") + " › ".length);
 
 const MAX_VALUE_LENGTH = 80;
 

@@ -3,11 +3,12 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { about } from "../state/about.ts";
 import { chart } from "../state/chart.ts";
 import { fieldResets } from "../state/draft.ts";
-import { randomPassword } from "../state/password.ts";
+import { passwordLike } from "../state/password.ts";
 import { TEXT } from "../text.ts";
 import { TextInput } from "../ui/text-input.tsx";
+import { isSampleAt } from "./own/passwords.ts";
 import { formatValue } from "./schema.ts";
-import { TextOnly } from "./text-only.tsx";
+import { isPrivateKey } from "./secrets.ts";
 import { parseTyped, shownValue } from "./typed.ts";
 import { aria, type ValueProps } from "./value-props.ts";
 
@@ -64,29 +65,42 @@ function placeholderOf({ type, value, id }: ValueProps): string {
   return usual === "null" ? TEXT.form.unset : usual;
 }
 
+/** A generated password can't replace a key that has a format of its own. */
+const isKeyFile = (id: string, sample: string): boolean => isPrivateKey(sample) || /(private|tls|ssh|gpg|pgp|rsa|host|deploy)\W?key|htpasswd/i.test(id);
+
 export function TextField(props: ValueProps) {
   const { type, value, change, id, label } = props;
   const valueText = formatValue(shownValue(value, type));
   const [isRevealed, setRevealed] = useState(false);
+  /** The user's own text can be the sample on its way, as in `changeme2`. */
+  const hasTyped = useRef(false);
   // A revealed password is hidden when another one takes its place, for example after list entries were moved.
-  const { text, setText, showValue, finish } = useFieldText(props, valueText, () => setRevealed(false));
-  const passwordButton = type.isSecret && text === "" ? (
-    <button
-      type="button"
-      class="quiet"
-      aria-label={`${TEXT.form.generate}: ${label}`}
-      onClick={() => {
-        // This button is replaced, so the focus moves to the field.
-        document.getElementById(id)?.focus();
-        change("", randomPassword());
-      }}
-    >
-      {TEXT.form.generate}
-    </button>
-  ) : type.isSecret && (
-    <button type="button" class="quiet" aria-pressed={isRevealed} onClick={() => setRevealed(!isRevealed)}>
-      {isRevealed ? TEXT.form.hide : TEXT.form.show}
-    </button>
+  const { text, setText, showValue, finish } = useFieldText(props, valueText, () => {
+    hasTyped.current = false;
+    setRevealed(false);
+  });
+  const isSecret = type.isSecret || isPrivateKey(text);
+  const isSample = isSecret && type.isOwn && isSampleAt(id.slice("set".length), text);
+  // Dots would hide that the user's text is added to the sample.
+  const hidesSample = isSample && !isRevealed && !hasTyped.current;
+  const generate = (): void => {
+    // This button disappears, so the focus moves to the field.
+    document.getElementById(id)?.focus();
+    change("", passwordLike(text));
+  };
+  const passwordButtons = isSecret && (
+    <>
+      {(text === "" || isSample) && !isKeyFile(id, text) && (
+        <button type="button" class="quiet" aria-label={`${TEXT.form.generate}: ${label}`} onClick={generate}>
+          {TEXT.form.generate}
+        </button>
+      )}
+      {text !== "" && (
+        <button type="button" class="quiet" aria-pressed={isRevealed} onClick={() => setRevealed(!isRevealed)}>
+          {isRevealed ? TEXT.form.hide : TEXT.form.show}
+        </button>
+      )}
+    </>
   );
   const stepButton = (by: 1 | -1) => {
     if (type.kind !== "integer" || type.nullable || type.takesDecimals || String(type.default).includes(".")) return null;
@@ -114,18 +128,20 @@ export function TextField(props: ValueProps) {
       <TextInput
         {...aria(props)}
         aria-label={label}
-        value={text}
-        placeholder={placeholderOf(props)}
+        value={hidesSample ? "" : text}
+        placeholder={hidesSample ? TEXT.chart.samplePassword : placeholderOf(props)}
         isDocument={type.isDocument}
-        isMasked={type.isSecret && !isRevealed}
+        isMasked={isSecret && !isRevealed}
         inputMode={type.takesDecimals ? "decimal" : type.kind === "integer" && !type.isGuessed ? "numeric" : undefined}
         class={type.kind}
-        setText={setText}
+        setText={(to) => {
+          hasTyped.current = true;
+          setText(to);
+        }}
         finish={finish}
       />
       {stepButton(1)}
-      {passwordButton}
-      {type.isGuessed && type.takesBooleans && <TextOnly id={id} openText={props.openText} />}
+      {passwordButtons}
       {canBeNull && (
         <button
           type="button"

@@ -8,14 +8,16 @@ import { newEntry } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { Icon } from "../ui/icon.tsx";
 import { Choice, Switch } from "./choice.tsx";
-import type { Setting, ValueType } from "./schema.ts";
-import { isSecretName } from "./secrets.ts";
+import { entryLike, typeFor } from "./own/free.ts";
+import { formatPublic, type Setting, type ValueType } from "./schema.ts";
+import { isSecretEntry } from "./secrets.ts";
 import { TextField } from "./text-field.tsx";
 import { AnyFields, TextOnly, type TextPlace, WrongType } from "./text-only.tsx";
 import { fitsTextField, shownValue } from "./typed.ts";
 import type { Change, ValueProps } from "./value-props.ts";
 
-export function ValueEditor(props: ValueProps): ComponentChildren {
+export function ValueEditor(given: ValueProps): ComponentChildren {
+  const props = { ...given, type: typeFor(given.type, given.value) };
   switch (props.type.kind) {
     case "boolean":
       return <Switch {...props} />;
@@ -39,6 +41,7 @@ export function ValueEditor(props: ValueProps): ComponentChildren {
 
 /** Returns the value that a new entry starts with. */
 function initialValue(type: ValueType): Json {
+  if (type.isFree) return "";
   switch (type.kind) {
     case "object": {
       const required = type.children.filter((child) => child.required);
@@ -79,6 +82,8 @@ const keepEmptied =
   (change: Change, type: ValueType): Change =>
   (below, value, from) =>
     change(below, below === "" ? (value ?? initialValue(type)) : value, from);
+
+const masked = <T extends ValueType>(type: T, isSecret: boolean): T => (isSecret && !type.isPublic ? { ...type, isSecret } : type);
 
 const FIELDS = "input, select, textarea";
 
@@ -126,9 +131,8 @@ function ListEditor(props: ValueProps) {
   const entries = { value: list, isSet: Array.isArray(value), change };
   const add = (): void => {
     focusWhenAdded(`${id}/${list.length}`);
-    changeEntry(entries, list.length)("", initialValue(item));
+    changeEntry(entries, list.length)("", item.isFree ? entryLike(list[0] ?? "") : initialValue(item));
   };
-  const isOneLine = !["object", "map", "list", "any"].includes(item.kind);
   const shown = list.slice(0, MAX_ENTRIES);
   const moveButton = (index: number, by: 1 | -1) => {
     const to = index + by;
@@ -156,10 +160,11 @@ function ListEditor(props: ValueProps) {
       {shown.map((entry, index) => {
         const name = `${label} ${index + 1}`;
         const changeThis = changeEntry(entries, index);
+        const isOneLine = !["object", "map", "list", "any"].includes(typeFor(item, entry).kind);
         return (
           <div class={isOneLine ? "entry one-line" : "entry"} key={index} onFocusOut={endNewEntry(`${id}/${index}`)}>
             {!isOneLine && <div class="entry-title">{TEXT.form.entry(index)}</div>}
-            <ValueEditor type={item} value={entry} change={keepEmptied(changeThis, item)} id={`${id}/${index}`} label={name} openText={openText} />
+            <ValueEditor type={masked(item, type.isSecret)} value={entry} change={keepEmptied(changeThis, item)} id={`${id}/${index}`} label={name} openText={openText} />
             <div class="tools">
               {moveButton(index, -1)}
               {moveButton(index, 1)}
@@ -257,7 +262,7 @@ function MapEntry({ mapProps, entryKey, map, type, change, rename }: MapEntryPro
         }}
       />
       <ValueEditor
-        type={isSecretName(entryKey) ? { ...type, isSecret: true } : type}
+        type={masked(type, mapProps.type.isSecret || isSecretEntry(entryKey, map))}
         value={map[entryKey]}
         change={keepEmptied(change, type)}
         id={mapProps.id + pointer([entryKey])}
@@ -326,8 +331,8 @@ function ObjectEditor(props: ValueProps) {
   const { type, value, change, id, label, openText } = props;
   if (value !== undefined && value !== null && !isObject(value)) return <WrongType {...props} />;
   const object = objectOf(value);
-  const isSecretVariable = typeof object["name"] === "string" && isSecretName(object["name"]);
-  const children = type.children.map((child) => (isSecretVariable && child.key === "value" ? { ...child, isSecret: true } : child));
+  const children = type.children.map((child) => masked(child, type.isSecret || (child.key === "value" && isSecretEntry(child.key, object))));
+  const others = Object.entries(object).filter(([key]) => !children.some((child) => child.key === key));
   return (
     <div class="members" role="group" aria-label={label} id={id} tabIndex={-1}>
       {children.map((child) => (
@@ -336,6 +341,7 @@ function ObjectEditor(props: ValueProps) {
       {type.isOpen && (
         <TextOnly id={id} openText={openText}>
           {type.isOwn ? TEXT.chart.otherKeys : TEXT.form.otherFields}
+          {type.isOwn && others.length > 0 && <code>{formatPublic(Object.fromEntries(others), {})}</code>}
         </TextOnly>
       )}
     </div>

@@ -1,10 +1,12 @@
 // The steps that install a new cluster with the chosen tool.
 import type { Commands, Tool } from "../engine/types.ts";
 import { release } from "../state/draft.ts";
+import { namedChart } from "../state/package.ts";
 import { isGitOps, tool, usesManifests } from "../state/tool.ts";
+import { ChartPackage } from "../steps/chart-package.tsx";
 import { ApplyCommand, CliCommand } from "../steps/cli-command.tsx";
 import { downloadManifests, obstacle, stateOf } from "../steps/downloads.ts";
-import { ChartButton, type Guide, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
+import { type Guide, ValuesButton, ValuesStep } from "../steps/prerequisites.tsx";
 import { SecretsWarning } from "../steps/secrets-warning.tsx";
 import { FileButton, Step } from "../steps/step.tsx";
 import { TEXT } from "../text.ts";
@@ -31,7 +33,7 @@ function FilesStep() {
     <Step title={TEXTS.getFiles}>
       <FileButton name={`${release.value.name}.yaml`} state={stateOf("yaml")} obstacle={obstacle.value} download={downloadManifests} about={manifests} />
       <ValuesButton about={values} />
-      <ChartButton />
+      <ChartPackage />
     </Step>
   );
 }
@@ -61,6 +63,14 @@ function GitOpsSteps({ controller, installation, commands }: Guide & { controlle
         <p>
           <Prose text={aboutCommit(`${name}.yaml`, commands.folder)} />
         </p>
+        {namedChart.value !== null && (
+          <>
+            <p>
+              <Prose text={TEXTS.gitOps.releaseFile} />
+            </p>
+            <Snippet label={TEXT.change.render} text={`mkdir -p ${commands.folder} &&\n  ${commands.render} > ${commands.folder}/${name}.yaml\n`} />
+          </>
+        )}
       </Step>
       <Step title={own.title}>
         <p class="about">

@@ -32,7 +32,7 @@ self.addEventListener("fetch", (event) => {
   const answer = async () => {
     const cache = await caches.open(NAME);
     // The host can replace its chart without a new version of the page.
-    if (url.href === `${scope}chart.tgz`) {
+    if (url.href === `${scope}chart.tgz` || url.href === `${scope}site.json`) {
       const fresh = await fetch(request, { signal: AbortSignal.timeout(5000) }).catch(() => null);
       if (fresh?.ok) await cache.put(request, fresh).catch(() => null);
     }

@@ -10,6 +10,7 @@ import { data, setData, source } from "../state/data.ts";
 import { type Draft, draft, isBlank, isOpeningLink, link as draftLink, NEW_CLUSTER, setLink } from "../state/draft.ts";
 import { isRunning, openAsRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
+import { missingValues, omittedIn } from "../state/omitted.ts";
 import { targetScenario } from "../state/scenario.ts";
 import { chosenTool } from "../state/tool.ts";
 import { dialog } from "../state/views.ts";
@@ -19,22 +20,8 @@ import { addressChoices, currentLink, followHistory, isNewEntry, writeLink } fro
 import { choices } from "./choices.ts";
 import { SCENARIO_PART } from "./place.ts";
 
-interface SharedLink {
-  link: string;
-  /** The secrets that the link leaves out, as JSON pointers. */
-  omitted: string[];
-  draft: Draft;
-  /** The link's scenario part. */
-  scenario: string;
-}
-/** The latest link. It may be that of an earlier draft. */
-export const sharedLink = signal<SharedLink | null>(null);
-/** Why there is no link to share. */
-export const shareError = signal<string | null>(null);
 /** Why the link in the address can't be opened. */
 export const linkError = signal<string | null>(null);
-/** The secrets that the open link leaves out, as JSON pointers. */
-export const missingSecrets = signal<readonly string[]>([]);
 /** The part of the link that contains the user's scenario; empty if there is none. */
 export const scenarioPart = signal("");
 /** The draft that is open while the address has a link that isn't open yet or can't be opened. The link stays until this changes. */
@@ -43,7 +30,7 @@ let draftBesideLink: Draft | null = null;
 /** The address follows changes after a pause of this many milliseconds. */
 const DELAY = 300;
 /** Browsers and chat programs cut off longer links. */
-const MAX_LENGTH = 30_000;
+export const MAX_LENGTH = 30_000;
 
 /** The link that the page has opened or written last. Browsers change the address before they send `popstate`. */
 let knownHash = currentLink();
@@ -114,13 +101,10 @@ async function openLink(hash: string, values: string): Promise<void> {
     // The user has left the address meanwhile.
     if (currentLink() !== hash) return;
     batch(() => {
-      openLinked({ release: opened.release, text: opened.text }, values, addressChoices.data);
+      openLinked({ release: opened.release, text: opened.text }, values, addressChoices.data, omittedIn(opened));
       if (opened.running) openAsRunning(opened.values);
     });
-    if (opened.omitted.length > 0) {
-      missingSecrets.value = opened.omitted;
-      dialog.value = "secrets";
-    }
+    if (opened.omitted.length > 0) dialog.value = "secrets";
     imported.value = { name: TEXT.share.link, text: opened.text };
   }
   if (hadValues) notify(TEXT.share.opened, draft.peek());
@@ -128,12 +112,10 @@ async function openLink(hash: string, values: string): Promise<void> {
 
 /** Makes the link of a draft, and writes it into the address if the draft is still open. */
 function updateAddress(of: Draft, scenario: string, running = isRunning.peek()): void {
-  ask("share", { ...of, running }).then(
-    ({ link: values, omitted }) => {
+  ask("share", { ...of, running, missing: missingValues.peek() }).then(
+    ({ link: values }) => {
       const link = values + scenario;
       const isTooLong = link.length > MAX_LENGTH;
-      sharedLink.value = { link, omitted, draft: of, scenario };
-      shareError.value = isTooLong ? TEXT.share.tooLong : null;
       if (of === draftBesideLink || of !== draft.peek() || currentLink() !== knownHash) return;
       draftBesideLink = null;
       setLink(isTooLong ? "" : values, of);
@@ -141,22 +123,16 @@ function updateAddress(of: Draft, scenario: string, running = isRunning.peek()):
       writeLink(isTooLong || isDefault ? "" : link);
       knownHash = currentLink();
     },
-    (error: unknown) => {
-      shareError.value = messageOf(error) ?? shareError.value;
-    },
+    // The dialog Share says why there is no link.
+    () => null,
   );
 }
 
 function followDraft(): void {
   effect(() => {
     const [now, scenario, running] = [draft.value, scenarioPart.value, isRunning.value];
-    void choices.value; // they are in the address, too
-    const timer = setTimeout(() => updateAddress(now, scenario, running), dialog.peek() === "share" ? 0 : DELAY);
+    void [choices.value, missingValues.value]; // they are in the address, too
+    const timer = setTimeout(() => updateAddress(now, scenario, running), DELAY);
     return () => clearTimeout(timer);
-  });
-  effect(() => {
-    if (dialog.value !== "share") return;
-    const [known, now, scenario] = [sharedLink.peek(), draft.peek(), scenarioPart.peek()];
-    if (known?.draft !== now || known.scenario !== scenario) updateAddress(now, scenario);
   });
 }

@@ -12,7 +12,7 @@ const isField = (target: EventTarget | undefined): boolean => target instanceof 
 
 /** The value of such a field can be a file of YAML. */
 const takesAnyText = (target: EventTarget | undefined): boolean =>
-  target instanceof HTMLElement && target.matches('.field textarea, .field[data-path^="/custom"] input.text, [id^="missing/"]');
+  target instanceof HTMLElement && target.matches('.field textarea, .yaml textarea, .field[data-path^="/custom"] input, [id^="missing/"]');
 
 /** Takes over the output of `kubectl get` and of `helm get values` nearly everywhere, and other objects and values outside of fields. */
 export function acceptPastedText(): void {

@@ -1,10 +1,12 @@
 // The most important button: it downloads the file that the chosen tool needs, and shows the steps. A release that may run gets only its values.
+import { checkPasswords } from "../form/own/passwords.ts";
 import { draft, isOpeningLink } from "../state/draft.ts";
 import { isRunning, mayRun } from "../state/existing.ts";
 import { lint, lintState } from "../state/lint.ts";
 import { notifyWhile } from "../state/notice.ts";
 import { findRequirements, readiness } from "../state/readiness.ts";
 import { checkedDraft, errors, isOutdated, newEntry, whenChecked } from "../state/results.ts";
+import { arePasswordsChecked } from "../state/samples.ts";
 import { usesManifests } from "../state/tool.ts";
 import { tasks } from "../state/unfinished.ts";
 import { showFinding, showResult } from "../state/views.ts";
@@ -16,8 +18,8 @@ import { showTask } from "./unfinished.tsx";
 async function download(): Promise<void> {
   await whenChecked();
   // The user may go on typing meanwhile.
-  while (lintState.peek() === "pending" && !isOutdated.peek() && checkedDraft.peek() === draft.peek()) {
-    await lint(draft.peek());
+  while ((lintState.peek() === "pending" || !arePasswordsChecked.peek()) && !isOutdated.peek() && checkedDraft.peek() === draft.peek()) {
+    await Promise.all([lint(draft.peek()), checkPasswords(draft.peek())]);
     await whenChecked();
   }
   newEntry.value = null;

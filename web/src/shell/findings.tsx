@@ -2,9 +2,11 @@
 import { computed, signal } from "@preact/signals";
 import type { Finding } from "../engine/types.ts";
 import { FindingAction } from "../form/finding-action.tsx";
+import { withoutEffect } from "../form/own/effects.ts";
 import { about } from "../state/about.ts";
 import { isUndecided } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
+import { missingValues } from "../state/omitted.ts";
 import { verdict } from "../state/plan.ts";
 import { readiness } from "../state/readiness.ts";
 import { checkedDraft, errors, findings, isBusy } from "../state/results.ts";
@@ -81,10 +83,11 @@ function Total() {
   const errorCount = errors.value.length;
   const warningCount = findings.value.length - errorCount;
   const counts = [errorCount > 0 ? TEXT.findings.errors(errorCount) : "", warningCount > 0 ? TEXT.findings.warnings(warningCount) : ""];
-  const sampleCount = samples.value.length;
+  const sampleCount = samples.value.filter((path) => !missingValues.value.includes(path)).length;
   if (sampleCount > 0) counts.push(TEXT.findings.samples(sampleCount));
   const openCount = tasks.value.length - errorCount - refusals.value.length - sampleCount + Number(isUndecided.value && errorCount === 0);
   if (openCount > 0) counts.push(TEXT.findings.open(openCount));
+  if (withoutEffect.value.size > 0) counts.push(TEXT.findings.withoutEffect(withoutEffect.value.size));
   const change = verdict.value;
   if (change === "dangerous" || change === "needs-steps") counts.push(TEXT.findings.change[change]);
   const isChecked = checkedDraft.value !== null && change !== "planning";

@@ -1,8 +1,10 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { renameRelease } from "../start/names.ts";
 import { about } from "../state/about.ts";
 import { chart } from "../state/chart.ts";
+import { areChartsLoaded } from "../state/charts.ts";
 import { canRedo, canUndo, redo, release, setRelease, undo } from "../state/draft.ts";
+import { hostedName } from "../state/host.ts";
 import { findings } from "../state/results.ts";
 import { dialog, isAboutRelease } from "../state/views.ts";
 import { TEXT } from "../text.ts";
@@ -11,6 +13,10 @@ import { DownloadButton } from "./download-button.tsx";
 import { theme, type Theme } from "./theme.ts";
 
 export function Header() {
+  const name = areChartsLoaded.value ? (chart.value?.name ?? null) : hostedName;
+  useEffect(() => {
+    document.title = name ?? `${TEXT.title}: ${TEXT.tagline}`;
+  }, [name]);
   return (
     <header>
       <h1>
@@ -21,10 +27,10 @@ export function Header() {
           <circle cx="8" cy="22" r="3.500" class="logo-pod" />
           <circle cx="24" cy="22" r="3.500" class="logo-pod" />
         </svg>
-        <span class="chart-name">{chart.value?.name ?? TEXT.title}</span> <small>{(chart.value ?? about.value)?.version}</small>
+        <span class="chart-name">{name ?? TEXT.title}</span> <small>{(name === null ? about.value : chart.value)?.version}</small>
       </h1>
       <p class="tagline">
-        <span>{chart.value === null ? TEXT.tagline : TEXT.chart.tagline}</span>
+        <span>{name === null ? TEXT.tagline : TEXT.chart.tagline}</span>
       </p>
       <ReleaseFields />
       <div class="actions">

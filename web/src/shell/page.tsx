@@ -16,9 +16,9 @@ import { linkError } from "../share/link.ts";
 import { Simulate } from "../simulate/simulate.tsx";
 import { Start } from "../start/start.tsx";
 import { about, hasAboutFailed } from "../state/about.ts";
-import { chart, missingChart } from "../state/chart.ts";
-import { areChartsLoaded, hostedChart, hostedChartError } from "../state/charts.ts";
-import { isStored, setRelease, startsEmpty } from "../state/draft.ts";
+import { chart } from "../state/chart.ts";
+import { areChartsLoaded } from "../state/charts.ts";
+import { isStored, startsEmpty } from "../state/draft.ts";
 import { notice } from "../state/notice.ts";
 import { checkedDraft, errors, failure, hasEarlierResult, isOutdated } from "../state/results.ts";
 import { isUnfinished } from "../state/unfinished.ts";
@@ -26,6 +26,7 @@ import { dialog, isWide, RESULT_TABS, type ResultTab, resultTab, SETTINGS_TABS, 
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 import { Tabs } from "../ui/tabs.tsx";
+import { ChartBanners } from "./chart-banners.tsx";
 import { ClusterBar } from "./cluster-bar.tsx";
 import { DownloadButton } from "./download-button.tsx";
 import { Findings } from "./findings.tsx";
@@ -181,12 +182,7 @@ function Banners() {
   return (
     <div class="banners">
       {(crash.value !== null || hasNoEngine.value) && <EngineFailure />}
-      {hostedChartError.value !== null && (
-        <p class="banner error" role="alert">
-          {TEXT.chart.hostedFailed} {hostedChartError.value}
-        </p>
-      )}
-      {missingChart.value !== null && <MissingChart name={missingChart.value} />}
+      <ChartBanners />
       {!isStored.value && <p class="banner warning">{TEXT.values.notStored}</p>}
       {failure.value !== null && crash.value === null && (
         <p class="banner error" role="alert">
@@ -223,23 +219,6 @@ function Banners() {
     </div>
   );
 }
-
-const MissingChart = ({ name }: { name: string }) => (
-  <p class="banner error" role="alert">
-    {TEXT.chart.missing(name)}{" "}
-    <button
-      type="button"
-      onClick={() => {
-        dialog.value = "import";
-      }}
-    >
-      {TEXT.chart.import}
-    </button>{" "}
-    <button type="button" onClick={() => setRelease({ chart: undefined }, "")}>
-      {TEXT.chart.use(hostedChart.value)}
-    </button>
-  </p>
-);
 
 function EngineFailure() {
   return (

@@ -1,7 +1,7 @@
 // The note above an unfinished result. Each of its entries leads to the field that needs an answer.
 import { hasEarlierResult, isOutdated } from "../state/results.ts";
 import { type Task, tasks } from "../state/unfinished.ts";
-import { resultTab, settingsTab, showFinding, showSetting, showSettings } from "../state/views.ts";
+import { dialog, resultTab, settingsTab, showFinding, showSetting, showSettings } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 
 /** More would push the result out of view. */
@@ -17,7 +17,8 @@ function showInStart(id: string): void {
 }
 
 export function showTask(task: Task): void {
-  if ("input" in task) showInStart(task.input);
+  if ("dialog" in task) dialog.value = task.dialog;
+  else if ("input" in task) showInStart(task.input);
   else if (settingsTab.peek() === "start" && document.getElementById(`set${task.path}`) !== null) showInStart(`set${task.path}`);
   else if (task.finding === undefined) showSetting(task.path);
   else showFinding(task.finding);

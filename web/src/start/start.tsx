@@ -35,7 +35,7 @@ export function Start() {
       <Introduction />
       {chart.value !== null && (
         <>
-          <Application name={chart.value.name} />
+          <Application chart={chart.value} />
           <h2 class="part">{TEXT.chart.database}</h2>
           <p class="about">{TEXT.chart.aboutDatabase(chart.value)}</p>
         </>

@@ -2,12 +2,13 @@
 import { ask } from "../engine/client.ts";
 import type { Calls } from "../engine/types.ts";
 import type { Draft } from "./draft.ts";
+import { releaseFile } from "./package.ts";
 
-function oncePerDraft<C extends "commands" | "lint" | "manifests" | "simulator">(call: C): (draft: Draft) => Promise<Calls[C][1]> {
+function oncePerDraft<C extends "commands" | "lint" | "manifests" | "simulator">(call: C, { isAboutFile = false } = {}): (draft: Draft) => Promise<Calls[C][1]> {
   let last: { draft: Draft; answer: Promise<Calls[C][1]> } | null = null;
   return async (draft) => {
     if (last?.draft !== draft) {
-      const answer = ask(call, draft);
+      const answer = isAboutFile ? releaseFile(draft).then(async (text) => ask(call, { ...draft, text })) : ask(call, draft);
       last = { draft, answer };
       answer.catch(() => {
         if (last?.answer === answer) last = null;
@@ -20,8 +21,8 @@ function oncePerDraft<C extends "commands" | "lint" | "manifests" | "simulator">
 /** Returns the input for the simulator, or null if the values are invalid. */
 export const simulatorOf = oncePerDraft("simulator");
 /** Returns the manifests as files. Fails if the values have errors. */
-export const manifestsOf = oncePerDraft("manifests");
+export const manifestsOf = oncePerDraft("manifests", { isAboutFile: true });
 /** Returns the commands that render and install the release. */
-export const commandsOf = oncePerDraft("commands");
+export const commandsOf = oncePerDraft("commands", { isAboutFile: true });
 /** Returns the findings that only `rqchart lint` has. */
 export const lintOf = oncePerDraft("lint");

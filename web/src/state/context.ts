@@ -1,6 +1,6 @@
 // What the user has said about a draft, besides its settings. Undo covers it together with the draft.
 import type { Json } from "../engine/types.ts";
-import { isObject } from "./json.ts";
+import { isObject, type JsonObject } from "./json.ts";
 
 /** The answers about the user's data. Each source has a name of its own, which stays when another one is chosen. */
 export const NO_DATA = { amount: "", unit: "MB", source: "none", file: "", dump: "", store: "" };
@@ -18,6 +18,8 @@ export interface Context {
   readonly data: Data;
   /** The import that the draft has grown from. */
   readonly import: Import | null;
+  /** The paths that a link has left out, unless the user goes on without them. Each has what the link has in its place, or null. */
+  readonly omitted?: Readonly<JsonObject> | undefined;
 }
 export const isContext = (value: unknown): value is Context =>
-  isObject(value) && isData(value["data"]) && (value["import"] === null || isImport(value["import"]));
+  isObject(value) && isData(value["data"]) && (value["import"] === null || isImport(value["import"])) && isObject(value["omitted"] ?? {});

@@ -1,7 +1,7 @@
 // The page's state: a release and the text of its values.yaml. The form, the editor and links all change this one draft.
 import { computed, signal } from "@preact/signals";
 import type { Json, OwnChart, ReleaseTarget } from "../engine/types.ts";
-import { hostedChart } from "./charts.ts";
+import { charts, hostedChart } from "./charts.ts";
 import { type Context, isContext, isData, NO_DATA } from "./context.ts";
 import { addChange, type History, newHistory, redo as redoIn, undo as undoIn } from "./history.ts";
 import { isObject, valueAt } from "./json.ts";
@@ -63,11 +63,17 @@ const stored: Draft & LinkState = load("document", isDraft) ?? NEW_CLUSTER;
 const storedContext = load("context", isContext) ?? { data: load("data", isData) ?? NO_DATA, import: null };
 const history = signal(newHistory<Snapshot>({ draft: { release: stored.release, text: stored.text }, context: storedContext }));
 const present = computed(() => history.value.present.draft);
+/** The other version of the hosted chart that the draft was made for. The page doesn't have it, so the draft gets the hosted one. */
+export const outdatedChart = computed(() => {
+  const [id, hosted] = [present.value.release.chart, hostedChart.value];
+  return id !== undefined && hosted !== null && id.startsWith(`${hosted.name}@`) && !charts.value.has(id) ? id : null;
+});
 export const draft = computed(() => {
-  const now = present.value;
-  if (hostedChart.value === null || now.release.chart !== undefined) return now;
+  const [now, hosted] = [present.value, hostedChart.value];
+  if (hosted !== null && outdatedChart.value !== null) return { ...now, release: { ...now.release, chart: hosted.id } };
+  if (hosted === null || now.release.chart !== undefined) return now;
   // A link or a stored draft has a release of its own, and keeps its name.
-  return withChart(now, hostedChart.value, now.release === NEW_CLUSTER.release);
+  return withChart(now, hosted, now.release === NEW_CLUSTER.release);
 });
 /** Identifies the last undo step. */
 export const undoStep = computed(() => history.value.past.at(-1));
@@ -143,7 +149,7 @@ export function setDraft(to: Draft, { field = "", time = Date.now(), isFromLink 
   const [now, before] = [draft.peek(), context.peek()];
   const after = { ...before, ...parts };
   const isSameDraft = to.text === now.text && to.release === now.release;
-  if (isSameDraft && after.data === before.data && after.import === before.import) return;
+  if (isSameDraft && after.data === before.data && after.import === before.import && after.omitted === before.omitted) return;
   isLinked = isFromLink;
   setHistory(addChange(history.peek(), { draft: isSameDraft ? now : to, context: after }, field, time));
   if (isOld) hasNewWork = false;
@@ -153,7 +159,7 @@ export function setDraft(to: Draft, { field = "", time = Date.now(), isFromLink 
 export const replacements = signal(0);
 
 export function replaceDraft(to: Partial<Draft>, options: ChangeOptions = {}): void {
-  setDraft({ ...draft.peek(), ...to }, { ...options, context: { import: null, ...options.context } });
+  setDraft({ ...draft.peek(), ...to }, { ...options, context: { import: null, omitted: undefined, ...options.context } });
   replacements.value = replacements.peek() + 1;
 }
 

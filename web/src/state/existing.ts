@@ -39,6 +39,14 @@ export function setRunningValues(values: Json, { isInDraft, isExact = false }: {
   save("running.values", isInDraft ? runningValues.peek() : null);
 }
 
+/** Records that the page can't render the objects of the running release. */
+export function forgetExactValues(): void {
+  const known = runningValues.peek();
+  if (known?.isExact !== true) return;
+  runningValues.value = { ...known, isExact: false };
+  save("running.values", runningValues.peek());
+}
+
 /** Records that a link or a file has brought the values of a release that runs. A pasted cluster knows its values better. */
 export function openAsRunning(values: Json, isExact = false): void {
   if (!hasPastedManifests.peek() || !isRunning.peek()) setRunningValues(values, { isInDraft: true, isExact });

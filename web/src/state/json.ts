@@ -8,6 +8,9 @@ export const isObject = (value: unknown): value is JsonObject =>
 
 export const objectOf = (value: Json | undefined): JsonObject => (isObject(value) ? value : {});
 
+/** Whether a value is absent, null, or a text, list or mapping with nothing in it. */
+export const isEmptyValue = (value: Json | undefined): boolean => (value ?? "") === "" || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
+
 const escape = (key: string): string => key.replaceAll("~", "~0").replaceAll("/", "~1");
 const unescape = (key: string): string => key.replaceAll("~1", "/").replaceAll("~0", "~");
 
@@ -130,4 +133,11 @@ export function isEqual(one: Json | undefined, other: Json | undefined): boolean
 export function hasRoundedNumber(value: Json | undefined): boolean {
   if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER;
   return typeof value === "object" && value !== null && Object.values(value).some(hasRoundedNumber);
+}
+
+/** Returns the pointers and the values of all that contain no others. Unless `entersLists`, a list is one value. */
+export function leafValues(value: Json | undefined, path: string, entersLists: boolean): [path: string, value: Json][] {
+  if (value === undefined) return [];
+  if (typeof value !== "object" || value === null || isEmptyValue(value) || (Array.isArray(value) && !entersLists)) return [[path, value]];
+  return Object.entries(value).flatMap(([key, child]) => leafValues(child, path + pointer([key]), entersLists));
 }

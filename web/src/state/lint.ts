@@ -1,6 +1,6 @@
 // What `rqchart lint` adds to a preview, and the chart's notes. It simulates each single fault, so it runs when the user pauses.
 import { batch, computed, effect, signal } from "@preact/signals";
-import type { Entrance } from "../engine/types.ts";
+import type { Entrance, Workload } from "../engine/types.ts";
 import { lintOf } from "./answers.ts";
 import type { Draft } from "./draft.ts";
 import { reuse } from "./json.ts";
@@ -9,6 +9,8 @@ import { checkedDraft, isOutdated, lintFindings } from "./results.ts";
 
 export const notes = signal<string | null>(null);
 export const entrances = signal<readonly Entrance[]>([]);
+/** Those of the application. */
+export const workloads = signal<readonly Workload[]>([]);
 export const databaseEntrances = computed(() => entrances.value.filter(({ leadsToDatabase }) => leadsToDatabase));
 
 const lastLint = signal<{ draft: Draft; hasFailed: boolean } | null>(null);
@@ -24,6 +26,7 @@ export async function lint(now: Draft): Promise<void> {
     if (linted === null) return;
     lintFindings.value = reuse(lintFindings.value, linted.findings);
     entrances.value = reuse(entrances.value, linted.entrances);
+    workloads.value = reuse(workloads.value, linted.workloads);
     notes.value = linted.notes;
   });
 }

@@ -8,3 +8,13 @@ export function randomPassword(): string {
 
 /** Returns passwords for the users that probes, members and backups log in as. */
 export const podPasswords = (): [string, string, string] => [randomPassword(), randomPassword(), randomPassword()];
+
+/** Some applications need a key of exactly the length that their sample has. */
+const KEY_LENGTHS = [16, 24, 32, 64];
+const CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+
+/** Returns a password that can replace a chart's sample. */
+export function passwordLike(sample: string): string {
+  if (!KEY_LENGTHS.includes(sample.length)) return randomPassword();
+  return Array.from(crypto.getRandomValues(new Uint32Array(sample.length)), (number) => CHARACTERS[number % CHARACTERS.length]).join("");
+}

@@ -11,6 +11,7 @@ import { lintState } from "./lint.ts";
 import { afterPause } from "./pause.ts";
 import { baseline, type ChangeVerdict, planning, runningObjects, verdict } from "./plan.ts";
 import { checkedDraft, isOutdated } from "./results.ts";
+import { arePasswordsChecked } from "./samples.ts";
 import { isUnfinished } from "./unfinished.ts";
 
 export const LOOKS: Readonly<Record<ChangeVerdict, string>> = {
@@ -60,6 +61,6 @@ export const readiness = computed<Readiness>(() => {
   if (needed === null) return checking;
   const ready = change === null ? TEXTS.ready : TEXTS.verdicts.safe;
   const text = needed.length === 0 ? ready : `${ready} ${TEXTS.once(needed.map(({ kind }) => kind))}`;
-  if (lintState.value === "pending") return { ...checking, expected: text };
+  if (lintState.value === "pending" || !arePasswordsChecked.value) return { ...checking, expected: text };
   return { look: needed.length === 0 ? "fine" : "warning", text, effects };
 });

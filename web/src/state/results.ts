@@ -5,20 +5,32 @@ import { messageOf, TooCostly } from "../engine/errors.ts";
 import { engineState, hasNoEngine } from "../engine/status.ts";
 import type { Capacity, FeatureLine, File, Finding, Json, Picture, Preview, Summary } from "../engine/types.ts";
 import { about } from "./about.ts";
-import { withChartValues } from "./chart.ts";
+import { chart, withChartValues } from "./chart.ts";
+import { forVisitors, leadToValues } from "./chart-findings.ts";
 import { areChartsLoaded } from "./charts.ts";
 import { dataBytes } from "./data.ts";
 import { type Draft, draft, isOpeningLink, NEW_CLUSTER, replacements, undoStep } from "./draft.ts";
 import { isPreparingEdits, pendingEdits, previewOfEdit } from "./edits.ts";
 import { applyEdit, isWithin, reuse } from "./json.ts";
+import { site } from "./site.ts";
 import { sizeWarnings } from "./size-warnings.ts";
 
 const previewFindings = signal<readonly Finding[]>([]);
 /** The findings that only `rqchart lint` has, such as those about single faults. They come later. */
 export const lintFindings = signal<readonly Finding[]>([]);
-const allFindings = computed(() => {
+/** The findings as the engine reports them. */
+export const reportedFindings = computed(() => {
   const others = [...lintFindings.value, ...sizeWarnings(withChartValues(parsedValues.value), dataBytes.value)];
   return others.length === 0 ? previewFindings.value : [...previewFindings.value, ...others];
+});
+let lastFindings: readonly Finding[] = [];
+const allFindings = computed(() => {
+  if (chart.value === null) return reportedFindings.value;
+  const atValues = leadToValues(reportedFindings.value, parsedValues.value);
+  const shown = site.value?.chart === chart.value.id ? forVisitors(atValues, parsedValues.value) : atValues;
+  // The fields are drawn again whenever this list is another one.
+  if (JSON.stringify(shown) !== JSON.stringify(lastFindings)) lastFindings = shown;
+  return lastFindings;
 });
 /** The list or map entry that the user has just added and is still filling in. What is missing in it is no mistake yet. */
 export const newEntry = signal<string | null>(null);

@@ -5,10 +5,10 @@ import { chartFlag } from "./chart.ts";
 // These texts are a file format, so they aren't in text.ts.
 const NOTE = /^# The release ([a-z\d-]+) runs already in the namespace ([a-z\d-]+)\..*\r?\n(# Change it with: .*\r?\n)?/;
 
-export function addRunningNote(text: string, release: ReleaseTarget): string {
+export function addRunningNote(text: string, release: ReleaseTarget, namesChart: boolean): string {
   const { name, namespace } = release;
   const warning = `# The release ${name} runs already in the namespace ${namespace}. A plain kubectl apply can lose its data.\n`;
-  return `${warning}# Change it with: rqchart apply ${name} --namespace ${namespace}${chartFlag(release)} --values values.yaml\n${text.replace(NOTE, "")}`;
+  return `${warning}# Change it with: rqchart apply ${name} --namespace ${namespace}${namesChart ? "" : chartFlag(release)} --values values.yaml\n${text.replace(NOTE, "")}`;
 }
 
 /** Returns the release that a text names in its note, and the text without the note. Null if it has none. */

@@ -1,8 +1,10 @@
 // Values that only show what belongs there, such as those of examples. They are marked until the user replaces them.
-import { computed } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import type { Json } from "../engine/types.ts";
-import { pointer } from "./json.ts";
-import { values } from "./results.ts";
+import { chart } from "./chart.ts";
+import type { Draft } from "./draft.ts";
+import { pointer, valueAt } from "./json.ts";
+import { checkedDraft, values } from "./results.ts";
 
 export const SAMPLE_BUCKET = "my-bucket";
 export const SAMPLE_HOST = "rqlite.example.com";
@@ -23,5 +25,14 @@ function find(value: Json, keys: readonly string[]): string[] {
   if (typeof value !== "object" || value === null) return isSample(value) ? [pointer(keys)] : [];
   return Object.entries(value).flatMap(([key, child]) => find(child, [...keys, key]));
 }
+
+/** The sample passwords that the manifests of a draft have, with the user's value for each. The form finds them, because it knows what is masked. */
+export const samplePasswords = signal<{ draft: Draft; used: readonly { path: string; own: Json | undefined }[] } | null>(null);
+export const arePasswordsChecked = computed(() => chart.value === null || samplePasswords.value?.draft === checkedDraft.value);
+
 /** The paths of all sample values. */
-export const samples = computed(() => find(values.value, []));
+export const samples = computed(() => {
+  const known = samplePasswords.value;
+  const used = known !== null && known.draft.release.chart === chart.value?.id ? known.used : [];
+  return [...find(values.value, []), ...used.filter(({ path, own }) => valueAt(values.value, path) === own).map(({ path }) => path)];
+});

@@ -1,21 +1,41 @@
 // What the page stores in the browser. It also works where storing isn't allowed.
 //
 // Each tab has its own copy, so that two tabs don't overwrite each other. A new tab starts with the copy that was stored last.
+// All pages of a host share its storage, so the page of a hosted chart has keys of its own.
 import { effect, type ReadonlySignal, untracked } from "@preact/signals";
+import { hostedName } from "./host.ts";
 
 /** The storage of this tab. */
 export const THIS_TAB = (): Storage => sessionStorage;
 /** The storage that new tabs start with. */
 export const NEW_TABS = (): Storage => localStorage;
 
-const PREFIX = "rqchart.";
+const SHARED_PREFIX = "rqchart.";
+const PREFIX = hostedName === null ? SHARED_PREFIX : `rqchart ${location.pathname.replace(/[^/]*$/, "")} ${hostedName} `;
 
-function read(storage: () => Storage, key: string): unknown {
+function read(storage: () => Storage, key: string, prefix = PREFIX): unknown {
   try {
-    return JSON.parse(storage().getItem(PREFIX + key) ?? "null");
+    return JSON.parse(storage().getItem(prefix + key) ?? "null");
   } catch {
     return null;
   }
+}
+
+/** Earlier versions of the page have stored the draft for a hosted chart under the shared keys. */
+function takeOverShared(storage: () => Storage): void {
+  const chartOf = (key: string): unknown => (read(storage, key, SHARED_PREFIX) as { release?: { chart?: unknown } } | null)?.release?.chart;
+  const isOurs = (key: string): boolean => String(chartOf(key)).startsWith(`${hostedName}@`);
+  // If the page has imported a package, the draft may belong to a page without a chart.
+  const isImported = read(storage, "chart", SHARED_PREFIX) !== null;
+  if (!isOurs("document") || read(storage, "document") !== null || read(storage, "moved") !== null) return;
+  const keys = Object.keys(storage()).filter((key) => key.startsWith(SHARED_PREFIX)).map((key) => key.slice(SHARED_PREFIX.length));
+  // These have other drafts, which may be for other charts.
+  const own = keys.filter((key) => key !== "left" && (key !== "earlier" || isOurs(key)));
+  for (const key of own) {
+    const isCopied = write(storage, key, storage().getItem(SHARED_PREFIX + key) ?? "null");
+    if (isCopied && !isImported && key !== "theme") storage().removeItem(SHARED_PREFIX + key);
+  }
+  write(storage, "moved", "true");
 }
 
 /** Returns a stored value, or null if there is none or it is invalid. */
@@ -35,6 +55,8 @@ function write(storage: () => Storage, key: string, json: string): boolean {
   }
 }
 
+if (hostedName !== null) [THIS_TAB, NEW_TABS].forEach(takeOverShared);
+
 /** Stores a value. Returns false if the browser has no room for it or doesn't allow it. */
 export function save(key: string, value: unknown, storages = [THIS_TAB, NEW_TABS]): boolean {
   const json = JSON.stringify(value);
@@ -45,7 +67,7 @@ export function save(key: string, value: unknown, storages = [THIS_TAB, NEW_TABS
 export function clearStorage(): void {
   isCleared = true;
   for (const storage of [THIS_TAB(), NEW_TABS()]) {
-    for (const key of Object.keys(storage)) if (key.startsWith(PREFIX)) storage.removeItem(key);
+    for (const key of Object.keys(storage)) if (key.startsWith(PREFIX) && key !== `${PREFIX}moved`) storage.removeItem(key);
   }
 }
 

@@ -2,12 +2,15 @@
 import { computed } from "@preact/signals";
 import type { Finding, Json } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
+import { chart } from "./chart.ts";
 import { imported } from "./comparison.ts";
 import { data, dataBytes, dataText, source } from "./data.ts";
 import { isPreparingEdits } from "./edits.ts";
 import { has, isFilled } from "./features.ts";
 import { dotted, valueAt } from "./json.ts";
 import { databaseEntrances } from "./lint.ts";
+import { missingValues } from "./omitted.ts";
+import { namedChartState } from "./package.ts";
 import { allValues, capacity, errors, findings, isOutdated } from "./results.ts";
 import { samples } from "./samples.ts";
 
@@ -36,8 +39,8 @@ export const REQUIRED: Readonly<Record<string, string>> = {
 /** The IDs of the quick start's inputs that are no settings. */
 export const INPUTS = { amount: "data-amount", name: "data-name", backups: "question/backup", password: "question/auth" };
 
-/** Something to do, and where: at a setting, or at one of those inputs. */
-export type Task = { text: string } & ({ path: string; finding?: Finding } | { input: string });
+/** Something to do, and where: at a setting, at one of those inputs, or in a dialog. */
+export type Task = { text: string } & ({ path: string; finding?: Finding } | { input: string } | { dialog: "secrets" | "import" });
 
 /** Says why the release is too small for the user's data. Null if it isn't. */
 export const shortage = computed(() => {
@@ -76,11 +79,15 @@ export const refusals = computed(() => findings.value.filter(({ isRefusal, sever
 export const tasks = computed<readonly Task[]>(() => {
   const empty = Object.keys(REQUIRED).filter((path) => valueAt(allValues.value, path) === "");
   const wrong = [...errors.value, ...refusals.value].filter(({ path }) => !empty.includes(path));
+  const missing = missingValues.value.filter((path) => !wrong.some((finding) => finding.path === path));
+  const isOtherChart = chart.value !== null && namedChartState.value === "other";
   return [
+    ...(isOtherChart ? [{ text: TEXTS.otherChart, dialog: "import" as const }] : []),
+    ...missing.map((path) => ({ text: TEXTS.omitted(titleOf(path)), dialog: "secrets" as const })),
     ...empty.map((path) => ({ text: TEXTS.empty(titleOf(path)), path })),
     ...wrong.map((finding) => ({ text: TEXTS.wrong(titleOf(finding.path) || (finding.inChart ?? ""), finding.line ?? null), path: finding.path, finding })),
     ...dataTasks(),
-    ...samples.value.map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
+    ...samples.value.filter((path) => !missing.includes(path)).map((path) => ({ text: TEXTS.sample(titleOf(path)), path })),
     ...(isPublishedWithoutPassword(allValues.value) ? [{ text: TEXTS.password, input: INPUTS.password }] : []),
   ];
 });

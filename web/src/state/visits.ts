@@ -45,8 +45,8 @@ function replace(to: Draft, address: string, options: { isFromLink: boolean; isO
 }
 
 /** Opens the draft of a link. `source` is the kind of database that it brings in. */
-export const openLinked = (linked: Draft, address: string, source = NO_DATA.source): void =>
-  replace(linked, address, { isFromLink: true, context: { data: { ...NO_DATA, source } } });
+export const openLinked = (linked: Draft, address: string, source = NO_DATA.source, omitted?: Context["omitted"]): void =>
+  replace(linked, address, { isFromLink: true, context: { data: { ...NO_DATA, source }, omitted } });
 
 /** Restores the draft that was open under a link. Returns false if there was none. */
 export function restoreVisit(address: string): boolean {

@@ -8,6 +8,7 @@ import { archiveOf } from "../state/chart.ts";
 import { type Draft, draft, isOpeningLink } from "../state/draft.ts";
 import { isRunning } from "../state/existing.ts";
 import { notify } from "../state/notice.ts";
+import { namedChart, releaseFile } from "../state/package.ts";
 import { errors, whenChecked } from "../state/results.ts";
 import { addRunningNote } from "../state/running-note.ts";
 import { TEXT } from "../text.ts";
@@ -16,7 +17,10 @@ import type { FileState } from "./step.tsx";
 
 const YAML = "application/yaml";
 const DOWNLOADS = {
-  values: async ({ text, release }: Draft) => download("values.yaml", isRunning.peek() ? addRunningNote(text, release) : text, YAML),
+  values: async (of: Draft) => {
+    const text = await releaseFile(of);
+    return download("values.yaml", isRunning.peek() ? addRunningNote(text, of.release, namedChart.peek() !== null) : text, YAML);
+  },
   yaml: async (of: Draft) => download(`${of.release.name}.yaml`, (await manifestsOf(of)).stream, YAML),
   tgz: async (of: Draft) => {
     const { chart } = of.release;

@@ -2,13 +2,13 @@
 import { ask } from "../engine/client.ts";
 import type { Commands, Installation, Requirement } from "../engine/types.ts";
 import { commandsOf, manifestsOf } from "../state/answers.ts";
-import { archiveOf } from "../state/chart.ts";
-import { type Draft, release } from "../state/draft.ts";
+import type { Draft } from "../state/draft.ts";
 import { isRunning, move } from "../state/existing.ts";
 import { baseline, runningObjects } from "../state/plan.ts";
 import { errors } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { useAnswer } from "../ui/use-answer.ts";
+import { ChartPackage } from "./chart-package.tsx";
 import { downloadAs, stateOf } from "./downloads.ts";
 import { MovedSecretsStep } from "./moved-secrets.tsx";
 import { RequirementsStep } from "./requirements.tsx";
@@ -57,12 +57,6 @@ export const ValuesButton = ({ about }: { about: string }) => (
 export const ValuesStep = () => (
   <Step title={TEXT.install.getValues}>
     <ValuesButton about={TEXT.install.aboutFiles.valuesForPlan} />
-    <ChartButton />
+    <ChartPackage />
   </Step>
 );
-
-export function ChartButton() {
-  const { chart } = release.value;
-  if (chart === undefined) return null;
-  return <FileButton name={archiveOf(chart)} state={stateOf("tgz")} obstacle={null} download={() => downloadAs("tgz")} about={TEXT.chart.aboutFile} />;
-}

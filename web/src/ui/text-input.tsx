@@ -18,6 +18,9 @@ interface TextInputProps {
 
 type InputFieldEvent = Event & { currentTarget: HTMLInputElement };
 
+/** The browser drops the break after a single line, which nobody wants in a tag or a password. */
+const hasSeveralLines = (text: string): boolean => /[\r\n][^\r\n]/.test(text);
+
 /** Returns the handlers that insert line breaks into an input. */
 function useLineBreaks(id: string, setText: (text: string) => void) {
   const caret = useRef<number | null>(null);
@@ -38,8 +41,7 @@ function useLineBreaks(id: string, setText: (text: string) => void) {
     setText(start + value.slice(selectionEnd ?? 0));
   };
   const keepLines = (event: InputFieldEvent, text: string | null | undefined): void => {
-    // The browser drops the break after a single line, which nobody wants in a tag or a password.
-    if (text && /[\r\n][^\r\n]/.test(text)) insert(event, text);
+    if (text && hasSeveralLines(text)) insert(event, text);
   };
   return { insert, keepLines };
 }
@@ -56,6 +58,13 @@ export function TextInput({ setText, finish, isDocument = false, isMasked = fals
     finish?.();
     redraw((count) => count + 1);
   };
+  const paste = (event: ClipboardEvent & InputFieldEvent): void => {
+    const text = event.clipboardData?.getData("text") ?? "";
+    if (!isMasked || text === "") return keepLines(event, text);
+    // Nobody can see where it would be inserted.
+    event.preventDefault();
+    return setText(hasSeveralLines(text) ? text.replace(/\r\n?/g, "\n") : text.replace(/[\r\n]/g, ""));
+  };
   const common = { ...attributes, spellcheck: false, autocomplete: "off" };
   if (isArea.current) return <textarea {...common} rows={6} onBlur={leave} onInput={(event) => setText(event.currentTarget.value)} />;
   return (
@@ -67,7 +76,7 @@ export function TextInput({ setText, finish, isDocument = false, isMasked = fals
         inputMode={inputMode}
         onBlur={() => isArea.current || leave()}
         onKeyDown={(event) => event.key === "Enter" && (event.shiftKey ? insert(event, "\n") : finish?.())}
-        onPaste={(event) => keepLines(event, event.clipboardData?.getData("text"))}
+        onPaste={paste}
         onDrop={(event) => keepLines(event, event.dataTransfer?.getData("text"))}
         onBeforeInput={(event) => keepLines(event, event.data)}
         onInput={(event) => setText(event.currentTarget.value)}

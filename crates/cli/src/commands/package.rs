@@ -1,6 +1,6 @@
 //! `rqchart package`: the chart as an archive.
 
-mod check;
+pub(crate) mod check;
 
 use std::path::{Path, PathBuf};
 

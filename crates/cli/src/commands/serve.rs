@@ -1,6 +1,6 @@
 //! `rqchart serve`: serves the configurator's page to a browser on this machine.
 
-mod page;
+mod response;
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
@@ -14,24 +14,14 @@ use crate::failure::Failure;
 use crate::flags::ChartArgs;
 use crate::input::chart;
 use crate::output;
+use crate::page::{self, HOSTED_CHART};
 use crate::verdict::Verdict;
-use page::{FILES, answer};
+use response::answer;
 
 /// The size limit for a request's head, in bytes.
 const MAX_HEAD: u64 = 16 << 10;
 /// The time limit for reading and writing.
 const TIMEOUT: Duration = Duration::from_secs(10);
-
-/// The file in which the page looks for its chart.
-const HOSTED_CHART: &str = "chart.tgz";
-
-const NO_PAGE: &str = concat!(
-    "this rqchart was built without the configurator's page. To get the page, clone ",
-    env!("CARGO_PKG_REPOSITORY"),
-    " and run there:\n",
-    "  to build and serve it:   cargo xtask serve\n",
-    "  to embed it in rqchart:  cargo xtask web && cargo install --locked --path crates/cli",
-);
 
 #[derive(Debug, Args)]
 pub(crate) struct ServeArgs {
@@ -43,10 +33,7 @@ pub(crate) struct ServeArgs {
 }
 
 pub(crate) fn run(args: &ServeArgs) -> Result<Verdict, Failure> {
-    if FILES.is_empty() {
-        return Err(Failure::new(NO_PAGE));
-    }
-    let mut files = FILES.to_vec();
+    let mut files = page::files()?;
     if let Some(path) = &args.chart.path {
         let chart = chart::load(&args.chart)?;
         files.insert(0, (HOSTED_CHART, rqchart::archive::pack(&chart).leak()));

@@ -96,7 +96,8 @@ impl<'a> Sources<'a> {
         // The chart's default doesn't replace a value that the link has left out.
         let mut missing = state.clone();
         missing.omitted.retain(|path| {
-            values.values().pointer(path).is_none() || values.locate(path).is_some_and(|at| at.source == CHART_VALUES)
+            let is_unset = values.values().pointer(path).is_none_or(Value::is_null);
+            is_unset || values.locate(path).is_some_and(|at| at.source == CHART_VALUES)
         });
         other_chart.into_iter().chain(missing.finding(&Value::Null)).collect()
     }

@@ -24,13 +24,19 @@ impl Chart {
         self.add_custom(schema.expect("the built-in chart has a schema"), true)
     }
 
+    /// Returns the schema of its own values alone, without their defaults. Null if it has none.
+    pub(crate) fn own_schema(&self) -> Result<Value, Error> {
+        Ok(self.custom_schema()?.map(|schema| schema.with_defaults(&Value::Null, false)).unwrap_or_default())
+    }
+
     pub(crate) fn custom_schema(&self) -> Result<Option<CustomSchema>, Error> {
         let schema = self.file(CUSTOM_SCHEMA).map(CustomSchema::parse).transpose();
         schema.map_err(|reason| Error::Chart { file: CUSTOM_SCHEMA.to_owned(), reason })
     }
 
     /// Parses [its own values](Self::own_values).
-    pub(crate) fn own_defaults(&self) -> Value {
+    #[doc(hidden)] // for the other crates
+    pub fn own_defaults(&self) -> Value {
         values::file("", self.own_values().unwrap_or_default().as_bytes()).into_values()
     }
 

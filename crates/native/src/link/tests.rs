@@ -224,3 +224,63 @@ fn a_link_names_its_chart_and_has_none_of_its_free_text() {
     assert_eq!(Value::from(open(&link).unwrap().values), serde_json::json!({ "replicas": 3, "custom": kept }));
     assert!(chart("v=1,c=a@$(b)").is_err());
 }
+
+fn chart_with(values: &str, schema: &Value) -> Chart {
+    let files = [
+        ("Chart.yaml", "{name: shop, version: 1.0.0, extends: rqlite}".to_owned()),
+        ("values.yaml", values.to_owned()),
+        ("custom.schema.json", schema.to_string()),
+    ];
+    Chart::from_files(files.map(|(path, text)| (path.into(), text))).unwrap()
+}
+
+/// Returns the chart's own values in a link as JSON, which shows their order, and the omitted ones.
+fn linked(chart: &Chart, custom: &Value, chosen: Option<&[&str]>) -> (String, String) {
+    let chosen: Option<Vec<_>> = chosen.map(|all| all.iter().map(|path| format!("/custom/{path}")).collect());
+    let sharing = Sharing { chart: Some(chart), chosen: chosen.as_deref(), missing: &[] };
+    let state = open(&sharing.share(&Target::default(), &json!({ "custom": custom })).unwrap().0.link).unwrap();
+    (state.values["custom"].to_string(), state.omitted.join(" ").replace("/custom/", ""))
+}
+
+#[test]
+fn a_link_has_the_chosen_texts_in_their_order_and_never_a_secret() {
+    let chart =
+        chart_with("custom: { tag: a, user: admin }", &json!({ "properties": { "code": { "writeOnly": true } } }));
+    let custom = json!({
+        "tag": "b", "user": "admin", "code": "pear", "url": "x://a:pear@b", "args": ["--password", "pear"],
+        "vars": { "Z": "z", "P": "pear", "A": "a", "Q": "pear" },
+        "env": [{ "name": "TZ", "value": "UTC" }, { "name": "KEY", "value": "pear" }],
+    });
+    let chosen = ["tag", "code", "url", "args", "vars/Z", "vars/A", "env/0/name", "env/0/value", "env/1/name"];
+    let kept = json!({
+        "tag": "b", "code": null, "url": null, "args": null, "vars": { "Z": "z", "P": null, "A": "a" },
+        "env": [{ "name": "TZ", "value": "UTC" }, { "name": "KEY" }],
+    });
+    let omitted = "code url args vars/P vars/Q env/1/value";
+    assert_eq!(linked(&chart, &custom, Some(&chosen)), (kept.to_string(), omitted.to_owned()));
+    let omitted = "tag code url args vars/Z vars/P vars/A vars/Q env";
+    assert_eq!(linked(&chart, &custom, None), (r#"{"vars":{}}"#.to_owned(), omitted.to_owned()));
+}
+
+#[test]
+fn without_a_choice_a_link_has_only_the_texts_that_the_schema_calls_public() {
+    let public = json!({ "writeOnly": false });
+    let entries = json!({ "items": { "properties": { "host": public } } });
+    let schema =
+        json!({ "properties": { "tag": public, "key": public, "hosts": public, "rules": entries, "mixed": entries } });
+    let custom = json!({
+        "tag": "b", "key": "-----BEGIN PRIVATE KEY-----", "hosts": ["a"], "rules": [{ "host": "a" }],
+        "mixed": [{ "host": "a", "path": "/" }], "same": [{ "a": "b" }],
+    });
+    let kept = json!({ "tag": "b", "hosts": ["a"], "rules": [{ "host": "a" }] });
+    let chart = chart_with("custom: { same: [{ a: b }] }", &schema);
+    assert_eq!(linked(&chart, &custom, None), (kept.to_string(), "key mixed".to_owned()));
+}
+
+#[test]
+fn values_that_are_still_missing_stay_missing_in_the_next_link() {
+    let missing = ["/auth/probePassword".to_owned()];
+    let (shared, _) =
+        Sharing { missing: &missing, ..Sharing::default() }.share(&Target::default(), &json!({})).unwrap();
+    assert_eq!(open(&shared.link).unwrap().omitted, missing);
+}

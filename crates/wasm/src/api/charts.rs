@@ -38,12 +38,18 @@ pub(super) struct OwnChart {
     id: String,
     name: String,
     version: String,
+    /// From its `Chart.yaml`, or empty text.
+    description: String,
+    /// Its `README.md`, or empty text.
+    readme: String,
     /// Its default version of rqlite.
     rqlite: String,
     /// The JSON Schema of its own values, without references. Null if it has none.
     schema: Value,
     /// Its `values.yaml`.
     values: Value,
+    /// The text of that file, for the examples in its comments.
+    text: String,
     /// The comments in that file.
     comments: Vec<KeyComments>,
 }
@@ -60,9 +66,12 @@ pub(super) fn load(request: &LoadRequest) -> Result<OwnChart, String> {
         id: link::chart_id(chart),
         name: info.name,
         version: info.version,
+        description: chart.description(),
+        readme: chart.file("README.md").unwrap_or_default().to_owned(),
         rqlite: info.app_version,
         schema: schema["properties"][CUSTOM].take(),
         values: defaults.into_values(),
+        text: text.unwrap_or_default().to_owned(),
         comments: text.map(key_comments).unwrap_or_default(),
     };
     RENDERERS.with_borrow_mut(|all| all.insert(Some(loaded.id.clone()), Rc::new(renderer)));

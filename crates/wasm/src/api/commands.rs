@@ -1,5 +1,6 @@
 //! Commands and GitOps manifests that install the release.
 
+use rqchart_core::internal::CHART_KEY;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -46,10 +47,11 @@ pub(super) enum Tool {
 pub(super) fn commands(input: &Input) -> Result<Commands, String> {
     // The names of a valid release and of a chart need no quotes in a shell.
     let release = input.release.check()?;
-    let chart = match &input.release.chart {
-        Some(_) => format!(" --chart {}", rqchart::archive::file_name(input.release.renderer()?.chart())),
-        None => String::new(),
-    };
+    let names_chart = || super::changes::values(&input.text).is_some_and(|values| values[CHART_KEY].is_string());
+    let mut chart = String::new();
+    if input.release.chart.is_some() && !names_chart() {
+        chart = format!(" --chart {}", rqchart::archive::file_name(input.release.renderer()?.chart()));
+    }
     let (name, namespace) = (release.name.to_string(), release.namespace.to_string());
     let mut render = format!("rqchart template {name} --namespace {namespace}{chart}");
     if input.release.kube_version.is_some() {

@@ -7,8 +7,8 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::Value;
 
 use super::changes::{DiffRequest, EditRequest, Edited, LocateRequest};
-use super::links::{AttachRequest, Link, OpenRequest, Opened, ShareRequest};
-use super::preview::{Linted, Preview};
+use super::links::{AttachRequest, Link, Offer, OpenRequest, Opened, ShareRequest};
+use super::preview::{Linted, Preview, Trial, TrialRequest};
 use super::request::Input;
 use super::simulations::{Offered, PlayRequest, Played, ScenariosRequest, ScoreRow, ScorecardRequest};
 use super::{about, archives, charts, commands, conversions, install, manifests, plans, sizes};
@@ -80,6 +80,8 @@ impl Types {
         self.json::<DiffRequest, Option<rqchart::diff::Difference>>("diff", about);
         let about = "Returns a link that contains the release and its values, without secrets.";
         self.json::<ShareRequest, rqchart::link::Shared>("share", about);
+        self.json::<ShareRequest, Offer>("offer", "Returns a link, and the texts that the user can choose for it.");
+        self.json::<TrialRequest, Trial>("trial", "Renders values that the page only tries.");
         self.json::<OpenRequest, Opened>("open", "Reads a link.");
         self.json::<Input, Value>("simulator", "Returns the simulator for a cluster. Null if the values are invalid.");
         self.json::<Input, manifests::Manifests>("manifests", "Returns the manifests as files to download.");

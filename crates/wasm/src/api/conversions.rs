@@ -4,6 +4,7 @@ use rqchart::import::helm::{self, PodPasswords};
 use rqchart::values::{self, Merged};
 use rqchart::{input, objects};
 use rqchart_core::diagnostic::{Code, Diagnostic};
+use rqchart_core::internal::CHART_KEY;
 use rqchart_core::schema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -72,6 +73,9 @@ pub(super) fn convert(request: &ConvertRequest) -> Result<Conversion, String> {
     if !is_wrapped && !input::is_readable(&merged) {
         return Ok(Conversion::Values { values: Value::Null, converted: None });
     }
+    if merged.values()[CHART_KEY].is_string() {
+        return Ok(Conversion::Values { values: merged.values().clone(), converted: None });
+    }
     let [probe, member, backup] = pod_passwords(passwords)?;
     let converted = convert_official(&merged, release, &PodPasswords { probe, member, backup });
     let values = merged.values();
@@ -132,6 +136,7 @@ mod tests {
             ("replicaCount: 3\npersistence: { size: 1Gi, sise: 2Gi }", "invalid"),
             ("replicas: 3", "values"),
             ("replcas: 3", "values"),
+            ("chart: ../shop\ningress: { enabled: false }", "values"),
             ("replicas: 3\nreplicaCount: 3", "values"),
             ("rqlite: { foreignKeys: true }\nreplcas: 3\nstorag: {}", "values"),
             ("rqlite: {}\nreplicas: x", "values"),

@@ -1,6 +1,6 @@
 //! Links that contain a release, its values and a scenario.
 
-use rqchart::link::{self, Shared, State};
+use rqchart::link::{self, OwnText, Shared, Sharing, State};
 use rqchart_core::diagnostic::Diagnostic;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,19 @@ pub(super) struct ShareRequest {
     /// Whether the release runs already.
     #[serde(default)]
     running: bool,
+    /// The texts among the chart's own values that the link has, as JSON pointers. Absent: those with `"writeOnly": false`.
+    #[serde(default)]
+    chosen: Option<Vec<String>>,
+    /// The values that an earlier link has left out, and that nobody has entered since.
+    #[serde(default)]
+    missing: Vec<String>,
+}
+
+/// A link, and the texts that the user can choose for it.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Offer {
+    pub(super) shared: Shared,
+    texts: Vec<OwnText>,
 }
 
 /// A link to open.
@@ -43,18 +56,17 @@ pub(super) struct Opened {
     running: bool,
 }
 
-pub(super) fn share(request: &ShareRequest) -> Result<Shared, String> {
-    let values = values(&request.text).ok_or("the values cannot be read")?;
-    let target = request.release.clone().into();
-    let shared = match request.release.chart {
-        Some(_) => link::share_for(request.release.renderer()?.chart(), &target, &values),
-        None => link::share(&target, &values),
-    };
-    let mut shared = shared.map_err(|finding| finding.message)?;
-    if request.running {
+pub(super) fn offer(request: &ShareRequest) -> Result<Offer, String> {
+    let ShareRequest { release, text, running, chosen, missing } = request;
+    let values = values(text).ok_or("the values cannot be read")?;
+    let renderer = release.renderer()?;
+    let sharing =
+        Sharing { chart: release.chart.as_ref().map(|_| renderer.chart()), chosen: chosen.as_deref(), missing };
+    let (mut shared, texts) = sharing.share(&release.clone().into(), &values).map_err(|finding| finding.message)?;
+    if *running {
         shared.link = link::mark_running(&shared.link);
     }
-    Ok(shared)
+    Ok(Offer { shared, texts })
 }
 
 pub(super) fn open(request: &OpenRequest) -> Result<Opened, String> {

@@ -1,7 +1,9 @@
 //! The preview: findings, manifests and picture of a text of values.
 
+use rqchart::internal::parts::Parts;
+use rqchart::internal::views::PodView;
 use rqchart::values::{Layer, Merged};
-use rqchart::{Document, Operation, Rendered, Renderer, input};
+use rqchart::{Document, Manifest, Operation, Rendered, Renderer, input};
 use rqchart_core::diagnostic::{self, Code, Correction, Diagnostic, Severity};
 use rqchart_core::features::{self, Line};
 use rqchart_core::internal::CUSTOM;
@@ -9,7 +11,7 @@ use rqchart_core::picture::Picture;
 use rqchart_core::rules::{exposes_database, is_entrance};
 use rqchart_core::summary::Summary;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::request::{Input, ReleaseTarget};
@@ -122,11 +124,14 @@ fn run_merged(
     Ok(rendered)
 }
 
+/// Returns the result for a missing or broken chart. That must not hide the values.
+fn failed(reason: String) -> Rendered {
+    Rendered::failed(vec![Diagnostic::error(Code::InvalidManifest, "", reason).into()])
+}
+
 impl Preview {
     /// Renders a text. `merged` is that text alone.
     pub(super) fn of(release: &ReleaseTarget, text: &str, merged: &Merged<'_>) -> Result<Self, String> {
-        // A missing or broken chart must not hide the values.
-        let failed = |reason| Rendered::failed(vec![Diagnostic::error(Code::InvalidManifest, "", reason).into()]);
         let rendered = match release.chart {
             None => run_merged(&*release.renderer()?, release, merged, Operation::Render)?,
             Some(_) => render(release, text).unwrap_or_else(failed),
@@ -151,6 +156,28 @@ pub(super) struct Linted {
     /// The chart's notes.
     notes: Option<String>,
     entrances: Vec<Entrance>,
+    /// Those of the application.
+    workloads: Vec<Workload>,
+}
+
+/// An object with pods.
+#[derive(Serialize, JsonSchema)]
+struct Workload {
+    kind: String,
+    name: String,
+    /// Null if it doesn't say, as a `CronJob` or beside an autoscaler.
+    replicas: Option<u64>,
+    /// That of its first container.
+    image: String,
+}
+
+fn workloads(objects: &[Manifest]) -> Vec<Workload> {
+    let workload = |object: &Manifest| {
+        let image = PodView::template_of(object).containers().next()?.image().to_owned();
+        let replicas = object.object["spec"]["replicas"].as_u64();
+        Some(Workload { kind: object.kind.clone(), name: object.name.clone(), replicas, image })
+    };
+    Parts::read(objects).application.into_iter().filter_map(workload).collect()
 }
 
 /// An object through which clients outside of Kubernetes connect.
@@ -162,10 +189,9 @@ struct Entrance {
     leads_to_database: bool,
 }
 
-fn entrances(rendered: &Rendered) -> Vec<Entrance> {
+fn entrances(rendered: &Rendered, objects: Vec<Manifest>) -> Vec<Entrance> {
     let Some(topology) = &rendered.topology else { return Vec::new() };
-    let objects = rqchart::objects::parse(&rendered.documents).unwrap_or_default();
-    let entrance = |it: rqchart::Manifest| Entrance {
+    let entrance = |it: Manifest| Entrance {
         leads_to_database: exposes_database(&it.object, topology),
         kind: it.kind,
         name: it.name,
@@ -176,10 +202,38 @@ fn entrances(rendered: &Rendered) -> Vec<Entrance> {
 pub(super) fn lint(Input { release, text }: &Input) -> Result<Linted, String> {
     let known = render(release, text)?.findings;
     let linted = run(release, text, Operation::Lint)?;
-    let entrances = entrances(&linted);
+    let objects = rqchart::objects::parse(&linted.documents).unwrap_or_default();
+    let workloads = workloads(&objects);
+    let entrances = entrances(&linted, objects);
     let Rendered { findings, notes, .. } = linted;
     let added = findings.into_iter().filter(|finding| !known.iter().any(|it| it.diagnostic == finding.diagnostic));
-    Ok(Linted { findings: added.map(Finding::from).collect(), notes, entrances })
+    Ok(Linted { findings: added.map(Finding::from).collect(), notes, entrances, workloads })
+}
+
+/// Values to try.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct TrialRequest {
+    release: ReleaseTarget,
+    text: String,
+    /// Whether the slower checks of `rqchart lint` run, too.
+    lint: bool,
+}
+
+/// The result for values that were tried.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct Trial {
+    findings: Vec<Finding>,
+    /// Empty if there are errors.
+    files: Vec<File>,
+}
+
+pub(super) fn trial(TrialRequest { release, text, lint }: &TrialRequest) -> Trial {
+    let rendered = run(release, text, if *lint { Operation::Lint } else { Operation::Render }).unwrap_or_else(failed);
+    Trial {
+        findings: rendered.findings.into_iter().map(Finding::from).collect(),
+        files: rendered.documents.into_iter().map(File::from).collect(),
+    }
 }
 
 impl From<Diagnostic> for Finding {

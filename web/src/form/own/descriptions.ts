@@ -1,6 +1,9 @@
 // Makes plain descriptions of a chart's comments, and of the Markdown in its schema.
 import type { KeyComments } from "../../engine/types.ts";
 
+/** A key that is commented out has no comment beside it. */
+export type Comments = Pick<KeyComments, "path" | "above"> & { beside?: string };
+
 /** How helm-docs and Bitnami's readme generator begin the description of a key. Both can name its type. */
 const MARKER = /^(--( +|$)(\(\S+\) +)?|@param +\S+ *(\[.*?\] *)?)/;
 /** A line of YAML that is commented out. `ref:` begins a link. */
@@ -18,7 +21,7 @@ function linesAbout(key: string, lines: readonly string[]): string[] {
 }
 
 /** Returns the description in the comments of a key, as Markdown. */
-export function descriptionIn({ path, above, beside }: KeyComments): string {
+export function descriptionIn({ path, above, beside = "" }: Comments): string {
   const key = path.slice(path.lastIndexOf("/") + 1);
   const isOtherParam = (line: string): boolean => line.startsWith("@param ") && !`.${line.split(" ")[1]}`.endsWith(`.${key}`);
   const text = above.map(withoutSigns).filter((line) => !isOtherParam(line)).join("\n");

@@ -32,7 +32,7 @@ fn is_left_to_users(finding: &Finding) -> bool {
 
 /// Warns if a chart doesn't render with its own values, and of mistakes in its files. It is packed anyway, because a release may add
 /// the values that are missing.
-pub(super) fn warn(chart: &Chart) {
+pub(crate) fn warn(chart: &Chart) {
     let rendered = watchdog::renderer(chart.clone()).and_then(|renderer| {
         Input { renderer: &renderer, target: &Target::default(), values: &renderer.merge(&[]) }.run(Operation::Lint)
     });

@@ -13,12 +13,15 @@ use super::tree::{Entry, Node, Tree};
 pub struct KeyComments {
     /// JSON pointer to the key.
     path: String,
+    /// Where its line begins in the text, in bytes.
+    #[serde(skip)]
+    start: usize,
+    /// Its line, from 0.
+    line: usize,
     /// The lines directly above it, unless they are indented more than the key.
     above: Vec<String>,
     /// The comment at the end of its line, or empty text.
     beside: String,
-    /// The next line if that is a comment, or empty text.
-    below: String,
 }
 
 /// Returns the comments of all keys outside of lists and brackets. The text must have no syntax error.
@@ -29,6 +32,11 @@ pub fn key_comments(text: &str) -> Vec<KeyComments> {
         && let Some(root) = &tree.root
     {
         collect(&tree, root, "", &mut found);
+    }
+    let (mut line, mut counted) = (0, 0);
+    for key in &mut found {
+        line += text[counted..key.start].matches('\n').count();
+        (key.line, counted) = (line, key.start);
     }
     found
 }
@@ -51,12 +59,12 @@ fn read(tree: &Tree<'_>, entry: &Entry, path: &str) -> KeyComments {
     let comments = earlier.skip(1).map_while(|line| tree.comment_line(line));
     let mut above: Vec<_> = comments.take_while(|start| tree.column(*start) <= column).map(rest_of_line).collect();
     above.reverse();
-    let next_line = tree.line(tree.next_line(line.end));
     KeyComments {
         path: path.to_owned(),
+        start: line.start,
+        line: 0,
         above,
         beside: tree.comment(line).map(rest_of_line).unwrap_or_default(),
-        below: tree.comment_line(next_line).map(rest_of_line).unwrap_or_default(),
     }
 }
 
@@ -71,10 +79,10 @@ mod tests {
         let text =
             "# file\n\n# één\n## two\na: # three\n  b/c: |\n    # text\n  d: [] \n    # - example\ne: \"# text\"";
         let expected = json!([
-            { "path": "/a", "above": ["# één", "## two"], "beside": "# three", "below": "" },
-            { "path": "/a/b~1c", "above": [], "beside": "", "below": "" },
-            { "path": "/a/d", "above": [], "beside": "", "below": "# - example" },
-            { "path": "/e", "above": [], "beside": "", "below": "" },
+            { "path": "/a", "line": 4, "above": ["# één", "## two"], "beside": "# three" },
+            { "path": "/a/b~1c", "line": 5, "above": [], "beside": "" },
+            { "path": "/a/d", "line": 7, "above": [], "beside": "" },
+            { "path": "/e", "line": 9, "above": [], "beside": "" },
         ]);
         assert_eq!(json!(key_comments(text)), expected);
         assert_eq!(json!(key_comments(&format!("\u{feff}{}", text.replace('\n', "\r\n")))), expected);

@@ -1,8 +1,5 @@
 //! The page's HTTP responses: the head of a request → the bytes of the response. Doesn't know sockets.
 
-/// The embedded files by path. Empty if `cargo xtask web` didn't run before the build.
-pub(crate) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/page.rs"));
-
 /// Allows the page's own files only, no `eval`, and no other page that embeds it in a frame.
 const POLICY: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; frame-ancestors 'none'";
 

@@ -1,0 +1,56 @@
+// Prepares the findings of a chart with templates of its own for those who only set its values.
+import { signal } from "@preact/signals";
+import type { Finding, Json } from "../engine/types.ts";
+import { TEXT } from "../text.ts";
+import { CUSTOM } from "./chart.ts";
+import { isWithin, valueAt } from "./json.ts";
+
+/** The paths of the user's values that cause findings in templates, by the messages of these findings. */
+export const causes = signal<ReadonlyMap<string, string>>(new Map());
+
+export const preventsApply = ({ severity, isRefusal }: Finding): boolean => severity === "error" || isRefusal === true;
+const hasPlace = ({ path, line, inChart }: Finding): boolean => path !== "" || (line ?? inChart ?? null) !== null;
+/** The message of a template that has failed quotes that template. */
+const isFailure = (finding: Finding): boolean => finding.code === "invalid-manifest" && !hasPlace(finding);
+const isInTemplate = (finding: Finding): boolean => isFailure(finding) || finding.inChart?.includes("templates/") === true;
+const isAboutOwnValue = ({ path }: Finding, own: Json): boolean => path !== "" && valueAt(own, path) !== undefined;
+
+/** Whether only a trial can tell which value causes a finding. */
+export const needsCause = (finding: Finding, own: Json): boolean => preventsApply(finding) && isInTemplate(finding) && !isAboutOwnValue(finding, own);
+
+function atValue(finding: Finding, path: string): Finding {
+  const { inChart: _, ...moved } = { ...finding, path };
+  if (!isFailure(finding)) return moved;
+  const reason = /^(?:error: )?(.*)/.exec(finding.message.replace(/^[^]*?\berror: /, ""))?.[1] ?? "";
+  return { ...moved, message: TEXT.chart.unusable(reason), hint: TEXT.chart.changeValue };
+}
+
+/** Moves findings from templates to the values that cause them. A value that several objects have keeps one finding. */
+export function leadToValues(findings: readonly Finding[], own: Json): Finding[] {
+  const seen = new Set<string>();
+  return findings.flatMap((finding) => {
+    if (!isInTemplate(finding)) return finding;
+    const path = isAboutOwnValue(finding, own) ? finding.path : causes.value.get(finding.message);
+    if (path === undefined || valueAt(own, path) === undefined) return finding;
+    const key = `${finding.code} ${path}`;
+    if (seen.has(key)) return [];
+    seen.add(key);
+    return atValue(finding, path);
+  });
+}
+
+/** Whether a finding is about the chart's files or objects, and not about something that the user can set. */
+export function isForAuthor(finding: Finding, own: Json): boolean {
+  if (isAboutOwnValue(finding, own)) return false;
+  if ((finding.inChart ?? null) !== null) return finding.path === "" || isWithin(finding.path, `/${CUSTOM}`);
+  return !hasPlace(finding) && finding.severity === "warning";
+}
+
+/** Removes the advice that only the chart's author can follow. */
+export function forVisitors(findings: readonly Finding[], own: Json): Finding[] {
+  return findings.flatMap((finding) => {
+    if (!isForAuthor(finding, own)) return finding;
+    if (!preventsApply(finding)) return [];
+    return finding.path === "" ? { ...finding, hint: TEXT.chart.tellAuthor } : finding;
+  });
+}
