@@ -440,7 +440,7 @@ export const TEXT = {
       where: "Address or path of the package",
       example: "oci://HOST/PATH:VERSION",
       aboutEmpty: "Optional. values.yaml then names its chart with the key `chart`, so commands need no `--chart`.",
-      aboutNamed: "values.yaml has this as its key `chart`. Commit the file, and git says which chart the release has.",
+      aboutNamed: "values.yaml has this as its key `chart`, so commands need no `--chart`.",
       aboutPath: "Put it at the path below, which is relative to values.yaml.",
       unknown: ({ name, version }: OwnChart): string => `The page can’t see what is there. Its manifests are those of ${name} ${version}.`,
     },

@@ -1,6 +1,6 @@
 // The form of a chart without a schema. EDIT_SEEDS=3,4 makes other edits.
 import assert from "node:assert/strict";
-import { BOOKKEEPING, importChart, pack, SHOP } from "./charts.mjs";
+import { at, BOOKKEEPING, importChart, pack, SHOP } from "./charts.mjs";
 import {
   checked, DEVICES, eventually, expectCount, expectFocus, expectNoBarriers, expectText, expectValue, expectValues, fieldOf, findings, importValues, linked,
   searchField, show, showHalf, skipWithoutProgram, stored, test, useBrowser,
@@ -9,7 +9,6 @@ import { picker } from "./picker.mjs";
 
 useBrowser();
 const LAPTOP = { skip: skipWithoutProgram, isNew: true, viewport: { width: 1280, height: 720 } };
-const at = (page, path) => page.locator(`[id="set/custom/${path}"]`);
 const readiness = (page) => findings(page).locator(".readiness");
 
 async function pasteOver(field, text) {
@@ -31,6 +30,7 @@ for (const [name, device] of Object.entries(DEVICES)) {
       await page.locator(".line.touched", { hasText: text }).waitFor();
       await showHalf(page, "Settings");
     }
+    for (const name of ["Admin password", "Env 1: Value"]) await page.getByRole("button", { name: `Generate: bookkeepings › ${name}` }).click();
     await page.getByText("The application is exposed by the Ingress bookkeepings-web.").waitFor();
     await expectText(readiness(page), /^Ready to apply$/);
     await page.getByRole("button", { name: /^Show all \d+ values/ }).click();
@@ -75,13 +75,13 @@ test("secrets are masked, and a value without a field opens as YAML with its def
   await page.locator('[data-path="/custom/adminPassword"] summary').getByText("custom.adminPassword").click();
   await expectText(page.locator(".facts"), /Default\(hidden\)/);
   await page.locator('[data-path="/custom/mixed"]').getByRole("button", { name: "Open in values.yaml" }).first().click();
-  await page.locator(".cm-activeLine", { hasText: "- a" }).waitFor();
+  await page.locator(".cm-activeLine", { hasText: "mixed:" }).waitFor();
   await expectValues(page, "formation: parallel\ncustom:\n  mixed:\n    - a\n    - b: c\n");
 }, LAPTOP);
 
 test("a refused object leads to its field, and Download's message ends with the mistake", async (page) => {
   await importChart(page, pack(BOOKKEEPING));
-  await importValues(page, "custom: { ingress: { enabled: true, hosts: [a.test, No_Host] } }\n");
+  await importValues(page, "custom: { adminPassword: mine, env: [], ingress: { enabled: true, hosts: [a.test, No_Host] } }\n");
   await show(page, "All settings");
   // The timer of the message must not remove it.
   await page.evaluate(() => Object.assign(globalThis, { setInterval: () => 0 }) && null);

@@ -2,17 +2,19 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
-import { BOOKKEEPING, pack } from "./charts.mjs";
+import { BOOKKEEPING, CLOUD, pack } from "./charts.mjs";
 import { RQCHART } from "./page.mjs";
 import { call, page, skip as withoutEngine } from "./state.mjs";
 
 const skip = withoutEngine || (RQCHART === undefined && "skipped: the program is not built");
 const pathsOf = (settings) => settings.map(({ path }) => path.replace("/custom/", ""));
-const read = (schema, custom = {}) => page.readOwnSettings({ name: "app", schema, values: { custom }, comments: [] }, "custom")[0];
+const read = (schema, custom = {}) => page.readOwnSettings({ name: "app", schema, values: { custom }, comments: [], commented: [] }, "custom")[0];
 
-async function open(text = "", draft = page.NEW_CLUSTER) {
+const essentialsOf = (root) => [...page.requiredIn(root), ...page.markedIn(root)];
+
+async function open(text = "", draft = page.NEW_CLUSTER, chart = BOOKKEEPING) {
   page.replaceDraft(draft);
-  await page.importFile(new File([readFileSync(pack(BOOKKEEPING))], "chart.tgz"));
+  await page.importFile(new File([readFileSync(pack(chart))], "chart.tgz"));
   page.replaceDraft({ text });
   await page.whenChecked();
 }
@@ -29,12 +31,11 @@ describe("the form", { skip }, () => {
   it("takes types, order and descriptions from values.yaml", async () => {
     await open();
     const { fields, parts } = page.ownGroup.value;
-    assert.deepEqual(parts.map(({ settings }) => settings[0].key), ["nameOverride", "image", "podLabels", "ingress"]);
-    const kinds = { replicas: "integer", debug: "boolean", podLabels: "map", resources: "any", nodePort: "text", aliases: "list", "env/0": "object" };
+    assert.deepEqual(parts.map(({ settings }) => settings[0].key), ["nameOverride", "image", "podLabels", "resources", "greeting", "ingress"]);
+    const kinds = { replicas: "integer", debug: "boolean", podLabels: "map", resources: "object", nodePort: "text", aliases: "list", "env/0": "object" };
     for (const [path, kind] of Object.entries(kinds)) assert.equal(page.settingAt(`/custom/${path}`).kind, kind, path);
     const descriptions = fields.map(({ description }) => description).filter(Boolean);
     assert.deepEqual(descriptions, ["Number of pods, see scaling (https://books.test/scale).", "Logs each request", "Name of the image"]);
-    assert.deepEqual(pathsOf(page.essentialsOf(page.ownSettings.value[0])), ["image/tag", "ingress/enabled", "ingress/hosts", "replicas", "debug"]);
   });
 
   it("begins with required and marked values, and has the order of values.yaml also with a schema", () => {
@@ -42,14 +43,14 @@ describe("the form", { skip }, () => {
     const properties = { a: { type: "string" }, b: { type: "string", "x-rqchart": { level: "essential" } }, c: { type: "string" }, optional };
     const root = read({ properties, required: ["c"] }, { z: 1, b: "", a: "" });
     assert.deepEqual(pathsOf(root.children), ["z", "b", "a", "c", "optional"]);
-    assert.deepEqual(pathsOf(page.essentialsOf(root)), ["c", "b"]);
+    assert.deepEqual(pathsOf(essentialsOf(root)), ["c", "b"]);
   });
 
   it("asks for a required key without a value, and doesn't divide a default that only the schema has", async () => {
     const schema = { required: ["nodePort"], properties: { nodePort: { type: "integer" }, probe: { default: { a: 1, b: 2 }, "x-rqchart": { level: "essential" } } } };
     const chart = await page.importChart(readFileSync(pack({ ...BOOKKEEPING, "custom.schema.json": JSON.stringify(schema) })));
     const [root] = page.readOwnSettings(chart, "custom");
-    assert.deepEqual(pathsOf(page.essentialsOf(root)), ["nodePort", "probe"]);
+    assert.deepEqual(pathsOf(essentialsOf(root)), ["nodePort", "probe"]);
     const { findings } = call("preview", { release: { name: "a", namespace: "a", chart: chart.id }, text: "" });
     assert.deepEqual(findings.map(({ path }) => path), ["/custom/nodePort"]);
     assert.equal(root.children.at(-1).kind, "any");
@@ -115,6 +116,104 @@ describe("an edit", { skip }, () => {
   });
 });
 
+const openCloud = (custom = {}, chart = CLOUD) => open(JSON.stringify({ custom }), page.NEW_CLUSTER, chart);
+const withValues = (custom) => ({ ...CLOUD, "custom.schema.json": "{}", "values.yaml": `custom:\n${custom.replace(/^(?=.)/gm, "  ")}` });
+
+describe("a trial", { skip }, () => {
+  const guesses = async () => pathsOf(await page.guessEssentials(page.ownSettings.value[0], page.chart.value.id, {}));
+
+  it("confirms each guess, and adds the switches that it needs", async () => {
+    await openCloud();
+    assert.deepEqual(await guesses(), ["image/tag", "ingress/enabled", "server/host", "env", "theme"]);
+    await openCloud({}, { ...CLOUD, "templates/app-ingress.yaml.tera": "" });
+    assert.deepEqual(await guesses(), ["image/tag", "office/enabled", "office/ingress/enabled", "office/ingress/hosts", "env"]);
+    assert.equal(page.nameInChart(page.settingAt("/custom/office/ingress/hosts")), "Office › Ingress › Hosts");
+  });
+
+  it("finds the values without an effect, and their switches", async () => {
+    await openCloud({ unused: "b", theme: "dark", image: { tag: "1.0" }, office: { image: { tag: "4" }, ingress: { hosts: ["a.test"] } } });
+    await page.checkEffects(page.draft.value);
+    const found = [...page.withoutEffect.value].map(([path, switches]) => [path, pathsOf(switches)]);
+    assert.deepEqual(found, [["/custom/unused", []], ["/custom/office/image/tag", []], ["/custom/office/ingress/hosts", ["office/enabled", "office/ingress/enabled"]]]);
+  });
+
+  for (const [custom, ...samples] of [
+    [{}, "server/password"],
+    [{ server: { password: "XXXXXXXX" } }, "server/password"],
+    [{ server: { password: "mine" } }],
+    [{ server: { password: "mine" }, office: { enabled: true } }, "office/password"],
+    [{ server: { password: "mine" }, env: [{ name: "API_TOKEN", value: "ChangeMe" }] }, "env/0/value"],
+  ]) {
+    it(`finds the sample passwords that ${JSON.stringify(custom)} uses`, async () => {
+      await openCloud(custom);
+      await page.checkPasswords(page.draft.value);
+      assert.deepEqual(page.samples.value, samples.map((path) => `/custom/${path}`));
+    });
+  }
+
+  for (const [custom, path] of [
+    [{ ingress: { enabled: true }, server: { host: "No_Host" } }, "server/host"],
+    [{ theme: "dark", env: [{ name: "A" }] }, "env"],
+    [{ theme: "dark", args: "-v" }, "args"],
+    [{ theme: "dark", variables: { "a=b": "c" } }, "variables"],
+    [{ theme: "dark", resources: { limits: { memory: "much" } } }, "resources"],
+    [{ theme: "dark", tolerations: [{ kee: "a" }] }, "tolerations"],
+  ]) {
+    it(`leads the mistake in ${JSON.stringify(custom)} to its value, once`, async () => {
+      await openCloud(custom);
+      await page.lint(page.draft.value);
+      await page.findCauses(page.draft.value);
+      const found = page.findings.value.filter(({ severity, isRefusal }) => severity === "error" || isRefusal);
+      assert.equal(found.length, 1, JSON.stringify(found));
+      assert.ok(page.isWithin(found[0].path, `/custom/${path}`), found[0].path);
+      assert.doesNotMatch(JSON.stringify(found), /templates\//);
+    });
+  }
+});
+
+describe("values.yaml", { skip }, () => {
+  const kindOf = ({ kind, item, children }) => (item ? `${kind} of ${kindOf(item)}` : kind === "object" ? children.map(({ key }) => key).join() : kind);
+
+  for (const [text, expected] of [
+    ["a: 1\n# Why.\n# className: nginx\n# ref: https://a.test\n# Note: b\n# as follows:\n# c: is a sentence\n", { "": "a,className" }],
+    ["a: 1\n# hosts:\n# - a.test\n# tls:\n# Create it first.\n# - secretName: a\n#   hosts: [b]\n", { "/hosts": "list of text", "/tls": "list of secretName,hosts" }],
+    ["## Example:\n## ports:\n##   - port: 1\n##\nports: []\n", { "": "ports", "/ports": "list of port" }],
+    ["securityContext: {}\n# fsGroup: 1\nlabels: {}\n# a.test/b: c\n# port: 1\n", { "": "securityContext,labels,port", "/securityContext": "fsGroup" }],
+    ["file: |\n  a\n  # b: c\n# @schema\n# type: string\n# @schema\nd: 1\n\n# - name: e\n#   image: f\n", { "": "file,d" }],
+    ["extraEnv:\nenv: { TZ: a }\nvars: []\n# - key: a\n#   value: b\n", { "/extraEnv": "list of name,value", "/env": "map of text", "/vars": "list of key,value" }],
+    ["args: []\nresources: {}\n", { "/args": "list of text", "/resources": "requests,limits", "/resources/limits": "cpu,memory" }],
+  ]) {
+    it(`${JSON.stringify(text)} has these fields`, async () => {
+      await openCloud({}, withValues(text));
+      for (const [path, kind] of Object.entries(expected)) assert.equal(kindOf(page.settingAt(`/custom${path}`)), kind, path);
+    });
+  }
+
+  it("gives two values with one title their keys", () => {
+    const properties = { smtpHost: { title: "Host" }, webHost: { title: "Host" }, port: { title: "Port" } };
+    assert.deepEqual(read({ properties }).children.map(({ title }) => title), ["smtpHost", "webHost", "Port"]);
+  });
+});
+
+it("a link can have the texts that aren't masked, and begins with the tag, host names and public ones", { skip }, async () => {
+  const env = [{ name: "TZ", value: "UTC" }, { name: "API_TOKEN", value: "pear" }];
+  const server = { host: "a.test", password: "pear" };
+  await openCloud({ theme: "dark", unused: "b", image: { tag: "2" }, server, env, variables: { DB_PASS: "pear" }, github: { key: "pear" }, office: { password: "changeme" } });
+  const rows = page.rowsOf(call("offer", page.draft.value).texts, page.values.value);
+  const chosen = (isTicked) => page.chosenPaths(rows, isTicked).map((path) => path.replace("/custom/", ""));
+  assert.deepEqual(chosen(({ isUsual }) => isUsual), ["theme", "image/tag", "server/host"]);
+  assert.deepEqual(chosen(() => true), ["theme", "unused", "image/tag", "server/host", "env/0/name", "env/0/value", "env/1/name"]);
+});
+
+it("values that name another chart aren't ready", { skip }, async () => {
+  const addresses = { "oci://a.test/b/cloud:1.0.0": "same", "../cloud-1.0.0.tgz": "same", "oci://a.test/cloud:1.1.0": "other", "shop-1.0.0.tgz": "other", "../chart": "unknown" };
+  for (const [address, state] of Object.entries(addresses)) {
+    await open(`chart: ${address}\n`, page.NEW_CLUSTER, CLOUD);
+    assert.equal(page.namedChartState.value, state, address);
+    assert.equal(page.tasks.value.some(({ dialog }) => dialog === "import"), state === "other", address);
+  }
+});
+
 it("only a new release gets the chart's name", { skip }, async () => {
   const named = { name: "mine", namespace: "default" };
   for (const [draft, name] of [[{}, "bookkeepings"], [{ text: "replicas: 5" }, "rqlite"], [{ release: named }, "mine"]]) {
@@ -146,10 +245,12 @@ for (const [values, ...tasks] of [
   [{ patches: [{ kind: "StatefulSet", merge: { spec: { minReadySecond: 1 } } }] }, "Correct: patches[0]"],
 ]) {
   it(`${JSON.stringify(values)} is ${tasks.length === 0 ? "ready after all checks" : "never ready"}`, { skip }, async () => {
-    await open(JSON.stringify(values));
+    await open(JSON.stringify({ ...values, custom: { ...values.custom, adminPassword: "mine", env: [] } }));
     await page.findRequirements(page.draft.value);
     assert.doesNotMatch(page.readiness.value.text, /^Ready/);
     await page.lint(page.draft.value);
+    assert.doesNotMatch(page.readiness.value.text, /^Ready/);
+    await page.checkPasswords(page.draft.value);
     assert.deepEqual(page.tasks.value.map(({ text }) => text), tasks);
     assert.match(page.readiness.value.text, tasks.length === 0 ? /^Ready/ : /^Not ready/);
   });

@@ -1,5 +1,5 @@
 // Charts for tests.
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -67,6 +67,80 @@ custom:
 `,
 };
 
+const ingress = (name, hosts) => `${head("networking.k8s.io/v1", "Ingress").replace("-web", name)}spec:
+  rules:
+  {%- for host in ${hosts} %}
+    - host: {{ host }}
+  {%- endfor %}
+  tls: [{ hosts: {{ ${hosts} }} }]
+`;
+
+/** A chart whose names mislead: `office.ingress.hosts` isn't its host, and several passwords are in sections that are off. */
+export const CLOUD = {
+  "Chart.yaml": "{ name: cloud, version: 1.0.0, extends: rqlite, description: 'Files & <b>folders</b>' }",
+  "README.md": "# Using it\n![logo](https://pictures.test/a.png) <img src=https://pictures.test/b.png>\n\nSee [the manual](https://cloud.test/manual).\n",
+  "custom.schema.json": JSON.stringify({ properties: { theme: { type: "string", writeOnly: false } } }),
+  "values.yaml": `custom:
+  unused: a
+  theme: light
+  office:
+    enabled: false
+    image: { tag: "3" }
+    password: changeme
+    ingress: { enabled: false, hosts: [office.test] }
+  image:
+    tag: "1.0"
+  ingress:
+    enabled: false
+    # The class of the controller.
+    # className: nginx
+  server:
+    host: cloud.test
+    password: XXXXXXXX
+    secretKey: password
+  env:
+  args: []
+  resources: {}
+  tolerations:
+  variables: {}
+  corsOrigin:
+  github: {}
+  # github:
+  #   user: foo
+  #   key: |
+  #     -----BEGIN PRIVATE KEY-----
+`,
+  "templates/app-secret.yaml.tera": `${head("v1", "Secret")}data:
+  password: {{ custom.server.password | b64enc }}
+  key: {{ (custom.github.key or "") | b64enc }}
+{% if custom.office.enabled %}  office: {{ custom.office.password | b64enc }}{% endif %}
+`,
+  "templates/app-deployment.yaml.tera": `${head("apps/v1", "Deployment")}spec:
+  replicas: 2
+  selector: { matchLabels: {{ chart.selector }} }
+  template:
+    metadata: { labels: {{ chart.labels }} }
+    spec:
+      tolerations: {{ custom.tolerations or [] }}
+      containers:
+        - name: web
+          image: cloud/web:{{ custom.image.tag }}
+          args: {{ [...custom.args, custom.theme] }}
+          resources: {{ custom.resources }}
+          env:
+            - name: PASSWORD
+              valueFrom: { secretKeyRef: { name: {{ release }}-web, key: {{ custom.server.secretKey }} } }
+          {%- for one in custom.env or [] %}
+            - { name: {{ one.name }}, value: {{ one.value }} }
+          {%- endfor %}
+          {%- for name, value in custom.variables %}
+            - { name: {{ name }}, value: {{ value }} }
+          {%- endfor %}
+`,
+  "templates/app-ingress.yaml.tera": `{#- when: custom.ingress.enabled -#}\n${ingress("-web", "[custom.server.host]")}  ingressClassName: {{ custom.ingress.className or "main" }}\n`,
+  "templates/app-office.yaml.tera": `{% if custom.office.enabled and custom.office.ingress.enabled %}\n${ingress("-office", "custom.office.ingress.hosts")}{% endif %}`,
+};
+
 const packages = new Map();
 
 /** Packs a chart's folder, or its files. Returns the path of the package. */
@@ -90,4 +164,14 @@ export async function importChart(page, archive) {
   await page.getByLabel("Choose a file").setInputFiles(archive);
   await page.getByText("Your values are now for the chart").waitFor();
   await checked(page);
+}
+
+/** Writes the site of a chart into a folder. */
+export const exportPage = (chart, folder, ...flags) => execFileSync(RQCHART, ["export", "page", "--chart", pack(chart), "-d", folder, ...flags], { stdio: "pipe" });
+
+export const at = (page, path) => page.locator(`[id="set/custom/${path}"]`);
+
+export async function paste(field, text) {
+  await field.evaluate((_, value) => navigator.clipboard.writeText(value), text);
+  await field.press("Control+v");
 }

@@ -209,7 +209,9 @@ export const linked = (page) =>
     if (document.querySelector('.findings[aria-busy="true"]') !== null) return false;
     // The page stores the present values after a pause, or when it is left. Without this, the stored ones may be earlier ones.
     dispatchEvent(new Event("pagehide"));
-    const { link, text } = JSON.parse(sessionStorage.getItem("rqchart.document") ?? "{}");
+    // The page of a hosted chart has keys of its own.
+    const own = Object.keys(sessionStorage).find((key) => key.startsWith(`rqchart ${location.pathname.replace(/[^/]*$/, "")} `) && key.endsWith(" document"));
+    const { link, text } = JSON.parse(sessionStorage.getItem(own ?? "rqchart.document") ?? "{}");
     return link !== undefined && (text === "" || location.hash.startsWith(`#${link}`));
   });
 
@@ -304,7 +306,7 @@ export const workersOf = (page) => page.workers().filter((worker) => worker.url(
 export const slowWorker = (page) => workersOf(page)[1];
 
 /** The calls of the worker for typing. */
-export const TYPING_CALLS = ["preview", "edit", "sizes", "locate", "share", "open", "commands", "convert", "load", "parse"];
+export const TYPING_CALLS = ["preview", "edit", "sizes", "locate", "share", "offer", "open", "commands", "convert", "load", "parse"];
 
 /**
  * Holds back the answers to all calls but those in `except`. Returns a function that lets them through.

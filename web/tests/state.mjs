@@ -27,13 +27,16 @@ before(async () => {
   if (skip) return;
   engine = await loadEngine();
   const browser = { addEventListener: () => {}, matchMedia: () => new EventTarget(), location: { hash: "" }, document: { querySelector: () => null } };
+  // Node.js 20 lacks it.
+  Map.groupBy ??= (all, keyOf) => [...all].reduce((groups, one) => groups.set(keyOf(one), [...(groups.get(keyOf(one)) ?? []), one]), new Map());
   Object.assign(globalThis, browser, { Worker: LocalWorker, HTMLInputElement: EventTarget });
   const root = fileURLToPath(new URL("..", import.meta.url));
   vite = await createServer({ root, configFile: false, logLevel: "error", server: { middlewareMode: true, ws: false, watch: null }, optimizeDeps: { noDiscovery: true } });
   const modules = `engine/client state/about state/data state/draft state/edits state/features state/json state/notice state/results state/samples state/unfinished
     state/comparison state/existing state/plan state/size-warnings state/tool state/visits share/choices share/import changes/method
     changes/open form/corrections form/visible install/load-command manifests/purposes start/answering start/names start/questions start/sizes start/switches
-    form/field-value form/own/descriptions form/schema form/secrets form/typed start/essentials state/charts state/lint state/readiness state/views`;
+    form/field-value form/own/descriptions form/schema form/secrets form/typed start/essentials state/charts state/lint state/readiness state/views
+    form/own/causes form/own/effects form/own/free form/own/masks form/own/passwords share/texts start/guesses state/chart state/package state/site`;
   for (const path of modules.split(/\s+/)) Object.assign(page, await vite.ssrLoadModule(`/src/${path}.ts`));
   page.about.value = (await import("../src/engine/about.json", { with: { type: "json" } })).default;
   page.startEngine();

@@ -56,6 +56,8 @@ export function waitForCharts(loading: Promise<void>): void {
   loadingCharts = loading.then(() => void (loadingCharts = null));
 }
 
+export const whenChartsLoaded = async (): Promise<void> => loadingCharts ?? undefined;
+
 /** Calls the engine in a worker. */
 export async function ask<C extends Call>(call: C, request: Calls[C][0]): Promise<Calls[C][1]> {
   if (loadingCharts !== null && call !== "load" && call !== "parse") await loadingCharts;

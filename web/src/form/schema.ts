@@ -211,11 +211,13 @@ class SchemaReader {
     const required = arrayOf(schema["required"]);
     const entries = Object.entries(objectOf(schema["properties"])).filter(([, raw]) => isObject(raw) || raw === true);
     const titleAt = (key: string, raw: Json): string => (this.#isForeign && path.length > 0 ? ownTitle(key, objectOf(raw)) : textOr(objectOf(raw)["title"], titleOf(key)));
-    const byTitle = Map.groupBy(entries, ([key, raw]) => titleAt(key, raw));
-    return entries.map(([key, raw]) => {
-      const title = titleAt(key, raw);
+    const titles = entries.map(([key, raw]) => titleAt(key, raw));
+    const counts = new Map<string, number>();
+    for (const title of titles) counts.set(title, (counts.get(title) ?? 0) + 1);
+    return entries.map(([key, raw], index) => {
+      const title = titles[index] ?? key;
       // Only their keys tell two values with one title apart.
-      return this.#setting(key, byTitle.get(title)?.length === 1 ? title : key, objectOf(raw), [...path, key], parent, depth, required.includes(key));
+      return this.#setting(key, counts.get(title) === 1 ? title : key, objectOf(raw), [...path, key], parent, depth, required.includes(key));
     });
   }
 

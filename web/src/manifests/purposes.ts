@@ -39,7 +39,7 @@ const OF_READERS: Readonly<Record<string, Purpose>> = {
 };
 
 const EXTRA: Purpose = ["Is one of your own objects.", "/extraObjects"];
-const OF_CHART: Purpose = ["Is an object of your chart.", "/custom"];
+const OF_CHART: Purpose = ["Is an object of the chart’s application.", "/custom"];
 
 const nameOf = (template: string): string => /^templates\/([a-z-]+)\./.exec(template)?.[1] ?? "";
 

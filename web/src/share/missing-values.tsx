@@ -2,6 +2,7 @@
 import { signal } from "@preact/signals";
 import { isMaskedAt } from "../form/own/masks.ts";
 import { defaultAt } from "../form/own/passwords.ts";
+import { nameInChart } from "../form/schema.ts";
 import { settingAt } from "../form/visible.ts";
 import { CUSTOM } from "../state/chart.ts";
 import { editTogether } from "../state/edits.ts";
@@ -24,6 +25,12 @@ const left = signal<ReadonlySet<string>>(new Set());
 const isOfChart = (path: string): boolean => isWithin(path, `/${CUSTOM}`);
 const isPassword = (path: string): boolean => !isOfChart(path) || isMaskedAt(values.value, path);
 const takesText = (path: string): boolean => !isOfChart(path) || ["text", "integer", undefined].includes(settingAt(path)?.kind);
+
+function titleAt(path: string): string {
+  const setting = settingAt(path);
+  if (setting?.name === undefined) return "";
+  return setting.isOwn ? nameInChart(setting) : setting.title;
+}
 
 /** Returns the edits that enter some texts. An entry of a list is inserted, because the next one has moved into its place. */
 function entering(paths: readonly string[]): Edit[] {
@@ -86,7 +93,7 @@ function MissingValue({ path }: { path: string }) {
   const [name, variable] = [dotted(path), path.endsWith("/value") ? valueAt(values.value, `${parentOf(path)}/name`) : undefined];
   const title = (
     <span>
-      {typeof variable === "string" ? variable : settingAt(path)?.title} <code>{name}</code>
+      {typeof variable === "string" ? variable : titleAt(path)} <code>{name}</code>
     </span>
   );
   const showField = (): void => {

@@ -12,6 +12,7 @@ import { type Draft, draft, release } from "../state/draft.ts";
 import { isRunning, isUndecided } from "../state/existing.ts";
 import { dotted } from "../state/json.ts";
 import { missingValues } from "../state/omitted.ts";
+import { registryAddress } from "../state/package.ts";
 import { TEXT } from "../text.ts";
 import { copy } from "../ui/copy.ts";
 import { Icon } from "../ui/icon.tsx";
@@ -109,6 +110,7 @@ function Texts({ rows }: { rows: readonly Row[] }) {
 function Link({ link, omitted }: { link: string; omitted: readonly string[] }) {
   const url = link === "" ? "" : urlOf(link, choices.value);
   const from = source.value;
+  const flag = registryAddress.value === null ? chartFlag(release.value) : ` --chart ${registryAddress.value}`;
   return (
     <>
       <label class="stack">
@@ -129,7 +131,7 @@ function Link({ link, omitted }: { link: string; omitted: readonly string[] }) {
         <Icon name="copy" /> {TEXT.share.copy}
       </button>
       <p>{TEXT.share.cli}</p>
-      <pre tabIndex={0}>rqchart {isRunning.value ? "apply" : "template"}{chartFlag(release.value)} --from-link '{link}'</pre>
+      <pre tabIndex={0}>rqchart {isRunning.value ? "apply" : "template"}{flag} --from-link '{link}'</pre>
       {from !== null && (
         <>
           <p>{TEXT.share.cliSource}</p>

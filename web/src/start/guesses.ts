@@ -19,8 +19,8 @@ const INGRESS_SWITCH = /\/ingress(\/main)?\/(enabled?|create)$/;
 const ROUTE_SWITCH = /(route|gateway\w*)\/(enabled?|create)$/i;
 const ROUTES = ["HTTPRoute", "Route", "IngressRoute", "VirtualService"];
 
-const isSimple = ({ kind, path, isSecret, default: usual }: Setting): boolean =>
-  ["text", "integer", "enum", "boolean"].includes(kind) && !UNUSUAL.test(path) && !isSecret && (usual ?? null) !== null;
+const isSimple = ({ kind, path, isSecret, isGuessed, default: usual }: Setting): boolean =>
+  ["text", "integer", "enum", "boolean"].includes(kind) && !UNUSUAL.test(path) && !isSecret && !(isGuessed && (usual ?? null) === null);
 
 /** Whether a changed value has had the effect that its name promises. */
 type Check = (before: Trial, after: Trial) => boolean;

@@ -5,22 +5,24 @@ import { TEXT } from "../text.ts";
 import { CUSTOM } from "./chart.ts";
 import { isWithin, valueAt } from "./json.ts";
 
-/** The paths of the user's values that cause findings in templates, by the messages of these findings. */
+/** The paths of the user's values that cause findings in templates, by the messages of these findings. Empty text: the chart has it by itself. */
 export const causes = signal<ReadonlyMap<string, string>>(new Map());
 
 export const preventsApply = ({ severity, isRefusal }: Finding): boolean => severity === "error" || isRefusal === true;
 const hasPlace = ({ path, line, inChart }: Finding): boolean => path !== "" || (line ?? inChart ?? null) !== null;
+/** How the message about a rendered object ends. */
+const TEMPLATE = / \(templates\/[^()]*\)$/;
 /** The message of a template that has failed quotes that template. */
-const isFailure = (finding: Finding): boolean => finding.code === "invalid-manifest" && !hasPlace(finding);
-const isInTemplate = (finding: Finding): boolean => isFailure(finding) || finding.inChart?.includes("templates/") === true;
+const isFailure = (finding: Finding): boolean => finding.code === "invalid-manifest" && finding.severity === "error" && !hasPlace(finding) && !TEMPLATE.test(finding.message);
+const isInTemplate = (finding: Finding): boolean => isFailure(finding) || finding.inChart?.includes("templates/") === true || (finding.path === "" && TEMPLATE.test(finding.message));
 const isAboutOwnValue = ({ path }: Finding, own: Json): boolean => path !== "" && valueAt(own, path) !== undefined;
 
 /** Whether only a trial can tell which value causes a finding. */
-export const needsCause = (finding: Finding, own: Json): boolean => preventsApply(finding) && isInTemplate(finding) && !isAboutOwnValue(finding, own);
+export const needsCause = (finding: Finding, own: Json): boolean => isInTemplate(finding) && !isAboutOwnValue(finding, own);
 
 function atValue(finding: Finding, path: string): Finding {
   const { inChart: _, ...moved } = { ...finding, path };
-  if (!isFailure(finding)) return moved;
+  if (!isFailure(finding)) return { ...moved, message: finding.message.replace(TEMPLATE, "") };
   const reason = /^(?:error: )?(.*)/.exec(finding.message.replace(/^[^]*?\berror: /, ""))?.[1] ?? "";
   return { ...moved, message: TEXT.chart.unusable(reason), hint: TEXT.chart.changeValue };
 }
@@ -31,7 +33,7 @@ export function leadToValues(findings: readonly Finding[], own: Json): Finding[]
   return findings.flatMap((finding) => {
     if (!isInTemplate(finding)) return finding;
     const path = isAboutOwnValue(finding, own) ? finding.path : causes.value.get(finding.message);
-    if (path === undefined || valueAt(own, path) === undefined) return finding;
+    if (!path || valueAt(own, path) === undefined) return finding;
     const key = `${finding.code} ${path}`;
     if (seen.has(key)) return [];
     seen.add(key);
@@ -39,11 +41,11 @@ export function leadToValues(findings: readonly Finding[], own: Json): Finding[]
   });
 }
 
-/** Whether a finding is about the chart's files or objects, and not about something that the user can set. */
+/** Whether a finding is about the chart's files, and not about something that the user can set. */
 export function isForAuthor(finding: Finding, own: Json): boolean {
   if (isAboutOwnValue(finding, own)) return false;
   if ((finding.inChart ?? null) !== null) return finding.path === "" || isWithin(finding.path, `/${CUSTOM}`);
-  return !hasPlace(finding) && finding.severity === "warning";
+  return causes.value.get(finding.message) === "" || (!hasPlace(finding) && ["invalid-manifest", "unused-value"].includes(finding.code));
 }
 
 /** Removes the advice that only the chart's author can follow. */
@@ -51,6 +53,6 @@ export function forVisitors(findings: readonly Finding[], own: Json): Finding[] 
   return findings.flatMap((finding) => {
     if (!isForAuthor(finding, own)) return finding;
     if (!preventsApply(finding)) return [];
-    return finding.path === "" ? { ...finding, hint: TEXT.chart.tellAuthor } : finding;
+    return causes.value.get(finding.message) === "" ? { ...finding, hint: TEXT.chart.tellAuthor } : finding;
   });
 }

@@ -19,7 +19,6 @@ interface Line {
 interface Key {
   path: string;
   column: number;
-  line: number;
 }
 
 const MAX_KEYS = 1000;
@@ -27,6 +26,9 @@ const MAX_KEYS = 1000;
 const REMARK = /^(refs?|notes?|see|examples?|e\.?g\.?|default|todo|fixme|warning|important|https?|docs|source):/i;
 const KEY = /^["']?([a-z][\w./-]*|[A-Z][A-Z\d_]+)["']?:(?: +(.*))?$/;
 const NAME = /^[a-z]\w*$/;
+/** An entry of a list, unlike a point in a description. */
+const ENTRY = /^- +(["'[{].*|\S+( +#.*)?|[\w.-]+: .*)$/;
+const KUBERNETES_MAPPING = /(resources|securityContext|behavior|strategy|affinity|lifecycle|dnsConfig)$/i;
 
 const indentOf = (line: string): number => line.length - line.trimStart().length;
 const isItem = ({ text }: Line): boolean => text.startsWith("- ");
@@ -69,20 +71,21 @@ function skipText(lines: readonly string[], start: number, owner: Line, yaml: st
 }
 
 /** Returns the path that a commented line would set. `parents` are the last key and the keys that contain it. */
-function pathOf(line: Line, at: number, parents: readonly Key[], values: Json): string | null {
+function pathOf(line: Line, isDirectlyBelow: boolean, parents: readonly Key[], values: Json): string | null {
   const last = parents.at(-1);
   if (last === undefined) return null;
   const lastValue = valueAt(values, last.path);
-  const isBelowEmpty = isEmptyValue(lastValue) && lastValue !== "" && line.column >= last.column;
-  if (isItem(line)) return isBelowEmpty && !isObject(lastValue) && at - last.line <= 3 ? last.path : null;
+  const isBelowEmpty = isDirectlyBelow && isEmptyValue(lastValue) && lastValue !== "" && line.column >= last.column;
+  if (isItem(line)) return isBelowEmpty && !isObject(lastValue) && ENTRY.test(line.text) ? last.path : null;
   const { key } = readKey(line) ?? {};
   if (key === undefined) return null;
-  // Examples of labels, variables and resources often aren't indented.
-  if (isBelowEmpty && !Array.isArray(lastValue) && (!NAME.test(key) || key === "limits" || key === "requests")) return last.path + pointer([key]);
+  // The examples for Kubernetes' own mappings often aren't indented.
+  const isPart = !NAME.test(key) || (KUBERNETES_MAPPING.test(last.path) && !KUBERNETES_MAPPING.test(key));
+  if (isBelowEmpty && !Array.isArray(lastValue) && isPart) return last.path + pointer([key]);
   // The comment is a part of a text or a list.
   if (line.column > last.column + 1 && !isEmptyValue(lastValue) && !isObject(lastValue)) return null;
   const parent = parents.findLast(({ path, column }) => column < line.column && isObject(valueAt(values, path) ?? {}));
-  return parent === undefined || !/^[a-z]|_/.test(key) ? null : parent.path + pointer([key]);
+  return parent === undefined || !/^[a-z][\w-]*$|^[A-Z\d]+_/.test(key) ? null : parent.path + pointer([key]);
 }
 
 interface Block extends Omit<CommentedKey, "value"> {
@@ -93,20 +96,22 @@ function findBlocks({ text, comments, values }: OwnChart): Block[] {
   const lines = text.split(/\r?\n/);
   const paths = new Map(comments.map(({ line, path }) => [line, path]));
   const blocks: Block[] = [];
-  let [parents, above, isSchema] = [[] as Key[], [] as string[], false];
+  let [parents, above] = [[] as Key[], [] as string[]];
+  let [isSchema, isDirectlyBelow] = [false, false];
   for (let at = 0; at < lines.length && blocks.length < MAX_KEYS; at += 1) {
     const [source = "", ownPath, line] = [lines[at], paths.get(at), uncomment(lines[at])];
-    if (ownPath !== undefined) parents = [...parents.filter(({ column }) => column < indentOf(source)), { path: ownPath, column: indentOf(source), line: at }];
+    if (ownPath !== undefined) parents = [...parents.filter(({ column }) => column < indentOf(source)), { path: ownPath, column: indentOf(source) }];
+    isDirectlyBelow = ownPath !== undefined || (isDirectlyBelow && line !== null);
     // helm-schema reads the lines between two of these.
     isSchema = line !== null && isSchema !== (line.text === "@schema");
-    const path = line === null || isSchema ? null : pathOf(line, at, parents, values);
-    if (line === null || path === null) {
+    const path = line === null || isSchema ? null : pathOf(line, isDirectlyBelow, parents, values);
+    if (line === null || (path === null && !(isItem(line) && ENTRY.test(line.text)))) {
       above = line === null ? [] : [...above.slice(-20), source.trim()];
       continue;
     }
     const { yaml, end } = readBlock(lines, at, line);
     // A sentence can end with a colon.
-    if (yaml.length > 1 || !/^[a-z]+:$/.test(line.text)) blocks.push({ path, yaml, above });
+    if (path !== null && (yaml.length > 1 || !/^[a-z]+:$/.test(line.text))) blocks.push({ path, yaml, above });
     [at, above] = [end - 1, []];
   }
   return blocks;

@@ -11,7 +11,7 @@ import { dotted, valueAt } from "./json.ts";
 import { databaseEntrances } from "./lint.ts";
 import { missingValues } from "./omitted.ts";
 import { namedChartState } from "./package.ts";
-import { allValues, capacity, errors, findings, isOutdated } from "./results.ts";
+import { allValues, capacity, checkedDraft, errors, findings, isOutdated } from "./results.ts";
 import { samples } from "./samples.ts";
 
 const { backup, clients, switches } = TEXT.start;
@@ -79,7 +79,8 @@ export const refusals = computed(() => findings.value.filter(({ isRefusal, sever
 export const tasks = computed<readonly Task[]>(() => {
   const empty = Object.keys(REQUIRED).filter((path) => valueAt(allValues.value, path) === "");
   const wrong = [...errors.value, ...refusals.value].filter(({ path }) => !empty.includes(path));
-  const missing = missingValues.value.filter((path) => !wrong.some((finding) => finding.path === path));
+  // Until the engine has read the values, all of them seem missing.
+  const missing = missingValues.value.filter((path) => checkedDraft.value !== null && !wrong.some((finding) => finding.path === path));
   const isOtherChart = chart.value !== null && namedChartState.value === "other";
   return [
     ...(isOtherChart ? [{ text: TEXTS.otherChart, dialog: "import" as const }] : []),

@@ -6,7 +6,7 @@ import { checkedDraft, lintFindings, reportedFindings, values } from "../../stat
 import { hasRendered, tryValues, withValue } from "../../state/trials.ts";
 import { editedSettings } from "./effects.ts";
 
-export const unexplained = (own: Json): Finding[] => reportedFindings.value.filter((finding) => needsCause(finding, own));
+export const unexplained = (own: Json): Finding[] => reportedFindings.value.filter((finding) => needsCause(finding, own) && causes.peek().get(finding.message) !== "");
 
 /** Takes back one value at a time. The cause is the first one without which a finding is gone. */
 export async function findCauses(now: Draft): Promise<void> {
@@ -15,7 +15,10 @@ export async function findCauses(now: Draft): Promise<void> {
   const needsLint = findings.some((finding) => lintFindings.peek().includes(finding));
   // A switch only leads to the template that has the wrong value.
   const edited = editedSettings().toSorted((one, other) => Number(one.kind === "boolean") - Number(other.kind === "boolean"));
-  const [certain, likely] = [new Map<string, string>(), new Map<string, string>()];
+  const [certain, likely] = [new Map([...causes.peek()].filter(([, path]) => path === "")), new Map<string, string>()];
+  const byDefault = await tryValues(now.release, {}, needsLint);
+  // A chart can also fail because it needs a value.
+  for (const { message } of hasRendered(byDefault) ? byDefault.findings : []) certain.set(message, "");
   for (const { path, kind } of edited) {
     const open = findings.filter(({ message }) => !certain.has(message) && !(kind === "boolean" && likely.has(message)));
     if (open.length === 0) break;
@@ -27,5 +30,5 @@ export async function findCauses(now: Draft): Promise<void> {
     const found = hasRendered(trial) ? certain : likely;
     for (const { message } of open) if (!found.has(message) && !trial.findings.some((other) => other.message === message)) found.set(message, path);
   }
-  causes.value = new Map([...likely, ...certain]);
+  if (checkedDraft.peek() === now) causes.value = new Map([...likely, ...certain]);
 }

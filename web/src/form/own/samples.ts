@@ -10,7 +10,7 @@ const MAX_SAMPLES = 50;
 export const ENV = /(^env|Env|^environment|Environment)(s|Vars?|Variables)?(Raw|Extra)?$|^(extraVars|variables)$/;
 const RESOURCES = /^resources$|Resources$/;
 /** Keys of lists of texts. */
-const TEXT_LIST = /(args|arguments|flags|command|hosts|names|domains|ranges|ips|cidrs|modes|origins|urls|groups|scopes)$/i;
+const TEXT_LIST = /(args|arguments|flags|command|hosts|names|domains|ranges|ips|cidrs|modes|origins|urls|scopes)$/i;
 
 /** The key `-` is each entry of a list, and `*` each value of a map. */
 function childrenAt(parent: Json, key: string): Json[] {
