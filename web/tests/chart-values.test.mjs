@@ -156,7 +156,7 @@ describe("a trial", { skip }, () => {
     [{ theme: "dark", env: [{ name: "A" }] }, "env"],
     [{ theme: "dark", args: "-v" }, "args"],
     [{ theme: "dark", variables: { "a=b": "c" } }, "variables"],
-    [{ theme: "dark", resources: { limits: { memory: "much" } } }, "resources"],
+    [{ theme: "dark", resources: { limits: { memory: "much" } } }, "resources/limits/memory"],
     [{ theme: "dark", tolerations: [{ kee: "a" }] }, "tolerations"],
   ]) {
     it(`leads the mistake in ${JSON.stringify(custom)} to its value, once`, async () => {

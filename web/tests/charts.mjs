@@ -103,7 +103,8 @@ export const CLOUD = {
   resources: {}
   tolerations:
   variables: {}
-  corsOrigin:
+  proxy:
+    corsOrigin:
   github: {}
   # github:
   #   user: foo

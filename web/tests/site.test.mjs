@@ -48,7 +48,7 @@ for (const [name, device] of Object.entries(DEVICES)) {
     await visit(page, url);
     await at(page, "image/tag").fill("2.0");
     await at(page, "server/host").fill("files.company.test");
-    await page.getByText("This value changes no manifest").waitFor();
+    await page.locator(".no-effect").waitFor();
     await at(page, "ingress/enabled").check();
     await expectCount(page.locator(".no-effect"), 0);
     await at(page, "env").locator(".add").click();

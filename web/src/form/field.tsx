@@ -122,6 +122,7 @@ export function Field({ setting, title, isRequired = false, onEdit }: FieldProps
   };
   const id = `set${path}`;
   const yaml = usePastedYaml(setting, value.value);
+  const isFree = setting.isFree || setting.item?.isFree === true;
   const showInText = (valueId: string): void => void openText(setting, valueId.slice("set".length));
   return (
     <div class={isChanged ? "field changed" : "field"} ref={element} data-path={path} onPasteCapture={yaml.onPaste} {...focusHandlers}>
@@ -143,10 +144,12 @@ export function Field({ setting, title, isRequired = false, onEdit }: FieldProps
         isInvalid={isMissing || hasErrors.value}
         openText={showInText}
       />
-      <div class="field-actions">
-        {yaml.elements}
-        {(setting.isFree || setting.item?.isFree === true) && <TextOnly id={id} openText={showInText} />}
-      </div>
+      {(isFree || yaml.elements !== null) && (
+        <div class="field-actions">
+          {yaml.elements}
+          {isFree && <TextOnly id={id} openText={showInText} />}
+        </div>
+      )}
       {setting.isOwn && <NoEffect path={path} />}
       {hasSample.value && <p class="sample">{TEXT.form.sample}</p>}
       {isMissing ? <p class="problem" id={`${id}.found`}>{TEXT.form.required}</p> : <FindingsAt path={path} withChildren id={`${id}.found`} />}

@@ -1,7 +1,8 @@
 // The groups of the form, which fold, and the objects and fields in them.
 import { signal, useComputed } from "@preact/signals";
+import { chartValues } from "../state/chart.ts";
 import { edit } from "../state/edits.ts";
-import { isWithin, objectOf, pointer, valueAt } from "../state/json.ts";
+import { isEmptyValue, isWithin, objectOf, parentOf, pointer, valueAt } from "../state/json.ts";
 import { errors, values } from "../state/results.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
@@ -137,13 +138,14 @@ const MAX_ADDED = 50;
 function AddedKeys({ setting }: { setting: Setting }) {
   const value = useComputed(() => valueAt(values.value, setting.path)).value;
   const yaml = usePastedYaml(setting, value);
+  const isOutermost = !isEmptyValue(valueAt(chartValues.value, parentOf(setting.path)));
   const keys = Object.keys(objectOf(value)).filter((key) => !setting.children.some((child) => child.key === key));
   return (
     <>
       {keys.slice(0, MAX_ADDED).map((key) => (
         <Field key={key} setting={addedSetting(setting, key, isMaskedAt(values.peek(), setting.path + pointer([key])))} />
       ))}
-      {yaml.elements}
+      {isOutermost && yaml.elements}
     </>
   );
 }

@@ -60,7 +60,7 @@ function placeholderOf({ type, value, id }: ValueProps): string {
   if (id === "set/image/tag") return (chart.value ?? about.value)?.rqlite ?? "";
   if (value === null) return TEXT.form.null;
   // The example of a password could look like one that is set.
-  const example = type.isSecret ? TEXT.form.unset : (type.example ?? "");
+  const example = type.isSecret ? TEXT.form.unset : type.isOwn && type.example !== undefined ? TEXT.chart.example(type.example) : (type.example ?? "");
   const usual = formatValue(type.default) || example;
   return usual === "null" ? TEXT.form.unset : usual;
 }

@@ -18,6 +18,9 @@ import { Dialog } from "./dialog.tsx";
 
 const { missingValues: TEXTS } = TEXT;
 
+/** With more values than this, one button leaves all of them. */
+const MANY = 3;
+
 const typed = signal<Readonly<Record<string, string>>>({});
 /** The values that the user goes on without. */
 const left = signal<ReadonlySet<string>>(new Set());
@@ -78,6 +81,11 @@ export function MissingValues() {
         {!isRunning.value && paths.some(isPassword) && (
           <button type="button" onClick={generate}>
             {TEXTS.generate}
+          </button>
+        )}
+        {paths.length > MANY && (
+          <button type="button" onClick={() => (left.value = new Set(paths.filter((path) => (typed.value[path] ?? "") === "")))}>
+            {TEXTS.withoutRest}
           </button>
         )}
         <button type="button" onClick={() => (dialog.value = null)}>

@@ -12,7 +12,7 @@ import { readiness } from "../state/readiness.ts";
 import { checkedDraft, errors, findings, isBusy } from "../state/results.ts";
 import { samples } from "../state/samples.ts";
 import { refusals, tasks } from "../state/unfinished.ts";
-import { settingsTab, showFinding } from "../state/views.ts";
+import { settingsTab, showFinding, showSetting } from "../state/views.ts";
 import { TEXT } from "../text.ts";
 import { Prose } from "../ui/prose.tsx";
 
@@ -37,7 +37,7 @@ const isOpen = computed(() => isToggled.value !== (settingsTab.value === "values
 function List() {
   const all = findings.value;
   const reasons = about.value?.because;
-  if (all.length === 0) return <Total />;
+  if (all.length === 0 && withoutEffect.value.size === 0) return <Total />;
   return (
     <details
       open={isOpen.value}
@@ -71,6 +71,13 @@ function List() {
                   <Prose text={reasons[finding.code] ?? ""} />
                 </details>
               )}
+            </li>
+          ))}
+          {[...withoutEffect.value.keys()].map((path) => (
+            <li key={path} class="warning">
+              <button type="button" class="finding" onClick={() => showSetting(path)}>
+                <code class="where">{dotted(path)}</code> {TEXT.chart.noEffect}
+              </button>
             </li>
           ))}
         </ul>

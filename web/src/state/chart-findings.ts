@@ -3,7 +3,7 @@ import { signal } from "@preact/signals";
 import type { Finding, Json } from "../engine/types.ts";
 import { TEXT } from "../text.ts";
 import { CUSTOM } from "./chart.ts";
-import { isWithin, valueAt } from "./json.ts";
+import { isObject, isWithin, valueAt } from "./json.ts";
 
 /** The paths of the user's values that cause findings in templates, by the messages of these findings. Empty text: the chart has it by itself. */
 export const causes = signal<ReadonlyMap<string, string>>(new Map());
@@ -17,8 +17,9 @@ const isFailure = (finding: Finding): boolean => finding.code === "invalid-manif
 const isInTemplate = (finding: Finding): boolean => isFailure(finding) || finding.inChart?.includes("templates/") === true || (finding.path === "" && TEMPLATE.test(finding.message));
 const isAboutOwnValue = ({ path }: Finding, own: Json): boolean => path !== "" && valueAt(own, path) !== undefined;
 
-/** Whether only a trial can tell which value causes a finding. */
-export const needsCause = (finding: Finding, own: Json): boolean => isInTemplate(finding) && !isAboutOwnValue(finding, own);
+/** Whether only a trial can tell which value causes a finding. The engine may only know the mapping with that value. */
+export const needsCause = (finding: Finding, own: Json): boolean =>
+  isInTemplate(finding) && (!isAboutOwnValue(finding, own) || isObject(valueAt(own, finding.path)));
 
 function atValue(finding: Finding, path: string): Finding {
   const { inChart: _, ...moved } = { ...finding, path };
@@ -32,7 +33,8 @@ export function leadToValues(findings: readonly Finding[], own: Json): Finding[]
   const seen = new Set<string>();
   return findings.flatMap((finding) => {
     if (!isInTemplate(finding)) return finding;
-    const path = isAboutOwnValue(finding, own) ? finding.path : causes.value.get(finding.message);
+    const cause = causes.value.get(finding.message);
+    const path = isAboutOwnValue(finding, own) && !isWithin(cause ?? "", finding.path) ? finding.path : cause;
     if (!path || valueAt(own, path) === undefined) return finding;
     const key = `${finding.code} ${path}`;
     if (seen.has(key)) return [];

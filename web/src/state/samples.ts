@@ -3,7 +3,7 @@ import { computed, signal } from "@preact/signals";
 import type { Json } from "../engine/types.ts";
 import { chart } from "./chart.ts";
 import type { Draft } from "./draft.ts";
-import { pointer, valueAt } from "./json.ts";
+import { pointer, reuse, valueAt } from "./json.ts";
 import { checkedDraft, values } from "./results.ts";
 
 export const SAMPLE_BUCKET = "my-bucket";
@@ -30,9 +30,11 @@ function find(value: Json, keys: readonly string[]): string[] {
 export const samplePasswords = signal<{ draft: Draft; used: readonly { path: string; own: Json | undefined }[] } | null>(null);
 export const arePasswordsChecked = computed(() => chart.value === null || samplePasswords.value?.draft === checkedDraft.value);
 
-/** The paths of all sample values. */
+let last: string[] = [];
+/** The paths of all sample values. Each field reads them, so they stay the same list while they can. */
 export const samples = computed(() => {
   const known = samplePasswords.value;
   const used = known !== null && known.draft.release.chart === chart.value?.id ? known.used : [];
-  return [...find(values.value, []), ...used.filter(({ path, own }) => valueAt(values.value, path) === own).map(({ path }) => path)];
+  const passwords = used.filter(({ path, own }) => valueAt(values.value, path) === own).map(({ path }) => path);
+  return (last = reuse(last, [...find(values.value, []), ...passwords]));
 });
