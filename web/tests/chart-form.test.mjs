@@ -30,7 +30,7 @@ for (const [name, device] of Object.entries(DEVICES)) {
       await page.locator(".line.touched", { hasText: text }).waitFor();
       await showHalf(page, "Settings");
     }
-    for (const name of ["Admin password", "Env 1: Value"]) await page.getByRole("button", { name: `Generate: bookkeepings › ${name}` }).click();
+    for (const title of ["Admin password", "Env 1: Value"]) await page.getByRole("button", { name: `Generate: bookkeepings › ${title}` }).click();
     await page.getByText("The application is exposed by the Ingress bookkeepings-web.").waitFor();
     await expectText(readiness(page), /^Ready to apply$/);
     await page.getByRole("button", { name: /^Show all \d+ values/ }).click();

@@ -12,10 +12,12 @@ import { Icon } from "../ui/icon.tsx";
 import { DownloadButton } from "./download-button.tsx";
 import { theme, type Theme } from "./theme.ts";
 
+const PAGE_TITLE = document.title;
+
 export function Header() {
   const name = areChartsLoaded.value ? (chart.value?.name ?? null) : hostedName;
   useEffect(() => {
-    document.title = name ?? `${TEXT.title}: ${TEXT.tagline}`;
+    document.title = name ?? PAGE_TITLE;
   }, [name]);
   return (
     <header>

@@ -311,7 +311,7 @@ fn help_and_version_go_to_standard_output() {
 
     Render for other tools:
       template     Render the manifests of a release to standard output
-      export       Write a release for another tool: as a Helm chart
+      export       Write a release as a Helm chart, or a chart as a web configurator
       fn           Render clusters inside kustomize or kpt, as a KRM function
       post-render  Render clusters inside Helm, as a post-renderer
       argocd       Render clusters inside Argo CD, as a config management plugin

@@ -24,7 +24,7 @@ pub(crate) struct PageArgs {
     /// Folder for the site. An earlier site of the same chart in it is replaced; your own files stay
     #[arg(short, long, value_name = "DIR")]
     destination: PathBuf,
-    /// Where visitors get the chart, such as oci://HOST/PATH:VERSION. Their values.yaml names it [default: the address in --chart]
+    /// Address of the chart in a registry, or its path. Each visitor's values.yaml names it [default: the address in --chart]
     #[arg(long, value_name = "ADDRESS")]
     package: Option<String>,
     #[command(flatten)]
